@@ -85,11 +85,11 @@ static struct slice one_line(struct slice text, struct document *scratch)
 static void put_link(struct document *doc, struct slice url, struct slice label, unsigned flags)
 {
     bool labeled = label.len > 0 && !slice_equal(url, label);
-    /* A huge URL must not push the text after it out of the message. */
-    bool huge = doc->bytes_max > 0 && url.len > doc->bytes_max / 4;
+    bool huge = labeled && doc_url_is_huge(doc, url.len);
+    bool too_long = huge && (!is_linkable(url) || doc->huge_bytes + url.len > doc->bytes_max);
     bool inline_data = slice_starts_nocase(url, "data:") || slice_starts_nocase(url, "javascript:");
-    if (labeled && (url.len == 0 || huge || inline_data)) {
-        doc->truncated |= huge;
+    if (labeled && (url.len == 0 || too_long || inline_data)) {
+        doc->truncated |= too_long;
         doc_text(doc, label, flags);
     } else if (is_linkable(url) && !doc_is_full(doc)) {
         put_prefix(doc, 0);
@@ -97,6 +97,7 @@ static void put_link(struct document *doc, struct slice url, struct slice label,
         doc_append(doc, labeled ? label : url, flags | DOC_LABEL);
         if (labeled) doc_append(doc, url, flags | DOC_URL);
         doc_flags(doc)[first] |= DOC_LINK;
+        if (huge) doc->huge_bytes += url.len;
     } else if (labeled) {
         doc_text(doc, label, flags);
         doc_text(doc, slice_str(" ("), flags);

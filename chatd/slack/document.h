@@ -37,6 +37,7 @@ struct document {
     struct buf text;
     struct buf flags;     /* One uint16_t for each byte of text. */
     size_t bytes_max;     /* Of the Markdown. Text far beyond it is not stored. 0: no limit. */
+    size_t huge_bytes;    /* Of the huge URLs in text. At most bytes_max. */
     unsigned quote_depth; /* Of the lines that start from now on. */
     bool one_line;        /* Line breaks become spaces, as in a table cell. */
     bool truncated;       /* Something was left out because of bytes_max. */
@@ -54,6 +55,12 @@ static inline uint16_t *doc_flags(const struct document *doc)
 static inline bool doc_is_full(const struct document *doc)
 {
     return doc->bytes_max > 0 && doc->text.len > 2 * doc->bytes_max;
+}
+
+/* Such a URL must not push the text after it out of the message, so it is dropped first. */
+static inline bool doc_url_is_huge(const struct document *doc, size_t bytes)
+{
+    return doc->bytes_max > 0 && bytes > doc->bytes_max / 4;
 }
 
 /* Append bytes exactly as they are, whatever the limit. */

@@ -284,6 +284,21 @@ static size_t find_cut(struct document *doc, size_t bytes_max)
     return cut;
 }
 
+/* The labels stay, as plain text. */
+static void remove_huge_urls(struct document *doc)
+{
+    uint16_t *flags = doc_flags(doc);
+    for (size_t i = 0, link = 0, end; i < doc->text.len; i = end) {
+        if (flags[i] & DOC_LINK) link = i;
+        end = flags[i] & DOC_URL ? run_end(doc, i, DOC_URL) : i + 1;
+        if (!doc_url_is_huge(doc, end - i)) continue;
+        doc_restyle(doc, i, end, DOC_HIDDEN);
+        for (; link < i; link++)
+            flags[link] &= (uint16_t) ~(DOC_LINK | DOC_LABEL);
+    }
+    remove_hidden(doc);
+}
+
 /* The markup adds an unknown amount, so this shortens the text in proportion until it fits. Each
  * round removes at least a fiftieth. */
 static void put_truncated(struct buf *out, struct document *doc)
@@ -306,6 +321,7 @@ void md_document(struct buf *out, struct document *doc)
     if (fits) put_start(out, doc, doc->text.len);
     if (!fits || out->len - from > bytes_max) {
         out->len = from;
+        remove_huge_urls(doc);
         put_truncated(out, doc);
     }
     doc_free(doc);

@@ -189,6 +189,29 @@ Test(slack, too_many_attachments_do_not_displace_the_text)
     buf_free(&body);
 }
 
+/* Links to saved queries in Kibana and Grafana have thousands of bytes. */
+Test(slack, long_urls_are_dropped_only_if_the_message_does_not_fit)
+{
+    struct buf body = {0}, text = {0};
+    buf_printf(&body, "{'text':'<https://a.example/%09000d|a> b'}%c", 0, 0);
+    buf_printf(&text, "[a](https://a.example/%09000d) b%c", 0, 0);
+    expect((const char *)body.data, "", (const char *)text.data);
+    body.len = text.len = 0;
+    buf_str(&body, "{'text':'");
+    for (int i = 0; i < 5; i++)
+        buf_printf(&body, "<https://a.example/%09000d|a> ", 0);
+    buf_printf(&body, "<https://b.example|b> %015000d'}%c", 0, 0);
+    buf_printf(&text, "a a a a a [b](https://b.example) %015000d\n\u2026 (message truncated)%c", 0,
+               0);
+    expect((const char *)body.data, "", (const char *)text.data);
+    body.len = text.len = 0;
+    buf_printf(&body, "{'text':'<https://a.example/%09000d|a> %09000d'}%c", 0, 0, 0);
+    buf_printf(&text, "a %09000d\n\u2026 (message truncated)%c", 0, 0);
+    expect((const char *)body.data, "", (const char *)text.data);
+    buf_free(&body);
+    buf_free(&text);
+}
+
 static bool name_of(void *calls, struct slice user, struct buf *name)
 {
     ++*(int *)calls;
