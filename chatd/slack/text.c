@@ -191,22 +191,35 @@ static size_t find_closer(struct slice text, size_t i, const char pair[2], const
     return 0;
 }
 
+/* An odd number means that code starts here and ends later. */
+static bool has_odd_backticks(struct slice text)
+{
+    bool odd = false;
+    for (size_t i = 0; i < text.len; i++)
+        odd ^= byte_at(text, i) == '`';
+    return odd;
+}
+
 /* [label](url) is not mrkdwn, but tools that were written for Mattermost send it. */
 static size_t scan_markdown_link(struct scanner *s, size_t i)
 {
-    size_t middle = find_closer(s->text, i, "[]", "\n<`");
+    size_t middle = find_closer(s->text, i, "[]", "\n");
     if (middle == 0 || byte_at(s->text, middle + 1) != '(') return i;
-    if (!is_linkable(slice_from(s->text, middle + 2))) return i;
-    size_t end = find_closer(s->text, middle + 1, "()", " \n<");
-    if (end == 0) return i;
-    put_link(s, slice_range(s->text, middle + 2, end), slice_range(s->text, i + 1, middle));
-    return end + 1;
+    struct slice label = slice_range(s->text, i + 1, middle);
+    bool angled = byte_at(s->text, middle + 2) == '<';
+    size_t url = middle + 2 + angled;
+    if (!is_linkable(slice_from(s->text, url)) || has_odd_backticks(label)) return i;
+    size_t end =
+        angled ? find_any(s->text, url, "<>|\n") : find_closer(s->text, middle + 1, "()", " \n<");
+    if (end == 0 || (angled && !slice_starts(slice_from(s->text, end), ">)"))) return i;
+    put_link(s, slice_range(s->text, url, end), label);
+    return end + 1 + angled;
 }
 
 /* ---- styles, code and quotes ---- */
 
 /* A delimiter is appended as text, and hidden when its closer is found. Markdown's **bold** and
- * ~~strike~~ count too. Paths such as logs/_old_/ and the shrug's \_ open nothing. */
+ * ~~strike~~ count too. Paths such as logs/_old_/, count(*) and the shrug's \_ open nothing. */
 static size_t scan_delimiter(struct scanner *s, size_t i)
 {
     static const size_t RUN_MAX[] = {3, 1, 2};
@@ -223,7 +236,7 @@ static size_t scan_delimiter(struct scanner *s, size_t i)
     bool stored = !doc_is_full(doc);
     put(s, i, i + bytes);
     if (stored && bytes <= RUN_MAX[k] && before != CHAR_WORD && after != CHAR_SPACE &&
-        !is_one_of(byte_at(s->text, i - 1), "/\\=")) {
+        !is_one_of(byte_at(s->text, i - 1), "/\\=") && byte_at(s->text, i + bytes) != ')') {
         s->openers[k].at = doc->text.len - bytes;
         s->openers[k].bytes = bytes;
     }

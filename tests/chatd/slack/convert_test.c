@@ -53,6 +53,7 @@ Test(convert, text_that_only_resembles_markup_is_unchanged)
 {
     expect_text("free < 10% | load > 8", NULL);
     expect_text("rm *.log *.tmp; snake_case_name; __init__; ~/a ~/b; a[0](x); it`s", NULL);
+    expect_text("count(*), sum(*)", "count(" ESCAPE "*), sum(*)");
     expect_text("10:100:1 std::thread::id <std::vector> <!-- a --> @channel", NULL);
     expect_text(">= 5 https://a.example/_b_/:100:?c=1&d", NULL);
 }
@@ -93,6 +94,9 @@ Test(convert, terminal_colors_are_removed_and_mrkdwn_can_be_turned_off)
 Test(convert, markdown_from_tools_for_mattermost_keeps_its_meaning)
 {
     expect_text("**a** ~~b~~ [c [1]](https://d.example/e)", NULL);
+    expect_text("[`1a2b3c`](https://d.example) [f<T>](https://d.example)", NULL);
+    expect_text("[a](<https://d.example/b c>)", "[a](https://d.example/b%20c)");
+    expect_text("[ `a](https://d.example)`", NULL);
 }
 
 Test(convert, rich_text_has_styles_lists_quotes_and_code)
@@ -185,9 +189,11 @@ static double seconds_for(const char *piece, size_t bytes)
 Test(convert, time_is_linear_on_hostile_input)
 {
     static const char *const PIECES[] = {
-        " *a", "_a ",          "<",        "<a:b|", "<@a|",  "`",      "`` `",        "[",
-        "[[]", "[a](http://b", ":a",       "@a.",   "www.(", "&a",     "\033]",       "\033[1",
-        "1",   "](",           "*_~a~_* ", ">\n",   "- a\n", "\u200d", "<http://a>.", "http://a,",
+        " *a",    "_a ",           "<",      "<a:b|",       "<@a|",
+        "`",      "`` `",          "[",      "[[]",         "[a](http://b",
+        ":a",     "@a.",           "www.(",  "&a",          "\033]",
+        "\033[1", "[a](<http://b", "1",      "](",          "*_~a~_* ",
+        ">\n",    "- a\n",         "\u200d", "<http://a>.", "http://a,",
     };
     size_t bytes = getenv("PARLEY_SEED") != NULL ? 1024 * 1024 : 32 * 1024;
     for (size_t i = 0; i < ARRAY_COUNT(PIECES); i++)
