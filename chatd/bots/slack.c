@@ -51,9 +51,12 @@ static bool resolve(void *arg, const struct slack_mention *mention, struct buf *
 
 static struct slack_message convert(const json_t *tree, bool incomplete, struct resolver *resolver)
 {
+    const json_t *link_names = json_object_get(tree, "link_names");
+    bool typed_names_off = json_is_false(link_names) ||
+                           (json_is_number(link_names) && json_number_value(link_names) == 0);
     struct slack_options options = {.resolve = resolve,
                                     .arg = resolver,
-                                    .bare_mentions = true,
+                                    .bare_mentions = !typed_names_off,
                                     .incomplete = incomplete,
                                     .bytes_max = SLACK_TEXT_BYTES_MAX};
     struct slack_message message = {

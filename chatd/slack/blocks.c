@@ -21,6 +21,7 @@ void value_put(struct converter *c, const json_t *value, unsigned syntax)
 {
     char number[32];
     if (has_type(value, "mrkdwn")) syntax = TEXT_MRKDWN;
+    if (json_is_true(json_object_get(value, "verbatim"))) syntax &= ~(unsigned)TEXT_NAMES;
     if (has_type(value, "raw_text") || has_type(value, "raw_number")) syntax = 0;
     if (has_type(value, "plain_text"))
         syntax = json_is_false(json_object_get(value, "emoji")) ? TEXT_ENTITIES : TEXT_PLAIN;

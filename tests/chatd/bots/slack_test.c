@@ -235,3 +235,20 @@ Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
     free(mentions);
     slack_free(&message);
 }
+
+/* A sender turns these off for text that strangers wrote, such as the title of an issue. */
+Test(slack, a_sender_can_keep_typed_names_from_being_mentions)
+{
+    static const char *const BODIES[] = {
+        "{'link_names':false,'text':'@channel <!here>'}",
+        "{'link_names':0,'text':'<!here>','attachments':[{'text':'@all'}]}",
+        "{'blocks':[{'text':{'type':'mrkdwn','verbatim':true,'text':'@everyone <!here>'}}]}"};
+    for (size_t i = 0; i < ARRAY_COUNT(BODIES); i++) {
+        struct slack_message message;
+        cr_assert_eq(slack_read(slice_str(BODIES[i]), &message), 0);
+        char *mentions = json_dumps(message.mentions, JSON_COMPACT);
+        cr_expect_str_eq(mentions, "[\"@here\"]", "%s", BODIES[i]);
+        free(mentions);
+        slack_free(&message);
+    }
+}
