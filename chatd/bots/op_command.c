@@ -162,7 +162,8 @@ static int call_server(struct rpc *rpc, const struct slash *command, struct app_
     struct slice body = buf_bytes(&request.answer);
     answer->bot = command->bot;
     answer->mentions = is_slack_key(command->key);
-    if (app_reply_read(rpc->task, body, answer) == ERR_CORRUPT) slack_plain(body, answer->message);
+    if (app_reply_read(rpc->task, body, answer) == ERR_CORRUPT)
+        slack_plain(body, !is_slack_key(command->key), answer->message);
     return 0;
 }
 

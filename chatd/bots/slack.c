@@ -90,13 +90,18 @@ int slack_read(struct slice body, struct slack_message *out)
     return slack_read_with(body, NULL, NULL, out);
 }
 
-void slack_plain(struct slice text, struct slack_message *out)
+void slack_plain(struct slice text, bool markdown, struct slack_message *out)
 {
     struct buf utf8 = {0};
     payload_text(text, &utf8);
-    json_t *tree = json_pack("{s:s%}", "text", utf8.len > 0 ? (char *)utf8.data : "", utf8.len);
-    *out = convert(tree, false, &(struct resolver){0});
-    json_decref(tree);
+    if (markdown) {
+        *out = (struct slack_message){.all = false};
+        markdown_convert(buf_bytes(&utf8), SLACK_TEXT_BYTES_MAX, &out->text);
+    } else {
+        json_t *tree = json_pack("{s:s%}", "text", utf8.len > 0 ? (char *)utf8.data : "", utf8.len);
+        *out = convert(tree, false, &(struct resolver){0});
+        json_decref(tree);
+    }
     buf_free(&utf8);
 }
 

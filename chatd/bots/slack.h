@@ -34,8 +34,8 @@ typedef bool (*slack_name_fn)(void *arg, struct slice user, struct buf *name);
 MUST_CHECK int slack_read_with(struct slice body, slack_name_fn name_of, void *arg,
                                struct slack_message *out);
 
-/* Read a body that is just mrkdwn. The message may be empty. */
-void slack_plain(struct slice text, struct slack_message *out);
+/* Read a body that is just text: our Markdown, or else mrkdwn. The message may be empty. */
+void slack_plain(struct slice text, bool markdown, struct slack_message *out);
 
 void slack_free(void *message); /* Frees what a struct slack_message holds. */
 

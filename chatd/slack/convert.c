@@ -39,6 +39,14 @@ void mattermost_convert(const struct slack_options *options, const json_t *post,
     finish(&c, out);
 }
 
+void markdown_convert(struct slice text, size_t bytes_max, struct buf *out)
+{
+    const struct slack_options options = {.bytes_max = bytes_max};
+    struct converter c = converter_of(&options, TEXT_MARKDOWN);
+    text_put(&c, text, TEXT_ENTITIES | TEXT_RAW, 0);
+    finish(&c, out);
+}
+
 void slack_name(struct slice name, size_t bytes_max, struct buf *out)
 {
     struct converter c = {.options = &(struct slack_options){0}, .doc.one_line = true};

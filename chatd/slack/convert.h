@@ -49,6 +49,9 @@ void slack_convert(const struct slack_options *options, const json_t *message, s
  * only their mentions and emoji names change. */
 void mattermost_convert(const struct slack_options *options, const json_t *post, struct buf *out);
 
+/* Append text that is our Markdown already. Only Slack's entities and terminal codes change. */
+void markdown_convert(struct slice text, size_t bytes_max, struct buf *out);
+
 /* Append a display name as plain text on one line, shortened to bytes_max. */
 void slack_name(struct slice name, size_t bytes_max, struct buf *out);
 

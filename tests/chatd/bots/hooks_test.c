@@ -394,6 +394,10 @@ Test(hooks, a_command_is_asked_of_its_server)
     cr_expect_not_null(strstr(receiver.body, "\"text\":\"web\""), "%s", receiver.body);
     receiver_answer(&receiver, 200, "{\"text\":\"*soon* <!here>\"}");
     expect_said(4, "**soon** @here");
+    ask_command(10, "deploy");
+    receiver_take(&receiver);
+    receiver_answer(&receiver, 200, "*a* :x: &amp; /*/b/*\n```sh\nc\a\n```\n");
+    expect_said(10, "*a* :x: & /*/b/*\n```sh\nc\n```");
     ask_command(5, "deploy");
     receiver_take(&receiver);
     receiver_answer(&receiver, 200, "{\"response_type\":\"in_channel\",\"text\":\"web is out\"}");
