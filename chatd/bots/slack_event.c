@@ -5,6 +5,7 @@
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "chatd/slack/document.h"
 #include "log/base/bytes.h"
 
 /* Slack's form of a mention can be 33 times as long as ours, so later ones stay as typed. */
@@ -117,6 +118,8 @@ static void write_text(struct slice text, const struct aliases *aliases, struct 
             buf_printf(out, "<@%.*s>", (int)alias->user.len, (const char *)alias->user.data);
             at += alias->text.len;
             mentions_count++;
+        } else if (slice_starts(slice_from(text, at), MARKDOWN_ESCAPE)) {
+            at += strlen(MARKDOWN_ESCAPE) - 1; /* It would keep an app's patterns from matching. */
         } else if (c == '&' || c == '<' || c == '>') {
             buf_str(out, c == '&' ? "&amp;" : c == '<' ? "&lt;" : "&gt;");
         } else {

@@ -64,7 +64,8 @@ function addressAt(text, at) {
 const TAGS = { strong: 'b', em: 'i', s: 's', a: 'a' };
 const MARKS = ['backticks', 'emphasis', 'strikethrough', 'link', 'balance_pairs', 'fragments_join'];
 const SPECIAL = /[*_~`[\]\u2060]|https?:\/\/|www\./gi; // What may begin a mark, or end one.
-const ESCAPE = /^\u2060[*_~`[\]>+\d\u2022-]/;
+const ESCAPES = /\u2060(?=[*_~`[\]>+\d\u2022-])/g;
+const FENCE_ESCAPE = /^\u2060(?=\s*```)/; // The only escape that a code block needs.
 
 const markdown = new MarkdownIt('zero').enable(MARKS);
 markdown.validateLink = (url) => /^(https?|mailto):/i.test(url);
@@ -89,7 +90,7 @@ markdown.inline.State = class extends markdown.inline.State {
 function textRule(state, silent) {
     const { src, pos, posMax } = state;
     if ('*_~`[]'.includes(src[pos])) return false;
-    if (ESCAPE.test(src.slice(pos, pos + 2))) {
+    if (src.slice(pos, pos + 2).search(ESCAPES) === 0) {
         if (!silent) state.pending += src[pos + 1];
         state.pos += 2;
         return true;
@@ -147,6 +148,9 @@ export function read(text) {
     return blocks(text.split('\n'), 0);
 }
 
+/** The text without its invisible escapes, for pasting elsewhere. @param {string} text */
+export const unescaped = (text) => text.replace(ESCAPES, '');
+
 /** @param {Piece} piece @returns {string} */
 function wordsOf(piece) {
     if (typeof piece === 'string') return piece;
@@ -202,10 +206,8 @@ function blockAt(lines, at, { depth, fenced }) {
     };
     if (at < fenced && FENCE.test(lines[at])) {
         const end = endOf((line) => !FENCE_END.test(line));
-        return {
-            mark: { tag: 'pre', pieces: [lines.slice(at + 1, end).join('\n')] },
-            next: end + 1,
-        };
+        const code = lines.slice(at + 1, end).map((line) => line.replace(FENCE_ESCAPE, ''));
+        return { mark: { tag: 'pre', pieces: [code.join('\n')] }, next: end + 1 };
     }
     if (depth === DEPTH_MAX) return null;
     if (QUOTE.test(lines[at])) {

@@ -3,6 +3,7 @@
 import { linkTo } from '../../js/base/ids.js';
 import { copyText } from '../composer/text_editing.js';
 import { t } from '../i18n/i18n.js';
+import { unescaped } from '../markdown/markdown.js';
 import { toast } from '../ui/dialogs.js';
 import { showMenu } from '../ui/menu.js';
 import { forwardDialog } from './forward.js';
@@ -12,7 +13,7 @@ import { reportDialog } from './report.js';
 
 /** Copy a text, or show it where the browser does not let us. @param {string} text */
 export function copySaid(text) {
-    toast(copyText(text) ? t('Copied') : text);
+    toast(copyText(unescaped(text)) ? t('Copied') : text);
 }
 
 /**

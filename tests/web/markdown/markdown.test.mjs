@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { read, unmarked } from '../../../chatd/web/markdown/markdown.js';
+import { read, unescaped, unmarked } from '../../../chatd/web/markdown/markdown.js';
 
 /* Pieces as text: <b>bold</b>. */
 const show = (pieces) =>
@@ -35,11 +35,15 @@ const MARKED = {
         '<a http://www.a.b>www.a.b</a>',
     ],
     'a word joiner escapes a mark': ['\u2060> \u2060*a* \u2060`b`', '> *a* `b`'],
+    'or a fence in code': ['```\n\u2060 ```\n\u2060a\n```', '<pre> ```\n\u2060a</pre>'],
     'a link with a text': ['[a *b*](https://c.d)', '<a https://c.d>a <i>b</i></a>'],
 };
 
 for (const [name, [text, expected]] of Object.entries(MARKED))
     test(name, () => assert.equal(show(read(text)), expected));
+
+test('copied text has no escapes, which would break a pasted command', () =>
+    assert.equal(unescaped('\u2060+ ls /\u2060*/log/* a\u2060b'), '+ ls /*/log/* a\u2060b'));
 
 test('what uses no marks looks as it was typed', () => {
     for (const text of [

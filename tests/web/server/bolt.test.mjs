@@ -224,8 +224,8 @@ test('messages, mentions, edits and deletions arrive as events, in each group', 
 
     const change = (k, re, b) => bob.ask('send', { c: ops, key: k, k, re, b });
     await change('react', root.s, { e: '👍' });
-    const reply = await bob.say(ops, 'one', { th: root.s });
-    const replied = await first(events, ({ text }) => text === 'one');
+    const reply = await bob.say(ops, '\u2060*one*', { th: root.s });
+    const replied = await first(events, ({ text }) => text === '*one*');
     assert.equal(replied.thread_ts, message.ts);
     await change('edit', reply.s, { text: 'two' });
     const { message: edited } = await first(events, ({ subtype }) => subtype === 'message_changed');
