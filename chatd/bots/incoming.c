@@ -20,7 +20,6 @@
 enum {
     ATTEMPTS_MAX = 3, /* Each may take 10 s, and tools wait 30 s at most. */
     RETRY_MS = 250,
-    CONVERT_NS = 60, /* Per byte of the body. */
 };
 
 static void put_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,
@@ -171,7 +170,7 @@ static int route_hook(struct rpc *rpc)
         finish(hook, 404, "no_service");
         return 0;
     }
-    budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * CONVERT_NS);
+    budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
     int err = slack_read(rpc->http->body, &hook->message);
     if (err != 0)
         finish(hook, 400, err == ERR_NOT_FOUND ? "no_text" : "invalid_payload");

@@ -157,6 +157,7 @@ static int respond(struct rpc *rpc)
     if (url.uses_count == USES_MAX) return ERR_TOO_BIG;
     struct app_reply reply = {
         .bot = url.invocation.bot, .chat = url.invocation.chat, .mentions = true};
+    budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
     if (app_reply_read(rpc->task, rpc->http->body, &reply) != 0) return ERR_CORRUPT;
     err = check_command(rpc, &url.invocation);
     if (err == 0) err = check_user(rpc, &url.invocation);

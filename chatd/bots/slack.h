@@ -14,6 +14,7 @@
 enum {
     SLACK_TEXT_BYTES_MAX = 16000, /* Escaping for JSON may double it, in a body of 32 KiB. */
     SLACK_NAME_BYTES_MAX = 64,
+    SLACK_READ_NS = 60, /* What a route charges for each byte of a body that it reads. */
 };
 
 struct slack_message {

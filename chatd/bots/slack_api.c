@@ -3,10 +3,9 @@
  *
  * The caller is a bot with its token. As at Slack, an error has the status 200 unless the request
  * should be repeated, because Slack's libraries retry on any other status. Tests: web_bolt_test. */
-#include <stdlib.h>
-
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
+#include "chatd/bots/payload.h"
 #include "chatd/bots/slack_event.h"
 #include "chatd/net/http_head.h"
 #include "chatd/proto/json.h"
@@ -27,38 +26,57 @@ static int refuse(struct rpc *rpc, const char *error)
     return respond(rpc, 200, 0, error);
 }
 
-/* In a form, the arguments that are not strings are JSON text. NULL: the form is malformed. */
-static json_t *parse_form(struct task *task, struct slice form)
+/* The arguments of a request, in the task's memory. */
+struct api_args {
+    struct slice json; /* All of them. */
+    struct slice token, channel, thread_ts;
+};
+
+/* In a form, the arguments that are not strings are JSON text. Empty: the form is malformed. */
+static struct slice form_to_json(struct task *task, struct slice form)
 {
-    struct buf *name = task_buf(task), *value = task_buf(task);
-    json_t *args = json_object();
+    struct buf *name = task_buf(task), *value = task_buf(task), *json = task_buf(task);
+    out_object(json);
     for (; http_query_next(&form, name, value); name->len = value->len = 0) {
-        struct slice key = buf_bytes(name);
-        const char *text = value->len > 0 ? (const char *)value->data : "";
-        bool nested =
-            slice_is(key, "blocks") || slice_is(key, "attachments") || slice_is(key, "mrkdwn");
-        if (key.len > 0)
-            (void)json_object_setn_new(args, key.data, key.len,
-                                       nested ? json_loadb(text, value->len, JSON_DECODE_ANY, NULL)
-                                              : json_stringn(text, value->len));
+        struct slice key = buf_bytes(name), text = buf_bytes(value);
+        bool flag = slice_is(key, "mrkdwn") || slice_is(key, "link_names");
+        if (key.len == 0 || text.len == 0) continue;
+        out_name(json, key);
+        if (flag)
+            out_raw(json,
+                    slice_str(slice_is_nocase(text, "false") || slice_is(text, "0") ? "false"
+                                                                                    : "true"));
+        else if (slice_is(key, "blocks") || slice_is(key, "attachments"))
+            out_raw(json, text);
+        else
+            out_string(json, text);
     }
-    if (form.len == 0) return args;
-    json_decref(args);
-    return NULL;
+    out_object_end(json);
+    return form.len == 0 ? buf_bytes(json) : slice_str("");
 }
 
-static int post_message(struct rpc *rpc, struct slice bot, const json_t *args)
+/* The caller is not authenticated yet, so the tree is bounded, and is freed before the task waits.
+ */
+static bool read_args(struct task *task, struct api_args *args)
 {
-    struct slice thread_ts = json_member_slice(args, "thread_ts");
-    struct app_reply reply = {.bot = bot,
-                              .chat = json_member_slice(args, "channel"),
-                              .thread = slack_ts_seq(thread_ts),
-                              .mentions = true};
+    bool incomplete;
+    json_t *tree = payload_parse(args->json, &incomplete);
+    if (tree == NULL) return false;
+    args->token = task_copy(task, json_member_slice(tree, "token"));
+    args->channel = task_copy(task, json_member_slice(tree, "channel"));
+    args->thread_ts = task_copy(task, json_member_slice(tree, "thread_ts"));
+    json_decref(tree);
+    return true;
+}
+
+static int post_message(struct rpc *rpc, struct slice bot, const struct api_args *args)
+{
+    struct slice thread_ts = args->thread_ts;
+    struct app_reply reply = {
+        .bot = bot, .chat = args->channel, .thread = slack_ts_seq(thread_ts), .mentions = true};
     if (chat_parse(reply.chat, NULL, NULL) == CHAT_INVALID) return refuse(rpc, "channel_not_found");
     if (thread_ts.len > 0 && reply.thread == 0) return refuse(rpc, "invalid_thread_ts");
-    char *body = json_dumps(args, JSON_COMPACT);
-    task_defer(rpc->task, free, body);
-    if (app_reply_read(rpc->task, slice_str(body), &reply) != 0) return refuse(rpc, "no_text");
+    if (app_reply_read(rpc->task, args->json, &reply) != 0) return refuse(rpc, "no_text");
 
     struct reply sent = app_reply_post(rpc, &reply);
     struct slice seq = {"", 0}, time = {"", 0};
@@ -99,11 +117,11 @@ static int authenticate(struct rpc *rpc, struct slice token, struct slice *bot)
     return permit_await(rpc->task, &permit, rpc->worker, *bot);
 }
 
-static int serve(struct rpc *rpc, const json_t *args)
+static int serve(struct rpc *rpc, const struct api_args *args)
 {
     static const char BEARER[] = "bearer ";
     const char *method = request_path(rpc->request) + strlen(SLACK_API_PATH);
-    struct slice token = json_member_slice(args, "token"), bot;
+    struct slice token = args->token, bot;
     struct fault fault = {0};
     if (slice_starts_nocase(rpc->http->authorization, BEARER))
         token = slice_from(rpc->http->authorization, strlen(BEARER));
@@ -122,12 +140,10 @@ static int route_api(struct rpc *rpc)
     struct slice body = rpc->http->body;
     bool is_json = slice_starts_nocase(http_head_field(rpc->http->head, HTTP_CONTENT_TYPE),
                                        "application/json");
-    json_t *args = is_json && body.len > 0 ? json_loadb(body.data, body.len, 0, NULL)
-                                           : parse_form(rpc->task, body);
-    int err = json_is_object(args) ? serve(rpc, args)
-                                   : refuse(rpc, is_json ? "invalid_json" : "invalid_form_data");
-    json_decref(args);
-    return err;
+    struct api_args args = {.json = is_json && body.len > 0 ? body : form_to_json(rpc->task, body)};
+    budget_charge(budgets_payer(&rpc->worker->budgets), body.len * SLACK_READ_NS);
+    if (read_args(rpc->task, &args)) return serve(rpc, &args);
+    return refuse(rpc, is_json ? "invalid_json" : "invalid_form_data");
 }
 
 const struct op_row SLACK_API_ROUTES[] = {

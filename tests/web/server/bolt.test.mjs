@@ -252,6 +252,13 @@ test('the Web API names what it does not do, and ends with the bot', async () =>
         post({ token: `${settings.SLACK_BOT_TOKEN.slice(0, -4)}AAAA` }),
         /invalid_auth/,
     );
+    await post({ text: 'huge', attachments: Array(40000).fill({}) }); // Too many values to keep.
+    await posted(ops, 'huge\n… (message truncated)');
+    const unread = `{"token":"x","a":[${'{},'.repeat(40000)}never parsed]}`;
+    const headers = { 'Content-Type': 'application/json' };
+    const url = `${settings.SLACK_API_URL}auth.test`;
+    const reply = await fetch(url, { method: 'POST', headers, body: unread });
+    assert.equal((await reply.json()).error, 'invalid_auth');
     const respond = await respondLater(ops);
     await site.parley('bot', 'remove', 'deploy');
     await assert.rejects(post(), /invalid_auth/);
