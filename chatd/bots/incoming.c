@@ -8,6 +8,7 @@
  * the expense of that address, so a request that waits holds a short message instead of 1 MiB. */
 #include "chatd/bots/incoming.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "chatd/bots/bot.h"
@@ -20,6 +21,7 @@
 enum {
     ATTEMPTS_MAX = 3, /* Each may take 10 s, and tools wait 30 s at most. */
     RETRY_MS = 250,
+    SHORT_WAIT_MS = 5000, /* The transport's own Retry-After covers this. */
 };
 
 static void put_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,
@@ -76,6 +78,15 @@ static void finish(struct hook_request *hook, int status, const char *text)
     free(hook);
 }
 
+/* The wait can be long in slow mode, or after the daily limit. */
+static void finish_limited(struct hook_request *hook, uint32_t after_ms)
+{
+    char seconds[16];
+    snprintf(seconds, sizeof(seconds), "%u", after_ms / 1000 + 1);
+    if (after_ms > SHORT_WAIT_MS) request_field(hook->request, "retry-after", slice_str(seconds));
+    finish(hook, hook->limited_status, "rate_limited");
+}
+
 static void send_attempt(struct env_timer *timer)
 {
     struct hook_request *hook = CONTAINER_OF(timer, struct hook_request, retry);
@@ -100,7 +111,7 @@ static void send_done(struct errand *errand, const struct reply *reply)
     else if (reply->status == 409)
         finish(hook, 409, "idempotency_key_reused");
     else if (reply->status == 429)
-        finish(hook, hook->limited_status, "rate_limited");
+        finish_limited(hook, reply->after_ms);
     else
         finish(hook, 503, "try_again");
 }
@@ -118,7 +129,7 @@ static void lookup_done(struct client_query *lookup, int err)
                !slice_is(hash, hook->hash)) {
         finish(hook, 404, "no_service");
     } else if (!rate_hook(hook->worker, slice_str(hook->bot), &fault)) {
-        finish(hook, hook->limited_status, "rate_limited");
+        finish_limited(hook, fault.after_ms);
     } else {
         out_object(&hook->fields);
         put_send_fields(&hook->fields, chat, hook->key, buf_bytes(&hook->message.text),

@@ -90,7 +90,9 @@ void answer_head(struct http *http, int code, const char *type, const char *etag
     /* JSON says it of an operation, which takes the method that all of them take. */
     bool operation = code == 405 && type != NULL && strcmp(type, TYPE_JSON) == 0;
     buf_str(out, operation ? "allow: POST\r\n" : status->more);
-    if (retry_ms == 0 && (code == 429 || code == 503)) retry_ms = RETRY_MS;
+    bool has_retry = http->fields.len > 0 &&
+                     memmem(http->fields.data, http->fields.len, "retry-after:", 12) != NULL;
+    if (retry_ms == 0 && !has_retry && (code == 429 || code == 503)) retry_ms = RETRY_MS;
     if (retry_ms > 0) buf_printf(out, "retry-after: %u\r\n", (retry_ms + 999) / 1000);
     if (etag != NULL) buf_printf(out, "etag: %s\r\n", etag);
     buf_put(out, http->fields.data, http->fields.len);

@@ -67,6 +67,16 @@ class Curl(unittest.TestCase):
         self.assertEqual((first, first["as"]), (second, "n" * 64))
         self.assertTrue(first["text"].endswith('\n"quoted"' + TRUNCATED))
 
+    def test_slow_mode_says_how_long_to_wait_and_spares_an_admin(self):
+        hook = Webhook("slow")
+        ALICE.do("chat.set", c=hook.chat, settings={"pace": 3600})
+        post = "curl URL -d '{\"text\":\"a\"}' -w ' %header{retry-after}'"
+        self.assertEqual(hook.shell(post), "ok ")
+        # Each worker of the front-end may let one message through.
+        self.assertRegex(until(lambda: hook.shell(post).removeprefix("ok ")), r"^rate_limited 3\d{3}$")
+        ALICE.do("chat.role", c=hook.chat, users=[hook.messages()[0]["u"]], role="admin")
+        self.assertEqual(until(lambda: hook.shell(post) == "ok "), True)
+
     def test_mentions_notify_only_if_the_webhook_may_mention(self):
         quiet, allowed = Webhook("quiet"), Webhook("allowed", "--mentions")
         # Above 100 members, ordinary members may not mention everyone.
