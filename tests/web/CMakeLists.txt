@@ -49,7 +49,7 @@ set_tests_properties(web_logic_test PROPERTIES FIXTURES_REQUIRED web_browser)
 add_test(NAME web_lint_test
   COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/eslint/bin/eslint.js
     --cache --cache-strategy content --cache-location ${CMAKE_CURRENT_BINARY_DIR}/eslint.cache
-    --config tests/web/eslint.config.mjs admin chatd tests
+    --no-error-on-unmatched-pattern --config tests/web/eslint.config.mjs admin chatd tests
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 add_test(NAME web_format_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.bin/prettier --check
