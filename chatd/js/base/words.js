@@ -16,7 +16,7 @@ const LETTERS = {
 const OTHERS = new RegExp(`[${Object.keys(LETTERS).join('')}]`, 'g');
 const INVISIBLE = /\p{Default_Ignorable_Code_Point}|\u0640/gu; // And the tatweel.
 // Accents, Hebrew points and Arabic vowels.
-const MARKS = /(?=\p{M})[\u0300-\u036f\u0591-\u06ed\u1ab0-\u1aff\u1dc0-\u1dff\ufe20-\ufe2f]/gu;
+const MARKS = /(?=\p{M})[\u0300-\u036f\u0591-\u06ed\u1dc0-\u1dff\ufe20-\ufe2f\u1ab0-\u1aff]/gu;
 const DIGIT = /\p{Nd}/u;
 const OTHER_DIGITS = /(?!\d)\p{Nd}/gu;
 
