@@ -43,6 +43,13 @@ static bool spellings_of(struct slice typed, struct spellings *out)
            mail_encode_address(out->unicode, out->ascii) && strcmp(out->unicode, out->ascii) != 0;
 }
 
+/* Case folding would turn a domain with a sharp s or a final sigma into another owner's domain. */
+static bool survives_folding(const struct spellings *address)
+{
+    const char *domain = strchr(address->unicode, '@');
+    return strstr(domain, "\u00df") == NULL && strstr(domain, "\u03c2") == NULL;
+}
+
 /* Version 0.2 stored each spelling as a login of its own, so two users may have the same address.
  * The spelling that was typed is tried first, which lets both log in. */
 int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_BYTES],
@@ -50,7 +57,7 @@ int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_B
 {
     struct spellings other;
     if (!login_typed(typed, out, stream)) return ERR_NOT_FOUND;
-    if (!spellings_of(text_trim(typed), &other)) return 0;
+    if (!spellings_of(text_trim(typed), &other) || !survives_folding(&other)) return 0;
     struct slice all[] = {typed, slice_str(other.unicode), slice_str(other.ascii)}, user;
     for (size_t i = 0; i < ARRAY_COUNT(all); i++) {
         CHECK(login_typed(all[i], out, stream));

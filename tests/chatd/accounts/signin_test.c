@@ -262,6 +262,9 @@ Test(signin, an_international_domain_is_one_login_in_both_spellings)
     cr_expect_eq(join(&b, code, THAI THAI THAI, AS("info@пример.рф")), 200);
     cr_expect_eq(login(&b, 2, "Info@XN--e1afmkfd.xn--p1ai", "correct horse"), 200);
     cr_expect_eq(join(&b, code, "Eve", AS("info@xn--e1afmkfd.рф")), 409);
+    /* The second domain is straße.example, which has another owner. */
+    cr_expect_eq(join(&b, code, "Sam", AS("info@strasse.example")), 200);
+    cr_expect_eq(login(&b, 2, "info@xn--strae-oqa.example", "correct horse"), 401);
     cr_expect_eq(join(&b, code, "Eve", AS("info@ex\u0430mple.org")), 422, "a Cyrillic a");
     cr_expect_eq(join(&b, code, "Eve", AS("inf\u043e@example.org")), 422, "a Cyrillic o");
     free(code);
