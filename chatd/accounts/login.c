@@ -5,6 +5,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/mail/mail.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 enum {
     ATTEMPTS_MAX = 4, /* Each fails only if another user claims the same login at that moment. */

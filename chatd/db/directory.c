@@ -11,6 +11,7 @@
 
 #include "chatd/db/rows.h"
 #include "chatd/proto/out.h"
+#include "log/base/level.h"
 #include "raft/client/client.h"
 
 enum {

@@ -28,8 +28,6 @@
 
 struct client;
 
-enum { LEVEL_NORMALIZED = 7 }; /* The cluster level for normalized words and login names. */
-
 /* Make it say of a group or a user what their stream says now. done runs once, on a later turn: 0,
  * or what passes. subject: that stream; copied. */
 void directory_update(struct client *client, struct slice subject, void (*done)(void *arg, int err),

@@ -3,6 +3,7 @@
 
 #include "chatd/db/db.h"
 #include "chatd/db/directory.h"
+#include "log/base/level.h"
 
 enum {
     PAGE_ENTRIES = 1000,

@@ -34,6 +34,7 @@ enum {
     LEVEL_LONG_PASSKEYS = 7, /* RSA passkeys may exceed 2048 bits (chatd/accounts/cose.h). */
     LEVEL_SLACK_APPS = 7,    /* Webhooks and commands in Slack's format (chatd/bots/). */
     LEVEL_REPLY_DELS = 7,    /* The deletion of a reply names its thread. */
+    LEVEL_NORMALIZED = 7,    /* Normalized directory keys and logins (chatd/db/directory.h). */
     LEVEL_MAX = 7,           /* Of this build. */
 };
 
