@@ -95,6 +95,7 @@ foreach(file auth/oidc notifications/push notifications/push_apps notifications/
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} sanitized)
 endforeach()
+parley_needs(web_bolt_test build:chatd)
 web_test(web_tus_test files/tus sanitized)
 web_test(doctor_test doctor/doctor sanitized)
 web_test(doctor_soak doctor/doctor sanitized)

@@ -16,7 +16,7 @@ import { freePort, releasePort } from './ports.mjs';
 const PATIENCE_MS = 90000;
 
 export const run = promisify(execFile);
-export const program = (name) => path.join(path.dirname(PARLEY), name);
+export const program = (name) => path.resolve(path.dirname(PARLEY), name);
 
 /* What check gives, once that is not false; an exception counts as false. */
 export async function eventually(what, check) {
@@ -80,8 +80,8 @@ export class Site {
         ];
     }
 
-    async startFront(j, options, env) {
-        this.spawn(`chatd-${j}`, 'chatd', [...this.frontOptions(j), ...options], env);
+    async startFront(j, options, env, chatd = 'chatd') {
+        this.spawn(`chatd-${j}`, chatd, [...this.frontOptions(j), ...options], env);
         await eventually('a front-end', async () => (await fetch(`${this.origin(j)}/readyz`)).ok);
     }
 

@@ -8,11 +8,15 @@ import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import http from 'node:http';
 import { after, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 
 import bolt from '@slack/bolt';
 import WebSocket from 'ws';
 
 import { eventually, Site } from '../lib/push_site.mjs';
+
+// ASan does not work with the preloaded libfaketime, so the front-end that needs it is a release build.
+const RELEASE_CHATD = fileURLToPath(new URL('../../../build/chatd', import.meta.url));
 
 let site, server, socket, app, settings, alice, bob, ops, to;
 let failures = 0; // How many of the next requests get a 500 before Bolt sees them.
@@ -193,7 +197,7 @@ test('a response_url expires, and expired ones are removed', async (t) => {
     const [oldest, latest] = [0, -1].map((i) => new URL(commands.at(i).response_url).pathname);
     const post = (j, path) => fetch(site.origin(j) + path, { method: 'POST', body: '{}' }); // This is not a use.
     const clock = { LD_PRELOAD: library, FAKETIME: '+61m', FAKETIME_DONT_FAKE_MONOTONIC: '1' };
-    await site.startFront(3, [], clock);
+    await site.startFront(3, [], clock, RELEASE_CHATD);
     assert.equal(await (await post(3, latest)).text(), 'expired_url');
 
     assert.equal(await (await post(1, oldest)).text(), 'invalid_payload');
