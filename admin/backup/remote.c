@@ -40,7 +40,7 @@ struct remote {
     struct s3 s3;
     size_t root_len; /* Of "s3://BUCKET". */
     struct writing writing;
-    uint64_t expected_bytes; /* Of the next file that is written. */
+    uint64_t expected_bytes; /* The size of the next file to be written. */
     char why[512];
 };
 

@@ -26,7 +26,7 @@ static bool is_half(const struct buf *text, size_t i, const char *digits)
            strchr(digits, at[3] | 32) != NULL;
 }
 
-static void mend(struct buf *text)
+static void repair(struct buf *text)
 {
     for (size_t i = 0; i < text->len; i++) {
         if (text->data[i] != '\\') continue;
@@ -44,7 +44,7 @@ static int object_end(struct json_split *split)
     json_error_t error;
     if (split->memory > JSON_SPLIT_MEMORY_MAX)
         return report(split, split->text_line, "the object is too large");
-    mend(&split->text);
+    repair(&split->text);
     const char *text = (const char *)split->text.data;
     json_t *object = json_loadb(text, split->text.len, 0, &error);
     if (object == NULL && json_error_code(&error) == json_error_numeric_overflow)

@@ -25,7 +25,7 @@ struct json_split {
     void *arg;
 
     /* The rest is private, and starts as zeroes. */
-    struct buf text; /* Of the object, or of the junk between objects, that has begun. */
+    struct buf text; /* The current object so far, or the junk between two objects. */
     size_t memory;   /* An estimate for the object so far. */
     uint64_t newlines, text_line;
     uint64_t indent, text_indent; /* The blanks at the start of the line. */

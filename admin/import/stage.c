@@ -39,7 +39,7 @@ static const char TABLES[] =
     /* Who created or left a chat (owners.c). */
     "CREATE TABLE candidates(chat TEXT, person TEXT, creator INT, left_at INT,"
     "    PRIMARY KEY(chat, person)) WITHOUT ROWID;"
-    /* Who is in the archive, and who of them was erased here (erased.c). */
+    /* The archive's authors, and those of them who were erased here (erased.c). */
     "CREATE TABLE authors(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     "CREATE TABLE erased(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     "CREATE TABLE exports(top TEXT, depth INT, lines TEXT, UNIQUE(top, lines));" /* recognize.c */

@@ -109,7 +109,7 @@ static size_t repair_string(struct slice text, size_t i, struct buf *out)
 static size_t repair(struct slice text, struct buf *out, bool *incomplete)
 {
     size_t i = 0, depth = 0, values = 0;
-    size_t dropped_depth = 0, dropped_at = 0; /* Of the container whose rest is being dropped. */
+    size_t dropped_depth = 0, dropped_at = 0; /* These locate the container being truncated. */
     do {
         char c = byte_at(text, i);
         if (c == '"' || c == '\'') {

@@ -24,7 +24,7 @@ struct response_url {
     struct invocation invocation;
     int64_t until_ms;
     unsigned uses_count;
-    struct slice key; /* Of the attribute, and its version when it was read. */
+    struct slice key; /* The attribute's key, and its version when it was read. */
     uint64_t version;
 };
 

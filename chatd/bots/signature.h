@@ -13,7 +13,7 @@
 enum {
     SIGNED_ID_BYTES_MAX = 64,
     SLACK_KEY_BYTES = SECRET_HMAC_BYTES,
-    /* Of a request in Slack's format, whose escapes can take six bytes for one of a message. */
+    /* In Slack's format, escaping can turn one byte of a message into six. */
     SLACK_REQUEST_BYTES_MAX = 8 * BODY_BYTES_MAX,
 };
 _Static_assert((int)SLACK_KEY_BYTES > (int)SECRET_KEY_BYTES, "version 0.2 must reject the key");

@@ -16,7 +16,7 @@
 
 enum {
     ATTEMPTS_MAX = 10,            /* Each fails only when others write at the same moment. */
-    KEYS_MAX = 2 * WORDS_MAX + 1, /* Of one title. */
+    KEYS_MAX = 2 * WORDS_MAX + 1, /* Per title. */
 };
 
 /* Which keys a subject has. These numbers are on disk: never change them. */

@@ -38,7 +38,7 @@ struct relay {
     bool udp, tls;
     int fd;              /* For UDP; otherwise -1, */
     struct probe stream; /* and this is used. */
-    const char *address; /* Of the server. */
+    const char *address; /* The server's address. */
     struct stun_request request;
     struct stun_response response;
 };

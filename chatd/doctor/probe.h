@@ -19,10 +19,10 @@ struct probe {
     const char *const *headers;         /* "Name: value" each, then NULL. May be NULL. */
     const struct outbound_proxy *proxy; /* NULL: connect directly. */
 
-    int status;                /* Of the first response, which may be a 1xx. */
+    int status;                /* The first response's status, which may be a 1xx. */
     const char *body;          /* Zero-terminated. */
-    const char *local_address; /* Of this end of the connection. */
-    const char *address;       /* Of the other end, */
+    const char *local_address; /* The address of our end of the connection. */
+    const char *address;       /* The server's address, */
     uint16_t port;             /* and its port. */
     char error[PROBE_ERROR_BYTES];
     void *curl; /* Private. */

@@ -23,7 +23,7 @@ enum {
     XOR_RELAYED_ADDRESS = 0x16,
     REQUESTED_TRANSPORT = 0x19,
 
-    TEXT_BYTES_MAX = 763, /* Of a realm or a nonce. */
+    TEXT_BYTES_MAX = 763, /* The longest realm or nonce. */
 };
 
 static const uint8_t COOKIE[] = {0x21, 0x12, 0xa4, 0x42};

@@ -15,7 +15,7 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-enum { GIVEN_BYTES_MAX = 4096 }; /* Of a name or a media type, before it is shortened. */
+enum { GIVEN_BYTES_MAX = 4096 }; /* The longest name or media type before shortening. */
 
 /* A direct chat does not exist before its first message, which may attach a file. */
 static bool is_party(struct slice chat, struct slice user)

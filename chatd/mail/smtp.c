@@ -55,7 +55,7 @@ struct session {
     enum smtp_stage stage;
     curl_off_t deadline_us; /* By libcurl's timer. 0: the next call of progress sets it. */
     bool quitting, authenticated;
-    int code;                  /* Of the complete reply to the last command, or 0. */
+    int code;                  /* The last command's reply code, or 0 until it is complete. */
     char reply[REPLY_BYTES];   /* Its lines, joined. */
     char offered[REPLY_BYTES]; /* The authentication mechanisms. */
 };

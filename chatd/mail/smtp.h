@@ -29,7 +29,7 @@ struct smtp_request {
     /* If mail->to is NULL, the session ends after MAIL FROM, which tests the settings. */
     const struct mail *mail;
     struct oauth_cache *tokens; /* May be NULL. */
-    uint64_t now_ms;            /* Of a monotonic clock, for that cache. */
+    uint64_t now_ms;            /* Monotonic time, for that cache. */
     const atomic_bool *stop;    /* Once it is true, give up within about a second. May be NULL. */
     uint32_t timeout_ms;        /* For each stage. 0: those of the RFC, which are minutes. */
 };

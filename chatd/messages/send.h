@@ -51,7 +51,7 @@ struct send_original {
 
 /* For a reply in a thread. */
 struct send_reply {
-    char author[ID_BYTES_MAX]; /* Of the root; empty if that is gone. */
+    char author[ID_BYTES_MAX]; /* The root's author; empty if the root is gone. */
     uint8_t author_len;
     bool continues; /* The thread has replies, so it goes on even if its root is gone. */
     bool joined;    /* reply_prepare has succeeded. */

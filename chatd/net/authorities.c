@@ -17,7 +17,7 @@
 static struct {
     pthread_mutex_t mutex;
     X509_STORE *store; /* NULL until the first connection. */
-    uint64_t version;  /* Of the files that it was read from. */
+    uint64_t version;  /* The version of the files that it was read from. */
 } shared = {.mutex = PTHREAD_MUTEX_INITIALIZER};
 
 /* A file that cannot be read adds nothing, so the servers that depend on it fail verification. */

@@ -28,7 +28,7 @@ struct http_chunks {
     bool after_cr;
     unsigned digits_count;
     unsigned skipped_bytes;
-    uint64_t left_bytes; /* Of the current chunk. */
+    uint64_t left_bytes; /* Bytes left in the current chunk. */
 };
 
 /* Decode the next len bytes in place: their data is moved to the front, and *data_bytes is its

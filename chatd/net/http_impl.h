@@ -35,7 +35,7 @@ struct http {
     struct slice body;   /* Borrowed of the files in memory, or of copy. */
     struct buf copy;
     size_t sent;
-    uint64_t left; /* Of the request's body, if it has a length: yet to be read. */
+    uint64_t left; /* Unread bytes of the request's body, if it has a length. */
     bool chunked;  /* It is chunked, and its end has not been read. */
     struct http_chunks chunks;
     bool expects; /* The client sends it when it is told to. */

@@ -48,7 +48,7 @@ struct network;
 struct asked {
     bool post;           /* POST, else GET or HEAD, or what files take besides. */
     struct slice query;  /* As sent: see http_query_next. */
-    struct slice body;   /* Of a POST, within the limit of its path. */
+    struct slice body;   /* A POST's body, within the limit of its path. */
     struct slice device; /* Parley-Device. */
     struct slice agent;  /* User-Agent. */
     struct slice authorization, last_event;
@@ -61,7 +61,7 @@ struct asked {
     uint64_t client;              /* The same, but not 0 for 127.0.0.0/8. */
     bool proxied;                 /* It came from a trusted proxy. */
     const struct http_head *head; /* All that was said, for what only files ask. */
-    uint64_t bytes;               /* Of a PATCH, whose body comes by request_receive; */
+    uint64_t bytes;               /* The size of a PATCH's body (see request_receive), */
     bool chunked;                 /* or that body is chunked, and bytes is 0. */
 };
 

@@ -13,7 +13,7 @@ enum { FILE_BYTES_MAX = 64 * 1024 }; /* A few dozen profiles with session tokens
 struct credentials {
     pthread_mutex_t mutex;
     struct access_key key; /* Guarded by mutex, as is version. */
-    uint64_t version;      /* Of the file that key was read from. */
+    uint64_t version;      /* The version of the file that key was read from. */
     char *path;            /* NULL: they never change. */
 };
 

@@ -19,7 +19,7 @@
 
 enum {
     FEW = 2000,        /* Messages that a word may have to be looked up once for all. */
-    PHRASE_TERMS = 16, /* Of a phrase, FTS5 is asked for this many; more would narrow nothing. */
+    PHRASE_TERMS = 16, /* FTS5 gets this many terms of a phrase; more would narrow nothing. */
     BEST_OF = 1000,    /* Hits that are compared for the best. */
     STEPS = 2000,      /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
     LETTERS_LONG = 4,  /* FTS5 has lists of beginnings with so many letters, */

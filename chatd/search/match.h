@@ -10,7 +10,7 @@
 
 enum {
     SIFT_MARKS_MAX = 16,
-    SIFT_EXCERPT_BYTES = 320, /* Of a message, approximately. */
+    SIFT_EXCERPT_BYTES = 320, /* The approximate size of a message's excerpt. */
 };
 
 /* The bytes of a text that match a phrase. */

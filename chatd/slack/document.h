@@ -36,9 +36,9 @@ enum {
 struct document {
     struct buf text;
     struct buf flags;     /* One uint16_t for each byte of text. */
-    size_t bytes_max;     /* Of the Markdown. Text far beyond it is not stored. 0: no limit. */
-    size_t huge_bytes;    /* Of the huge URLs in text. At most bytes_max. */
-    unsigned quote_depth; /* Of the lines that start from now on. */
+    size_t bytes_max;     /* Markdown size limit, or 0. Text far beyond it is not stored. */
+    size_t huge_bytes;    /* The size of the huge URLs in text. At most bytes_max. */
+    unsigned quote_depth; /* The depth of the lines that start from now on. */
     bool one_line;        /* Line breaks become spaces, as in a table cell. */
     bool truncated;       /* Something was left out because of bytes_max. */
 };

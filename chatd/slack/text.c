@@ -16,11 +16,11 @@ struct scanner {
     struct converter *c;
     struct slice text;
     unsigned syntax, flags;
-    unsigned quote_depth; /* Of the text around this one. */
+    unsigned quote_depth; /* The depth of the surrounding text. */
     bool quotes_rest;     /* After >>>. */
     bool no_more_closers; /* The rest of the text has no >. */
     size_t url_end;       /* Before this, the text is a bare URL. */
-    size_t emoji_end;     /* Of the last :name:. */
+    size_t emoji_end;     /* Where the last :name: ends. */
     struct {
         size_t at, bytes; /* In the document. */
     } openers[3];         /* For each style, the last delimiter of this line that could open it. */
