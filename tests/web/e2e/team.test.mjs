@@ -366,7 +366,7 @@ test("a command's delayed response joins its immediate one", async (t) => {
         '--to',
         to,
     );
-    await say(alice, '/brew');
+    await say(alice, '/brew tea'); // Without an argument, Enter could pick the suggestion.
     for (const text of ['tea is ready', 'brewing'])
         await alice.locator('.thread .answer', { hasText: text }).waitFor();
 });
