@@ -152,6 +152,12 @@ class ClientTest(unittest.TestCase):
             messages.close()
         self.assertEqual(heard, ["1", "2", "3", "3", "4", "5"])
 
+    def test_imported_messages_are_events_but_not_messages(self):
+        self.answers["stream"] = lambda _: (200, [HELLO, inbox(2)])
+        self.answers["hist"] = lambda _: (200, {"ev": [{**event(1), "at": 1500000000000}, event(2)], "next": 3})
+        self.assertEqual(next(Parley(self.server.url, "t").messages()).text, "2")
+        self.assertEqual(next(Parley(self.server.url, "t").events())["s"], 1)
+
     def test_an_answer_is_one_message_whatever_it_says_later(self):
         self.answers["stream"] = lambda _: (200, [HELLO, inbox(1)])
         self.answers["hist"] = lambda fields: history(fields, 1)

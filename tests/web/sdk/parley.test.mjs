@@ -137,6 +137,16 @@ test('each message is heard once, pushed, read or both', async () => {
     assert.deepEqual(heard, ['1', '2', '3', '4', '5', '6', '7']);
 });
 
+test('messages() skips imported messages', async () => {
+    const heard = listen(new Parley('http://own', 't'));
+    await pass(50);
+    const ev = [{ ...event(1), at: 1500000000000 }, event(2)];
+    answers.hist = () => ({ ev, next: 3, head: 2, first: 1, more: false });
+    tell(2);
+    await pass(100);
+    assert.deepEqual(heard, ['2']);
+});
+
 test('what a program did not come to the end of comes again, under the same answer', async () => {
     const store = new Memory();
     chat(2);
