@@ -373,6 +373,7 @@ function withRuns(rows) {
         a?.kind === 'msg' &&
         b?.kind === 'msg' &&
         a.user === b.user &&
+        a.face.name === b.face.name && // A webhook can post under several names.
         a.mine === b.mine &&
         b.ts - a.ts < RUN_MS;
     rows.forEach((row, at) => {

@@ -129,3 +129,16 @@ test('what is still to be sent shows as if it were done', () => {
     );
     assert.deepEqual(rows[1].reactions, [{ emoji: '+1', count: 1, mine: true, names: ['ann'] }]);
 });
+
+test("a webhook's messages are grouped only while the sender's name stays the same", () => {
+    const chat = new Chat('c/ops');
+    ['Grafana', 'Grafana', 'Alertmanager'].forEach((as, at) =>
+        chat.push({ s: at + 1, u: 'bot:hook', k: 'msg', ts: 1, b: { text: 'alert', as } }),
+    );
+    const one = { chat, outbox: new Outbox(), others: () => [] };
+    const rows = rowsOf(one, { me: 'ann', dev: '1' }).filter(({ kind }) => kind === 'msg');
+    assert.deepEqual(
+        rows.map(({ first }) => first),
+        [true, false, true],
+    );
+});
