@@ -50,11 +50,13 @@ static const char *judge_alt(const char *text)
     return good ? NULL : "expected the URL of another front-end: ws://HOST:PORT/ws or wss://...";
 }
 
+static const char TURN_EXPECTED[] =
+    "expected the FILE with the relays' secret, then turn:HOST:PORT or turns:...";
+
 static const char *judge_turn(const char *text)
 {
     bool good = starts_with(text, "turn:") || starts_with(text, "turns:");
-    return good ? NULL
-                : "expected the FILE with the relays' secret, then turn:HOST:PORT or turns:...";
+    return good ? NULL : TURN_EXPECTED;
 }
 
 static const char *judge_proxy(const char *text)
@@ -267,8 +269,10 @@ static int set_mail_login(void *arg, const char *value, const char **why)
 {
     char **login = &((struct front_config *)arg)->mail.login;
     int rv = config_secret(login, value, why,
-                           "expected a file that contains USER:PASSWORD for the mail server");
-    return rv == 0 && strchr(*login, ':') != NULL ? 0 : -1;
+                           "the file with the mail server's USER:PASSWORD is unreadable or empty");
+    if (rv != 0) return rv;
+    *why = "expected a file that contains USER:PASSWORD for the mail server";
+    return strchr(*login, ':') != NULL ? 0 : -1;
 }
 
 /* FILE ADDRESS,... */
@@ -278,6 +282,7 @@ static int set_turn(void *arg, const char *value, const char **why)
     char *path = config_next_item(&value);
     int rv = config_secret(&config->turn_secret, path == NULL ? "" : path, why,
                            "the file with the relays' secret is unreadable or empty");
+    if (rv != 0 && path != NULL && judge_turn(path) == NULL) *why = TURN_EXPECTED;
     free(path);
     config_list_free(config->turns, &config->turns_count);
     return rv != 0 ? rv : config_list(config->turns, value, why, &config->turns_count, judge_turn);

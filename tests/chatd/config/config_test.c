@@ -242,3 +242,16 @@ Test(front_config, the_outbound_proxy_serves_all_hosts_but_its_exceptions)
     cr_expect_neq(read_more("outbound-proxy = http://proxy.example/proxy.pac\n"), 0);
     cr_expect_neq(read_more("no-proxy = example.org:443\n"), 0);
 }
+
+Test(front_config, an_error_tells_a_missing_secret_file_from_a_wrong_value)
+{
+    char line[512];
+    cr_expect_neq(read_more("turn = turn:h:1\n"), 0);
+    cr_expect_not_null(strstr(why, "expected the FILE"), "%s", why);
+    snprintf(line, sizeof(line), "mail-login = %s/missing\n", dir.path);
+    cr_expect_neq(read_more(line), 0);
+    cr_expect_not_null(strstr(why, "unreadable or empty"), "%s", why);
+    snprintf(line, sizeof(line), "mail-login = %s/secret\n", dir.path);
+    cr_expect_neq(read_more(line), 0);
+    cr_expect_not_null(strstr(why, "contains USER:PASSWORD"), "%s", why);
+}
