@@ -68,7 +68,7 @@ static void check_address(struct doctor *doctor, const struct probe *probe, cons
         REPORT(doctor, NULL, "untrusted-proxy",
                "The front-end does not trust the proxy, so all users share the proxy's address, "
                "its rate limit and its login lockout.",
-               TEXT(doctor, "Set proxy = %s, and restart chatd.", address));
+               TEXT(doctor, "Set proxy = %s if you have not yet, and restart chatd.", address));
     else if (strcmp(header, "used") != 0 && trusted && !direct)
         REPORT(doctor, NULL, "forwarded-for",
                "The proxy sends no valid X-Forwarded-For header, so all users share the proxy's "
@@ -131,7 +131,8 @@ static void check_websocket(struct doctor *doctor)
     else if (probe.status == 403 && strcasestr(probe.body, "origin") != NULL)
         REPORT(doctor, response_text(doctor, &probe), "origin",
                "The running front-end refuses pages from this origin.",
-               TEXT(doctor, "Add %s to origin, and reload chatd.", doctor->target));
+               TEXT(doctor, "Add %s to origin if you have not yet, and reload chatd.",
+                    doctor->target));
     else if (probe.status != 101)
         REPORT(doctor, response_text(doctor, &probe), "websocket",
                "WebSocket connections do not reach the front-end.",

@@ -105,6 +105,12 @@ static void report_failure(struct doctor *doctor, const struct smtp_server *serv
         doctor->setting = server->oauth != NULL ? "mail-oauth-user and mail-oauth-scope"
                                                 : "the user and password in the mail-login file";
         (void)report_matching(doctor, LOGIN, why);
+    } else if (result->code == 530 && strstr(why, "STARTTLS") != NULL) {
+        REPORT(doctor, why, "starttls-required",
+               "The server requires STARTTLS, which chatd does not use for smtp://localhost or "
+               "smtp://127.0.0.1.",
+               "In mail, use the host name that is on the server's certificate, or a port that "
+               "needs no TLS, usually 25.");
     } else if (result->code == 530 && login_unused(server, result)) {
         REPORT(doctor, why, "login-unused",
                "The server requires a login, but offers none on this connection.",

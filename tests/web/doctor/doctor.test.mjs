@@ -124,6 +124,7 @@ const MISTAKES = {
         ['only XOAUTH2 is offered', 'failed login-method', 'XOAUTH2', () => mail({ authMethods: ['XOAUTH2'] })],
         ['no login is offered', 'warning login-unused', '587', () => mail({ disabledCommands: ['AUTH'] })],
         ['a login is required but not offered', 'failed login-unused', '587', () => mail({ disabledCommands: ['AUTH'], onMailFrom: refusing(530, 'log in first') })],
+        ['a local server requires STARTTLS', 'failed starttls-required', 'host name', async () => ({ mail: `smtp://127.0.0.1:${(await s.startMailbox({ authOptional: true, disabledCommands: ['AUTH'], onMailFrom: refusing(530, 'Must issue a STARTTLS command first') }, 'good', '127.0.0.1')).port}` })],
         ['a foreign sender', 'failed sender', 'mail-from', () => mail({ onMailFrom: refusing(553, 'not yours') })],
         ['an unknown recipient', 'failed recipient', '--send-to', () => mail({ onRcptTo: refusing(550, 'no such user') }), ['--send-to', 'bob@example.org']],
         ['no STARTTLS', 'failed no-starttls', 'smtps://', () => mail({ hideSTARTTLS: true })],

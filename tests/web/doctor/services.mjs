@@ -208,12 +208,12 @@ export class Services {
     }
 
     /* By default it requires STARTTLS and a login. chatd uses TLS, as this is not 127.0.0.1. */
-    async startMailbox(options = {}, certificate = 'good') {
+    async startMailbox(options = {}, certificate = 'good', host = '127.0.0.2') {
         const pem = await readFile(this.path(`${certificate}.pem`));
         const onAuth = ({ password }, _, done) =>
             password === PASSWORD ? done(null, { user: 'chat' }) : done(new Error('Invalid login'));
         const all = { key: pem, cert: pem, hideSTARTTLS: false, authOptional: false, onAuth };
-        const mailbox = await Mailbox.open({ ...all, closeTimeout: 1, ...options }, '127.0.0.2');
+        const mailbox = await Mailbox.open({ ...all, closeTimeout: 1, ...options }, host);
         mailbox.server.on('error', () => {}); // Clients hang up on bad certificates.
         return this.closing(mailbox);
     }
