@@ -45,11 +45,11 @@ static int find_column(const struct csv_row *row, const char *words)
 
 static bool read_header(struct mapping *mapping, const struct csv_row *row)
 {
-    int email = find_column(row, " email mail emailaddress mailaddress address ");
+    int email = find_column(row, " email mail emailaddress mailaddress address workemail ");
     if (email == NO_COLUMN) return false;
     mapping->email = email;
-    mapping->id = find_column(row, " userid memberid slackid ");
-    mapping->username = find_column(row, " username user login ");
+    mapping->id = find_column(row, " userid memberid slackid slackuserid slackmemberid ");
+    mapping->username = find_column(row, " username user login slackusername slackuser ");
     if (mapping->id == NO_COLUMN && mapping->username == NO_COLUMN)
         mapping->id = find_column(row, " id ");
     return true;
@@ -97,7 +97,7 @@ static sqlite3_stmt *find_user(struct stage *stage, const char *user)
 static const char *supply(struct stage *stage, const char *user, const char *address)
 {
     sqlite3_stmt *person = find_user(stage, user);
-    if (person == NULL) return "rows of the mapping file that match no user";
+    if (person == NULL) return "rows of the mapping file that match no user id or username";
     if (sqlite3_column_int(person, 1)) return NULL; /* Slack's member list includes the bots. */
     if (!is_address(address)) return "rows of the mapping file without a valid email address";
     if (sql_text(person, 2).len > 0)

@@ -194,6 +194,11 @@ class MappingFile(unittest.TestCase):
                            Um3="m3@map.example")
         self.assertIn("not a text file", parley("import", archive, "--emails", archive, code=1))
 
+    def test_headings_may_name_slack(self):
+        archive = zipped("staff.zip", {"users.json": [member("Ustaff")], "channels.json": []})
+        self.run_with(archive, b"Name;Slack username;Work email\r\nS. Taff;@ustaff;s@staff.example\r\n")
+        self.assert_logins(Ustaff="s@staff.example")
+
     def test_no_account_is_taken_over(self):
         archive = zipped("kept.zip", {
             "users.json": [member("Uk0", "k0@keep.example"), member("Uk1"), member("Uk2")],
