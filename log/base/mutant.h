@@ -53,10 +53,15 @@
 
 /* Of front-ends and `parley`, which the simulator has none of: `parley-jepsen selftest` plants
  * them. */
-#define MUTANTS_OF_FRONTS(X)                                        \
-    X(slow_skipped, "a slow reader silently misses messages")       \
-    X(backup_behind, "the newest backup in a directory is skipped") \
-    X(removed_follows, "a removed member still receives a chat's messages")
+#define MUTANTS_OF_FRONTS(X)                                                                \
+    X(slow_skipped, "a slow reader silently misses messages")                               \
+    X(backup_behind, "the newest backup in a directory is skipped")                         \
+    X(removed_follows, "a removed member still receives a chat's messages")                 \
+    X(claim_unchecked, "a one-time key is claimed without checking that it is still there") \
+    X(claimed_revived, "a repeated upload brings back one-time keys that were claimed")     \
+    X(enqueued_twice, "a retried to-device message is queued again")                        \
+    X(fence_skipped, "a device change is acknowledged without rewriting the rosters")       \
+    X(roster_unchecked, "an encrypted message is accepted whatever its roster")
 
 /* Bugs that need a history or a load that random seeds do not produce. Each has a test that plants
  * it and expects its own check to fail. */
