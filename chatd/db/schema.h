@@ -78,6 +78,7 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 #define MEETING_KEY "call"       /* The participants of the group's call (chatd/chat/meeting.h). */
 #define CHAT_BLOCKS "block"      /* Direct chats: which side is blocked (chatd/live/block.h). */
 #define CHAT_BLOCKED "x"         /* Direct chats: present while either side is blocked. */
+#define CHAT_ROSTER "roster"     /* Encrypted chats: rewritten when members or devices change. */
 #define CHAT_REFUSED "refused"   /* Never written: a check for it makes a transaction fail. */
 /* Rewritten when a reaction is deleted without its message. Reaction counts that were cached before
  * its version are stale. */
@@ -127,6 +128,7 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 };         /* For reading all of these in one sc
     X(16, OWNER, "owner")       \
     X(17, BAN, "ban")           \
     X(18, UNBAN, "unban")       \
+    X(19, ENCRYPT, "encrypt")   \
     X(20, CALL, "call")         \
     X(21, TOLD, "told")
 
@@ -231,6 +233,48 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 
 #define FOLLOWED_STREAM "ut/" /* <user> */
 
+/* ---- A user's encryption keys (LEVEL_ENCRYPTION). Values: chatd/db/keys.h. ----
+ * A <device> is an encryption device. Its id may contain slashes, but no spaces. */
+
+#define KEYS_STREAM "k/" /* <user> */
+
+#define KEYS_DIRECTORY "a/"        /* The next five, for reading in one scan. */
+#define KEYS_DEVICE "a/d/"         /* <device>: its public keys and their signatures, as JSON. */
+#define KEYS_EARLIER "a/earlier"   /* The public master keys of the user's earlier identities. */
+#define KEYS_IDENTITY "a/identity" /* The public cross-signing keys. */
+#define KEYS_STATE "a/s/"          /* <device>: its name, login and counter (struct key_device). */
+#define KEYS_VERSION "a/ver" /* Rewritten with every change of the public keys or the devices. */
+
+#define KEYS_CHAT "c/"         /* <chat>: an encrypted chat that the user is or was in. */
+#define KEYS_FENCE "fence"     /* The rosters of those chats must be rewritten. */
+#define KEYS_FALLBACK "f/"     /* <device>: its fallback key. */
+#define KEYS_UPLOADED "i/"     /* <device>: hashes of the ids of its latest one-time keys. */
+#define KEYS_DEVICE_DATA "p/"  /* <device>: the encrypted private keys of a dehydrated device. */
+#define KEYS_REMOVED "removed" /* The devices that were removed most recently. */
+#define KEYS_SECRET "s/"       /* <name>: an entry of secret storage. */
+#define KEYS_SIGNATURE "v/"    /* <user>: this user's signature on that user's master key. */
+
+/* One-time keys and their claims. Dropping everything under this prefix leaves a valid state. */
+#define KEYS_ONE_TIME "o/"
+#define KEYS_CLAIMS "o/claims" /* Hashes of the latest claims, by slot. */
+#define KEYS_CLAIM "o/c/"      /* <slot>: the answer to one of those claims. */
+#define KEYS_STOCK "o/n/"      /* <device>: which of its slots hold a key. */
+#define KEYS_SLOT "o/k/"       /* <device> <slot>: a one-time key. */
+
+/* Records are empty, and only the latest are kept. One is appended with every change that the
+ * user's devices should hear of, which includes every change that sets KEYS_FENCE. */
+enum { KEYS_CHANGED = 1 };
+
+/* The key queue. Each record holds one request's to-device messages for the user's devices. */
+#define KEY_QUEUE_STREAM "q/" /* <user> */
+#define KEY_QUEUE_SENDER "s/" /* <user>: that sender's latest requests and share of the queue. */
+enum { KEY_QUEUE_MESSAGES = 1 };
+
+/* The key backup. It has its own stream, so that one transaction can forget all of it. */
+#define KEY_BACKUP_STREAM "kb/"  /* <user> */
+#define KEY_BACKUP_OWNER "owner" /* The master key that it belongs to, and its size. */
+#define KEY_BACKUP_SESSION "s/"  /* <chat> <session>: an encrypted room key. */
+
 /* ---- A login: one stream for each (chatd/accounts/login.h) ---- */
 
 #define LOGIN_STREAMS "login/"
@@ -325,7 +369,11 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define NOTICES_NAME "name"    /* the sender and the chat, */
 #define NOTICES_NONE "none"    /* or only that there is a message. */
 enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same three, in memory. */
-#define ORG_TRACE "trace" /* Whom `parley trace` follows: u64 until when, slice user. */
+#define ORG_ENCRYPTION "encryption"  /* The policy for end-to-end encryption: */
+#define ENCRYPTION_OFF "off"         /* no chat can be newly encrypted, */
+#define ENCRYPTION_ALLOWED "allowed" /* users can turn it on in each chat, */
+#define ENCRYPTION_DEFAULT "default" /* or clients turn it on in new chats. */
+#define ORG_TRACE "trace"            /* Whom `parley trace` follows: u64 until when, slice user. */
 
 #define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */
 

@@ -13,7 +13,9 @@
     X(400, FRAME, false, "malformed request")                                                   \
     X(401, AUTH, false, "the token was rejected")                                               \
     X(403, DENIED, false, "your role does not allow this")                                      \
+    X(403, ENCRYPTED, false, "this chat is end-to-end encrypted")                               \
     X(404, NOCHAT, false, "no such chat, or you are not a member of it")                        \
+    X(404, NODEVICE, false, "no such encryption device, or it has been removed")                \
     X(405, OP, false, "unknown operation")                                                      \
     X(409, GAP, false, "n skips a number: it must be the last number + 1")                      \
     X(409, REUSED, false, "n was already used with different content")                          \
@@ -22,6 +24,8 @@
     X(409, VER, false, "the version has changed")                                               \
     X(409, GONE, false, "the message has been deleted")                                         \
     X(409, DEVS, false, "the list of devices has changed")                                      \
+    X(409, COUNTER, false, "this device has used a higher counter: set up a new device")        \
+    X(409, NOKEYS, false, "a user has not set up encryption yet")                               \
     X(409, TAKEN, false, "this login or name is already taken")                                 \
     X(409, CROWDED, false, "this call is full")                                                 \
     X(410, INVITE, false, "this invitation has been used up or has expired")                    \

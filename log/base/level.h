@@ -35,6 +35,7 @@ enum {
     LEVEL_SLACK_APPS = 7,    /* Webhooks and commands in Slack's format (chatd/bots/). */
     LEVEL_REPLY_DELS = 7,    /* The deletion of a reply names its thread. */
     LEVEL_NORMALIZED = 7,    /* Normalized directory keys and logins (chatd/db/directory.h). */
+    LEVEL_ENCRYPTION = 7,    /* End-to-end encrypted chats and their keys (chatd/keys/). */
     LEVEL_MAX = 7,           /* Of this build. */
 };
 
