@@ -22,6 +22,7 @@ target_sources(parley PRIVATE
   report.c
   stage.c
   stored.c
-  values.c)
+  values.c
+  zip.c)
 target_link_libraries(parley PRIVATE
-  PkgConfig::ZIP)
+  BZip2::BZip2 PkgConfig::ZLIB)

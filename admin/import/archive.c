@@ -1,6 +1,4 @@
-/* admin/import/archive.c -- see archive.h. This is the only file that uses minizip, which, unlike
- * libzip and libarchive, does not keep a zip's directory in memory. A large Slack export has
- * millions of files. */
+/* admin/import/archive.c -- see archive.h. */
 #include "admin/import/archive.h"
 
 #include <dirent.h>
@@ -9,20 +7,14 @@
 #include <iconv.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <unzip.h>
 
+#include "admin/import/zip.h"
 #include "chatd/accounts/text.h"
 #include "chatd/files/file.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-enum {
-    ZIP_FIELD_BYTES_MAX = 65535, /* A name, or the extra fields. */
-    ZIP_MADE_ON_UNIX = 3,
-    ZIP_ENCRYPTED = 1,
-    ZIP_UNICODE_PATH = 0x7075,
-    DEPTH_MAX = 100, /* Of folders. */
-};
+enum { DEPTH_MAX = 100 }; /* Of folders. */
 
 int archive_fail(const struct archive *archive, const char *path, const char *why)
 {
@@ -157,46 +149,14 @@ int archive_add_folder(struct archive *archive, const char *folder)
     return code == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", folder, strerror(code));
 }
 
-/* Some archivers store the name in a code page, and again as UTF-8 in an extra field. That field
- * is stale if its checksum is not that of the name. */
-static void use_unicode_path(char *name, struct slice extra)
+static void list_zipped(void *archive, const char *name, int64_t place)
 {
-    for (struct reader r = reader_of(extra); reader_left(&r) >= 4 && !r.failed;) {
-        uint16_t id = read_u16(&r);
-        struct reader field = reader_of(read_bytes(&r, read_u16(&r)));
-        if (id != ZIP_UNICODE_PATH || read_u8(&field) != 1) continue;
-        if (read_u32(&field) != crc32(0, (const Bytef *)name, (uInt)strlen(name))) continue;
-        struct slice text = read_bytes(&field, reader_left(&field));
-        if (text.len == 0) continue;
-        memcpy(name, text.data, text.len);
-        name[text.len] = '\0';
-    }
-}
-
-static int list_zip_entry(struct archive *archive, char *name, char *extra)
-{
-    unz_file_info64 info;
-    int code = unzGetCurrentFileInfo64(archive->idle_zip, &info, name, ZIP_FIELD_BYTES_MAX + 1,
-                                       extra, ZIP_FIELD_BYTES_MAX, NULL, 0);
-    if (code != UNZ_OK) return code;
-    use_unicode_path(name, (struct slice){extra, info.size_file_extra});
-    if (info.version >> 8 != ZIP_MADE_ON_UNIX || !S_ISLNK(info.external_fa >> 16))
-        list(archive, name, (int64_t)unzGetOffset64(archive->idle_zip), NULL);
-    return unzGoToNextFile(archive->idle_zip);
+    list(archive, name, place, NULL);
 }
 
 static int list_zip(struct archive *archive)
 {
-    char *name = mem_alloc(2 * ZIP_FIELD_BYTES_MAX + 1);
-    archive->idle_zip = unzOpen64(archive->path);
-    int code = archive->idle_zip == NULL ? UNZ_BADZIPFILE : unzGoToFirstFile(archive->idle_zip);
-    while (code == UNZ_OK)
-        code = list_zip_entry(archive, name, name + ZIP_FIELD_BYTES_MAX + 1);
-    free(name);
-    /* With exactly 65,535 entries, minizip reads on until it meets the end of the directory. */
-    unz_global_info64 global = {0};
-    if (archive->idle_zip != NULL) (void)unzGetGlobalInfo64(archive->idle_zip, &global);
-    if (code != UNZ_END_OF_LIST_OF_FILE && global.number_entry != 0xffff)
+    if (!zip_list(archive->file, list_zipped, archive))
         return archive_fail(archive, "", "the zip file is damaged, incomplete or empty");
     sqlite3_stmt *odd =
         stage_ask(archive->stage,
@@ -208,10 +168,9 @@ static int list_zip(struct archive *archive)
 static int list_file(struct archive *archive)
 {
     char magic[2] = "";
-    FILE *file = fopen(archive->path, "re");
-    if (file == NULL) return archive_fail(archive, "", strerror(errno));
-    bool begins = fread(magic, 1, sizeof(magic), file) == sizeof(magic);
-    fclose(file);
+    archive->file = fopen(archive->path, "re");
+    if (archive->file == NULL) return archive_fail(archive, "", strerror(errno));
+    bool begins = fread(magic, 1, sizeof(magic), archive->file) == sizeof(magic);
     if (begins && memcmp(magic, "PK", 2) == 0) return list_zip(archive);
     const char *slash = strrchr(archive->path, '/');
     list(archive, slash == NULL ? archive->path : slash + 1, -1, archive->path);
@@ -230,7 +189,7 @@ int archive_open(struct archive *archive)
 
 void archive_close(struct archive *archive)
 {
-    if (archive->idle_zip != NULL) (void)unzClose(archive->idle_zip);
+    if (archive->file != NULL) fclose(archive->file);
     free(archive->lines);
 }
 
@@ -256,54 +215,26 @@ static int read_failed(struct archived *entry, const char *why)
     return ERR_IO;
 }
 
-/* An open zip reads one file at a time, so a second file opens it again. */
-static int open_zipped(struct archived *entry, int64_t place)
-{
-    struct archive *archive = entry->archive;
-    unz_file_info64 info;
-    entry->zip = archive->idle_zip != NULL ? archive->idle_zip : unzOpen64(archive->path);
-    archive->idle_zip = NULL;
-    if (entry->zip == NULL || unzSetOffset64(entry->zip, (ZPOS64_T)place) != UNZ_OK ||
-        unzGetCurrentFileInfo64(entry->zip, &info, NULL, 0, NULL, 0, NULL, 0) != UNZ_OK)
-        return read_failed(entry, "the zip file has changed or cannot be read");
-    if (info.flag & ZIP_ENCRYPTED)
-        return read_failed(entry, "the file is encrypted; unpack the zip file first");
-    if (info.compression_method != 0 && info.compression_method != Z_DEFLATED)
-        return read_failed(entry,
-                           "its compression method is not supported; unpack the zip file first");
-    entry->left_bytes = info.uncompressed_size;
-    return unzOpenCurrentFile(entry->zip) == UNZ_OK ? 0 : read_failed(entry, "the file is damaged");
-}
-
 int archived_open(struct archive *archive, const char *path, struct archived *out)
 {
     sqlite3_stmt *row = entry_find(archive, path);
-    *out = (struct archived){.archive = archive};
+    *out = (struct archived){0};
     if (row == NULL) return read_failed(out, strerror(ENOENT));
-    if (sqlite3_column_int64(row, PLACE) >= 0)
-        return open_zipped(out, sqlite3_column_int64(row, PLACE));
+    if (sqlite3_column_int64(row, PLACE) >= 0) {
+        out->zipped = zip_reader_create(archive->file, sqlite3_column_int64(row, PLACE), &out->why);
+        return out->zipped != NULL ? 0 : ERR_IO;
+    }
     out->plain = fopen(stage_text(row, DISK), "re");
     return out->plain != NULL ? 0 : read_failed(out, strerror(errno));
-}
-
-/* The checksum is verified before the last bytes are returned. */
-static int64_t read_zipped(struct archived *entry, uint8_t *out, size_t bytes_max)
-{
-    if (entry->ended) return 0;
-    int got =
-        unzReadCurrentFile(entry->zip, out, bytes_max > INT_MAX ? INT_MAX : (unsigned)bytes_max);
-    if (got < 0 || (uint64_t)got > entry->left_bytes || (got == 0 && entry->left_bytes > 0))
-        return read_failed(entry, "the file is damaged");
-    entry->left_bytes -= (uint64_t)got;
-    entry->ended = entry->left_bytes == 0;
-    if (!entry->ended || unzCloseCurrentFile(entry->zip) == UNZ_OK) return got;
-    return read_failed(entry, "the file is damaged (CRC error)");
 }
 
 int64_t archived_read(void *arg, uint8_t *out, size_t bytes_max)
 {
     struct archived *entry = arg;
-    if (entry->plain == NULL) return read_zipped(entry, out, bytes_max);
+    if (entry->zipped != NULL) {
+        int64_t got = zip_read(entry->zipped, out, bytes_max, &entry->why);
+        return got < 0 ? ERR_IO : got;
+    }
     size_t got = fread(out, 1, bytes_max, entry->plain);
     return ferror(entry->plain) ? read_failed(entry, strerror(errno)) : (int64_t)got;
 }
@@ -311,12 +242,7 @@ int64_t archived_read(void *arg, uint8_t *out, size_t bytes_max)
 void archived_close(struct archived *entry)
 {
     if (entry->plain != NULL) fclose(entry->plain);
-    if (entry->zip == NULL) return;
-    (void)unzCloseCurrentFile(entry->zip);
-    if (entry->archive->idle_zip == NULL)
-        entry->archive->idle_zip = entry->zip;
-    else
-        (void)unzClose(entry->zip);
+    if (entry->zipped != NULL) zip_reader_destroy(entry->zipped);
 }
 
 const char *archive_verify(struct archive *archive, const char *path)

@@ -20,7 +20,7 @@ struct archive {
     struct stage *stage;
     const char *path; /* As the operator typed it. */
     char *lines;      /* The entry with Mattermost's JSON Lines, or "" (source_recognize). */
-    void *idle_zip;   /* Private: an open zip that no struct archived is using. */
+    FILE *file;       /* Private: the archive, unless it is a folder. */
 };
 
 /* List the archive. The caller sets stage and path, and closes it even after a failure. */
@@ -39,12 +39,9 @@ bool archive_has(struct archive *archive, const char *path); /* path: from archi
 
 /* A file that is being read. */
 struct archived {
-    const char *why;         /* After an error. */
-    struct archive *archive; /* Private, as are the others. */
-    void *zip;
+    const char *why;           /* After an error. */
+    struct zip_reader *zipped; /* Private, as is the next. */
     FILE *plain;
-    uint64_t left_bytes;
-    bool ended;
 };
 /* 0, or ERR_IO and no message; close it in both cases. */
 MUST_CHECK int archived_open(struct archive *archive, const char *path, struct archived *out);

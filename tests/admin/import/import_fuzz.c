@@ -1,7 +1,8 @@
-/* tests/admin/import/import_fuzz.c -- any bytes as a mapping file and as a JSON file of an archive.
+/* tests/admin/import/import_fuzz.c -- any bytes as a CSV file, a JSON file and a zip file.
  * Cells are valid UTF-8, and a valid array yields exactly its objects, whatever its layout. */
 #include "admin/import/csv.h"
 #include "admin/import/json_split.h"
+#include "admin/import/zip.h"
 #include "chatd/proto/out.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
@@ -29,8 +30,27 @@ static bool is_array_of_objects(const json_t *array)
     return json_is_array(array);
 }
 
+static void read_zipped(void *file, const char *name, int64_t place)
+{
+    enum { CHUNKS_MAX = 100 };
+    uint8_t chunk[16];
+    const char *why = NULL;
+    int64_t got = 1;
+    (void)name;
+    struct zip_reader *reader = zip_reader_create(file, place, &why);
+    for (unsigned i = 0; reader != NULL && got > 0 && i < CHUNKS_MAX; i++)
+        got = zip_read(reader, chunk, sizeof(chunk), &why);
+    CHECK((reader == NULL || got < 0) == (why != NULL));
+    if (reader != NULL) zip_reader_destroy(reader);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
 {
+    FILE *file = fmemopen((void *)(uintptr_t)data, bytes, "r");
+    bool listed = file != NULL && zip_list(file, read_zipped, file);
+    CHECK(!listed || memmem(data, bytes, "PK\1\2", 4) != NULL);
+    if (file != NULL) fclose(file);
+
     uint64_t previous_line = 0, line;
     (void)csv_parse((struct slice){data, bytes}, check_row, &previous_line, &line);
 

@@ -1,11 +1,14 @@
 """`parley import`: archives as Slack and Mattermost write them, read back as their people would."""
 import json
 import random
+import struct
 import subprocess
 import time
 import unittest
+import zipfile
+from unittest import mock
 
-from rig import WORK, User, command, direct, helper, parley, post, unpacked, until, zipped
+from rig import WORK, User, as_bytes, command, direct, helper, parley, post, unpacked, until, zipped
 
 THEN = 1500000000  # Seconds.
 PICTURE = random.Random(1).randbytes(1200000)  # More than an upload has under way.
@@ -189,6 +192,31 @@ class Mattermost(unittest.TestCase):
         self.assertEqual(ann.ask("user.get", user=event["u"])["name"], "Builds")
         crowded = archive(("direct_channel", {"members": list("abcdefghi")}))
         self.assertIn("more than 8", parley("import", crowded))
+
+
+class Zips(unittest.TestCase):
+    @staticmethod
+    def packed(method):
+        files = {**slack("zip", channels=[{"id": "Czip", "name": "a"}]), "F1-a": PICTURE[:40000] * 2, "F2-b": b"",
+                 "a/2017-07-14.json": [said("Uzipa", 1, "", files=[{"id": "F1"}, {"id": "F2"}])]}
+        with zipfile.ZipFile(WORK / "packed.zip", "w", method) as archive:
+            for path, content in files.items():
+                archive.writestr(path, as_bytes(content))
+        return (WORK / "packed.zip").read_bytes()
+
+    def test_every_kind_of_zip_that_version_0_2_read_is_read(self):
+        plain = self.packed(zipfile.ZIP_DEFLATED)
+        with mock.patch.object(zipfile, "ZIP64_LIMIT", 10):
+            zip64 = self.packed(zipfile.ZIP_DEFLATED)
+        comment = b"PK\5\6 also begins the end record"
+        for kind, content in {
+                "bzip2": self.packed(zipfile.ZIP_BZIP2), "zip64": zip64,
+                "overflowed count": plain[:-14] + struct.pack("<HH", 2, 2) + plain[-10:],
+                "comment": plain[:-2] + struct.pack("<H", len(comment)) + comment,
+                "no local sizes": plain[:14] + bytes(12) + plain[26:]}.items():
+            with self.subTest(kind):
+                (WORK / "kind.zip").write_bytes(content)
+                self.assertIn("1 message, 2 files", helper("import", WORK / "kind.zip", "--dry-run"))
 
 
 class Guards(unittest.TestCase):
