@@ -5,6 +5,7 @@ target_sources(parley_chat PRIVATE
   db.c
   directory.c
   followed.c
+  keys.c
   lists.c
   picks.c
   rank.c

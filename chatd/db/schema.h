@@ -234,32 +234,32 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 #define FOLLOWED_STREAM "ut/" /* <user> */
 
 /* ---- A user's encryption keys (LEVEL_ENCRYPTION). Values: chatd/db/keys.h. ----
- * A <device> is an encryption device. Its id may contain slashes, but no spaces. */
+ * A <slot> is two digits. Unless a comment says otherwise, it is the slot of a device. */
 
 #define KEYS_STREAM "k/" /* <user> */
 
 #define KEYS_DIRECTORY "a/"        /* The next five, for reading in one scan. */
-#define KEYS_DEVICE "a/d/"         /* <device>: its public keys and their signatures, as JSON. */
+#define KEYS_DEVICE "a/d/"         /* <slot>: its public keys and their signatures, as JSON. */
 #define KEYS_EARLIER "a/earlier"   /* The public master keys of the user's earlier identities. */
 #define KEYS_IDENTITY "a/identity" /* The public cross-signing keys. */
-#define KEYS_STATE "a/s/"          /* <device>: its name, login and counter (struct key_device). */
+#define KEYS_STATE "a/s/"    /* <slot>: its id, name, login and counter (struct key_device). */
 #define KEYS_VERSION "a/ver" /* Rewritten with every change of the public keys or the devices. */
 
 #define KEYS_CHAT "c/"         /* <chat>: an encrypted chat that the user is or was in. */
 #define KEYS_FENCE "fence"     /* The rosters of those chats must be rewritten. */
-#define KEYS_FALLBACK "f/"     /* <device>: its fallback key. */
-#define KEYS_UPLOADED "i/"     /* <device>: hashes of the ids of its latest one-time keys. */
-#define KEYS_DEVICE_DATA "p/"  /* <device>: the encrypted private keys of a dehydrated device. */
+#define KEYS_FALLBACK "f/"     /* <slot>: its fallback key. */
+#define KEYS_UPLOADED "i/"     /* <slot>: hashes of the ids of its latest one-time keys. */
+#define KEYS_DEVICE_DATA "p/"  /* <slot>: the encrypted private keys of a dehydrated device. */
 #define KEYS_REMOVED "removed" /* The devices that were removed most recently. */
-#define KEYS_SECRET "s/"       /* <name>: an entry of secret storage. */
+#define KEYS_SECRET "s/"       /* <slot of the entry>: an entry of secret storage. */
 #define KEYS_SIGNATURE "v/"    /* <user>: this user's signature on that user's master key. */
 
 /* One-time keys and their claims. Dropping everything under this prefix leaves a valid state. */
 #define KEYS_ONE_TIME "o/"
 #define KEYS_CLAIMS "o/claims" /* Hashes of the latest claims, by slot. */
-#define KEYS_CLAIM "o/c/"      /* <slot>: the answer to one of those claims. */
-#define KEYS_STOCK "o/n/"      /* <device>: which of its slots hold a key. */
-#define KEYS_SLOT "o/k/"       /* <device> <slot>: a one-time key. */
+#define KEYS_CLAIM "o/c/"      /* <slot of the claim>: its answer. */
+#define KEYS_STOCK "o/n/"      /* <slot>: which of its places hold a key. */
+#define KEYS_SLOT "o/k/"       /* <slot><place>: a one-time key. */
 
 /* Records are empty, and only the latest are kept. One is appended with every change that the
  * user's devices should hear of, which includes every change that sets KEYS_FENCE. */

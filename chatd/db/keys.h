@@ -1,0 +1,110 @@
+/* chatd/db/keys.h -- a user's key directory: their encryption identity and devices.
+ *
+ *     keys_read -> keys_edit -> keys_drop_device, keys_put_device, ... -> keys_commit
+ *
+ * The commit fails with ERR_REJECTED if the directory has changed since the read. After it, the
+ * caller finishes the fence (chatd/db/roster.h). Keys are the client library's JSON, which the
+ * server stores without verifying it.
+ *
+ * Each device has one of KEY_SLOTS slots, and its attributes are named after the slot. A dropped
+ * attribute leaves a tombstone, so names made from device ids would pile up and slow every read.
+ * Everything lives in the task's memory. Thread: the task's. Format: chatd/ENCRYPTION.md. */
+#ifndef CHATD_DB_KEYS_H_
+#define CHATD_DB_KEYS_H_
+
+#include "chatd/db/db.h"
+
+enum {
+    KEY_DEVICES_MAX = 10,   /* Every sender pays about 2 KB for each of them, for each room key. */
+    KEY_DEHYDRATED_MAX = 4, /* The current one, and retired ones that nobody has removed yet. */
+    KEY_SLOTS = KEY_DEVICES_MAX + KEY_DEHYDRATED_MAX,
+    KEY_ID_BYTES_MAX = 64,     /* A device's id, or a public key in base64. */
+    KEY_NAME_BYTES_MAX = 128,  /* A device's name. */
+    KEY_JSON_BYTES_MAX = 4096, /* Public keys with their signatures; about 600 bytes are usual. */
+    KEY_SECRETS_MAX = 32,
+    KEY_EARLIER_MAX = 100, /* Master keys of earlier identities that are remembered. */
+    KEY_REMOVED_MAX = 200, /* Ids of removed devices that are remembered. */
+};
+
+/* The login that last used a device: the fields of struct credential (chatd/live/permit.h). */
+struct key_login {
+    uint8_t kind;
+    int64_t issued_ms;
+    struct slice mark, dev;
+};
+
+struct key_device {
+    unsigned slot;
+    uint64_t version;  /* Of its KEYS_STATE. */
+    struct slice json; /* KEYS_DEVICE. The rest is KEYS_STATE. */
+    struct slice id, name;
+    bool dehydrated, retired;
+    bool cross_signed; /* It has more than its own signature, so senders may give it room keys. */
+    int64_t created_ms, seen_ms;
+    uint64_t counter, counter_use; /* The latter identifies the request that used the counter. */
+    /* No record of the key queue before this one is for it. That holds only within the epoch,
+     * because a backup copies the two streams at different moments. */
+    seq_t queue_start;
+    uint64_t epoch;
+    struct key_login login;
+};
+
+struct key_identity {
+    struct slice id; /* The master key in base64. Empty: the user has no identity. */
+    struct slice master, self_signing, user_signing; /* JSON. */
+    int64_t since_ms;
+};
+
+struct user_keys {
+    struct slice stream;
+    struct stream_head head;
+    uint64_t version; /* Of KEYS_VERSION; 0: the user has never had keys. */
+    int64_t rate_ms;  /* The value of KEYS_VERSION: the state of the rate limit on changes. */
+    struct key_identity identity;
+    struct slice earlier;                 /* Master keys in base64, for keys_list_next. */
+    struct key_device devices[KEY_SLOTS]; /* By slot. A free slot has an empty id. */
+
+    /* From keys_edit on. */
+    struct db_txn *txn;
+    struct slice removed; /* Device ids, for keys_list_next. */
+    bool fence;           /* The commit sets KEYS_FENCE. */
+};
+
+/* The attribute <prefix><slot>. */
+struct slice keys_slot_name(struct task *task, const char *prefix, unsigned slot);
+
+/* One linearizable read. A user without keys has an empty directory. ERR_CORRUPT. */
+MUST_CHECK int keys_read(struct task *task, struct slice user, struct user_keys **out);
+/* The same from the rows under KEYS_DIRECTORY, which it borrows. out is zeroed by the caller. */
+MUST_CHECK int keys_decode(struct slice rows, struct user_keys *out);
+struct key_device *keys_find(struct user_keys *keys, struct slice id); /* NULL: it is not listed. */
+/* Iterate: for (struct key_device *device = NULL; keys_next(keys, &device);) */
+bool keys_next(struct user_keys *keys, struct key_device **device);
+
+/* An entry of KEYS_EARLIER or KEYS_REMOVED. The oldest comes first. */
+struct key_entry {
+    struct slice id;
+    bool expired; /* Nobody asked for this device's removal, so it may come back as a new one. */
+};
+bool keys_list_next(struct slice *list, struct key_entry *entry);    /* Take it off the front. */
+struct key_entry keys_list_find(struct slice list, struct slice id); /* Zeroes if it is absent. */
+
+/* Begin a change: set keys->txn and read keys->removed. The next functions add to that transaction
+ * and update *keys to match. */
+MUST_CHECK int keys_edit(struct task *task, struct user_keys *keys);
+void keys_put_device(struct user_keys *keys, const struct key_device *device);
+void keys_drop_device(struct user_keys *keys, struct key_device *device, bool expired);
+/* Write keys->identity. */
+void keys_put_identity(struct user_keys *keys);
+/* Drop the identity and secret storage. The master key is added to `earlier`. */
+void keys_drop_identity(struct user_keys *keys);
+MUST_CHECK int keys_commit(struct user_keys *keys);
+
+/* Write only the device's KEYS_STATE, provided that it is unchanged since the read. Other users do
+ * not see it, so txn can be any transaction on the stream. */
+void keys_put_state(struct db_txn *txn, const struct key_device *device);
+/* Append the record that makes the user's devices look at their keys. last: the stream's last seq,
+ * as recently read. */
+void keys_announce(struct db_txn *txn, seq_t last);
+
+#endif /* CHATD_DB_KEYS_H_ */
