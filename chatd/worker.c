@@ -13,6 +13,7 @@
 #include "chatd/live/direct.h"
 #include "chatd/live/stream.h"
 #include "chatd/net/outgoing.h"
+#include "chatd/net/transport_csp.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/env/lockstep.h"
@@ -89,6 +90,13 @@ static void say_unled(struct worker *worker, uint64_t now_ms)
                             "recovery, restart this front-end");
 }
 
+static void set_page_policy(struct transport *transport, const struct front_config *config)
+{
+    transport_frames(transport, (const char *const *)config->frames, config->frames_count);
+    transport_csp_allow(transport, (const char *const *)config->alts, config->alts_count,
+                        config->files.bucket.origin);
+}
+
 static void worker_tick(struct env_timer *timer)
 {
     struct worker *worker = CONTAINER_OF(timer, struct worker, told.tick);
@@ -114,8 +122,7 @@ static void worker_tick(struct env_timer *timer)
     worker->thread.origins_of = front;
     transport_origins(worker->transport, (const char *const *)front->config->origins,
                       front->config->origins_count);
-    transport_frames(worker->transport, (const char *const *)front->config->frames,
-                     front->config->frames_count);
+    set_page_policy(worker->transport, front->config);
     worker->diag.level = front->config->logging.level;
     worker->jobs.s3.bucket = &front->config->files.bucket;
     worker->jobs.s3.quiet_ms = 0; /* Who has mended a setting is told if it is still wrong. */
@@ -275,7 +282,7 @@ int worker_create(const struct front *front,
                                      : front->conns_max / 2;
     err = transport_create(&worker->thread.loop, &transport, &HANDLERS, worker, &worker->transport);
     if (err != 0) goto destroy_env;
-    transport_frames(worker->transport, (const char *const *)config->frames, config->frames_count);
+    set_page_policy(worker->transport, config);
     struct client_config nodes = {config->nodes, config->nodes_count};
     worker->thread.tls = tls_create(worker->uv, front->keys, &worker->diag);
     err = client_create(tls_env(worker->thread.tls, worker->uv), &nodes, &worker->client);

@@ -16,6 +16,7 @@ target_sources(parley_chat PRIVATE
   transport_answer.c
   transport_conn.c
   transport_cookie.c
+  transport_csp.c
   transport_forwarded.c
   transport_http.c
   transport_link.c

@@ -32,6 +32,7 @@ struct http {
     struct buf fields;   /* For the answer's head: whom a browser may show it to. */
     struct buf head;     /* Of the answer; of an event stream all that is to be written. */
     struct slice frames; /* Origins that may show it in a frame; empty: none. Borrowed of t. */
+    struct slice csp;    /* Its Content Security Policy; empty: CSP_SELF. Borrowed of t. */
     struct slice body;   /* Borrowed of the files in memory, or of copy. */
     struct buf copy;
     size_t sent;
@@ -86,6 +87,11 @@ void pieces_polled(struct conn *conn, int events);
 void cookie_take(struct conn *conn, const struct http_head *head);
 /* What the browser brings back from another site; borrowed from head. */
 struct slice cookie_trip(const struct conn *conn, const struct http_head *head);
+
+/* ---- transport_csp.c ---- */
+#define CSP_SELF "default-src 'self'; base-uri 'none'; object-src 'none'; form-action 'self'"
+/* Choose the policy for answering with file. Returns whether it depends on the settings. */
+bool csp_choose(struct conn *conn, const struct webfile *file);
 
 /* ---- transport_stream.c ---- */
 /* Write what waits for an event stream. ERR_CLOSED: the socket is dead. */

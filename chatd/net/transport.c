@@ -195,6 +195,7 @@ static void transport_free(struct transport *t)
     accept_free(t);
     origins_free(t);
     buf_free(&t->frames);
+    buf_free(&t->csp);
     message_unref(t->ping);
     message_unref(t->alive);
     free(t);

@@ -97,15 +97,10 @@ void answer_head(struct http *http, int code, const char *type, const char *etag
     if (etag != NULL) buf_printf(out, "etag: %s\r\n", etag);
     buf_put(out, http->fields.data, http->fields.len);
     buf_printf(out, "cache-control: %s\r\n", http->cache != NULL ? http->cache : "no-cache");
-    buf_str(
-        out,
-        "x-content-type-options: nosniff\r\n"
-        /* Other front-ends and a bucket may be anywhere: browsers keep the page, with this, while
-         * settings change. */
-        "content-security-policy: default-src 'self'; connect-src 'self' ws: wss: http: https:; "
-        /* People's pictures, and what the page itself made: previews, what it is about to send. */
-        "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:; "
-        "frame-ancestors");
+    struct slice csp = http->csp.len > 0 ? http->csp : slice_str(CSP_SELF);
+    buf_str(out, "x-content-type-options: nosniff\r\ncontent-security-policy: ");
+    buf_put(out, csp.data, csp.len);
+    buf_str(out, "; frame-ancestors");
     buf_put(out, http->frames.data, http->frames.len);
     buf_str(out, http->frames.len == 0 ? " 'none'\r\n\r\n" : "\r\n\r\n");
 }

@@ -213,22 +213,23 @@ static const struct webform *form_for(const struct http_head *head, const struct
     return form;
 }
 
-/* Browsers that have a page already keep to what was said of frames then (RFC 9111, section 3.2:
- * they need not take it from a 304). So the one page that may be in frames is sent each time. */
+/* Browsers need not take a new Content Security Policy from a 304 (RFC 9111, section 3.2), so a
+ * page whose policy depends on the settings is sent whole each time. */
 static void answer_file(struct conn *conn, const struct http_head *head, const struct webfile *file)
 {
     const struct webform *form = form_for(head, file);
     struct buf *fields = &conn->http->fields;
     bool framed = strcmp(file->path, "/frame.html") == 0;
-    if (file->lasting) conn->http->cache = "public, max-age=31536000, immutable";
+    bool whole = csp_choose(conn, file) || framed;
+    if (file->lasting && !whole) conn->http->cache = "public, max-age=31536000, immutable";
     if (framed) conn->http->frames = buf_bytes(&conn->t->frames);
     if (file->forms_count > 1) buf_str(fields, "vary: accept-encoding\r\n");
-    if (!framed && is_known(head, form->etag)) {
+    if (!whole && is_known(head, form->etag)) {
         answer_body(conn, 304, NULL, form->etag, slice_str(""));
         return;
     }
     if (form->coding != NULL) buf_printf(fields, "content-encoding: %s\r\n", form->coding);
-    answer_body(conn, 200, file->type, framed ? NULL : form->etag, form->body);
+    answer_body(conn, 200, file->type, whole ? NULL : form->etag, form->body);
 }
 
 /* A page of another origin, which is allowed, asks before what it may send, and may read the answer

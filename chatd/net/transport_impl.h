@@ -202,6 +202,7 @@ struct transport {
         size_t count;
     } origins;
     struct buf frames; /* Who may show /frame.html: origins, a blank before each. */
+    struct buf csp;    /* The Content Security Policy of the web client's pages. */
     struct {
         struct network all[TRANSPORT_PROXIES_MAX];
         size_t count;

@@ -9,10 +9,16 @@
 
 enum { ETAG_BYTES = 8 }; /* Of the hash: versions of one file are few. */
 
+/* The encryption library has 12 MB with its compressed forms. Version 0.2 skips such files, so the
+ * others keep the limit that it enforces. */
+enum { WASM_BYTES_MAX = 3 * WEBROOT_BYTES_MAX };
+static const char TYPE_WASM[] = "application/wasm";
+
 struct webroot {
     struct webfile files[WEBROOT_FILES_MAX];
     size_t count;
-    size_t bytes;
+    size_t bytes_left;
+    size_t wasm_bytes_left;
     struct env *env;    /* While loading. */
     const char *folder; /* While loading. */
     int err;            /* The first while loading. */
@@ -35,6 +41,7 @@ static const char *type_of(const char *name)
         {".json", "application/json"},
         {".map", "application/json"}, /* Which source a line of a script comes from. */
         {".woff2", "font/woff2"},
+        {".wasm", TYPE_WASM},
     };
     const char *dot = strrchr(name, '.');
     if (dot == NULL || name[0] == '.') return NULL;
@@ -43,7 +50,7 @@ static const char *type_of(const char *name)
     return NULL;
 }
 
-static int read_body(struct webroot *root, const char *path, struct slice *body)
+static int read_body(struct webroot *root, const char *path, size_t bytes_max, struct slice *body)
 {
     struct env_file *file;
     uint64_t bytes = 0;
@@ -51,7 +58,7 @@ static int read_body(struct webroot *root, const char *path, struct slice *body)
     int rv = env_file_open(root->env, path, ENV_READ, &file);
     if (rv != 0) return rv;
     rv = env_file_size(root->env, file, &bytes);
-    if (rv == 0 && bytes > WEBROOT_BYTES_MAX - root->bytes) rv = ERR_TOO_BIG;
+    if (rv == 0 && bytes > bytes_max) rv = ERR_TOO_BIG;
     if (rv == 0) {
         void *data = mem_alloc(bytes);
         rv = env_file_read(root->env, file, data, bytes, 0, &got);
@@ -94,15 +101,16 @@ static int load_forms(struct webroot *root, const char *path, struct webfile *fi
         const char *ending;
         const char *coding;
     } forms[WEBFORMS_MAX] = {{".br", "br"}, {".gz", "gzip"}, {"", NULL}};
+    size_t *left = file->type == TYPE_WASM ? &root->wasm_bytes_left : &root->bytes_left;
     for (size_t i = 0; i < WEBFORMS_MAX; i++) {
         char packed[4096];
         struct slice body;
         int len = snprintf(packed, sizeof(packed), "%s%s", path, forms[i].ending);
         if (len < 0 || (size_t)len >= sizeof(packed)) return ERR_INVAL;
-        int rv = read_body(root, packed, &body);
+        int rv = read_body(root, packed, *left, &body);
         if (rv == ERR_NOT_FOUND && forms[i].coding != NULL) continue;
         if (rv != 0) return rv;
-        root->bytes += body.len;
+        *left -= body.len;
         file->forms[file->forms_count++] =
             (struct webform){.coding = forms[i].coding, .etag = etag_of(body), .body = body};
     }
@@ -134,6 +142,8 @@ static void name_found(void *arg, const char *name)
 int webroot_load(struct env *env, const char *folder, struct webroot **out)
 {
     struct webroot *root = mem_zero(sizeof(*root));
+    root->bytes_left = WEBROOT_BYTES_MAX;
+    root->wasm_bytes_left = WASM_BYTES_MAX;
     root->env = env;
     root->folder = folder;
     int rv = env_dir_list(env, folder, name_found, root);

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include "chatd/net/http_head.h"
+#include "chatd/net/transport_csp.h"
 #include "chatd/net/transport_impl.h"
 #include "log/env/env_uv.h"
 #include "tests/chatd/net/transport_fixture.h"
@@ -109,6 +110,50 @@ Test(transport_http, pages_of_chosen_origins_show_one_page_in_a_frame)
     cr_expect(answered("; frame-ancestors https://a.example https://*.b.example:8443\r\n"));
     cr_assert_eq(get("/"), 200);
     cr_expect(answered("; frame-ancestors 'none'\r\n"));
+}
+
+static void job_allow_hosts(struct fixture *fixture)
+{
+    static const char *const fronts[] = {"wss://b.example:8443/ws", "ws://[::1]:8002/ws",
+                                         "wss://c.example; script-src *"};
+    transport_csp_allow(fixture->t, fronts, ARRAY_COUNT(fronts), "http://s3.example:9000");
+}
+
+static void serve_encryption_client(void)
+{
+    put_file("encryption_sw.js", "");
+    dir_zero(&dir, "encryption_library-AAAAAAAA.wasm", 0, BIG_BYTES);
+    put_file("page-AAAAAAAA.html", "<!doctype html>");
+    webroot_destroy(files);
+    cr_assert_eq(webroot_load(env_uv_env(uv), dir.path, &files), 0);
+    f.config.files = files;
+    fixture_start(&f);
+    fixture_run(&f, job_allow_hosts);
+}
+
+Test(transport_http, the_web_client_connects_only_to_other_front_ends_and_the_bucket)
+{
+    serve_encryption_client();
+    cr_assert_eq(
+        send_raw("GET /page-AAAAAAAA.html HTTP/1.1\r\nHost: x\r\nIf-None-Match: *\r\n\r\n"), 200);
+    cr_expect(answered("cache-control: no-cache\r\n"));
+    cr_expect(
+        answered("; connect-src 'self' wss://b.example:8443 ws: wss: http://s3.example:9000;"));
+    cr_expect(answered("; media-src 'self' blob: http://s3.example:9000;"));
+    cr_expect_not(answered("wasm-unsafe-eval"));
+}
+
+Test(transport_http, only_the_encryption_workers_may_compile_webassembly)
+{
+    serve_encryption_client();
+    cr_assert_eq(get("/encryption_sw.js"), 200);
+    cr_expect(answered("script-src 'self' 'wasm-unsafe-eval'; connect-src 'self';"));
+    cr_assert_eq(get("/app.js"), 200);
+    cr_expect_not(answered("wasm-unsafe-eval"));
+    cr_assert_eq(send_raw("HEAD /encryption_library-AAAAAAAA.wasm HTTP/1.1\r\nHost: x\r\n\r\n"),
+                 200);
+    cr_expect(answered("content-type: application/wasm\r\n"));
+    cr_expect(answered("immutable"));
 }
 
 Test(transport_http, a_head_has_headers_alone)

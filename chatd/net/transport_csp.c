@@ -1,0 +1,63 @@
+/* chatd/net/transport_csp.c -- see transport_csp.h.
+ *
+ * A page may run only this origin's scripts, and connect only to the other front-ends and the
+ * bucket. Only the encryption library's workers, which have policies of their own, may compile
+ * WebAssembly. The directives that do not depend on the settings are in chatd/web/page.html, so
+ * that they also hold when another server serves the client. */
+#include "chatd/net/transport_csp.h"
+
+#include "chatd/net/http_impl.h"
+#include "log/base/bytes.h"
+
+/* A web folder without the encryption library is an older client or the operator's own, which may
+ * depend on other hosts. */
+static const char OTHER_CLIENT[] =
+    "default-src 'self'; connect-src 'self' ws: wss: http: https:; "
+    "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:";
+
+static const char LIBRARY[] =
+    "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; connect-src 'self'";
+
+/* Append a space and the origin of url. A policy cannot name some hosts, such as IPv6 addresses,
+ * so for those it allows the whole scheme. */
+static void put_source(const char *url, struct buf *out)
+{
+    static const char NAMED[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:";
+    const char *host = strstr(url, "://");
+    CHECK(host != NULL);
+    host += strlen("://");
+    size_t len = strcspn(host, "/?#");
+    bool named = len > 0 && strspn(host, NAMED) == len;
+    const char *end = named ? host + len : host - strlen("//");
+    buf_printf(out, " %.*s", (int)(end - url), url);
+}
+
+void transport_csp_allow(struct transport *t, const char *const *fronts, size_t fronts_count,
+                         const char *bucket)
+{
+    struct buf *out = &t->csp;
+    buf_free(out);
+    buf_str(out, CSP_SELF "; connect-src 'self'");
+    for (size_t i = 0; i < fronts_count; i++)
+        put_source(fronts[i], out);
+    if (bucket != NULL) put_source(bucket, out);
+    /* A profile photo may have any https URL. Previews are data, and decrypted files are blobs. */
+    buf_str(out, "; img-src 'self' https: data: blob:");
+    if (bucket != NULL) put_source(bucket, out);
+    buf_str(out, "; media-src 'self' blob:");
+    if (bucket != NULL) put_source(bucket, out);
+}
+
+bool csp_choose(struct conn *conn, const struct webfile *file)
+{
+    struct slice *csp = &conn->http->csp;
+    if (webroot_find(conn->t->files, "/encryption_sw.js") == NULL) {
+        *csp = slice_str(OTHER_CLIENT);
+    } else if (slice_starts_nocase(slice_str(file->type), "text/html")) {
+        *csp = buf_bytes(&conn->t->csp);
+        return true;
+    } else if (slice_starts_nocase(slice_str(file->path), "/encryption_")) {
+        *csp = slice_str(LIBRARY);
+    }
+    return false;
+}
