@@ -6,6 +6,8 @@
  * for front-ends to send. FOLDER.d tells ninja which files were read. Old files of FOLDER go last,
  * so that a page always finds its own.
  *
+ * The output depends only on the sources and the lock files, not on any folder's name: see verify.mjs.
+ *
  * --dev is for watch.mjs: it skips compression, and the service worker leaves the page to the
  * network, so that a single reload shows a change. --no-compress skips only compression, which takes
  * most of the time. */
@@ -14,12 +16,13 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { brotliCompress, gzip } from 'node:zlib';
+import { brotliCompress, constants, gzip } from 'node:zlib';
 import { Resvg } from '@resvg/resvg-js';
 import { build } from 'esbuild';
 
 import { emojiOf } from './build_emoji.mjs';
 import { writeModules } from './build_modules.mjs';
+import { CHECKSUMS, sha256 } from './checksums.mjs';
 
 const PACKERS = { br: promisify(brotliCompress), gz: promisify(gzip) };
 const TARGET = ['chrome110', 'edge110', 'firefox115', 'safari16.4']; // app/boot.js says so.
@@ -30,32 +33,35 @@ const dev = process.argv[3] === '--dev';
 const compress = !dev && process.argv[3] !== '--no-compress';
 process.chdir(fileURLToPath(new URL('.', import.meta.url)));
 const read = new Set();
-const written = new Set();
+/** @type {Map<string, string | Uint8Array>} */
+const written = new Map();
 
 /** @param {string} name */
 const source = (name) => readFile(name, 'utf8').finally(() => read.add(name));
 
 /** @param {string} name @param {string | Uint8Array} body */
 async function write(name, body) {
-    written.add(name);
+    written.set(name, body);
     await writeFile(path.join(folder, name), body);
 }
 
 /** @param {import('esbuild').BuildOptions} options @returns what was written, by its source */
 async function bundle(options) {
-    const { metafile } = await build({
+    const { metafile, outputFiles } = await build({
         absWorkingDir: process.cwd(), // esbuild's own is the one that it was imported in.
-        outdir: folder,
+        outdir: '.', // Source maps, and with them the hashes, would depend on the real folder.
+        preserveSymlinks: true,
         bundle: true,
         minify: true,
         charset: 'utf8',
         logLevel: 'warning',
         ...options,
         metafile: true,
+        write: false,
     });
     for (const name of Object.keys(metafile.inputs))
         if (!/^(<define|modules):/.test(name)) read.add(name); // Those are not files.
-    for (const name of Object.keys(metafile.outputs)) written.add(path.basename(name));
+    for (const file of outputFiles) await write(path.basename(file.path), file.contents);
     const outputs = Object.entries(metafile.outputs).map(([name, { entryPoint }]) => [
         entryPoint,
         path.basename(name),
@@ -127,12 +133,17 @@ async function writeIcons() {
     await write('icon-mask.png', draw(inside, 512, { background }));
 }
 
-/** Maps are for engineers, who can wait; pictures are packed already. @param {string} name */
-async function pack(name) {
+/**
+ * Maps are for engineers, who can wait; pictures are packed already.
+ * @param {[string, string | Uint8Array]} file
+ */
+async function pack([name, content]) {
     if (/\.(map|png)$/.test(name)) return;
-    const body = await readFile(path.join(folder, name));
+    const body = Buffer.from(content);
+    // Brotli's best quality would take half a minute for the encryption library.
+    const params = name.startsWith('encryption_') ? { [constants.BROTLI_PARAM_QUALITY]: 5 } : {};
     for (const [ending, packer] of Object.entries(PACKERS)) {
-        const packed = await packer(body);
+        const packed = await packer(body, { params });
         if (packed.length < body.length) await write(`${name}.${ending}`, packed);
     }
 }
@@ -145,7 +156,7 @@ async function pack(name) {
 const apart = {
     name: 'apart',
     setup({ onResolve }) {
-        const filter = /^\.\/([a-z]{2}|meeting_view|\w+_uploader)\.js$/;
+        const filter = /^\.\/([a-z]{2}|meeting_view|key_screens|\w+_uploader)\.js$/;
         onResolve({ filter }, async ({ path: from, resolveDir }) => {
             const entryNames = resolveDir.endsWith('i18n') ? 'lang_[name]-[hash]' : '[name]-[hash]';
             /** @type {import('esbuild').BuildOptions} */
@@ -181,8 +192,8 @@ const names = await bundle({
     sourcemap: true,
     target: TARGET,
 });
-// Emoji are kept once they were wanted.
-const kept = [...written].filter((name) => !/\.(map|json)$/.test(name)).sort();
+// The service worker caches emoji and the encryption library only on first use.
+const kept = [...written.keys()].filter((name) => !/\.(map|json)$|^encryption_/.test(name)).sort();
 await writeModules(names, write, (options) =>
     bundle({ ...options, plugins: [...(options.plugins ?? []), apart, emoji], target: TARGET }),
 );
@@ -207,6 +218,8 @@ await bundle({
 });
 await write('manifest.webmanifest', await source('manifest.webmanifest'));
 await writeIcons();
+const checksums = [...written.keys()].sort().map((name) => [name, sha256(written.get(name) ?? '')]);
+await write(CHECKSUMS, `${JSON.stringify(Object.fromEntries(checksums), null, 1)}\n`);
 if (compress) await Promise.all([...written].map(pack));
 for (const name of await readdir(folder)) {
     if (!written.has(name)) await rm(path.join(folder, name));

@@ -7,7 +7,9 @@ import { inherit, replaceDropped, takeDevice } from '../js/device.js';
 import { storageOf } from '../js/storage/store.js';
 import { App } from './app/app.js';
 import { showFramed } from './app/frame.js';
+import { registerServiceWorker } from './app/offline.js';
 import { fetchAhead } from './app/prefetch.js';
+import { watchPolicy } from './app/stale_policy.js';
 import { confirmAddress } from './auth/confirm_email.js';
 import { askAnother, join, userOfCookie } from './auth/join.js';
 import { Login } from './auth/login.js';
@@ -127,14 +129,10 @@ async function main() {
     if (code !== null) await confirmAddress({ code });
 }
 
+watchPolicy();
 if (location.pathname === '/frame.html') {
     showFramed(ownAddress());
 } else {
     main();
-    // From then on the page opens without a network, and in its next version once that is here.
-    // Browsers allow it by https and on localhost.
-    navigator.serviceWorker
-        ?.register('/sw.js')
-        .then((registration) => registration.update())
-        .catch(() => {});
+    registerServiceWorker().catch(() => {});
 }

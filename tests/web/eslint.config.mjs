@@ -7,8 +7,14 @@ export default [
     js.configs.recommended,
     {
         languageOptions: {
-            // FILES and TEXTS are put in by build.mjs.
-            globals: { ...globals.browser, ...globals.node, FILES: 'readonly', TEXTS: 'readonly' },
+            // FILES, LIBRARY and TEXTS are put in by build.mjs.
+            globals: {
+                ...globals.browser,
+                ...globals.node,
+                FILES: 'readonly',
+                LIBRARY: 'readonly',
+                TEXTS: 'readonly',
+            },
         },
         rules: {
             eqeqeq: 'error',

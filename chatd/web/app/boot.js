@@ -20,6 +20,9 @@
     };
     // If this is null, the page stops below, before anything uses it.
     var kept = /** @type {Storage} */ (storage());
+    /* page.html requires Trusted Types. The only URL is the one that the page itself names. */
+    var types = /** @type {any} */ (window).trustedTypes;
+    var policy = types && types.createPolicy('parley-boot', { createScriptURL: String });
 
     /** @param {string} text */
     var t = function (text) {
@@ -97,7 +100,7 @@
     function makeScript(address) {
         var main = document.createElement('script');
         main.type = 'module';
-        main.src = address;
+        main.src = policy ? policy.createScriptURL(address) : address;
         return main;
     }
 

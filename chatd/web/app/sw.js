@@ -2,8 +2,8 @@
  *
  * The build puts in FILES: the files of this version, the page first. Their names have their
  * hashes, so none can be of another version: a front-end of another one lacks them, and the browser
- * tries again when the page is opened next. What is not in FILES, emoji, is kept once it was wanted.
- * All else is the network's, /v1 above all.
+ * tries again when the page is opened next. Emoji and the encryption library are not in FILES, and
+ * are cached on first use. All else is the network's, /v1 above all.
  *
  * Of messages it tells while nobody looks at a page of ours: notifications/push.js says so to the server. */
 
@@ -30,11 +30,17 @@ async function answer(request, path) {
     const kept = await caches.match(path);
     if (kept) return kept;
     const reply = await fetch(request);
-    if (reply.ok && path.endsWith('.json')) {
+    if (reply.ok && /^\/(emoji|encryption)_/.test(path)) {
         const cache = await caches.open(NAME);
         await cache.put(path, reply.clone()).catch(() => {}); // There is no room: it comes again.
     }
     return reply;
+}
+
+/* The page's Content Security Policy follows the server's settings. The next load has the new one. */
+async function refreshPage() {
+    const cache = await caches.open(NAME);
+    await cache.add(FILES[0]).catch(() => {}); // The device is offline, or the server has been upgraded.
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(keep()));
@@ -42,8 +48,9 @@ worker.addEventListener('activate', (event) => event.waitUntil(drop()));
 worker.addEventListener('fetch', (event) => {
     const { origin, pathname } = new URL(event.request.url);
     const path = pathname === '/' || pathname === '/index.html' ? FILES[0] : pathname;
-    if (origin === location.origin && /^\/[^/]+-[A-Z2-7]{8}\.\w+$/.test(path))
-        event.respondWith(answer(event.request, path));
+    if (origin !== location.origin || !/^\/[^/]+-[A-Z2-7]{8}\.\w+$/.test(path)) return;
+    event.respondWith(answer(event.request, path));
+    if (path === FILES[0]) event.waitUntil(refreshPage());
 });
 
 const pages = () => worker.clients.matchAll({ type: 'window', includeUncontrolled: true });

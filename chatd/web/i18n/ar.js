@@ -652,6 +652,8 @@ export default {
         'لا توجد مساحة على الخادم الآن. ستُعاد المحاولة.',
     'The server is running a newer version. Reload the page.':
         'يستخدم الخادم نسخة أحدث. أعد تحميل الصفحة.',
+    'The server’s settings have changed. Reload the page.':
+        'تغيّرت إعدادات الخادم. أعد تحميل الصفحة.',
     Theme: 'الألوان',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'لا مساحة في هذا المتصفح للملفات: اترك هذه الصفحة مفتوحة حتى تُرسل.',

@@ -590,6 +590,8 @@ export default {
         'Der Server hat gerade keinen Platz. Es wird erneut versucht.',
     'The server is running a newer version. Reload the page.':
         'Der Server spricht eine neuere Version. Lade die Seite neu.',
+    'The server’s settings have changed. Reload the page.':
+        'Die Einstellungen des Servers haben sich geändert. Lade die Seite neu.',
     Theme: 'Farben',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Dieser Browser hat keinen Platz für die Dateien: Lass diese Seite offen, bis sie gesendet sind.',

@@ -592,6 +592,8 @@ export default {
         'El servidor no tiene espacio ahora. Se volverá a intentar.',
     'The server is running a newer version. Reload the page.':
         'El servidor usa una versión más nueva. Vuelve a cargar la página.',
+    'The server’s settings have changed. Reload the page.':
+        'La configuración del servidor ha cambiado. Vuelve a cargar la página.',
     Theme: 'Colores',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Este navegador no tiene espacio para los archivos: deja esta página abierta hasta que se envíen.',

@@ -602,6 +602,8 @@ export default {
         'Le serveur n’a plus de place pour l’instant. Un nouvel essai suivra.',
     'The server is running a newer version. Reload the page.':
         'Le serveur utilise une version plus récente. Rechargez la page.',
+    'The server’s settings have changed. Reload the page.':
+        'Les paramètres du serveur ont changé. Rechargez la page.',
     Theme: 'Couleurs',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Ce navigateur n’a pas de place pour les fichiers : laissez cette page ouverte jusqu’à leur envoi.',

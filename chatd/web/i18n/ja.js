@@ -573,6 +573,8 @@ export default {
         'サーバーに空き容量がありません。あとで再試行します。',
     'The server is running a newer version. Reload the page.':
         'サーバーは新しいバージョンです。ページを再読み込みしてください。',
+    'The server’s settings have changed. Reload the page.':
+        'サーバーの設定が変更されました。ページを再読み込みしてください。',
     Theme: '配色',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'このブラウザーにはファイルを保存する空きがありません。送信が終わるまでこのページを開いたままにしてください。',

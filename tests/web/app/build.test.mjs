@@ -1,7 +1,10 @@
 /* build.test.mjs -- the folder that chatd/web/build.mjs writes, as front-ends read it. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { cp, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import http from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
@@ -92,4 +95,38 @@ test('building again writes the same names, and leaves nothing of another versio
     await writeFile(path.join(folder, 'main-OLDOLDOL.js'), '');
     await promisify(execFile)(process.execPath, [BUILD, folder, '--no-compress']);
     assert.deepEqual(await readdir(folder), names);
+});
+
+const verify = (...args) =>
+    promisify(execFile)(process.execPath, [path.join(path.dirname(BUILD), 'verify.mjs'), ...args]);
+
+test('a build in another folder, language and time zone has the same hash', async () => {
+    const sources = path.join(work, 'other sources');
+    for (const name of ['js', 'web']) {
+        const [from, to] = [path.join(BUILD, '../..', name), path.join(sources, name)];
+        await cp(from, to, { recursive: true, filter: (file) => !file.endsWith('/node_modules') });
+        await symlink(path.join(from, 'node_modules'), path.join(to, 'node_modules'));
+    }
+    const other = path.join(work, 'a/deeper/folder');
+    const build = [path.join(sources, 'web/build.mjs'), other, '--no-compress'];
+    const env = { ...process.env, LC_ALL: 'tr_TR.UTF-8', TZ: 'Asia/Kathmandu' };
+    await promisify(execFile)(process.execPath, build, { env });
+    const { stdout } = await verify(folder);
+    assert.match(stdout, /^[0-9a-f]{64}\n$/);
+    assert.equal((await verify(other)).stdout, stdout);
+});
+
+test('verify.mjs notices another hash, and a file that a server has changed', async (t) => {
+    await assert.rejects(verify(folder, '0'.repeat(64)), { code: 1, stderr: /the hash is/ });
+    const server = http.createServer(({ url, headers }, response) => {
+        const changed = url === '/boot.js' && headers['accept-encoding'] === 'gzip';
+        response.end(
+            changed ? 'steal()' : readFileSync(folder + url.replace(/\/$/, '/index.html')),
+        );
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    const url = `http://127.0.0.1:${server.address().port}`;
+    const stderr = `${url}: /boot.js differs from its checksum\n`;
+    await assert.rejects(verify(url), { code: 1, stdout: '', stderr });
 });
