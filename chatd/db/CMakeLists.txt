@@ -9,6 +9,7 @@ target_sources(parley_chat PRIVATE
   lists.c
   picks.c
   rank.c
+  roster.c
   rows.c
   user_codec.c
   watch.c)

@@ -61,6 +61,12 @@ int member_decode(struct slice value, struct member_value *out)
     return 0;
 }
 
+struct roster roster_decode(const struct item_view *item)
+{
+    if (item->value.len < STAMP_BYTES) return (struct roster){0};
+    return (struct roster){get_u64(item->value.data), item->version};
+}
+
 struct slice listing_encode(struct listing listing, uint8_t out[LISTING_BYTES])
 {
     out[0] = listing.member;
@@ -213,6 +219,12 @@ bool event_beside(const struct record_view *record, const char *name, struct sli
     size_t skip = scan_value(body);
     return scan_behind((struct slice){(const char *)body.data + skip, body.len - skip}, name,
                        value);
+}
+
+bool event_encrypted(const struct record_view *record)
+{
+    struct slice value;
+    return event_beside(record, EVENT_ENCRYPTED_FIELD, &value);
 }
 
 int64_t event_written_ms(const struct record_view *record)

@@ -30,6 +30,13 @@ struct member_value {
 /* ERR_CORRUPT: not the value of a member. */
 MUST_CHECK int member_decode(struct slice value, struct member_value *out);
 
+/* The attribute CHAT_ROSTER (chatd/db/roster.h). All zeroes: the chat is not encrypted. */
+struct roster {
+    seq_t since; /* The seq of the `encrypt` event. */
+    uint64_t version;
+};
+struct roster roster_decode(const struct item_view *item);
+
 /* A chat in its user's list, as the attribute c/<chat> holds it: whether they were a member when
  * the chat's last event was seq. That of the later seq is true, in whatever order they are
  * written; so one that says "no longer" stays. */
@@ -90,6 +97,11 @@ struct slice event_user(const struct record_view *record);
 struct slice event_body(const struct record_view *record);
 /* A field that stands behind the body, as JSON text; likewise borrowed. False: there is none. */
 bool event_beside(const struct record_view *record, const char *name, struct slice *value);
+
+/* Whether the event was sent with a roster, so that its body is ciphertext. The server writes this
+ * field after the body, where no client can. */
+#define EVENT_ENCRYPTED_FIELD "encrypted"
+bool event_encrypted(const struct record_view *record);
 
 /* When a message was written: `at` behind the body of one that was imported, else its record's
  * time. */

@@ -79,7 +79,8 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 #define CHAT_BLOCKS "block"      /* Direct chats: which side is blocked (chatd/live/block.h). */
 #define CHAT_BLOCKED "x"         /* Direct chats: present while either side is blocked. */
 #define CHAT_ROSTER "roster"     /* Encrypted chats: rewritten when members or devices change. */
-#define CHAT_REFUSED "refused"   /* Never written: a check for it makes a transaction fail. */
+#define CHAT_PROOF "e/" /* <user>: who added the user to an encrypted group, and their proof. */
+#define CHAT_REFUSED "refused" /* Never written: a check for it makes a transaction fail. */
 /* Rewritten when a reaction is deleted without its message. Reaction counts that were cached before
  * its version are stale. */
 #define CHAT_REACTIONS_ERASED "erased"
@@ -369,7 +370,7 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define NOTICES_NAME "name"    /* the sender and the chat, */
 #define NOTICES_NONE "none"    /* or only that there is a message. */
 enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same three, in memory. */
-#define ORG_ENCRYPTION "encryption"  /* The policy for end-to-end encryption: */
+#define ORG_ENCRYPTION "encryption"  /* The policy; absent means allowed: */
 #define ENCRYPTION_OFF "off"         /* no chat can be newly encrypted, */
 #define ENCRYPTION_ALLOWED "allowed" /* users can turn it on in each chat, */
 #define ENCRYPTION_DEFAULT "default" /* or clients turn it on in new chats. */

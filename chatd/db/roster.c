@@ -1,0 +1,287 @@
+/* chatd/db/roster.c -- see roster.h.
+ *
+ * An entry of a user's list holds the version of the chat as of which it was written, and that
+ * number only grows. Once the roster is newer, the transaction that followed the entry can no
+ * longer commit. If the user is not a member then, the entry can go. */
+#include "chatd/db/roster.h"
+
+#include "chatd/db/keys.h"
+#include "log/base/level.h"
+#include "log/base/mutant.h"
+#include "log/base/pack.h"
+
+enum { ATTEMPTS_MAX = 8 }; /* Each but the last has lost against another writer. */
+
+int encryption_allowed(struct task *task, bool *allowed)
+{
+    struct item_view policy;
+    int err = db_get(task, slice_str(ORG_STREAM), slice_str(ORG_ENCRYPTION), &policy);
+    *allowed = client_level(task->client) >= LEVEL_ENCRYPTION &&
+               !slice_equal(policy.value, slice_str(ENCRYPTION_OFF));
+    return err;
+}
+
+int encryption_turn_off(struct task *task)
+{
+    struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
+    db_if_absent(txn, slice_str(ORG_ENCRYPTION));
+    db_set(txn, slice_str(ORG_ENCRYPTION), slice_str(ENCRYPTION_OFF));
+    int err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+/* ---- in the chat ---- */
+
+int roster_read(struct task *task, struct slice chat, struct roster *roster)
+{
+    struct item_view item;
+    int err = db_get(task, chat, slice_str(CHAT_ROSTER), &item);
+    *roster = roster_decode(&item);
+    return err;
+}
+
+/* An epoch is 1, or a random number between 2^51 and 2^52. It is 0 until the map is known. */
+static uint64_t epoch_offset(const struct client *client)
+{
+    uint64_t epoch = client_epoch(client);
+    return epoch > 1 ? epoch : 0;
+}
+
+uint64_t roster_number(const struct client *client, uint64_t version)
+{
+    return version + epoch_offset(client);
+}
+
+uint64_t roster_version(const struct client *client, uint64_t number)
+{
+    uint64_t offset = epoch_offset(client);
+    return number > offset ? number - offset : INT64_MAX;
+}
+
+void roster_if_plain(struct db_txn *txn)
+{
+    db_if_absent(txn, slice_str(CHAT_ROSTER));
+}
+
+static void roster_set(struct db_txn *txn, struct slice value)
+{
+    db_put(txn, (struct txn_set){slice_str(CHAT_ROSTER), value, TXN_SET_KEEP});
+}
+
+void roster_rewrite(struct db_txn *txn)
+{
+    roster_set(txn, slice_str(""));
+}
+
+int roster_commit_removal(struct db_txn *txn, struct slice user)
+{
+    unsigned position = txn->txn.checks_count;
+    roster_if_plain(txn);
+    int err = db_commit(txn);
+    if (txn->outcome.status != ERR_REJECTED || txn->outcome.failed != position) return err;
+    txn->txn.checks_count = position;
+    roster_rewrite(txn);
+    db_drop(txn, db_name(txn->task, CHAT_PROOF, user));
+    return db_commit(txn);
+}
+
+/* ---- the user's list ---- */
+
+static uint64_t entry_as_of(const struct item_view *entry)
+{
+    return entry->value.len == sizeof(uint64_t) ? get_u64(entry->value.data) : 0;
+}
+
+/* Run a query on the keys of each user who has an identity, and return the queries. */
+static int query_identities(struct task *task, struct store_query query, const struct slice users[],
+                            size_t count, bool missing[], struct store_query **queries)
+{
+    const struct txn_check identity = {.kind = TXN_IF_PRESENT, .key = slice_str(KEYS_IDENTITY)};
+    int *errs = task_alloc(task, count * sizeof(*errs));
+    *queries = task_alloc(task, count * sizeof(query));
+    query.checks = &identity;
+    query.checks_count = 1;
+    for (size_t i = 0; i < count; i++) {
+        query.stream = db_name(task, KEYS_STREAM, users[i]);
+        (*queries)[i] = query;
+    }
+    db_query_all(task, *queries, errs, count);
+    for (size_t i = 0; i < count; i++) {
+        missing[i] = errs[i] == ERR_REJECTED || errs[i] == ERR_NO_STREAM;
+        if (errs[i] != 0 && !missing[i]) return errs[i];
+    }
+    return 0;
+}
+
+int roster_find_missing(struct task *task, const struct slice users[], size_t count, bool missing[])
+{
+    struct store_query *queries;
+    return query_identities(task, (struct store_query){.kind = STORE_HEAD}, users, count, missing,
+                            &queries);
+}
+
+/* ERR_REJECTED: an entry has changed since it was read. */
+static int list_once(struct task *task, struct slice key, uint64_t as_of,
+                     const struct slice users[], size_t count, bool missing[])
+{
+    struct store_query *queries;
+    int err =
+        query_identities(task, query_attributes(key, key, 1), users, count, missing, &queries);
+    if (err != 0) return err;
+    for (size_t i = 0; i < count; i++)
+        if (missing[i]) return 0;
+
+    uint8_t value[sizeof(as_of)];
+    struct db_txn **txns = task_alloc(task, count * sizeof(struct db_txn *));
+    size_t txns_count = 0;
+    put_u64(value, as_of);
+    for (size_t i = 0; i < count; i++) {
+        struct item_view entry = find_item(buf_bytes(&queries[i].rows), key);
+        if (entry_as_of(&entry) >= as_of) continue;
+        struct db_txn *txn = txns[txns_count++] = db_txn(task, queries[i].stream);
+        db_if_present(txn, slice_str(KEYS_IDENTITY));
+        db_if_version(txn, key, entry.version);
+        db_set(txn, key, (struct slice){value, sizeof(value)});
+    }
+    return db_commit_all(txns, NULL, txns_count);
+}
+
+int roster_list(struct task *task, struct slice chat, uint64_t as_of, const struct slice users[],
+                size_t count, bool missing[])
+{
+    struct slice key = db_name(task, KEYS_CHAT, chat);
+    const struct task_block *mark = task_mark(task);
+    int err = ERR_REJECTED;
+    CHECK(as_of > 0);
+    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++) {
+        err = list_once(task, key, as_of, users, count, missing);
+        task_free_since(task, mark);
+    }
+    return err == ERR_REJECTED ? ERR_BUSY : err;
+}
+
+int roster_unlist(struct task *task, struct slice chat, struct slice user)
+{
+    struct slice keys = db_name(task, KEYS_STREAM, user), key = db_name(task, KEYS_CHAT, chat);
+    struct item_view entry;
+    int err = db_get(task, keys, key, &entry);
+    if (err != 0 || entry.version == 0) return err;
+
+    struct store_query query = query_attributes(chat, slice_str(CHAT_ROSTER), 1);
+    query.checks = &(struct txn_check){TXN_IF_ABSENT, .key = db_name(task, CHAT_MEMBER, user)};
+    query.checks_count = 1;
+    err = db_query(task, &query);
+    if (err != 0 && err != ERR_NO_STREAM) return err == ERR_REJECTED ? 0 : err;
+    uint64_t version = find_item(buf_bytes(&query.rows), slice_str(CHAT_ROSTER)).version;
+    if (version != 0 && version <= entry_as_of(&entry)) return 0;
+
+    struct db_txn *txn = db_txn(task, keys);
+    db_if_version(txn, key, entry.version);
+    db_drop(txn, key);
+    err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+/* ---- the fence ---- */
+
+/* Rewrite the rosters of the next chats of the scan. Returns how many there were, or an error. */
+static int fence_some(struct db_scan *scan, struct slice user, struct slice fence_id)
+{
+    enum { CHECK_MEMBER };
+    struct task *task = scan->task;
+    struct db_txn *txns[DB_PARALLEL_MAX];
+    int errs[DB_PARALLEL_MAX], count = 0;
+    struct slice member = db_name(task, CHAT_MEMBER, user), chat;
+    for (struct item_view item; count < DB_PARALLEL_MAX && db_next_item(scan, &item);) {
+        if (!key_strip(item.key, KEYS_CHAT, &chat)) continue;
+        struct db_txn *txn = txns[count++] = db_txn(task, task_copy(task, chat));
+        db_if_present(txn, member);
+        /* The request and the repair job both run the fence, and one rewrite is enough. */
+        db_check(txn, (struct txn_check){TXN_IF_DIFFERS, slice_str(CHAT_ROSTER), fence_id, 0});
+        roster_set(txn, fence_id);
+    }
+    (void)db_commit_all(txns, errs, (size_t)count);
+    for (int i = 0; i < count; i++) {
+        int err = errs[i];
+        if (err == ERR_NO_STREAM ||
+            (err == ERR_REJECTED && txns[i]->outcome.failed == CHECK_MEMBER))
+            err = roster_unlist(task, txns[i]->txn.stream, user);
+        if (err != 0 && err != ERR_REJECTED) return err;
+    }
+    return scan->err != 0 ? scan->err : count;
+}
+
+int roster_fence(struct task *task, struct slice user)
+{
+    struct slice keys = db_name(task, KEYS_STREAM, user);
+    struct item_view fence;
+    int err = db_get(task, keys, slice_str(KEYS_FENCE), &fence);
+    if (err != 0 || fence.version == 0) return err;
+
+    uint8_t id[2 * sizeof(uint64_t)];
+    put_u64(id, hash64(user));
+    put_u64(id + sizeof(uint64_t), fence.version);
+    struct db_scan *scan = db_scan(task, query_attributes(keys, slice_str(KEYS_CHAT), 1000));
+    const struct task_block *mark = task_mark(task);
+    int count = MUTANT(fence_skipped) ? 0 : DB_PARALLEL_MAX;
+    for (; count == DB_PARALLEL_MAX; task_free_since(task, mark))
+        count = fence_some(scan, user, (struct slice){id, sizeof(id)});
+    if (count < 0) return count;
+
+    /* If a later change has set it again, that change has its own fence. */
+    struct db_txn *txn = db_txn(task, keys);
+    db_if_version(txn, slice_str(KEYS_FENCE), fence.version);
+    db_drop(txn, slice_str(KEYS_FENCE));
+    err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+int roster_fence_account(struct task *task, struct slice user)
+{
+    int err = ERR_REJECTED;
+    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++) {
+        struct user_keys *keys;
+        err = keys_read(task, user, &keys);
+        if (err != 0 || keys->version == 0) return err;
+        keys->fence = true;
+        err = keys_edit(task, keys);
+        if (err == 0) err = keys_commit(keys);
+    }
+    if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
+    return roster_fence(task, user);
+}
+
+/* ---- after a restore ---- */
+
+/* A member whose identity was not restored may create one, and then needs the list too. */
+static int relist(struct task *task, struct slice chat, uint64_t as_of, struct slice user)
+{
+    struct slice keys = db_name(task, KEYS_STREAM, user), key = db_name(task, KEYS_CHAT, chat);
+    struct item_view entry, erased;
+    int err = db_get(task, keys, key, &entry);
+    if (err != 0 || entry.version != 0) return err;
+    err = db_get(task, db_name(task, USER_STREAM, user), slice_str(USER_ERASED), &erased);
+    if (err != 0 || erased.version != 0) return err;
+    uint8_t value[sizeof(as_of)];
+    struct db_txn *txn = db_txn(task, keys);
+    put_u64(value, as_of);
+    db_set(txn, key, (struct slice){value, sizeof(value)});
+    return db_commit(txn);
+}
+
+int roster_restore(struct task *task, struct slice chat)
+{
+    struct roster roster;
+    struct slice user;
+    int err = roster_read(task, chat, &roster);
+    if (err != 0 || roster.since == 0) return err;
+    struct db_scan *scan =
+        db_scan(task, query_attributes(chat, slice_str(CHAT_MEMBER), ENCRYPTED_MEMBERS_MAX));
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);)
+        if (key_strip(item.key, CHAT_MEMBER, &user)) err = relist(task, chat, roster.version, user);
+    if (err != 0 || scan->err != 0) return err != 0 ? err : scan->err;
+    /* Its value may name a fence, by a version that the user's keys will have again. */
+    struct db_txn *txn = db_txn(task, chat);
+    roster_rewrite(txn);
+    return db_commit(txn);
+}
