@@ -9,9 +9,11 @@ import { t } from './base/translate.js';
 import { Conversation, asList } from './chats/conversation.js';
 import { Groups } from './chats/groups.js';
 import { Inbox } from './chats/inbox.js';
+import { savedItems } from './chats/outbox.js';
 import { Threads } from './chats/threads.js';
 import { Titles } from './chats/titles.js';
 import { Session } from './connection/session.js';
+import { Encryption } from './encryption/encryption.js';
 import { FileUrls } from './files/file_urls.js';
 import { Uploads } from './files/uploads.js';
 import { Drafts } from './storage/drafts.js';
@@ -26,6 +28,7 @@ const INBOX_PAGES_MAX = 50;
 const LOOK_MS = 15000;
 const MARK_MS = 200; // Marks are gathered this long.
 const MARK_AGAIN_MS = 2000;
+const NO_NEWS = new Set(['unencrypted', 'replayed', 'forged']); // The sender did not write these.
 const RECALL_MS = 1000;
 const WATCHED_MAX = 400; // Of the server's 500 a connection.
 
@@ -59,10 +62,13 @@ export class Client {
             state: () => this.stateChanged(),
             resume: () => this.resume(),
             hello: (reply) => this.hello(reply),
-            push: (object) => this.push(object),
+            push: (object) => this.encryption.push(object) && this.push(object),
             probe: () => ['pres.set', { active: !this.away }],
             validate,
+            check: (op, fields) => this.encryption.check(op, fields),
+            reply: (op, fields, data, { raw }) => this.encryption.reply(op, fields, data, raw),
         });
+        this.encryption = new Encryption(this);
         this.people = new People(this);
         this.groups = new Groups(this);
         this.account = new Account(this);
@@ -81,15 +87,15 @@ export class Client {
         cache?.follow(this);
         for (const c of this.box.keys()) {
             const saved = this.box.get(c);
-            if (saved?.items?.length || saved?.refused?.length) this.conversation(c);
+            if (savedItems(saved).length || saved?.refused?.length) this.conversation(c);
         }
     }
 
     /* Calls fn(what, detail) on each change. `what` is 'state', 'inbox', 'chat' (with the chat id),
      * 'event' (with the event), 'presence', 'people' (names changed), 'note' (call signaling, or a slash
      * command's delayed response), 'call', 'meeting' (with a group call's participants), 'news' (with
-     * another user's latest message in any chat) or 'refused' (with the error for an edit, a reaction
-     * or the like). */
+     * another user's latest message in any chat), 'refused' (with the error for an edit, a reaction
+     * or the like) or 'encryption' (with {what, ...}: this device's status, or a chat's, changed). */
     subscribe(fn) {
         this.listeners.add(fn);
     }
@@ -122,6 +128,7 @@ export class Client {
         const late = this.inbox.iv !== undefined; // The server was faster.
         if (!list || late || (this.epoch ?? list.epoch) !== list.epoch) return;
         const inbox = new Inbox();
+        this.encryption.rows(list.chats, true);
         inbox.take(list);
         this.inbox = inbox;
         this.epochs.set(this.dev, list.epoch);
@@ -180,6 +187,7 @@ export class Client {
         const reborn = epoch !== null && reply.epoch !== undefined && epoch !== reply.epoch;
         if (reply.epoch !== undefined) this.epochs.set(this.dev, reply.epoch);
         const numbers = reply.n ?? {};
+        this.encryption.hello(reply, reborn);
         if (reborn) {
             this.inbox = new Inbox();
             this.cache?.clear();
@@ -259,13 +267,17 @@ export class Client {
         if (this.inbox.event(ev, { mine: ev.u === this.me, mentioned: this.mentioned(ev) }))
             this.emit('inbox');
         if (ev.u !== this.me) this.mark(ev.c, { recv: one.chat.last });
-        if (fresh) this.emit('event', ev);
-        if (fresh && ev.th && !ev.at) this.threadNews(ev);
-        else if (fresh) this.news(ev);
+        if (!fresh) return;
+        this.encryption.whenDecrypted(ev, () => {
+            this.emit('event', ev);
+            if (ev.th && !ev.at) this.threadNews(ev);
+            else this.news(ev);
+        });
     }
 
     news(ev) {
         if (ev?.at) return; // An import has added an old message.
+        if (NO_NEWS.has(ev?.encryption?.reason)) return;
         if (this.inboxLoaded && ev?.k === 'msg' && ev.u !== this.me) this.emit('news', ev);
     }
 
@@ -300,7 +312,8 @@ export class Client {
             const old = before.get(c);
             const events = row.head - (old?.head ?? 0);
             const told = row.last?.th ? (row.ment ?? 0) > (old?.ment ?? 0) : row.unread > 0;
-            if (told && events > 0) this.news(row.last);
+            const { last } = row;
+            if (told && events > 0) this.encryption.whenDecrypted(last, () => this.news(last));
             // More than messages came, perhaps a title: asked for again when shown.
             if (events > 0 && events !== row.unread - old?.unread) this.titles.forget(c);
             this.watchRow(row);

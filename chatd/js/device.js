@@ -6,6 +6,7 @@
  * reload goes on as the same device, and what a closed tab had not sent stays unsent. */
 
 import { randomId } from './base/ids.js';
+import { savedItems } from './chats/outbox.js';
 import { Client } from './client.js';
 
 const RELOAD_MS = 3000; // The page before a reload lets go within this time.
@@ -20,7 +21,8 @@ function devicesOf(store) {
     const out = store.under('out');
     for (const key of out.keys()) {
         const dev = key.slice(0, key.indexOf('/'));
-        const { items = [], refused = [] } = out.get(key) ?? {};
+        const saved = out.get(key);
+        const [items, refused] = [savedItems(saved), saved?.refused ?? []];
         unsent.set(dev, (unsent.get(dev) ?? 0) + items.length + refused.length);
     }
     const all = [...unsent].map(([dev, count]) => ({ dev, count }));
@@ -108,7 +110,8 @@ function giveUp(client, dev) {
     const box = client.store.under('out').under(dev);
     const why = { t: 'DROPPED', msg: 'the device that sent it was logged out' };
     for (const c of box.keys()) {
-        const { items = [], refused = [] } = box.get(c) ?? {};
+        const saved = box.get(c);
+        const [items, refused] = [savedItems(saved), saved?.refused ?? []];
         const unsent = items.filter(({ k }) => k === 'msg').map((item) => ({ ...item, why }));
         for (const item of [...refused, ...unsent]) client.conversation(c).adopt(item);
         box.delete(c);
@@ -131,6 +134,7 @@ export function inherit(client, locks) {
 async function finish(client, dev) {
     const { identity, own } = client.session;
     const heir = new Client({ ...identity, dev }, own, client.store);
+    heir.encryption.borrow(client.encryption);
     const left = () => [...heir.conversations.values()];
     /** @type {Promise<void>} */
     const sent = new Promise((resolve) => {

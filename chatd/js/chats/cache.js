@@ -9,6 +9,7 @@
 import { deleteDB, openDB } from 'idb';
 
 import { bytesOf, isDirect } from '../base/ids.js';
+import { wireOf } from '../base/wire_event.js';
 import { foldOf } from './fold.js';
 
 /** @import { Client } from '../client.js' */
@@ -17,6 +18,7 @@ import { foldOf } from './fold.js';
 const FORM = 1; // Of the records; those of another one are dropped.
 const LIST_MAX = 2000;
 const PREVIEW_MAX = 200; // Characters of a chat's latest message.
+const CIPHERTEXT_MAX = 2000; // Bytes of that message, if it is encrypted and so cannot be shortened.
 const CHATS_MAX = 200; // With their messages; the latest stay.
 const MESSAGES_MAX = 200; // Of a chat,
 const BYTES_MAX = 250_000; // and of its events in all.
@@ -175,6 +177,8 @@ function listOf({ epoch, inbox, titles, feat }) {
 
 /** A line shows no more of it. @param {WireEvent | undefined} ev */
 function shortened(ev) {
+    const wire = wireOf(ev);
+    if (wire !== ev) return bytesOf(wire) > CIPHERTEXT_MAX ? { ...wire, b: undefined } : wire;
     const text = ev?.b?.text;
     const media = ev?.media?.map(({ id, name, mime, size }) => ({ id, name, mime, size }));
     if (typeof text === 'string') return { ...ev, media, b: { text: text.slice(0, PREVIEW_MAX) } };
@@ -182,7 +186,7 @@ function shortened(ev) {
 }
 
 /**
- * The latest of a chat. What was deleted is not kept.
+ * The latest of a chat. What was deleted is not kept, and what was encrypted is kept as ciphertext.
  * @param {{client: Client, chat: import('./chat.js').Chat, info?: object | null, members?: Member[] | null}} conversation
  */
 function endOf({ client, chat, info = null, members = null }) {
@@ -190,7 +194,9 @@ function endOf({ client, chat, info = null, members = null }) {
     /** @param {WireEvent} event */
     const deleted = ({ k, s, re }) =>
         folded.get(s)?.deleted || (k !== 'msg' && re !== undefined && folded.get(re)?.deleted);
-    const events = chat.events.map((ev) => (deleted(ev) ? { ...ev, b: undefined } : ev));
+    const events = chat.events
+        .map(wireOf)
+        .map((ev) => (deleted(ev) ? { ...ev, b: undefined } : ev));
     let from = events.length;
     for (let messages = 0, bytes = 0; from > 0 && messages < MESSAGES_MAX; from--) {
         bytes += bytesOf(events[from - 1]);

@@ -6,6 +6,8 @@
  *   'gone'     I am no member (any more), or it never was */
 
 import { idBefore, isDirect, peerOf } from '../base/ids.js';
+import { wireOf } from '../base/wire_event.js';
+import { isTemporary } from '../connection/wire.js';
 import { Chat, PAGE } from './chat.js';
 import { Past } from './history.js';
 import { isLoading, Outbox } from './outbox.js';
@@ -47,6 +49,9 @@ export class Conversation {
         this.info = null; // {title, role, settings}
         this.members = null; // [{u, role}]
         this.infoTimer = 0;
+        this.checked = false; // The server was asked whether the chat is encrypted.
+        this.preparing = false; // That question, or the encryption of a message, is under way.
+        if (client.encryption.isEncrypted(c)) this.outbox.encrypt();
         for (const item of this.outbox.items.filter(isLoading)) client.uploads.add(this, item);
         this.recalling =
             client.cache &&
@@ -89,6 +94,8 @@ export class Conversation {
     recall(end) {
         this.recalling = null;
         if (!end || !this.fresh || this.phase !== 'closed') return;
+        const { encryption } = this.client;
+        encryption.decrypt(this.c, encryption.admit(this.c, end.events));
         const chat = new Chat(this.c);
         chat.restore(end);
         this.chat = chat;
@@ -189,13 +196,15 @@ export class Conversation {
         const { me, dev } = this.client;
         let ours = false;
         for (const ev of this.chat.takeNews()) {
-            if (ev.u === me && ev.d === dev) ours = this.outbox.saw(ev.n, ev.k, ev.b) || ours;
+            const { b } = wireOf(ev);
+            if (ev.u === me && ev.d === dev) ours = this.outbox.saw(ev.n, ev.k, b) || ours;
             if (TOLD.has(ev.k) && this.info) this.refreshInfo();
             // A reaction or pin was deleted that the server had folded into an older message.
             if (ev.k === 'del' && ev.b?.of < this.chat.lo) this.past.clear();
         }
         this.outbox.covered(this.chat.last);
         if (ours) this.save();
+        if (ours && this.outbox.encrypted) this.pump(); // The next one may have waited for it.
         this.client.changed(this.c);
         this.client.marked(this.c);
     }
@@ -396,30 +405,37 @@ export class Conversation {
     }
 
     pump() {
-        if (!this.client.session.online) return;
+        if (!this.client.session.online || !this.maySend()) return;
         for (const item of this.outbox.take()) this.post(item);
+        if (this.outbox.next) this.encryptNext();
         if (this.outbox.held) this.heldTimer ||= setTimeout(() => this.letPass(), HELD_MS);
     }
 
     async post(item) {
-        const { n, k, re, th, ment, b } = item;
-        const media = item.media?.map(({ key, ...file }) => file);
+        const { k } = item;
         try {
-            const send = { c: this.c, n, k, re, th, ment, b, media }; // What is undefined is not sent.
+            const send = { c: this.c, ...this.outbox.fieldsOf(item) };
             const reply = await this.client.session.request('send', send);
             this.outbox.ok(item, reply);
-            this.client.uploads.forget(item);
+            if (!item.unsent) this.client.uploads.forget(item);
             this.outbox.covered(this.chat.last);
             if (this.phase === 'absent') this.phase = 'closed';
             if (this.phase === 'closed') this.open();
         } catch (refusal) {
             if (refusal.lost) return; // disconnected() has put it back.
             this.outbox.fail(item, refusal.err);
+            if (refusal.t === 'DEVS') this.client.encryption.rosterChanged(this.c);
+            if (refusal.t === 'ENCRYPTED') this.encrypted();
             if (refusal.t === 'RATE') this.heldTo = this.client.now() + (refusal.after_ms ?? 0);
             const open = this.outbox.items.includes(item) && item.k === k;
             const told = k !== 'msg' && k !== 'void' && refusal.err.t !== 'USED'; // That: done before.
             if (!open && told) this.client.emit('refused', refusal.err);
         }
+        this.goOn();
+    }
+
+    /* A send has its answer, or an encryption its result. */
+    goOn() {
         this.save();
         this.client.changed(this.c);
         const pause = this.outbox.pause(Math.random());
@@ -437,6 +453,66 @@ export class Conversation {
         this.pump();
     }
 
+    /* Whether it is known if messages and files must be encrypted. If not, this finds out. */
+    maySend() {
+        const { encryption, inbox } = this.client;
+        const { policy } = encryption;
+        if (!this.outbox.encrypted && encryption.isEncrypted(this.c)) this.outbox.encrypt(); // Another tab saw it.
+        const known = this.checked || this.phase === 'open' || inbox.rows.has(this.c);
+        if (known || this.outbox.encrypted || policy === undefined) return true;
+        if (this.phase === 'absent' && policy !== 'default') return true;
+        if (this.outbox.items.length > 0 && !this.preparing) this.check();
+        return false;
+    }
+
+    async check() {
+        this.preparing = true;
+        const refusal = await this.client.encryption.checkChat(this.c).catch((error) => error);
+        this.preparing = false;
+        this.checked = !refusal || !isTemporary(refusal);
+        const next = () => {
+            this.client.uploads.next();
+            this.pump();
+        };
+        if (this.checked) next();
+        else this.later(next, refusal);
+    }
+
+    /* The chat turned out to be encrypted. */
+    encrypted() {
+        this.outbox.encrypt();
+        if (this.outbox.items.length === 0) return;
+        for (const item of this.outbox.items.filter(isLoading))
+            this.client.uploads.encryptAgain(this, item);
+        this.save();
+        this.pump();
+    }
+
+    async encryptNext() {
+        const { chat, outbox, client } = this;
+        const item = outbox.next;
+        if (this.preparing) return;
+        if (client.uploads.encryptAgain(this, item)) return this.goOn();
+        this.preparing = true;
+        try {
+            const wire = await client.encryption.encrypt(this.c, item);
+            // A restore replaces the chat, and changes what waits.
+            if (chat === this.chat && outbox.ready(item, wire) && !this.save())
+                throw Object.assign(new Error('the storage is full'), { reason: 'storage' });
+        } catch (error) {
+            const { reason = 'unavailable', users, message: msg } = error;
+            const err = error.code ? (error.err ?? error) : { t: 'ENCRYPTION', reason, users, msg };
+            if (isTemporary(error)) {
+                outbox.stall(error);
+            } else {
+                outbox.refuseUnsent(item, err);
+                if (item.k !== 'msg') client.emit('refused', err);
+            }
+        }
+        this.preparing = false;
+        this.goOn();
+    }
+
     /* Somebody types. Said at most once in a while; what comes too soon is said when it may be,
      * unless the message was sent by then. */
     typing() {
@@ -449,6 +525,7 @@ export class Conversation {
     sayTyping() {
         this.typingTimer = 0;
         this.typedAt = performance.now();
+        this.client.encryption.prepare(this.c);
         this.client.session.tell('note', { c: this.c, k: 'typing', b: {} });
     }
 

@@ -27,16 +27,23 @@ export class Groups {
      * @param {string} key - asking twice with one key makes one group
      * @param {string} title
      * @param {string[]} users
+     * @param {{encrypt?: boolean}} [options] - by default, the organization's policy decides
      * @returns {Promise<string>} its id
      */
-    async make(key, title, users) {
+    async make(key, title, users, { encrypt } = {}) {
         const { c, n } = await this.client.session.request('chat.new', { key, title, users });
         this.client.conversation(c).outbox.floor(n ?? 0);
+        const { encryption, me } = this.client;
+        if (encrypt) await encryption.enable(c);
+        else if (encrypt === undefined)
+            await encryption.applyPolicy(c, new Set([me, ...users]).size);
         return c;
     }
 
-    /** @param {string} c @param {string} user */
-    add(c, user) {
+    /** @param {string} c @param {string} user @param {{shareHistory?: boolean}} [options] - if it is encrypted */
+    add(c, user, options) {
+        const { encryption } = this.client;
+        if (encryption.isEncrypted(c)) return encryption.add(c, [user], options);
         return this.change('chat.add', c, { users: [user] });
     }
 

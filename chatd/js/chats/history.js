@@ -123,7 +123,7 @@ export class Past {
             if (this.asked !== asked) return;
             take({
                 ...reply,
-                ev: ev.map((/** @type {WireEvent} */ one) => ({ ...one, asOf: head })),
+                ev: ev.map((/** @type {WireEvent} */ one) => Object.assign(one, { asOf: head })),
             });
             chat.first = Math.max(chat.first, reply.first);
         } catch (/** @type {any} */ refusal) {

@@ -18,7 +18,24 @@
  *
  * A message with files waits until they are uploaded (each has an `id` in `media`), and so do the
  * messages after it. None of them has been sent, so they can still be renumbered. letPass() does that
- * when an upload is slow: it marks the waiting message as late and moves it after all the others. */
+ * when an upload is slow: it marks the waiting message as late and moves it after all the others.
+ *
+ * An encrypted chat may use up a number and still want the message: 409 DEVS asks for it to be
+ * encrypted again, and 403 ENCRYPTED for it to be encrypted at all. So that no later message can
+ * overtake it, only one message is in flight, and the others are `unsent`: their numbers are provisional.
+ * The owner encrypts `next`, calls ready() and saves. From then on exactly those fields (`wire`) are
+ * repeated until the number has an outcome. A message that may have gone out as plain text is never
+ * repeated. A void under its number reveals whether it was stored; if not, it is unsent again. */
+
+import { isEncryptedKind } from '../base/wire_event.js';
+
+/**
+ * The waiting messages of a saved outbox. Those of an encrypted chat have a field of their own, or a
+ * tab that still runs version 0.2 would send them as plain text.
+ * @param {any} saved
+ * @returns {any[]}
+ */
+export const savedItems = (saved) => saved?.encrypted ?? saved?.items ?? [];
 
 /** Whether a message's files are still on their way. @param {{media?: {id?: string}[]}} item */
 export const isLoading = ({ media = [] }) => media.some(({ id }) => !id);
@@ -46,13 +63,15 @@ export class Outbox {
         this.heard = 0; // The last number this connection's server said has an outcome.
         this.gap = false; // An answer of this stall said that numbers before it are missing.
         this.unsure = false; // The cluster was restored: which numbers it has is not known yet.
-        for (const item of saved?.items ?? [])
+        this.encrypted = Boolean(saved?.encrypted);
+        for (const item of savedItems(saved))
             this.items.push({ ...item, out: false, maybe: true });
     }
 
     toJSON() {
-        const plain = ({ out, maybe, paused, ...item }) => item;
-        return { used: this.used, items: this.items.map(plain), refused: this.refused };
+        const plain = ({ out, maybe, paused, probed, ...item }) => item;
+        const name = this.encrypted ? 'encrypted' : 'items';
+        return { used: this.used, [name]: this.items.map(plain), refused: this.refused };
     }
 
     /* The number of the last message, or the last number used. */
@@ -71,9 +90,58 @@ export class Outbox {
         if (this.items.length >= this.queueMax) return null;
         const about = { key, n: this.last + 1, k, re, th, ment, b, media, at };
         const item = { ...about, out: false, maybe: false };
+        if (this.encrypted) Object.assign(item, { unsent: true });
         this.items.push(item);
         this.arrange();
         return item;
+    }
+
+    /* The chat is encrypted from now on. */
+    encrypt() {
+        if (this.encrypted) return;
+        this.encrypted = true;
+        let held = false; // After a reload, `maybe` is also set behind a message that waits for files.
+        for (const item of this.items) {
+            held ||= isLoading(item);
+            if (held || !item.maybe) item.unsent = true;
+        }
+    }
+
+    /* The message of an encrypted chat that is to be encrypted now, if any. */
+    get next() {
+        const idle = this.encrypted && !this.stalled && !this.unsure && this.inflight === 0;
+        const [item] = this.items;
+        return idle && item && !isLoading(item) && this.items.every(isUnsent) ? item : null;
+    }
+
+    /* Give `next` its number and its encrypted fields, if its kind has any. False: it is not next any more. */
+    ready(item, wire) {
+        if (item !== this.next) return false;
+        this.renumber(this.used);
+        item.wire = wire;
+        delete item.unsent;
+        return true;
+    }
+
+    /* No number has stored this message, and none will. */
+    unsend(item) {
+        item.unsent = true;
+        item.wire = undefined;
+        item.out = item.probed = false;
+    }
+
+    /* A message that is not in flight cannot be encrypted. */
+    refuseUnsent(item, err) {
+        if (!this.items.includes(item)) return;
+        this.items.splice(this.items.indexOf(item), 1);
+        this.keepRefused({ ...item, wire: undefined }, err);
+    }
+
+    /* The fields of `send` for what take() returned. What is undefined is not sent. */
+    fieldsOf({ n, k, re, th, ment, b, media, wire, probed }) {
+        if (probed) return { n, k: 'void' };
+        if (wire) return { n, k, re, th, ...wire };
+        return { n, k, re, th, ment, b, media: media?.map(({ key, ...file }) => file) };
     }
 
     /* Take back what add() just numbered, because it could not be saved. */
@@ -133,8 +201,9 @@ export class Outbox {
         const out = [];
         if (this.stalled || this.unsure) return out;
         for (const item of this.items) {
-            if (this.inflight >= this.inflightMax || isLoading(item)) break;
-            if (item.out) continue;
+            if (this.inflight >= (this.encrypted ? 1 : this.inflightMax) || isLoading(item)) break;
+            if (item.out || item.unsent) continue;
+            if (this.encrypted) item.probed = isEncryptedKind(item.k) && !item.wire;
             item.out = item.maybe = true;
             this.inflight++;
             out.push(item);
@@ -155,7 +224,12 @@ export class Outbox {
     ok(item, reply) {
         this.inflight--;
         this.stalls = 0;
-        this.done(item, reply.s ?? 0, reply.ts ?? item.at);
+        if (item.probed && !reply.s) {
+            this.floor(item.n);
+            this.unsend(item);
+        } else {
+            this.done(item, reply.s ?? 0, reply.ts ?? item.at);
+        }
     }
 
     /* The send was refused; see the rules above. */
@@ -166,6 +240,13 @@ export class Outbox {
         if (!this.items.includes(item)) return;
         if (err.t === 'USED') {
             this.done(item, 0, item.at); // Long ago, and most likely by this very message.
+        } else if (err.t === 'ENCRYPTED' && isEncryptedKind(item.k) && !item.wire && !item.probed) {
+            this.encrypt();
+            if (err.used) this.unsend(item); // Otherwise a void uses the number up.
+        } else if (err.used && this.wantedAgain(item, err)) {
+            if (!item.probed) this.stall(err);
+            this.floor(item.n);
+            this.unsend(item);
         } else if (err.t === 'REUSED') {
             this.requeue(item, err.n ?? item.n);
         } else if (err.used) {
@@ -182,6 +263,12 @@ export class Outbox {
             this.refuseOpen(item, err);
             this.stall(err);
         }
+    }
+
+    /* Whether a message of an encrypted chat keeps its place although its number is used up. */
+    wantedAgain(item, { t }) {
+        if (!this.encrypted || item.k === 'void') return false;
+        return item.probed || t === 'REUSED' || (t === 'DEVS' && Boolean(item.wire));
     }
 
     stall(err) {
@@ -201,7 +288,10 @@ export class Outbox {
     resume() {
         if (!this.stalled || this.inflight > 0) return;
         // An answer may be older than what was heard since: only the latest tells of a gap.
-        if (this.gap && this.items[0]?.n > this.heard + 1) this.renumber(this.heard);
+        if (this.gap && this.items.find((item) => !item.unsent)?.n > this.heard + 1) {
+            if (this.encrypted) this.unsendAbove(this.heard);
+            this.renumber(this.heard);
+        }
         this.stalled = false;
         this.stalls++;
         this.afterMs = 0;
@@ -211,10 +301,25 @@ export class Outbox {
     /* The restored cluster has the numbers up to n, and what was sent under them; the rest is new to
      * it. What is about a message is given up: its seq may be another message's now. */
     restored(n) {
+        if (this.encrypted) {
+            // A number up to n may have been used up without storing its message: repeating it tells.
+            this.unsendAbove(n);
+            this.items = this.items.filter((item) => !item.unsent || item.re === undefined);
+            for (const item of this.items.filter(isUnsent)) item.th = undefined;
+            this.used = n;
+            this.unsure = false;
+            return;
+        }
         this.items = this.items.filter((item) => item.n > n && item.re === undefined);
         for (const item of this.items) item.th = undefined; // Rather in the chat than nowhere.
         this.renumber(n);
         this.unsure = false;
+    }
+
+    /* The server has no number above n. */
+    unsendAbove(n) {
+        this.items = this.items.filter((item) => item.n <= n || item.k !== 'void');
+        for (const item of this.items) if (item.n > n) this.unsend(item);
     }
 
     /* Number everything anew, in order, from n + 1. */
@@ -226,7 +331,8 @@ export class Outbox {
     /* An event of this very device came with the chat. True: it is one of ours. */
     saw(n, k, b) {
         // The server writes the body of a deletion.
-        const match = (item) => item.n === n && item.k === k && (k === 'del' || same(item.b, b));
+        const sameBody = (item) => k === 'del' || same((item.wire ?? item).b, b);
+        const match = (item) => item.n === n && item.k === k && !item.unsent && sameBody(item);
         const item = this.items.find(match);
         if (item) {
             this.items.splice(this.items.indexOf(item), 1);
@@ -273,7 +379,7 @@ export class Outbox {
             this.items.splice(this.items.indexOf(item), 1);
         } else {
             item.k = 'void';
-            item.re = item.th = item.ment = item.b = item.media = undefined;
+            item.re = item.th = item.ment = item.b = item.media = item.wire = undefined;
             item.key = `void ${item.key}`;
         }
     }
@@ -291,7 +397,8 @@ export class Outbox {
     /* A message, that is: an edit or a reaction that came too late is told once, and done with. */
     keepRefused(item, err) {
         if (item.k !== 'msg') return;
-        const { key, n, k, th, b, media, at } = item;
+        const { key, n, k, th, ment, b, media, wire, at } = item;
+        const { code, t, msg, until, reason, users } = err;
         this.refused.push({
             key,
             n,
@@ -300,10 +407,14 @@ export class Outbox {
             b,
             media,
             at,
-            why: { code: err.code, t: err.t, msg: err.msg, until: err.until },
+            why: { code, t, msg, until, ...(reason ? { reason, users } : {}) },
+            ...(ment ? { ment } : {}),
+            ...(wire ? { wire } : {}),
         });
     }
 }
+
+const isUnsent = ({ unsent = false }) => unsent;
 
 function same(a, b) {
     return JSON.stringify(a ?? null) === JSON.stringify(b ?? null);

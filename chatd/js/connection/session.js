@@ -18,7 +18,8 @@ export class Session {
     /* identity is {user, tok, dev, ua}, where ua is the client name. own is the URL of the page's
      * own front-end, and store saves the front-end URLs. `on` holds the callbacks: state(session),
      * resume() -> {epoch, pos, iv}, hello(reply), push(object), probe() as for a Wire, and optionally
-     * validate(op or 'push', data) -> data, which filters every reply and push. */
+     * validate(op or 'push', data) -> data, which filters every reply and push, check(op, fields),
+     * which throws to stop a request, and reply(op, fields, data, options), which returns its result. */
     constructor(identity, own, store, on) {
         this.identity = identity;
         this.own = own;
@@ -66,13 +67,15 @@ export class Session {
         return this.state === 'online';
     }
 
-    async request(op, fields) {
+    async request(op, fields, options = {}) {
+        this.on.check?.(op, fields);
         if (!this.online) throw new Refusal({ msg: 'not connected' });
         this.askedAt = performance.now();
         try {
             const reply = await this.wire.request(op, fields);
             this.refused = false;
-            return this.on.validate?.(op, reply) ?? reply;
+            const valid = this.on.validate?.(op, reply) ?? reply;
+            return this.on.reply?.(op, fields, valid, options) ?? valid;
         } catch (refusal) {
             if (!refusal.lost) this.refused = STORE_AWAY.has(refusal.code);
             throw refusal;

@@ -31,6 +31,9 @@ export class Refusal extends Error {
     }
 }
 
+/** Whether a failed request or encryption call may succeed later without the user's help. */
+export const isTemporary = (error) => Boolean(error.lost || error.retry) || error.reason === 'offline';
+
 export class Wire {
     /* `on` holds the callbacks: open(), push(object), probe(), silent() and close({code, reason}).
      * probe() returns [op, fields] for a request that the front-end can answer by itself, or null

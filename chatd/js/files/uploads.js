@@ -2,7 +2,8 @@
  * where it stopped, whether the connection went or the page.
  *
  * A message names its files in `media`. Each has a `key` here, `up` once its upload began, and `id` when
- * the server has all of it. Their bytes stay in this browser until the message is sent. */
+ * the server has all of it. Their bytes stay in this browser until the message is sent.
+ * In an encrypted chat, the ciphertext is kept beside them, so that its upload can be resumed too. */
 
 import { toHex } from '../base/ids.js';
 import { PendingUploads } from './pending_uploads.js';
@@ -14,6 +15,7 @@ const AT_ONCE = 2;
 const PAUSE_FIRST_MS = 500;
 const PAUSE_LAST_MS = 30000;
 const HASHED_BYTES_MAX = 64 * 1024 * 1024; // Browsers hash nothing piece by piece.
+const OPAQUE = { name: 'encrypted', mime: 'application/octet-stream' };
 const AGAIN = new Set([undefined, 0, 401, 408, 409, 423, 429, 460]); // And from 500 on.
 
 /**
@@ -29,6 +31,7 @@ const AGAIN = new Set([undefined, 0, 401, 408, 409, 423, 429, 460]); // And from
  * @property {string} [blur] - a picture of 25 bytes (ThumbHash), in base64
  * @property {number} [dur] - in seconds
  * @property {boolean} [voice] - it was spoken into the page
+ * @property {any} [encryption] - its key and hash, if it is encrypted
  *
  * @typedef {Media & {key: string}} LocalMedia - a file that is waiting in this browser
  * @typedef {{key: string, media: LocalMedia[], paused?: boolean}} Pending - its message
@@ -72,7 +75,7 @@ export class Uploads {
 
     /**
      * Hold files until their message is sent. False: some are gone when the page is.
-     * @param {{file: File, media: LocalMedia}[]} files
+     * @param {{file: Blob, media: LocalMedia}[]} files
      */
     async keep(files) {
         const kept = await Promise.all(
@@ -84,10 +87,13 @@ export class Uploads {
     /* Drop the files of messages that are gone, in whatever tab they were written. */
     async sweep() {
         const out = this.client.store.under('out');
-        /** @type {{items?: Pending[], refused?: Pending[]}[]} */
+        /** @type {{items?: Pending[], encrypted?: Pending[], refused?: Pending[]}[]} */
         const boxes = out.keys().map((/** @type {string} */ key) => out.get(key, {}));
-        const left = boxes.flatMap(({ items = [], refused = [] }) => [...items, ...refused]);
-        const keys = left.flatMap(({ media = [] }) => media.map(({ key }) => key));
+        const left = boxes.flatMap(({ items = [], encrypted = items, refused = [] }) => [
+            ...encrypted,
+            ...refused,
+        ]);
+        const keys = left.flatMap(({ media = [] }) => media.flatMap(keysOf));
         await this.kept.sweep(new Set(keys));
     }
 
@@ -104,6 +110,26 @@ export class Uploads {
             this.jobs.set(media.key, job);
         }
         this.next();
+    }
+
+    /**
+     * Starts over with the files that went to the server before their chat was encrypted.
+     * @param {Conversation} one
+     * @param {{media?: LocalMedia[]}} item
+     * @returns {boolean} whether there are any
+     */
+    encryptAgain(one, item) {
+        const plain = item.media?.filter(({ key, encryption }) => key && !encryption) ?? [];
+        if (plain.length === 0) return false;
+        const pending = /** @type {Pending} */ (item);
+        this.stop(pending);
+        for (const media of plain) {
+            if (media.up) this.ask('DELETE', media.up);
+            delete media.up;
+            delete media.id;
+        }
+        this.add(one, pending);
+        return true;
     }
 
     /**
@@ -148,7 +174,7 @@ export class Uploads {
             if (up) this.ask('DELETE', up);
         }
         this.watchers.delete(item.key);
-        this.kept.drop(media.map(({ key }) => key));
+        this.kept.drop(media.flatMap(keysOf));
         this.next();
     }
 
@@ -165,7 +191,9 @@ export class Uploads {
         if (!this.client.session.online) return;
         const jobs = [...this.jobs.values()];
         const free = AT_ONCE - jobs.filter(({ run }) => run).length;
-        const ready = jobs.filter(({ run, timer, item }) => !run && !timer && !item.paused);
+        const ready = jobs.filter(
+            ({ run, timer, item, one }) => !run && !timer && !item.paused && one.maySend(),
+        );
         for (const job of ready.slice(0, Math.max(0, free))) this.run(job);
     }
 
@@ -175,9 +203,12 @@ export class Uploads {
         job.run = new AbortController();
         const { signal } = job.run;
         try {
-            const blob = await this.kept.get(media.key);
+            const { encrypted } = one.outbox;
+            const blob = await (encrypted
+                ? this.ciphertextOf(job, signal)
+                : this.kept.get(media.key));
             if (!blob) throw { code: 410, t: 'LOST' };
-            const metadata = await metadataOf(media, blob);
+            const metadata = await metadataOf(encrypted ? OPAQUE : media, blob);
             const { feat, session } = this.client;
             const { upload } = await (feat.has('file.put')
                 ? import('./multipart_uploader.js')
@@ -191,6 +222,7 @@ export class Uploads {
                 session,
                 signal,
                 began(id) {
+                    if (signal.aborted && encrypted !== one.outbox.encrypted) return;
                     media.up = id;
                     one.save();
                 },
@@ -201,6 +233,25 @@ export class Uploads {
             if (!signal.aborted) this.failed(job, /** @type {Refusal} */ (refusal));
         }
         this.next();
+    }
+
+    /** Encrypts a file once. @param {Job} job @param {AbortSignal} signal @returns {Promise<Blob | null>} */
+    async ciphertextOf({ media, one }, signal) {
+        const [key, encryptedKey] = keysOf(media);
+        const kept = media.encryption && (await this.kept.get(encryptedKey));
+        if (kept) return kept;
+        delete media.encryption; // It must never be saved next to another ciphertext.
+        delete media.up;
+        one.save();
+        const plain = await this.kept.get(key);
+        if (!plain) return null;
+        const { blob, encryption } = await this.client.encryption.encryptFile(plain);
+        signal.throwIfAborted();
+        await this.kept.put(encryptedKey, blob);
+        signal.throwIfAborted();
+        media.encryption = encryption;
+        one.save();
+        return blob;
     }
 
     /** @param {Job} job @param {number} sent */
@@ -216,7 +267,7 @@ export class Uploads {
         media.id = media.up;
         delete media.up;
         const blob = this.kept.held.get(media.key);
-        if (blob) this.client.addresses.hold(/** @type {string} */ (media.id), blob); // It need not come back.
+        if (blob) this.client.addresses.holdFile(media, blob); // It need not come back.
         one.loaded(item);
     }
 
@@ -255,9 +306,12 @@ export class Uploads {
     }
 }
 
+/** Where a file's bytes and its ciphertext are kept. @param {LocalMedia} media */
+const keysOf = ({ key }) => [key, `${key} encrypted`];
+
 /**
  * What the server is told of a file.
- * @param {Media} media
+ * @param {{name: string, mime: string}} media
  * @param {Blob} blob
  */
 async function metadataOf({ name, mime }, blob) {

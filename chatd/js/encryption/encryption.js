@@ -1,0 +1,325 @@
+/* encryption.js -- `client.encryption`: what views and the rest of the client use of encrypted chats.
+ *
+ * Every request, reply and push passes through here, so no plain text leaves for an encrypted chat,
+ * and no event reaches a view before it is masked (mask.js). This file is in the main bundle. The
+ * code that does the work (features.js) and the engine are loaded on first need. */
+
+import { isDirect } from '../base/ids.js';
+import { isEncryptedKind, WIRE } from '../base/wire_event.js';
+import { Refusal } from '../connection/wire.js';
+import { Keys } from './keys.js';
+import { hide, mask, mustBeEncrypted } from './mask.js';
+
+/** @import { Client } from '../client.js' */
+/** @import { Features } from './features.js' */
+/** @import { Load, Status } from './keys.js' */
+
+const DEFAULT_MEMBERS_MAX = 50; // The policy `default` does not cover larger groups.
+const PAGE_WAIT_MS = 5000; // After this long, a history page is delivered with pending events.
+
+export class Encryption {
+    /** @param {Client} client */
+    constructor(client) {
+        this.client = client;
+        this.keys = new Keys(client, (what, detail) => this.notified(what, detail));
+        /** @type {Features | null} */
+        this.features = null;
+        /** @type {Promise<Features> | null} */
+        this.loading = null;
+        /** Chats whose roster the engine must read again. @type {Set<string>} */
+        this.outdated = new Set();
+        this.started = false;
+        this.borrowed = false; // The engine belongs to another client, and this one only sends.
+        /** Resolves once a pushed event has been decrypted. @type {WeakMap<object, Promise<void>>} */
+        this.decrypting = new WeakMap();
+    }
+
+    // ---- For views -------------------------------------------------------------------------
+
+    /** Sets how to get an engine. @param {Load} load */
+    use(load) {
+        this.keys.load = load;
+    }
+
+    /** `off`, `allowed` or `default`; undefined if the server does not support encryption. */
+    get policy() {
+        return this.keys.policy;
+    }
+
+    /** @returns {Status} */
+    get status() {
+        return this.keys.status;
+    }
+
+    /** Loads the engine in the background, as soon as the policy or a chat calls for it. */
+    start() {
+        this.started = true;
+        const offered = this.policy !== undefined && this.policy !== 'off';
+        if (this.client.session.online && (offered || this.keys.chats.size > 0))
+            this.call('status').catch(() => {}); // The status says what failed.
+    }
+
+    /** Calls a method of the engine. @param {string} method @param {...any} args */
+    call(method, ...args) {
+        return this.keys.call(method, ...args);
+    }
+
+    /** @param {string} c */
+    isEncrypted(c) {
+        return this.keys.from(c) > 0;
+    }
+
+    /** The seq of the chat's `encrypt` event, or 0. @param {string} c */
+    encryptedFrom(c) {
+        return this.keys.from(c);
+    }
+
+    /** Turns encryption on in chat c, permanently. @param {string} c */
+    async enable(c) {
+        await this.call('status'); // The first start creates this user's identity.
+        await this.request(c);
+    }
+
+    /**
+     * Adds members to an encrypted group.
+     * @param {string} c
+     * @param {string[]} users
+     * @param {{shareHistory?: boolean}} [options] - whether they get the keys to earlier messages
+     */
+    async add(c, users, { shareHistory = false } = {}) {
+        const proofs = await this.call('signAdd', c, users);
+        await this.client.groups.change('chat.add', c, { users, proofs });
+        if (shareHistory) await (await this.load()).history.share(c, users);
+    }
+
+    /**
+     * Searches a chat on this device, newest message first. Resolves when all of it has been read, or
+     * the signal is aborted.
+     * @param {string} c
+     * @param {string} query - words and "phrases"; a leading minus excludes one
+     * @param {(event: any) => void} onHit - gets a folded event
+     * @param {AbortSignal} [signal]
+     */
+    async search(c, query, onHit, signal) {
+        return (await this.load()).search(c, query, onHit, signal);
+    }
+
+    /** Returns a chat's messages as a text file. @param {string} c @param {{signal?: AbortSignal}} [options] */
+    async exportChat(c, { signal } = {}) {
+        return (await this.load()).exportChat(c, signal);
+    }
+
+    /**
+     * Forwards message s of chat `from`, if that chat or the target is encrypted.
+     * @param {string} from
+     * @param {number} s
+     * @param {string} to
+     * @param {string} key - names the copy in the target's outbox
+     */
+    async forward(from, s, to, key) {
+        return (await this.load()).forward(from, s, to, key);
+    }
+
+    // ---- For the rest of the client --------------------------------------------------------
+
+    /** @returns {Promise<Features>} */
+    load() {
+        this.loading ??= import('./features.js').then(
+            ({ Features }) => (this.features = new Features(this.client)),
+            (error) => {
+                this.loading = null;
+                throw Object.assign(error, { reason: 'unavailable' });
+            },
+        );
+        return this.loading;
+    }
+
+    /** Sends with another client's engine, on behalf of a closed tab. @param {Encryption} other */
+    borrow(other) {
+        this.borrowed = true;
+        this.keys.call = (method, ...args) => other.call(method, ...args);
+    }
+
+    /** @param {{encryption?: string}} reply @param {boolean} restored - the cluster is from a backup */
+    hello(reply, restored) {
+        if (restored) this.features?.reader.clear();
+        this.keys.connected(reply);
+        if (this.started) this.start();
+    }
+
+    /** @param {string} what @param {any} detail */
+    notified(what, detail) {
+        this.features?.decrypter.notified(what, detail);
+        this.client.emit('encryption', { ...detail, what });
+    }
+
+    /** @param {string} c */
+    async request(c) {
+        const { seq } = await this.client.session.request('chat.encrypt', { c });
+        this.learn(c, seq);
+    }
+
+    /**
+     * Carries out the policy `default` in a new chat, unless a member has no identity.
+     * @param {string} c
+     * @param {number} members
+     */
+    async applyPolicy(c, members) {
+        if (this.policy !== 'default' || members > DEFAULT_MEMBERS_MAX) return;
+        await this.call('status').catch(() => {}); // Another device may have created the identity.
+        try {
+            await this.request(c);
+        } catch (/** @type {any} */ refusal) {
+            if (refusal.t !== 'NOKEYS') throw refusal;
+        }
+    }
+
+    /** Finds out whether an unknown chat is encrypted, or has to be, before its first send. @param {string} c */
+    async checkChat(c) {
+        try {
+            await this.client.session.request('chat.get', { c });
+        } catch (/** @type {any} */ refusal) {
+            if (refusal.code !== 404) throw refusal;
+            if (isDirect(c)) await this.applyPolicy(c, 2);
+        }
+    }
+
+    /** Returns the fields to send in place of an outbox item's own. @param {string} c @param {any} item */
+    async encrypt(c, item) {
+        if (!isEncryptedKind(item.k)) return undefined;
+        const { writer } = await this.load();
+        if (this.outdated.has(c)) await this.call('rosterChanged', c);
+        this.outdated.delete(c);
+        return writer.encrypt(c, item);
+    }
+
+    /** Encrypts a file for upload. Throws a refusal that is final. @param {Blob} blob */
+    async encryptFile(blob) {
+        try {
+            return await (await this.load()).files.encrypt(blob);
+        } catch (/** @type {any} */ error) {
+            if (error.code) throw error;
+            const { reason = 'unavailable', message: msg } = error;
+            throw new Refusal({ code: 400, t: 'ENCRYPTION', reason, msg });
+        }
+    }
+
+    /** Downloads and decrypts a file. @param {string} c @param {any} media */
+    async decryptFile(c, media) {
+        return (await this.load()).files.download(c, media);
+    }
+
+    /** The server refused a message because members or devices have changed. @param {string} c */
+    rosterChanged(c) {
+        this.outdated.add(c);
+    }
+
+    /** Shares the room key while the user types, so that the message need not wait. @param {string} c */
+    prepare(c) {
+        if (this.isEncrypted(c)) this.call('prepare', c).catch(() => {}); // Sending reports it.
+    }
+
+    /** Records that chat c is encrypted from seq s on. @param {string} c @param {unknown} s */
+    learn(c, s) {
+        if (!this.keys.learn(c, s)) return;
+        const { conversations, inbox } = this.client;
+        const one = conversations.get(c);
+        const known = one ? [one.chat.events, [...one.chat.held.values()], one.past.events] : [];
+        const events = [...known.flat(), inbox.rows.get(c)?.last];
+        const unmasked = events.filter((ev) => ev && !ev[WIRE]);
+        this.decrypt(c, this.mask(c, unmasked));
+        one?.encrypted();
+        if (this.started) this.start();
+        this.client.emit('encryption', { what: 'chat', c });
+    }
+
+    /** Throws instead of letting plain text leave for an encrypted chat. @param {string} op @param {any} fields */
+    check(op, fields) {
+        const plain = op === 'send' && isEncryptedKind(fields.k) && fields.roster === undefined;
+        if ((plain || op === 'command') && this.isEncrypted(fields.c))
+            throw new Refusal({ code: 403, t: 'ENCRYPTED', msg: 'this chat is encrypted' });
+    }
+
+    /** Returns a reply, once its events are decrypted. @param {string} op @param {any} fields @param {any} reply */
+    reply(op, fields, reply, raw = false) {
+        if (op === 'open' || op === 'chat.get') this.learn(fields.c, reply.encrypted);
+        else if (op === 'inbox') this.rows(reply.chats, true);
+        else if (op === 'find') reply.hits &&= reply.hits.filter(this.isPlain, this);
+        if (op !== 'hist') return reply;
+        const events = this.admit(fields.c, reply.ev ?? []);
+        if (raw || events.length === 0) return reply;
+        return new Promise((resolve) => {
+            const timer = setTimeout(resolve, PAGE_WAIT_MS, reply);
+            this.decrypt(fields.c, events).then(() => {
+                clearTimeout(timer);
+                resolve(reply);
+            });
+        });
+    }
+
+    /** Masks a push. Returns false if it is to be dropped. @param {any} push */
+    push({ ev, inbox, note, keys }) {
+        if (ev) this.decrypt(ev.c, this.admit(ev.c, [ev]));
+        if (inbox) this.rows(inbox.chats);
+        if (keys) this.keys.sync();
+        return !(note?.k === 'command' && this.isEncrypted(note.c));
+    }
+
+    /** @param {{c: string, encrypted?: number, last?: any}[]} [rows] - of the inbox */
+    rows(rows = [], background = false) {
+        for (const { c, encrypted, last } of rows) {
+            this.learn(c, encrypted);
+            if (last) this.decrypt(c, this.admit(c, [last]), background);
+        }
+    }
+
+    /** Whether the server may know a message's text. @param {{c: string, s: number}} hit */
+    isPlain(hit) {
+        const from = this.keys.from(hit.c);
+        return from === 0 || !mustBeEncrypted(hit, from);
+    }
+
+    /** Masks events from the server or the cache, and returns those to decrypt. @param {string} c @param {any[]} events */
+    admit(c, events) {
+        for (const ev of events) {
+            if ('encryption' in ev) delete ev.encryption; // Only this client may set it.
+            if (ev.c !== undefined) ev.c = c;
+            if (ev.k === 'encrypt') this.learn(c, ev.s);
+        }
+        return this.mask(c, events);
+    }
+
+    /** @param {string} c @param {any[]} events */
+    mask(c, events) {
+        const from = this.keys.from(c);
+        return from > 0 ? events.filter((ev) => mask(ev, from)) : [];
+    }
+
+    /**
+     * Decrypts masked events in place.
+     * @param {string} c
+     * @param {any[]} events
+     * @param {boolean} background - they can wait for those of the open chats
+     */
+    async decrypt(c, events, background = false) {
+        if (events.length === 0 || this.borrowed) return;
+        const rest = events.filter((ev) => !this.features?.recall(c, ev));
+        if (rest.length === 0) return;
+        const done = this.load().then(
+            (features) => features.decrypter.decrypt(c, rest, background),
+            () => {
+                for (const ev of rest) if (ev.encryption) hide(ev, { reason: 'unavailable' });
+                this.client.changed(c);
+            },
+        );
+        for (const ev of rest) this.decrypting.set(ev, done);
+        await done;
+    }
+
+    /** Calls fn once an event is no longer pending. @param {any} ev @param {() => void} fn */
+    whenDecrypted(ev, fn) {
+        if (ev?.encryption?.pending)
+            this.decrypting.get(ev)?.then(() => ev.encryption.pending || fn());
+        else fn();
+    }
+}

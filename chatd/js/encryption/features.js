@@ -1,0 +1,79 @@
+/* features.js -- the part of `client.encryption` that is loaded with the first encrypted chat. */
+
+import { randomId } from '../base/ids.js';
+import { Refusal } from '../connection/wire.js';
+import { safeBlob } from '../files/file_urls.js';
+import { Decrypter } from './decrypter.js';
+import { Files } from './files.js';
+import { encryptionError } from './keys.js';
+import { Reader } from './reader.js';
+import { exportChat, search } from './search.js';
+import { assertQueued, SharedHistory } from './shared_history.js';
+import { Writer } from './writer.js';
+
+export class Features {
+    /** @param {import('../client.js').Client} client */
+    constructor(client) {
+        const { keys } = client.encryption;
+        this.client = client;
+        this.reader = new Reader({
+            keys,
+            fetch: async (c, s) => {
+                const page = { c, from: s, limit: 1 };
+                return (await client.session.request('hist', page, { raw: true })).ev[0];
+            },
+            validate({ b: { link, ...b }, ...content }) {
+                // Showing a link preview would fetch its picture through the server.
+                return client.validate('push', { ev: { b, ...content } }).ev;
+            },
+        });
+        this.writer = new Writer(keys, this.reader);
+        this.files = new Files(keys);
+        this.history = new SharedHistory(client, this.files);
+        this.decrypter = new Decrypter(client, this.reader, (c, ev) => this.history.read(c, ev));
+    }
+
+    /** Decrypts an event at once if it was just read or written. @param {string} c @param {any} ev */
+    recall(c, ev) {
+        if (!this.reader.recall(c, ev)) return false;
+        this.history.read(c, ev);
+        return true;
+    }
+
+    /** @param {string} c @param {string} query @param {(ev: any) => void} onHit @param {AbortSignal} [signal] */
+    search(c, query, onHit, signal) {
+        return search(this.client, c, query, onHit, signal);
+    }
+
+    /** @param {string} c @param {AbortSignal} [signal] */
+    exportChat(c, signal) {
+        return exportChat(this.client, c, signal);
+    }
+
+    /** Queues a copy of a message, with copies of its files. @param {string} from @param {number} s @param {string} to @param {string} key */
+    async forward(from, s, to, key) {
+        const { session, encryption, uploads } = this.client;
+        const [ev] = (await session.request('hist', { c: from, from: s, limit: 1, fold: true })).ev;
+        if (ev?.s !== s || ev.k !== 'msg' || ev.x || ev.b === undefined)
+            throw new Refusal({
+                code: 409,
+                t: 'GONE',
+                msg: 'the message to forward has been deleted',
+            });
+        await encryption.decrypting.get(ev);
+        const { reason } = ev.encryption ?? {};
+        if (reason) throw encryptionError(reason, `the message cannot be decrypted (${reason})`);
+        const files = [];
+        for (const file of (ev.media ?? []).filter((/** @type {any} */ one) => one?.id)) {
+            const { id, sha256, encryption: _, ...about } = file;
+            const blob = safeBlob(await this.files.download(from, file), about.mime);
+            files.push({ file: blob, media: { ...about, size: blob.size, key: randomId() } });
+        }
+        await uploads.keep(files);
+        const { mentions, link, ...b } = ev.e?.b ?? ev.b;
+        const media = files.length > 0 ? files.map((file) => file.media) : undefined;
+        const why = this.client.conversation(to).send({ ...b, forwarded: true }, key, { media });
+        if (why !== null) uploads.forget({ key, media: media ?? [] });
+        assertQueued(why);
+    }
+}

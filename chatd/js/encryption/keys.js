@@ -1,0 +1,145 @@
+/* keys.js -- this device's connection to the encryption engine, and the chats it knows to be encrypted.
+ *
+ * The engine is large, so it is loaded on first need. A chat that was once seen encrypted is
+ * remembered in the store, and stays encrypted for this device whatever the server says later. */
+
+/** @import { Session } from '../connection/session.js' */
+/** @import { Store } from '../storage/store.js' */
+
+/**
+ * @typedef {object} Status
+ * @property {'loading' | 'none' | 'locked' | 'ready' | 'failed'} state
+ * @property {string} [reason] - why it failed
+ * @property {string} [device]
+ * @property {boolean} [recovery] - whether the user has a recovery key
+ * @property {string[]} [passkeys]
+ *
+ * @typedef {object} EngineOptions
+ * @property {string} user
+ * @property {(op: string, fields: object) => Promise<any>} request
+ * @property {(what: string, detail?: any) => void} notify
+ *
+ * @typedef {(options: EngineOptions) => Promise<any>} Load - resolves to an Engine, or a proxy of one
+ */
+
+const RELOAD_MS = 10000; // After the engine failed to load, calls fail for this long.
+
+/** @param {string} reason @param {string} message */
+export const encryptionError = (reason, message) => Object.assign(new Error(message), { reason });
+
+export class Keys {
+    /**
+     * @param {{me: string, session: Session, store: Store}} owner
+     * @param {(what: string, detail: object) => void} notify
+     */
+    constructor(owner, notify) {
+        this.owner = owner;
+        this.notify = notify;
+        this.saved = owner.store.under('encrypted');
+        /** The seq of each chat's `encrypt` event, in case the store is full. @type {Map<string, number>} */
+        this.chats = new Map();
+        /** The organization's policy; undefined if the server has none. @type {string | undefined} */
+        this.policy = undefined;
+        /** @type {unknown} */
+        this.epoch = undefined;
+        /** @type {Status} */
+        this.status = { state: 'loading' };
+        /** @type {Load | null} */
+        this.load = null;
+        /** @type {Promise<any> | null} */
+        this.engine = null;
+        this.failedAt = Infinity;
+        /** The engine has heard of the current connection. @type {Promise<unknown>} */
+        this.connecting = Promise.resolve();
+    }
+
+    /** The seq from which chat c is encrypted, or 0. @param {string} c @returns {number} */
+    from(c) {
+        return this.chats.get(c) ?? this.saved.get(c, 0);
+    }
+
+    /**
+     * Records that chat c is encrypted from seq s on. Returns whether that is news.
+     * @param {string} c
+     * @param {unknown} s
+     */
+    learn(c, s) {
+        if (typeof s !== 'number' || !(s > 0)) return false;
+        const known = this.chats.get(c);
+        const from = Math.min(s, this.from(c) || s);
+        if (from === known) return false;
+        this.chats.set(c, from);
+        if (this.saved.get(c) !== from) this.saved.set(c, from);
+        return true;
+    }
+
+    /** @param {{encryption?: string, epoch?: unknown}} hello - the server's reply */
+    connected({ encryption, epoch }) {
+        this.policy = encryption;
+        this.epoch = epoch;
+        this.engine?.then((engine) => this.connect(engine)).catch(() => {}); // See open().
+    }
+
+    /** @param {any} engine */
+    connect(engine) {
+        if (!this.owner.session.online) return;
+        const create = this.policy === 'allowed' || this.policy === 'default';
+        this.connecting = engine
+            .connected({ epoch: this.epoch, create })
+            .catch(() => {}) // The status says what failed.
+            .then(() => this.refresh(engine))
+            .then(() => this.notify('connected', {}));
+    }
+
+    /** The user's key queue or keys have changed. */
+    sync() {
+        if (this.engine) this.call('sync').catch(() => {}); // The next connection reads it too.
+    }
+
+    /** Calls a method of the engine. @param {string} method @param {...any} args @returns {Promise<any>} */
+    async call(method, ...args) {
+        if (performance.now() - this.failedAt > RELOAD_MS) this.engine = null;
+        const engine = await (this.engine ??= this.open());
+        await this.connecting;
+        return engine[method](...args);
+    }
+
+    async open() {
+        this.failedAt = Infinity;
+        try {
+            if (!this.load) throw new Error('this program has no encryption engine');
+            const { me: user, session } = this.owner;
+            const engine = await this.load({
+                user,
+                request: (op, fields) => session.request(op, fields),
+                notify: (what, detail) => {
+                    if (what === 'status') this.engine?.then((opened) => this.refresh(opened));
+                    else this.notify(what, detail);
+                },
+            });
+            if (session.online) this.connect(engine);
+            else await this.refresh(engine);
+            return engine;
+        } catch (/** @type {any} */ error) {
+            this.failedAt = performance.now();
+            this.setStatus({ state: 'failed', reason: error.reason ?? 'unavailable' });
+            throw encryptionError('unavailable', `cannot start encryption: ${error.message}`);
+        }
+    }
+
+    /** @param {any} engine */
+    async refresh(engine) {
+        try {
+            this.setStatus(await engine.status());
+        } catch (/** @type {any} */ error) {
+            this.setStatus({ state: 'failed', reason: error.reason ?? 'unavailable' });
+        }
+    }
+
+    /** @param {Status} status */
+    setStatus(status) {
+        if (JSON.stringify(status) === JSON.stringify(this.status)) return;
+        this.status = status;
+        this.notify('status', status);
+    }
+}

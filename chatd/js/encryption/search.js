@@ -1,0 +1,123 @@
+/* search.js -- reads a chat backwards on this device, to search it or to export it. It keeps no index. */
+
+import { isDirect } from '../base/ids.js';
+import { t } from '../base/translate.js';
+import { plain } from '../base/words.js';
+import { isTemporary } from '../connection/wire.js';
+import { encryptionError } from './keys.js';
+
+/** @import { Client } from '../client.js' */
+
+const PAGE = 200;
+const TRIES_MAX = 5;
+const PAUSE_MS = 500;
+const BLOCKING = new Set(['locked', 'offline', 'unavailable']);
+const MARKUP = /[*_~`]/g;
+
+/** Returns a decrypted page. @param {Client} client @param {string} c @param {number | undefined} from */
+async function pageOf({ session, encryption }, c, from) {
+    for (let tries = 1; ; tries++) {
+        try {
+            const fields = { c, from, back: true, fold: true, limit: PAGE };
+            const page = await session.request('hist', fields);
+            await Promise.all(
+                page.ev.map((/** @type {object} */ ev) => encryption.decrypting.get(ev)),
+            );
+            const reasons = page.ev.map((/** @type {any} */ ev) => ev.encryption?.reason);
+            const reason = reasons.find((/** @type {string} */ one) => BLOCKING.has(one));
+            if (reason) throw encryptionError(reason, `cannot decrypt the chat now (${reason})`);
+            return page;
+        } catch (/** @type {any} */ error) {
+            if (!isTemporary(error) || tries === TRIES_MAX) throw error;
+            await new Promise((go) => setTimeout(go, error.after_ms ?? PAUSE_MS * 2 ** tries));
+        }
+    }
+}
+
+/** Yields a chat's folded messages, newest first. @param {Client} client @param {string} c @param {AbortSignal} [signal] */
+async function* messagesOf(client, c, signal) {
+    for (let from = Infinity; !signal?.aborted;) {
+        const { ev, prev } = await pageOf(client, c, from === Infinity ? undefined : from);
+        // Keys that a member shared on this page unlock the messages before them.
+        await client.encryption.features?.history.settled(c, ev);
+        for (const one of ev.reverse()) {
+            if (signal?.aborted) return;
+            if (one.k === 'msg' && !one.x && one.b !== undefined) yield one;
+        }
+        if (!(prev > 0 && prev < from)) return;
+        from = prev;
+    }
+}
+
+/** @param {any} ev @returns {string} */
+function textOf(ev) {
+    const { text } = ev.e?.b ?? ev.b ?? {};
+    return typeof text === 'string' ? text : '';
+}
+
+/** @param {any} ev @returns {string[]} */
+const fileNames = ({ media }) =>
+    Array.isArray(media) ? media.map((file) => String(file?.name ?? '')) : [];
+
+/** @param {string} text */
+const normalized = (text) => plain(text).replace(MARKUP, '').replace(/\s+/g, ' ').trim();
+
+/** Returns a test for a message's text, or null if the query asks for nothing. @param {string} query */
+export function matcher(query) {
+    const parts = query
+        .replace(/[\u201c\u201d\u201e]/g, '"')
+        .matchAll(/(-(?!-))?(?:"([^"]*)"?|(\S+))/g);
+    const terms = [...parts]
+        .map(([, minus, phrase, word]) => ({ wanted: !minus, text: normalized(phrase ?? word) }))
+        .filter(({ text }) => text !== '');
+    if (!terms.some(({ wanted }) => wanted)) return null;
+    return (/** @type {string} */ text) => {
+        const said = normalized(text);
+        return terms.every((term) => said.includes(term.text) === term.wanted);
+    };
+}
+
+/** @param {Client} client @param {string} c @param {string} query @param {(ev: any) => void} onHit @param {AbortSignal} [signal] */
+export async function search(client, c, query, onHit, signal) {
+    const matches = matcher(query);
+    if (!matches) return;
+    for await (const ev of messagesOf(client, c, signal))
+        if (!ev.encryption?.reason && matches([textOf(ev), ...fileNames(ev)].join(' '))) onHit(ev);
+}
+
+/** @param {string} text */
+const oneLine = (text) => text.replace(/[\p{Cc}\u2028\u2029]+/gu, ' ');
+
+/** Every line of the text is indented, so that none can pose as another message. @param {Client} client @param {any} ev */
+function entryOf({ people }, ev) {
+    const time = new Date(ev.at ?? ev.ts).toISOString().replace('T', ' ').slice(0, 19);
+    const head = `#${ev.s} ${time} UTC ${oneLine(people.name(ev.u))} (${oneLine(String(ev.u))})`;
+    const notes = [ev.th && `\u21b3 #${Number(ev.th)}`, ev.e && t('edited')].filter(Boolean);
+    const reactions = (ev.r ?? []).map((/** @type {any[]} */ [e, count]) => `${e} ${count}`);
+    const lines = [
+        ...textOf(ev)
+            .split(/\r\n|[\n\r]/)
+            .filter((line, _, all) => line !== '' || all.length > 1),
+        ...fileNames(ev).map((name) => `\u{1f4ce} ${name}`),
+        ...(reactions.length > 0 ? [reactions.join(', ')] : []),
+    ];
+    if (ev.encryption?.reason) notes.push(`[${ev.encryption.reason}]`);
+    return `${[head, ...notes].join(' ')}\n${lines.map((line) => `    ${oneLine(line)}\n`).join('')}\n`;
+}
+
+/** @param {Client} client @param {string} c @param {AbortSignal} [signal] */
+export async function exportChat(client, c, signal) {
+    /** @type {Blob[]} A browser can move blobs to disk. */
+    const parts = [];
+    let entries = [];
+    for await (const ev of messagesOf(client, c, signal)) {
+        entries.push(entryOf(client, ev));
+        if (entries.length < PAGE) continue;
+        parts.push(new Blob(entries.reverse()));
+        entries = [];
+    }
+    signal?.throwIfAborted();
+    const title = oneLine(client.title(c) ?? (isDirect(c) ? c : t('Group')));
+    const all = [`${title}\n\n`, ...entries.reverse(), ...parts.reverse()];
+    return new Blob(all, { type: 'text/plain;charset=utf-8' });
+}

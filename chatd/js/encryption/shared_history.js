@@ -1,0 +1,75 @@
+/* shared_history.js -- gives new members the keys to a chat's earlier messages.
+ *
+ * The keys go as an encrypted file in an encrypted message, so they also reach a member who has no
+ * device at that time. Readers page backwards, and so meet that message before the earlier ones. */
+
+import { randomId } from '../base/ids.js';
+import { Refusal } from '../connection/wire.js';
+
+const IMPORTED_MAX = 100;
+
+/** @param {'full' | 'storage' | null} why - as Conversation.send() returns it */
+export function assertQueued(why) {
+    if (why !== null)
+        throw new Refusal({ code: 507, t: 'ENCRYPTION', reason: why, msg: 'the outbox is full' });
+}
+
+export class SharedHistory {
+    /** @param {import('../client.js').Client} client @param {import('./files.js').Files} files */
+    constructor(client, files) {
+        this.client = client;
+        this.files = files;
+        /** By file id. @type {Map<string, Promise<unknown>>} */
+        this.imports = new Map();
+        /** Chats in which an import has not finished. @type {Map<string, Promise<unknown>>} */
+        this.running = new Map();
+    }
+
+    /** @param {string} c @param {string[]} users */
+    async share(c, users) {
+        const bytes = await this.client.encryption.call('exportHistory', c);
+        const about = { name: 'keys', mime: 'application/octet-stream' };
+        const media = [await this.files.upload(c, new Blob([bytes]), about)];
+        const b = { type: 'history', users, text: 'Shared earlier messages' };
+        assertQueued(this.client.conversation(c).send(b, randomId(8), { media }));
+    }
+
+    /** Imports the keys if a decrypted message has some for this user. @param {string} c @param {any} ev */
+    read(c, ev) {
+        if (!ev.encryption || ev.b?.type !== 'history' || !ev.media) return;
+        const [file] = ev.media;
+        delete ev.media; // It is not for people to open.
+        const mine = Array.isArray(ev.b.users) && ev.b.users.includes(this.client.me);
+        if (!mine || this.imports.has(file.id)) return;
+        const done = this.take(c, file).catch(() => this.imports.delete(file.id)); // Tried again with the message.
+        this.imports.set(file.id, done);
+        const [oldest] = this.imports.keys();
+        if (this.imports.size > IMPORTED_MAX) this.imports.delete(oldest);
+        const all = Promise.all([this.running.get(c), done]).then(() => {
+            if (this.running.get(c) === all) this.running.delete(c);
+        });
+        this.running.set(c, all);
+    }
+
+    /** @param {string} c @param {{id: string}} file */
+    async take(c, file) {
+        const { encryption, store } = this.client;
+        const imported = store.under('imported');
+        const device = `${encryption.status.device} ${file.id}`;
+        if (imported.get(c) === device) return;
+        const blob = await this.files.download(c, file);
+        await encryption.call('importHistory', c, new Uint8Array(await blob.arrayBuffer()));
+        imported.set(c, device);
+        encryption.notified('keys', { c });
+    }
+
+    /** Waits for the imports of chat c, and decrypts a page again after them. @param {string} c @param {any[]} events */
+    async settled(c, events) {
+        if (!this.running.has(c)) return;
+        await this.running.get(c);
+        const unread = events.filter(
+            ({ encryption }) => encryption?.reason && encryption.reason !== 'unencrypted',
+        );
+        await this.client.encryption.decrypt(c, unread);
+    }
+}

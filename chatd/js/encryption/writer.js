@@ -1,0 +1,90 @@
+/* writer.js -- turns a message, an edit or a reaction into the encrypted fields of `send`. */
+
+import { bytesOf, isUser } from '../base/ids.js';
+import { Refusal } from '../connection/wire.js';
+import { encryptionError } from './keys.js';
+import { wrapEmoji } from './reactions.js';
+
+const MENTIONS_MAX = 64;
+const CONTENT_BYTES_MAX = 32768;
+
+/**
+ * @typedef {{k: string, re?: number, th?: number, ment?: string[], b?: any, media?: any[]}} Plain
+ * @typedef {{roster: number, b: any, ment?: string[], media?: {id: string}[]}} Encrypted
+ */
+
+/** The server cannot read `b.mentions`, so they are named outside too. @param {Plain} plain */
+function mentionsOf({ k, ment = [], b }) {
+    const inBody = Array.isArray(b?.mentions) ? b.mentions : [];
+    const users = inBody.filter(
+        (/** @type {any} */ user) => typeof user === 'string' && isUser(user),
+    );
+    const all = [...new Set([...ment, ...users])].slice(0, MENTIONS_MAX);
+    return k === 'msg' && all.length > 0 ? all : undefined;
+}
+
+export class Writer {
+    /** @param {import('./keys.js').Keys} keys @param {import('./reader.js').Reader} reader */
+    constructor(keys, reader) {
+        this.keys = keys;
+        this.reader = reader;
+    }
+
+    /** @param {string} c @param {Plain} plain @returns {Promise<Encrypted>} */
+    async encrypt(c, plain) {
+        const { session } = this.keys.owner;
+        if (this.keys.from(c) === 0) await session.request('chat.get', { c }); // Only a refusal said so.
+        try {
+            return await this.encryptOnce(c, plain);
+        } catch (/** @type {any} */ error) {
+            if (error.reason !== 'not-encrypted') throw error;
+            // The cluster was restored to before the chat was encrypted.
+            await session.request('chat.encrypt', { c }).catch((/** @type {Refusal} */ refusal) => {
+                throw refusal.lost || refusal.err.retry ? refusal : error;
+            });
+            await this.keys.call('rosterChanged', c);
+            return this.encryptOnce(c, plain);
+        }
+    }
+
+    /** @param {string} c @param {Plain} plain @returns {Promise<Encrypted>} */
+    async encryptOnce(c, plain) {
+        const { k, re, th, b } = plain;
+        const u = this.keys.owner.me;
+        const target = k === 'msg' ? undefined : await this.targetOf(c, Number(re));
+        if (k === 'react') {
+            const on = b?.on !== false;
+            const wrapped = { e: await wrapEmoji(b?.e, target), on };
+            this.reader.remember(c, { u, k, re, b: wrapped }, { b: { e: b.e, on } });
+            return { roster: await this.keys.call('roster', c), b: wrapped };
+        }
+        const ment = mentionsOf(plain);
+        const media = plain.media?.length
+            ? plain.media.map(({ key, up, ...file }) => file)
+            : undefined;
+        if (media?.some(({ encryption }) => !encryption))
+            throw encryptionError(
+                'unencrypted-file',
+                'an encrypted chat takes only encrypted files',
+            );
+        if (bytesOf({ b, media }) > CONTENT_BYTES_MAX)
+            throw new Refusal({
+                code: 413,
+                t: 'BIG',
+                msg: `an encrypted message may have at most ${CONTENT_BYTES_MAX} bytes`,
+            });
+        const content = { k, re, th, ment, target, b, media };
+        const { id, body, roster } = await this.keys.call('encrypt', c, content);
+        this.reader.remember(c, { u, k, re, th, ment, b: body }, { id, b, media });
+        return { roster, b: body, ment, media: media?.map((file) => ({ id: file.id })) };
+    }
+
+    /** The id of the message that an edit or a reaction changes. @param {string} c @param {number} s */
+    async targetOf(c, s) {
+        const { id, reason } = await this.reader.target(c, s);
+        if (reason === 'deleted')
+            throw new Refusal({ code: 409, t: 'GONE', msg: `message ${s} was deleted` });
+        if (reason) throw encryptionError(reason, `message ${s} cannot be decrypted (${reason})`);
+        return id;
+    }
+}
