@@ -19,10 +19,17 @@ import { browserOf } from './user_agent.js';
  * @property {boolean} on - it is connected
  * @property {boolean} here - it is this browser
  * @property {() => Promise<any>} end
+ * @property {boolean} [unlocked] - whether it can read encrypted chats; absent if it has no keys
+ *
+ * @typedef {(logOut: () => Promise<unknown>) => Promise<unknown>} OnStolen
  */
 
-/** @param {import('../../js/client.js').Client} client */
-export async function devicesDialog(client, show = sheet) {
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {(title: string, ...children: Node[]) => unknown} show
+ * @param {OnStolen} [onStolen]
+ */
+export async function devicesDialog(client, show = sheet, onStolen) {
     const own = client.account.able;
     const list = h('ul.members', { 'aria-label': t('Devices') });
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
@@ -41,13 +48,16 @@ export async function devicesDialog(client, show = sheet) {
         all.hidden = own && alone;
         if (focused && all.hidden) all.closest('dialog')?.querySelector('button')?.focus();
     };
+    /** @type {OnStolen | undefined} */
+    const stolen = onStolen && ((logOut) => onStolen(logOut).then(load));
     const load = async () => {
         try {
             const places = await (own ? browsers(client) : devices(client));
+            await addEncryptionDevices(client, places);
             /** @param {Place} place */
             const rank = ({ here, on }) => (here ? 2 : Number(on));
             places.sort((a, b) => rank(b) - rank(a) || b.last - a.last);
-            list.replaceChildren(...places.map((place) => line(client, place, tell)));
+            list.replaceChildren(...places.map((place) => line(client, place, tell, stolen)));
             tell();
         } catch (refusal) {
             note.textContent = whyNot(refusal);
@@ -91,11 +101,44 @@ async function devices({ session, store, dev: own }) {
     }));
 }
 
+/**
+ * Marks the logins that have encryption keys, and adds any device with keys that matches none.
+ * @param {Client} client
+ * @param {Place[]} places
+ */
+async function addEncryptionDevices({ encryption }, places) {
+    if (!['ready', 'locked'].includes(encryption.status.state)) return;
+    const all = await encryption.call('devices').catch(() => []);
+    for (const { device, name, seen, verified, current, session, dev } of all) {
+        const place = places.find(({ id, here }) =>
+            current ? here : id === session || id === dev,
+        );
+        if (place) {
+            place.unlocked ||= verified;
+            continue;
+        }
+        places.push({
+            id: device,
+            name: name || t('Unknown browser'),
+            last: seen,
+            on: false,
+            here: current,
+            end: () => encryption.call('removeDevice', device),
+            unlocked: verified,
+        });
+    }
+}
+
 /** @param {string} key */
 const deviceOfKey = (key) => key.slice(0, key.indexOf('/'));
 
-/** @param {import('../../js/client.js').Client} client @param {Place} place @param {() => void} gone */
-function line(client, { id, name, last, on, here, end }, gone) {
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {Place} place
+ * @param {() => void} gone
+ * @param {OnStolen} [stolen]
+ */
+function line(client, { id, name, last, on, here, end, unlocked }, gone, stolen) {
     const drop = async () => {
         await end();
         root.remove();
@@ -108,6 +151,9 @@ function line(client, { id, name, last, on, here, end }, gone) {
     };
     const button = h('button.link', { ...attributes, hidden: here }, t('Log out'));
     const seen = here ? t('now') : on ? t('connected') : lastUsed(last, client.now());
+    const keys = unlocked ? t('Can read encrypted chats') : t('Cannot read encrypted chats');
+    const mayReport = stolen && unlocked && !here && client.encryption.status.state === 'ready';
+    const report = { type: 'button', onclick: () => stolen?.(end) };
     const root = h(
         'li.member',
         {},
@@ -116,6 +162,8 @@ function line(client, { id, name, last, on, here, end }, gone) {
             { title: id },
             h('span', { dir: 'auto' }, here ? t('This browser') : name),
             h('span.quiet-text', {}, seen),
+            unlocked === undefined ? null : h('span.quiet-text', {}, keys),
+            mayReport ? h('button.link.stolen', report, t('This device was stolen')) : null,
         ),
         button,
     );

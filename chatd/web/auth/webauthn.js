@@ -4,14 +4,14 @@
 import { t } from '../i18n/i18n.js';
 
 /** @param {ArrayBuffer} buffer */
-const toText = (buffer) =>
+export const toText = (buffer) =>
     btoa(String.fromCharCode(...new Uint8Array(buffer)))
         .replaceAll('+', '-')
         .replaceAll('/', '_')
         .replaceAll('=', '');
 
 /** @param {string} text */
-const toBytes = (text) =>
+export const toBytes = (text) =>
     Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0));
 
 /* Whether a browser makes them for this page: it must come by TLS or from this machine, and have a
@@ -22,7 +22,7 @@ export function passkeysWork() {
 }
 
 /** What the browser does; throws in words for people. @param {Promise<any>} does */
-async function ask(does) {
+export async function promptForPasskey(does) {
     try {
         return await does;
     } catch (/** @type {any} */ error) {
@@ -55,7 +55,7 @@ export async function makePasskey(challenge, user, known) {
         excludeCredentials: known.map((id) => ({ type: 'public-key', id: toBytes(id) })),
         authenticatorSelection: { residentKey: 'required', userVerification: 'required' },
     };
-    const { response } = await ask(navigator.credentials.create({ publicKey }));
+    const { response } = await promptForPasskey(navigator.credentials.create({ publicKey }));
     return {
         client: toText(response.clientDataJSON),
         data: toText(response.getAuthenticatorData()),
@@ -66,7 +66,7 @@ export async function makePasskey(challenge, user, known) {
 export async function usePasskey(challenge) {
     /** @type {PublicKeyCredentialRequestOptions} */
     const publicKey = { challenge: toBytes(challenge), userVerification: 'required' };
-    const { id, response } = await ask(navigator.credentials.get({ publicKey }));
+    const { id, response } = await promptForPasskey(navigator.credentials.get({ publicKey }));
     return {
         user: new TextDecoder().decode(response.userHandle),
         id,

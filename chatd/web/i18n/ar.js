@@ -7,10 +7,16 @@ export default {
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'البوت برنامج يقرأ ويكتب كما يفعل الناس. أعطه رمزه الذي يُعرض مرة واحدة فقط، وأضفه إلى المجموعات باسمه. لإزالته افتح محادثة معه وانظر إلى تفاصيلها.',
     'A message from before you joined': 'رسالة من قبل انضمامك',
+    'A new device ({name}) can now read your encrypted chats.':
+        'أصبح بإمكان جهاز جديد ({name}) قراءة محادثاتك المشفّرة.',
+    'A new device ({name}) wants to read your encrypted chats. Is it yours?':
+        'يريد جهاز جديد ({name}) قراءة محادثاتك المشفّرة. هل هو جهازك؟',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'بمفتاح المرور تسجّل الدخول ببصمتك أو وجهك أو رمز جهازك.',
     'A URL that starts with https://': 'عنوان يبدأ بـ https://',
     About: 'نبذة',
+    'Accept': 'قبول',
+    'Accept new identity': 'قبول الهوية الجديدة',
     'Active invitations': 'الدعوات المفتوحة',
     Activities: 'أنشطة',
     Add: 'إضافة',
@@ -39,14 +45,18 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'من يفتح الرابط يصبح {who} منذ تلك اللحظة: لا تعطه لأحد غيره.',
     Appearance: 'المظهر',
+    'Approve a new device': 'الموافقة على جهاز جديد',
     'as administrators': 'كمسؤولين',
     'as guests': 'كضيوف',
+    'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
+        'اطلب من {name} فتح Parley وقبول طلبك. يجب أن تكونا معًا أو في مكالمة يتعرّف فيها كل منكما على الآخر.',
     'Attach files': 'إرفاق ملفات',
     Attachments: 'ملفات للإرسال',
     'Audit events': 'الإجراءات',
     'Audit log': 'من فعل ماذا',
     Automatic: 'تلقائي',
     away: 'بعيد',
+    'Back': 'رجوع',
     'Back to chats': 'العودة إلى الدردشات',
     'Back to settings': 'العودة إلى الإعدادات',
     Ban: 'طرد',
@@ -75,28 +85,41 @@ export default {
     'Call ended.': 'انتهت المكالمة.',
     '{call}, {how}': '{call}، {how}',
     Camera: 'الكاميرا',
+    'Can read encrypted chats': 'يمكنه قراءة المحادثات المشفّرة',
     Cancel: 'إلغاء',
     'Cannot reach the server.': 'لا يمكن الوصول إلى الخادم.',
+    'Cannot read encrypted chats': 'لا يمكنه قراءة المحادثات المشفّرة',
     Chat: 'دردشة',
     'Chat type': 'النوع',
     Chats: 'الدردشات',
+    'Check that both devices show the same emoji in the same order.':
+        'تأكد من أن الجهازين يعرضان الرموز التعبيرية نفسها بالترتيب نفسه.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'اختر كلمة مرور جديدة. سيُسجَّل الخروج من المتصفحات الأخرى، ولن تعود مفاتيح مرور هذا الحساب صالحة.',
     'Choose a username and password for your next login.':
         'اختر ما تسجّل به الدخول في المرة القادمة.',
     'Choose a username, or use your email address': 'ما تسجّل به الدخول: اسم أو بريدك الإلكتروني',
     'Choose one person for a direct message.': 'الدردشة المباشرة تكون مع شخص واحد.',
+    'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
+        'اختر «مسح رمز QR» على أحد الجهازين ووجّهه نحو الآخر، أو قارن الرموز التعبيرية.',
     Close: 'إغلاق',
     'Close the current dialog or panel': 'إغلاق ما في الأعلى',
     'Close the report about {who}': 'إغلاق البلاغ عن {who}',
     'Closed {on}': 'أغلق {on}',
     Code: 'شيفرة برمجية',
+    'Code scanned. Confirm on the other device.': 'تم مسح الرمز. أكّد على الجهاز الآخر.',
+    'Compare emoji': 'مقارنة الرموز التعبيرية',
+    'Confirm': 'تأكيد',
+    'Confirm that it is you to read and send encrypted messages on this device.':
+        'أكّد هويتك لقراءة الرسائل المشفّرة وإرسالها على هذا الجهاز.',
     'Confirm your email address': 'تأكيد بريدك الإلكتروني',
     connected: 'متصل',
     'Connecting…': 'جارٍ الاتصال…',
     'Connection lost. Reconnecting…': 'انقطع الاتصال، جارٍ إعادة المحاولة…',
     Continue: 'متابعة',
     'Continue as {who}': 'المتابعة بصفة {who}',
+    'Continue only if the other device is yours and in front of you.':
+        'تابع فقط إذا كان الجهاز الآخر جهازك وأمامك الآن.',
     Copied: 'تم النسخ',
     Copy: 'نسخ',
     'Copy code': 'نسخ الشيفرة',
@@ -136,6 +159,12 @@ export default {
     'Do not disturb until {time}': 'عدم الإزعاج حتى {time}',
     'do not disturb until {time}': 'عدم الإزعاج حتى {time}',
     'Do not disturb until tomorrow morning': 'عدم الإزعاج حتى صباح الغد',
+    'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
+        'افعل ذلك إذا كان مفتاح الاسترداد أو أحد أجهزتك قد وصل إلى شخص آخر. ستحصل على مفاتيح جديدة وتحتفظ بسجل رسائلك.',
+    'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'افعل ذلك فقط إذا فقدت كل أجهزتك ومفتاح الاسترداد. ستحصل على مفاتيح جديدة ولن تتمكن أبدًا من قراءة رسائلك المشفّرة السابقة.',
+    'Does the other device say “Code scanned”?': 'هل يعرض الجهاز الآخر «تم مسح الرمز»؟',
+    'Done': 'تم',
     Download: 'تنزيل',
     'Draft: {text}': 'مسودة: {text}',
     Edit: 'تعديل',
@@ -148,10 +177,20 @@ export default {
     'Email address': 'البريد الإلكتروني',
     Emoji: 'رموز تعبيرية',
     'Enable desktop notifications': 'إشعاري بالرسائل الجديدة',
+    'Encrypted chats are unavailable': 'المحادثات المشفّرة غير متاحة',
+    'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
+        'تعمل المحادثات المشفّرة على الصفحات الآمنة فقط. افتح Parley من عنوان يبدأ بـ https:// أو اطلبه من المسؤول.',
+    'Encryption': 'التشفير',
+    'Encryption could not start. Check your connection, then reload the page.':
+        'تعذّر بدء التشفير. تحقّق من اتصالك ثم أعد تحميل الصفحة.',
     'Enter a group name.': 'تحتاج المجموعة إلى اسم.',
     'Enter at most {n} characters.': 'هذا طويل جدًا: {n} حرفًا على الأكثر.',
+    'Enter the recovery key that you saved when you set up encrypted chats.':
+        'أدخل مفتاح الاسترداد الذي حفظته عند إعداد المحادثات المشفّرة.',
     'Enter your email address, or a username that does not mix alphabets.':
         'اختر لتسجيل الدخول اسمًا بحروف أبجدية واحدة، أو عنوان بريدك.',
+    'Enter your recovery key to confirm that you have saved it.':
+        'أدخل مفتاح الاسترداد لتأكيد أنك حفظته.',
     'Erased {on}': 'محا {on}',
     'everyone in this chat': 'الجميع هنا',
     'Exclude a word, phrase or filter': 'استبعاد كلمة أو عبارة أو عامل تصفية',
@@ -163,6 +202,7 @@ export default {
     Files: 'الملفات',
     'Filter chats': 'عرض',
     'Finalized an upgrade': 'أبقى على إصدار أحدث',
+    'Finishing…': 'جارٍ الإنهاء…',
     Flags: 'أعلام',
     'Follow this thread': 'متابعة سلسلة الردود',
     'Followed threads': 'سلاسل الردود التي تتابعها',
@@ -196,6 +236,12 @@ export default {
     'Hang up': 'إنهاء المكالمة',
     'Hide until the next message': 'إخفاء حتى الرسالة التالية',
     'I already have an account': 'لديّ حساب',
+    'I cannot use any of these': 'لا أستطيع استخدام أي منها',
+    'Identity changed': 'تغيّرت الهوية',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
+        'إذا سجّلت الخروج الآن فقد لا تتمكن من قراءة رسائلك المشفّرة أبدًا. للاحتفاظ بها احفظ أولًا مفتاح استرداد من قسم التشفير في الإعدادات.',
+    'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
+        'إذا فقدت أجهزتك فستحتاج إلى هذا المفتاح لقراءة رسائلك المشفّرة. احفظه في مكان آمن مثل مدير كلمات المرور. لا يستطيع أحد استرداده لك.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'إذا كان أحد يسجّل الدخول بـ {address} وقد أكّد هذا العنوان، فهناك رابط في الطريق إليه. الرابط صالح لمدة ساعة.',
     'If you log out a device, you will need a new login link to use it.':
@@ -203,6 +249,8 @@ export default {
     'If you log out a device, you will need to log in again to use it.':
         'إذا سجّلت خروج جهاز من هنا، يلزم تسجيل الدخول فيه من جديد.',
     'Imported an archive of {how}': 'استورد أرشيفًا من {how}',
+    'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
+        'في المحادثة المشفّرة لا تقرأ الرسائلَ إلا أجهزةُ الأعضاء. هذه الميزة تجريبية.',
     'In this call': 'في هذه المكالمة',
     'Incoming call': 'يتصل بك',
     'Incoming call. {why}': 'يتصل بك. {why}',
@@ -258,6 +306,7 @@ export default {
     'Log out': 'تسجيل الخروج',
     'Log out all devices': 'تسجيل الخروج من كل الأجهزة',
     'Log out all other devices': 'تسجيل الخروج من الأجهزة الأخرى',
+    'Log out anyway': 'تسجيل الخروج على أي حال',
     'Log out {name}': 'تسجيل الخروج من {name}',
     'Log out on all devices, including this one?': 'تسجيل الخروج من كل الأجهزة، وهذا أيضًا؟',
     'Logged in {how}': 'سجّل الدخول: {how}',
@@ -308,6 +357,10 @@ export default {
     'Muted {on} {how}': 'كتم {on}: {how}',
     'Mute…': 'كتم…',
     'My device': 'جهازي',
+    '{name} (encrypted chats)': '{name} (المحادثات المشفّرة)',
+    '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
+        'أعاد {name} ضبط التشفير، أو استولى شخص آخر على الحساب. تأكد من ذلك خارج Parley.',
+    '{name} wants to verify your identity.': 'يريد {name} التحقق من هويتك.',
     '{n} files': {
         zero: '{n} ملف',
         one: 'ملف واحد',
@@ -412,6 +465,7 @@ export default {
     'New messages': 'رسائل جديدة',
     'New password (at least {n} characters)': 'كلمة مرور جديدة، أقل عدد من الأحرف {n}',
     'Next photo': 'الصورة التالية',
+    'No': 'لا',
     'No answer.': 'لا يوجد رد.',
     'No banned users.': 'لا أحد.',
     'No chats match this filter.': 'لا يوجد أي منها.',
@@ -425,6 +479,8 @@ export default {
     'No one else is here yet.': 'لا يوجد أحد آخر هنا بعد.',
     'No one named “{name}” was found.': 'لا أحد هنا اسمه «{name}».',
     'No open reports.': 'لا بلاغات مفتوحة.',
+    'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
+        'لا يوجد جهاز آخر مسجّل الدخول، وليس لديك مفتاح استرداد. إن كان لديك متصفح استخدمت فيه المحادثات المشفّرة فسجّل الدخول منه أولًا. وإلا فأعد ضبط التشفير لتبدأ من جديد.',
     'No passkey was used. Try again.': 'لم يُستخدم أي مفتاح مرور. حاول مرة أخرى.',
     'No pinned messages.': 'لا شيء مثبت هنا.',
     'No results': 'لا توجد نتائج',
@@ -445,6 +501,8 @@ export default {
     'Not sent: you do not have permission to post here.': 'لم تُرسل: لا يمكنك الكتابة هنا.',
     'Not sent: you have reached your storage limit. Delete some files first.':
         'لم تُرسل: ملفاتك تشغل كل المساحة المتاحة لك هنا. احذف بعضها أولًا.',
+    'Not set up': 'لم يتم الإعداد',
+    'Not verified': 'لم يتم التحقق',
     'Notes to self': 'ملاحظات لنفسي',
     Nothing: 'لا شيء',
     'Nothing here yet.': 'لا يوجد شيء هنا.',
@@ -460,6 +518,7 @@ export default {
     Off: 'متوقف',
     Offline: 'غير متصل',
     offline: 'غير متصل',
+    'OK': 'حسنًا',
     'On vacation': 'في إجازة',
     'Once every {n} hours': {
         zero: 'بلا انتظار',
@@ -489,6 +548,8 @@ export default {
     online: 'متصل',
     'Only admins can post': 'المشرفون وحدهم يكتبون',
     'Only admins can post here.': 'المشرفون وحدهم يكتبون هنا.',
+    'Open Parley on a device where you can read encrypted chats, and accept the request there.':
+        'افتح Parley على جهاز تستطيع فيه قراءة المحادثات المشفّرة واقبل الطلب هناك.',
     'open to everyone': 'مفتوحة للجميع',
     'operator {who}': 'المشغّل {who}',
     'Or open the link you were given, or paste it here.':
@@ -500,6 +561,9 @@ export default {
         'يتعذر تحميل Parley الآن. حاول مرة أخرى بعد دقيقة.',
     'Parley is open somewhere else': 'يعمل Parley الآن في مكان آخر',
     'Parley is out of date': 'نسخة Parley قديمة',
+    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
+        'سيسجّل Parley خروج الجهاز المسروق ويستبدل مفاتيحك كي لا يقرأ السارق الرسائل الجديدة. ستحتفظ بسجل رسائلك. غيّر كلمة مرورك أيضًا.',
+    'Passkey {n}': 'مفتاح المرور {n}',
     Passkeys: 'مفاتيح المرور',
     Password: 'كلمة المرور',
     Pause: 'إيقاف مؤقت',
@@ -519,12 +583,15 @@ export default {
     Play: 'تشغيل',
     'Playback position': 'الموضع في المقطع الصوتي',
     'Playback speed': 'السرعة',
+    'Point the camera at the QR code on the other device.':
+        'وجّه الكاميرا نحو رمز QR على الجهاز الآخر.',
     'Posted in {on}': 'كتب في {on}',
     'Previous or next chat': 'المحادثة السابقة أو التالية',
     'Previous or next unread chat': 'المحادثة غير المقروءة السابقة أو التالية',
     'Previous photo': 'الصورة السابقة',
     Profile: 'الملف الشخصي',
     'Profile photo URL': 'عنوان صورة',
+    'QR code': 'رمز QR',
     'Quiet hours': 'ليس في هذه الساعات',
     'React with another emoji': 'تفاعل برمز تعبيري آخر',
     'React with {emoji}': 'التفاعل بـ {emoji}',
@@ -538,6 +605,7 @@ export default {
     'Read receipts': 'من قرأها',
     'read-only': 'قراءة فقط',
     'Recently used': 'المستخدمة مؤخرًا',
+    'Recovery key': 'مفتاح الاسترداد',
     Reload: 'إعادة التحميل',
     Remove: 'إزالة',
     'Remove admin role': 'إزالة من الإشراف',
@@ -553,6 +621,7 @@ export default {
     'Removed {on} from the cluster': 'أزال {on} من العنقود',
     Rename: 'تغيير الاسم',
     'Rename group': 'تغيير اسم المجموعة',
+    'Replace': 'استبدال',
     'Replaced {on}': 'استبدل {on}',
     Reply: 'رد',
     'Reply in thread': 'الرد في سلسلة',
@@ -562,19 +631,23 @@ export default {
     'Reported messages': 'الرسائل المُبلَّغ عنها',
     Reports: 'البلاغات',
     'Report…': 'إبلاغ…',
+    'Reset encryption': 'إعادة ضبط التشفير',
     'Reset password': 'السماح بتعيين كلمة مرور جديدة',
     'Reset password for {who}': 'كلمة مرور جديدة لـ {who}',
     'Restored the backup from {how}': 'استعاد النسخة الاحتياطية بتاريخ {how}',
     'Resume notifications': 'إيقاف عدم الإزعاج',
     Retry: 'إعادة المحاولة',
+    'Review devices': 'مراجعة الأجهزة',
     Revoke: 'إلغاء الدعوة',
     'Revoked an invitation': 'أنهى دعوة',
     'Ringing…': 'يرنّ…',
     Save: 'حفظ',
     'Save and log in': 'حفظ وتسجيل الدخول',
+    'Save your recovery key': 'احفظ مفتاح الاسترداد',
     'Saved.': 'تم الحفظ.',
     'Saving will log you out of other browsers.': 'عند الحفظ يُسجَّل الخروج من المتصفحات الأخرى.',
     'Say hello': 'ألقِ التحية',
+    'Scan QR code': 'مسح رمز QR',
     'Search chats': 'البحث في الدردشات',
     'Search chats and groups': 'البحث في الدردشات والمجموعات',
     'Search chats and messages': 'البحث في الدردشات والرسائل',
@@ -598,6 +671,7 @@ export default {
     'Set notification content: {how}': 'حدّد ما تعرضه الإشعارات: {how}',
     'Set the retention policy for all chats: {how}': 'حدّد ما تحتفظ به كل المحادثات: {how}',
     'Set the retention policy for {on}: {how}': 'حدّد ما يحتفظ به {on}: {how}',
+    'Set up': 'إعداد',
     Settings: 'الإعدادات',
     'Share screen': 'عرض شاشتك',
     'Show all': 'عرض الكل',
@@ -619,6 +693,7 @@ export default {
     'Something went wrong: {why}': 'لم ينجح ذلك: {why}',
     'Start chat': 'بدء الدردشة',
     'Start video call': 'مكالمة فيديو',
+    'Starting encryption…': 'جارٍ بدء التشفير…',
     Status: 'الحالة',
     'Stay logged in as {who}': 'البقاء بصفة {who}',
     Strikethrough: 'يتوسطه خط',
@@ -635,14 +710,19 @@ export default {
         'يسجّل شخص آخر الدخول هنا بحساب الشركة هذا.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'تعذّر الاتصال. قد تحتاج الشبكة إلى خادم ترحيل: اسأل من يدير هذا الخادم.',
+    'The camera is not available. Scan with the other device, or compare emoji.':
+        'الكاميرا غير متاحة. امسح الرمز بالجهاز الآخر أو قارن الرموز التعبيرية.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
         'ساعة هذا الخادم أو ساعة خدمة تسجيل الدخول في شركتك غير صحيحة. أبلغ من يدير هذا الخادم.',
+    'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
+        'لم تتطابق الرموز، لذلك لم يتم التحقق. قد يكون هناك من يعترض الاتصال. إذا تكرر ذلك فأبلغ المسؤول.',
     'The connection was lost.': 'انقطع الاتصال.',
     'The link can be used once and expires {time}.': 'يصلح مرة واحدة، حتى {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'الرابط الذي فتحته تالف. اطلب رابطًا جديدًا.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'يُعرض الرمز السري الجديد مرة واحدة فقط. أدخله في البرنامج الذي يستخدمه.',
+    'The request was declined.': 'رُفض الطلب.',
     'The server cannot handle this request right now. Try again in a moment.':
         'لا يستطيع الخادم فعل ذلك الآن. حاول مرة أخرى بعد قليل.',
     'The server is busy.': 'الخادم مشغول.',
@@ -654,6 +734,12 @@ export default {
         'يستخدم الخادم نسخة أحدث. أعد تحميل الصفحة.',
     'The server’s settings have changed. Reload the page.':
         'تغيّرت إعدادات الخادم. أعد تحميل الصفحة.',
+    'The stored keys do not match your account, so they were not used.':
+        'المفاتيح المحفوظة لا تطابق حسابك، لذلك لم تُستخدم.',
+    'The verification failed. Check the connection on both devices.':
+        'فشل التحقق. تحقّق من الاتصال على الجهازين.',
+    'The verification timed out.': 'انتهت مهلة التحقق.',
+    'The verification was canceled on the other device.': 'أُلغي التحقق من الجهاز الآخر.',
     Theme: 'الألوان',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'لا مساحة في هذا المتصفح للملفات: اترك هذه الصفحة مفتوحة حتى تُرسل.',
@@ -662,24 +748,41 @@ export default {
     'These links work only on this computer.': 'هذه الروابط تُفتح على هذا الحاسوب فقط.',
     'They are on another call.': 'الطرف الآخر في مكالمة أخرى.',
     'They cannot talk right now.': 'لا يمكن الرد الآن.',
+    'They do not match': 'غير متطابقة',
+    'They match': 'متطابقة',
     'This browser': 'هذا المتصفح',
     'This browser cannot play this file.': 'لا يستطيع هذا المتصفح تشغيله.',
+    'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
+        'لا يستطيع هذا المتصفح حفظ مفاتيح التشفير. اسمح ببيانات الموقع لـ Parley أو اخرج من التصفح الخاص أو أفرغ مساحة، ثم أعد تحميل الصفحة.',
     'This browser does not support notifications.':
         'لا يستطيع هذا المتصفح إشعارك بالرسائل الجديدة.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'لا يسمح هذا المتصفح لـ Parley بإشعارك بالرسائل. يمكنك تغيير ذلك في إعداداته.',
     'This browser is blocking storage for this site. Allow cookies and site data, then reload the page.':
         'لا يحفظ هذا المتصفح أي شيء لهذه الصفحة. اسمح لها بملفات تعريف الارتباط وبيانات الموقع، ثم أعد تحميلها.',
+    'This browser is too old for encrypted chats. Update it or use another one.':
+        'هذا المتصفح قديم ولا يدعم المحادثات المشفّرة. حدّثه أو استخدم متصفحًا آخر.',
     'This browser is too old. Parley requires at least Chrome 110, Edge 110, Firefox 115 or Safari 16.4.':
         'هذا المتصفح قديم جدًا. يعمل Parley في Chrome وEdge من الإصدار 110 وFirefox من الإصدار 115 وSafari من الإصدار 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'يُشعرك هذا المتصفح بالرسائل الجديدة عندما لا تنظر إلى الصفحة.',
+    'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
+        'تمت استعادة بيانات هذا المتصفح أو نسخها، لذلك أُعدّ كجهاز جديد. إن لم تفعل ذلك فراجع أجهزتك.',
     'This call is full.': 'بلغت المكالمة الحد الأقصى لعدد المشاركين.',
     'This device already has a passkey.': 'يوجد هنا مفتاح مرور بالفعل.',
+    'This device can now read your encrypted chats.':
+        'أصبح بإمكان هذا الجهاز قراءة محادثاتك المشفّرة.',
+    'This device can read your encrypted chats.': 'يستطيع هذا الجهاز قراءة محادثاتك المشفّرة.',
+    'This device cannot read your encrypted chats yet.':
+        'لا يستطيع هذا الجهاز قراءة محادثاتك المشفّرة بعد.',
     'This device has been blocked': 'استُبعد هذا الجهاز',
+    'This device was stolen': 'سُرق هذا الجهاز',
     'This invitation has expired or has already been used. Ask for a new link.':
         'استُخدمت هذه الدعوة في الأثناء أو انتهت. اطلب رابطًا جديدًا.',
     'This invitation is no longer valid': 'لم تعد هذه الدعوة صالحة',
+    'This is not the key that was shown. Go back and save it again.':
+        'هذا ليس المفتاح الذي عُرض. ارجع واحفظه مرة أخرى.',
+    'This is not the QR code of this verification.': 'هذا ليس رمز QR الخاص بهذا التحقق.',
     'This is too long.': 'هذا طويل جدًا.',
     'This link has expired or has already been used. Ask for a new one.':
         'استُخدم هذا الرابط في الأثناء أو انتهى. اطلب رابطًا جديدًا.',
@@ -695,12 +798,20 @@ export default {
         'هذا الاسم فارغ أو طويل جدًا. اختر اسمًا آخر.',
     'This passkey does not match an account, or the request timed out. Try again.':
         'لا يفتح مفتاح المرور هذا أي حساب هنا، أو استغرق الأمر وقتًا طويلًا. حاول مرة أخرى.',
+    'This passkey or browser cannot protect encryption keys. Use a recovery key instead.':
+        'لا يستطيع مفتاح المرور هذا أو المتصفح حماية مفاتيح التشفير. استخدم مفتاح استرداد بدلًا منه.',
     'This password is too easy to guess. Choose another one.':
         'كلمة المرور هذه سهلة التخمين. اختر كلمة أخرى.',
+    'This recovery key is incorrect. Check it for typos, or use your newest key.':
+        'مفتاح الاسترداد غير صحيح. تحقّق من الأخطاء المطبعية أو استخدم أحدث مفتاح لديك.',
+    'This request was withdrawn, or answered in another tab or on another device.':
+        'سُحب هذا الطلب أو تم الرد عليه من علامة تبويب أخرى أو جهاز آخر.',
     Thread: 'سلسلة الردود',
     Threads: 'سلاسل الردود',
     '{time}, by {who}': '{time}، من {who}',
     '{time}, by {who}: {why}': '{time}، من {who}: {why}',
+    'To confirm that it is you, log in again, then repeat this within 10 minutes.':
+        'لتأكيد هويتك سجّل الدخول من جديد ثم كرّر ذلك خلال 10 دقائق.',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'افتح رابطًا جديدًا للمتابعة، أو الصقه هنا. ما لم ترسله بعد ما زال في هذا المتصفح.',
     'to {group}': 'إلى {group}',
@@ -743,6 +854,9 @@ export default {
     'Unknown browser': 'متصفح آخر',
     'Unlink account': 'إلغاء الربط',
     'Unlinked the single sign-on account {how}': 'ألغى ربط حساب الشركة {how}',
+    'Unlock': 'فتح',
+    'Unlock encrypted chats': 'فتح المحادثات المشفّرة',
+    'Unlocks your encrypted chats on a new device.': 'يفتح محادثاتك المشفّرة على جهاز جديد.',
     Unmute: 'إلغاء الكتم',
     'Unmuted {on}': 'سمح لـ {on} بالكتابة مجددًا',
     Unpin: 'إلغاء التثبيت',
@@ -752,6 +866,8 @@ export default {
     'Until tomorrow morning': 'حتى صباح الغد',
     'Updated the cluster’s node addresses': 'أبلغ العنقود بمواقع عُقَده',
     'Use a passkey': 'استخدام مفتاح مرور',
+    'Use a passkey instead': 'استخدام مفتاح مرور بدلًا منه',
+    'Use another device': 'استخدام جهاز آخر',
     'Use my default': 'كما في إعداداتي',
     'Use Parley here': 'استخدام Parley هنا',
     'Use single sign-on': 'استخدام حساب شركتك',
@@ -759,16 +875,23 @@ export default {
         'بهذه البيانات تسجّل الدخول على هاتف أو حاسوب آخر.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'أعطِ هذا الرابط للأدوات التي تكتب إلى Slack عبر webhook. من يملكه يكتب هنا، وإزالة البوت من المجموعة تنهيه.',
+    'Use your recovery key': 'استخدام مفتاح الاسترداد',
     'used in the last 24 hours': 'استُخدم خلال آخر 24 ساعة',
     'User ID': 'المعرّف',
     'User muted. They cannot send messages.': 'لا يمكنه الكتابة الآن.',
     'User profile': 'عن هذا الشخص',
     'User unmuted. They can send messages again.': 'يمكنه الكتابة.',
     'Username or email': 'الاسم أو البريد الإلكتروني',
+    'Verified': 'تم التحقق',
+    'Verify': 'تحقّق',
+    'Verify {name}': 'التحقق من {name}',
+    'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
+        'تحقّق من {name} لتتأكد من أن لا أحد ينتحل هويته في المحادثات المشفّرة.',
     'Video call': 'مكالمة فيديو',
     'Voice message': 'رسالة صوتية',
     'Waiting for connection…': 'في انتظار الاتصال…',
     'Waiting for microphone access…': 'في انتظار الميكروفون…',
+    'Waiting for the other device…': 'في انتظار الجهاز الآخر…',
     'Waiting…': 'في الانتظار…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'افتح الرابط المرسل إلى {to}. يعمل لمدة يوم.',
@@ -811,6 +934,9 @@ export default {
     '{who} unpinned a message': 'ألغى {who} تثبيت رسالة',
     '{who}: {text}': '{who}: {text}',
     'Why are you reporting it?': 'ما المشكلة فيها؟',
+    'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
+        'من دون مفتاح المرور هذا أو مفتاح استرداد ستفقد رسائلك المشفّرة إذا فقدت أجهزتك.',
+    'Yes': 'نعم',
     Yesterday: 'أمس',
     You: 'أنت',
     you: 'أنت',
@@ -840,6 +966,7 @@ export default {
     'You have been logged out': 'سُجّل خروجك هنا',
     'You have blocked this person.': 'لقد حظرت هذا الشخص.',
     'You have read-only access to this chat.': 'يمكنك القراءة فقط هنا.',
+    'You have verified {name}.': 'تحققت من {name}.',
     'You joined': 'انضممت',
     'You left': 'غادرت',
     'You made {names} read-only': 'قصرت {names} على القراءة',
@@ -854,6 +981,8 @@ export default {
     'You transferred ownership to {names}': 'سلّمت المجموعة إلى {names}',
     'You unbanned {names}': 'ألغيت طرد {names}',
     'You unpinned a message': 'ألغيت تثبيت رسالة',
+    'You use encrypted chats on too many devices. Log out one of them first.':
+        'تستخدم المحادثات المشفّرة على أجهزة كثيرة جدًا. سجّل الخروج من أحدها أولًا.',
     'You will be notified of new replies.': 'ستصلك أخبار ما يُكتب هنا.',
     'You will no longer be notified of new replies.': 'لن تصلك أخبار سلسلة الردود هذه.',
     'You: {text}': 'أنت: {text}',
@@ -863,14 +992,22 @@ export default {
         'حسابك معطّل. اسأل من يدير هذا الخادم.',
     'Your current password is incorrect.': 'كلمة المرور القديمة غير صحيحة.',
     'Your email address is confirmed.': 'تم تأكيد بريدك الإلكتروني.',
+    'Your encryption was reset on another device.': 'أُعيد ضبط التشفير من جهاز آخر.',
     'Your message will be sent in {time}.': 'ستُرسل رسالتك خلال {time}.',
     'Your name': 'اسمك',
+    'Your new device can now read your encrypted chats.':
+        'أصبح بإمكان جهازك الجديد قراءة محادثاتك المشفّرة.',
+    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
+        'سيتوقف مفتاح الاسترداد القديم ومفاتيح مرور التشفير عن العمل، وسيلزم فتح أجهزتك الأخرى من جديد. سيرى من تراسلهم أن هويتك تغيّرت.',
+    'Your old recovery key will stop working.': 'سيتوقف مفتاح الاسترداد القديم عن العمل.',
+    'Your organization has turned off encrypted chats.': 'أوقفت مؤسستك المحادثات المشفّرة.',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         'سيتمكن مسؤولو المؤسسة من قراءة هذه الرسالة. لن يُبلَّغ الآخرون بذلك.',
     'Your password': 'كلمة مرورك',
     'Your password must be at least {n} characters long.':
         'كلمة المرور هذه قصيرة جدًا: أقل عدد من الأحرف هو {n}.',
     'Your profile': 'ملفك الشخصي',
+    'Your recovery key is ready.': 'مفتاح الاسترداد جاهز.',
     'Your session expired or was ended from another device. Your unsent messages are still saved in this browser.':
         'انتهى تسجيل دخولك، أو أُنهي من جهاز آخر. ما لم ترسله بعد ما زال في هذا المتصفح.',
     'Your session expires soon. Open a new login link to stay logged in.':

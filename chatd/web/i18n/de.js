@@ -7,10 +7,16 @@ export default {
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Ein Bot ist ein Programm, das liest und schreibt wie ein Mensch. Er braucht sein Token, das nur einmal gezeigt wird, und wird Gruppen über seinen Namen hinzugefügt. Entfernen lässt er sich in den Details eines Chats mit ihm.',
     'A message from before you joined': 'Eine Nachricht von vor deinem Beitritt',
+    'A new device ({name}) can now read your encrypted chats.':
+        'Ein neues Gerät ({name}) kann jetzt deine verschlüsselten Chats lesen.',
+    'A new device ({name}) wants to read your encrypted chats. Is it yours?':
+        'Ein neues Gerät ({name}) möchte deine verschlüsselten Chats lesen. Gehört es dir?',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Mit einem Passkey meldest du dich mit Fingerabdruck, Gesicht oder dem Code deines Geräts an.',
     'A URL that starts with https://': 'Eine Adresse, die mit https:// beginnt',
     About: 'Info',
+    'Accept': 'Annehmen',
+    'Accept new identity': 'Neue Identität akzeptieren',
     'Active invitations': 'Offene Einladungen',
     Activities: 'Aktivitäten',
     Add: 'Hinzufügen',
@@ -39,14 +45,18 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Wer diesen Link öffnet, ist von da an {who}: Gib ihn niemand anderem.',
     Appearance: 'Darstellung',
+    'Approve a new device': 'Neues Gerät freigeben',
     'as administrators': 'als Administratoren',
     'as guests': 'als Gäste',
+    'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
+        'Bitte {name}, Parley zu öffnen und deine Anfrage anzunehmen. Ihr müsst am selben Ort sein oder in einem Anruf, in dem ihr euch erkennt.',
     'Attach files': 'Dateien anhängen',
     Attachments: 'Dateien zum Senden',
     'Audit events': 'Vorgänge',
     'Audit log': 'Wer was getan hat',
     Automatic: 'Automatisch',
     away: 'abwesend',
+    'Back': 'Zurück',
     'Back to chats': 'Zurück zu den Chats',
     'Back to settings': 'Zurück zu den Einstellungen',
     Ban: 'Sperren',
@@ -75,11 +85,15 @@ export default {
     'Call ended.': 'Anruf beendet.',
     '{call}, {how}': '{call}, {how}',
     Camera: 'Kamera',
+    'Can read encrypted chats': 'Kann verschlüsselte Chats lesen',
     Cancel: 'Abbrechen',
     'Cannot reach the server.': 'Der Server ist nicht erreichbar.',
+    'Cannot read encrypted chats': 'Kann verschlüsselte Chats nicht lesen',
     Chat: 'Chat',
     'Chat type': 'Art',
     Chats: 'Chats',
+    'Check that both devices show the same emoji in the same order.':
+        'Prüfe, ob beide Geräte dieselben Emojis in derselben Reihenfolge zeigen.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Wähle ein neues Passwort. Andere Browser werden abgemeldet, und Passkeys dieses Kontos gelten nicht mehr.',
     'Choose a username and password for your next login.':
@@ -87,17 +101,26 @@ export default {
     'Choose a username, or use your email address':
         'Womit du dich anmeldest: ein Name oder deine Mailadresse',
     'Choose one person for a direct message.': 'Ein Einzelchat ist mit einer Person.',
+    'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
+        'Wähle auf einem Gerät „QR-Code scannen“ und richte es auf das andere, oder vergleiche Emojis.',
     Close: 'Schließen',
     'Close the current dialog or panel': 'Schließen, was oben liegt',
     'Close the report about {who}': 'Meldung über {who} schließen',
     'Closed {on}': 'Hat {on} geschlossen',
     Code: 'Code',
+    'Code scanned. Confirm on the other device.': 'Code gescannt. Bestätige auf dem anderen Gerät.',
+    'Compare emoji': 'Emojis vergleichen',
+    'Confirm': 'Bestätigen',
+    'Confirm that it is you to read and send encrypted messages on this device.':
+        'Bestätige, dass du es bist, um auf diesem Gerät verschlüsselte Nachrichten zu lesen und zu senden.',
     'Confirm your email address': 'Mailadresse bestätigen',
     connected: 'verbunden',
     'Connecting…': 'Verbinden…',
     'Connection lost. Reconnecting…': 'Verbindung verloren, neuer Versuch…',
     Continue: 'Weiter',
     'Continue as {who}': 'Als {who} weitermachen',
+    'Continue only if the other device is yours and in front of you.':
+        'Fahre nur fort, wenn das andere Gerät dir gehört und vor dir liegt.',
     Copied: 'Kopiert',
     Copy: 'Kopieren',
     'Copy code': 'Code kopieren',
@@ -138,6 +161,12 @@ export default {
     'Do not disturb until {time}': 'Nicht stören bis {time}',
     'do not disturb until {time}': 'nicht stören bis {time}',
     'Do not disturb until tomorrow morning': 'Bis morgen früh nicht stören',
+    'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
+        'Tu das, wenn jemand anderes deinen Wiederherstellungsschlüssel oder eines deiner Geräte haben könnte. Du bekommst neue Schlüssel und behältst deinen Verlauf.',
+    'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'Tu das nur, wenn du alle Geräte und deinen Wiederherstellungsschlüssel verloren hast. Du bekommst neue Schlüssel und kannst deine bisherigen verschlüsselten Nachrichten nie wieder lesen.',
+    'Does the other device say “Code scanned”?': 'Zeigt das andere Gerät „Code gescannt“ an?',
+    'Done': 'Fertig',
     Download: 'Herunterladen',
     'Draft: {text}': 'Entwurf: {text}',
     Edit: 'Bearbeiten',
@@ -151,10 +180,20 @@ export default {
     'Email address': 'E-Mail-Adresse',
     Emoji: 'Emoji',
     'Enable desktop notifications': 'Über neue Nachrichten benachrichtigen',
+    'Encrypted chats are unavailable': 'Verschlüsselte Chats sind nicht verfügbar',
+    'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
+        'Verschlüsselte Chats funktionieren nur auf sicheren Seiten. Öffne Parley unter einer Adresse, die mit https:// beginnt, oder frag deine Administration danach.',
+    'Encryption': 'Verschlüsselung',
+    'Encryption could not start. Check your connection, then reload the page.':
+        'Die Verschlüsselung konnte nicht starten. Prüfe deine Verbindung und lade die Seite neu.',
     'Enter a group name.': 'Die Gruppe braucht einen Namen.',
     'Enter at most {n} characters.': 'Das ist zu lang: höchstens {n} Zeichen.',
+    'Enter the recovery key that you saved when you set up encrypted chats.':
+        'Gib den Wiederherstellungsschlüssel ein, den du beim Einrichten verschlüsselter Chats gespeichert hast.',
     'Enter your email address, or a username that does not mix alphabets.':
         'Wähle zum Anmelden einen Namen mit Buchstaben eines einzigen Alphabets oder deine E-Mail-Adresse.',
+    'Enter your recovery key to confirm that you have saved it.':
+        'Gib deinen Wiederherstellungsschlüssel ein, um zu bestätigen, dass du ihn gespeichert hast.',
     'Erased {on}': 'Hat {on} gelöscht',
     'everyone in this chat': 'alle hier',
     'Exclude a word, phrase or filter': 'Ein Wort, eine Wortfolge oder einen Filter ausschließen',
@@ -166,6 +205,7 @@ export default {
     Files: 'Dateien',
     'Filter chats': 'Anzeigen',
     'Finalized an upgrade': 'Ist bei einer neueren Version geblieben',
+    'Finishing…': 'Wird abgeschlossen…',
     Flags: 'Flaggen',
     'Follow this thread': 'Diesem Thread folgen',
     'Followed threads': 'Threads, denen du folgst',
@@ -195,6 +235,12 @@ export default {
     'Hang up': 'Auflegen',
     'Hide until the next message': 'Bis zur nächsten Nachricht ausblenden',
     'I already have an account': 'Ich habe ein Konto',
+    'I cannot use any of these': 'Ich kann nichts davon verwenden',
+    'Identity changed': 'Identität geändert',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
+        'Wenn du dich jetzt abmeldest, kannst du deine verschlüsselten Nachrichten vielleicht nie wieder lesen. Um sie zu behalten, speichere zuerst in den Einstellungen unter Verschlüsselung einen Wiederherstellungsschlüssel.',
+    'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
+        'Wenn du deine Geräte verlierst, brauchst du diesen Schlüssel, um deine verschlüsselten Nachrichten zu lesen. Bewahre ihn sicher auf, etwa in einem Passwortmanager. Niemand kann ihn für dich wiederherstellen.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Wenn sich jemand mit {address} anmeldet und die Adresse bestätigt hat, ist ein Link dorthin unterwegs. Er gilt eine Stunde.',
     'If you log out a device, you will need a new login link to use it.':
@@ -202,6 +248,8 @@ export default {
     'If you log out a device, you will need to log in again to use it.':
         'Wenn du hier ein Gerät abmeldest, musst du dich dort neu anmelden.',
     'Imported an archive of {how}': 'Hat ein Archiv von {how} importiert',
+    'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
+        'In einem verschlüsselten Chat können nur die Geräte der Mitglieder Nachrichten lesen. Diese Funktion ist eine Vorschau.',
     'In this call': 'In diesem Anruf',
     'Incoming call': 'ruft dich an',
     'Incoming call. {why}': 'ruft dich an. {why}',
@@ -257,6 +305,7 @@ export default {
     'Log out': 'Abmelden',
     'Log out all devices': 'Überall abmelden',
     'Log out all other devices': 'Überall sonst abmelden',
+    'Log out anyway': 'Trotzdem abmelden',
     'Log out {name}': '{name} abmelden',
     'Log out on all devices, including this one?': 'Auf allen Geräten abmelden, auch auf diesem?',
     'Logged in {how}': 'Hat sich angemeldet: {how}',
@@ -308,6 +357,10 @@ export default {
     'Muted {on} {how}': 'Hat {on} stummgeschaltet: {how}',
     'Mute…': 'Stummschalten…',
     'My device': 'Mein Gerät',
+    '{name} (encrypted chats)': '{name} (verschlüsselte Chats)',
+    '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
+        '{name} hat die Verschlüsselung zurückgesetzt, oder jemand anderes hat das Konto übernommen. Frag außerhalb von Parley nach.',
+    '{name} wants to verify your identity.': '{name} möchte deine Identität verifizieren.',
     '{n} files': { one: '{n} Datei', other: '{n} Dateien' },
     '{n} members': {
         one: '{n} Mitglied',
@@ -356,6 +409,7 @@ export default {
     'New messages': 'Neue Nachrichten',
     'New password (at least {n} characters)': 'Neues Passwort, mindestens {n} Zeichen',
     'Next photo': 'Nächstes Bild',
+    'No': 'Nein',
     'No answer.': 'Keine Antwort.',
     'No banned users.': 'Niemand.',
     'No chats match this filter.': 'Davon gibt es keine.',
@@ -369,6 +423,8 @@ export default {
     'No one else is here yet.': 'Noch ist sonst niemand hier.',
     'No one named “{name}” was found.': 'Hier heißt niemand „{name}“.',
     'No open reports.': 'Nichts ist offen.',
+    'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
+        'Kein anderes Gerät ist angemeldet, und du hast keinen Wiederherstellungsschlüssel. Wenn du noch einen Browser hast, in dem du verschlüsselte Chats genutzt hast, melde dich zuerst dort an. Setze sonst die Verschlüsselung zurück, um neu anzufangen.',
     'No passkey was used. Try again.': 'Es wurde kein Passkey verwendet. Versuche es noch einmal.',
     'No pinned messages.': 'Hier ist nichts angepinnt.',
     'No results': 'Nichts gefunden',
@@ -391,6 +447,8 @@ export default {
         'Nicht gesendet: Du darfst hier nicht schreiben.',
     'Not sent: you have reached your storage limit. Delete some files first.':
         'Nicht gesendet: Deine Dateien belegen den ganzen Platz, den du hier hast. Lösche erst einige.',
+    'Not set up': 'Nicht eingerichtet',
+    'Not verified': 'Nicht verifiziert',
     'Notes to self': 'Notizen an mich',
     Nothing: 'Nichts',
     'Nothing here yet.': 'Hier sind keine.',
@@ -406,6 +464,7 @@ export default {
     Off: 'Aus',
     Offline: 'Offline',
     offline: 'offline',
+    'OK': 'OK',
     'On vacation': 'Im Urlaub',
     'Once every {n} hours': {
         one: 'Einmal in {n} Stunde',
@@ -423,6 +482,8 @@ export default {
     online: 'online',
     'Only admins can post': 'Nur Admins schreiben',
     'Only admins can post here.': 'Hier schreiben nur Admins.',
+    'Open Parley on a device where you can read encrypted chats, and accept the request there.':
+        'Öffne Parley auf einem Gerät, auf dem du verschlüsselte Chats lesen kannst, und nimm dort die Anfrage an.',
     'open to everyone': 'offen für alle',
     'operator {who}': 'Betreiber {who}',
     'Or open the link you were given, or paste it here.':
@@ -435,6 +496,9 @@ export default {
         'Parley kann gerade nicht geladen werden. Versuche es in einer Minute noch einmal.',
     'Parley is open somewhere else': 'Parley läuft woanders weiter',
     'Parley is out of date': 'Parley ist veraltet',
+    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
+        'Parley meldet das gestohlene Gerät ab und ersetzt deine Schlüssel, damit der Dieb keine neuen Nachrichten lesen kann. Dein Verlauf bleibt erhalten. Ändere auch dein Passwort.',
+    'Passkey {n}': 'Passkey {n}',
     Passkeys: 'Passkeys',
     Password: 'Passwort',
     Pause: 'Anhalten',
@@ -454,12 +518,15 @@ export default {
     Play: 'Abspielen',
     'Playback position': 'Stelle in der Aufnahme',
     'Playback speed': 'Geschwindigkeit',
+    'Point the camera at the QR code on the other device.':
+        'Richte die Kamera auf den QR-Code des anderen Geräts.',
     'Posted in {on}': 'Hat in {on} geschrieben',
     'Previous or next chat': 'Voriger oder nächster Chat',
     'Previous or next unread chat': 'Voriger oder nächster ungelesener Chat',
     'Previous photo': 'Voriges Bild',
     Profile: 'Profil',
     'Profile photo URL': 'Adresse eines Bildes',
+    'QR code': 'QR-Code',
     'Quiet hours': 'Nicht zu diesen Zeiten',
     'React with another emoji': 'Mit einem anderen Emoji reagieren',
     'React with {emoji}': 'Mit {emoji} reagieren',
@@ -473,6 +540,7 @@ export default {
     'Read receipts': 'Wer sie gelesen hat',
     'read-only': 'liest nur',
     'Recently used': 'Zuletzt benutzt',
+    'Recovery key': 'Wiederherstellungsschlüssel',
     Reload: 'Neu laden',
     Remove: 'Entfernen',
     'Remove admin role': 'Als Admin entfernen',
@@ -488,6 +556,7 @@ export default {
     'Removed {on} from the cluster': 'Hat {on} aus dem Cluster entfernt',
     Rename: 'Umbenennen',
     'Rename group': 'Gruppe umbenennen',
+    'Replace': 'Ersetzen',
     'Replaced {on}': 'Hat {on} ersetzt',
     Reply: 'Antworten',
     'Reply in thread': 'Im Thread antworten',
@@ -497,20 +566,24 @@ export default {
     'Reported messages': 'Gemeldete Nachrichten',
     Reports: 'Meldungen',
     'Report…': 'Melden…',
+    'Reset encryption': 'Verschlüsselung zurücksetzen',
     'Reset password': 'Neues Passwort ermöglichen',
     'Reset password for {who}': 'Neues Passwort für {who}',
     'Restored the backup from {how}': 'Hat die Sicherung von {how} zurückgespielt',
     'Resume notifications': '„Nicht stören“ beenden',
     Retry: 'Neu verbinden',
+    'Review devices': 'Geräte prüfen',
     Revoke: 'Beenden',
     'Revoked an invitation': 'Hat eine Einladung beendet',
     'Ringing…': 'Es klingelt…',
     Save: 'Speichern',
     'Save and log in': 'Speichern und anmelden',
+    'Save your recovery key': 'Wiederherstellungsschlüssel speichern',
     'Saved.': 'Gespeichert.',
     'Saving will log you out of other browsers.':
         'Beim Speichern werden andere Browser abgemeldet.',
     'Say hello': 'Sag hallo',
+    'Scan QR code': 'QR-Code scannen',
     'Search chats': 'Chats durchsuchen',
     'Search chats and groups': 'Chats, Gruppen suchen',
     'Search chats and messages': 'Chats, Nachrichten suchen',
@@ -535,6 +608,7 @@ export default {
     'Set the retention policy for all chats: {how}':
         'Hat festgelegt, was alle Chats behalten: {how}',
     'Set the retention policy for {on}: {how}': 'Hat festgelegt, was {on} aufbewahrt: {how}',
+    'Set up': 'Einrichten',
     Settings: 'Einstellungen',
     'Share screen': 'Bildschirm zeigen',
     'Show all': 'Alles anzeigen',
@@ -557,6 +631,7 @@ export default {
     'Something went wrong: {why}': 'Das hat nicht geklappt: {why}',
     'Start chat': 'Chat beginnen',
     'Start video call': 'Videoanruf',
+    'Starting encryption…': 'Verschlüsselung wird gestartet…',
     Status: 'Status',
     'Stay logged in as {who}': '{who} bleiben',
     Strikethrough: 'Durchgestrichen',
@@ -573,14 +648,19 @@ export default {
         'Mit diesem Firmenkonto meldet sich hier schon jemand anderes an.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'Es kam keine Verbindung zustande. Das Netzwerk braucht vielleicht ein Relay: Frag, wer diesen Server betreibt.',
+    'The camera is not available. Scan with the other device, or compare emoji.':
+        'Die Kamera ist nicht verfügbar. Scanne mit dem anderen Gerät oder vergleiche Emojis.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
         'Die Uhr dieses Servers oder die der Anmeldung deiner Firma geht falsch. Sag Bescheid, wer diesen Server betreibt.',
+    'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
+        'Die Codes stimmten nicht überein, daher wurde nichts verifiziert. Möglicherweise fängt jemand die Verbindung ab. Wenn das wieder passiert, informiere deine Administration.',
     'The connection was lost.': 'Die Verbindung ist abgebrochen.',
     'The link can be used once and expires {time}.': 'Er gilt einmal, bis {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'Der geöffnete Link ist beschädigt. Bitte um einen neuen.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'Der neue Schlüssel wird nur einmal angezeigt. Trage ihn in das Programm ein, das ihn verwendet.',
+    'The request was declined.': 'Die Anfrage wurde abgelehnt.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Der Server kann das gerade nicht. Versuche es gleich noch einmal.',
     'The server is busy.': 'Der Server ist überlastet.',
@@ -592,6 +672,13 @@ export default {
         'Der Server spricht eine neuere Version. Lade die Seite neu.',
     'The server’s settings have changed. Reload the page.':
         'Die Einstellungen des Servers haben sich geändert. Lade die Seite neu.',
+    'The stored keys do not match your account, so they were not used.':
+        'Die gespeicherten Schlüssel passen nicht zu deinem Konto und wurden daher nicht verwendet.',
+    'The verification failed. Check the connection on both devices.':
+        'Die Verifizierung ist fehlgeschlagen. Prüfe die Verbindung auf beiden Geräten.',
+    'The verification timed out.': 'Die Zeit für die Verifizierung ist abgelaufen.',
+    'The verification was canceled on the other device.':
+        'Die Verifizierung wurde auf dem anderen Gerät abgebrochen.',
     Theme: 'Farben',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Dieser Browser hat keinen Platz für die Dateien: Lass diese Seite offen, bis sie gesendet sind.',
@@ -600,24 +687,43 @@ export default {
     'These links work only on this computer.': 'Diese Links öffnen sich nur auf diesem Computer.',
     'They are on another call.': 'Am anderen Ende wird gerade telefoniert.',
     'They cannot talk right now.': 'Gerade nicht erreichbar.',
+    'They do not match': 'Sie stimmen nicht überein',
+    'They match': 'Sie stimmen überein',
     'This browser': 'Dieser Browser',
     'This browser cannot play this file.': 'Dieser Browser kann das nicht abspielen.',
+    'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
+        'Dieser Browser kann deine Schlüssel nicht speichern. Erlaube Websitedaten für Parley, beende den privaten Modus oder schaffe Speicherplatz, und lade die Seite dann neu.',
     'This browser does not support notifications.':
         'Dieser Browser kann dir neue Nachrichten nicht melden.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'Dieser Browser lässt Parley keine Nachrichten melden. Das änderst du in seinen Einstellungen.',
     'This browser is blocking storage for this site. Allow cookies and site data, then reload the page.':
         'Dieser Browser speichert nichts für diese Seite. Erlaube ihr Cookies und Websitedaten und lade sie neu.',
+    'This browser is too old for encrypted chats. Update it or use another one.':
+        'Dieser Browser ist zu alt für verschlüsselte Chats. Aktualisiere ihn oder verwende einen anderen.',
     'This browser is too old. Parley requires at least Chrome 110, Edge 110, Firefox 115 or Safari 16.4.':
         'Dieser Browser ist zu alt. Parley läuft in Chrome und Edge ab 110, Firefox ab 115 und Safari ab 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'Dieser Browser meldet dir neue Nachrichten, während du woanders hinsiehst.',
+    'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
+        'Die Daten dieses Browsers wurden wiederhergestellt oder kopiert, daher wurde er als neues Gerät eingerichtet. Wenn du das nicht warst, prüfe deine Geräte.',
     'This call is full.': 'Im Anruf sind schon so viele Personen, wie möglich sind.',
     'This device already has a passkey.': 'Hier gibt es schon einen Passkey.',
+    'This device can now read your encrypted chats.':
+        'Dieses Gerät kann jetzt deine verschlüsselten Chats lesen.',
+    'This device can read your encrypted chats.':
+        'Dieses Gerät kann deine verschlüsselten Chats lesen.',
+    'This device cannot read your encrypted chats yet.':
+        'Dieses Gerät kann deine verschlüsselten Chats noch nicht lesen.',
     'This device has been blocked': 'Dieses Gerät wurde ausgeschlossen',
+    'This device was stolen': 'Dieses Gerät wurde gestohlen',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Diese Einladung wurde inzwischen benutzt oder ist abgelaufen. Bitte um einen neuen Link.',
     'This invitation is no longer valid': 'Diese Einladung gilt nicht mehr',
+    'This is not the key that was shown. Go back and save it again.':
+        'Das ist nicht der angezeigte Schlüssel. Geh zurück und speichere ihn noch einmal.',
+    'This is not the QR code of this verification.':
+        'Das ist nicht der QR-Code dieser Verifizierung.',
     'This is too long.': 'Das ist zu lang.',
     'This link has expired or has already been used. Ask for a new one.':
         'Dieser Link wurde inzwischen benutzt oder ist abgelaufen. Bitte um einen neuen.',
@@ -633,12 +739,20 @@ export default {
         'Dieser Name ist leer oder zu lang. Wähle einen anderen.',
     'This passkey does not match an account, or the request timed out. Try again.':
         'Zu diesem Passkey gehört hier kein Konto, oder es hat zu lange gedauert. Versuche es noch einmal.',
+    'This passkey or browser cannot protect encryption keys. Use a recovery key instead.':
+        'Dieser Passkey oder Browser kann keine Schlüssel schützen. Verwende stattdessen einen Wiederherstellungsschlüssel.',
     'This password is too easy to guess. Choose another one.':
         'Dieses Passwort ist zu leicht zu erraten. Wähle ein anderes.',
+    'This recovery key is incorrect. Check it for typos, or use your newest key.':
+        'Dieser Wiederherstellungsschlüssel ist falsch. Prüfe ihn auf Tippfehler oder verwende deinen neuesten Schlüssel.',
+    'This request was withdrawn, or answered in another tab or on another device.':
+        'Diese Anfrage wurde zurückgezogen oder in einem anderen Tab oder auf einem anderen Gerät beantwortet.',
     Thread: 'Thread',
     Threads: 'Threads',
     '{time}, by {who}': '{time}, von {who}',
     '{time}, by {who}: {why}': '{time}, von {who}: {why}',
+    'To confirm that it is you, log in again, then repeat this within 10 minutes.':
+        'Melde dich zur Bestätigung neu an und wiederhole dies innerhalb von 10 Minuten.',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Öffne einen neuen Link, um weiterzumachen, oder füge ihn hier ein. Was du noch nicht gesendet hattest, ist weiter in diesem Browser.',
     'to {group}': 'zu {group}',
@@ -674,6 +788,10 @@ export default {
     'Unlink account': 'Verknüpfung aufheben',
     'Unlinked the single sign-on account {how}':
         'Hat die Verknüpfung mit dem Firmenkonto {how} gelöst',
+    'Unlock': 'Entsperren',
+    'Unlock encrypted chats': 'Verschlüsselte Chats entsperren',
+    'Unlocks your encrypted chats on a new device.':
+        'Entsperrt deine verschlüsselten Chats auf einem neuen Gerät.',
     Unmute: 'Stummschaltung aufheben',
     'Unmuted {on}': 'Hat {on} wieder schreiben lassen',
     Unpin: 'Lösen',
@@ -683,6 +801,8 @@ export default {
     'Until tomorrow morning': 'Bis morgen früh',
     'Updated the cluster’s node addresses': 'Hat dem Cluster gesagt, wo seine Knoten sind',
     'Use a passkey': 'Passkey verwenden',
+    'Use a passkey instead': 'Stattdessen einen Passkey verwenden',
+    'Use another device': 'Anderes Gerät verwenden',
     'Use my default': 'Wie in meinen Einstellungen',
     'Use Parley here': 'Parley hier verwenden',
     'Use single sign-on': 'Firmenkonto verwenden',
@@ -690,16 +810,23 @@ export default {
         'Damit meldest du dich auf einem anderen Handy oder Computer an.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Gib diesen Link Werkzeugen, die per Webhook an Slack schreiben. Wer ihn hat, schreibt hier; wird sein Bot aus der Gruppe entfernt, endet er.',
+    'Use your recovery key': 'Wiederherstellungsschlüssel verwenden',
     'used in the last 24 hours': 'in den letzten 24 Stunden benutzt',
     'User ID': 'ID',
     'User muted. They cannot send messages.': 'Schreiben ist jetzt nicht möglich.',
     'User profile': 'Über diese Person',
     'User unmuted. They can send messages again.': 'Schreiben ist wieder möglich.',
     'Username or email': 'Name oder E-Mail-Adresse',
+    'Verified': 'Verifiziert',
+    'Verify': 'Verifizieren',
+    'Verify {name}': '{name} verifizieren',
+    'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
+        'Verifiziere {name}, um sicherzugehen, dass sich in verschlüsselten Chats niemand als diese Person ausgibt.',
     'Video call': 'Videoanruf',
     'Voice message': 'Sprachnachricht',
     'Waiting for connection…': 'Warten auf die Verbindung …',
     'Waiting for microphone access…': 'Warten auf dein Mikrofon…',
+    'Waiting for the other device…': 'Warten auf das andere Gerät…',
     'Waiting…': 'Warten…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Öffne den Link, der an {to} unterwegs ist. Er gilt einen Tag lang.',
@@ -743,6 +870,9 @@ export default {
     '{who} unpinned a message': '{who} hat eine Nachricht gelöst',
     '{who}: {text}': '{who}: {text}',
     'Why are you reporting it?': 'Was stimmt damit nicht?',
+    'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
+        'Ohne diesen Passkey oder einen Wiederherstellungsschlüssel verlierst du mit deinen Geräten auch deine verschlüsselten Nachrichten.',
+    'Yes': 'Ja',
     Yesterday: 'Gestern',
     You: 'Du',
     you: 'dich',
@@ -774,6 +904,7 @@ export default {
     'You have been logged out': 'Du bist hier abgemeldet',
     'You have blocked this person.': 'Du hast diese Person blockiert.',
     'You have read-only access to this chat.': 'Du kannst hier nur lesen.',
+    'You have verified {name}.': 'Du hast {name} verifiziert.',
     'You joined': 'Du bist beigetreten',
     'You left': 'Du hast die Gruppe verlassen',
     'You made {names} read-only': 'Du lässt {names} nur noch lesen',
@@ -788,6 +919,8 @@ export default {
     'You transferred ownership to {names}': 'Du hast die Gruppe an {names} übergeben',
     'You unbanned {names}': 'Du hast {names} entsperrt',
     'You unpinned a message': 'Du hast eine Nachricht gelöst',
+    'You use encrypted chats on too many devices. Log out one of them first.':
+        'Du nutzt verschlüsselte Chats auf zu vielen Geräten. Melde zuerst eines davon ab.',
     'You will be notified of new replies.': 'Du erfährst, was hier geschrieben wird.',
     'You will no longer be notified of new replies.': 'Du erfährst nichts mehr aus diesem Thread.',
     'You: {text}': 'Du: {text}',
@@ -797,14 +930,25 @@ export default {
         'Dein Konto ist deaktiviert. Frag, wer diesen Server betreibt.',
     'Your current password is incorrect.': 'Das alte Passwort stimmt nicht.',
     'Your email address is confirmed.': 'Deine Mailadresse ist bestätigt.',
+    'Your encryption was reset on another device.':
+        'Deine Verschlüsselung wurde auf einem anderen Gerät zurückgesetzt.',
     'Your message will be sent in {time}.': 'Deine Nachricht wird in {time} gesendet.',
     'Your name': 'Dein Name',
+    'Your new device can now read your encrypted chats.':
+        'Dein neues Gerät kann jetzt deine verschlüsselten Chats lesen.',
+    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
+        'Dein alter Wiederherstellungsschlüssel und deine Passkeys für die Verschlüsselung werden ungültig, und deine anderen Geräte müssen neu entsperrt werden. Deine Kontakte sehen, dass sich deine Identität geändert hat.',
+    'Your old recovery key will stop working.':
+        'Dein alter Wiederherstellungsschlüssel wird ungültig.',
+    'Your organization has turned off encrypted chats.':
+        'Deine Organisation hat verschlüsselte Chats ausgeschaltet.',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         'Administratoren der Organisation können diese Nachricht dann lesen. Andere erfahren es nicht.',
     'Your password': 'Dein Passwort',
     'Your password must be at least {n} characters long.':
         'Dieses Passwort ist zu kurz: Es braucht {n} Zeichen.',
     'Your profile': 'Dein Profil',
+    'Your recovery key is ready.': 'Dein Wiederherstellungsschlüssel ist eingerichtet.',
     'Your session expired or was ended from another device. Your unsent messages are still saved in this browser.':
         'Deine Anmeldung ist abgelaufen oder wurde von einem anderen Gerät aus beendet. Was du noch nicht gesendet hattest, ist weiter in diesem Browser.',
     'Your session expires soon. Open a new login link to stay logged in.':

@@ -7,10 +7,16 @@ export default {
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Un bot es un programa que lee y escribe como las personas. Necesita su token, que solo se muestra una vez, y se añade a los grupos por su nombre. Se elimina en los detalles de un chat con él.',
     'A message from before you joined': 'Un mensaje anterior a tu llegada',
+    'A new device ({name}) can now read your encrypted chats.':
+        'Un dispositivo nuevo ({name}) ya puede leer tus chats cifrados.',
+    'A new device ({name}) wants to read your encrypted chats. Is it yours?':
+        'Un dispositivo nuevo ({name}) quiere leer tus chats cifrados. ¿Es tuyo?',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Con una clave de acceso inicias sesión con tu huella, tu cara o el código de tu dispositivo.',
     'A URL that starts with https://': 'Una dirección que empieza por https://',
     About: 'Info',
+    'Accept': 'Aceptar',
+    'Accept new identity': 'Aceptar la nueva identidad',
     'Active invitations': 'Invitaciones abiertas',
     Activities: 'Actividades',
     Add: 'Añadir',
@@ -39,14 +45,18 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Quien abra el enlace será {who} a partir de entonces: no se lo des a nadie más.',
     Appearance: 'Apariencia',
+    'Approve a new device': 'Aprobar un dispositivo nuevo',
     'as administrators': 'como administradores',
     'as guests': 'como invitados',
+    'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
+        'Pide a {name} que abra Parley y acepte tu solicitud. Hazlo en persona o en una llamada en la que puedas reconocer su voz.',
     'Attach files': 'Adjuntar archivos',
     Attachments: 'Archivos para enviar',
     'Audit events': 'Acciones',
     'Audit log': 'Quién hizo qué',
     Automatic: 'Automático',
     away: 'ausente',
+    'Back': 'Atrás',
     'Back to chats': 'Volver a los chats',
     'Back to settings': 'Volver a los ajustes',
     Ban: 'Expulsar',
@@ -76,11 +86,15 @@ export default {
     'Call ended.': 'Llamada finalizada.',
     '{call}, {how}': '{call}, {how}',
     Camera: 'Cámara',
+    'Can read encrypted chats': 'Puede leer los chats cifrados',
     Cancel: 'Cancelar',
     'Cannot reach the server.': 'No se puede acceder al servidor.',
+    'Cannot read encrypted chats': 'No puede leer los chats cifrados',
     Chat: 'Chat',
     'Chat type': 'Tipo',
     Chats: 'Chats',
+    'Check that both devices show the same emoji in the same order.':
+        'Comprueba que ambos dispositivos muestran los mismos emojis en el mismo orden.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Elige una contraseña nueva. Se cerrará la sesión en los demás navegadores y las claves de acceso de esta cuenta dejarán de valer.',
     'Choose a username and password for your next login.':
@@ -88,17 +102,27 @@ export default {
     'Choose a username, or use your email address':
         'Con qué inicias sesión: un nombre o tu correo electrónico',
     'Choose one person for a direct message.': 'Un chat directo es con una sola persona.',
+    'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
+        'Elige «Escanear código QR» en un dispositivo y apunta al otro, o compara emojis.',
     Close: 'Cerrar',
     'Close the current dialog or panel': 'Cerrar lo que está encima',
     'Close the report about {who}': 'Cerrar la denuncia sobre {who}',
     'Closed {on}': 'Cerró {on}',
     Code: 'Código',
+    'Code scanned. Confirm on the other device.':
+        'Código escaneado. Confirma en el otro dispositivo.',
+    'Compare emoji': 'Comparar emojis',
+    'Confirm': 'Confirmar',
+    'Confirm that it is you to read and send encrypted messages on this device.':
+        'Confirma que eres tú para leer y enviar mensajes cifrados en este dispositivo.',
     'Confirm your email address': 'Confirmar tu dirección de correo',
     connected: 'conectado',
     'Connecting…': 'Conectando…',
     'Connection lost. Reconnecting…': 'Se perdió la conexión, reintentando…',
     Continue: 'Continuar',
     'Continue as {who}': 'Continuar como {who}',
+    'Continue only if the other device is yours and in front of you.':
+        'Continúa solo si el otro dispositivo es tuyo y lo tienes delante.',
     Copied: 'Copiado',
     Copy: 'Copiar',
     'Copy code': 'Copiar el código',
@@ -139,6 +163,12 @@ export default {
     'Do not disturb until {time}': 'No molestar hasta {time}',
     'do not disturb until {time}': 'no molestar hasta {time}',
     'Do not disturb until tomorrow morning': 'No molestar hasta mañana por la mañana',
+    'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
+        'Hazlo si otra persona puede tener tu clave de recuperación o uno de tus dispositivos. Tendrás claves nuevas y conservarás tu historial.',
+    'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'Hazlo solo si has perdido todos tus dispositivos y tu clave de recuperación. Tendrás claves nuevas y nunca podrás volver a leer tus mensajes cifrados anteriores.',
+    'Does the other device say “Code scanned”?': '¿El otro dispositivo dice «Código escaneado»?',
+    'Done': 'Listo',
     Download: 'Descargar',
     'Draft: {text}': 'Borrador: {text}',
     Edit: 'Editar',
@@ -152,10 +182,20 @@ export default {
     'Email address': 'Correo electrónico',
     Emoji: 'Emoji',
     'Enable desktop notifications': 'Avisarme de los mensajes nuevos',
+    'Encrypted chats are unavailable': 'Los chats cifrados no están disponibles',
+    'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
+        'Los chats cifrados solo funcionan en páginas seguras. Abre Parley en una dirección que empiece por https://, o pídesela a tu administrador.',
+    'Encryption': 'Cifrado',
+    'Encryption could not start. Check your connection, then reload the page.':
+        'No se pudo iniciar el cifrado. Comprueba tu conexión y recarga la página.',
     'Enter a group name.': 'El grupo necesita un nombre.',
     'Enter at most {n} characters.': 'Es demasiado largo: como máximo {n} caracteres.',
+    'Enter the recovery key that you saved when you set up encrypted chats.':
+        'Escribe la clave de recuperación que guardaste al configurar los chats cifrados.',
     'Enter your email address, or a username that does not mix alphabets.':
         'Elige para iniciar sesión un nombre con letras de un solo alfabeto, o tu correo.',
+    'Enter your recovery key to confirm that you have saved it.':
+        'Escribe tu clave de recuperación para confirmar que la has guardado.',
     'Erased {on}': 'Borró a {on}',
     'everyone in this chat': 'todos los de aquí',
     'Exclude a word, phrase or filter': 'Excluir una palabra, una frase o un filtro',
@@ -167,6 +207,7 @@ export default {
     Files: 'Archivos',
     'Filter chats': 'Mostrar',
     'Finalized an upgrade': 'Se quedó con una versión más nueva',
+    'Finishing…': 'Terminando…',
     Flags: 'Banderas',
     'Follow this thread': 'Seguir este hilo',
     'Followed threads': 'Hilos que sigues',
@@ -196,6 +237,12 @@ export default {
     'Hang up': 'Colgar',
     'Hide until the next message': 'Ocultar hasta el próximo mensaje',
     'I already have an account': 'Ya tengo una cuenta',
+    'I cannot use any of these': 'No puedo usar ninguna de estas opciones',
+    'Identity changed': 'La identidad ha cambiado',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
+        'Si cierras sesión ahora, puede que nunca vuelvas a leer tus mensajes cifrados. Para conservarlos, guarda antes una clave de recuperación en los ajustes, en Cifrado.',
+    'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
+        'Si pierdes tus dispositivos, necesitarás esta clave para leer tus mensajes cifrados. Guárdala en un lugar seguro, como un gestor de contraseñas. Nadie puede recuperarla por ti.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Si alguien inicia sesión con {address} y ha confirmado esa dirección, hay un enlace en camino. Vale durante una hora.',
     'If you log out a device, you will need a new login link to use it.':
@@ -203,6 +250,8 @@ export default {
     'If you log out a device, you will need to log in again to use it.':
         'Si cierras aquí la sesión de un dispositivo, tendrás que volver a iniciarla en él.',
     'Imported an archive of {how}': 'Importó un archivo de {how}',
+    'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
+        'En un chat cifrado, solo los dispositivos de los miembros pueden leer los mensajes. Esta función es una versión preliminar.',
     'In this call': 'En esta llamada',
     'Incoming call': 'te llama',
     'Incoming call. {why}': 'te llama. {why}',
@@ -258,6 +307,7 @@ export default {
     'Log out': 'Cerrar sesión',
     'Log out all devices': 'Cerrar sesión en todas partes',
     'Log out all other devices': 'Cerrar las demás sesiones',
+    'Log out anyway': 'Cerrar sesión de todos modos',
     'Log out {name}': 'Cerrar sesión en {name}',
     'Log out on all devices, including this one?':
         '¿Cerrar sesión en todos los dispositivos, también en este?',
@@ -309,6 +359,10 @@ export default {
     'Muted {on} {how}': 'Silenció a {on}: {how}',
     'Mute…': 'Silenciar…',
     'My device': 'Mi dispositivo',
+    '{name} (encrypted chats)': '{name} (chats cifrados)',
+    '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
+        '{name} ha restablecido su cifrado, u otra persona se ha apoderado de su cuenta. Pregúntale fuera de Parley.',
+    '{name} wants to verify your identity.': '{name} quiere verificar tu identidad.',
     '{n} files': { one: '{n} archivo', many: '{n} de archivos', other: '{n} archivos' },
     '{n} members': {
         one: '{n} miembro',
@@ -361,6 +415,7 @@ export default {
     'New messages': 'Mensajes nuevos',
     'New password (at least {n} characters)': 'Contraseña nueva, al menos {n} caracteres',
     'Next photo': 'Imagen siguiente',
+    'No': 'No',
     'No answer.': 'Sin respuesta.',
     'No banned users.': 'Nadie.',
     'No chats match this filter.': 'No hay ninguno de estos.',
@@ -374,6 +429,8 @@ export default {
     'No one else is here yet.': 'Todavía no hay nadie más.',
     'No one named “{name}” was found.': 'Aquí nadie se llama «{name}».',
     'No open reports.': 'No hay nada pendiente.',
+    'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
+        'No hay otro dispositivo con la sesión iniciada y no tienes clave de recuperación. Si aún tienes un navegador en el que usaste chats cifrados, inicia sesión allí primero. Si no, restablece el cifrado para empezar de nuevo.',
     'No passkey was used. Try again.': 'No se usó ninguna clave de acceso. Inténtalo de nuevo.',
     'No pinned messages.': 'No hay nada fijado aquí.',
     'No results': 'No se ha encontrado nada',
@@ -394,6 +451,8 @@ export default {
     'Not sent: you do not have permission to post here.': 'No enviado: no puedes escribir aquí.',
     'Not sent: you have reached your storage limit. Delete some files first.':
         'No enviado: tus archivos ocupan todo el espacio que tienes aquí. Borra algunos primero.',
+    'Not set up': 'Sin configurar',
+    'Not verified': 'Sin verificar',
     'Notes to self': 'Notas para mí',
     Nothing: 'Nada',
     'Nothing here yet.': 'Aquí no hay ninguno.',
@@ -409,6 +468,7 @@ export default {
     Off: 'Desactivado',
     Offline: 'Sin conexión',
     offline: 'desconectado',
+    'OK': 'Entendido',
     'On vacation': 'De vacaciones',
     'Once every {n} hours': {
         one: 'Uno cada {n} hora',
@@ -426,6 +486,8 @@ export default {
     online: 'en línea',
     'Only admins can post': 'Solo escriben los administradores',
     'Only admins can post here.': 'Aquí solo escriben los administradores.',
+    'Open Parley on a device where you can read encrypted chats, and accept the request there.':
+        'Abre Parley en un dispositivo en el que puedas leer los chats cifrados y acepta allí la solicitud.',
     'open to everyone': 'abierto a todos',
     'operator {who}': 'operador {who}',
     'Or open the link you were given, or paste it here.':
@@ -438,6 +500,9 @@ export default {
         'Parley no se puede cargar ahora. Inténtalo de nuevo en un minuto.',
     'Parley is open somewhere else': 'Parley sigue en otro lugar',
     'Parley is out of date': 'Parley no está actualizado',
+    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
+        'Parley cerrará la sesión del dispositivo robado y reemplazará tus claves para que el ladrón no pueda leer mensajes nuevos. Conservarás tu historial. Cambia también tu contraseña.',
+    'Passkey {n}': 'Clave de acceso {n}',
     Passkeys: 'Claves de acceso',
     Password: 'Contraseña',
     Pause: 'Pausar',
@@ -457,12 +522,15 @@ export default {
     Play: 'Reproducir',
     'Playback position': 'Posición en el audio',
     'Playback speed': 'Velocidad',
+    'Point the camera at the QR code on the other device.':
+        'Apunta la cámara al código QR del otro dispositivo.',
     'Posted in {on}': 'Escribió en {on}',
     'Previous or next chat': 'Chat anterior o siguiente',
     'Previous or next unread chat': 'Chat sin leer anterior o siguiente',
     'Previous photo': 'Imagen anterior',
     Profile: 'Perfil',
     'Profile photo URL': 'Dirección de una imagen',
+    'QR code': 'Código QR',
     'Quiet hours': 'No a estas horas',
     'React with another emoji': 'Reaccionar con otro emoji',
     'React with {emoji}': 'Reaccionar con {emoji}',
@@ -476,6 +544,7 @@ export default {
     'Read receipts': 'Quién lo ha leído',
     'read-only': 'solo lee',
     'Recently used': 'Usados hace poco',
+    'Recovery key': 'Clave de recuperación',
     Reload: 'Volver a cargar',
     Remove: 'Eliminar',
     'Remove admin role': 'Quitar como administrador',
@@ -491,6 +560,7 @@ export default {
     'Removed {on} from the cluster': 'Quitó {on} del clúster',
     Rename: 'Cambiar nombre',
     'Rename group': 'Cambiar el nombre del grupo',
+    'Replace': 'Reemplazar',
     'Replaced {on}': 'Sustituyó {on}',
     Reply: 'Responder',
     'Reply in thread': 'Responder en un hilo',
@@ -500,20 +570,24 @@ export default {
     'Reported messages': 'Mensajes denunciados',
     Reports: 'Denuncias',
     'Report…': 'Denunciar…',
+    'Reset encryption': 'Restablecer el cifrado',
     'Reset password': 'Permitir una contraseña nueva',
     'Reset password for {who}': 'Contraseña nueva para {who}',
     'Restored the backup from {how}': 'Restauró la copia de seguridad del {how}',
     'Resume notifications': 'Desactivar «No molestar»',
     Retry: 'Reintentar',
+    'Review devices': 'Revisar dispositivos',
     Revoke: 'Anular',
     'Revoked an invitation': 'Terminó una invitación',
     'Ringing…': 'Llamando…',
     Save: 'Guardar',
     'Save and log in': 'Guardar e iniciar sesión',
+    'Save your recovery key': 'Guarda tu clave de recuperación',
     'Saved.': 'Guardado.',
     'Saving will log you out of other browsers.':
         'Al guardar se cierra la sesión en los demás navegadores.',
     'Say hello': 'Saluda',
+    'Scan QR code': 'Escanear código QR',
     'Search chats': 'Buscar chats',
     'Search chats and groups': 'Buscar chats y grupos',
     'Search chats and messages': 'Buscar chats y mensajes',
@@ -538,6 +612,7 @@ export default {
     'Set notification content: {how}': 'Eligió qué dicen las notificaciones: {how}',
     'Set the retention policy for all chats: {how}': 'Fijó lo que conservan todos los chats: {how}',
     'Set the retention policy for {on}: {how}': 'Cambió lo que conserva {on}: {how}',
+    'Set up': 'Configurar',
     Settings: 'Ajustes',
     'Share screen': 'Mostrar tu pantalla',
     'Show all': 'Mostrar todo',
@@ -559,6 +634,7 @@ export default {
     'Something went wrong: {why}': 'Eso no funcionó: {why}',
     'Start chat': 'Iniciar chat',
     'Start video call': 'Videollamada',
+    'Starting encryption…': 'Iniciando el cifrado…',
     Status: 'Estado',
     'Stay logged in as {who}': 'Seguir como {who}',
     Strikethrough: 'Tachado',
@@ -575,14 +651,19 @@ export default {
         'Otra persona entra aquí con esa cuenta de empresa.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'No se pudo conectar. Puede que la red necesite un servidor de retransmisión: pregunta a quien administra este servidor.',
+    'The camera is not available. Scan with the other device, or compare emoji.':
+        'La cámara no está disponible. Escanea con el otro dispositivo o compara emojis.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
         'El reloj de este servidor o el del inicio de sesión de tu empresa no está en hora. Avisa a quien administra este servidor.',
+    'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
+        'Los códigos no coinciden, así que no se verificó nada. Puede que alguien esté interceptando la conexión. Si vuelve a ocurrir, avisa a tu administrador.',
     'The connection was lost.': 'Se perdió la conexión.',
     'The link can be used once and expires {time}.': 'Vale una sola vez, hasta {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'El enlace que abriste está dañado. Pide uno nuevo.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'El secreto nuevo solo se muestra una vez. Ponlo en el programa que lo usa.',
+    'The request was declined.': 'Se rechazó la solicitud.',
     'The server cannot handle this request right now. Try again in a moment.':
         'El servidor no puede hacerlo ahora. Inténtalo de nuevo en un momento.',
     'The server is busy.': 'El servidor está ocupado.',
@@ -594,6 +675,13 @@ export default {
         'El servidor usa una versión más nueva. Vuelve a cargar la página.',
     'The server’s settings have changed. Reload the page.':
         'La configuración del servidor ha cambiado. Vuelve a cargar la página.',
+    'The stored keys do not match your account, so they were not used.':
+        'Las claves guardadas no corresponden a tu cuenta, así que no se usaron.',
+    'The verification failed. Check the connection on both devices.':
+        'La verificación falló. Comprueba la conexión en ambos dispositivos.',
+    'The verification timed out.': 'Se agotó el tiempo de la verificación.',
+    'The verification was canceled on the other device.':
+        'La verificación se canceló en el otro dispositivo.',
     Theme: 'Colores',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Este navegador no tiene espacio para los archivos: deja esta página abierta hasta que se envíen.',
@@ -602,24 +690,42 @@ export default {
     'These links work only on this computer.': 'Estos enlaces solo se abren en este ordenador.',
     'They are on another call.': 'Está en otra llamada.',
     'They cannot talk right now.': 'No puede hablar ahora.',
+    'They do not match': 'No coinciden',
+    'They match': 'Coinciden',
     'This browser': 'Este navegador',
     'This browser cannot play this file.': 'Este navegador no puede reproducirlo.',
+    'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
+        'Este navegador no puede guardar tus claves de cifrado. Permite los datos del sitio para Parley, sal de la navegación privada o libera espacio, y recarga la página.',
     'This browser does not support notifications.':
         'Este navegador no puede avisarte de los mensajes nuevos.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'Este navegador no deja que Parley te avise de los mensajes. Puedes cambiarlo en sus ajustes.',
     'This browser is blocking storage for this site. Allow cookies and site data, then reload the page.':
         'Este navegador no guarda nada para esta página. Permítele cookies y datos del sitio y vuelve a cargarla.',
+    'This browser is too old for encrypted chats. Update it or use another one.':
+        'Este navegador es demasiado antiguo para los chats cifrados. Actualízalo o usa otro.',
     'This browser is too old. Parley requires at least Chrome 110, Edge 110, Firefox 115 or Safari 16.4.':
         'Este navegador es demasiado antiguo. Parley funciona en Chrome y Edge desde la versión 110, Firefox desde la 115 y Safari desde la 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'Este navegador te avisa de los mensajes nuevos mientras miras otra cosa.',
+    'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
+        'Los datos de este navegador se restauraron o se copiaron, así que se configuró como un dispositivo nuevo. Si no fuiste tú, revisa tus dispositivos.',
     'This call is full.': 'La llamada ya tiene el máximo de participantes.',
     'This device already has a passkey.': 'Ya hay una clave de acceso aquí.',
+    'This device can now read your encrypted chats.':
+        'Este dispositivo ya puede leer tus chats cifrados.',
+    'This device can read your encrypted chats.': 'Este dispositivo puede leer tus chats cifrados.',
+    'This device cannot read your encrypted chats yet.':
+        'Este dispositivo aún no puede leer tus chats cifrados.',
     'This device has been blocked': 'Este dispositivo fue excluido',
+    'This device was stolen': 'Me han robado este dispositivo',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Esta invitación ya se usó o caducó. Pide un enlace nuevo.',
     'This invitation is no longer valid': 'Esta invitación ya no sirve',
+    'This is not the key that was shown. Go back and save it again.':
+        'Esta no es la clave que se mostró. Vuelve atrás y guárdala de nuevo.',
+    'This is not the QR code of this verification.':
+        'Este no es el código QR de esta verificación.',
     'This is too long.': 'Esto es demasiado largo.',
     'This link has expired or has already been used. Ask for a new one.':
         'Este enlace ya se usó o caducó. Pide uno nuevo.',
@@ -635,12 +741,20 @@ export default {
         'Este nombre está vacío o es demasiado largo. Elige otro.',
     'This passkey does not match an account, or the request timed out. Try again.':
         'Esta clave de acceso no abre ninguna cuenta aquí, o tardó demasiado. Inténtalo de nuevo.',
+    'This passkey or browser cannot protect encryption keys. Use a recovery key instead.':
+        'Esta clave de acceso o este navegador no puede proteger claves de cifrado. Usa una clave de recuperación.',
     'This password is too easy to guess. Choose another one.':
         'Esta contraseña es demasiado fácil de adivinar. Elige otra.',
+    'This recovery key is incorrect. Check it for typos, or use your newest key.':
+        'Esta clave de recuperación es incorrecta. Comprueba si tiene errores o usa tu clave más reciente.',
+    'This request was withdrawn, or answered in another tab or on another device.':
+        'Esta solicitud se retiró, o se respondió en otra pestaña o en otro dispositivo.',
     Thread: 'Hilo',
     Threads: 'Hilos',
     '{time}, by {who}': '{time}, de {who}',
     '{time}, by {who}: {why}': '{time}, de {who}: {why}',
+    'To confirm that it is you, log in again, then repeat this within 10 minutes.':
+        'Para confirmar que eres tú, vuelve a iniciar sesión y repite esto antes de 10 minutos.',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Abre un enlace nuevo para seguir, o pégalo aquí. Lo que no habías enviado sigue en este navegador.',
     'to {group}': 'a {group}',
@@ -675,6 +789,10 @@ export default {
     'Unknown browser': 'Otro navegador',
     'Unlink account': 'Desvincularla',
     'Unlinked the single sign-on account {how}': 'Desvinculó la cuenta de la empresa {how}',
+    'Unlock': 'Desbloquear',
+    'Unlock encrypted chats': 'Desbloquear los chats cifrados',
+    'Unlocks your encrypted chats on a new device.':
+        'Desbloquea tus chats cifrados en un dispositivo nuevo.',
     Unmute: 'Activar sonido',
     'Unmuted {on}': 'Permitió que {on} vuelva a escribir',
     Unpin: 'Desfijar',
@@ -684,6 +802,8 @@ export default {
     'Until tomorrow morning': 'Hasta mañana por la mañana',
     'Updated the cluster’s node addresses': 'Indicó al clúster dónde están sus nodos',
     'Use a passkey': 'Usar una clave de acceso',
+    'Use a passkey instead': 'Usar una clave de acceso en su lugar',
+    'Use another device': 'Usar otro dispositivo',
     'Use my default': 'Como en mis ajustes',
     'Use Parley here': 'Usar Parley aquí',
     'Use single sign-on': 'Usar la cuenta de tu empresa',
@@ -691,16 +811,23 @@ export default {
         'Con estos datos inicias sesión en otro teléfono u ordenador.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Da este enlace a las herramientas que escriben en Slack mediante un webhook. Quien lo tenga escribe aquí; al quitar su bot del grupo, deja de funcionar.',
+    'Use your recovery key': 'Usar la clave de recuperación',
     'used in the last 24 hours': 'usado en las últimas 24 horas',
     'User ID': 'ID',
     'User muted. They cannot send messages.': 'Ahora no puede escribir.',
     'User profile': 'Sobre esta persona',
     'User unmuted. They can send messages again.': 'Ya puede escribir.',
     'Username or email': 'Nombre o correo electrónico',
+    'Verified': 'Identidad verificada',
+    'Verify': 'Verificar',
+    'Verify {name}': 'Verificar a {name}',
+    'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
+        'Verifica a {name} para asegurarte de que nadie suplanta su identidad en los chats cifrados.',
     'Video call': 'Videollamada',
     'Voice message': 'Mensaje de voz',
     'Waiting for connection…': 'Esperando la conexión…',
     'Waiting for microphone access…': 'Esperando tu micrófono…',
+    'Waiting for the other device…': 'Esperando al otro dispositivo…',
     'Waiting…': 'Esperando…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Abre el enlace que va de camino a {to}. Sirve durante un día.',
@@ -744,6 +871,9 @@ export default {
     '{who} unpinned a message': '{who} desfijó un mensaje',
     '{who}: {text}': '{who}: {text}',
     'Why are you reporting it?': '¿Qué tiene de malo?',
+    'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
+        'Sin esta clave de acceso ni una clave de recuperación, perderás tus mensajes cifrados si pierdes tus dispositivos.',
+    'Yes': 'Sí',
     Yesterday: 'Ayer',
     You: 'Tú',
     you: 'ti',
@@ -775,6 +905,7 @@ export default {
     'You have been logged out': 'Tu sesión está cerrada aquí',
     'You have blocked this person.': 'Has bloqueado a esta persona.',
     'You have read-only access to this chat.': 'Aquí solo puedes leer.',
+    'You have verified {name}.': 'Has verificado a {name}.',
     'You joined': 'Te uniste',
     'You left': 'Saliste del grupo',
     'You made {names} read-only': 'Quitaste el permiso de escribir a {names}',
@@ -789,6 +920,8 @@ export default {
     'You transferred ownership to {names}': 'Cediste el grupo a {names}',
     'You unbanned {names}': 'Readmitiste a {names}',
     'You unpinned a message': 'Desfijaste un mensaje',
+    'You use encrypted chats on too many devices. Log out one of them first.':
+        'Usas chats cifrados en demasiados dispositivos. Cierra antes la sesión en uno de ellos.',
     'You will be notified of new replies.': 'Recibirás avisos de lo que se diga aquí.',
     'You will no longer be notified of new replies.': 'Ya no recibirás avisos de este hilo.',
     'You: {text}': 'Tú: {text}',
@@ -798,14 +931,25 @@ export default {
         'Tu cuenta está desactivada. Pregunta a quien administra este servidor.',
     'Your current password is incorrect.': 'La contraseña anterior no es correcta.',
     'Your email address is confirmed.': 'Tu dirección de correo está confirmada.',
+    'Your encryption was reset on another device.':
+        'Tu cifrado se restableció en otro dispositivo.',
     'Your message will be sent in {time}.': 'Tu mensaje se enviará en {time}.',
     'Your name': 'Tu nombre',
+    'Your new device can now read your encrypted chats.':
+        'Tu nuevo dispositivo ya puede leer tus chats cifrados.',
+    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
+        'Tu clave de recuperación anterior y tus claves de acceso de cifrado dejarán de funcionar, y tendrás que volver a desbloquear tus otros dispositivos. Tus contactos verán que tu identidad ha cambiado.',
+    'Your old recovery key will stop working.':
+        'Tu clave de recuperación anterior dejará de funcionar.',
+    'Your organization has turned off encrypted chats.':
+        'Tu organización ha desactivado los chats cifrados.',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         'Los administradores de la organización podrán leer este mensaje. No se avisará a nadie más.',
     'Your password': 'Tu contraseña',
     'Your password must be at least {n} characters long.':
         'Esta contraseña es demasiado corta: necesita {n} caracteres.',
     'Your profile': 'Tu perfil',
+    'Your recovery key is ready.': 'Tu clave de recuperación está lista.',
     'Your session expired or was ended from another device. Your unsent messages are still saved in this browser.':
         'Tu sesión ha terminado o se cerró desde otro dispositivo. Lo que no habías enviado sigue en este navegador.',
     'Your session expires soon. Open a new login link to stay logged in.':

@@ -8,10 +8,16 @@ export default {
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Un bot est un programme qui lit et écrit comme une personne. Il lui faut son jeton, affiché une seule fois, et il s’ajoute aux groupes par son nom. Il se supprime dans les détails d’une discussion avec lui.',
     'A message from before you joined': 'Un message d’avant votre arrivée',
+    'A new device ({name}) can now read your encrypted chats.':
+        'Un nouvel appareil ({name}) peut désormais lire vos discussions chiffrées.',
+    'A new device ({name}) wants to read your encrypted chats. Is it yours?':
+        'Un nouvel appareil ({name}) veut lire vos discussions chiffrées. Est-ce le vôtre\u00a0?',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Avec une clé d’accès, vous vous connectez par votre empreinte, votre visage ou le code de votre appareil.',
     'A URL that starts with https://': 'Une adresse qui commence par https://',
     About: 'Infos',
+    'Accept': 'Accepter',
+    'Accept new identity': 'Accepter la nouvelle identité',
     'Active invitations': 'Invitations ouvertes',
     Activities: 'Activités',
     Add: 'Ajouter',
@@ -40,14 +46,18 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'La personne qui ouvre ce lien devient {who}\u00a0: ne le donnez à personne d’autre.',
     Appearance: 'Apparence',
+    'Approve a new device': 'Approuver un nouvel appareil',
     'as administrators': 'comme administrateurs',
     'as guests': 'en tant qu’invités',
+    'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
+        'Demandez à {name} d’ouvrir Parley et d’accepter votre demande. Vous devez être ensemble, ou dans un appel où vous vous reconnaissez.',
     'Attach files': 'Joindre des fichiers',
     Attachments: 'Fichiers à envoyer',
     'Audit events': 'Actions',
     'Audit log': 'Qui a fait quoi',
     Automatic: 'Automatique',
     away: 'absent',
+    'Back': 'Retour',
     'Back to chats': 'Retour aux discussions',
     'Back to settings': 'Retour aux réglages',
     Ban: 'Bannir',
@@ -78,11 +88,15 @@ export default {
     'Call ended.': 'Appel terminé.',
     '{call}, {how}': '{call}, {how}',
     Camera: 'Caméra',
+    'Can read encrypted chats': 'Peut lire les discussions chiffrées',
     Cancel: 'Annuler',
     'Cannot reach the server.': 'Le serveur est injoignable.',
+    'Cannot read encrypted chats': 'Ne peut pas lire les discussions chiffrées',
     Chat: 'Discussion',
     'Chat type': 'Type',
     Chats: 'Discussions',
+    'Check that both devices show the same emoji in the same order.':
+        'Vérifiez que les deux appareils affichent les mêmes émojis dans le même ordre.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Choisissez un nouveau mot de passe. Les autres navigateurs sont déconnectés et les clés d’accès de ce compte ne sont plus valables.',
     'Choose a username and password for your next login.':
@@ -91,17 +105,26 @@ export default {
         'Pour vous connecter\u00a0: un nom ou votre adresse e-mail',
     'Choose one person for a direct message.':
         'Une discussion directe se fait avec une seule personne.',
+    'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
+        'Choisissez «\u00a0Scanner le code QR\u00a0» sur un appareil et dirigez-le vers l’autre, ou comparez des émojis.',
     Close: 'Fermer',
     'Close the current dialog or panel': 'Fermer ce qui est au premier plan',
     'Close the report about {who}': 'Clore le signalement concernant {who}',
     'Closed {on}': 'A clos {on}',
     Code: 'Code',
+    'Code scanned. Confirm on the other device.': 'Code scanné. Confirmez sur l’autre appareil.',
+    'Compare emoji': 'Comparer des émojis',
+    'Confirm': 'Confirmer',
+    'Confirm that it is you to read and send encrypted messages on this device.':
+        'Confirmez votre identité pour lire et envoyer des messages chiffrés sur cet appareil.',
     'Confirm your email address': 'Confirmer votre adresse e-mail',
     connected: 'connecté',
     'Connecting…': 'Connexion…',
     'Connection lost. Reconnecting\u2026': 'Connexion perdue, nouvel essai…',
     Continue: 'Continuer',
     'Continue as {who}': 'Continuer en tant que {who}',
+    'Continue only if the other device is yours and in front of you.':
+        'Ne continuez que si l’autre appareil est à vous et se trouve devant vous.',
     Copied: 'Copié',
     Copy: 'Copier',
     'Copy code': 'Copier le code',
@@ -142,6 +165,13 @@ export default {
     'Do not disturb until {time}': 'Ne pas déranger jusqu’à {time}',
     'do not disturb until {time}': 'ne pas déranger jusqu’à {time}',
     'Do not disturb until tomorrow morning': 'Ne pas déranger jusqu’à demain matin',
+    'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
+        'Faites ceci si quelqu’un d’autre a peut-être votre clé de récupération ou l’un de vos appareils. Vous aurez de nouvelles clés et conserverez votre historique.',
+    'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'Ne faites ceci que si vous avez perdu tous vos appareils et votre clé de récupération. Vous aurez de nouvelles clés et ne pourrez plus jamais lire vos anciens messages chiffrés.',
+    'Does the other device say “Code scanned”?':
+        'L’autre appareil affiche-t-il «\u00a0Code scanné\u00a0»\u00a0?',
+    'Done': 'Terminé',
     Download: 'Télécharger',
     'Draft: {text}': 'Brouillon : {text}',
     Edit: 'Modifier',
@@ -155,10 +185,20 @@ export default {
     'Email address': 'Adresse e-mail',
     Emoji: 'Emoji',
     'Enable desktop notifications': 'M’avertir des nouveaux messages',
+    'Encrypted chats are unavailable': 'Les discussions chiffrées sont indisponibles',
+    'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
+        'Les discussions chiffrées ne fonctionnent que sur une page sécurisée. Ouvrez Parley à une adresse commençant par https://, ou demandez-en une à votre administrateur.',
+    'Encryption': 'Chiffrement',
+    'Encryption could not start. Check your connection, then reload the page.':
+        'Le chiffrement n’a pas pu démarrer. Vérifiez votre connexion, puis rechargez la page.',
     'Enter a group name.': 'Le groupe a besoin d’un nom.',
     'Enter at most {n} characters.': 'C’est trop long : {n} caractères au maximum.',
+    'Enter the recovery key that you saved when you set up encrypted chats.':
+        'Saisissez la clé de récupération enregistrée lors de la configuration des discussions chiffrées.',
     'Enter your email address, or a username that does not mix alphabets.':
         'Choisissez pour vous connecter un nom avec les lettres d’un seul alphabet, ou votre adresse e-mail.',
+    'Enter your recovery key to confirm that you have saved it.':
+        'Saisissez votre clé de récupération pour confirmer que vous l’avez enregistrée.',
     'Erased {on}': 'A effacé {on}',
     'everyone in this chat': 'tout le monde ici',
     'Exclude a word, phrase or filter': 'Exclure un mot, une expression ou un filtre',
@@ -170,6 +210,7 @@ export default {
     Files: 'Fichiers',
     'Filter chats': 'Afficher',
     'Finalized an upgrade': 'A gardé une version plus récente',
+    'Finishing…': 'Finalisation…',
     Flags: 'Drapeaux',
     'Follow this thread': 'Suivre ce fil',
     'Followed threads': 'Fils que vous suivez',
@@ -199,6 +240,12 @@ export default {
     'Hang up': 'Raccrocher',
     'Hide until the next message': 'Masquer jusqu’au prochain message',
     'I already have an account': 'J’ai un compte',
+    'I cannot use any of these': 'Je ne peux utiliser aucune de ces options',
+    'Identity changed': 'L’identité a changé',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
+        'Si vous vous déconnectez maintenant, vous risquez de ne plus jamais pouvoir lire vos messages chiffrés. Pour les conserver, enregistrez d’abord une clé de récupération dans les réglages, sous Chiffrement.',
+    'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
+        'Si vous perdez vos appareils, il vous faudra cette clé pour lire vos messages chiffrés. Gardez-la en lieu sûr, par exemple dans un gestionnaire de mots de passe. Personne ne pourra la retrouver pour vous.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Si quelqu’un se connecte avec {address} et a confirmé cette adresse, un lien y est en route. Il est valable une heure.',
     'If you log out a device, you will need a new login link to use it.':
@@ -206,6 +253,8 @@ export default {
     'If you log out a device, you will need to log in again to use it.':
         'Si vous déconnectez un appareil ici, il faudra vous y connecter à nouveau.',
     'Imported an archive of {how}': 'A importé une archive de {how}',
+    'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
+        'Dans une discussion chiffrée, seuls les appareils des membres peuvent lire les messages. Cette fonction est en préversion.',
     'In this call': 'Dans cet appel',
     'Incoming call': 'vous appelle',
     'Incoming call. {why}': 'vous appelle. {why}',
@@ -261,6 +310,7 @@ export default {
     'Log out': 'Se déconnecter',
     'Log out all devices': 'Déconnecter partout',
     'Log out all other devices': 'Déconnecter partout ailleurs',
+    'Log out anyway': 'Se déconnecter quand même',
     'Log out {name}': 'Déconnecter {name}',
     'Log out on all devices, including this one?':
         'Se déconnecter de tous les appareils, celui-ci aussi\u202f?',
@@ -314,6 +364,10 @@ export default {
     'Muted {on} {how}': 'A réduit {on} au silence : {how}',
     'Mute…': 'Mettre en sourdine…',
     'My device': 'Mon appareil',
+    '{name} (encrypted chats)': '{name} (discussions chiffrées)',
+    '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
+        '{name} a réinitialisé son chiffrement, ou quelqu’un a pris le contrôle de son compte. Posez-lui la question en dehors de Parley.',
+    '{name} wants to verify your identity.': '{name} veut vérifier votre identité.',
     '{n} files': { one: '{n} fichier', many: '{n} de fichiers', other: '{n} fichiers' },
     '{n} members': {
         one: '{n} membre',
@@ -366,6 +420,7 @@ export default {
     'New messages': 'Nouveaux messages',
     'New password (at least {n} characters)': 'Nouveau mot de passe, au moins {n} caractères',
     'Next photo': 'Image suivante',
+    'No': 'Non',
     'No answer.': 'Pas de réponse.',
     'No banned users.': 'Personne.',
     'No chats match this filter.': 'Il n’y en a aucun.',
@@ -379,6 +434,8 @@ export default {
     'No one else is here yet.': 'Personne d’autre n’est encore là.',
     'No one named \u201c{name}\u201d was found.': 'Personne ne s’appelle «\u00a0{name}\u00a0» ici.',
     'No open reports.': 'Rien à traiter.',
+    'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
+        'Aucun autre appareil n’est connecté et vous n’avez pas de clé de récupération. S’il vous reste un navigateur où vous avez utilisé les discussions chiffrées, connectez-vous-y d’abord. Sinon, réinitialisez le chiffrement pour repartir de zéro.',
     'No passkey was used. Try again.': 'Aucune clé d’accès n’a été utilisée. Réessayez.',
     'No pinned messages.': 'Rien n’est épinglé ici.',
     'No results': 'Aucun résultat',
@@ -402,6 +459,8 @@ export default {
         'Non envoyé\u00a0: vous ne pouvez pas écrire ici.',
     'Not sent: you have reached your storage limit. Delete some files first.':
         'Non envoyé : vos fichiers occupent toute la place dont vous disposez ici. Supprimez-en d’abord.',
+    'Not set up': 'Non configurée',
+    'Not verified': 'Identité non vérifiée',
     'Notes to self': 'Notes pour moi',
     Nothing: 'Rien',
     'Nothing here yet.': 'Il n’y en a pas ici.',
@@ -418,6 +477,7 @@ export default {
     Off: 'Désactivé',
     Offline: 'Hors ligne',
     offline: 'hors ligne',
+    'OK': 'OK',
     'On vacation': 'En vacances',
     'Once every {n} hours': {
         one: 'Un message par heure',
@@ -435,6 +495,8 @@ export default {
     online: 'en ligne',
     'Only admins can post': 'Seuls les admins écrivent',
     'Only admins can post here.': 'Seuls les admins écrivent ici.',
+    'Open Parley on a device where you can read encrypted chats, and accept the request there.':
+        'Ouvrez Parley sur un appareil où vous pouvez lire les discussions chiffrées, et acceptez-y la demande.',
     'open to everyone': 'ouvert à tous',
     'operator {who}': 'opérateur {who}',
     'Or open the link you were given, or paste it here.':
@@ -447,6 +509,9 @@ export default {
         'Parley ne peut pas être chargé pour le moment. Réessayez dans une minute.',
     'Parley is open somewhere else': 'Parley continue ailleurs',
     'Parley is out of date': 'Parley n’est pas à jour',
+    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
+        'Parley déconnectera l’appareil volé et remplacera vos clés, afin que le voleur ne puisse pas lire les nouveaux messages. Vous conservez votre historique. Changez aussi votre mot de passe.',
+    'Passkey {n}': 'Clé d’accès {n}',
     Passkeys: 'Clés d’accès',
     Password: 'Mot de passe',
     Pause: 'Pause',
@@ -466,12 +531,15 @@ export default {
     Play: 'Lire',
     'Playback position': 'Position dans le son',
     'Playback speed': 'Vitesse',
+    'Point the camera at the QR code on the other device.':
+        'Dirigez la caméra vers le code QR de l’autre appareil.',
     'Posted in {on}': 'A écrit dans {on}',
     'Previous or next chat': 'Discussion précédente ou suivante',
     'Previous or next unread chat': 'Discussion non lue précédente ou suivante',
     'Previous photo': 'Image précédente',
     Profile: 'Profil',
     'Profile photo URL': 'Adresse d’une image',
+    'QR code': 'Code QR',
     'Quiet hours': 'Pas à ces heures',
     'React with another emoji': 'Réagir avec un autre emoji',
     'React with {emoji}': 'Réagir avec {emoji}',
@@ -485,6 +553,7 @@ export default {
     'Read receipts': 'Qui l’a lu',
     'read-only': 'lecture seule',
     'Recently used': 'Utilisés récemment',
+    'Recovery key': 'Clé de récupération',
     Reload: 'Recharger',
     Remove: 'Retirer',
     'Remove admin role': 'Retirer des admins',
@@ -500,6 +569,7 @@ export default {
     'Removed {on} from the cluster': 'A retiré {on} du cluster',
     Rename: 'Renommer',
     'Rename group': 'Renommer le groupe',
+    'Replace': 'Remplacer',
     'Replaced {on}': 'A remplacé {on}',
     Reply: 'Répondre',
     'Reply in thread': 'Répondre dans un fil',
@@ -509,20 +579,24 @@ export default {
     'Reported messages': 'Messages signalés',
     Reports: 'Signalements',
     'Report…': 'Signaler…',
+    'Reset encryption': 'Réinitialiser le chiffrement',
     'Reset password': 'Permettre un nouveau mot de passe',
     'Reset password for {who}': 'Nouveau mot de passe pour {who}',
     'Restored the backup from {how}': 'A restauré la sauvegarde du {how}',
     'Resume notifications': 'Désactiver «\u00a0Ne pas déranger\u00a0»',
     Retry: 'Réessayer',
+    'Review devices': 'Voir les appareils',
     Revoke: 'Révoquer',
     'Revoked an invitation': 'A mis fin à une invitation',
     'Ringing…': 'Ça sonne…',
     Save: 'Enregistrer',
     'Save and log in': 'Enregistrer et se connecter',
+    'Save your recovery key': 'Enregistrez votre clé de récupération',
     'Saved.': 'Enregistré.',
     'Saving will log you out of other browsers.':
         'Les autres navigateurs sont déconnectés à l’enregistrement.',
     'Say hello': 'Dites bonjour',
+    'Scan QR code': 'Scanner le code QR',
     'Search chats': 'Rechercher des discussions',
     'Search chats and groups': 'Rechercher',
     'Search chats and messages': 'Rechercher',
@@ -547,6 +621,7 @@ export default {
     'Set the retention policy for all chats: {how}':
         'A défini ce que gardent toutes les discussions : {how}',
     'Set the retention policy for {on}: {how}': 'A défini ce que {on} conserve : {how}',
+    'Set up': 'Configurer',
     Settings: 'Réglages',
     'Share screen': 'Montrer votre écran',
     'Show all': 'Tout afficher',
@@ -569,6 +644,7 @@ export default {
     'Something went wrong: {why}': 'Cela n’a pas marché\u00a0: {why}',
     'Start chat': 'Démarrer la discussion',
     'Start video call': 'Appel vidéo',
+    'Starting encryption…': 'Démarrage du chiffrement…',
     Status: 'Statut',
     'Stay logged in as {who}': 'Rester {who}',
     Strikethrough: 'Barré',
@@ -585,14 +661,19 @@ export default {
         'Quelqu’un d’autre se connecte ici avec ce compte d’entreprise.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'La connexion n’a pas pu s’établir. Le réseau a peut-être besoin d’un relais\u00a0: demandez à la personne qui gère ce serveur.',
+    'The camera is not available. Scan with the other device, or compare emoji.':
+        'La caméra est indisponible. Scannez avec l’autre appareil, ou comparez des émojis.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
         'L’horloge de ce serveur ou celle de la connexion de votre entreprise n’est pas à l’heure. Prévenez la personne qui gère ce serveur.',
+    'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
+        'Les codes ne correspondent pas, rien n’a donc été vérifié. Quelqu’un intercepte peut-être la connexion. Si cela se reproduit, prévenez votre administrateur.',
     'The connection was lost.': 'La connexion a été perdue.',
     'The link can be used once and expires {time}.': 'Il sert une seule fois, jusqu’à {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'Le lien que vous avez ouvert est abîmé. Demandez-en un nouveau.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'Le nouveau secret ne s’affiche qu’une fois. Transmettez-le au programme qui l’utilise.',
+    'The request was declined.': 'La demande a été refusée.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Le serveur ne peut pas le faire pour l’instant. Réessayez dans un instant.',
     'The server is busy.': 'Le serveur est occupé.',
@@ -604,6 +685,13 @@ export default {
         'Le serveur utilise une version plus récente. Rechargez la page.',
     'The server’s settings have changed. Reload the page.':
         'Les paramètres du serveur ont changé. Rechargez la page.',
+    'The stored keys do not match your account, so they were not used.':
+        'Les clés enregistrées ne correspondent pas à votre compte et n’ont donc pas été utilisées.',
+    'The verification failed. Check the connection on both devices.':
+        'La vérification a échoué. Vérifiez la connexion des deux appareils.',
+    'The verification timed out.': 'Le délai de vérification a expiré.',
+    'The verification was canceled on the other device.':
+        'La vérification a été annulée sur l’autre appareil.',
     Theme: 'Couleurs',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Ce navigateur n’a pas de place pour les fichiers : laissez cette page ouverte jusqu’à leur envoi.',
@@ -612,24 +700,43 @@ export default {
     'These links work only on this computer.': 'Ces liens ne s’ouvrent que sur cet ordinateur.',
     'They are on another call.': 'Déjà en ligne sur un autre appel.',
     'They cannot talk right now.': 'Indisponible pour le moment.',
+    'They do not match': 'Ils sont différents',
+    'They match': 'Ils sont identiques',
     'This browser': 'Ce navigateur',
     'This browser cannot play this file.': 'Ce navigateur ne peut pas le lire.',
+    'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
+        'Ce navigateur ne peut pas enregistrer vos clés de chiffrement. Autorisez les données de site pour Parley, quittez la navigation privée ou libérez de l’espace, puis rechargez la page.',
     'This browser does not support notifications.':
         'Ce navigateur ne peut pas vous avertir des nouveaux messages.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'Ce navigateur ne laisse pas Parley vous avertir des messages. Vous pouvez le changer dans ses réglages.',
     'This browser is blocking storage for this site. Allow cookies and site data, then reload the page.':
         'Ce navigateur ne conserve rien pour cette page. Autorisez-lui les cookies et les données de site, puis rechargez-la.',
+    'This browser is too old for encrypted chats. Update it or use another one.':
+        'Ce navigateur est trop ancien pour les discussions chiffrées. Mettez-le à jour ou utilisez-en un autre.',
     'This browser is too old. Parley requires at least Chrome 110, Edge 110, Firefox 115 or Safari 16.4.':
         'Ce navigateur est trop ancien. Parley fonctionne avec Chrome et Edge à partir de la version 110, Firefox à partir de la 115 et Safari à partir de la 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'Ce navigateur vous avertit des nouveaux messages quand vous regardez ailleurs.',
+    'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
+        'Les données de ce navigateur ont été restaurées ou copiées, il a donc été configuré comme un nouvel appareil. Si ce n’était pas vous, vérifiez vos appareils.',
     'This call is full.': 'L’appel compte déjà le nombre maximal de participants.',
     'This device already has a passkey.': 'Il y a déjà une clé d’accès ici.',
+    'This device can now read your encrypted chats.':
+        'Cet appareil peut désormais lire vos discussions chiffrées.',
+    'This device can read your encrypted chats.':
+        'Cet appareil peut lire vos discussions chiffrées.',
+    'This device cannot read your encrypted chats yet.':
+        'Cet appareil ne peut pas encore lire vos discussions chiffrées.',
     'This device has been blocked': 'Cet appareil a été exclu',
+    'This device was stolen': 'Cet appareil a été volé',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Cette invitation a servi entre-temps ou a expiré. Demandez un nouveau lien.',
     'This invitation is no longer valid': 'Cette invitation ne fonctionne plus',
+    'This is not the key that was shown. Go back and save it again.':
+        'Ce n’est pas la clé affichée. Revenez en arrière et enregistrez-la de nouveau.',
+    'This is not the QR code of this verification.':
+        'Ce n’est pas le code QR de cette vérification.',
     'This is too long.': 'C’est trop long.',
     'This link has expired or has already been used. Ask for a new one.':
         'Ce lien a servi entre-temps ou a expiré. Demandez-en un nouveau.',
@@ -645,12 +752,20 @@ export default {
         'Ce nom est vide ou trop long. Choisissez-en un autre.',
     'This passkey does not match an account, or the request timed out. Try again.':
         'Cette clé d’accès n’ouvre aucun compte ici, ou cela a pris trop de temps. Réessayez.',
+    'This passkey or browser cannot protect encryption keys. Use a recovery key instead.':
+        'Cette clé d’accès ou ce navigateur ne peut pas protéger de clés de chiffrement. Utilisez plutôt une clé de récupération.',
     'This password is too easy to guess. Choose another one.':
         'Ce mot de passe est trop facile à deviner. Choisissez-en un autre.',
+    'This recovery key is incorrect. Check it for typos, or use your newest key.':
+        'Cette clé de récupération est incorrecte. Vérifiez la saisie, ou utilisez votre clé la plus récente.',
+    'This request was withdrawn, or answered in another tab or on another device.':
+        'Cette demande a été retirée, ou traitée dans un autre onglet ou sur un autre appareil.',
     Thread: 'Fil',
     Threads: 'Fils',
     '{time}, by {who}': '{time}, par {who}',
     '{time}, by {who}: {why}': '{time}, par {who}\u00a0: {why}',
+    'To confirm that it is you, log in again, then repeat this within 10 minutes.':
+        'Pour confirmer votre identité, reconnectez-vous, puis recommencez dans les 10 minutes.',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Ouvrez un nouveau lien pour continuer, ou collez-le ici. Ce que vous n’aviez pas envoyé est toujours dans ce navigateur.',
     'to {group}': 'dans {group}',
@@ -685,6 +800,10 @@ export default {
     'Unknown browser': 'Autre navigateur',
     'Unlink account': 'Le dissocier',
     'Unlinked the single sign-on account {how}': 'A dissocié le compte d’entreprise {how}',
+    'Unlock': 'Déverrouiller',
+    'Unlock encrypted chats': 'Déverrouiller les discussions chiffrées',
+    'Unlocks your encrypted chats on a new device.':
+        'Déverrouille vos discussions chiffrées sur un nouvel appareil.',
     Unmute: 'Réactiver le son',
     'Unmuted {on}': 'A permis à {on} d’écrire à nouveau',
     Unpin: 'Désépingler',
@@ -694,6 +813,8 @@ export default {
     'Until tomorrow morning': 'Jusqu’à demain matin',
     'Updated the cluster\u2019s node addresses': 'A indiqué au cluster où sont ses nœuds',
     'Use a passkey': 'Utiliser une clé d’accès',
+    'Use a passkey instead': 'Utiliser plutôt une clé d’accès',
+    'Use another device': 'Utiliser un autre appareil',
     'Use my default': 'Comme dans mes réglages',
     'Use Parley here': 'Utiliser Parley ici',
     'Use single sign-on': 'Utiliser le compte de votre entreprise',
@@ -701,16 +822,23 @@ export default {
         'Avec ceci, vous vous connectez sur un autre téléphone ou ordinateur.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Donnez ce lien aux outils qui écrivent sur Slack par un webhook. Quiconque l’a peut écrire ici ; retirer son bot du groupe y met fin.',
+    'Use your recovery key': 'Utiliser la clé de récupération',
     'used in the last 24 hours': 'utilisé ces dernières 24 heures',
     'User ID': 'Identifiant',
     'User muted. They cannot send messages.': 'Cette personne ne peut plus écrire.',
     'User profile': 'À propos de cette personne',
     'User unmuted. They can send messages again.': 'Cette personne peut écrire.',
     'Username or email': 'Nom ou adresse e-mail',
+    'Verified': 'Identité vérifiée',
+    'Verify': 'Vérifier',
+    'Verify {name}': 'Vérifier {name}',
+    'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
+        'Vérifiez {name} pour vous assurer que personne n’usurpe son identité dans les discussions chiffrées.',
     'Video call': 'Appel vidéo',
     'Voice message': 'Message vocal',
     'Waiting for connection\u2026': 'En attente de la connexion…',
     'Waiting for microphone access\u2026': 'En attente de votre micro…',
+    'Waiting for the other device…': 'En attente de l’autre appareil…',
     'Waiting…': 'En attente…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Ouvrez le lien envoyé à {to}. Il est valable un jour.',
@@ -754,6 +882,9 @@ export default {
     '{who} unpinned a message': '{who} a désépinglé un message',
     '{who}: {text}': '{who}\u00a0: {text}',
     'Why are you reporting it?': 'Quel est le problème\u202f?',
+    'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
+        'Sans cette clé d’accès ni clé de récupération, vous perdrez vos messages chiffrés si vous perdez vos appareils.',
+    'Yes': 'Oui',
     Yesterday: 'Hier',
     You: 'Vous',
     you: 'vous',
@@ -785,6 +916,7 @@ export default {
     'You have been logged out': 'Vous êtes déconnecté ici',
     'You have blocked this person.': 'Vous avez bloqué cette personne.',
     'You have read-only access to this chat.': 'Vous pouvez seulement lire ici.',
+    'You have verified {name}.': 'Vous avez vérifié {name}.',
     'You joined': 'Vous avez rejoint le groupe',
     'You left': 'Vous avez quitté le groupe',
     'You made {names} read-only': 'Vous avez limité à la lecture {names}',
@@ -799,6 +931,8 @@ export default {
     'You transferred ownership to {names}': 'Vous avez confié le groupe à {names}',
     'You unbanned {names}': 'Vous avez levé le bannissement de {names}',
     'You unpinned a message': 'Vous avez désépinglé un message',
+    'You use encrypted chats on too many devices. Log out one of them first.':
+        'Vous utilisez les discussions chiffrées sur trop d’appareils. Déconnectez d’abord l’un d’eux.',
     'You will be notified of new replies.': 'Vous serez averti de ce qui se dit ici.',
     'You will no longer be notified of new replies.': 'Vous ne serez plus averti pour ce fil.',
     'You: {text}': 'Vous\u00a0: {text}',
@@ -808,14 +942,25 @@ export default {
         'Votre compte est désactivé. Demandez à la personne qui gère ce serveur.',
     'Your current password is incorrect.': 'L’ancien mot de passe n’est pas correct.',
     'Your email address is confirmed.': 'Votre adresse e-mail est confirmée.',
+    'Your encryption was reset on another device.':
+        'Votre chiffrement a été réinitialisé sur un autre appareil.',
     'Your message will be sent in {time}.': 'Votre message sera envoyé dans {time}.',
     'Your name': 'Votre nom',
+    'Your new device can now read your encrypted chats.':
+        'Votre nouvel appareil peut désormais lire vos discussions chiffrées.',
+    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
+        'Votre ancienne clé de récupération et vos clés d’accès de chiffrement ne fonctionneront plus, et vos autres appareils devront être déverrouillés de nouveau. Vos contacts verront que votre identité a changé.',
+    'Your old recovery key will stop working.':
+        'Votre ancienne clé de récupération ne fonctionnera plus.',
+    'Your organization has turned off encrypted chats.':
+        'Votre organisation a désactivé les discussions chiffrées.',
     'Your organization\u2019s administrators will be able to read this message. No one else will be notified.':
         'Les administrateurs de l’organisation pourront lire ce message. Les autres n’en sont pas informés.',
     'Your password': 'Votre mot de passe',
     'Your password must be at least {n} characters long.':
         'Ce mot de passe est trop court\u00a0: il faut {n} caractères.',
     'Your profile': 'Votre profil',
+    'Your recovery key is ready.': 'Votre clé de récupération est prête.',
     'Your session expired or was ended from another device. Your unsent messages are still saved in this browser.':
         'Votre session a expiré ou a été fermée depuis un autre appareil. Ce que vous n’aviez pas envoyé est toujours dans ce navigateur.',
     'Your session expires soon. Open a new login link to stay logged in.':

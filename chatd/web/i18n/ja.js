@@ -7,10 +7,16 @@ export default {
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'ボットは人と同じように読み書きするプログラムです。一度だけ表示されるトークンをボットに渡し、名前でグループに追加してください。削除するには、ボットとのチャットを開いて詳細を表示します。',
     'A message from before you joined': '参加前のメッセージ',
+    'A new device ({name}) can now read your encrypted chats.':
+        '新しい端末（{name}）で暗号化チャットを読めるようになりました。',
+    'A new device ({name}) wants to read your encrypted chats. Is it yours?':
+        '新しい端末（{name}）が暗号化チャットへのアクセスを求めています。あなたの端末ですか？',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'パスキーを使うと、指紋、顔、または端末のコードでログインできます。',
     'A URL that starts with https://': 'https:// で始まるアドレス',
     About: 'ひとこと',
+    'Accept': '承認',
+    'Accept new identity': '新しいIDを承認',
     'Active invitations': '有効な招待',
     Activities: '活動',
     Add: '追加',
@@ -39,14 +45,18 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'このリンクを開いた人は{who}さんとしてログインします。ほかの人には渡さないでください。',
     Appearance: '外観',
+    'Approve a new device': '新しい端末を承認',
     'as administrators': '管理者として',
     'as guests': 'ゲストとして',
+    'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
+        '{name}さんにParleyを開いてリクエストを承認してもらってください。対面か、相手が本人だとわかる通話中に行ってください。',
     'Attach files': 'ファイルを添付',
     Attachments: '送信するファイル',
     'Audit events': '操作',
     'Audit log': '操作履歴',
     Automatic: '自動',
     away: '離席中',
+    'Back': '戻る',
     'Back to chats': 'トーク一覧に戻る',
     'Back to settings': '設定に戻る',
     Ban: '追放',
@@ -75,27 +85,41 @@ export default {
     'Call ended.': '通話が終了しました。',
     '{call}, {how}': '{call}、{how}',
     Camera: 'カメラ',
+    'Can read encrypted chats': '暗号化チャットを読めます',
     Cancel: 'キャンセル',
     'Cannot reach the server.': 'サーバーに接続できません。',
+    'Cannot read encrypted chats': '暗号化チャットを読めません',
     Chat: 'トーク',
     'Chat type': '種類',
     Chats: 'トーク',
+    'Check that both devices show the same emoji in the same order.':
+        '両方の端末に同じ絵文字が同じ順序で表示されていることを確認してください。',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         '新しいパスワードを決めてください。ほかのブラウザはログアウトされ、このアカウントのパスキーは無効になります。',
     'Choose a username and password for your next login.': '次回のログイン方法を決めてください。',
     'Choose a username, or use your email address': 'ログインに使う名前またはメールアドレス',
     'Choose one person for a direct message.': '個別トークの相手は1人です。',
+    'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
+        '一方の端末で「QRコードをスキャン」を選んでもう一方に向けるか、絵文字を比較してください。',
     Close: '閉じる',
     'Close the current dialog or panel': '一番上のものを閉じる',
     'Close the report about {who}': '{who}さんに関する報告を閉じる',
     'Closed {on}': '{on} を完了にしました',
     Code: 'コード',
+    'Code scanned. Confirm on the other device.':
+        'スキャン完了。もう一方の端末で確認してください。',
+    'Compare emoji': '絵文字を比較',
+    'Confirm': '確認',
+    'Confirm that it is you to read and send encrypted messages on this device.':
+        'この端末で暗号化されたメッセージを送受信するには、本人であることを確認してください。',
     'Confirm your email address': 'メールアドレスを確認',
     connected: '接続中',
     'Connecting…': '接続中…',
     'Connection lost. Reconnecting…': '接続が切れました。再接続中…',
     Continue: '続ける',
     'Continue as {who}': '{who}さんとして続ける',
+    'Continue only if the other device is yours and in front of you.':
+        'もう一方の端末が自分のもので、手元にある場合にのみ続けてください。',
     Copied: 'コピーしました',
     Copy: 'コピー',
     'Copy code': 'コードをコピー',
@@ -136,6 +160,13 @@ export default {
     'Do not disturb until {time}': '{time}までおやすみモード',
     'do not disturb until {time}': '{time}までおやすみモード',
     'Do not disturb until tomorrow morning': '明日の朝までおやすみモード',
+    'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
+        '復元キーや端末が他人の手に渡ったおそれがある場合に実行してください。新しい鍵が作成され、メッセージの履歴は残ります。',
+    'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'すべての端末と復元キーをなくした場合にのみ実行してください。新しい鍵が作成され、これまでの暗号化されたメッセージは二度と読めなくなります。',
+    'Does the other device say “Code scanned”?':
+        'もう一方の端末に「スキャン完了」と表示されていますか？',
+    'Done': '完了',
     Download: 'ダウンロード',
     'Draft: {text}': '下書き: {text}',
     Edit: '編集',
@@ -148,10 +179,20 @@ export default {
     'Email address': 'メールアドレス',
     Emoji: '絵文字',
     'Enable desktop notifications': '新しいメッセージを通知する',
+    'Encrypted chats are unavailable': '暗号化チャットを利用できません',
+    'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
+        '暗号化チャットは安全なページでのみ使えます。https:// で始まるアドレスでParleyを開くか、管理者に問い合わせてください。',
+    'Encryption': '暗号化',
+    'Encryption could not start. Check your connection, then reload the page.':
+        '暗号化を開始できませんでした。接続を確認して、ページを再読み込みしてください。',
     'Enter a group name.': 'グループ名を入力してください。',
     'Enter at most {n} characters.': '長すぎます。{n} 文字までです。',
+    'Enter the recovery key that you saved when you set up encrypted chats.':
+        '暗号化チャットの設定時に保存した復元キーを入力してください。',
     'Enter your email address, or a username that does not mix alphabets.':
         'ログインには、1 種類の文字だけの名前かメールアドレスを選んでください。',
+    'Enter your recovery key to confirm that you have saved it.':
+        '保存できたことを確認するため、復元キーを入力してください。',
     'Erased {on}': '{on}を消去しました',
     'everyone in this chat': 'ここにいる全員',
     'Exclude a word, phrase or filter': '単語、フレーズ、フィルターを除外',
@@ -163,6 +204,7 @@ export default {
     Files: 'ファイル',
     'Filter chats': '表示',
     'Finalized an upgrade': '新しいバージョンを採用しました',
+    'Finishing…': '完了しています…',
     Flags: '旗',
     'Follow this thread': 'このスレッドをフォロー',
     'Followed threads': 'フォロー中のスレッド',
@@ -191,6 +233,12 @@ export default {
     'Hang up': '通話を終了',
     'Hide until the next message': '次のメッセージまで非表示',
     'I already have an account': 'アカウントを持っています',
+    'I cannot use any of these': 'どの方法も使えません',
+    'Identity changed': 'IDが変更されました',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
+        '今ログアウトすると、暗号化されたメッセージを二度と読めなくなるおそれがあります。残すには、先に設定の「暗号化」で復元キーを保存してください。',
+    'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
+        '端末をなくした場合、暗号化されたメッセージを読むにはこのキーが必要です。パスワードマネージャーなど安全な場所に保管してください。なくしたキーは誰にも復元できません。',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         '{address}でログインし、アドレスを確認済みのアカウントがあれば、リンクをお送りしました。1時間有効です。',
     'If you log out a device, you will need a new login link to use it.':
@@ -198,6 +246,8 @@ export default {
     'If you log out a device, you will need to log in again to use it.':
         'ここで端末をログアウトすると、その端末ではもう一度ログインが必要です。',
     'Imported an archive of {how}': '{how}のアーカイブをインポートしました',
+    'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
+        '暗号化チャットのメッセージは、メンバーの端末でのみ読めます。この機能はプレビュー版です。',
     'In this call': 'この通話の参加者',
     'Incoming call': '着信中です',
     'Incoming call. {why}': '着信中です。{why}',
@@ -253,6 +303,7 @@ export default {
     'Log out': 'ログアウト',
     'Log out all devices': 'すべてからログアウト',
     'Log out all other devices': 'ほかのすべてからログアウト',
+    'Log out anyway': 'このままログアウト',
     'Log out {name}': '{name}からログアウト',
     'Log out on all devices, including this one?':
         'この端末を含むすべての端末からログアウトしますか?',
@@ -304,6 +355,10 @@ export default {
     'Muted {on} {how}': '{on} をミュートしました: {how}',
     'Mute…': 'ミュート…',
     'My device': '自分の端末',
+    '{name} (encrypted chats)': '{name}（暗号化チャット）',
+    '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
+        '{name}さんが暗号化をリセットしたか、別の人がアカウントを乗っ取りました。Parley以外の方法で本人に確認してください。',
+    '{name} wants to verify your identity.': '{name}さんが本人確認を求めています。',
     '{n} files': { other: '{n}個のファイル' },
     '{n} members': {
         other: 'メンバー{n}人',
@@ -345,6 +400,7 @@ export default {
     'New messages': '新しいメッセージ',
     'New password (at least {n} characters)': '新しいパスワード({n}文字以上)',
     'Next photo': '次の画像',
+    'No': 'いいえ',
     'No answer.': '応答がありません。',
     'No banned users.': 'いません。',
     'No chats match this filter.': '該当するものはありません。',
@@ -358,6 +414,8 @@ export default {
     'No one else is here yet.': 'まだほかに誰もいません。',
     'No one named “{name}” was found.': '「{name}」という人はいません。',
     'No open reports.': '未対応のものはありません。',
+    'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
+        'ほかにログイン中の端末がなく、復元キーもありません。暗号化チャットを使ったことのあるブラウザが残っていれば、先にそちらでログインしてください。なければ、暗号化をリセットしてやり直してください。',
     'No passkey was used. Try again.': 'パスキーは使われませんでした。もう一度お試しください。',
     'No pinned messages.': 'ピン留めはありません。',
     'No results': '見つかりませんでした',
@@ -378,6 +436,8 @@ export default {
     'Not sent: you do not have permission to post here.': '未送信: ここには書き込めません。',
     'Not sent: you have reached your storage limit. Delete some files first.':
         '送信できません: ファイルの保存容量がいっぱいです。先にいくつか削除してください。',
+    'Not set up': '未設定',
+    'Not verified': '未確認',
     'Notes to self': '自分用メモ',
     Nothing: 'なし',
     'Nothing here yet.': 'ここにはありません。',
@@ -393,6 +453,7 @@ export default {
     Off: 'オフ',
     Offline: 'オフライン',
     offline: 'オフライン',
+    'OK': 'OK',
     'On vacation': '休暇中',
     'Once every {n} hours': {
         other: '{n}時間に1回',
@@ -407,6 +468,8 @@ export default {
     online: 'オンライン',
     'Only admins can post': '管理者だけが書き込む',
     'Only admins can post here.': 'ここに書き込めるのは管理者だけです。',
+    'Open Parley on a device where you can read encrypted chats, and accept the request there.':
+        '暗号化チャットを読める端末でParleyを開き、リクエストを承認してください。',
     'open to everyone': 'だれでも参加可',
     'operator {who}': '運用者 {who}',
     'Or open the link you were given, or paste it here.':
@@ -419,6 +482,9 @@ export default {
         '今はParleyを読み込めません。1分後にもう一度試してください。',
     'Parley is open somewhere else': 'Parleyは別の場所で使用中です',
     'Parley is out of date': 'Parleyが古くなっています',
+    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
+        '盗まれた端末をログアウトさせて鍵を交換し、新しいメッセージを読まれないようにします。メッセージの履歴は残ります。パスワードも変更してください。',
+    'Passkey {n}': 'パスキー {n}',
     Passkeys: 'パスキー',
     Password: 'パスワード',
     Pause: '一時停止',
@@ -438,12 +504,15 @@ export default {
     Play: '再生',
     'Playback position': '再生位置',
     'Playback speed': '速度',
+    'Point the camera at the QR code on the other device.':
+        'もう一方の端末のQRコードにカメラを向けてください。',
     'Posted in {on}': '{on} に書き込みました',
     'Previous or next chat': '前または次のチャット',
     'Previous or next unread chat': '前または次の未読チャット',
     'Previous photo': '前の画像',
     Profile: 'プロフィール',
     'Profile photo URL': '画像のアドレス',
+    'QR code': 'QRコード',
     'Quiet hours': 'この時間帯は通知しない',
     'React with another emoji': '別の絵文字でリアクション',
     'React with {emoji}': '{emoji}でリアクション',
@@ -457,6 +526,7 @@ export default {
     'Read receipts': '既読の人を確認',
     'read-only': '閲覧のみ',
     'Recently used': '最近使ったもの',
+    'Recovery key': '復元キー',
     Reload: '再読み込み',
     Remove: '削除',
     'Remove admin role': '管理者から外す',
@@ -472,6 +542,7 @@ export default {
     'Removed {on} from the cluster': '{on} をクラスターから削除しました',
     Rename: '変更',
     'Rename group': 'グループ名を変更',
+    'Replace': '再発行',
     'Replaced {on}': '{on} を置き換えました',
     Reply: '返信',
     'Reply in thread': 'スレッドで返信',
@@ -481,20 +552,24 @@ export default {
     'Reported messages': '報告されたメッセージ',
     Reports: '報告',
     'Report…': '報告…',
+    'Reset encryption': '暗号化をリセット',
     'Reset password': '新しいパスワードを設定してもらう',
     'Reset password for {who}': '{who}さんの新しいパスワード',
     'Restored the backup from {how}': '{how} のバックアップから復元しました',
     'Resume notifications': 'おやすみモードを解除',
     Retry: '再試行',
+    'Review devices': '端末を確認',
     Revoke: '無効にする',
     'Revoked an invitation': '招待を終了しました',
     'Ringing…': '呼び出し中…',
     Save: '保存',
     'Save and log in': '保存してログイン',
+    'Save your recovery key': '復元キーを保存',
     'Saved.': '保存しました。',
     'Saving will log you out of other browsers.':
         '保存すると、ほかのブラウザはログアウトされます。',
     'Say hello': 'あいさつしましょう',
+    'Scan QR code': 'QRコードをスキャン',
     'Search chats': 'トークを検索',
     'Search chats and groups': 'トークとグループを検索',
     'Search chats and messages': 'トークとメッセージを検索',
@@ -519,6 +594,7 @@ export default {
     'Set the retention policy for all chats: {how}':
         'すべてのチャットの保存期間を設定しました: {how}',
     'Set the retention policy for {on}: {how}': '{on} の保存期間を変更しました: {how}',
+    'Set up': '設定する',
     Settings: '設定',
     'Share screen': '画面を共有',
     'Show all': 'すべて表示',
@@ -540,6 +616,7 @@ export default {
     'Something went wrong: {why}': 'うまくいきませんでした: {why}',
     'Start chat': 'トークを開始',
     'Start video call': 'ビデオ通話',
+    'Starting encryption…': '暗号化を開始しています…',
     Status: 'ステータス',
     'Stay logged in as {who}': '{who}さんのままにする',
     Strikethrough: '取り消し線',
@@ -556,14 +633,19 @@ export default {
         'その会社のアカウントは別の人がここで使っています。',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         '接続できませんでした。中継サーバーが必要なネットワークかもしれません。サーバーの管理者に問い合わせてください。',
+    'The camera is not available. Scan with the other device, or compare emoji.':
+        'カメラを使えません。もう一方の端末でスキャンするか、絵文字を比較してください。',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
         'このサーバーまたは会社のログインの時計がずれています。サーバーの管理者に知らせてください。',
+    'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
+        'コードが一致しなかったため、確認は行われませんでした。通信が傍受されているおそれがあります。再び起きた場合は管理者に連絡してください。',
     'The connection was lost.': '接続が切れました。',
     'The link can be used once and expires {time}.': '1回だけ、{time}まで有効です。',
     'The link you opened is invalid. Ask for a new one.':
         '開いたリンクが壊れています。新しいリンクをもらってください。',
     'The new secret is shown only once. Copy it into the program that uses it.':
         '新しいシークレットは一度だけ表示されます。使用するプログラムに設定してください。',
+    'The request was declined.': 'リクエストは拒否されました。',
     'The server cannot handle this request right now. Try again in a moment.':
         'サーバーは今それを実行できません。しばらくしてからもう一度お試しください。',
     'The server is busy.': 'サーバーが混み合っています。',
@@ -575,6 +657,13 @@ export default {
         'サーバーは新しいバージョンです。ページを再読み込みしてください。',
     'The server’s settings have changed. Reload the page.':
         'サーバーの設定が変更されました。ページを再読み込みしてください。',
+    'The stored keys do not match your account, so they were not used.':
+        '保存されている鍵がアカウントと一致しないため、使用しませんでした。',
+    'The verification failed. Check the connection on both devices.':
+        '確認に失敗しました。両方の端末の接続を確認してください。',
+    'The verification timed out.': '確認がタイムアウトしました。',
+    'The verification was canceled on the other device.':
+        'もう一方の端末で確認がキャンセルされました。',
     Theme: '配色',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'このブラウザーにはファイルを保存する空きがありません。送信が終わるまでこのページを開いたままにしてください。',
@@ -583,24 +672,41 @@ export default {
     'These links work only on this computer.': 'このリンクは、このコンピューターでだけ開けます。',
     'They are on another call.': '相手は通話中です。',
     'They cannot talk right now.': '相手は今、出られません。',
+    'They do not match': '一致しません',
+    'They match': '一致します',
     'This browser': 'このブラウザ',
     'This browser cannot play this file.': 'このブラウザーでは再生できません。',
+    'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
+        'このブラウザでは暗号鍵を保存できません。Parleyのサイトデータを許可するか、プライベートブラウズを終了するか、空き容量を増やしてから、ページを再読み込みしてください。',
     'This browser does not support notifications.':
         'このブラウザは新しいメッセージを通知できません。',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'このブラウザは Parley の通知を許可していません。ブラウザの設定で変更できます。',
     'This browser is blocking storage for this site. Allow cookies and site data, then reload the page.':
         'このブラウザはこのページのデータを保存しません。Cookieとサイトデータを許可して、もう一度読み込んでください。',
+    'This browser is too old for encrypted chats. Update it or use another one.':
+        'このブラウザは古いため暗号化チャットを使えません。更新するか、別のブラウザを使ってください。',
     'This browser is too old. Parley requires at least Chrome 110, Edge 110, Firefox 115 or Safari 16.4.':
         'このブラウザは古すぎます。ParleyはChromeとEdgeの110以降、Firefoxの115以降、Safariの16.4以降で動きます。',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'ほかの画面を見ているあいだ、このブラウザが新しいメッセージを通知します。',
+    'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
+        'このブラウザのデータが復元またはコピーされたため、新しい端末として設定しました。心当たりがない場合は、端末の一覧を確認してください。',
     'This call is full.': '通話の参加者数が上限に達しています。',
     'This device already has a passkey.': 'この端末にはすでにパスキーがあります。',
+    'This device can now read your encrypted chats.':
+        'この端末で暗号化チャットを読めるようになりました。',
+    'This device can read your encrypted chats.': 'この端末で暗号化チャットを読めます。',
+    'This device cannot read your encrypted chats yet.':
+        'この端末ではまだ暗号化チャットを読めません。',
     'This device has been blocked': 'この端末は利用を停止されました',
+    'This device was stolen': 'この端末は盗まれました',
     'This invitation has expired or has already been used. Ask for a new link.':
         'この招待は使用済みか、期限切れです。新しいリンクをもらってください。',
     'This invitation is no longer valid': 'この招待はもう使えません',
+    'This is not the key that was shown. Go back and save it again.':
+        '表示されたキーと違います。戻ってもう一度保存してください。',
+    'This is not the QR code of this verification.': 'この確認用のQRコードではありません。',
     'This is too long.': '長すぎます。',
     'This link has expired or has already been used. Ask for a new one.':
         'このリンクは使用済みか、期限切れです。新しいリンクをもらってください。',
@@ -616,12 +722,20 @@ export default {
         '名前が空か、長すぎます。別の名前にしてください。',
     'This passkey does not match an account, or the request timed out. Try again.':
         'このパスキーに対応するアカウントがないか、時間がかかりすぎました。もう一度お試しください。',
+    'This passkey or browser cannot protect encryption keys. Use a recovery key instead.':
+        'このパスキーまたはブラウザでは暗号鍵を保護できません。代わりに復元キーを使ってください。',
     'This password is too easy to guess. Choose another one.':
         'このパスワードは推測されやすいものです。別のものにしてください。',
+    'This recovery key is incorrect. Check it for typos, or use your newest key.':
+        '復元キーが正しくありません。入力ミスがないか確認するか、最新のキーを使ってください。',
+    'This request was withdrawn, or answered in another tab or on another device.':
+        'このリクエストは取り消されたか、別のタブまたは端末で応答されました。',
     Thread: 'スレッド',
     Threads: 'スレッド',
     '{time}, by {who}': '{time}、{who}さん',
     '{time}, by {who}: {why}': '{time}、{who}さん: {why}',
+    'To confirm that it is you, log in again, then repeat this within 10 minutes.':
+        '本人確認のため、ログインし直してから10分以内にもう一度実行してください。',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         '続けるには新しいリンクを開くか、ここに貼り付けてください。未送信の内容はこのブラウザに残っています。',
     'to {group}': '{group}へ',
@@ -654,6 +768,10 @@ export default {
     'Unknown browser': '別のブラウザ',
     'Unlink account': '連携を解除',
     'Unlinked the single sign-on account {how}': '会社のアカウント {how} の連携を解除しました',
+    'Unlock': 'ロック解除',
+    'Unlock encrypted chats': '暗号化チャットのロックを解除',
+    'Unlocks your encrypted chats on a new device.':
+        '新しい端末で暗号化チャットのロックを解除します。',
     Unmute: 'ミュートを解除',
     'Unmuted {on}': '{on} の書き込みを再び許可しました',
     Unpin: 'ピン留めを解除',
@@ -663,6 +781,8 @@ export default {
     'Until tomorrow morning': '明日の朝まで',
     'Updated the cluster’s node addresses': 'クラスターにノードの場所を伝えました',
     'Use a passkey': 'パスキーを使う',
+    'Use a passkey instead': '代わりにパスキーを使う',
+    'Use another device': '別の端末を使う',
     'Use my default': '設定に従う',
     'Use Parley here': 'ここでParleyを使う',
     'Use single sign-on': '会社のアカウントを使う',
@@ -670,16 +790,23 @@ export default {
         '別のスマートフォンやコンピューターではこれでログインします。',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Webhook で Slack に書き込むツールにこのリンクを渡してください。リンクを持つ人は誰でもここに書き込めます。ボットをグループから外すと無効になります。',
+    'Use your recovery key': '復元キーを使う',
     'used in the last 24 hours': '24時間以内に使用',
     'User ID': 'ID',
     'User muted. They cannot send messages.': '書き込みを停止しました。',
     'User profile': 'この人について',
     'User unmuted. They can send messages again.': '書き込めるようになりました。',
     'Username or email': '名前またはメールアドレス',
+    'Verified': '確認済み',
+    'Verify': '本人確認',
+    'Verify {name}': '{name}さんの本人確認',
+    'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
+        '{name}さんの本人確認をすると、暗号化チャットでなりすましがないことを確かめられます。',
     'Video call': 'ビデオ通話',
     'Voice message': 'ボイスメッセージ',
     'Waiting for connection…': '接続を待っています…',
     'Waiting for microphone access…': 'マイクを待っています…',
+    'Waiting for the other device…': 'もう一方の端末を待っています…',
     'Waiting…': '待機中…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         '{to} に送ったリンクを開いてください。1日間有効です。',
@@ -723,6 +850,9 @@ export default {
     '{who} unpinned a message': '{who}がピン留めを解除しました',
     '{who}: {text}': '{who}: {text}',
     'Why are you reporting it?': '何が問題ですか?',
+    'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
+        'このパスキーも復元キーもない状態で端末をなくすと、暗号化されたメッセージは失われます。',
+    'Yes': 'はい',
     Yesterday: '昨日',
     You: 'あなた',
     you: 'あなた',
@@ -755,6 +885,7 @@ export default {
     'You have been logged out': 'ログアウトしています',
     'You have blocked this person.': 'この人をブロックしています。',
     'You have read-only access to this chat.': 'ここでは閲覧のみできます。',
+    'You have verified {name}.': '{name}さんの本人確認が完了しました。',
     'You joined': '参加しました',
     'You left': '退出しました',
     'You made {names} read-only': 'あなたが{names}を閲覧のみにしました',
@@ -769,6 +900,8 @@ export default {
     'You transferred ownership to {names}': 'あなたがグループを{names}に譲りました',
     'You unbanned {names}': 'あなたが{names}の追放を解除しました',
     'You unpinned a message': 'あなたがピン留めを解除しました',
+    'You use encrypted chats on too many devices. Log out one of them first.':
+        '暗号化チャットを使っている端末が多すぎます。先にどれか1台をログアウトしてください。',
     'You will be notified of new replies.': 'このスレッドの新着が通知されます。',
     'You will no longer be notified of new replies.': 'このスレッドの新着は通知されません。',
     'You: {text}': 'あなた: {text}',
@@ -778,14 +911,23 @@ export default {
         'アカウントが無効になっています。サーバーの管理者に問い合わせてください。',
     'Your current password is incorrect.': '古いパスワードが正しくありません。',
     'Your email address is confirmed.': 'メールアドレスを確認しました。',
+    'Your encryption was reset on another device.': '別の端末で暗号化がリセットされました。',
     'Your message will be sent in {time}.': 'メッセージは{time}後に送信されます。',
     'Your name': 'お名前',
+    'Your new device can now read your encrypted chats.':
+        '新しい端末で暗号化チャットを読めるようになりました。',
+    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
+        '以前の復元キーと暗号化用のパスキーは使えなくなり、ほかの端末は再度ロック解除が必要になります。チャットの相手には、あなたのIDが変わったことが表示されます。',
+    'Your old recovery key will stop working.': '以前の復元キーは使えなくなります。',
+    'Your organization has turned off encrypted chats.':
+        '組織の設定で暗号化チャットは無効になっています。',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         '組織の管理者がこのメッセージを読めるようになります。ほかの人には通知されません。',
     'Your password': 'パスワード',
     'Your password must be at least {n} characters long.':
         'パスワードが短すぎます。{n}文字以上にしてください。',
     'Your profile': 'プロフィール',
+    'Your recovery key is ready.': '復元キーを設定しました。',
     'Your session expired or was ended from another device. Your unsent messages are still saved in this browser.':
         'ログインの期限が切れたか、別の端末からログアウトされました。未送信の内容はこのブラウザに残っています。',
     'Your session expires soon. Open a new login link to stay logged in.':

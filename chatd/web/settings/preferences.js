@@ -4,11 +4,12 @@
 import { auditDialog, mayAudit } from '../admin/audit.js';
 import { botsDialog, mayAddBot } from '../admin/bots.js';
 import { reportsDialog } from '../admin/reports.js';
-import { devicesDialog } from '../auth/devices.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { mayAddPasskey, passkeysDialog } from '../auth/passkeys.js';
 import { passwordDialog } from '../auth/password.js';
 import { companyDialog, mayLink } from '../auth/sso.js';
+import { usesEncryption } from '../encryption/key_status.js';
+import { deviceList, encryptionSettings } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { notifications } from '../notifications/bell.js';
 import { openDialog } from '../ui/dialogs.js';
@@ -36,7 +37,8 @@ function partsOf({ client, list, login }) {
         part(t('Appearance'), login !== null, (show) => appearance(login, show)),
         part(languageName(), login !== null, (show) => languages(login, show)),
         part(t('Keyboard shortcuts'), matchMedia('(hover: hover)').matches, keysDialog),
-        part(t('Devices'), feat.has('me.devices'), (show) => devicesDialog(client, show)),
+        part(t('Devices'), feat.has('me.devices'), (show) => deviceList(client, show)),
+        part(t('Encryption'), usesEncryption(client), (show) => encryptionSettings(client, show)),
         part(t('Login and password'), account.chooses, (show) => passwordDialog(client, show)),
         part(t('Passkeys'), mayAddPasskey(client), (show) => passkeysDialog(client, show)),
         part(t('Single sign-on'), login !== null && mayLink(client), (show) =>

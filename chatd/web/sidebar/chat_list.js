@@ -8,6 +8,7 @@ import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { passwordReminder } from '../auth/password.js';
 import { chatMenu } from '../chat/chat_menu.js';
 import { TroubleLine } from '../chat/connection_status.js';
+import { KeyNotices } from '../encryption/key_notices.js';
 import { t, tn } from '../i18n/i18n.js';
 import { previewOf } from '../messages/rows.js';
 import { Bell } from '../notifications/bell.js';
@@ -56,6 +57,7 @@ export class ListView {
         this.bell = new Bell(client);
         this.offer = new PushOffer(client, this.bell.push);
         this.reminder = passwordReminder(client);
+        this.keyNotices = new KeyNotices(app);
         this.filters = new Filters(() => this.draw());
         const place = (name, label, onclick) =>
             h('button.place', { type: 'button', onclick }, icon(name), h('span', {}, label));
@@ -92,6 +94,7 @@ export class ListView {
             h('label.search', {}, icon('search'), this.search),
             this.offer.root,
             this.reminder,
+            this.keyNotices.root,
             this.reports,
             this.invite,
             this.filters.root,
@@ -159,6 +162,7 @@ export class ListView {
         this.drawState();
         this.bell.draw();
         this.offer.draw();
+        this.keyNotices.draw();
         this.threads.hidden = !this.app.client.feat.has('threads');
         const { unread } = this.app.client.threads;
         setText(this.threadsUnread, unread > 99 ? '99+' : String(unread));

@@ -1,0 +1,73 @@
+/* keys.js -- the entry points of the screens for encryption keys, devices and verification.
+ *
+ * The screens are loaded on first use. They import nothing from the page, whose script would
+ * otherwise be split in two, and get what they need as a kit. */
+
+import { html, nothing, render } from 'lit-html';
+
+import { randomId } from '../../js/base/ids.js';
+import { devicesDialog } from '../auth/devices.js';
+import { passkeysWork, promptForPasskey, toBytes, toText } from '../auth/webauthn.js';
+import { loadEmoji } from '../emoji/emoji.js';
+import { t } from '../i18n/i18n.js';
+import { busy, confirmDialog, sheet, toast } from '../ui/dialogs.js';
+import { h, icon } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { failureText, hasRecovery } from './key_status.js';
+
+/** @import { Client } from '../../js/client.js' */
+/** @import { Show } from '../settings/preferences.js' */
+
+export { failureText };
+
+const KIT = {
+    ...{ html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot, randomId },
+    ...{ passkeysWork, promptForPasskey, toBytes, toText, loadEmoji, failureText, hasRecovery },
+    deviceList,
+};
+/** @typedef {typeof KIT} Kit */
+
+/**
+ * Resolves to false if the screens cannot be loaded.
+ * @param {(screens: typeof import('./key_screens.js')) => Promise<boolean> | void} open
+ */
+export async function withScreens(open) {
+    const screens = await import('./key_screens.js').catch(() => null);
+    if (screens === null) {
+        toast(t('The connection was lost.'));
+        return false;
+    }
+    screens.useKit(KIT);
+    return (await open(screens)) ?? false;
+}
+
+/** Resolves to whether this device can read encrypted chats. @param {{client: Client}} app */
+export async function unlockDevice({ client }) {
+    if (client.encryption.status.state === 'ready') return true;
+    return withScreens((screens) => screens.unlock(client));
+}
+
+/** Resolves to whether this device is unlocked and the user can recover their keys. @param {{client: Client}} app */
+export async function ensureRecovery({ client }) {
+    if (!(await unlockDevice({ client }))) return false;
+    if (hasRecovery(client.encryption.status)) return true;
+    return withScreens((screens) => screens.setUpRecovery(client));
+}
+
+/** Resolves to whether the user was verified. @param {{client: Client}} app @param {string} user */
+export async function verifyUser({ client }, user) {
+    if (!(await unlockDevice({ client }))) return false;
+    return withScreens((screens) => screens.requestVerification(client, user));
+}
+
+/** The Encryption section of the settings. @param {Client} client @param {Show} show */
+export function encryptionSettings(client, show) {
+    return withScreens((screens) => screens.showSettings(client, show));
+}
+
+/** The list of devices, in which one can be reported as stolen. @param {Client} client @param {Show} [show] @returns {Promise<void>} */
+export function deviceList(client, show) {
+    return devicesDialog(client, show, (logOut) =>
+        withScreens((screens) => screens.resetAfterTheft(client, logOut)),
+    );
+}

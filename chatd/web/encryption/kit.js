@@ -1,0 +1,17 @@
+/* kit.js -- the parts of the page that the screens use, once keys.js has passed them in. */
+
+/** @import { Kit } from './keys.js' */
+
+/** Types only: the values are assigned before any screen opens. */
+const unset = /** @type {Kit} */ ({});
+
+export let { html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot } = unset;
+export let { randomId, passkeysWork, promptForPasskey, toBytes, toText, loadEmoji } = unset;
+export let { failureText, hasRecovery, deviceList } = unset;
+
+/** @param {Kit} kit */
+export function useKit(kit) {
+    ({ html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot } = kit);
+    ({ randomId, passkeysWork, promptForPasskey, toBytes, toText, loadEmoji } = kit);
+    ({ failureText, hasRecovery, deviceList } = kit);
+}

@@ -1,0 +1,36 @@
+/* log_out.js -- what logging out does to this device's encryption keys. */
+
+import { t } from '../i18n/i18n.js';
+import { confirmDialog } from '../ui/dialogs.js';
+import { hasEncryptedChats, hasRecovery, usesEncryption } from './key_status.js';
+
+/** @import { Client } from '../../js/client.js' */
+
+const WAIT_MS = 10_000; // Logging out must work even if the server or the engine does not respond.
+
+/** Resolves to null if the call fails or takes too long. @param {Client} client @param {string} method */
+const tryCall = (client, method) =>
+    Promise.race([
+        client.encryption.call(method).catch(() => null),
+        new Promise((resolve) => setTimeout(resolve, WAIT_MS, null)),
+    ]);
+
+/** Resolves to false if this is the only copy of the keys and the user wants to keep it. @param {Client} client */
+export async function mayDeleteKeys(client) {
+    if (!hasEncryptedChats(client)) return true;
+    const status = (await tryCall(client, 'status')) ?? client.encryption.status;
+    if (status.state === 'locked' || status.state === 'none' || hasRecovery(status)) return true;
+    /** @type {{verified: boolean, current: boolean}[] | null} */
+    const devices = await tryCall(client, 'devices');
+    if (devices?.some(({ verified, current }) => verified && !current)) return true;
+    const warning = t(
+        'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.',
+    );
+    return confirmDialog(warning, t('Log out anyway'));
+}
+
+/** Removes this device from the account, and its keys from the browser. @param {Client} client */
+export async function deleteKeys(client) {
+    if (usesEncryption(client) || client.encryption.status.state !== 'loading')
+        await tryCall(client, 'logOut');
+}

@@ -1,0 +1,111 @@
+/* recovery.js -- saving a recovery key or adding a passkey, with which a new device is unlocked. */
+
+import { h, html, passkeysWork, t, toast } from './kit.js';
+import { createPasskey } from './passkey_prf.js';
+import { action, button, explain, lead, Wizard } from './wizard.js';
+
+/** @import { Client } from '../../js/client.js' */
+
+const DOWNLOAD_MS = 60_000; // How long the browser may take to read the file.
+
+/** @param {string} key */
+const normalize = (key) => key.replace(/[^a-z0-9]/gi, '').toUpperCase();
+
+export const recoveryKeyField = () => html`
+    <label class="field">
+        <span>${t('Recovery key')}</span>
+        <input
+            class="key-text"
+            name="key"
+            dir="ltr"
+            required
+            autocomplete="off"
+            autocapitalize="characters"
+            spellcheck="false"
+        />
+    </label>
+`;
+
+/** @param {string} key */
+async function copy(key) {
+    try {
+        await navigator.clipboard.writeText(key);
+        toast(t('Copied'));
+    } catch {
+        toast(t('Copy it manually'));
+    }
+}
+
+/** @param {string} key */
+function download(key) {
+    const href = URL.createObjectURL(new Blob([`${key}\n`], { type: 'text/plain' }));
+    h('a', { href, download: `parley-recovery-key-${location.hostname}.txt` }).click();
+    setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
+}
+
+/** @param {Client} client */
+export async function addPasskey({ encryption, people, me }) {
+    const passkey = await createPasskey(people.name(me), encryption.status.passkeys ?? []);
+    await encryption.call('addPasskey', passkey);
+}
+
+/**
+ * The key takes effect only once the user has entered it again, so closing the dialog changes nothing.
+ * @param {Client} client
+ * @param {Wizard} wizard
+ */
+async function offerKey(client, wizard) {
+    const { encryption } = client;
+    const replaces = encryption.status.recovery;
+    const key = await encryption.call('generateRecoveryKey');
+    const usePasskey = async () => {
+        await addPasskey(client);
+        wizard.finish();
+    };
+    /** @param {Record<string, string>} fields */
+    const save = async (fields) => {
+        if (normalize(fields.key) !== normalize(key))
+            throw { msg: t('This is not the key that was shown. Go back and save it again.') };
+        await encryption.call('createRecoveryKey', key);
+        wizard.finish();
+        toast(t('Your recovery key is ready.'));
+    };
+    const confirmStep = () =>
+        wizard.show(html`
+            ${lead(t('Enter your recovery key to confirm that you have saved it.'))}
+            <form class="fields" @submit=${action(save)}>
+                ${recoveryKeyField()}
+                <div class="buttons">
+                    ${button(t('Back'), keyStep)}
+                    <button type="submit" class="primary">${t('Confirm')}</button>
+                </div>
+            </form>
+        `);
+    const keyStep = () =>
+        wizard.show(html`
+            ${lead(
+                t(
+                    'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.',
+                ),
+            )}
+            ${replaces ? html`<p>${t('Your old recovery key will stop working.')}</p>` : ''}
+            <p class="key-text recovery-key" dir="ltr" translate="no">${key}</p>
+            <div class="buttons">
+                ${button(t('Copy'), () => copy(key))} ${button(t('Download'), () => download(key))}
+                ${button(t('Continue'), confirmStep, 'primary')}
+            </div>
+            ${
+                passkeysWork() && !replaces
+                    ? button(t('Use a passkey instead'), usePasskey, 'link')
+                    : ''
+            }
+        `);
+    keyStep();
+}
+
+/** Resolves to whether a key or a passkey was saved. @param {Client} client */
+export function setUpRecovery(client) {
+    const wizard = new Wizard(t('Save your recovery key'));
+    offerKey(client, wizard).catch((error) => wizard.fail(explain(error)));
+    return wizard.closed;
+}
