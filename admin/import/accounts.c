@@ -32,11 +32,13 @@ enum {
     SUPPLIED,
     LOGIN,
     LINK,
+    USERNAME,
     PLACE,
     SUPPLIED_PLACE = PLACE + 2
 };
 #define SELECT_PEOPLE                                                                    \
     "SELECT key, name, mail, bot, gone, guest, people.id, known, supplied, login, link," \
+    " username,"                                                                         \
     " (SELECT path FROM places WHERE places.id = file), line,"                           \
     " (SELECT path FROM places WHERE places.id = supplied_file), supplied_line FROM people"
 
@@ -59,6 +61,16 @@ static struct slice derive_id(struct import *import, sqlite3_stmt *person, struc
     buf_slice(seed, email);
     account_id(buf_bytes(seed), id);
     return db_name(import->task, sqlite3_column_int(person, BOT) ? BOT_ID : "", slice_str(id));
+}
+
+/* A user's address may change from one archive to the next, so their key is linked to their account
+ * too. Programs that convert other exports to Slack's format give different people the same key, so
+ * the username must also match, unless the user is deactivated: Slack may have replaced it then. */
+static struct slice derive_alias(struct import *import, sqlite3_stmt *person, bool with_username)
+{
+    return derive_id(import, person,
+                     with_username ? task_format(import->task, "@@%s", stage_text(person, USERNAME))
+                                   : slice_str("@"));
 }
 
 /* Report something at the user's place in the archive (PLACE) or the mapping file. */
@@ -125,7 +137,7 @@ static int check_unclaimed(struct task *task, struct slice user, bool *open)
 }
 
 /* Reserve an address for the user who asks first. False: another user has it; *known is then
- * whether that user was matched to an existing account. */
+ * whether this run matched that user to an existing account. */
 static bool reserve(struct stage *stage, struct slice email, bool *known)
 {
     char name[LOGIN_STREAM_BYTES];
@@ -146,9 +158,11 @@ static int offer_to_new(struct import *import, struct slice email, struct match 
     int found = find_owner(import->task, email, &owner);
     bool known = found == 0 || found == ERR_PERM;
     if (!known && found != ERR_NOT_FOUND) return found;
-    /* Two users with one address share an existing account, but never one that an import made. */
+    /* Version 0.2 gave an existing account to all users with its address, and recorded no link.
+     * That has to be repeated, or their chats would be imported twice. */
     bool shared = known;
-    if (!reserve(&import->stage, email, &shared) && !(known && shared)) return ERR_EXISTS;
+    if (!reserve(&import->stage, email, &shared) && !(known && shared && import->repeated))
+        return ERR_EXISTS;
     if (known)
         *match = (struct match){.id = owner, .link = match->id, .exists = true, .known = true};
     else
@@ -160,7 +174,7 @@ static int offer_to_new(struct import *import, struct slice email, struct match 
 static int offer_to_earlier(struct import *import, struct slice email, struct match *match)
 {
     struct slice owner;
-    bool open = false, known = match->known;
+    bool open = false, known = false;
     int found = find_owner(import->task, email, &owner);
     if (found != 0 && found != ERR_PERM && found != ERR_NOT_FOUND) return found;
     if (found != ERR_NOT_FOUND && slice_equal(owner, match->id)) {
@@ -230,6 +244,16 @@ static int find_without_address(struct import *import, sqlite3_stmt *person, str
     return find_earlier(import->task, id, match);
 }
 
+static int find_by_alias(struct import *import, sqlite3_stmt *person, struct match *match)
+{
+    struct slice alias = derive_alias(import, person, !sqlite3_column_int(person, GONE));
+    int err = find_earlier(import->task, alias, match);
+    if (match->exists && sql_text(person, MAIL).len > 0)
+        remark(import, person, PLACE, "note",
+               "users whose address has changed, and who keep their account and its login");
+    return err;
+}
+
 /* The account from an earlier run takes precedence, even if its address has changed since. */
 static int match_person(struct import *import, sqlite3_stmt *person)
 {
@@ -239,6 +263,8 @@ static int match_person(struct import *import, sqlite3_stmt *person)
     if (err == 0 && !bot && !match.exists && import->source->unique_keys &&
         sql_text(person, MAIL).len > 0)
         err = find_without_address(import, person, &match);
+    if (err == 0 && !bot && !match.exists && import->source->unique_keys && import->repeated)
+        err = find_by_alias(import, person, &match);
     if (err == 0 && !bot) err = choose_address(import, person, &match);
     if ((err == 0 || err == ERR_PERM) && sqlite3_column_int(person, GUEST) && !bot) {
         int failed = report_guest(import, person, &match);
@@ -338,11 +364,21 @@ static int write_bot(struct task *task, struct slice stream, sqlite3_stmt *perso
     return err == ERR_REJECTED ? 0 : err;
 }
 
-static int write_link(struct task *task, sqlite3_stmt *person)
+/* This also links erased accounts, so that their users stay erased under another address. */
+static int write_links(struct import *import, sqlite3_stmt *person)
 {
+    struct task *task = import->task;
+    struct slice id = sql_text(person, ID);
+    struct stream_head head;
+    int err = db_head(task, db_name(task, USER_STREAM, id), &head);
+    if (err != 0 || head.version == 0) return err;
     struct db_txn *txn = db_txn(task, slice_str(IMPORT_STREAM));
-    db_set(txn, sql_text(person, LINK), sql_text(person, ID));
-    return sync_commit(txn);
+    if (sql_text(person, LINK).len > 0) db_set(txn, sql_text(person, LINK), id);
+    if (import->source->unique_keys && !sqlite3_column_int(person, BOT)) {
+        db_set(txn, derive_alias(import, person, false), id);
+        if (!sqlite3_column_int(person, GONE)) db_set(txn, derive_alias(import, person, true), id);
+    }
+    return txn->txn.sets_count > 0 ? sync_commit(txn) : 0;
 }
 
 static int write_person(struct import *import, sqlite3_stmt *person)
@@ -350,7 +386,6 @@ static int write_person(struct import *import, sqlite3_stmt *person)
     struct task *task = import->task;
     struct slice stream = db_name(task, USER_STREAM, sql_text(person, ID));
     struct stream_head head;
-    if (sqlite3_column_int(person, KNOWN)) return write_link(task, person);
     int err = db_head(task, stream, &head);
     if (err != 0) return err;
     if (sqlite3_column_int(person, BOT)) return write_bot(task, stream, person, head.version != 0);
@@ -364,10 +399,10 @@ int accounts_make(struct import *import)
 {
     const struct task_block *mark = task_mark(import->task);
     int err = 0;
-    sqlite3_stmt *person =
-        stage_ask(&import->stage, SELECT_PEOPLE " WHERE NOT known OR link != ''", "");
+    sqlite3_stmt *person = stage_ask(&import->stage, SELECT_PEOPLE, "");
     for (uint64_t count = 1; err == 0 && stage_row(&import->stage, person); count++) {
-        err = write_person(import, person);
+        if (!sqlite3_column_int(person, KNOWN)) err = write_person(import, person);
+        if (err == 0) err = write_links(import, person);
         task_free_since(import->task, mark);
         output_progress("creating accounts: %" PRIu64 " so far", count);
     }

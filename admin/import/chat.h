@@ -50,7 +50,8 @@ void members_plan(struct imported_chat *chat);
 struct slice members_title(struct imported_chat *chat);
 /* The id of their direct chat, or an empty one if they are not one or two. */
 struct slice members_direct_id(struct imported_chat *chat, bool *any_erased);
-/* Find out who of them is or was a member here. *related: some are, or one side has no members. */
+/* Find out who of them is or was a member here. *related: all are, or some are and the chat has no
+ * messages to compare, or one side has no members. */
 MUST_CHECK int members_compare(struct imported_chat *chat, const struct plan *plan, bool *related);
 /* Add those who never were. */
 MUST_CHECK int members_add(struct imported_chat *chat, struct plan *plan);

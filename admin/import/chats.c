@@ -128,7 +128,7 @@ static int write_events(struct plan *plan)
 }
 
 /* Two Mattermost servers can have channels of the same name, which must not be merged. ERR_FOREIGN:
- * the stored chat has neither a member nor a message in common with this one. */
+ * the stored chat has no message in common with this one, which would bring in other members. */
 static int compare_chat(struct imported_chat *chat, struct plan *plan)
 {
     bool related;

@@ -8,23 +8,6 @@
 
 enum { KEY, ID, LOGIN, BOT, PLACE };
 
-/* *found: some group of the archive exists. */
-static int find_imported_group(struct import *import, bool *found)
-{
-    const struct task_block *mark = task_mark(import->task);
-    sqlite3_stmt *row = chats_select(&import->stage);
-    int err = 0;
-    *found = false;
-    for (; err == 0 && !*found && stage_row(&import->stage, row);
-         task_free_since(import->task, mark)) {
-        struct imported_chat chat = chat_of(import, row);
-        struct stream_head head;
-        err = db_head(import->task, chat_group_id(&chat, 0), &head);
-        *found = err == 0 && head.version != 0;
-    }
-    return err;
-}
-
 /* *released: the address was the login of an account, and is nobody's now. */
 static int check_login(struct task *task, struct slice email, bool *released)
 {
@@ -38,10 +21,6 @@ static int check_login(struct task *task, struct slice email, bool *released)
     return err == ERR_NO_STREAM ? 0 : err;
 }
 
-struct history {
-    bool checked, imported_before;
-};
-
 static void skip_user(struct import *import, sqlite3_stmt *person, const char *reason)
 {
     stage_place_from(&import->stage, person, PLACE);
@@ -51,7 +30,7 @@ static void skip_user(struct import *import, sqlite3_stmt *person, const char *r
              stage_text(person, KEY));
 }
 
-static int check_user(struct import *import, sqlite3_stmt *person, struct history *history)
+static int check_user(struct import *import, sqlite3_stmt *person)
 {
     struct task *task = import->task;
     struct store_query query = query_attributes(db_name(task, USER_STREAM, sql_text(person, ID)),
@@ -60,16 +39,13 @@ static int check_user(struct import *import, sqlite3_stmt *person, struct histor
     int err = db_query(task, &query);
     bool exists = err == 0, erased = exists && query.rows_count > 0;
     if (err == ERR_NO_STREAM) err = check_login(task, sql_text(person, LOGIN), &released);
-    if (err == 0 && released && !history->checked)
-        err = find_imported_group(import, &history->imported_before);
     if (err != 0) return err;
-    history->checked |= released;
     stage_do(&import->stage, "INSERT OR IGNORE INTO authors VALUES(?)", "s",
              stage_text(person, ID));
     if (erased) {
         import->count.people_known -= !sqlite3_column_int(person, BOT);
         skip_user(import, person, "records of erased users");
-    } else if (released && history->imported_before) {
+    } else if (released && import->repeated) {
         import->count.people_new--;
         skip_user(import, person,
                   "users whose address belonged to an account that was erased or has another now");
@@ -82,12 +58,11 @@ static int check_user(struct import *import, sqlite3_stmt *person, struct histor
 int erased_find(struct import *import)
 {
     const struct task_block *mark = task_mark(import->task);
-    struct history history = {0};
     int err = 0;
     sqlite3_stmt *person =
         stage_ask(&import->stage, "SELECT key, id, login, bot, file, line FROM people", "");
     for (uint64_t count = 1; err == 0 && stage_row(&import->stage, person); count++) {
-        err = check_user(import, person, &history);
+        err = check_user(import, person);
         task_free_since(import->task, mark);
         output_progress("checking for erased users: %" PRIu64 " so far", count);
     }

@@ -98,8 +98,9 @@ static int check_cluster(struct import *import, const struct import_options *opt
 {
     if (client_level(import->link->client) < LEVEL_LISTS)
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    int rv = accounts_match(import, options->unconfirmed);
-    int err = rv == 0 ? erased_find(import) : 0;
+    int err = chats_find_earlier(import);
+    int rv = err == 0 ? accounts_match(import, options->unconfirmed) : 0;
+    if (err == 0 && rv == 0) err = erased_find(import);
     if (import->stage.err != 0) return stage_fail(import);
     if (err != 0) return cli_fail(EXIT_FAILED, "cannot read the accounts: %s", err_text(err));
     return rv == 0 && options->replace[0] != '\0' ? replace_check(import, options->replace) : rv;
@@ -177,7 +178,7 @@ static int import_archive(struct cli *cli, struct import *import)
     return cli_fail(EXIT_FAILED,
                     "left %" PRIu64
                     " chat%s unchanged: already imported from an unrelated archive, "
-                    "with no member or message in common",
+                    "with other members and no message in common",
                     PLURAL(import->count.chats_other));
 }
 

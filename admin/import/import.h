@@ -26,6 +26,7 @@ struct import {
     struct archive archive;
     const struct source *source;
     bool dry_run;
+    bool repeated; /* An earlier import has created one of the archive's groups. */
     struct tally tally[STAGED_TYPES];
     struct {                               /* Other totals of this run. */
         uint64_t people_new, people_known; /* Without bots. */
@@ -43,11 +44,14 @@ struct import {
     seq_t replace_last;
 };
 
+/* Set import->repeated. */
+MUST_CHECK int chats_find_earlier(struct import *import);
+
 /* Give each staged user an id: that of their account, or of the one that accounts_make will create.
  * unconfirmed: also match accounts whose email address is not confirmed. This writes nothing to the
  * cluster. Returns 0, or an exit code after its message. */
 MUST_CHECK int accounts_match(struct import *import, bool unconfirmed);
-/* Create the accounts that are missing. */
+/* Create the accounts that are missing, and record which one each user has. */
 MUST_CHECK int accounts_make(struct import *import);
 
 /* Count the users, and put those whom the import must not bring back in the table `erased`. Call

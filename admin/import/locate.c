@@ -81,3 +81,19 @@ int chat_locate(struct imported_chat *chat)
     if (any_erased && !chat->exists && chat->generation == 0) chat->id = slice_str("");
     return err;
 }
+
+int chats_find_earlier(struct import *import)
+{
+    const struct task_block *mark = task_mark(import->task);
+    sqlite3_stmt *row = chats_select(&import->stage);
+    int err = 0;
+    while (err == 0 && !import->repeated && stage_row(&import->stage, row)) {
+        struct imported_chat chat = chat_of(import, row);
+        struct stream_head head;
+        err = db_head(import->task, chat_group_id(&chat, 0), &head);
+        import->repeated = err == 0 && head.version != 0;
+        task_free_since(import->task, mark);
+        output_progress("looking for an earlier import");
+    }
+    return err;
+}

@@ -16,7 +16,7 @@ enum {
 };
 
 /* The column `state` of `roster`. */
-enum { MISSING, ADDED, PRESENT, FORMER, ERASED, BOT };
+enum { MISSING, ADDED, PRESENT, FORMER, ERASED, BOT, UNNEEDED };
 
 struct member_batch {
     unsigned count;
@@ -87,6 +87,7 @@ bool members_tally(struct imported_chat *chat, bool chat_skipped)
         [FORMER] = "members who left or were removed here",
         [ERASED] = "records of erased users",
         [BOT] = "bots as members of groups",
+        [UNNEEDED] = "guessed owners of groups that already have an owner",
     };
     struct tally *tally = &chat->import->tally[STAGED_MEMBER];
     uint64_t before = tally->imported;
@@ -94,7 +95,7 @@ bool members_tally(struct imported_chat *chat, bool chat_skipped)
         stage_ask(chat->stage, "SELECT state, name, copies, file, line FROM roster", "");
     while (stage_row(chat->stage, row)) {
         int state = chat_skipped ? MISSING : sqlite3_column_int(row, STATE);
-        bool named = state == FORMER || state == BOT;
+        bool named = state == FORMER || state == BOT || state == UNNEEDED;
         stage_place_from(chat->stage, row, PLACE);
         /* Several users of the archive can have the same account. */
         for (int64_t i = 0; i < sqlite3_column_int64(row, COPIES); i++) {
@@ -161,8 +162,17 @@ int members_compare(struct imported_chat *chat, const struct plan *plan, bool *r
         err = mark_users(chat, scan_attributes(task, chat->id, CHAT_BAN), FORMER, &count);
     if (err == 0 && plan->live) err = mark_users(chat, scan_read_cursors(chat), FORMER, &count);
     if (err == 0 && plan->live) err = mark_listed(chat);
+    bool empty =
+        !stage_row(chat->stage,
+                   stage_ask(chat->stage, "SELECT 1 FROM stored WHERE message AND NOT erased", ""));
     *related = count == 0 || roster_count(chat, MISSING) == 0 ||
-               roster_count(chat, PRESENT) + roster_count(chat, FORMER) > 0;
+               (empty && roster_count(chat, PRESENT) + roster_count(chat, FORMER) > 0);
+    /* The archive does not say that this user is a member, so they must not get the history. */
+    if (chat->owned)
+        stage_do(chat->stage,
+                 "UPDATE roster SET state = ? WHERE state = ?"
+                 " AND EXISTS (SELECT 1 FROM members WHERE chat = ? AND guessed)",
+                 "iis", (int64_t)UNNEEDED, (int64_t)MISSING, chat->key);
     return err;
 }
 

@@ -39,6 +39,8 @@ static void assign_owner(struct stage *stage, const char *chat, const char *titl
     stage_remark(stage, "note", "channels without members, given to their creator or another user",
                  detail);
     stage_member(stage, chat, stage_text(owner, 0), true);
+    stage_do(stage, "UPDATE members SET guessed = 1 WHERE chat = ? AND person = ?", "ss", chat,
+             stage_text(owner, 0));
 }
 
 /* Nobody is removed from a direct chat, so its authors are its members. It becomes a group, because
@@ -57,12 +59,13 @@ void owners_assign(struct stage *stage)
 {
     sqlite3_stmt *chat = stage_ask(
         stage,
-        "SELECT key, title FROM chats c WHERE NOT EXISTS (SELECT 1 FROM members CROSS JOIN people p"
+        "SELECT key, title, file, line FROM chats c"
+        " WHERE NOT EXISTS (SELECT 1 FROM members CROSS JOIN people p"
         "  ON p.key = person WHERE chat = c.key AND (NOT bot OR c.kind = ?))"
         " AND (title != '' OR EXISTS (SELECT 1 FROM events WHERE chat = c.key)) ORDER BY rowid",
         "i", (int64_t)STAGED_DIRECT);
-    stage_place(stage, "", 0);
     while (stage_row(stage, chat)) {
+        stage_place_from(stage, chat, 2);
         if (sql_text(chat, 1).len > 0)
             assign_owner(stage, stage_text(chat, 0), stage_text(chat, 1));
         else

@@ -45,7 +45,7 @@ static const char TABLES[] =
     "CREATE TABLE exports(top TEXT, depth INT, lines TEXT, UNIQUE(top, lines));" /* recognize.c */
     "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT, file INT,"
     "    line INT);"
-    "CREATE TABLE members(chat TEXT, person TEXT, leads INT, file INT, line INT,"
+    "CREATE TABLE members(chat TEXT, person TEXT, leads INT, file INT, line INT, guessed INT,"
     "    UNIQUE(chat, person));"
     /* kind: of the record; about: the key of a thread's root, or of the message that it changes. */
     "CREATE TABLE events(chat TEXT, at INT, kind INT, key TEXT, about TEXT, person TEXT, file INT,"
@@ -255,7 +255,7 @@ void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, con
 void stage_member(struct stage *stage, const char *chat, const char *person, bool leads)
 {
     person_named(stage, person);
-    stage_do(stage, "INSERT OR IGNORE INTO members VALUES(?, ?, ?, ?, ?)", "ssiii", chat, person,
+    stage_do(stage, "INSERT OR IGNORE INTO members VALUES(?, ?, ?, ?, ?, 0)", "ssiii", chat, person,
              (int64_t)leads, stage->file, stage->line);
 }
 

@@ -204,11 +204,20 @@ static void add_deleted(struct reading *reading, seq_t seq, int64_t at_ms)
              (int64_t)seq);
 }
 
+/* The message of a late file has the time and the author of the message that it replies to. In a
+ * thread, that is named by the field "to", which event_body leaves out. */
+static bool is_late_file(const struct record_view *record)
+{
+    if (record->flags & RECORD_LISTED) return event_body(record).len < record->payload.len;
+    return record->ref != 0;
+}
+
 static void add_record(struct reading *reading, const struct record_view *record)
 {
     struct plan *plan = reading->plan;
     bool imported = imported_is(record), erased = (record->flags & RECORD_ERASED) != 0;
-    bool message = imported && record->kind == EVENT_MSG;
+    bool has_files = imported && record->kind == EVENT_MSG;
+    bool message = has_files && !is_late_file(record);
     int64_t at_ms = imported ? original_time(reading, record) : 0;
     int64_t written_ms = imported && at_ms < record->time_ms ? at_ms : record->time_ms;
     bool clamped = message && producer_device(record->producer).len == DEVICE_0_2_BYTES &&
@@ -224,7 +233,7 @@ static void add_record(struct reading *reading, const struct record_view *record
              plan->newest_ms, (int64_t)clamped,
              message || record->kind == EVENT_REACT ? body_hash(record) : 0,
              record->kind == EVENT_EDIT ? number_beside(record, IMPORTED_EDITED) : 0);
-    if (message) add_files(plan->stage, record, at_ms);
+    if (has_files) add_files(plan->stage, record, at_ms);
     if (message && erased) add_deleted(reading, record->seq, at_ms);
     if (record->kind == EVENT_DEL)
         stage_do(plan->stage, "UPDATE stored SET erased = 1 WHERE seq = ?", "i",

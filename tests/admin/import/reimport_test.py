@@ -162,6 +162,55 @@ class Later(unittest.TestCase):
         self.assertEqual(len(alice.ask("chat.members", c=chat)["members"]), 2)
         self.assertNotIn("dave gone", helper("user", "list"))
 
+    def test_a_late_file_does_not_stand_in_for_its_deleted_message(self):
+        team = Team("stand")
+        said = team.said
+        old = [said("alice", 10, "root"), said("alice", 20, "secret", files=["one", "two"]),
+               said("alice", 30, "secret", root=10, files=["three", "four"]), said("bob", 40, "last")]
+        alice, chat = team.first(old)
+        helper("import", team.archive(old, files=["one", "three"]))
+        for seq in 2, 3:
+            alice.send(chat, k="del", re=seq)
+        before = alice.events(chat)
+        for message in old[1:3]:
+            message["edited"] = {"ts": ts(50)}
+        helper("import", team.archive(old, files=["one", "two", "three", "four"]))
+        self.assertEqual(alice.events(chat), before)
+
+    def test_a_user_keeps_their_account_if_the_address_changes_or_is_hidden(self):
+        team = Team("moved")
+        private = [team.said("bob", 10, "deleted"), team.said("bob", 20, "stays")]
+        helper("import", team.archive([], private=private))
+        alice, bob = team.user("alice"), team.user("bob")
+        bob.send(direct(alice, bob), k="del", re=1)
+
+        def added(channel="Cmoved", **user):
+            later = zipped("moved.zip", {
+                "users.json": [{"id": team.key("alice"), "name": "alice", "profile": {"email": "alice@moved.example"}},
+                               {"id": team.key("bob"), **user}],
+                "channels.json": [{"id": channel, "name": "moved"}],
+                "dms.json": [{"id": "Dmoved", "members": [team.key("alice"), team.key("bob")]}],
+                "Dmoved/2017-07-14.json": private})
+            counts = imported(later, "--dry-run", program="RELEASE")
+            return counts["users"][1], counts["messages"][1]
+
+        self.assertEqual(added(name="bob", profile={"email": "new@moved.example"}), (0, 0))
+        self.assertEqual(added(name="deactivateduser", deleted=True), (0, 0))
+        # Programs that convert other exports to Slack's format give different people the same id.
+        self.assertEqual(added(name="carol", profile={"email": "carol@moved.example"})[0], 1)
+        self.assertEqual(added("Cother", name="bob", profile={"email": "bob@other.example"})[0], 1)
+        helper("user", "erase", bob.id)
+        self.assertEqual(added(name="deactivateduser", deleted=True), (0, 0))
+
+    def test_a_guessed_owner_does_not_join_a_group_that_has_one(self):
+        team = Team("guess")
+        for members in [team.key("alice")], []:
+            counts = imported(zipped("guess.zip", {
+                "users.json": [{"id": team.key(name)} for name in ("alice", "bob")],
+                "groups.json": [{"id": "Gguess", "name": "guess", "creator": team.key("bob"), "members": members}]}),
+                program="RELEASE")
+        self.assertEqual(counts["members"], (1, 0, 0, 1))
+
     def test_expired_messages_stay_away_and_late_ones_expire(self):
         team = Team("aged")
         now = int(time.time()) - THEN
@@ -262,10 +311,11 @@ class Archives(unittest.TestCase):
         self.assertEqual(imported(archive, "--dry-run")["messages"], (3, 3, 0, 0))
 
     def test_the_format_is_recognized_by_content(self):
-        def server(user):
+        def server(user, *others, at=THEN):
             rows = [("channel", {"team": "t", "name": "town", "display_name": "Town", "type": "P"}),
-                    ("user", {"username": user, "teams": [{"name": "t", "channels": [{"name": "town"}]}]}),
-                    ("post", {"team": "t", "channel": "town", "user": user, "message": user, "create_at": THEN})]
+                    *(("user", {"username": name, "teams": [{"name": "t", "channels": [{"name": "town"}]}]})
+                      for name in (user, *others)),
+                    ("post", {"team": "t", "channel": "town", "user": user, "message": user, "create_at": at})]
             lines = [{"version": 1, "type": "version"}, *({"type": kind, kind: row} for kind, row in rows)]
             return "\n".join(map(json.dumps, lines)).encode()
 
@@ -273,7 +323,9 @@ class Archives(unittest.TestCase):
                                       "x/data/channels.json": [], "x/data/old.jsonl": server("carol")})
         self.assertEqual(imported(folder)["messages"], (1, 1, 0, 0))
         # Another server's channel of the same name is not merged into this one.
-        self.assertIn("already exist", helper("import", zipped("other", {"dump": server("bob")}), code=1))
+        for other in server("bob"), server("alice", "bob", at=THEN + 1):
+            self.assertIn("already exist", helper("import", zipped("other", {"dump": other}), code=1))
+        helper("import", zipped("later", {"dump": server("alice", "bob")}))
         for files, why in [({"a/import.jsonl": server("a"), "b/import.jsonl": server("b")}, "several exports"),
                            ({"export.zip": b"\x1f\x8b"}, "gzip"), ({"export": b"PK\3\4"}, "zip file inside")]:
             self.assertIn(why, helper("import", zipped("unsupported.zip", files), code=1))

@@ -215,6 +215,16 @@ class MappingFile(unittest.TestCase):
             helper("user", "show", address, code=1)
         self.assert_logins(Uk0="k0@keep.example")
 
+    def test_an_existing_account_does_not_get_the_chats_of_its_address_s_former_user(self):
+        ann = User.joined("New Ann", "ann@reused.example")
+        archive = zipped("reused.zip", {
+            "users.json": [member("Uformer", "ann@reused.example", deleted=True),
+                           member("Unew", "ann@reused.example")],
+            "groups.json": [{"id": f"G{key}", "name": key, "members": [key]} for key in ("Uformer", "Unew")]})
+        for _ in range(2):
+            self.assertIn("shared by two users", helper("import", archive, "--unconfirmed"))
+            self.assertEqual(list(ann.chats()), ["Unew"])
+
     def test_a_match_with_an_existing_account_is_remembered(self):
         User.joined("Joined First", "first@link.example")
         archive = zipped("link.zip", {"users.json": [member("Ulink")], "channels.json": []})
