@@ -41,6 +41,11 @@ int names_of_chat(struct names *names, struct slice chat, struct buf *title)
     struct item_view item;
     int err = db_get(names->link->task, chat, slice_str(CHAT_TITLE), &item);
     buf_keep(title, item.value.len > 0 ? item.value : chat);
+    if (err == 0 && item.value.len == 0) {
+        err = db_get(names->link->task, chat, slice_str(CHAT_IMPORT_REPLACED), &item);
+        if (err == 0 && item.version != 0)
+            buf_keep(title, slice_str("(replaced by a later import)"));
+    }
     return err != 0 ? err : names->err;
 }
 

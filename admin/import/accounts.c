@@ -73,7 +73,7 @@ static struct slice derive_alias(struct import *import, sqlite3_stmt *person, bo
                                    : slice_str("@"));
 }
 
-/* Report something at the user's place in the archive (PLACE) or the mapping file. */
+/* Report something at the user's place in the archive (PLACE) or the --emails file. */
 static void remark(struct import *import, sqlite3_stmt *person, int place, const char *how,
                    const char *reason)
 {
@@ -188,7 +188,7 @@ static int offer_to_earlier(struct import *import, struct slice email, struct ma
     return 0;
 }
 
-/* Offer the archive's address, and then that of the mapping file. ERR_PERM: see offer_to_new. */
+/* Offer the archive's address, and then that of the --emails file. ERR_PERM: see offer_to_new. */
 static int choose_address(struct import *import, sqlite3_stmt *person, struct match *match)
 {
     int (*offer)(struct import *, struct slice, struct match *) =
@@ -202,8 +202,10 @@ static int choose_address(struct import *import, sqlite3_stmt *person, struct ma
         err = offer(import, supplied, match);
         if (err == ERR_EXISTS || err == ERR_REJECTED)
             remark(import, person, SUPPLIED_PLACE, "left out",
-                   err == ERR_EXISTS ? "rows of the mapping file with another account's address"
-                                     : "rows of the mapping file for accounts that are in use");
+                   err == ERR_EXISTS ? "rows of the --emails file with another account's address"
+                                     : "rows of the --emails file for accounts that are in use");
+        else if (match->login.len > 0 || match->link.len > 0)
+            remark(import, person, SUPPLIED_PLACE, "added", "addresses from the --emails file");
     } else if (err == ERR_EXISTS) {
         remark(import, person, PLACE, "left out", LEFT_SHARED);
     } else if (err == ERR_NOT_FOUND && !sqlite3_column_int(person, GONE)) {

@@ -132,6 +132,7 @@ static int walk(struct archive *archive, struct buf *path, size_t root_bytes, un
         const char *disk = (const char *)path->data;
         if (code == 0 && S_ISREG(about.st_mode)) list(archive, disk + root_bytes, -1, disk);
         if (code == 0) continue;
+        archive->damaged++;
         stage_place(archive->stage, disk + root_bytes, 0);
         stage_skip(archive->stage, STAGED_OTHER, "folders that cannot be read", strerror(code));
     }
@@ -275,6 +276,7 @@ static void measure(struct archive *archive, const char *path)
     }
     sha_end(&sha, digest);
     sha_close(&sha);
+    archive->damaged += got < 0;
     archived_close(&entry);
     stage_do(archive->stage, "UPDATE entries SET size = ?, sha = CAST(? AS BLOB) WHERE path = ?",
              "ibs", got < 0 ? -1 : size, (struct slice){digest, sizeof(digest)}, path);

@@ -20,6 +20,7 @@ struct archive {
     struct stage *stage;
     const char *path; /* As the operator typed it. */
     char *lines;      /* The entry with Mattermost's JSON Lines, or "" (source_recognize). */
+    uint64_t damaged; /* The files and records that were skipped because they cannot be read. */
     FILE *file;       /* Private: the archive, unless it is a folder. */
 };
 

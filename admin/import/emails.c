@@ -97,9 +97,9 @@ static sqlite3_stmt *find_user(struct stage *stage, const char *user)
 static const char *supply(struct stage *stage, const char *user, const char *address)
 {
     sqlite3_stmt *person = find_user(stage, user);
-    if (person == NULL) return "rows of the mapping file that match no user id or username";
+    if (person == NULL) return "rows of the --emails file that match no user id or username";
     if (sqlite3_column_int(person, 1)) return NULL; /* Slack's member list includes the bots. */
-    if (!is_address(address)) return "rows of the mapping file without a valid email address";
+    if (!is_address(address)) return "rows of the --emails file without a valid email address";
     if (sql_text(person, 2).len > 0)
         return strcasecmp(stage_text(person, 2), address) == 0 ? NULL : EMAILS_UNUSED;
     const char *key = stage_text(person, 0);
@@ -112,7 +112,7 @@ static const char *supply(struct stage *stage, const char *user, const char *add
                                    "SELECT 1 FROM people WHERE mail = ?1 COLLATE NOCASE"
                                    " OR supplied = ?1 COLLATE NOCASE",
                                    "s", address)))
-        return "rows of the mapping file with another user's address";
+        return "rows of the --emails file with another user's address";
     stage_do(stage,
              "UPDATE people SET supplied = ?, supplied_file = ?, supplied_line = ? WHERE key = ?",
              "siis", address, stage->file, stage->line, key);

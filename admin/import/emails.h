@@ -1,4 +1,4 @@
-/* admin/import/emails.h -- the mapping file of `parley import --emails`: a CSV file that gives the
+/* admin/import/emails.h -- the file of `parley import --emails`: a CSV file that gives the
  * users of the archive their email addresses.
  *
  * A row names its user by id or username. Display names never match, because anyone can choose
@@ -15,6 +15,6 @@
 MUST_CHECK int emails_read(struct stage *stage, const char *path);
 
 /* The reason for a row that has no effect, because the user's address is another one. */
-#define EMAILS_UNUSED "rows of the mapping file for users who already have another address"
+#define EMAILS_UNUSED "rows of the --emails file for users who already have another address"
 
 #endif /* ADMIN_IMPORT_EMAILS_H_ */

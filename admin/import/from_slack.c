@@ -188,8 +188,10 @@ static int extra_take(void *arg, json_t *record)
     return 0;
 }
 
+/* None of this would be imported, so it does not matter if it is damaged. */
 static int extras_take(struct slack *slack)
 {
+    uint64_t damaged = slack->archive->damaged;
     int rv = 0;
     sqlite3_stmt *row = stage_ask(
         slack->stage,
@@ -200,6 +202,7 @@ static int extras_take(struct slack *slack)
     while (rv == 0 && stage_row(slack->stage, row))
         rv = values_each(slack->archive, stage_text(row, 0), extra_take,
                          &(struct extra){slack->stage, stage_text(row, 0)});
+    slack->archive->damaged = damaged;
     return rv;
 }
 

@@ -157,6 +157,24 @@ static void run_loop(void *arg)
     (void)err; /* The next request fails in the same way. */
 }
 
+/* A script must be able to tell that a part of the archive is missing. */
+static int check_complete(const struct import *import)
+{
+    if (import->archive.damaged > 0)
+        return cli_fail(EXIT_FAILED,
+                        "%s is damaged or unreadable in %" PRIu64
+                        " place%s, and messages or files are missing. "
+                        "%s Importing an intact copy later adds what is missing",
+                        import->archive.path, PLURAL(import->archive.damaged),
+                        import->dry_run ? "The rest would be imported." : "The rest was imported.");
+    if (import->count.chats_other == 0) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "left %" PRIu64
+                    " chat%s unchanged: already imported from an unrelated archive, "
+                    "with other members and no message in common",
+                    PLURAL(import->count.chats_other));
+}
+
 static int import_archive(struct cli *cli, struct import *import)
 {
     const struct import_options *options = cli->options;
@@ -174,12 +192,7 @@ static int import_archive(struct cli *cli, struct import *import)
     import->stage.yield = NULL;
     task_destroy(heartbeat.task);
     if (rv == 0) rv = report_finish(import, options->report);
-    if (rv != 0 || import->count.chats_other == 0) return rv;
-    return cli_fail(EXIT_FAILED,
-                    "left %" PRIu64
-                    " chat%s unchanged: already imported from an unrelated archive, "
-                    "with other members and no message in common",
-                    PLURAL(import->count.chats_other));
+    return rv != 0 ? rv : check_complete(import);
 }
 
 static int run(struct cli *cli)

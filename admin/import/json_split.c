@@ -150,12 +150,12 @@ int json_split_feed(struct json_split *split, struct slice bytes)
 
 int json_split_end(struct json_split *split)
 {
-    if (split->depth > 0) return report(split, split->text_line, "unexpected end of file");
+    if (split->depth > 0) return report(split, split->text_line, JSON_SPLIT_TRUNCATED);
     if (!split->any_object && !split->is_array && slice_is(buf_bytes(&split->text), "null"))
         return 0;
     int rv = junk_end(split);
     bool whole = split->is_array ? split->array_closed : split->begun;
-    return rv != 0 || whole ? rv : report(split, split->newlines + 1, "unexpected end of file");
+    return rv != 0 || whole ? rv : report(split, split->newlines + 1, JSON_SPLIT_TRUNCATED);
 }
 
 void json_split_close(struct json_split *split)

@@ -17,6 +17,8 @@ enum { JSON_SPLIT_MEMORY_MAX = 160 << 20 };
 
 /* What is wrong with an item of an array that is not an object, such as null. */
 #define JSON_SPLIT_ODD_ITEM "an item of the list is not an object"
+/* What is wrong with a file that ends inside an object or an array. */
+#define JSON_SPLIT_TRUNCATED "unexpected end of file"
 
 struct json_split {
     /* Gets an object, which is borrowed, or else NULL and what is wrong. line: where the object or

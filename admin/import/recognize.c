@@ -37,8 +37,10 @@ static bool has_version_line(const struct head *head)
     for (size_t i = 0; i < head->len; i++)
         if (head->bytes[i] > ' ' && head->bytes[i] < 0x7f) text[len++] = head->bytes[i];
     text[len] = '\0';
-    return text[0] == '{' && strstr(text, "\"type\":\"version\"") != NULL &&
-           strstr(text, "\"version\":") != NULL;
+    const char *first = text + (text[0] == '[');
+    return starts_with(first, "{\"version\":1}") ||
+           (first[0] == '{' && strstr(first, "\"type\":\"version\"") != NULL &&
+            strstr(first, "\"version\":") != NULL);
 }
 
 /* What to do with a file that is no export, or NULL if its format is unknown. */

@@ -96,6 +96,8 @@ static int choose_chat(struct imported_chat *chat, bool replaced)
         return 0;
     }
     if (!chat->exists) return refuse(chat, "it has not been imported");
+    if (chat->import->archive.damaged > 0)
+        return refuse(chat, "the archive is damaged, so messages could be lost for good");
     chat->import->replace_key = mem_string(slice_str(chat->key));
     chat->import->replace_id = mem_string(chat->id);
     return check_chat(chat);

@@ -139,10 +139,11 @@ static json_t *print_remarks(struct stage *stage)
 static json_t *print_summary(struct import *import)
 {
     const struct tally *chats = &import->tally[STAGED_CHAT], *files = &import->tally[STAGED_FILE];
-    output_text("imported from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64
+    output_text("%s from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64
                 " file%s, %" PRIu64 " account%s\nalready present: %" PRIu64 " chat%s",
-                import->source->name, PLURAL(chats->imported), PLURAL(import->count.messages),
-                PLURAL(files->imported), PLURAL(import->count.people_new), PLURAL(chats->present));
+                import->dry_run ? "would import" : "imported", import->source->name,
+                PLURAL(chats->imported), PLURAL(import->count.messages), PLURAL(files->imported),
+                PLURAL(import->count.people_new), PLURAL(chats->present));
     if (import->count.chats_extended > 0)
         output_text(" (%" PRIu64 " with additions)", import->count.chats_extended);
     output_text(", %" PRIu64 " account%s\n", PLURAL(import->count.people_known));

@@ -29,7 +29,7 @@ static const char TABLES[] =
     "CREATE TABLE entries(path TEXT PRIMARY KEY, place INT, disk TEXT, size INT, sha BLOB)"
     "    WITHOUT ROWID;"
     /* id: who they are here; known: they had an account before. supplied: their address in the
-     * mapping file. login: the address that this run gives their account. link: the id that is to
+     * --emails file. login: the address that this run gives their account. link: the id that is to
      * be remembered as theirs (accounts.c). */
     "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT, guest INT,"
     "    id TEXT, known INT DEFAULT 0, username TEXT, file INT, line INT, supplied TEXT,"

@@ -53,7 +53,7 @@ const char *stage_text(sqlite3_stmt *statement, int column);
 
 struct staged_person {
     const char *key, *name, *mail;
-    const char *username;  /* Optional; a mapping file may use it instead of the key. */
+    const char *username;  /* Optional; the --emails file may use it instead of the key. */
     bool bot, guest, gone; /* gone: deactivated there. */
 };
 /* Of two with one key the first counts. */

@@ -20,12 +20,17 @@ static int take_value(void *arg, uint64_t line, json_t *object, const char *why)
     stage_place(values->archive->stage, values->path, line);
     if (object != NULL) return values->each(values->arg, object);
     snprintf(text, sizeof(text), "line %" PRIu64 ": %s", line, why);
-    if (values->required && strcmp(why, JSON_SPLIT_ODD_ITEM) != 0)
-        return archive_fail(values->archive, values->path, text);
+    bool damaged = strcmp(why, JSON_SPLIT_ODD_ITEM) != 0;
+    if (values->required && damaged) return archive_fail(values->archive, values->path, text);
     if (!values->report) return 0;
     char detail[sizeof(text) + 100];
     snprintf(detail, sizeof(detail), "%.96s: %s", values->path, text);
-    stage_skip(values->archive->stage, STAGED_OTHER, "records that cannot be parsed", detail);
+    values->archive->damaged += damaged;
+    stage_skip(values->archive->stage, STAGED_OTHER,
+               strcmp(why, JSON_SPLIT_TRUNCATED) == 0
+                   ? "the rest of files that are truncated (an unknown number of records is lost)"
+                   : "records that cannot be parsed",
+               detail);
     return 0;
 }
 
@@ -56,6 +61,7 @@ int values_each(struct archive *archive, const char *path, int (*each)(void *arg
     if (why == NULL) return read_values(&(struct values){archive, path, each, arg, .report = true});
     char detail[256];
     snprintf(detail, sizeof(detail), "%.120s: %s", path, why);
+    archive->damaged++;
     stage_place(archive->stage, path, 0);
     stage_skip(archive->stage, STAGED_OTHER, "JSON files that are damaged or cannot be read",
                detail);

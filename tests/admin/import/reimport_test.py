@@ -65,9 +65,10 @@ class Team:
         return User.named(f"{name}@{self.name}.example")
 
 
-def imported(archive, *options, program="PARLEY"):
+def imported(archive, *options, program="PARLEY", code=0):
     """Read, imported, present and skipped by type. They add up, and the report lists all that is skipped."""
-    result = json.loads(parley("import", archive, "--json", "--report", REPORT, *options, program=program))
+    output = parley("import", archive, "--json", "--report", REPORT, *options, program=program, code=code)
+    result = json.loads(output.splitlines()[0])
     counts = {name: tuple(row.values()) for name, row in result["records"].items()}
     assert all(read == sum(rest) for read, *rest in counts.values()), counts
     listed = [row for row in report() if row["record"]]
@@ -75,15 +76,15 @@ def imported(archive, *options, program="PARLEY"):
     return counts
 
 
-def rehearsed(archive, *options):
+def rehearsed(archive, *options, code=0):
     """The same, after a dry run that must write nothing and have the same result."""
     def state():
         return [helper(*words) for words in (["chat", "list"], ["user", "list"], ["audit", "--action", "import"])]
 
     before = state()
-    expected, rows = imported(archive, "--dry-run", *options, program="RELEASE"), report()
+    expected, rows = imported(archive, "--dry-run", *options, program="RELEASE", code=code), report()
     assert state() == before
-    counts = imported(archive, *options)
+    counts = imported(archive, *options, code=code)
     assert (counts, report()) == (expected, rows), (counts, expected)
     return counts
 
@@ -234,6 +235,7 @@ class Later(unittest.TestCase):
         new = alice.chats()["again"]["c"]
         self.assertEqual((texts(alice, new), alice.ask("hist", c=old)["code"]), (["good"], 404))
         self.assertNotIn("garbled", helper("chat", "tail", old))
+        self.assertIn(old, helper("chat", "list", "replaced"))
         self.assertNotIn(old, json.dumps(alice.ask("chat.find", q="again")))
         self.assertEqual(imported(good, "--replace", old, program="RELEASE")["messages"], (2, 0, 2, 0))
 
@@ -278,7 +280,7 @@ class Archives(unittest.TestCase):
             more.writestr("odd/2017-07-15 (1).json", "[]")
             more.writestr("F2-bad", "its bytes")
         archive.write_bytes(archive.read_bytes().replace(b"its bytes", b"bad bytes"))
-        counts = rehearsed(archive)
+        counts = rehearsed(archive, code=1)
         self.assertEqual((counts["messages"], counts["files"]), ((5, 2, 0, 3), (2, 0, 0, 2)))
         places = [(row["record"], row["file"][4:14], row["line"]) for row in report() if row["file"][:4] == "odd/"]
         self.assertEqual(places, [("other", "2017-07-13", ""), *(("message", "2017-07-14", n) for n in "345"),
@@ -286,6 +288,17 @@ class Archives(unittest.TestCase):
                                   ("file", "2017-07-14", "6"), ("file", "2017-07-14", "6")])
         self.assertIn("'=1+1;'@a\\u001b[2J", [row["detail"] for row in report()])
         self.assertIn("overwrite the archive", helper("import", archive, "--report", archive, code=2))
+
+    def test_a_truncated_file_fails_the_import_but_an_odd_record_does_not(self):
+        team = Team("short")
+        day = [team.said("alice", 1, "read"), team.said("alice", 2, "lost"), None, {"text": "no time"}]
+        archive = team.archive(json.dumps(day).encode()[:150])
+        self.assertIn("would import from Slack: 1 chat, 1 message", helper("import", archive, "--dry-run", code=1))
+        self.assertRegex(helper("import", archive, code=1), "(?s)1 message.*truncated.*The rest was imported")
+        self.assertIn("the archive is damaged", helper("import", archive, "--replace", "short", code=1))
+        with zipfile.ZipFile(team.archive(day), "a") as more:
+            more.writestr("canvases.json", "[{")
+        self.assertEqual(imported(archive, program="RELEASE")["messages"], (3, 1, 1, 1))
 
     def test_ctrl_c_says_how_to_resume(self):
         os.mkfifo(WORK / "stuck")  # The import waits for a reader of its report.
@@ -325,7 +338,7 @@ class Archives(unittest.TestCase):
         # Another server's channel of the same name is not merged into this one.
         for other in server("bob"), server("alice", "bob", at=THEN + 1):
             self.assertIn("already exist", helper("import", zipped("other", {"dump": other}), code=1))
-        helper("import", zipped("later", {"dump": server("alice", "bob")}))
+        helper("import", zipped("later", {"dump": b"[" + server("alice", "bob").replace(b"\n", b",") + b"]"}))
         for files, why in [({"a/import.jsonl": server("a"), "b/import.jsonl": server("b")}, "several exports"),
                            ({"export.zip": b"\x1f\x8b"}, "gzip"), ({"export": b"PK\3\4"}, "zip file inside")]:
             self.assertIn(why, helper("import", zipped("unsupported.zip", files), code=1))

@@ -1,4 +1,4 @@
-"""`parley import`: what it understands of Slack's and Mattermost's records, and of mapping files."""
+"""`parley import`: what it understands of Slack's and Mattermost's records, and of --emails files."""
 import json
 import time
 import unittest
@@ -17,9 +17,9 @@ def said(user, second, text, **more):
     return {"type": "message", "user": user, "ts": f"{THEN + second}.000100", "text": text, **more}
 
 
-def imported(archive, *options):
+def imported(archive, *options, code=0):
     """The examples of each remark, by its reason."""
-    result = json.loads(parley("import", archive, "--json", *options))
+    result = json.loads(parley("import", archive, "--json", *options, code=code).splitlines()[0])
     return {remark["what"]: remark["first"] for remark in result["remarks"]}
 
 
@@ -74,7 +74,7 @@ def slack_archive():
 class Slack(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.remarks = imported(slack_archive())
+        cls.remarks = imported(slack_archive(), code=1)
         cls.ann, cls.ben = User.named("ann@slack.example"), User.named("Uben")
         cls.chats = {title: entry["c"] for title, entry in cls.ben.chats().items()}
         cls.main = cls.chats["main"]
@@ -153,7 +153,7 @@ class Mattermost(unittest.TestCase):
             "<<<<<<< not JSON",
             in_channel(5, "joined", type="system_join_channel", replies=[written(6, "hello")]),
             line("bookmark")]))
-        remarks = imported(WORK / "odd.jsonl")
+        remarks = imported(WORK / "odd.jsonl", code=1)
         hal = User.named("hal@mm.example")
         chat = hal.chats()["Hooks"]["c"]
         hook, edited, joined = hal.events(chat, fold=True)
@@ -185,6 +185,7 @@ class MappingFile(unittest.TestCase):
             'um1,m0@map.example,Member,1,0,0,Um0,"Doe, ""M""; Jr."\r\n'
             "nobody,x@map.example,Member,1,0,0,Ux,Um2\r\n").encode())
         self.assertEqual(named(remarks, "match no user"), "Ux x@map.example")
+        self.assertEqual(named(remarks, "addresses from"), "Um0 (m0@map.example)")
         self.run_with(archive, "Members\r\n\r\nm1@map.example\tUM1\r\n".encode("utf-16"))
         self.run_with(archive, 'sep=;\nK\u00fcrzel;E-Mail\n"um2"; m2@map.example ;\n'.encode("cp1252"))
         later = zipped("shown.zip", {"users.json": [member("Um3", "m3@map.example")],
