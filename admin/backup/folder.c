@@ -84,13 +84,42 @@ static int key_read(const char *path, struct sealed_key *out)
     if (sealed_key_make(secret_trim(secret), &older) == 0) {
         if (sealed_key_make(secret_clean(bytes, secret.len), out) != 0) *out = older;
         memcpy(out->older, older.bytes, sizeof(out->older));
-        out->has_older = true;
+        out->has_older = memcmp(out->older, out->bytes, sizeof(out->older)) != 0;
         return 0;
     }
     return cli_fail(
         EXIT_USAGE,
         "%s: the key must be at least %d bytes long; generate one with `openssl rand -hex 32`",
         path, SEALED_KEY_BYTES);
+}
+
+/* Version 0.2 made a byte order mark part of the key. A folder that it began keeps that key, so
+ * that 0.2 can still restore from it after a rollback. */
+static void key_choose(struct backup_folder *folder)
+{
+    struct sealed_key older = {.given = true};
+    struct backup first;
+    uint64_t *numbers;
+    unsigned count;
+    if (!folder->key.has_older || backup_lists(folder->env, folder->path, &numbers, &count) != 0)
+        return;
+    memcpy(older.bytes, folder->key.older, sizeof(older.bytes));
+    if (count > 0 && backup_load(folder->env, folder->path, &older, numbers[0], &first) == 0) {
+        memcpy(folder->key.older, folder->key.bytes, sizeof(older.bytes));
+        memcpy(folder->key.bytes, older.bytes, sizeof(older.bytes));
+        backup_free(&first);
+    }
+    free(numbers);
+}
+
+static int local_find(const struct folder_options *options, const char *name,
+                      struct backup_folder *out)
+{
+    /* Who forgets the scheme would get a folder here, and believe that it is in the bucket. */
+    if (strstr(name, ":/") != NULL || (options->s3_endpoint[0] != '\0' && !options->has_second))
+        return cli_fail(EXIT_USAGE, "%.200s: to use a bucket, write the folder as s3://BUCKET/NAME",
+                        name);
+    return cli_absolute(name, out->path);
 }
 
 static int remote_find(const struct folder_options *options, struct cli_link *link,
@@ -114,13 +143,11 @@ int folder_find(const struct folder_options *options, struct cli_link *link, con
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the folder name is empty");
     int rv = options->key[0] == '\0' ? 0 : key_read(options->key, &out->key);
     if (rv != 0) return rv;
-    if (strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0)
-        return remote_find(options, link, name, out);
-    /* Who forgets the scheme would get a folder here, and believe that it is in the bucket. */
-    if (strstr(name, ":/") != NULL || (options->s3_endpoint[0] != '\0' && !options->has_second))
-        return cli_fail(EXIT_USAGE, "%.200s: to use a bucket, write the folder as s3://BUCKET/NAME",
-                        name);
-    return cli_absolute(name, out->path);
+    rv = strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0
+             ? remote_find(options, link, name, out)
+             : local_find(options, name, out);
+    if (rv == 0) key_choose(out);
+    return rv;
 }
 
 void folder_close(struct backup_folder *folder)
