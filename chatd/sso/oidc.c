@@ -156,6 +156,7 @@ static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
     if (request.url[0] == '\0') return OIDC_IN;
     enum oidc_end end = talk_ask_claims(talk, &request, &claims);
     if (end != OIDC_IN) {
+        person->incomplete = true;
         /* A user can provoke a refusal by editing the authorization request, but not an outage. */
         person->keep_role = end == OIDC_AWAY && !person->has_groups;
         person->guest |= talk->settings->guests != NULL && !person->has_groups;

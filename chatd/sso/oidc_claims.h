@@ -41,7 +41,8 @@ struct oidc_person {
     bool admin;                          /* In the group of administrators. */
     bool guest;                          /* In the group of guests. */
     bool has_groups;                     /* The provider sent a groups or roles claim. */
-    bool keep_role; /* It was too slow or down to send them, so an existing role stays. */
+    bool keep_role;  /* It was too slow or down to send them, so an existing role stays. */
+    bool incomplete; /* The userinfo request failed, so claims may be missing. */
     char name[ACCOUNT_NAME_BYTES_MAX + 1]; /* For people. */
     char login[LOGIN_BYTES_MAX + 1];       /* Mail address, or what they log in with there. */
     bool mail_theirs;                      /* The provider knows that the address is. */

@@ -117,24 +117,54 @@ static int route_oidc_login(struct rpc *rpc)
 
 /* ---- GET /v1/oidc/back ---- */
 
+/* If there is a group of guests, incomplete claims never promote an existing user, because the
+ * missing ones may include that group. */
+static void put_role(struct db_txn *txn, const struct oidc_call *call, bool created)
+{
+    const struct oidc_person *person = &call->person;
+    struct slice none = slice_str("");
+    bool guest = person->guest, admin = person->admin && !guest;
+    bool may_promote = created || !person->incomplete || call->settings->guests == NULL;
+    if (person->keep_role && !created) return;
+    if ((call->settings->admins != NULL || guest) && (may_promote || !admin))
+        db_set_or_drop(txn, slice_str(USER_RANK), admin ? slice_str(RANK_ADMIN) : none);
+    if ((call->settings->guests != NULL || admin) && (may_promote || guest))
+        db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(txn->task, call->now_ms) : none);
+}
+
+/* An account that was created while userinfo was down has the subject as its login and its name.
+ * This replaces them once the provider sends the real ones. */
+static int put_late_names(struct db_txn *txn, const struct account *account, const char *subject)
+{
+    struct item_view login, name;
+    if (slice_is(account->login, subject)) return 0;
+    int err = db_get(txn->task, txn->txn.stream, account->login_stream, &login);
+    if (err != 0 || !slice_is(login.value, subject)) return err;
+    err = db_get(txn->task, txn->txn.stream, slice_str(USER_NAME), &name);
+    if (err != 0) return err;
+    db_if_present(txn, account->login_stream); /* The user may be unlinking it. */
+    db_set(txn, account->login_stream, account->login);
+    if (!slice_is(name.value, subject)) return 0;
+    db_set(txn, slice_str(USER_NAME), account->name);
+    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    return 0;
+}
+
 /* Each login also stores what the provider says: whether the user is an administrator or a guest,
  * and that an email address is theirs. ERR_NOT_FOUND: there is no account, or it is deactivated. */
-static int log_in(struct oidc_call *call, struct slice user, bool created)
+static int log_in(struct oidc_call *call, const struct account *account, bool created)
 {
     struct task *task = call->rpc->task;
     const struct oidc_person *person = &call->person;
-    struct db_txn *txn = account_txn(task, user);
+    struct db_txn *txn = account_txn(task, account->user);
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     struct slice email, none = slice_str("");
-    bool guest = person->guest, admin = person->admin && !guest;
-    bool set_role = created || !person->keep_role;
-    if (set_role && (call->settings->admins != NULL || guest))
-        db_set_or_drop(txn, slice_str(USER_RANK), admin ? slice_str(RANK_ADMIN) : none);
-    if (set_role && (call->settings->guests != NULL || admin))
-        db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(task, call->now_ms) : none);
+    int err = created ? 0 : put_late_names(txn, account, person->subject);
+    if (err != 0) return err;
+    put_role(txn, call, created);
     if (person->mail_theirs && login_resolve(task, slice_str(person->login), name, &email) == 0)
         db_put(txn, login_confirm(email, none, confirm));
-    if (person->mail_theirs || !person->keep_role) /* An outage does not remove the address. */
+    if (person->mail_theirs || !person->incomplete) /* An outage does not remove the address. */
         db_set_or_drop(txn, slice_str(LOGIN_EMAIL),
                        person->mail_theirs ? slice_str(person->login) : none);
     return browser_log_in(call->rpc, txn,
@@ -166,10 +196,10 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
     bool claimed;
     int err = find_or_claim(task, account, &claimed);
     if (err != 0) return err;
-    err = claimed ? ERR_NOT_FOUND : log_in(call, account->user, false);
+    err = claimed ? ERR_NOT_FOUND : log_in(call, account, false);
     if (err == ERR_NOT_FOUND) {
         err = account_create(task, account); /* Another tab may have been faster. */
-        if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account->user, true);
+        if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account, true);
     }
     if (err != 0) return err;
     if (call->person.session_told)

@@ -299,8 +299,8 @@ test('who signs out at the provider is signed out here, at once, and there alone
 });
 
 /* Log in at front-end 1 as a browser would, without the cost of one. edit may change each URL.
- * Returns the outcome and the user's role. */
-async function logInByHttp(name, edit = (url) => url) {
+ * Returns a function that calls an operation as that user, or the code of the failure. */
+async function sessionByHttp(name, edit = (url) => url) {
     const cookies = new Map();
     const request = async (url, options) => {
         const cookie = [...cookies].map((pair) => pair.join('=')).join('; ');
@@ -317,8 +317,15 @@ async function logInByHttp(name, edit = (url) => url) {
         const response = await request(url, form ? { method: 'POST', body: `login=${name}` } : {});
         url = new URL(edit(response.headers.get('location')), url);
     }
-    const me = await request(new URL('/v1/me.get', url), { method: 'POST', body: '{}' });
-    return me.ok ? ((await me.json()).rank ?? 'member') : url.hash;
+    if (url.hash !== '#signin=in') return url.hash;
+    return async (op) =>
+        (await request(new URL(`/v1/${op}`, url), { method: 'POST', body: '{}' })).json();
+}
+
+/* The same, but it returns the user's role instead of the function. */
+async function logInByHttp(name, edit) {
+    const call = await sessionByHttp(name, edit);
+    return typeof call === 'string' ? call : ((await call('me.get')).rank ?? 'member');
 }
 
 const frontLog = () => readFile(path.join(pages.cluster.dir, 'chatd-1.log'), 'utf8');
@@ -343,6 +350,29 @@ test('while userinfo is down, users log in with the roles that they had', async 
     assert.match(await frontLog(), /despite a problem.*status 503/);
     provider.userinfoStatus = 401; // A user could provoke this, so it must not preserve a role.
     assert.equal(await logInByHttp('boss'), 'guest');
+});
+
+test('a user who first logged in while userinfo was down gets their name later', async () => {
+    const call = await sessionByHttp('newcomer');
+    assert.equal((await call('me.get')).name, 'Newcomer at work');
+    assert.match(await pages.cluster.parley('user', 'list', 'Newcomer'), /Newcomer at work/);
+});
+
+test('without userinfo, the roles in an ID token can only demote a user', async (t) => {
+    const usual = provider.claimsOf.bind(provider);
+    t.mock.method(provider, 'claimsOf', (id) => ({
+        ...usual(id),
+        roles: ['staff'],
+        groups: [id === 'boss' ? 'admins' : 'guests'],
+    }));
+    assert.equal(await logInByHttp('gus'), 'guest');
+    assert.equal(await logInByHttp('boss'), 'admin');
+    t.after(() => (provider.userinfoStatus = 200));
+    provider.userinfoStatus = 503;
+    const call = await sessionByHttp('gus');
+    assert.equal((await call('me.get')).rank, 'guest');
+    assert.equal((await call('push.get')).to, 'gus@example.org', 'the address stays too');
+    assert.equal(await logInByHttp('boss'), 'member');
 });
 
 test('a guest cannot become a member by removing the groups scope', async (t) => {

@@ -88,7 +88,7 @@ export class IdentityProvider {
             cookies: { keys: ['signs cookies'] },
             scopes: groupsScope ? ['openid', 'email', 'profile', 'groups'] : ['openid'],
             claims: {
-                openid: ['sub'],
+                openid: ['sub', 'roles'], // Only these are in the ID token.
                 email: ['email', 'email_verified'],
                 ...(groupsScope
                     ? { profile: ['name'], groups: ['groups'] }
