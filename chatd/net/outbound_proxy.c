@@ -38,7 +38,9 @@ int outbound_proxy_set_url(struct outbound_proxy *proxy, const char *url)
     struct buf text = {0};
     CURLU *parts = curl_url();
     CHECK(parts != NULL);
-    bool valid = curl_url_set(parts, CURLUPART_URL, url, CURLU_GUESS_SCHEME) == CURLUE_OK &&
+    /* After a ? or # in a password, the user's name would pass for the host. */
+    bool valid = strpbrk(url, "?#") == NULL &&
+                 curl_url_set(parts, CURLUPART_URL, url, CURLU_GUESS_SCHEME) == CURLUE_OK &&
                  put_part(parts, CURLUPART_SCHEME, &text) && put_part(parts, CURLUPART_PATH, &text);
     bool tls = slice_is(buf_bytes(&text), "https/");
     valid = valid && (tls || slice_is(buf_bytes(&text), "http/"));

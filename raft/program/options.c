@@ -56,12 +56,29 @@ static bool takes(const struct option *option, const char *ending)
     return len > end && strcmp(option->value + len - end, ending) == 0;
 }
 
+enum { SHOWN_BYTES = 81 };
+
+/* The start of a value, for a message that may be logged. The password of a URL is left out. */
+static const char *shown(const struct option *option, const char *value, char out[SHOWN_BYTES])
+{
+    const char *scheme_end = strstr(value, "://"), *at = strrchr(value, '@');
+    const char *colon = strchr(scheme_end != NULL ? scheme_end + 1 : value, ':');
+    bool is_url = scheme_end != NULL || strcmp(option->value, "URL") == 0;
+    if (is_url && colon != NULL && at != NULL && colon < at)
+        snprintf(out, SHOWN_BYTES, "%.*s:***%s", (int)(colon - value), value, at);
+    else
+        snprintf(out, SHOWN_BYTES, "%s", value);
+    return out;
+}
+
 static int file_set(const struct reading *reading, const struct option *option, const char *value,
                     char fault[SETTINGS_FAULT_BYTES])
 {
     const char *why = NULL;
+    char text[SHOWN_BYTES];
     if (option->set(reading->config, value, &why) == 0) return 0;
-    snprintf(fault, SETTINGS_FAULT_BYTES, "%s = %.80s: %s", option->name, value, why);
+    snprintf(fault, SETTINGS_FAULT_BYTES, "%s = %s: %s", option->name, shown(option, value, text),
+             why);
     return -1;
 }
 
@@ -161,8 +178,9 @@ int options_flags(int argc, char **argv, const struct option options[], size_t c
         }
         if (option->value != NULL && value == NULL) value = argv[++i];
         if (option->set(config, value, &allowed) == 0) continue;
-        snprintf(why, OPTIONS_WHY_BYTES, "--%s %.80s: %s", option->name, value ? value : "",
-                 allowed);
+        char text[SHOWN_BYTES];
+        snprintf(why, OPTIONS_WHY_BYTES, "--%s %s: %s", option->name,
+                 value ? shown(option, value, text) : "", allowed);
         return -1;
     }
     return 0;

@@ -255,3 +255,20 @@ Test(front_config, an_error_tells_a_missing_secret_file_from_a_wrong_value)
     cr_expect_neq(read_more(line), 0);
     cr_expect_not_null(strstr(why, "contains USER:PASSWORD"), "%s", why);
 }
+
+/* The message goes to the log when a reload fails. */
+Test(front_config, a_refused_url_is_shown_without_its_password)
+{
+    static const char *const LINES[] = {
+        "outbound-proxy = socks5://bob:hunter2@host.example\n",
+        "outbound-proxy = bob:a@b/hunter2@host.example\n",
+        "outbound-proxy = http://bob:123#hunter2@host.example\n", /* Not port 123 of "bob". */
+        "mail = smtps://bob:hunter2@host.example\n"};
+    char *argv[] = {"chatd", "--outbound-proxy=ftp://bob:hunter2@host.example"};
+    cr_assert_neq(front_config_read(2, argv, &config, why), 0);
+    cr_expect_not_null(strstr(why, "ftp://bob:***@host.example: "), "%s", why);
+    for (size_t i = 0; i < ARRAY_COUNT(LINES); i++) {
+        cr_expect_neq(read_more(LINES[i]), 0, "%s", LINES[i]);
+        cr_expect_not_null(strstr(why, "bob:***@host.example: "), "%s", why);
+    }
+}
