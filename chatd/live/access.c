@@ -8,6 +8,7 @@
 #include "chatd/worker.h"
 
 enum { DAY_MS = 24 * 3600 * 1000 }; /* The list says when a device was here last, to a day. */
+enum { CONFLICTS_MAX = 16 };        /* After that, the next new device prunes the list. */
 
 static const char WHY_CHANGED[] = "access rights have changed: reconnect";
 
@@ -79,12 +80,26 @@ void access_end(struct admission *admission)
 
 static void crowd_read(struct admission *admission, uint64_t version);
 
+/* Each drop is conditional on its row's version. A device becomes the newest when it disconnects,
+ * so evictions from different reads would otherwise pick different rows, and add up. */
+static unsigned evict(struct slice rows, unsigned more, struct txn_set drops[ACCESS_FORGET_MAX],
+                      struct txn_check checks[ACCESS_FORGET_MAX])
+{
+    unsigned count = access_forget(rows, USER_DEVICE, more, ACCESS_DEVICES_MAX, drops);
+    for (unsigned i = 0; i < count; i++)
+        checks[i] = (struct txn_check){.kind = TXN_IF_VERSION,
+                                       .key = drops[i].key,
+                                       .number = find_item(rows, drops[i].key).version};
+    return count;
+}
+
 static void crowd_pruned(struct client_txn *txn, int err, const struct outcome *outcome,
                          uint32_t after_ms)
 {
     struct admission *admission = CONTAINER_OF(txn, struct admission, txn);
     (void)after_ms;
-    if (err == 0 && outcome->status == 0)
+    bool conflict = err == 0 && outcome->status == ERR_REJECTED;
+    if (conflict ? ++admission->conflicts < CONFLICTS_MAX : err == 0 && outcome->status == 0)
         crowd_read(admission, admission->access.written);
     else
         admission->entered(admission);
@@ -94,10 +109,13 @@ static void crowd_known(struct client_query *query, int err)
 {
     struct admission *admission = CONTAINER_OF(query, struct admission, query);
     struct txn_set sets[ACCESS_FORGET_MAX];
-    struct slice rows = buf_bytes(&query->query.rows);
-    unsigned count = err == 0 ? access_forget(rows, USER_DEVICE, 0, ACCESS_DEVICES_MAX, sets) : 0;
-    const struct txn txn = {
-        .stream = admission_stream(admission), .sets = sets, .sets_count = count};
+    struct txn_check checks[ACCESS_FORGET_MAX];
+    unsigned count = err == 0 ? evict(buf_bytes(&query->query.rows), 0, sets, checks) : 0;
+    const struct txn txn = {.stream = admission_stream(admission),
+                            .checks = checks,
+                            .checks_count = count,
+                            .sets = sets,
+                            .sets_count = count};
     admission->txn =
         (struct client_txn){.txn = &txn, .deadline_ms = ACCESS_MS, .done = crowd_pruned};
     if (count > 0) client_txn(admission->worker->client, &admission->txn);
@@ -174,12 +192,17 @@ static void write_done(struct client_txn *txn, int err, const struct outcome *ou
 {
     struct admission *admission = CONTAINER_OF(txn, struct admission, txn);
     (void)after_ms;
+    if (err == 0 && outcome->status == ERR_REJECTED && admission->evicted > 0) {
+        admission->conflicts++; /* Write the device without evicting, and prune afterwards. */
+        access_enter(admission);
+        return;
+    }
     admission->access.written = err == 0 && outcome->status == 0 ? outcome->version : 0;
     if (!admission->today) /* Else only its token is new. */
         directory_update(admission->worker->client, admission_stream(admission), named, NULL);
     uint64_t written = admission->access.written;
     bool raced = written != admission->access.version + 1;
-    if (admission->added && written != 0 && (raced || admission->crowded))
+    if (admission->added && written != 0 && (raced || admission->evicted == ACCESS_FORGET_MAX))
         crowd_read(admission, written);
     else
         admission->entered(admission);
@@ -188,6 +211,7 @@ static void write_done(struct client_txn *txn, int err, const struct outcome *ou
 void access_enter(struct admission *admission)
 {
     struct txn_set sets[3 + ACCESS_FORGET_MAX];
+    struct txn_check checks[2 + ACCESS_FORGET_MAX];
     char key[ACCESS_KEY_BYTES], dropped[ACCESS_KEY_BYTES], browser[ACCESS_KEY_BYTES];
     struct slice device = admission_device(admission),
                  token = slice_str(admission->access.credential.mark);
@@ -197,28 +221,27 @@ void access_enter(struct admission *admission)
         admission->entered(admission);
         return;
     }
-    unsigned count = 1;
-    sets[0] = (struct txn_set){.key = KEY_IN(key, USER_DEVICE, device),
-                               .value = access_device(&admission->access, now_ms, &value)};
     admission->added = admission->access.written == 0;
-    if (admission->added) {
-        count +=
-            access_forget(admission_rows(admission), USER_DEVICE, 1, ACCESS_DEVICES_MAX, sets + 1);
-        admission->crowded = count > ACCESS_FORGET_MAX;
-        sets[count++] = (struct txn_set){.key = slice_str(USER_DEVICES)};
-    }
-    struct txn_check checks[2] = {
-        {.kind = TXN_IF_ABSENT, .key = KEY_IN(dropped, USER_REVOKED_DEVICE, device)},
-        {.kind = TXN_IF_PRESENT, .key = KEY_IN(browser, USER_BROWSER, token)},
-    };
-    if (access_by_browser(&admission->access))
-        sets[count++] = (struct txn_set){.key = checks[1].key,
-                                         .value = browser_value(admission, now_ms, &browser_row)};
+    admission->evicted = admission->added && admission->conflicts == 0
+                             ? evict(admission_rows(admission), 1, sets, checks)
+                             : 0;
     struct txn txn = {.stream = admission_stream(admission),
                       .checks = checks,
-                      .checks_count = 1 + access_by_browser(&admission->access),
+                      .checks_count = admission->evicted,
                       .sets = sets,
-                      .sets_count = count};
+                      .sets_count = admission->evicted};
+    checks[txn.checks_count++] = (struct txn_check){
+        .kind = TXN_IF_ABSENT, .key = KEY_IN(dropped, USER_REVOKED_DEVICE, device)};
+    sets[txn.sets_count++] =
+        (struct txn_set){.key = KEY_IN(key, USER_DEVICE, device),
+                         .value = access_device(&admission->access, now_ms, &value)};
+    if (admission->added) sets[txn.sets_count++] = (struct txn_set){.key = slice_str(USER_DEVICES)};
+    if (access_by_browser(&admission->access)) {
+        struct slice name = KEY_IN(browser, USER_BROWSER, token);
+        checks[txn.checks_count++] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = name};
+        sets[txn.sets_count++] =
+            (struct txn_set){.key = name, .value = browser_value(admission, now_ms, &browser_row)};
+    }
     admission->txn = (struct client_txn){.txn = &txn, .deadline_ms = ACCESS_MS, .done = write_done};
     client_txn(admission->worker->client, &admission->txn);
     buf_free(&value);

@@ -49,9 +49,10 @@ struct admission {
     struct client_txn txn;
     char stream[USER_STREAM_BYTES];
     uint8_t stream_len;
-    bool today;   /* The device was here less than a day ago. */
-    bool added;   /* The device is new in the list. */
-    bool crowded; /* The list may be too long even after this device's own pruning. */
+    bool today;         /* The device was here less than a day ago. */
+    bool added;         /* The device is new in the list. */
+    unsigned evicted;   /* Other devices that the write of this one drops. */
+    unsigned conflicts; /* Evictions that failed because one of their rows had changed. */
 };
 
 /* Whether the user signed in here, with a cookie or as a bot, rather than by a JWT. */

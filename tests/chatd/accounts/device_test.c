@@ -3,8 +3,10 @@
  *
  * Method: one node, two front-ends; what people say and hear is text, as on the wire. */
 #include <criterion/criterion.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/socket.h>
 
 #include "chatd/live/access.h"
 #include "tests/chatd/lib/people.h"
@@ -188,6 +190,34 @@ Test(device, the_list_keeps_the_latest_fifty)
     cr_expect_str_eq(json_string_value(first), "phone", "in byte order, and there");
     json_decref(tree);
     free(token);
+    ws_close(&phone.ws);
+}
+
+/* Method: the node is paused, so that the new device reads the list before the oldest device's
+ * departure is committed, and writes after it. */
+Test(device, an_eviction_from_a_stale_list_spares_a_device_that_was_just_used)
+{
+    struct talker desk, phone = {.user = "alice"};
+    char name[16], list[1024], *token = cluster_token(&cluster, "alice");
+    restart_front(&cluster, 1, "--workers 1"); /* One worker keeps the requests in order. */
+    cr_assert_eq(come(&desk, token, "desk", 1), 0);
+    for (int i = 1; i < ACCESS_DEVICES_MAX; i++) {
+        snprintf(name, sizeof(name), "tab%02d", i);
+        cr_assert_eq(come_and_go(token, name, 1), 0);
+    }
+    ws_open(&phone.ws, cluster_front(&cluster, 1));
+    kill(cluster_pid(&cluster, "logd", 1), SIGSTOP);
+    shutdown(desk.ws.fd, SHUT_WR);
+    cr_expect(ws_ended(&desk.ws));
+    say(&phone,
+        "{\"i\":1,\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"phone\",\"ua\":\"test/1\"}}",
+        token);
+    kill(cluster_pid(&cluster, "logd", 1), SIGCONT);
+    expect_ok(&phone, 1);
+    devices(&phone, list);
+    cr_expect_not_null(strstr(list, "desk phone tab02 "), "%s", list);
+    free(token);
+    ws_close(&desk.ws);
     ws_close(&phone.ws);
 }
 
