@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/passkey.h"
+#include "chatd/proto/base64.h"
 #include "tests/chatd/lib/authenticator.h"
 #include "tests/chatd/lib/browser.h"
 
@@ -240,6 +241,40 @@ Test(passkey_page, one_of_a_name_below_its_host_cannot_use_it)
     }
     authenticator_close(&phone);
     buf_free(&memory);
+}
+
+/* Method: the rows are those that 0.2 stored, with libfido2, for an ES256 and an RS256 key. It
+ * accepted no other algorithm. */
+Test(passkey_row, those_that_version_0_2_stored_still_verify_signatures)
+{
+    static const char CLIENT[] = "eyJvcmlnaW4iOiJodHRwOi8vMTI3LjAuMC4xOjIyMDExIn0";
+    static const char DATA[] = "EsoXtJryKJQ28wPgFmAwoh5SXSZuIJJnQzgBqP1AcaAFAAAAAA";
+    static const struct {
+        const char *row, *signature;
+    } KEYS[] = {
+        {"lKTptaIBAACUpOm1ogEAAPn___8JMTI3LjAuMC4xQI646m0r4vWK6ytid2Zs32hD9kbsKsBt3VlZc39Enq05k0"
+         "ryKxLB7F1fLOT1SC5Qs44hoCKc94n4C8zAQWTOADoDWlhNAmVzAA",
+         "MEUCIQDvvSP5auLD1X8IOkcLGzxYZNHomfx3o8Gb1JQ9g63UIAIgJveJb6JmFvqPDHURdVc6NMlIZUZyBtLnBz"
+         "Va09dAin8"},
+        {"tKTptaIBAAC0pOm1ogEAAP_-__8JMTI3LjAuMC4xgwKlnQEy0KZ9JT5JUZuUK2PdIRhx4OEVs08o1dx6BBhEVw"
+         "IHMYfpc20e_LvfdUwV5c9lsH-IEMS1m5agnhjZ17rqRKQKvjXDmZ4SPsNp2ugwMcrCVsueCxZwSoawfIGBPDai"
+         "TGbbf6yFM8PpMDKTbRgt8o5Ge5UbbSN2wAqYaPsIUzQRQxcJg7T20jzkjnL0T3ex5mUxST0O710EeMPZRVXgzX"
+         "Y0ZHqRDI7seIFLlZ-bCDjsrGLJp02vb7lXqZlSzpEtubq-ArVw97e3LdToXYKXF7RncPNuXhd6DwMY_byFs0V_"
+         "TKT_Kmq58nTl-Df3zgKNKxX-IhSjKMIhuZhPuzjZAQABA2NuTQJycwA",
+         "fSLYLvEOeej5XzTKGp3ThC55L-rrWyN5Yu3eSEj3HEMlSjJIuNdQWqZl2JGF8m_MxZKTbaHIaKDXPmabDy1PXL"
+         "JAVceR54YZwvh6FbvBkcKCjp7cu-yXN19Z9psjSr9yFA7MWjlTad3KjQi8RML36mhkTxgxRiMNmH-Cs2DLGj5R"
+         "y9Zj2aJ55V4bbzDQzeYg2BTyLT0UzOy0MGmym5mEWzkFW7zS0mNHE2s1hPIz9gm1GS6MBo5kPqJmSP35JI6LaT"
+         "TcyBBX7Sbcau2QC88awEzlsCSo2H7Ro6rflMtfWlQeUPLAGaa0lNdE1HTvfUMvrztD-QPcBAuaEgyYC6DTiQ"}};
+    for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++) {
+        struct passkey passkey;
+        struct buf row = {0};
+        cr_assert(base64_decode(BASE64_URL, slice_str(KEYS[i].row), &row));
+        cr_assert_eq(passkey_decode(buf_bytes(&row), &passkey), 0);
+        cr_expect(passkey_signed(&passkey, slice_str(CLIENT), slice_str(DATA),
+                                 slice_str(KEYS[i].signature)),
+                  "key %zu", i);
+        buf_free(&row);
+    }
 }
 
 /* There is one. */
