@@ -12,6 +12,7 @@
 
 enum {
     TIMEOUT_MS = 8000, /* A reverse proxy may first wait for a front-end that is down. */
+    CONNECT_MS = 5000, /* With its own limit, libcurl reports that it was TLS that timed out. */
     BODY_BYTES_MAX = 64 * 1024,
 };
 _Static_assert(PROBE_ERROR_BYTES >= CURL_ERROR_SIZE, "libcurl writes its errors there");
@@ -35,6 +36,7 @@ static CURL *open_curl(struct task *task, struct probe *probe)
         outbound_proxy_use(probe->proxy, curl);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)TIMEOUT_MS);
+    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
     return curl;
 }
 

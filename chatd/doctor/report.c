@@ -17,6 +17,10 @@ static const struct problem NETWORK[] = {
      "If the server is on a private network or does not use HTTPS, add its network to "
      "allow-network.",
      .match = "not on the public internet"},
+    {"dns", "The host name does not resolve on this machine, so the proxy was not tried.",
+     "Check the host name in {setting}. If only the proxy can resolve public names, set "
+     "outbound-proxy-dns = proxy.",
+     .match = "cannot resolve the server's name"},
     {"outbound-proxy", "The outbound proxy is unreachable, or it refused the connection.",
      "Check outbound-proxy and outbound-proxy-login. Allow this server on the proxy, or add it to "
      "no-proxy.",
@@ -38,6 +42,10 @@ static const struct problem NETWORK[] = {
     {"not-tls", "The port does not use TLS.",
      "Use the server's TLS port in {setting}, or the scheme that this port expects.",
      .match = "wrong version number|packet length too long"},
+    {"not-tls", "The port accepts connections, but does not answer a TLS handshake.",
+     "Use the server's TLS port in {setting}, or the scheme that this port expects. If the port is "
+     "right, check that the server has loaded its certificate.",
+     .match = "SSL connection timeout"},
     {"timeout", "The server did not respond in time.",
      "Check the host and port in {setting}, and that no firewall drops connections from this "
      "machine.",

@@ -185,6 +185,7 @@ const MISTAKES = {
         ['a wrong clock', 'failed clock', 'NTP', apns(403, 'ExpiredProviderToken')],
         ["another team's app", 'failed topic', 'apns-topic', apns(400, 'TopicDisallowed')],
         ['a private address', 'failed egress', 'allow-network', () => ({ 'allow-network': null })],
+        ['a name that only the proxy could resolve', 'failed dns', 'outbound-proxy-dns', () => ({ apns: `https://${UNRESOLVABLE}`, 'outbound-proxy': `http://127.0.0.1:${s.closed}` })],
         ['a dead outbound proxy', 'failed outbound-proxy', 'no-proxy', () => ({ 'outbound-proxy': `http://127.0.0.1:${s.closed}` })],
     ],
     fcm: [
@@ -201,6 +202,7 @@ const MISTAKES = {
         ['a firewall that drops UDP', 'failed timeout', 'firewall', silentUdp],
         ['a web server', 'failed connection', 'not STUN', async () => turn(`turn:${await answering(200)}?transport=tcp`)],
         ['a certificate for another name', 'failed certificate-name', 'in turn', () => turn(s.turn[2].replace('127.0.0.1', 'localhost'))],
+        ['turns: for a port without TLS', 'failed not-tls', 'TLS port in turn', async () => turn(`turns:${await silent()}`)],
         ['a mistyped host', 'failed dns', 'in turn', () => turn(`turn:${UNRESOLVABLE}`)],
         ['an open relay', 'warning open-relay', 'no-auth', () => relay(s.port + 1000, '--no-auth', '--relay-ip', '127.0.0.1')],
         ['NAT without external-ip', 'warning private-address', '127.0.0.2', () => relay(s.port + 1004, '--use-auth-secret', '--relay-ip', '127.0.0.2')],
