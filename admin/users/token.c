@@ -2,7 +2,11 @@
 #include <stdlib.h>
 
 #include "admin/cli/cli.h"
+#include "chatd/accounts/login.h"
 #include "chatd/client/auth.h"
+#include "log/base/bytes.h"
+
+enum { LOOKUP_MS = 1000 };
 
 struct token_options {
     char dir[CLI_PATH_BYTES];
@@ -45,6 +49,26 @@ static int print_token(struct task *task, const struct token_options *options, c
     return EXIT_FINE;
 }
 
+/* Signing needs no cluster, so this is skipped if none is named or it does not answer. */
+static void warn_if_login(struct cli *cli, const char *dir, const char *user)
+{
+    struct cli_cluster dev;
+    struct cli_link link;
+    char name[LOGIN_STREAM_BYTES];
+    struct slice stream, id;
+    if (dir[0] != '\0' && cli_cluster_read(dir, &dev) != 0) return;
+    snprintf(cli->dir, sizeof(cli->dir), "%s", dir);
+    if (cli_find_nodes(cli) != 0 || cli->guessed || cli_open(cli, &link, false) != 0) return;
+    link.task->deadline_ms = LOOKUP_MS;
+    if (login_resolve(link.task, slice_str(user), name, &stream) == 0 &&
+        login_find(link.task, stream, &id) == 0 && !slice_is(id, user))
+        output_note(
+            "parley: warning: this token is for the user id %s, not for the account with "
+            "that login; for that account, use the id %.*s\n",
+            user, (int)id.len, (const char *)id.data);
+    cli_close(&link);
+}
+
 static int run(struct cli *cli)
 {
     struct token_options options = *(const struct token_options *)cli->options;
@@ -58,7 +82,10 @@ static int run(struct cli *cli)
     task_defer(cli->link->task, free, secret);
     why = auth_judge_secret(slice_str(secret));
     if (why != NULL) return cli_fail(EXIT_USAGE, "%s: %s", source, why);
-    return print_token(cli->link->task, &options, cli->words[0], slice_str(secret));
+    const char *user = cli->words[0];
+    rv = print_token(cli->link->task, &options, user, slice_str(secret));
+    if (rv == 0 && strchr(user, '@') != NULL) warn_if_login(cli, options.dir, user);
+    return rv;
 }
 
 const struct command COMMAND_TOKEN = {

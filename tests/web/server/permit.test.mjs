@@ -12,7 +12,7 @@ import { after, before, test } from 'node:test';
 import WebSocket from 'ws';
 
 import { PushService } from '../lib/push_service.mjs';
-import { eventually, Person, Site } from '../lib/push_site.mjs';
+import { eventually, Person, program, run, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 120000 };
 const PASSWORD = 'correct horse';
@@ -174,6 +174,21 @@ test('a token cannot take over an account, nor a restricted key name one', LIMIT
     const refusal = async (id) => (await visit(tokenOf(site.person(id)), 'd', 2)).err?.code;
     assert.deepEqual([await refusal(tina.name), await refusal(bot)], [401, 401]);
     assert.equal(await refusal('outsider'), undefined);
+});
+
+test('parley token warns when its user id is the login of an account', LIMIT, async () => {
+    const uma = await account('uma@example.org');
+    const args = ['--secret', `${site.dir}/secret`];
+    const sign = (user, nodes = site.nodes) =>
+        run(program('parley'), ['token', user, ...args], { env: { PARLEY_NODES: nodes } });
+    const { stdout, stderr } = await eventually('a warning', async () => {
+        const result = await sign('Uma@example.org');
+        return result.stderr !== '' && result;
+    });
+    assert.match(stderr, new RegExp(`^parley: warning: .* ${uma.name}\n$`));
+    assert.equal(JSON.parse(Buffer.from(stdout.split('.')[1], 'base64url')).sub, 'Uma@example.org');
+    assert.equal((await sign('nobody@example.org')).stderr, '');
+    assert.equal((await sign('uma@example.org', site.address(9))).stderr, '', 'no cluster');
 });
 
 test('a webhook follows the rights of its owner until an admin adopts it', LIMIT, async () => {
