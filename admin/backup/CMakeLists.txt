@@ -2,6 +2,7 @@
 target_sources(parley PRIVATE
   backup.c
   chain.c
+  encryption.c
   feeds.c
   folder.c
   hush.c

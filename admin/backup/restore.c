@@ -4,14 +4,16 @@
  * Happy path: the first node gets the rows, partition by partition, in the steps of
  * raft/wire/seed.h -> it becomes the only member of a new cluster -> the other nodes join, as those
  * do that lost their disk, and have all from the first -> what was revoked since the backup is
- * revoked again -> notifications are moved behind it all -> RESTORE_DONE lets front-ends in.
- * Failure modes: run it again. Until the first node is formed nothing counts; afterwards it goes on
- * with that cluster, and brings in the nodes that were missed. */
+ * revoked again -> encryption keys are made safe to use -> notifications are moved behind it all ->
+ * RESTORE_DONE lets front-ends in. Failure modes: run it again. Until the first node is formed
+ * nothing counts; afterwards it goes on with that cluster, and brings in the nodes that were
+ * missed. */
 #include "admin/backup/restore.h"
 
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/encryption.h"
 #include "admin/backup/feeds.h"
 #include "admin/backup/hush.h"
 #include "admin/cli/audit.h"
@@ -247,6 +249,7 @@ static int restore_finish(struct restoring *restoring)
     if (rv != 0) return rv;
     int err = restoring->mixed ? feeds_rewind(restoring) : 0;
     if (err == 0) err = revocations_apply(restoring);
+    if (err == 0) err = encryption_restore(restoring);
     if (err == 0) err = hush(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);

@@ -6,6 +6,7 @@
 
 #include "chatd/accounts/invite.h"
 #include "chatd/db/user_codec.h"
+#include "log/base/bytes.h"
 
 static const uint8_t magic[8] = "parlrevo";
 
@@ -17,7 +18,17 @@ bool access_stream_is(struct slice stream, struct slice *user)
 {
     *user = (struct slice){"", 0};
     if (slice_equal(stream, slice_str(INVITES_STREAM))) return true;
-    return key_strip(stream, USER_STREAM, user) && id_valid(*user);
+    return (key_strip(stream, USER_STREAM, user) || key_strip(stream, KEYS_STREAM, user)) &&
+           id_valid(*user);
+}
+
+/* Secret storage, so that a replaced recovery key stays useless and its successor works; and the
+ * lists of the devices and identities that a restore must drop (encryption.h). */
+static enum access_rule keys_rule_of(struct slice key)
+{
+    bool noted = slice_starts(key, KEYS_SECRET) || slice_equal(key, slice_str(KEYS_REMOVED)) ||
+                 slice_equal(key, slice_str(KEYS_EARLIER));
+    return noted ? ACCESS_BAR : ACCESS_NO_RULE;
 }
 
 enum access_rule access_rule_of(struct slice stream, struct slice key)
@@ -39,6 +50,7 @@ enum access_rule access_rule_of(struct slice stream, struct slice key)
     };
     /* The value of an invitation says how many uses are left. */
     if (slice_equal(stream, slice_str(INVITES_STREAM))) return ACCESS_SECRET;
+    if (slice_starts(stream, KEYS_STREAM)) return keys_rule_of(key);
     for (size_t i = 0; i < ARRAY_COUNT(RULES); i++) {
         size_t len = strlen(RULES[i].key);
         bool fits = RULES[i].key[len - 1] == '/' ? key.len > len : key.len == len;

@@ -8,6 +8,7 @@
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 
 struct noting {
@@ -31,9 +32,10 @@ static struct revocation *entry_touch(struct noting *noting, enum revocation_kin
 
 /* ---- who may come in ---- */
 
-int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
+static int gather_prefix(struct task *task, struct slice stream, const char *prefix,
+                         struct buf *out)
 {
-    struct db_scan *scan = scan_attributes(link->task, stream, "");
+    struct db_scan *scan = scan_attributes(task, stream, prefix);
     for (struct item_view item; db_next_item(scan, &item);) {
         enum access_rule rule = access_rule_of(stream, item.key);
         if (rule == ACCESS_NO_RULE) continue;
@@ -41,6 +43,17 @@ int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
         buf_slice(out, rule == ACCESS_GRANT ? slice_str("") : item.value);
     }
     return scan->err;
+}
+
+int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
+{
+    /* A user's keys change with every claim, and most of them have no rule. */
+    static const char *const KEYS[] = {KEYS_EARLIER, KEYS_REMOVED, KEYS_SECRET};
+    if (!slice_starts(stream, KEYS_STREAM)) return gather_prefix(link->task, stream, "", out);
+    int err = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(KEYS) && err == 0; i++)
+        err = gather_prefix(link->task, stream, KEYS[i], out);
+    return err;
 }
 
 static int access_note(struct noting *noting)

@@ -12,6 +12,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 enum {
     PAGE_ROWS = 1000,
@@ -119,7 +120,9 @@ static int member_commit(struct redoing *redoing, const struct revocation *one,
     out_object_end(body);
     notice_encode(payload, buf_bytes(&one->bytes), buf_bytes(body));
     db_append(txn, (struct txn_record){.kind = (uint16_t)kind, .payload = buf_bytes(payload)});
-    return checked_commit(txn);
+    if (kind != EVENT_LEAVE && kind != EVENT_KICK) return checked_commit(txn);
+    int err = sync_commit_removal(txn, one->user);
+    return err == ERR_REJECTED ? 0 : err;
 }
 
 /* Nobody is raised: the group could get two owners. */
@@ -245,7 +248,7 @@ static int access_redo(struct redoing *redoing, const struct revocation *one)
     int err = access_gather(redoing->link, one->stream, &restored);
     if (err == 0) err = attributes_redo(redoing, one, &restored, &count);
     buf_free(&restored);
-    if (err != 0 || count == 0 || erasure.user.len == 0) return err;
+    if (err != 0 || count == 0 || !slice_starts(one->stream, USER_STREAM)) return err;
     redoing->redone->accounts_count++;
     return profile_tell(redoing, one->stream);
 }

@@ -1,6 +1,7 @@
 /* admin/cli/sync.c -- see sync.h. */
 #include "admin/cli/sync.h"
 
+#include "chatd/db/roster.h"
 #include "chatd/proto/ids.h"
 
 enum { TRIES_MAX = 4, PAGE_STREAMS = 200 };
@@ -20,6 +21,14 @@ int sync_commit(struct db_txn *txn)
     int err = ERR_UNKNOWN;
     for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++)
         err = db_commit(txn);
+    return err;
+}
+
+int sync_commit_removal(struct db_txn *txn, struct slice user)
+{
+    int err = ERR_UNKNOWN;
+    for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++)
+        err = roster_commit_removal(txn, user);
     return err;
 }
 

@@ -42,6 +42,8 @@ void sync_written(struct client_txn *request, int err, const struct outcome *out
 /* db_commit for a transaction that does no harm when it is applied twice: it is sent again, a few
  * times, while its outcome is unknown. */
 MUST_CHECK int sync_commit(struct db_txn *txn);
+/* The same for one that removes user from a chat, which may be encrypted (chatd/db/roster.h). */
+MUST_CHECK int sync_commit_removal(struct db_txn *txn, struct slice user);
 
 /* Call each, unless it is NULL, for the streams of walk->part that changed after walk->since and
  * sort after walk->after. walk->index and time_ms then say up to where the list was complete. What

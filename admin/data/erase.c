@@ -5,11 +5,13 @@
 #include "admin/data/batch.h"
 #include "admin/data/forget.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/keys.h"
+#include "chatd/db/roster.h"
 #include "chatd/files/gc.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 
-enum { DROPS_MAX = 500 }; /* In one transaction. */
+enum { DROPS_MAX = 500, ERASES_MAX = 100 }; /* In one transaction. */
 
 static int deactivate(struct task *task, struct slice own)
 {
@@ -43,9 +45,10 @@ static int erase_records(struct erasure *erasure, struct slice stream,
         if ((record.flags & RECORD_ERASED) || (matches != NULL && !matches(erasure, &record)))
             continue;
         db_erase(batch.txn, record.seq);
-        err = batch_flush(&batch);
+        if (batch.txn->txn.erases_count == ERASES_MAX) err = batch_flush(&batch);
     }
-    return err != 0 ? err : scan->err;
+    if (err == 0) err = scan->err;
+    return err != 0 ? err : batch_flush(&batch);
 }
 
 /* Check each file as the garbage collector will once the file has expired. It stays if another
@@ -106,20 +109,50 @@ static int release_logins(struct task *task, struct slice own, struct slice user
 }
 
 /* The attributes that lock the user out stay. So does the profile's version, which is rewritten. */
-static int drop_attributes(struct task *task, struct slice stream)
+static const char *const USER_KEPT[] = {USER_OFF, USER_ERASED, USER_PROFILE_VERSION, NULL};
+/* With the public master keys, others can still check who wrote what they have received. */
+static const char *const KEYS_KEPT[] = {KEYS_EARLIER, KEYS_VERSION, NULL};
+static const char *const NONE_KEPT[] = {NULL};
+
+static bool is_among(struct slice key, const char *const keys[])
+{
+    while (*keys != NULL && !slice_is(key, *keys))
+        keys++;
+    return *keys != NULL;
+}
+
+static int drop_attributes(struct task *task, struct slice stream, const char *const kept[])
 {
     struct db_scan *scan = scan_attributes(task, stream, "");
     struct batch batch = batch_begin(task, stream);
     int err = 0;
     for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
-        if (slice_is(item.key, USER_OFF) || slice_is(item.key, USER_ERASED) ||
-            slice_is(item.key, USER_PROFILE_VERSION))
-            continue;
+        if (is_among(item.key, kept) || slice_is(item.key, TXN_TRIMMED)) continue;
         db_drop(batch.txn, task_copy(task, item.key));
         if (batch.txn->txn.sets_count == DROPS_MAX) err = batch_flush(&batch);
     }
     if (err == 0) err = scan->err != 0 ? scan->err : batch_flush(&batch);
     return err != 0 ? err : forget_past(task, stream);
+}
+
+/* The fence comes first, because it needs the user's list of encrypted chats. */
+static int erase_keys(struct erasure *erasure)
+{
+    struct task *task = erasure->link->task;
+    struct slice user = erasure->user, queue = db_name(task, KEY_QUEUE_STREAM, user);
+    struct user_keys *keys;
+    int err = keys_read(task, user, &keys);
+    if (err == 0 && keys->identity.id.len > 0 && (err = keys_edit(task, keys)) == 0) {
+        for (struct key_device *device = NULL; keys_next(keys, &device);)
+            keys_drop_device(keys, device, false);
+        keys_drop_identity(keys);
+        err = keys_commit(keys);
+    }
+    if (err == 0) err = roster_fence(task, user);
+    if (err == 0) err = drop_attributes(task, keys->stream, KEYS_KEPT);
+    if (err == 0) err = drop_attributes(task, db_name(task, KEY_BACKUP_STREAM, user), NONE_KEPT);
+    if (err == 0) err = erase_records(erasure, queue, NULL);
+    return err != 0 ? err : drop_attributes(task, queue, NONE_KEPT);
 }
 
 /* Make other users' devices read the profile again, and update the directory. */
@@ -140,13 +173,15 @@ int erase_all(struct erasure *erasure)
     const struct task_block *mark = task_mark(task);
     struct slice own = db_name(task, USER_STREAM, erasure->user);
     int err = deactivate(task, own);
+    if (err == 0) err = erase_keys(erasure);
     if (err == 0) err = sync_chats(erasure->link, erase_chat, erasure);
     if (err == 0) err = erase_records(erasure, slice_str(REPORTS_STREAM), is_their_report);
     if (err == 0) err = erase_files(erasure);
-    if (err == 0) err = drop_attributes(task, db_name(task, FOLLOWED_STREAM, erasure->user));
+    if (err == 0)
+        err = drop_attributes(task, db_name(task, FOLLOWED_STREAM, erasure->user), NONE_KEPT);
     if (err == 0) err = erase_records(erasure, own, NULL); /* They name whom the user blocked. */
     if (err == 0) err = release_logins(task, own, erasure->user);
-    if (err == 0) err = drop_attributes(task, own);
+    if (err == 0) err = drop_attributes(task, own, USER_KEPT);
     if (err == 0) err = publish_profile(task, own);
     task_free_since(task, mark);
     return err;

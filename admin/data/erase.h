@@ -1,6 +1,7 @@
 /* admin/data/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
  *
- *     deactivate -> each chat (erase_chat.c) -> reports -> files -> the user's own streams
+ *     deactivate -> encryption keys -> each chat (erase_chat.c) -> reports -> files
+ *         -> the user's own streams
  *
  * Each step finds out what is left to do, so another run continues an interrupted one. The name is
  * erased last, because the operator finds the user by it.

@@ -40,7 +40,7 @@ static int leave_group(struct task *task, struct slice chat, struct slice user)
     db_drop(txn, key);
     append_notice(txn, user, (struct txn_record){.kind = EVENT_LEAVE},
                   task_format(task, "{\"users\":[\"%.*s\"]}", (int)user.len, (char *)user.data));
-    err = sync_commit(txn);
+    err = sync_commit_removal(txn, user);
     return err == ERR_REJECTED ? 0 : err;
 }
 

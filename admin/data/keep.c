@@ -94,6 +94,10 @@ static int run(struct cli *cli)
     if (name[0] == '\0' || strlen(name) > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream name must be 1 to %d bytes long",
                         STREAM_NAME_BYTES_MAX);
+    if (limits && starts_with(name, KEY_QUEUE_STREAM))
+        return cli_fail(EXIT_USAGE,
+                        "%s is a key queue: limiting it would make encrypted messages unreadable",
+                        name);
     int rv = writes ? cli_acts(cli) : 0;
     if (rv == 0 && writes) rv = check_level(cli);
     if (rv == 0) rv = cli_connect(cli);

@@ -78,8 +78,9 @@ int roster_commit_removal(struct db_txn *txn, struct slice user)
     unsigned position = txn->txn.checks_count;
     roster_if_plain(txn);
     int err = db_commit(txn);
+    txn->txn.checks_count = position; /* The caller may commit it again, too. */
+    txn->checks.len = position * sizeof(struct txn_check);
     if (txn->outcome.status != ERR_REJECTED || txn->outcome.failed != position) return err;
-    txn->txn.checks_count = position;
     roster_rewrite(txn);
     db_drop(txn, db_name(txn->task, CHAT_PROOF, user));
     return db_commit(txn);

@@ -1,0 +1,71 @@
+/* admin/backup/encryption.c -- see encryption.h. */
+#include "admin/backup/encryption.h"
+
+#include "admin/cli/sync.h"
+#include "admin/data/batch.h"
+#include "chatd/db/keys.h"
+#include "chatd/db/roster.h"
+#include "log/base/level.h"
+
+enum { DROPS_MAX = 1000 }; /* In one transaction. */
+
+static int drop_prefix(struct task *task, struct slice stream, const char *prefix)
+{
+    struct db_scan *scan = scan_attributes(task, stream, prefix);
+    struct batch batch = batch_begin(task, stream);
+    int err = 0;
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
+        db_drop(batch.txn, task_copy(task, item.key));
+        if (batch.txn->txn.sets_count == DROPS_MAX) err = batch_flush(&batch);
+    }
+    if (err == 0) err = scan->err;
+    return err != 0 ? err : batch_flush(&batch);
+}
+
+/* The revocations have brought KEYS_REMOVED and KEYS_EARLIER up to date. */
+static int drop_revoked(struct task *task, struct slice user)
+{
+    struct user_keys *keys;
+    int err = keys_read(task, user, &keys);
+    if (err == 0) err = keys_edit(task, keys);
+    if (err != 0) return err;
+    struct slice removed = keys->removed;
+    bool replaced = keys_list_find(keys->earlier, keys->identity.id).id.len > 0;
+    for (struct key_device *device = NULL; keys_next(keys, &device);)
+        if (replaced || keys_list_find(removed, device->id).id.len > 0)
+            keys_drop_device(keys, device, false);
+    if (replaced) keys_drop_identity(keys);
+    keys->removed = removed; /* The device that replaced the identity may come back. */
+    if (keys->txn->txn.sets_count > 0) err = keys_commit(keys);
+    /* The revocations may also have brought the secrets of an identity that the backup lacks. */
+    return err != 0 || keys->identity.id.len > 0 ? err
+                                                 : drop_prefix(task, keys->stream, KEYS_SECRET);
+}
+
+static int restore_stream(void *task, struct slice stream, const struct stream_head *head)
+{
+    struct slice user;
+    if (key_strip(stream, KEYS_STREAM, &user) && id_valid(user)) {
+        int err = drop_revoked(task, user);
+        return err != 0 ? err : drop_prefix(task, stream, KEYS_ONE_TIME);
+    }
+    /* Messages are counted, and the `encrypt` event is not. */
+    if (chat_parse(stream, NULL, NULL) == CHAT_INVALID || head->last == head->ordinal) return 0;
+    return roster_restore(task, stream);
+}
+
+int encryption_restore(struct restoring *restoring)
+{
+    struct task *task = restoring->link.task;
+    /* Without a list of backups, their level is not known. */
+    bool unknown = restoring->backup.number == 0 && restoring->nodes_count == 0;
+    bool older = restoring->backup.level < LEVEL_ENCRYPTION;
+    int err = older || unknown ? encryption_turn_off(task) : 0;
+    /* The level may have been raised while the backup was being taken. */
+    for (unsigned part = 0; part < client_partitions(task->client) && err == 0; part++) {
+        struct client_changed walk = {.part = (part_t)part};
+        output_progress("checking encryption keys: partition %u", part);
+        err = sync_changed(task, &walk, restore_stream, task);
+    }
+    return err;
+}
