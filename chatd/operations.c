@@ -26,6 +26,7 @@
     X(HOOK_OPS)      /* bots/ */       \
     X(BAN_OPS)       /* groups/ */     \
     X(MEMBERS_OPS)   /* groups/ */     \
+    X(ENCRYPT_OPS)   /* groups/ */     \
     X(OWNER_OPS)     /* groups/ */     \
     X(JOIN_OPS)      /* groups/ */     \
     X(COMMAND_OPS)   /* bots/ */       \

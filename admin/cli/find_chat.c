@@ -5,6 +5,7 @@
 #include "admin/cli/find_chat.h"
 
 #include "admin/cli/sync.h"
+#include "chatd/db/roster.h"
 #include "chatd/proto/ids.h"
 #include "log/base/bytes.h"
 
@@ -157,4 +158,13 @@ int find_chat(struct cli_link *link, const char *typed, enum find_kind kind, con
     if (!looks_like_id(typed) && head.version == 0) return find_by_title(link, typed, kind, id);
     *id = typed;
     return 0;
+}
+
+int find_chat_plain(struct cli_link *link, const char *id, const char *advice)
+{
+    struct roster roster;
+    int err = roster_read(link->task, slice_str(id), &roster);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", id, err_text(err));
+    if (roster.since == 0) return 0;
+    return cli_fail(EXIT_FAILED, "%s is end-to-end encrypted: %s", id, advice);
 }

@@ -5,6 +5,7 @@
  * again, it goes on where it was. */
 
 #include "admin/cluster/map.h"
+#include "chatd/db/roster.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -49,7 +50,12 @@ static int raise_level(struct cli *cli, const struct survey *survey)
     if (rv != 0) return rv;
     int err = map_read(cli->link, survey, &map);
     if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster map: %s", err_text(err));
-    if (survey_number(map, "level") < LEVEL_MAX) {
+    /* Encryption could lock the existing clients and bots out of a chat. */
+    if (survey_number(map, "level") < LEVEL_ENCRYPTION) err = encryption_turn_off(cli->link->task);
+    if (err != 0) {
+        rv =
+            cli_fail(EXIT_UNHEALTHY, "cannot write the organization's settings: %s", err_text(err));
+    } else if (survey_number(map, "level") < LEVEL_MAX) {
         json_object_set_new(map, "level", json_integer(LEVEL_MAX));
         rv = map_write(cli, cli->link, map, "cluster.upgrade");
     }

@@ -7,6 +7,7 @@
 #include "admin/data/batch.h"
 #include "admin/data/names.h"
 #include "admin/users/people.h"
+#include "chatd/db/roster.h"
 
 enum { PAGE_FULL = 1 }; /* Ends the walk, and is not an error. */
 
@@ -49,6 +50,9 @@ static int list_chat(void *arg, struct slice chat)
     if (list->count == list->options->limit) return PAGE_FULL;
     err = db_head(list->task, chat, &head);
     if (err != 0 || head.version == 0) return err;
+    struct roster roster;
+    err = roster_read(list->task, chat, &roster);
+    if (err != 0) return err;
 
     uint64_t events = head.last + 1 - head.first;
     snprintf(list->last, sizeof(list->last), "%.*s", (int)chat.len, (const char *)chat.data);
@@ -56,8 +60,10 @@ static int list_chat(void *arg, struct slice chat)
     json_t *json =
         json_pack("{s:s, s:o, s:o, s:I}", "c", list->last, "title", json_of_text(buf_bytes(title)),
                   "events", json_of_uint(events), "ts", (json_int_t)head.time_ms);
-    output_row(&list->table, json, "%s\t%" PRIu64 "\t%s\t%.*s", list->last, events,
-               date_text(head.time_ms, time), (int)title->len, (const char *)title->data);
+    if (roster.since != 0) json_object_set_new(json, "encrypted", json_of_uint(roster.since));
+    output_row(&list->table, json, "%s\t%" PRIu64 "\t%s\t%.*s%s", list->last, events,
+               date_text(head.time_ms, time), (int)title->len, (const char *)title->data,
+               roster.since != 0 ? " (end-to-end encrypted)" : "");
     return 0;
 }
 

@@ -2,6 +2,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
 
 static int run(struct cli *cli)
@@ -14,6 +15,7 @@ static int run(struct cli *cli)
     int rv = find_chat_check(chat, FIND_CHAT);
     if (rv == 0) rv = cli_connect_to_change(cli);
     if (rv == 0) rv = find_chat(cli->link, chat, FIND_CHAT, &chat);
+    if (rv == 0) rv = find_chat_plain(cli->link, chat, "only its members can write there");
     if (rv == 0) rv = record_begin(cli, cli->link, "chat.post", chat, "", &audit);
     if (rv != 0) return rv;
 
@@ -24,10 +26,13 @@ static int run(struct cli *cli)
     out_object_end(body);
     notice_encode(payload, slice_str("operator"), buf_bytes(body));
     db_if_present(txn, slice_str(CHAT_KIND));
+    roster_if_plain(txn);
     db_append(txn, (struct txn_record){
                        .kind = EVENT_MSG, .flags = RECORD_COUNTED, .payload = buf_bytes(payload)});
     int err = db_commit(txn);
     record_end(cli->link, audit, err);
+    if (err == ERR_REJECTED && txn->outcome.failed > 0)
+        return cli_fail(EXIT_FAILED, "%s has just been encrypted: nothing was posted", chat);
     if (txn->outcome.status != 0) return cli_fail(EXIT_FAILED, "%s: no such chat", cli->words[0]);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     seq_t seq = txn->outcome.last;

@@ -39,7 +39,9 @@ static void print_record(void *arg, const struct record_view *record)
         const char *name = event_name(record->kind);
         buf_printf(&line, "%6" PRIu64 "  %-12.*s %-6s ", record->seq, (int)user.len,
                    (const char *)user.data, name == NULL ? "?" : name);
-        escape_json(event_body(record), &line);
+        escape_json(
+            event_encrypted(record) ? slice_str("(end-to-end encrypted)") : event_body(record),
+            &line);
         output_text("%.*s\n", (int)line.len, (const char *)line.data);
     } else if (event_write(&line, tail->chat, record, true)) {
         output_json_text(buf_bytes(&line));

@@ -54,6 +54,11 @@ int export_run(struct export *export, const char *what, const char *on)
     if (rv == 0) rv = write_folder(export, path, what, on);
     in_bucket_close(&export->in_bucket);
     if (rv != 0) return rv;
+    if (export->encrypted_count > 0)
+        output_note(
+            "parley: the export has only ciphertext for the messages and files of %" PRIu64
+            " end-to-end encrypted chat%s; a member can export the text from their client\n",
+            PLURAL(export->encrypted_count));
     return output_result(
         json_pack("{s:o, s:o, s:o}", "chats", json_of_uint(export->chats_count), "events",
                   json_of_uint(export->events_count), "files", json_of_uint(export->files_count)),

@@ -26,6 +26,7 @@ struct export
     FILE *index, *chats;
     char range[96]; /* since and until in words. */
     uint64_t chats_count, events_count, files_count;
+    uint64_t encrypted_count; /* Among the chats. */
 };
 
 /* Write the folder, record that in the audit log as the action `what` on `on`, and print the

@@ -4,6 +4,7 @@
 #include "admin/data/export.h"
 #include "admin/data/page.h"
 #include "chatd/db/imported.h"
+#include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
@@ -203,12 +204,18 @@ static int end_chat(struct chat_out *chat)
     out_key_string(chat->line, "title", buf_bytes(chat->title));
     out_key_string(chat->line, "folder", slice_str(chat->folder));
     out_key_uint(chat->line, "events", chat->count);
-    int err = export->user.len == 0 ? write_members(chat) : 0;
+    struct roster roster;
+    int err = roster_read(export->task, chat->id, &roster);
+    if (roster.since != 0) out_key_uint(chat->line, "encrypted", roster.since);
+    export->encrypted_count += roster.since != 0;
+    if (err == 0 && export->user.len == 0) err = write_members(chat);
     out_object_end(chat->line);
     buf_u8(chat->line, '\n');
     outdir_write_json(&export->outdir, export->chats, chat->line);
     page_link(page_name(chat, chat->folder, page_of(chat->first)), buf_bytes(chat->title),
-              task_format(export->task, "%" PRIu64 " event%s", PLURAL(chat->count)).data,
+              task_format(export->task, "%" PRIu64 " event%s%s", PLURAL(chat->count),
+                          roster.since != 0 ? ", end-to-end encrypted" : "")
+                  .data,
               chat->html);
     outdir_write(&export->outdir, export->index, chat->html);
     return err;

@@ -36,6 +36,7 @@ static const struct deed {
              {EVENT_OWNER, "transferred ownership to", NULL},
              {EVENT_BAN, "banned", NULL},
              {EVENT_UNBAN, "unbanned", NULL},
+             {EVENT_ENCRYPT, "turned on end-to-end encryption", NULL},
              {EVENT_CALL, "started a call", NULL}};
 
 static void put_text(struct buf *out, struct slice text)
@@ -135,6 +136,8 @@ static void put_said(struct buf *out, const struct record_view *record, const js
         text = json_object_get(body, KEYS[i]);
     if (message && (record->flags & RECORD_ERASED)) {
         buf_str(out, "<div class=\"deed\">(deleted)</div>\n");
+    } else if (event_encrypted(record)) {
+        buf_str(out, "<div class=\"deed\">(end-to-end encrypted)</div>\n");
     } else if (message || json_is_string(text)) {
         buf_str(out, "<div dir=\"auto\">");
         put_text(out, json_is_string(text) ? json_slice(text) : event_body(record));

@@ -34,6 +34,7 @@
 #include "admin/dev/process.h"
 #include "admin/users/invite.h"
 #include "chatd/client/auth.h"
+#include "chatd/db/roster.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -48,7 +49,7 @@ enum {
 
 struct dev_options {
     uint64_t nodes, fronts, partitions; /* 0: not given. */
-    bool detach, stop, fresh, https, no_search;
+    bool detach, stop, fresh, https, no_search, no_encryption;
     const char *host, *web, *origin;
     const char *restore;          /* The backup to start from, */
     struct folder_options backup; /* and how to read it. */
@@ -88,6 +89,8 @@ static const struct command_option OPTIONS[] = {
     {"no-search", NULL,
      "Turn off search to save disk space; search indexes are as large as the messages",
      OPTION_FLAG(dev_options, no_search)},
+    {"no-e2ee", NULL, "Start with end-to-end encryption off; `parley org encrypt` changes that",
+     OPTION_FLAG(dev_options, no_encryption)},
     {0},
 };
 
@@ -524,6 +527,8 @@ static int start_nodes(struct dev *dev)
     if (rv == 0 && !restore)
         rv = form_cluster(dev->cli, &link, (unsigned)dev->partitions_count, true, cluster);
     if (rv == 0) rv = form_wait_leaders(&link, some_died, dev);
+    int err = rv == 0 && dev->options->no_encryption ? encryption_turn_off(link.task) : 0;
+    if (err != 0) rv = cli_fail(EXIT_FAILED, "cannot turn off encryption: %s", err_text(err));
     cli_close(&link);
     return rv;
 }

@@ -12,6 +12,7 @@
 #include "admin/import/chat.h"
 #include "admin/import/report.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/roster.h"
 #include "log/base/bytes.h"
 #include "log/stream/times.h"
 
@@ -184,7 +185,10 @@ static int import_chat(struct imported_chat *chat)
     int err = open_chat(chat);
     if (err != 0) return err;
     if (chat->id.len == 0) return skip_chat(chat, &plan, "direct chats of erased users");
-    err = write_chat(chat, &plan);
+    struct roster roster;
+    err = roster_read(chat->task, chat->id, &roster);
+    if (roster.since != 0) return skip_chat(chat, &plan, "chats that are end-to-end encrypted");
+    if (err == 0) err = write_chat(chat, &plan);
     if (err != ERR_FOREIGN) return err;
     import->count.chats_other++;
     return skip_chat(chat, &plan, "chats that exist already, with other messages");

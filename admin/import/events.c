@@ -262,7 +262,8 @@ static void require_succession(struct import_attempt *attempt, struct db_txn *tx
     struct slice writer = slice_str(CHAT_IMPORT_WRITER);
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = attempt->last});
     db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), plan->replaced_version);
-    if (!plan->live) db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
+    /* Nobody can encrypt a chat before it is whole. */
+    db_if_absent(txn, slice_str(plan->live ? CHAT_ROSTER : CHAT_IMPORT_WHOLE));
     if (attempt->last > plan->scanned)
         db_if_equals(txn, writer,
                      task_format(txn->task, "%s %" PRIu64, attempt->device, attempt->last));

@@ -5,6 +5,7 @@
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/import/chat.h"
+#include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
@@ -233,6 +234,7 @@ static int join_late(struct imported_chat *chat, struct member_batch *batch)
 {
     struct db_txn *txn = db_txn(chat->task, chat->id);
     db_if_absent(txn, slice_str(CHAT_IMPORT_REPLACED));
+    roster_if_plain(txn);
     for (unsigned i = 0; i < batch->count; i++) {
         struct slice user = batch->entries[i].user, key = db_name(chat->task, CHAT_MEMBER, user);
         db_if_absent(txn, key);

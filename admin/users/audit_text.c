@@ -51,6 +51,7 @@ static const struct line {
     {"org.people", "all", "let users see everyone"},
     {"org.people", "shared", "let users see only people who share a group with them"},
     {"org.notices", NULL, "set the content of push notifications to: {how}"},
+    {"org.encrypt", NULL, "set end-to-end encryption to: {how}"},
     {"cluster.add", NULL, "added {on} to the cluster"},
     {"cluster.remove", NULL, "removed {on} from the cluster"},
     {"cluster.replace", NULL, "replaced {on}"},

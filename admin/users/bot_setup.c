@@ -80,6 +80,9 @@ int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
         int err = db_head(cli->link->task, slice_str(id), &head);
         if (head.version == 0)
             return cli_fail(EXIT_FAILED, "%s: %s", id, err == 0 ? "no such group" : err_text(err));
+        rv = find_chat_plain(
+            cli->link, id,
+            "webhooks and slash commands do not work there, and only a group admin can add a bot");
     }
     return rv;
 }

@@ -59,6 +59,9 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
                                                                : "")};
     invite.until_ms = invite.made_ms + (int64_t)days * DAY_MS;
     rv = invite.chat.len > 0 ? find_owner(link->task, group, &invite.by) : 0;
+    if (rv == 0 && invite.chat.len > 0)
+        rv = find_chat_plain(link, group,
+                             "invite people without --group, and let a group admin add them");
     if (rv != 0) return rv;
 
     struct audit *audit;

@@ -1,6 +1,8 @@
-/* admin/users/org.c -- parley org visibility and org notifications: organization-wide settings. */
+/* admin/users/org.c -- parley org visibility, notifications and encrypt: settings for the whole
+ * organization. */
 #include "admin/cli/audit.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 /* A setting, and what each of its values means. The first value is the default. */
 struct org_setting {
@@ -8,6 +10,8 @@ struct org_setting {
     struct org_value {
         const char *name, *meaning;
     } values[4];
+    /* The cluster level that the other values need, and from which the second is the default. */
+    unsigned level;
 };
 
 static const struct org_value *find_value(const struct org_setting *setting, struct slice name)
@@ -23,6 +27,12 @@ static int store(struct cli *cli, const struct org_setting *setting, const char 
     if (find_value(setting, slice_str(name)) == NULL)
         return cli_fail(EXIT_USAGE, "%.80s: %s", name, setting->allowed);
     int rv = cli_connect_to_change(cli);
+    if (rv == 0 && strcmp(name, setting->values[0].name) != 0 &&
+        client_level(cli->link->client) < setting->level)
+        return cli_fail(EXIT_FAILED,
+                        "%s: not available until the cluster upgrade is finalized; see `parley "
+                        "cluster upgrade`",
+                        name);
     if (rv == 0) rv = record_begin(cli, cli->link, setting->action, "", name, &audit);
     if (rv != 0) return rv;
     struct db_txn *txn = db_txn(cli->link->task, slice_str(ORG_STREAM));
@@ -40,7 +50,8 @@ static int show_or_set(struct cli *cli, const struct org_setting *setting)
     int err = db_get(cli->link->task, slice_str(ORG_STREAM), slice_str(setting->key), &item);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     const struct org_value *value = find_value(setting, item.value);
-    if (value == NULL) value = setting->values;
+    bool unlocked = setting->level != 0 && client_level(cli->link->client) >= setting->level;
+    if (value == NULL) value = &setting->values[unlocked];
     return output_result(json_pack("{s:s}", setting->key, value->name), "%s\n", value->meaning);
 }
 
@@ -51,7 +62,8 @@ static int run_people(struct cli *cli)
         "org.people",
         "expected all or shared",
         {{PEOPLE_ALL, "users see everyone in the organization"},
-         {PEOPLE_SHARED, "users see only people who share a group with them"}}};
+         {PEOPLE_SHARED, "users see only people who share a group with them"}},
+        0};
     return show_or_set(cli, &PEOPLE);
 }
 
@@ -63,8 +75,25 @@ static int run_notices(struct cli *cli)
         "expected text, name or none",
         {{NOTICES_TEXT, "push notifications show the sender and the text"},
          {NOTICES_NAME, "push notifications show the sender and the chat"},
-         {NOTICES_NONE, "push notifications say only that there is a message"}}};
+         {NOTICES_NONE, "push notifications say only that there is a message"}},
+        0};
     return show_or_set(cli, &NOTICES);
+}
+
+static int run_encrypt(struct cli *cli)
+{
+    static const struct org_setting ENCRYPTION = {
+        ORG_ENCRYPTION,
+        "org.encrypt",
+        "expected off, allowed or default",
+        {{ENCRYPTION_OFF,
+          "users cannot turn on end-to-end encryption; encrypted chats stay encrypted"},
+         {ENCRYPTION_ALLOWED,
+          "users can turn on end-to-end encryption in direct chats and private groups"},
+         {ENCRYPTION_DEFAULT,
+          "new direct chats and small private groups are end-to-end encrypted"}},
+        LEVEL_ENCRYPTION};
+    return show_or_set(cli, &ENCRYPTION);
 }
 
 const struct command COMMAND_ORG_PEOPLE = {
@@ -92,4 +121,21 @@ const struct command COMMAND_ORG_NOTICES = {
     .example = "parley org notifications name",
     .shared = CLI_CLUSTER,
     .run = run_notices,
+};
+
+const struct command COMMAND_ORG_ENCRYPT = {
+    .name = "org encrypt",
+    .arguments = "[off|allowed|default]",
+    .summary = "Show or set whether chats can be end-to-end encrypted",
+    .details =
+        "With `allowed`, the setting of a new cluster, users can turn on encryption in a direct "
+        "chat "
+        "or a private group. With `default`, clients also turn it on in new direct chats and new "
+        "private groups of up to 50 members. With `off`, the setting of an upgraded cluster, "
+        "nobody "
+        "can turn it on. Chats that are encrypted always stay encrypted. Webhooks, slash commands "
+        "and clients that do not support encryption cannot write in them.",
+    .example = "parley org encrypt allowed",
+    .shared = CLI_CLUSTER,
+    .run = run_encrypt,
 };

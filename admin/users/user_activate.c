@@ -12,6 +12,7 @@ static int deactivate(struct cli *cli)
         .details = "",
         .sets = {{.key = slice_str(USER_OFF), .value = db_time(task, env_wall_ms(task->env))},
                  reset_links_cut(task)},
+        .fences = true,
         .result = "is deactivated and can no longer log in",
         .json_key = "active",
         .json_value = json_false()};
@@ -24,6 +25,7 @@ static int activate(struct cli *cli)
         .action = "user.activate",
         .details = "",
         .sets = {{.key = slice_str(USER_OFF), .flags = TXN_SET_DROP}},
+        .fences = true,
         .result = "is active and can log in",
         .json_key = "active",
         .json_value = json_true()};

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "admin/cli/audit.h"
+#include "chatd/db/roster.h"
 
 static int apply(struct cli *cli, const struct user_change *change, struct person_view *user)
 {
@@ -23,6 +24,7 @@ static int apply(struct cli *cli, const struct user_change *change, struct perso
     /* A new version of the profile makes the user's devices read it again. */
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     int err = db_commit(txn);
+    if (err == 0 && change->fences) err = roster_fence_account(link->task, slice_str(user->id));
     record_end(link, audit, err);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
     /* The directory shows who is active. If this fails, the next login or change updates it. */

@@ -10,6 +10,7 @@ struct user_change {
     unsigned level;               /* The cluster level that it needs. */
     bool new_too;                 /* The user need not have logged in yet. */
     bool restricts;               /* See people_find_to_restrict. */
+    bool fences;                  /* It hides or shows the user's encryption devices. */
     const char *result;           /* Printed after the user's name. */
     const char *json_key;         /* With --json, printed beside their id. */
     json_t *json_value;           /* Taken. */

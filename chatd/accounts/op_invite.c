@@ -5,6 +5,7 @@
  * now and when the link is used (route_join.c). */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/invite.h"
+#include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -42,6 +43,16 @@ static int require_group_admin(struct rpc *rpc, struct slice chat)
     return 0;
 }
 
+static int require_plain(struct rpc *rpc, struct slice chat)
+{
+    struct roster roster;
+    int err = roster_read(rpc->task, chat, &roster);
+    if (err != 0 || roster.since == 0) return err;
+    return rpc_fail(rpc, FAULT_ENCRYPTED,
+                    "an invitation cannot add people to an encrypted group: invite them without a "
+                    "group, and add them once they have signed in");
+}
+
 static int op_invite_new(struct rpc *rpc)
 {
     struct slice code, rank = arg_rank(rpc);
@@ -58,6 +69,7 @@ static int op_invite_new(struct rpc *rpc)
     invite_words(&invite, how);
     int err = rpc_audit(rpc, invite.chat, slice_str(how));
     if (err == 0 && invite.chat.len > 0) err = require_group_admin(rpc, invite.chat);
+    if (err == 0 && invite.chat.len > 0) err = require_plain(rpc, invite.chat);
     if (err != 0) return err;
     err = invite_create(rpc->task, &invite, &code);
     if (err == ERR_BUSY)

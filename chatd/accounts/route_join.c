@@ -12,6 +12,7 @@
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
 
 enum {
@@ -31,6 +32,10 @@ static int route_invitation(struct rpc *rpc)
     int err = invite_find(rpc->task, arg_text(rpc->args, "code"), &found);
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_ENDED) : err;
     struct slice chat = found.invite.chat;
+    struct roster roster;
+    /* If the group has been encrypted since, the invitation only creates an account. */
+    if (chat.len > 0 && roster_read(rpc->task, chat, &roster) == 0 && roster.since != 0)
+        chat.len = 0;
     if (found.by_name.len > 0) out_key_string(rpc->reply, "by", found.by_name);
     if (chat.len > 0) out_key_string(rpc->reply, "c", chat);
     if (chat.len > 0 && db_get(rpc->task, chat, slice_str(CHAT_TITLE), &title) == 0 &&

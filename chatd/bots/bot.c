@@ -5,6 +5,7 @@
 
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/browser_session.h"
+#include "chatd/db/roster.h"
 
 #include "chatd/bots/membership.h"
 #include "chatd/db/directory.h"
@@ -110,8 +111,9 @@ int bot_deactivate(struct task *task, struct slice id)
 int bot_remove(struct task *task, struct slice id, struct slice by)
 {
     int err = bot_deactivate(task, id);
-    /* A bot that was removed before may still be in some groups. */
-    return err == 0 || err == ERR_NOT_FOUND ? bot_leave_groups(task, id, by) : err;
+    /* A bot that was removed before may still be in some groups. It stays in its direct chats. */
+    if (err == 0 || err == ERR_NOT_FOUND) err = bot_leave_groups(task, id, by);
+    return err != 0 ? err : roster_fence_account(task, id);
 }
 
 bool hook_parse(struct slice text, char id[BOT_ID_BYTES + 1], char hash[SECRET_MARK_BYTES + 1])

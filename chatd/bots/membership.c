@@ -2,6 +2,7 @@
 #include "chatd/bots/membership.h"
 
 #include "chatd/db/lists.h"
+#include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
 
 enum { PAGE_GROUPS = 100 };
@@ -18,7 +19,7 @@ static int commit_change(struct db_txn *txn, enum event_kind kind, struct slice 
     out_object_end(body);
     notice_encode(payload, by, buf_bytes(body));
     db_append(txn, (struct txn_record){.kind = (uint8_t)kind, .payload = buf_bytes(payload)});
-    int err = db_commit(txn);
+    int err = kind == EVENT_JOIN ? db_commit(txn) : roster_commit_removal(txn, id);
     if (err != 0) return err;
     const struct list_entry entry = {id, {kind == EVENT_JOIN, txn->outcome.last}};
     lists_write(txn->task->client, txn->txn.stream, &entry, 1, task_wake, txn->task);
@@ -28,11 +29,12 @@ static int commit_change(struct db_txn *txn, enum event_kind kind, struct slice 
 int bot_join_group(struct task *task, struct slice chat, struct slice id, struct slice by,
                    seq_t *seq)
 {
-    enum { CHECK_GROUP, CHECK_NOT_BANNED };
+    enum { CHECK_GROUP, CHECK_NOT_BANNED, CHECK_NOT_ENCRYPTED };
     struct slice member = db_name(task, CHAT_MEMBER, id);
     struct db_txn *txn = db_txn(task, chat);
     db_if_present(txn, slice_str(CHAT_KIND));
     db_if_absent(txn, db_name(task, CHAT_BAN, id));
+    roster_if_plain(txn);
     db_if_absent(txn, member);
     db_put(txn,
            (struct txn_set){
@@ -45,7 +47,7 @@ int bot_join_group(struct task *task, struct slice chat, struct slice id, struct
     *seq = err == 0 ? txn->outcome.last : 0;
     if (txn->outcome.status != ERR_REJECTED) return err;
     if (txn->outcome.failed == CHECK_GROUP) return ERR_NO_STREAM;
-    return txn->outcome.failed == CHECK_NOT_BANNED ? ERR_PERM : 0;
+    return txn->outcome.failed <= CHECK_NOT_ENCRYPTED ? ERR_PERM : 0;
 }
 
 static int leave_group(struct task *task, struct slice chat, struct slice id, struct slice by)

@@ -9,7 +9,7 @@
 #include "chatd/db/db.h"
 
 /* *seq is the join event, or 0 if the bot was a member already.
- * ERR_NO_STREAM: there is no such group. ERR_PERM: the bot is banned there. */
+ * ERR_NO_STREAM: there is no such group. ERR_PERM: the bot is banned there, or it is encrypted. */
 MUST_CHECK int bot_join_group(struct task *task, struct slice chat, struct slice id,
                               struct slice by, seq_t *seq);
 /* Leave every group in the bot's chat list, except those that it owns.

@@ -389,7 +389,7 @@ static void post_next(struct relay *relay)
 
 /* ---- reading events ---- */
 
-/* ERR_REJECTED, ERR_NO_STREAM: the bot was removed from the group. */
+/* ERR_REJECTED, ERR_NO_STREAM: the bot was removed from the group, or that is encrypted. */
 static int read_page(struct task *task, struct relay *relay)
 {
     struct slice bot = relay->to.bot, chat = relay->to.chat;
@@ -415,8 +415,9 @@ static int read_page(struct task *task, struct relay *relay)
 
     struct store_query events = query_records(chat, relay->lease.done + 1, PAGE_EVENTS);
     events.limit_bytes = PAGE_BYTES;
-    events.checks = &member;
-    events.checks_count = 1;
+    const struct txn_check checks[] = {member, {TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)}};
+    events.checks = checks;
+    events.checks_count = ARRAY_COUNT(checks);
     err = db_query(task, &events);
     if (err == ERR_RESET) relay->lease.done = events.head.first - 1; /* Retention deleted them. */
     if (err != 0) return err;

@@ -16,12 +16,12 @@ struct reaction {
     seq_t seq;
     bool on;
     uint8_t emoji_len;
-    char emoji[REACTION_BYTES_MAX];
+    char emoji[ENCRYPTED_REACTION_BYTES_MAX];
 };
 
 struct emoji {
     uint8_t len;
-    char text[REACTION_BYTES_MAX];
+    char text[ENCRYPTED_REACTION_BYTES_MAX];
     seq_t first;                    /* The earliest reaction that counts. */
     unsigned users_at, users_count; /* In users: in order. */
 };

@@ -10,9 +10,10 @@
 #include "chatd/db/chat_codec.h"
 
 enum {
-    REACTION_BYTES_MAX = 64,   /* An emoji of a family of four with skin colours has 41. */
-    REACTIONS_EMOJIS_MAX = 20, /* Of a message: those of most users. */
-    REACTIONS_MANY = 50,       /* From here on they are remembered. */
+    REACTION_BYTES_MAX = 64,           /* An emoji of a family of four with skin colours has 41. */
+    ENCRYPTED_REACTION_BYTES_MAX = 96, /* As many bytes with AES key wrap, in base64. */
+    REACTIONS_EMOJIS_MAX = 20,         /* Of a message: those of most users. */
+    REACTIONS_MANY = 50,               /* From here on they are remembered. */
     REACTIONS_SLOTS = 64,
 };
 

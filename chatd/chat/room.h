@@ -134,6 +134,7 @@ struct room {
     unsigned members_count;      /* Those with member set. */
     struct room_member *owner;   /* One of them; NULL in a direct chat, or when they were erased. */
     struct room_about about;
+    struct roster roster;
     uint64_t trimmed_ordinal;  /* The last ordinal that retention removed. */
     uint64_t bans;             /* Version of the last ban; 0: there was none. */
     uint64_t reactions_erased; /* The version of CHAT_REACTIONS_ERASED; 0: there is none. */

@@ -3,6 +3,7 @@
 
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
+#include "chatd/db/roster.h"
 #include "chatd/live/block.h"
 #include "chatd/live/sight.h"
 
@@ -218,6 +219,15 @@ static int load_and_check(struct rpc *rpc, struct change *change, uint64_t versi
     return err != 0 ? err : change->kind->check(rpc, change, *room);
 }
 
+/* A chat never stops being encrypted, but it may start at any moment. */
+static void write_roster(const struct room *room, struct db_txn *txn)
+{
+    if (room->roster.since != 0)
+        roster_rewrite(txn);
+    else
+        roster_if_plain(txn);
+}
+
 static int apply(struct rpc *rpc, struct change *change)
 {
     const struct change_kind *kind = change->kind;
@@ -232,6 +242,7 @@ static int apply(struct rpc *rpc, struct change *change)
         const struct task_block *mark = task_mark(rpc->task);
         struct db_txn *txn = db_txn(rpc->task, change->chat);
         kind->write(change, room, txn);
+        if (kind->effect != TARGETS_STAY) write_roster(room, txn);
         err = change_commit(change, txn);
         outcome = txn->outcome;
         task_free_since(rpc->task, mark);

@@ -1,6 +1,8 @@
 /* chatd/groups/group_txn.c -- see group_txn.h. */
 #include "chatd/groups/group_txn.h"
 
+#include "chatd/db/roster.h"
+
 static struct slice member_key(struct db_txn *txn, struct slice user)
 {
     return db_name(txn->task, CHAT_MEMBER, user);
@@ -41,6 +43,7 @@ void group_remove_member(struct db_txn *txn, struct room *room, struct slice use
 {
     group_if_same_role(txn, room, user);
     db_drop(txn, member_key(txn, user));
+    if (room->roster.since != 0) db_drop(txn, db_name(txn->task, CHAT_PROOF, user));
 }
 
 void group_set_role(struct db_txn *txn, struct room *room, struct slice user, enum role role)

@@ -1,4 +1,5 @@
 /* chatd/groups/op_chat.c -- chat.new and chat.set: creating a group, and its title and settings. */
+#include "chatd/db/roster.h"
 #include "chatd/groups/group_txn.h"
 #include "chatd/live/sight.h"
 #include "chatd/proto/json.h"
@@ -139,7 +140,8 @@ static int check_set(struct rpc *rpc, struct change *change, struct room *room)
     bool same = unchanged(wanted->title, room->about.title, "") &&
                 unchanged(wanted->settings, room->about.settings, "{}") &&
                 (wanted->if_version == 0 || wanted->if_version == room->about.version);
-    (void)rpc;
+    if (room->roster.since != 0 && chat_rules_of(wanted->settings).open)
+        return rpc_fail(rpc, FAULT_ENCRYPTED, "an encrypted group cannot be open to everyone");
     change->version = room->about.version;
     /* A retry finds the group closed already, but the first attempt may have left it listed. */
     change->update_directory =
@@ -156,6 +158,7 @@ static void write_set(const struct change *change, struct room *room, struct db_
     db_if_version(txn, slice_str(CHAT_KIND),
                   wanted->if_version != 0 ? wanted->if_version : room->about.version);
     set_kind(txn, wanted->settings != NULL ? chat_rules_of(wanted->settings) : room->about.rules);
+    if (chat_rules_of(wanted->settings).open) roster_if_plain(txn);
     if (wanted->title != NULL) {
         struct buf *body = group_event_body(txn);
         out_key_string(body, "title", slice_str(wanted->title));

@@ -1,9 +1,14 @@
 /* chatd/groups/op_info.c -- chat.get and chat.members: reading a chat's details and members.
  *
  * Both require that the user is a member at the read point. */
+#include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
 
-enum { MEMBERS_PAGE_MAX = 1000, MEMBERS_PAGE_DEFAULT = 200 };
+enum {
+    MEMBERS_PAGE_MAX = 1000,
+    MEMBERS_PAGE_DEFAULT = 200,
+    READ_ATTEMPTS_MAX = 16, /* Each but the last has met a change of the roster. */
+};
 
 static int op_chat_get(struct rpc *rpc)
 {
@@ -39,7 +44,52 @@ static int op_chat_get(struct rpc *rpc)
     out_key_uint(out, "read", me == NULL ? 0 : me->read);
     out_key_uint(out, "n", query.number);
     out_key_uint(out, "ver", room->about.version);
+    if (room->roster.since != 0) out_key_uint(out, "encrypted", room->roster.since);
     return 0;
+}
+
+/* ERR_REJECTED: the roster does not have this version at the read point. */
+static int read_at_roster(struct rpc *rpc, uint64_t version, struct store_query *query)
+{
+    const struct txn_check checks[] = {
+        {.kind = TXN_IF_PRESENT, .key = db_name(rpc->task, CHAT_MEMBER, rpc->user)},
+        {.kind = TXN_IF_VERSION, .key = slice_str(CHAT_ROSTER), .number = version}};
+    query->checks = checks;
+    query->checks_count = ARRAY_COUNT(checks);
+    int err = db_query(rpc->task, query);
+    query->checks = NULL;
+    return err == ERR_REJECTED && query->failed == 0 ? ERR_NO_STREAM : err;
+}
+
+/* Read the members, their proofs and the roster as of one moment. In a chat that is not encrypted,
+ * that is one read. */
+static int read_members(struct rpc *rpc, struct store_query *page, struct slice *proofs,
+                        struct roster *roster)
+{
+    int err = read_at_roster(rpc, 0, page);
+    for (unsigned i = 0; i < READ_ATTEMPTS_MAX && err == ERR_REJECTED; i++) {
+        struct store_query all =
+            query_attributes(page->stream, slice_str(CHAT_PROOF), ENCRYPTED_MEMBERS_MAX);
+        err = roster_read(rpc->task, page->stream, roster);
+        if (err == 0) err = read_at_roster(rpc, roster->version, page);
+        if (err == 0) err = read_at_roster(rpc, roster->version, &all);
+        *proofs = buf_bytes(&all.rows);
+    }
+    return err == ERR_REJECTED ? ERR_BUSY : err;
+}
+
+/* Members and proofs are both sorted by user, so *proofs only moves forward. */
+static void write_proof(struct slice *proofs, struct slice user, struct buf *out)
+{
+    struct slice rest = *proofs, key = KEY(CHAT_PROOF, user);
+    for (struct item_view item; next_item(&rest, &item) && slice_compare(item.key, key) <= 0;) {
+        *proofs = rest;
+        if (!slice_equal(item.key, key)) continue;
+        struct reader r = reader_of(item.value);
+        out_key_string(out, "by", read_slice(&r, ID_BYTES_MAX));
+        struct slice proof = read_slice(&r, VALUE_BYTES_MAX);
+        if (proof.len > 0) out_key_string(out, "proof", proof);
+    }
 }
 
 static int op_chat_members(struct rpc *rpc)
@@ -48,8 +98,10 @@ static int op_chat_members(struct rpc *rpc)
     struct store_query page =
         query_attributes(chat, slice_str(CHAT_MEMBER), (uint32_t)arg_number(rpc->args, "limit"));
     if (from.len > 0) page.after = db_name(rpc->task, CHAT_MEMBER, from);
+    struct slice proofs = {0};
+    struct roster roster = {0};
     int err = rpc_enter_chat(rpc, chat);
-    if (err == 0) err = rpc_read_chat(rpc, &page);
+    if (err == 0) err = read_members(rpc, &page, &proofs, &roster);
     if (err != 0) return err;
 
     struct buf *out = rpc->reply;
@@ -64,10 +116,13 @@ static int op_chat_members(struct rpc *rpc)
         out_key_string(out, "u", user);
         out_key_string(out, "role", slice_str(role_name(value.role)));
         out_key_uint(out, "joined", value.joined);
+        write_proof(&proofs, user, out);
         out_object_end(out);
     }
     out_array_end(out);
     out_key_bool(out, "more", page.more);
+    if (roster.since != 0)
+        out_key_uint(out, "roster", roster_number(rpc->task->client, roster.version));
     return 0;
 }
 
@@ -89,7 +144,8 @@ const struct op_row INFO_OPS[] = {
          ALWAYS("n", "int",
                 "the last send number (the `n` of `send`) that this device used in the chat"),
          ALWAYS("ver", "int",
-                "the version of the title and settings; pass it to `chat.set` as `if_ver`")),
+                "the version of the title and settings; pass it to `chat.set` as `if_ver`"),
+         MAYBE("encrypted", "seq", "the `encrypt` event, if the chat is end-to-end encrypted")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"kind\":\"group\","
                "\"title\":\"Picnic\",\"settings\":{},\n           \"role\":\"owner\",\"count\":2,"
@@ -104,8 +160,12 @@ const struct op_row INFO_OPS[] = {
          OPTIONAL("from", USER, "start after this user; pass the last user of the previous page"),
          OPTIONAL("limit", INT, "members per page; default 200", .min = 1, .max = MEMBERS_PAGE_MAX,
                   .absent = MEMBERS_PAGE_DEFAULT)),
-     .answers = FIELDS(ALWAYS("members", "member[]", "a page of members"),
-                       ALWAYS("more", "bool", "whether there are more")),
+     .answers =
+         FIELDS(ALWAYS("members", "member[]", "a page of members"),
+                ALWAYS("more", "bool", "whether there are more"),
+                MAYBE("roster", "int",
+                      "in an encrypted chat: a number that changes with the members and "
+                      "their devices; pass it to `send`. If two pages differ in it, start again")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"members\":[{\"u\":\"alice\",\"role\":\"owner\",\"joined\":1},"
                "{\"u\":\"bob\",\"role\":\"member\",\"joined\":1}],\"more\":false}"},

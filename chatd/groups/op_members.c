@@ -1,4 +1,6 @@
 /* chatd/groups/op_members.c -- chat.add, chat.kick and chat.role: admins manage the members. */
+#include "chatd/db/roster.h"
+#include "chatd/groups/encrypted.h"
 #include "chatd/groups/group_txn.h"
 #include "log/base/level.h"
 
@@ -15,6 +17,30 @@ static bool affect(struct change *change, bool members)
 
 /* ---- chat.add ---- */
 
+enum { PROOF_BYTES_MAX = 200 }; /* A signature has 86. */
+
+struct addition {
+    const struct value *proofs; /* NULL: none. */
+    struct enrollment enrollment;
+};
+
+static int check_encrypted_add(struct rpc *rpc, struct change *change, struct room *room)
+{
+    struct addition *addition = change->arg;
+    struct slice users[CHANGE_USERS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < change->targets_count; i++)
+        if (change->targets[i].affected) users[count++] = change->targets[i].user;
+    /* The server itself adds webhooks, and users who accept an invitation. */
+    if (rpc_session(rpc)->errand)
+        return rpc_fail(rpc, FAULT_ENCRYPTED,
+                        "invitations and webhooks do not work in an encrypted group");
+    int err = encrypted_check_size(rpc, room->members_count + count);
+    if (err == 0) err = change_charge_adds(rpc, change);
+    if (err != 0 || room->roster.version <= addition->enrollment.version) return err;
+    return encrypted_enroll(rpc, &addition->enrollment, room, users, count);
+}
+
 static int check_add(struct rpc *rpc, struct change *change, struct room *room)
 {
     for (size_t i = 0; i < change->targets_count; i++) {
@@ -25,7 +51,19 @@ static int check_add(struct rpc *rpc, struct change *change, struct room *room)
     }
     if (!affect(change, false)) return CHANGE_NOT_NEEDED;
     int err = change_check_size(rpc, change, room);
-    return err != 0 ? err : change_charge_adds(rpc, change);
+    if (err != 0) return err;
+    return room->roster.since != 0 ? check_encrypted_add(rpc, change, room)
+                                   : change_charge_adds(rpc, change);
+}
+
+static void write_proof(const struct change *change, struct slice user, struct db_txn *txn)
+{
+    const struct addition *addition = change->arg;
+    const char *name = task_copy(txn->task, user).data;
+    struct buf *value = task_buf(txn->task);
+    buf_slice(value, change->user);
+    buf_slice(value, value_string(value_member(addition->proofs, name)));
+    db_set(txn, db_name(txn->task, CHAT_PROOF, user), buf_bytes(value));
 }
 
 static void write_add(const struct change *change, struct room *room, struct db_txn *txn)
@@ -37,7 +75,10 @@ static void write_add(const struct change *change, struct room *room, struct db_
         if (!change->targets[i].affected) continue;
         group_if_not_member(txn, change->targets[i].user);
         group_add_member(txn, change->targets[i].user, ROLE_MEMBER);
+        if (room->roster.since != 0) write_proof(change, change->targets[i].user, txn);
     }
+    /* The size was checked, and the users were enrolled, for this roster. */
+    if (room->roster.since != 0) db_if_version(txn, slice_str(CHAT_ROSTER), room->roster.version);
     group_targets_event(txn, change, EVENT_JOIN);
 }
 
@@ -45,7 +86,14 @@ static int op_chat_add(struct rpc *rpc)
 {
     static const struct change_kind ADD = {
         .effect = TARGETS_JOIN, .check = check_add, .write = write_add};
-    return change_run_on_users(rpc, &ADD, NULL);
+    struct addition addition = {.proofs = arg_value(rpc->args, "proofs")};
+    bool valid = addition.proofs == NULL || value_is(addition.proofs, VALUE_OBJECT);
+    for (const struct value *proof = NULL;
+         valid && (proof = value_next(addition.proofs, proof)) != NULL;)
+        valid = value_is(proof, VALUE_STRING) && value_string(proof).len <= PROOF_BYTES_MAX;
+    if (!valid)
+        return rpc_bad_field(rpc, "proofs", "must map users to strings of at most 200 bytes");
+    return change_run_on_users(rpc, &ADD, &addition);
 }
 
 /* ---- chat.kick ---- */
@@ -118,8 +166,12 @@ const struct op_row MEMBERS_OPS[] = {
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
      .flags = OP_SPEAKS,
      .does = "Adds members to a group. Only owners and admins may do this. Existing members are "
-             "unchanged.",
-     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the new members")),
+             "unchanged. Adding a user who has not set up encryption to an encrypted group fails "
+             "with 409 `NOKEYS`.",
+     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the new members"),
+                      OPTIONAL("proofs", CUSTOM("{user: string}"),
+                               "in an [encrypted group](ENCRYPTION.md): the caller's signature for "
+                               "each new member, which `chat.members` returns")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
      .answer = "{\"seq\":3}"},

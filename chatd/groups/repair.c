@@ -10,6 +10,7 @@
 #include "chatd/db/db.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
+#include "chatd/db/roster.h"
 #include "chatd/files/gc.h"
 #include "chatd/live/block.h"
 #include "chatd/proto/json.h"
@@ -62,6 +63,25 @@ static int repair_files(struct task *task, const struct repair_item *item)
     return gc_message_deleted(task, item->stream, item->seq);
 }
 
+static int repair_fence(struct task *task, const struct repair_item *item)
+{
+    return roster_fence(task, slice_from(item->stream, strlen(KEYS_STREAM)));
+}
+
+/* Users who have left an encrypted group no longer need it on their list for the fence. */
+static int unlist_encrypted(struct task *task, struct slice chat, const struct list_entry entries[],
+                            size_t count)
+{
+    struct roster roster;
+    int err = roster_read(task, chat, &roster);
+    const struct task_block *mark = task_mark(task);
+    for (size_t i = 0; i < count && roster.since != 0 && err == 0; i++) {
+        err = roster_unlist(task, chat, entries[i].user);
+        task_free_since(task, mark);
+    }
+    return err;
+}
+
 static int repair_lists(struct task *task, const struct repair_item *item)
 {
     struct list_entry entries[USERS_MAX];
@@ -71,11 +91,13 @@ static int repair_lists(struct task *task, const struct repair_item *item)
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(users) && count < USERS_MAX; i++) {
         struct slice user = json_slice(json_array_get(users, i));
-        if (id_valid(user)) entries[count++] = (struct list_entry){user, listing};
+        if (id_valid(user)) entries[count++] = (struct list_entry){task_copy(task, user), listing};
     }
-    if (count > 0) lists_write(task->client, item->stream, entries, count, task_wake, task);
     json_decref(tree);
-    return count > 0 ? task_wait(task) : 0;
+    if (count == 0) return 0;
+    lists_write(task->client, item->stream, entries, count, task_wake, task);
+    int err = task_wait(task);
+    return err != 0 || listing.member ? err : unlist_encrypted(task, item->stream, entries, count);
 }
 
 static int repair_directory(struct task *task, const struct repair_item *item)
@@ -130,11 +152,19 @@ static bool is_user(struct slice stream)
     return key_strip(stream, USER_STREAM, &user);
 }
 
+/* A change that needs a fence appends a record to the user's keys. */
+static bool is_keys(struct slice stream)
+{
+    struct slice user;
+    return key_strip(stream, KEYS_STREAM, &user);
+}
+
 static bool stream_wanted(void *arg, struct slice stream, const struct stream_head *head)
 {
     const struct repair_partition *partition = arg;
     uint64_t hash = hash64(stream);
-    if (!is_user(stream) && chat_parse(stream, NULL, NULL) == CHAT_INVALID) return false;
+    if (!is_user(stream) && !is_keys(stream) && chat_parse(stream, NULL, NULL) == CHAT_INVALID)
+        return false;
     return partition->seen[hash % SEEN_SLOTS] != hash + head->last - head->ordinal;
 }
 
@@ -148,6 +178,8 @@ static void on_record(void *arg, struct slice stream, const struct record_view *
     if (is_user(stream)) {
         item.body = record->payload;
         add_item(partition, item, repair_block);
+    } else if (is_keys(stream)) {
+        add_item(partition, item, repair_fence);
     } else if (kind == EVENT_DEL) {
         item.seq = record->ref;
         add_item(partition, item, repair_files);

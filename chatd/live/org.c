@@ -20,6 +20,11 @@ static void org_item(void *arg, const struct item_view *item)
     if (slice_equal(item->key, slice_str(ORG_TRACE))) trace_take(org, item->value);
     if (slice_equal(item->key, slice_str(ORG_PEOPLE)))
         org->shared = slice_equal(item->value, slice_str(PEOPLE_SHARED));
+    if (slice_equal(item->key, slice_str(ORG_ENCRYPTION)))
+        org->encryption = slice_equal(item->value, slice_str(ENCRYPTION_OFF)) ? ENCRYPTION_OFF
+                          : slice_equal(item->value, slice_str(ENCRYPTION_DEFAULT))
+                              ? ENCRYPTION_DEFAULT
+                              : ENCRYPTION_ALLOWED;
     if (slice_equal(item->key, slice_str(ORG_NOTICES)))
         org->notices = slice_equal(item->value, slice_str(NOTICES_NONE))   ? NOTICES_BARE
                        : slice_equal(item->value, slice_str(NOTICES_NAME)) ? NOTICES_NAMED
@@ -31,6 +36,7 @@ static void org_head(void *arg, const struct stream_head *head)
     struct org *org = arg;
     (void)head;
     org->known = true;
+    if (org->encryption == NULL) org->encryption = ENCRYPTION_ALLOWED;
 }
 
 /* What was set before comes next, and ends with the head; if nothing was, that never comes. */

@@ -21,7 +21,8 @@ struct org {
     struct env_timer retry;
     bool known, shared;
     enum org_notices notices;
-    int64_t trace_ms; /* Until then this user is traced; 0: nobody. */
+    const char *encryption; /* One of the ENCRYPTION_ values. NULL until it is known. */
+    int64_t trace_ms;       /* Until then this user is traced; 0: nobody. */
     char traced[ID_BYTES_MAX];
     uint8_t traced_len;
 };

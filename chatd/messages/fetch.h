@@ -16,6 +16,7 @@ struct message_fetch {
 
     struct record_view message; /* The results, in the task's memory. */
     struct record_view edit;    /* The latest one. Its seq is 0 if there is none. */
+    bool chat_encrypted;        /* The message itself may be from before that. */
 };
 
 /* If this returns false, *fault is the refusal. Its kind is FAULT_GONE if the message was deleted

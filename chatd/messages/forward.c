@@ -62,6 +62,11 @@ int forward_copy(struct task *task, struct send *send, struct fault *fault)
         if (fault->kind == FAULT_NOCHAT) send->refused = SEND_NOT_READ;
         return send->refused != 0 ? 0 : -1;
     }
+    /* The chat may have been encrypted, and the message edited, between the reads. */
+    if (original.chat_encrypted || (original.edit.seq != 0 && event_encrypted(&original.edit))) {
+        send->refused = SEND_ENCRYPTED_ORIGINAL;
+        return 0;
+    }
     write_payload(send, &original);
     struct session *session = send->call.session;
     size_t bytes = send->payload.len;

@@ -5,7 +5,10 @@
 #include "chatd/chat/reactions.h"
 #include "chatd/messages/send_prepare.h"
 
-enum { SEND_KEY_BYTES_MAX = 128 };
+enum {
+    SEND_KEY_BYTES_MAX = 128,
+    ENCRYPTED_BODY_BYTES_MAX = 48 * 1024, /* The largest plain body, encrypted and in base64. */
+};
 
 static const char *const KIND_NAMES[] = {"msg", "void", "edit", "del", "react", "pin", "call"};
 static const enum event_kind KINDS[] = {EVENT_MSG,   EVENT_NONE, EVENT_EDIT, EVENT_DEL,
@@ -22,16 +25,22 @@ static struct chat_pos read_original(struct args *args)
         args_refuse(args, "fwd", "must identify a message by its chat c and its seq s");
     else if (arg_given(args, "b") || arg_given(args, "media"))
         args_refuse(args, "fwd", "cannot be combined with b or media");
+    else if (arg_given(args, "roster"))
+        args_refuse(args, "fwd", "cannot be combined with roster: send an encrypted copy");
     return args_failed(args) ? (struct chat_pos){0} : (struct chat_pos){chat, (uint64_t)seq};
 }
 
 /* The body of a reaction is {"e":"...","on":true}, and that of a pin has only `on`, if anything. */
-static void check_toggle(enum event_kind kind, const struct op *op, struct args *args)
+static void check_toggle(enum event_kind kind, bool encrypted, const struct op *op,
+                         struct args *args)
 {
     const struct value *body = value_member(op->args, "b"), *on = value_member(body, "on");
     struct slice emoji = value_string(value_member(body, "e"));
-    if (kind == EVENT_REACT && (emoji.len == 0 || emoji.len > REACTION_BYTES_MAX))
-        args_refuse(args, "b.e", "must be an emoji of 1 to 64 bytes");
+    size_t bytes_max = encrypted ? ENCRYPTED_REACTION_BYTES_MAX : REACTION_BYTES_MAX;
+    if (kind == EVENT_REACT && (emoji.len == 0 || emoji.len > bytes_max))
+        args_refuse(args, "b.e",
+                    encrypted ? "must be an encrypted emoji of 1 to 96 bytes"
+                              : "must be an emoji of 1 to 64 bytes");
     if (on != NULL && !value_is_bool(on)) args_refuse(args, "b.on", "must be true or false");
 }
 
@@ -59,18 +68,23 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     struct chat_pos original = read_original(args);
     bool needs_body =
         (kind == EVENT_MSG && original.seq == 0) || kind == EVENT_EDIT || kind == EVENT_REACT;
-    struct slice body = needs_body || arg_given(args, "b") ? arg_text(args, "b") : slice_str("");
+    uint64_t roster = kind_is_encryptable(kind) ? (uint64_t)arg_number(args, "roster") : 0;
+    struct slice body = slice_str("");
+    if (needs_body || arg_given(args, "b"))
+        body =
+            arg_object_within(args, "b", roster != 0 ? ENCRYPTED_BODY_BYTES_MAX : BODY_BYTES_MAX);
     int64_t if_head = arg_number(args, "if_head");
     if (kind != EVENT_MSG && kind != EVENT_NONE) {
         if (thread != 0) args_refuse(args, "th", "is allowed only for messages");
         if (original.seq != 0) args_refuse(args, "fwd", "is allowed only for messages");
         if (re == 0 && kind != EVENT_CALL) args_refuse(args, "re", "must be the seq of a message");
     }
-    if (kind == EVENT_REACT || kind == EVENT_PIN) check_toggle(kind, op, args);
+    if (kind == EVENT_REACT || kind == EVENT_PIN) check_toggle(kind, roster != 0, op, args);
 
     struct mentions mentions = {0};
     struct buf payload = {0};
     if (kind != EVENT_NONE && kind != EVENT_DEL) buf_put(&payload, body.data, body.len);
+    if (roster != 0) out_key_bool(&payload, EVENT_ENCRYPTED_FIELD, true);
     if (kind == EVENT_MSG && !args_failed(args))
         mentions = read_mentions(session, op, args, thread != 0, &payload);
     if (kind == EVENT_PIN) mentions_add(&mentions, slice_str(PIN_TAG));
@@ -81,6 +95,7 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     send->kind = kind;
     send->n = n;
     send->if_head = if_head;
+    send->roster = roster;
     send->re = kind == EVENT_NONE ? 0 : re;
     send->thread = kind == EVENT_NONE ? 0 : thread;
     if (key.len > 0) {
@@ -190,7 +205,12 @@ const struct op_row SEND_OPS[] = {
                   "instead of `b` and `media`: forward the text and media of a message that the "
                   "user can read, `{\"c\":\"<CHAT>\",\"s\":1}`"),
          OPTIONAL("if_head", SEQ, "send only if the chat's last event still has this seq",
-                  .absent = -1)),
+                  .absent = -1),
+         OPTIONAL("roster", INT,
+                  "required for `msg`, `edit` and `react` in an [encrypted chat](ENCRYPTION.md): "
+                  "the `roster` from `chat.members`. If the members or their devices have changed "
+                  "since, the send fails with 409 `DEVS`. With it, `b` may have 49152 bytes",
+                  .min = 1)),
      .answers = FIELDS(
          MAYBE("s", "seq", "the seq of the new event; missing for `void`"),
          MAYBE("o", "int",

@@ -29,6 +29,7 @@ enum send_refused {
     SEND_NO_EVENT,
     SEND_NO_THREAD,
     SEND_NO_FILE,
+    SEND_ENCRYPTED_ORIGINAL,
     SEND_REFUSED_END
 };
 
@@ -63,6 +64,7 @@ struct send_commit {
     struct client_txn request;
     struct client_query query;                  /* Afterwards, for a duplicate or a gap. */
     unsigned role_checks_at, role_checks_count; /* Their place among the checks. */
+    unsigned roster_check_at;                   /* Its place among the checks, or 0. */
     unsigned tagged_count;                      /* The mentions that fitted into the record. */
     unsigned key_attempts;                      /* 0 unless it has a key in place of n. */
     uint64_t proposed_us;
@@ -83,6 +85,7 @@ struct send {
     enum event_kind kind; /* EVENT_NONE for `void`. */
     uint64_t n;
     int64_t if_head;    /* -1 if it is not given. */
+    uint64_t roster;    /* 0 unless the body is ciphertext. */
     seq_t re;           /* The event that it changes or answers, or 0. */
     seq_t thread;       /* The root of its thread, or 0. */
     struct buf payload; /* The body, followed by the metadata. */
@@ -121,6 +124,12 @@ static inline struct slice send_user(const struct send *send)
 static inline struct slice send_producer(const struct send *send)
 {
     return (struct slice){send->producer, send->producer_len};
+}
+
+/* Whether events of this kind must be ciphertext in an encrypted chat. */
+static inline bool kind_is_encryptable(enum event_kind kind)
+{
+    return kind == EVENT_MSG || kind == EVENT_EDIT || kind == EVENT_REACT;
 }
 
 /* The seq of its target, or 0 if it has none. */

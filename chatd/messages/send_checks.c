@@ -1,11 +1,13 @@
 /* chatd/messages/send_checks.c -- see send_checks.h. */
 #include "chatd/messages/send_checks.h"
 
+#include "chatd/db/roster.h"
 #include "chatd/live/block.h"
 #include "log/base/level.h"
+#include "log/base/mutant.h"
 
-/* The positions of the checks without a target and with one. The checks of the role follow. The
- * position that failed is stored: never change them. */
+/* The positions of the checks without a target and with one. The checks of the role follow,
+ * and then that of the roster. The position that failed is stored: never change them. */
 enum { PLAIN_MEMBER, PLAIN_HEAD, PLAIN_CHECKS };
 enum { TARGET_MEMBER, TARGET_EXISTS, TARGET_ALLOWED, TARGET_HEAD, TARGET_CHECKS };
 
@@ -33,10 +35,8 @@ static void target_checks(const struct send *send, struct slice member, struct t
             .kind = TXN_IF_EQUALS, .key = member, .value = slice_str(role_name(send->sender.role))};
 }
 
-unsigned send_checks(struct send *send, struct slice member,
-                     struct txn_check checks[SEND_REFUSED_END])
+static unsigned access_checks(struct send *send, struct slice member, struct txn_check checks[])
 {
-    if (send->refused != 0) return refused_checks(send->refused, checks);
     bool has_target = send_target(send) != 0;
     unsigned fixed = has_target ? TARGET_CHECKS : PLAIN_CHECKS;
     /* A position that is not needed repeats the membership check. */
@@ -63,6 +63,44 @@ unsigned send_checks(struct send *send, struct slice member,
     return fixed + send->commit.role_checks_count;
 }
 
+/* Plain text is checked whatever this front-end knows of the chat or of the cluster's level,
+ * because both may lag. */
+static struct txn_check roster_check(const struct send *send)
+{
+    struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)};
+    if (send->roster == 0) return check;
+    check.kind = MUTANT(roster_unchecked) ? TXN_IF_PRESENT : TXN_IF_VERSION;
+    if (check.kind == TXN_IF_VERSION)
+        check.number = roster_version(send->call.worker->client, send->roster);
+    return check;
+}
+
+unsigned send_checks(struct send *send, struct slice member,
+                     struct txn_check checks[SEND_REFUSED_END])
+{
+    if (send->refused != 0) return refused_checks(send->refused, checks);
+    unsigned count = access_checks(send, member, checks);
+    if (!kind_is_encryptable(send->kind)) return count;
+    /* Without if_head, position 1 may be unused, but a failure there means FAULT_HEAD. */
+    if (count < PLAIN_CHECKS) checks[count++] = checks[PLAIN_MEMBER];
+    send->commit.roster_check_at = count;
+    checks[count] = roster_check(send);
+    return count + 1;
+}
+
+static struct fault roster_fault(const struct send *send)
+{
+    if (send->roster != 0)
+        return (struct fault){.kind = FAULT_DEVS,
+                              .msg =
+                                  "roster is out of date: share the room key with the current "
+                                  "members and devices, then send again"};
+    return (struct fault){.kind = FAULT_ENCRYPTED,
+                          .msg =
+                              "this chat is end-to-end encrypted: use a client that supports "
+                              "encryption to write here"};
+}
+
 /* Only the user who made the block learns whose it is. */
 struct fault send_block_fault(const struct send *send)
 {
@@ -85,6 +123,8 @@ static struct fault refused_fault(const struct send *send, enum send_refused ref
         [SEND_NO_THREAD] = {FAULT_FIELD, .msg = "th must be the seq of a message"},
         [SEND_NO_FILE] = {FAULT_FIELD, .msg = "media refers to a file that does not exist, is not "
                                               "fully uploaded, or belongs to another chat"},
+        [SEND_ENCRYPTED_ORIGINAL] =
+            {FAULT_ENCRYPTED, .msg = "the server cannot forward a message from an encrypted chat"},
     };
     if (refused != SEND_SILENCED) return FAULTS[refused];
     return (struct fault){.kind = FAULT_MUTED, .until_ms = send->sender.silenced_until_ms};
@@ -100,6 +140,7 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
         return send_is_direct(send) ? send_block_fault(send)
                                     : permission_fault(send_permission(send->kind));
     if (failed == (has_target ? TARGET_MEMBER : PLAIN_MEMBER)) return fault;
+    if (failed == send->commit.roster_check_at) return roster_fault(send);
     if (failed == (has_target ? TARGET_HEAD : PLAIN_HEAD)) {
         /* The check may be that of an earlier attempt, which this one repeats as a void. */
         fault.kind = FAULT_HEAD;

@@ -10,32 +10,42 @@
 #include "raft/part/keep.h"
 
 /* What a report leaves out so that it fits into one record; each includes the one before. */
-enum cut { CUT_NOTHING, CUT_EDITED_BODY, CUT_MEDIA_DETAILS, CUTS };
+enum cut { CUT_NOTHING, CUT_EDITED_BODY, CUT_MEDIA_DETAILS, CUT_CIPHERTEXT, CUTS };
 /* The retention unless an operator changes it: 90 days, and 4,000 of the largest reports. */
 #define REPORTS_KEEP_MS "7776000000"
 #define REPORTS_KEEP_BYTES "268435456"
+
+static void drop_body(struct task *task, struct record_view *record)
+{
+    struct buf *bodiless = task_buf(task);
+    buf_str(bodiless, "{}");
+    buf_append(bodiless, slice_from(record->payload, scan_value(record->payload)));
+    record->payload = buf_bytes(bodiless);
+}
+
+static bool is_encrypted(const struct message_fetch *fetched)
+{
+    return event_encrypted(fetched->edit.seq != 0 ? &fetched->edit : &fetched->message);
+}
 
 /* Write the message as `hist` with `fold` does. */
 static void write_message(struct task *task, const struct message_fetch *fetched, enum cut cut,
                           struct buf *out)
 {
-    struct record_view message = fetched->message;
+    struct record_view message = fetched->message, edit = fetched->edit;
     struct slice media;
-    if (cut >= CUT_EDITED_BODY && fetched->edit.seq != 0) {
-        struct buf *bodiless = task_buf(task);
-        buf_str(bodiless, "{}");
-        buf_append(bodiless, slice_from(message.payload, scan_value(message.payload)));
-        message.payload = buf_bytes(bodiless);
-    }
+    if (cut >= CUT_EDITED_BODY && edit.seq != 0) drop_body(task, &message);
+    if (cut >= CUT_CIPHERTEXT && is_encrypted(fetched))
+        drop_body(task, edit.seq != 0 ? &edit : &message);
     if (cut >= CUT_MEDIA_DETAILS && event_beside(&message, "media", &media)) {
         struct buf *brief = task_buf(task);
         media_rewrite(message.payload, media, &(struct media_edit){.brief = true}, brief);
         message.payload = buf_bytes(brief);
     }
     (void)event_write(out, fetched->chat, &message, false);
-    if (fetched->edit.seq == 0) return;
+    if (edit.seq == 0) return;
     out->len--;
-    edit_write(out, &fetched->edit);
+    edit_write(out, &edit);
     out_object_end(out);
 }
 
@@ -51,6 +61,9 @@ static struct slice report_payload(struct rpc *rpc, const struct message_fetch *
         out_key_uint(out, "s", fetched->seq);
         out_key_string(out, "u", event_user(&fetched->message));
         if (why.len > 0) out_key_string(out, "why", why);
+        /* Where the server can read the message, the reporter's word is not needed. */
+        if (arg_given(rpc->args, "text") && is_encrypted(fetched))
+            out_key_string(out, "unverified_text", arg_text(rpc->args, "text"));
         out_key(out, "ev");
         write_message(rpc->task, fetched, cut, out);
         out_object_end(out);
@@ -116,7 +129,10 @@ const struct op_row REPORT_OPS[] = {
              "s", SEQ,
              "the event to report: a message, or a call, reaction, pin or edit that a member sent",
              .min = 1),
-         OPTIONAL("why", STRING, "the reason for the report", .max = 1000)),
+         OPTIONAL("why", STRING, "the reason for the report", .max = 1000),
+         OPTIONAL("text", STRING,
+                  "the decrypted text of an encrypted message; ignored for other messages",
+                  .max = BODY_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"c\":\"<CHAT>\",\"s\":1,\"why\":\"spam\"}",
      .answer = "{}"},

@@ -58,6 +58,8 @@ static void put_text(struct buf *out, struct slice text, size_t max, bool lines)
 static void read_text(struct news *news, const struct record_view *record)
 {
     struct slice body = event_body(record), media = {"", 0};
+    news->encrypted = event_encrypted(record);
+    if (news->encrypted) return;
     json_t *tree = json_loadb(body.data, body.len, JSON_DISABLE_EOF_CHECK, NULL);
     json_t *files =
         event_beside(record, "media", &media) ? json_loadb(media.data, media.len, 0, NULL) : NULL;
@@ -137,6 +139,9 @@ void news_write(struct news *news, enum org_notices shown, struct slice name, st
     out_key_uint(out, "ts", (uint64_t)news->time_ms);
     if (news->name.len > 0) out_key_string(out, "name", buf_bytes(&news->name));
     if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));
-    if (shown == NOTICES_WHOLE) out_key_string(out, "text", buf_bytes(&news->text));
+    /* The mark tells a device to fetch the text, so it too depends on the setting. */
+    if (shown == NOTICES_WHOLE && news->encrypted) out_key_bool(out, "encrypted", true);
+    if (shown == NOTICES_WHOLE && !news->encrypted)
+        out_key_string(out, "text", buf_bytes(&news->text));
     out_object_end(out);
 }

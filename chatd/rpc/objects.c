@@ -38,8 +38,10 @@ static const struct op_object OBJECTS[] = {
                 "`leave`, `kick`, `ban` and `unban`, which list the users in `b.users`. Role "
                 "changes are `role` (with `b.users` and `b.role`) and `owner` (with `b.user`). "
                 "Changes to the group are `title` (with `b.title`) and `settings` (with "
-                "`b.settings`). Ignore unknown kinds, because more may be added"),
+                "`b.settings`). `encrypt` turns on end-to-end encryption. Ignore unknown kinds, "
+                "because more may be added"),
          MAYBE("re", "seq", "the message that this event changes or replies to"),
+         MAYBE("encrypted", "bool", "`true` if it was sent with a `roster`, so `b` is ciphertext"),
          ALWAYS("o", "int", "the number of messages in the chat up to this event"),
          MAYBE("b", "object",
                "the body, as it was sent. The body is missing if it was erased, or if the event is "
@@ -162,7 +164,8 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("pin", "bool", "whether the chat is pinned"),
          ALWAYS("hide", "bool", "whether the chat is hidden"),
          ALWAYS("unseen", "bool", "whether the chat is marked as unread"),
-         MAYBE("call", "call", "the group's current or most recent call, if it has ever had one"))},
+         MAYBE("call", "call", "the group's current or most recent call, if it has ever had one"),
+         MAYBE("encrypted", "seq", "the `encrypt` event, if the chat is end-to-end encrypted"))},
     {"pinned", "A pinned message.",
      FIELDS(ALWAYS("s", "seq", "the message"), ALWAYS("ts", "time", "when it was pinned"),
             ALWAYS("u", "user", "the user who pinned the message"))},
@@ -210,6 +213,9 @@ static const struct op_object OBJECTS[] = {
             MAYBE("ev", "event",
                   "the message as it was when it was reported, with its latest edit. The body "
                   "(`b`) is empty if the message and the edit were both very long"),
+            MAYBE("unverified_text", "string",
+                  "what an encrypted message says according to the reporter. The server cannot "
+                  "check it"),
             MAYBE("closes", "int", "the report that was closed"))},
     {"offer", "A slash command of a group.",
      FIELDS(ALWAYS("name", "string", "the command's name, without the slash"),
@@ -290,7 +296,9 @@ static const struct op_object OBJECTS[] = {
     {"member", "A member of a chat.",
      FIELDS(ALWAYS("u", "user", "the user"),
             ALWAYS("role", "string", "`owner`, `admin`, `member` or `reader`"),
-            ALWAYS("joined", "seq", "the event in which the member joined the chat"))},
+            ALWAYS("joined", "seq", "the event in which the member joined the chat"),
+            MAYBE("by", "user", "who added the member, if the group was encrypted by then"),
+            MAYBE("proof", "string", "the signature that `by` passed to `chat.add`"))},
     {"limits", "The server's limits.",
      FIELDS(ALWAYS("body", "int", "the maximum size of a message body (`b`), in bytes"),
             ALWAYS("inflight", "int", "the maximum number of unacknowledged sends per chat"),
@@ -311,6 +319,7 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("retry", "bool", "whether the same request may succeed later"),
          MAYBE("after_ms", "int", "how long to wait before retrying"),
          MAYBE("until", "time", "the time at which the restriction ends; only for a `MUTED` error"),
+         MAYBE("users", "user[]", "for `NOKEYS`: the users who have not set up encryption"),
          MAYBE("used", "bool", "for `send`: whether the send number is used up"),
          MAYBE("n", "int", "for `send`: the last send number that is known to be used"),
          MAYBE("ver", "int",

@@ -531,7 +531,8 @@ static int64_t message_id(const struct chat *chat, seq_t seq)
 static void change_take(struct shelf *shelf, const struct chat *chat, struct entries *entries,
                         const struct record_view *record)
 {
-    bool edit = record->kind == EVENT_EDIT;
+    /* An encrypted edit leaves the message without a text that could be found. */
+    bool edit = record->kind == EVENT_EDIT && !event_encrypted(record);
     struct entry *entry = entry_find(entries, record->ref);
     struct slice body = edit ? event_body(record) : (struct slice){NULL, 0};
     if (edit && ((record->flags & RECORD_ERASED) != 0 || body.len == 0)) return;
@@ -565,6 +566,7 @@ static void records_take(struct shelf *shelf, struct chat *chat, struct slice re
             change_take(shelf, chat, entries, record);
         if (record->kind == EVENT_TITLE || record->kind == EVENT_SETTINGS) told_take(chat, record);
         if (record->kind != EVENT_MSG || (record->flags & RECORD_ERASED) != 0) continue;
+        if (event_encrypted(record)) continue;
         if (entries->count == entries->room) {
             entries->room = entries->room == 0 ? 256 : 2 * entries->room;
             entries->all = mem_resize(entries->all, entries->room * sizeof(entry));

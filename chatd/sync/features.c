@@ -49,15 +49,25 @@ static const struct {
     unsigned level;
     bool (*enabled)(const struct front *front);
 } CONDITIONAL[] = {
-    {"fold", LEVEL_LISTS, NULL},         {"th", LEVEL_LISTS, NULL},
-    {"chat.thread", LEVEL_LISTS, NULL},  {"threads", LEVEL_LISTS, NULL},
-    {"pins", LEVEL_LISTS, NULL},         {"report", LEVEL_LISTS, NULL},
-    {"reports", LEVEL_LISTS, NULL},      {"report.close", LEVEL_LISTS, NULL},
-    {"fwd", LEVEL_LISTS, NULL},          {"find", LEVEL_LISTS, has_search},
-    {"guests", LEVEL_GUESTS, NULL},      {"thread.mark", LEVEL_THREAD_READS, NULL},
-    {"del.any", LEVEL_DELETE_ANY, NULL}, {"file.put", 0, has_bucket},
-    {"link.get", 0, has_previews},       {"oidc.link", 0, has_sso},
-    {"confirm", 0, has_email},           {"find.or", LEVEL_LISTS, has_search},
+    {"fold", LEVEL_LISTS, NULL},
+    {"th", LEVEL_LISTS, NULL},
+    {"chat.thread", LEVEL_LISTS, NULL},
+    {"threads", LEVEL_LISTS, NULL},
+    {"pins", LEVEL_LISTS, NULL},
+    {"report", LEVEL_LISTS, NULL},
+    {"reports", LEVEL_LISTS, NULL},
+    {"report.close", LEVEL_LISTS, NULL},
+    {"fwd", LEVEL_LISTS, NULL},
+    {"find", LEVEL_LISTS, has_search},
+    {"guests", LEVEL_GUESTS, NULL},
+    {"thread.mark", LEVEL_THREAD_READS, NULL},
+    {"del.any", LEVEL_DELETE_ANY, NULL},
+    {"file.put", 0, has_bucket},
+    {"link.get", 0, has_previews},
+    {"oidc.link", 0, has_sso},
+    {"confirm", 0, has_email},
+    {"find.or", LEVEL_LISTS, has_search},
+    {"chat.encrypt", LEVEL_ENCRYPTION, NULL},
 };
 
 void features_of_operations(const struct op_row rows[], size_t count, struct buf *out)

@@ -86,6 +86,7 @@ static void open_answer(struct room_waiter *waiter, int err)
     out_key_uint(&ok, "head", head->last);
     out_key_uint(&ok, "first", head->first > visible ? head->first : visible);
     out_key_uint(&ok, "n", request->query.number);
+    if (room->roster.since != 0) out_key_uint(&ok, "encrypted", room->roster.since);
     out_marks(&ok, room);
     out_mine(&ok, me);
     out_object_end(&ok);
@@ -328,7 +329,8 @@ const struct op_row FOLLOW_OPS[] = {
          ALWAYS(
              "marks", "mark[]",
              "each member's delivery and read positions; empty in chats of more than 256 members"),
-         ALWAYS("mine", "mark", "the user's own positions")),
+         ALWAYS("mine", "mark", "the user's own positions"),
+         MAYBE("encrypted", "seq", "the `encrypt` event, if the chat is end-to-end encrypted")),
      .example = "{\"c\":\"<CHAT>\",\"from\":0}",
      .answer = "{\"head\":1,\"first\":1,\"n\":1,\"marks\":[{\"u\":\"alice\",\"recv\":1,\"read\":1}]"
                ",\"mine\":{\"recv\":1,\"read\":1}}"},

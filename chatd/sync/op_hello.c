@@ -14,6 +14,7 @@
 #include "chatd/sync/features.h"
 #include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
+#include "log/base/level.h"
 
 enum {
     PROTOCOL_VERSION = 1,
@@ -172,6 +173,9 @@ static void hello_answer(struct hello *hello)
     out_alt(hello, session, &ok);
     out_key_uint(&ok, "back_ms", SESSION_BACK_MS);
     out_limits(front, &ok);
+    const char *encryption = session->worker->org.encryption;
+    if (client_level(session->worker->client) >= LEVEL_ENCRYPTION)
+        out_key_string(&ok, "encryption", slice_str(encryption ? encryption : ENCRYPTION_OFF));
     out_key(&ok, "feat");
     features_write(session->worker, &ok);
     out_object_end(&ok);
@@ -537,13 +541,16 @@ const struct op_row HELLO_OPS[] = {
                 "after losing the connection, reconnect after a random delay of up to this many "
                 "milliseconds"),
          ALWAYS("lim", "limits", "the server's limits"),
+         MAYBE("encryption", "string",
+               "the organization's policy for [end-to-end encryption](ENCRYPTION.md): `off`, "
+               "`allowed` or `default`. Missing if the cluster does not support it"),
          ALWAYS("feat", "string[]",
                 "the features added since version 0.1 that this server supports. A feature can be "
                 "an event kind for `send`, an operation, a role or a setting")),
      .example = "{\"v\":[1,1],\"tok\":\"<JWT>\",\"dev\":\"phone\",\"ua\":\"web/1\",\"pos\":{}}",
      .answer =
          "{\"v\":1,\"user\":\"alice\",\"rank\":\"admin\",\"sid\":\"00000002-019b4e0f2a51-"
-         "6c1f09d2b7a3e845\",\"epoch\":1,"
+         "6c1f09d2b7a3e845\",\"epoch\":1,\"encryption\":\"allowed\","
          "\n           "
          "\"now\":1790000000000,\"n\":{},\"alt\":[\"ws://127.0.0.1:8002/ws\"],\"back_ms\":3000,"
          "\n           "

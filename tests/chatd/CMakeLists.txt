@@ -134,6 +134,10 @@ parley_test(inputs_test parley_chat
 parley_test(groups_test parley_chat
   groups/groups_test.c
   lib/people.c)
+parley_test(encryption_test parley_chat
+  groups/encryption_test.c
+  lib/browser.c
+  lib/people.c)
 parley_test(fold_test parley_chat
   messages/fold_test.c
   lib/people.c)

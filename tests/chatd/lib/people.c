@@ -70,7 +70,7 @@ static void put_done(struct client_txn *request, int err, const struct outcome *
     CONTAINER_OF(request, struct behind, txn)->done = true;
 }
 
-static void put(const struct cluster *cluster, struct txn txn)
+void put_txn(const struct cluster *cluster, struct txn txn)
 {
     struct behind behind = {.txn = {.txn = &txn, .done = put_done}};
     behind_open(&behind, cluster);
@@ -80,7 +80,22 @@ static void put(const struct cluster *cluster, struct txn txn)
 
 void put_attribute(const struct cluster *cluster, const char *stream, struct txn_set set)
 {
-    put(cluster, (struct txn){.stream = slice_str(stream), .sets = &set, .sets_count = 1});
+    put_txn(cluster, (struct txn){.stream = slice_str(stream), .sets = &set, .sets_count = 1});
+}
+
+void put_identity(const struct cluster *cluster, const char *user)
+{
+    struct buf value = {0};
+    buf_slice(&value, slice_str(user));
+    for (int i = 0; i < 3; i++)
+        buf_slice(&value, slice_str("{}"));
+    buf_varint(&value, 1);
+    const struct txn_set sets[] = {{.key = slice_str(KEYS_IDENTITY), .value = buf_bytes(&value)},
+                                   {.key = slice_str(KEYS_VERSION), .value = {(char[8]){0}, 8}}};
+    put_txn(cluster, (struct txn){.stream = KEY(KEYS_STREAM, slice_str(user)),
+                                  .sets = sets,
+                                  .sets_count = ARRAY_COUNT(sets)});
+    buf_free(&value);
 }
 
 void put_imported(const struct cluster *cluster, const char *chat, const char *user,
@@ -98,11 +113,11 @@ void put_imported_with(const struct cluster *cluster, const char *chat, const ch
              fields);
     const struct txn_record record = {
         .kind = EVENT_MSG, .flags = RECORD_COUNTED, .payload = slice_str(payload)};
-    put(cluster, (struct txn){.stream = slice_str(chat),
-                              .producer = slice_str(producer),
-                              .n = 1,
-                              .records = &record,
-                              .records_count = 1});
+    put_txn(cluster, (struct txn){.stream = slice_str(chat),
+                                  .producer = slice_str(producer),
+                                  .n = 1,
+                                  .records = &record,
+                                  .records_count = 1});
 }
 
 static void read_done(struct client_query *request, int err)
@@ -122,7 +137,7 @@ struct buf read_rows(const struct cluster *cluster, struct store_query query)
 
 void say(struct talker *p, const char *format, ...)
 {
-    char text[40000];
+    char text[CLIENT_FRAME_BYTES_MAX];
     va_list args;
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);

@@ -42,6 +42,9 @@ void start_front(const struct cluster *cluster, unsigned j, const char *options)
 
 /* What operators do behind the front-ends' backs: one attribute of a stream is put, or dropped. */
 void put_attribute(const struct cluster *cluster, const char *stream, struct txn_set set);
+void put_txn(const struct cluster *cluster, struct txn txn); /* It must commit. */
+/* Give the user an encryption identity, without devices. */
+void put_identity(const struct cluster *cluster, const char *user);
 /* A message as `parley import` writes it, which user wrote at_ms. */
 void put_imported(const struct cluster *cluster, const char *chat, const char *user,
                   const char *text, int64_t at_ms);

@@ -254,6 +254,36 @@ static void adopt_webhook(void)
     json_decref(made);
 }
 
+/* Frank encrypts a group too, and uses it. Nobody else is in his chats. */
+static json_t *encrypt_as_frank(json_t *args)
+{
+    struct talker frank;
+    connect_as(&frank, &cluster, "frank", "d1", 1);
+    put_identity(&cluster, "frank");
+    put_identity(&cluster, "grace");
+    json_t *made = ask_ok(&frank, "chat.new", json_pack("{s:s}", "key", "secret"));
+    json_t *chat = json_object_get(made, "c");
+    json_decref(ask_ok(&frank, "chat.encrypt", json_pack("{s:O}", "c", chat)));
+    json_decref(ask(&frank, "chat.add", json_pack("{s:O, s:[s]}", "c", chat, "users", "heidi")));
+    json_decref(ask_ok(
+        &frank, "chat.add",
+        json_pack("{s:O, s:[s], s:{s:s}}", "c", chat, "users", "grace", "proofs", "grace", "x")));
+    json_t *members = ask_ok(&frank, "chat.members", json_pack("{s:O}", "c", chat));
+    json_decref(ask_ok(&frank, "send",
+                       json_pack("{s:O, s:i, s:s, s:{}, s:O}", "c", chat, "n", 1, "k", "msg", "b",
+                                 "roster", json_object_get(members, "roster"))));
+    json_decref(
+        ask_ok(&frank, "report", json_pack("{s:O, s:i, s:s}", "c", chat, "s", 4, "text", "x")));
+    json_decref(ask_ok(&frank, "chat.get", json_pack("{s:O}", "c", chat)));
+    json_decref(ask_ok(&frank, "open", json_pack("{s:O}", "c", chat)));
+    json_decref(ask_ok(&frank, "inbox", json_object()));
+    json_t *ok = ask_ok(&frank, "chat.encrypt", args);
+    json_decref(members);
+    json_decref(made);
+    ws_close(&frank.ws);
+    return ok;
+}
+
 /* Alice runs all of them, in the table's order, but for those that are about an account. */
 static void run_examples(void)
 {
@@ -267,7 +297,9 @@ static void run_examples(void)
         if (strcmp(rows[i].name, "me.passkey.new") == 0) make_passkey(args);
         if (strcmp(rows[i].name, "find") == 0) await_found();
         if (strcmp(rows[i].name, "command") == 0) add_command();
-        json_t *ok = ask_ok(own ? &zoe : &alice, rows[i].name, args);
+        json_t *ok = strcmp(rows[i].name, "chat.encrypt") == 0
+                         ? encrypt_as_frank(args)
+                         : ask_ok(own ? &zoe : &alice, rows[i].name, args);
         expect_alike(&rows[i], ok);
         if (strcmp(rows[i].name, "chat.new") == 0)
             snprintf(group, sizeof(group), "%s", json_string_value(json_object_get(ok, "c")));

@@ -25,6 +25,8 @@ struct line {
 static const struct line LINES[] = {
     {"hello", NULL, "", "", "", ""}, /* Said by all to begin with; a second one is refused. */
     {"auth", NULL, "", "", "", ""},
+    /* 409: nobody has set up encryption yet. */
+    {"chat.encrypt", "{\"c\":\"<C>\"}", "44443399", "44443333", "44443399", "49"},
     {"me.set", "{\"name\":\"Me\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.get", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.files", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},

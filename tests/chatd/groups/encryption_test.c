@@ -1,0 +1,476 @@
+/* tests/chatd/groups/encryption_test.c -- the server's side of encrypted chats: the roster, the
+ * fence, and what such a chat refuses.
+ *
+ * Method: one node and two front-ends. The server does no cryptography, so identities are written
+ * to the log store directly. Starting a cluster costs more than any step, so a test has many. */
+#include <criterion/criterion.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/db/keys.h"
+#include "log/base/bytes.h"
+#include "tests/chatd/lib/browser.h"
+
+static struct cluster cluster = {.search = true};
+static struct talker alice, bob, carol; /* Dave has no identity. */
+static char chat[CHAT_BYTES_MAX + 1];   /* The chat that requests are about. */
+static json_t *last;                    /* The latest `ok` or `err`. */
+static char *printed;                   /* By the latest command. */
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    connect_as(&alice, &cluster, "alice", "phone", 1);
+    connect_as(&bob, &cluster, "bob", "phone", 2);
+    connect_as(&carol, &cluster, "carol", "phone", 1);
+    put_identity(&cluster, "alice");
+    put_identity(&cluster, "bob");
+    put_identity(&cluster, "carol");
+}
+
+static void tear_down(void)
+{
+    json_decref(last);
+    free(printed);
+    ws_close(&alice.ws);
+    ws_close(&bob.ws);
+    ws_close(&carol.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(encryption, .init = set_up, .fini = tear_down, .timeout = 200);
+
+/* ---- requests ---- */
+
+/* Send a request about the chat. In fields, ' stands for ". */
+static void start(struct talker *who, const char *op, const char *format, ...) PRINTF_LIKE(3, 4);
+static void start(struct talker *who, const char *op, const char *format, ...)
+{
+    static char fields[CLIENT_FRAME_BYTES_MAX];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(fields, sizeof(fields), format, args);
+    va_end(args);
+    for (char *at = fields; (at = strchr(at, '\'')) != NULL;)
+        *at = '"';
+    say(who, "{\"i\":7,\"%s\":{\"c\":\"%s\"%s%s}}", op, chat, fields[0] != ' ' ? "," : "", fields);
+}
+
+/* Returns "ok", or the error's name. */
+static const char *finish(struct talker *who)
+{
+    json_t *tree = answer(who, 7), *ok = json_object_get(tree, "ok");
+    json_decref(last);
+    last = json_incref(ok != NULL ? ok : json_object_get(tree, "err"));
+    json_decref(tree);
+    return ok != NULL ? "ok" : json_string_value(json_object_get(last, "t"));
+}
+
+static const char *last_text(void)
+{
+    static char text[2 * CLIENT_FRAME_BYTES_MAX];
+    size_t len = json_dumpb(last, text, sizeof(text) - 1, JSON_COMPACT);
+    cr_assert_lt(len, sizeof(text));
+    text[len] = '\0';
+    for (char *at = text; (at = strchr(at, '"')) != NULL;)
+        *at = '\'';
+    return text;
+}
+
+#define NO_MORE " "
+#define EXPECT(result, who, op, ...)                                \
+    do {                                                            \
+        start(who, op, __VA_ARGS__);                                \
+        const char *got = finish(who);                              \
+        cr_assert(strcmp(got, result) == 0, "%.400s", last_text()); \
+    } while (0)
+#define EXPECT_TEXT(text) cr_assert(strstr(last_text(), text) != NULL, "%.400s", last_text())
+#define PARLEY(code, text, ...)                                                             \
+    do {                                                                                    \
+        free(printed);                                                                      \
+        cr_assert_eq(cluster_parley(&cluster, &printed, __VA_ARGS__), code, "%s", printed); \
+        cr_assert(strstr(printed, text) != NULL, "%s", printed);                            \
+    } while (0)
+
+static long long number(const char *name)
+{
+    return json_integer_value(json_object_get(last, name));
+}
+
+static long long roster(void)
+{
+    EXPECT("ok", &alice, "chat.members", NO_MORE);
+    return number("roster");
+}
+
+/* Alice makes a group, which becomes the chat. */
+static void make_group(const char *fields)
+{
+    static int count = 0;
+    EXPECT("ok", &alice, "chat.new", "'key':'%d',%s", count++, fields);
+    snprintf(chat, sizeof(chat), "%s", json_string_value(json_object_get(last, "c")));
+}
+
+static void make_encrypted(const char *fields)
+{
+    make_group(fields);
+    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+}
+
+/* The roster has changed since *known, and a message under the old one is refused. */
+static void expect_new_roster(long long *known)
+{
+    EXPECT("DEVS", &alice, "send", "'key':'%lld','k':'msg','b':{},'roster':%lld", *known, *known);
+    *known = roster();
+}
+
+static bool has_attribute(const char *user, struct slice key)
+{
+    struct buf rows =
+        read_rows(&cluster, query_attributes(KEY(KEYS_STREAM, slice_str(user)), key, 1));
+    bool found = find_item(buf_bytes(&rows), key).version != 0;
+    buf_free(&rows);
+    return found;
+}
+
+static void await_dropped(const char *user, struct slice key)
+{
+    for (int tries = 0; has_attribute(user, key); tries++) {
+        cr_assert_lt(tries, 1000);
+        poll(NULL, 0, 30);
+    }
+}
+
+static bool is_listed(const char *user)
+{
+    return has_attribute(user, KEY(KEYS_CHAT, slice_str(chat)));
+}
+
+/* What a front-end leaves behind if it dies after a change of devices. The repair job goes on. */
+static void fence(const char *user)
+{
+    const struct txn_set mark = {.key = slice_str(KEYS_FENCE)};
+    const struct txn_record record = {.kind = KEYS_CHANGED};
+    put_txn(&cluster, (struct txn){.stream = KEY(KEYS_STREAM, slice_str(user)),
+                                   .sets = &mark,
+                                   .sets_count = 1,
+                                   .records = &record,
+                                   .records_count = 1});
+    await_dropped(user, mark.key);
+}
+
+/* ---- turning it on ---- */
+
+static void a_direct_chat_is_created_encrypted(void)
+{
+    strcpy(chat, "d/alice/dave");
+    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_MORE);
+    EXPECT_TEXT("'users':['dave']");
+    EXPECT("NOCHAT", &alice, "chat.get", NO_MORE);
+
+    strcpy(chat, "d/alice/bob");
+    EXPECT("NOCHAT", &carol, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    cr_assert(is_listed("alice") && is_listed("bob"));
+    /* Bob's front-end has never heard of the chat, and does not load it for a first message. */
+    EXPECT("ENCRYPTED", &bob, "send", "'n':1,'k':'msg','b':{'text':'plain'}");
+    EXPECT_TEXT("'used':true");
+    EXPECT("ok", &bob, "chat.encrypt", NO_MORE);
+    cr_assert_eq(number("seq"), 1);
+    const char *const OPS[] = {"chat.get", "open", "inbox"};
+    for (size_t i = 0; i < ARRAY_COUNT(OPS); i++) {
+        EXPECT("ok", &bob, OPS[i], NO_MORE);
+        EXPECT_TEXT("'encrypted':1");
+    }
+
+    strcpy(chat, "d/alice/carol");
+    EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{}");
+    EXPECT("ok", &carol, "me.block", "'user':'alice'");
+    EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &carol, "me.unblock", "'user':'alice'");
+}
+
+static void the_policy_applies_only_to_turning_it_on(void)
+{
+    PARLEY(0, "users can turn on", "org encrypt");
+    PARLEY(0, "users cannot", "org encrypt off");
+    make_group("'users':['bob']");
+    EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
+    strcpy(chat, "d/alice/bob");
+    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{},'roster':%lld", roster());
+    PARLEY(0, "new direct chats", "org encrypt default");
+}
+
+/* ---- sending ---- */
+
+static void only_ciphertext_under_the_current_roster_is_accepted(void)
+{
+    make_group("'users':['bob']");
+    EXPECT("ok", &bob, "send", "'n':1,'k':'msg','b':{'text':'before'}"); /* Seq 2. */
+    EXPECT("DEVS", &bob, "send", "'n':2,'k':'msg','b':{},'roster':1");
+    /* Bob's front-end finds his next message before it hears of the switch. */
+    cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 2), SIGSTOP), 0);
+    EXPECT("ok", &alice, "chat.get", NO_MORE);
+    start(&bob, "send", "'n':3,'k':'msg','b':{}");
+    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 2), SIGCONT), 0);
+    long long head = number("seq");
+    /* On a busy machine, the signal may have come too late. */
+    cr_assert(strcmp(finish(&bob), "ENCRYPTED") == 0 || (number("s") > 0 && number("s") < head));
+    EXPECT("ENCRYPTED", &bob, "send", "'n':4,'k':'edit','re':2,'b':{}");
+    EXPECT("ENCRYPTED", &bob, "send", "'n':5,'k':'react','re':2,'b':{'e':'x'}");
+    EXPECT("ENCRYPTED", &bob, "send", "'n':6,'k':'msg','th':2,'b':{},'if_head':%lld", head);
+    EXPECT("ok", &bob, "send", "'n':7,'k':'pin','re':2");
+
+    long long known = roster();
+    EXPECT("DEVS", &bob, "send", "'n':8,'k':'msg','b':{},'roster':%lld", known + 1);
+    EXPECT_TEXT("'used':true");
+    EXPECT("ok", &bob, "send", "'key':'k','k':'msg','b':{'try':1},'roster':%lld", known);
+    long long seq = number("s");
+    EXPECT("ok", &bob, "send", "'key':'k','k':'msg','b':{'try':2},'roster':%lld", known);
+    cr_assert_eq(number("s"), seq);
+
+    EXPECT("BIG", &bob, "send", "'n':9,'k':'edit','re':%lld,'b':{'x':'%049145d'},'roster':%lld",
+           seq, 1, known);
+    EXPECT("ok", &bob, "send", "'n':9,'k':'edit','re':%lld,'b':{'x':'%049144d'},'roster':%lld", seq,
+           1, known);
+    EXPECT("ok", &bob, "send", "'n':10,'k':'react','re':%lld,'b':{'e':'%096d'},'roster':%lld", seq,
+           5, known);
+    EXPECT("FIELD", &bob, "send", "'n':11,'k':'react','re':%lld,'b':{'e':'%096d'}", seq, 5);
+    EXPECT("ok", &alice, "hist", "'fold':true");
+    EXPECT_TEXT("'b':{'try':1},'encrypted':true");
+    EXPECT_TEXT("001'},'encrypted':true}");
+    EXPECT_TEXT("005',1,false]");
+}
+
+static void nothing_is_forwarded_in_or_out(void)
+{
+    char encrypted[sizeof(chat)];
+    strcpy(encrypted, chat);
+    EXPECT("ENCRYPTED", &alice, "send", "'n':1,'k':'msg','fwd':{'c':'d/alice/carol','s':1}");
+    EXPECT("FIELD", &alice, "send",
+           "'n':2,'k':'msg','fwd':{'c':'d/alice/carol','s':1},'roster':%lld", roster());
+    strcpy(chat, "d/alice/carol");
+    EXPECT("ENCRYPTED", &alice, "send", "'n':2,'k':'msg','fwd':{'c':'%s','s':2}", encrypted);
+}
+
+static void the_server_keeps_no_text(void)
+{
+    make_group("'users':['bob']");
+    EXPECT("ok", &bob, "send", "'n':1,'k':'msg','b':{'text':'needle'}");
+    EXPECT("ok", &bob, "send", "'n':2,'k':'msg','b':{'text':'needle'}");
+    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    long long known = roster();
+    EXPECT("ok", &bob, "send", "'n':3,'k':'msg','b':{'text':'needle','x':'%049000d'},'roster':%lld",
+           1, known);
+    EXPECT("ok", &bob, "send", "'n':4,'k':'edit','re':2,'b':{'text':'needle'},'roster':%lld",
+           known);
+    EXPECT("ok", &alice, "chat.set", "'title':'Secret'");
+    /* Only the second message is left to find, once the index has the edit. */
+    for (int tries = 0; tries == 0 || json_array_size(json_object_get(last, "hits")) != 1 ||
+                        strstr(last_text(), "'s':3") == NULL;
+         tries++) {
+        cr_assert_lt(tries, 500, "%.400s", last_text());
+        poll(NULL, 0, 20);
+        EXPECT("ok", &alice, "find", "'q':'needle'");
+    }
+
+    PARLEY(0, "", "user role carol admin");
+    EXPECT("ok", &alice, "report", "'s':3,'text':'forged'");
+    EXPECT("ok", &alice, "report", "'s':5,'text':'insult%030000d'", 1);
+    EXPECT("ok", &carol, "reports", NO_MORE);
+    EXPECT_TEXT("'unverified_text':'insult");
+    cr_assert_null(strstr(last_text(), "forged"));
+
+    PARLEY(0, "msg    (end-to-end encrypted)", "chat tail Secret");
+    PARLEY(0, "Secret (end-to-end encrypted)", "chat list");
+    PARLEY(0, "only ciphertext", "chat export Secret %s/export", cluster.dir.path);
+}
+
+static void programs_and_invitations_stay_out(void)
+{
+    struct browser browser = {.cluster = &cluster};
+    char text[128];
+    PARLEY(0, "", "user role alice admin");
+    make_group("'users':['bob']");
+    snprintf(text, sizeof(text), "--group %s", chat);
+    char *code = invite(&browser, text);
+    EXPECT("ok", &alice, "hook.new", "'name':'Alerts'");
+    json_t *hook = json_incref(last);
+    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_MORE);
+    EXPECT_TEXT("webhooks");
+    put_identity(&cluster, json_string_value(json_object_get(hook, "u")));
+    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+
+    struct buf request = {0};
+    buf_printf(&request,
+               "POST %s HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
+               "12\r\n\r\n{\"text\":\"x\"}",
+               json_string_value(json_object_get(hook, "path")));
+    cr_assert_eq(http_exchange(cluster_front(&cluster, 1), buf_bytes(&request), NULL), 403);
+    snprintf(text, sizeof(text), "{\"code\":\"%s\"}", code);
+    cr_assert_eq(post(&browser, 1, "invitation", text), 200);
+    cr_assert_str_empty(said(&browser, "c"));
+    cr_assert_eq(join(&browser, code, "Zoe", ""), 200);
+    cr_assert_str_empty(said(&browser, "c"));
+
+    EXPECT("ENCRYPTED", &alice, "hook.new", "'name':'More'");
+    EXPECT("ENCRYPTED", &alice, "invite.new", NO_MORE);
+    EXPECT("ENCRYPTED", &alice, "command", "'name':'deploy'");
+    PARLEY(1, "end-to-end encrypted", "chat post %s hello", chat);
+    PARLEY(1, "end-to-end encrypted", "invite --group %s", chat);
+    PARLEY(1, "end-to-end encrypted", "bot add Robot --chat %s", chat);
+    long long known = roster();
+    PARLEY(0, "", "bot remove Alerts");
+    expect_new_roster(&known);
+    json_decref(hook);
+    buf_free(&request);
+    browser_close(&browser);
+    free(code);
+}
+
+Test(encryption, an_encrypted_chat_takes_only_ciphertext)
+{
+    a_direct_chat_is_created_encrypted();
+    the_policy_applies_only_to_turning_it_on();
+    only_ciphertext_under_the_current_roster_is_accepted();
+    nothing_is_forwarded_in_or_out();
+    the_server_keeps_no_text();
+    programs_and_invitations_stay_out();
+}
+
+/* ---- members and devices ---- */
+
+static void every_change_of_members_rewrites_the_roster(void)
+{
+    make_encrypted("'users':['bob']");
+    long long known = roster();
+    EXPECT("NOKEYS", &alice, "chat.add", "'users':['carol','dave']");
+    EXPECT("ok", &alice, "chat.role", "'users':['bob'],'role':'admin'");
+    cr_assert_eq(roster(), known);
+
+    EXPECT("ok", &bob, "chat.add", "'users':['carol'],'proofs':{'carol':'signed'}");
+    cr_assert(is_listed("carol"));
+    expect_new_roster(&known);
+    EXPECT_TEXT("'joined':1},{'u':'carol','role':'member','joined':4,'by':'bob','proof':'signed'}");
+    EXPECT("ok", &carol, "chat.leave", NO_MORE);
+    expect_new_roster(&known);
+    await_dropped("carol", KEY(KEYS_CHAT, slice_str(chat)));
+    EXPECT("ok", &alice, "chat.add", "'users':['carol']");
+    expect_new_roster(&known);
+    EXPECT_TEXT("'by':'alice'}");
+    EXPECT("ok", &alice, "chat.kick", "'users':['carol']");
+    expect_new_roster(&known);
+    EXPECT("ok", &alice, "chat.ban", "'users':['bob']");
+    expect_new_roster(&known);
+    EXPECT("ok", &alice, "chat.get", NO_MORE);
+    cr_assert_eq(number("encrypted"), 2);
+}
+
+static void the_repair_job_finishes_a_fence(void)
+{
+    make_encrypted("'users':['bob']");
+    long long known = roster();
+    fence("carol");
+    cr_assert_eq(roster(), known);
+    fence("bob");
+    expect_new_roster(&known);
+    fence("bob");
+    expect_new_roster(&known);
+}
+
+/* Whichever comes first, an encrypted group has only members whom a fence would find. */
+static void an_add_races_with_the_switch(void)
+{
+    for (int round = 0; round < 12; round++) {
+        make_group("'users':['bob']");
+        EXPECT("ok", &alice, "chat.role", "'users':['bob'],'role':'admin'");
+        start(&alice, "chat.encrypt", NO_MORE);
+        start(&bob, "chat.add", "'users':['%s']", round % 2 == 0 ? "carol" : "dave");
+        bool encrypted = strcmp(finish(&alice), "ok") == 0, added = strcmp(finish(&bob), "ok") == 0;
+        if (round % 2 == 0)
+            cr_assert(encrypted && added && is_listed("carol"));
+        else
+            cr_assert_neq(encrypted, added);
+    }
+}
+
+static void a_group_has_at_most_256_members(void)
+{
+    char users[2048] = "'users':['bob'";
+    for (int i = 0; i < 255; i++)
+        snprintf(users + strlen(users), 16, ",'u%d'%s", i, i == 254 ? "]" : "");
+    make_group(users);
+    EXPECT("QUOTA", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.kick", "'users':['bob']");
+    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_MORE);
+    EXPECT_TEXT(" and others");
+    make_encrypted("'users':['carol']");
+    EXPECT("QUOTA", &alice, "chat.add", "%s", users);
+}
+
+static void an_encrypted_group_is_never_open(void)
+{
+    make_group("'settings':{'join':'open'}");
+    EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
+    make_encrypted("'users':['bob']");
+    EXPECT("ENCRYPTED", &alice, "chat.set", "'settings':{'join':'open'}");
+    EXPECT("NOCHAT", &carol, "chat.join", NO_MORE);
+    EXPECT("ok", &alice, "chat.set", "'title':'Secret'");
+}
+
+static void put_record(const char *stream)
+{
+    const struct txn_record record = {.kind = KEY_QUEUE_MESSAGES, .payload = slice_str("room key")};
+    put_txn(&cluster,
+            (struct txn){.stream = slice_str(stream), .records = &record, .records_count = 1});
+}
+
+static void deactivation_and_erasure_are_fenced(void)
+{
+    char group[sizeof(chat)];
+    make_encrypted("'users':['bob']");
+    strcpy(group, chat);
+    long long in_group = roster();
+    strcpy(chat, "d/alice/bob");
+    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    long long known = roster();
+    PARLEY(0, "", "user deactivate bob");
+    expect_new_roster(&known);
+    PARLEY(0, "", "user activate bob");
+    expect_new_roster(&known);
+
+    put_record("q/bob");
+    put_attribute(&cluster, "kb/bob", (struct txn_set){.key = slice_str(KEY_BACKUP_OWNER)});
+    PARLEY(2, "key queue", "retention q/bob --days 1");
+    PARLEY(0, "", "user erase bob");
+    expect_new_roster(&known);
+    strcpy(chat, group);
+    expect_new_roster(&in_group);
+    struct buf rows = read_rows(&cluster, query_attributes(slice_str("k/bob"), slice_str(""), 100));
+    struct slice rest = buf_bytes(&rows);
+    cr_assert_gt(find_item(rest, slice_str(KEYS_EARLIER)).value.len, 0);
+    for (struct item_view item; next_item(&rest, &item);)
+        cr_assert(slice_is(item.key, KEYS_EARLIER) || slice_is(item.key, KEYS_VERSION) ||
+                  slice_is(item.key, TXN_TRIMMED));
+    buf_free(&rows);
+    rows = read_rows(&cluster, query_attributes(slice_str("kb/bob"), slice_str(""), 1));
+    cr_assert_eq(rows.len, 0);
+    buf_free(&rows);
+    rows = read_rows(&cluster, query_records(slice_str("q/bob"), 0, 1));
+    cr_assert_null(memmem(rows.data, rows.len, "room key", 8));
+    buf_free(&rows);
+}
+
+Test(encryption, the_roster_follows_members_and_devices)
+{
+    every_change_of_members_rewrites_the_roster();
+    the_repair_job_finishes_a_fence();
+    an_add_races_with_the_switch();
+    a_group_has_at_most_256_members();
+    an_encrypted_group_is_never_open();
+    deactivation_and_erasure_are_fenced();
+}
