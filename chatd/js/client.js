@@ -65,7 +65,7 @@ export class Client {
             push: (object) => this.encryption.push(object) && this.push(object),
             probe: () => ['pres.set', { active: !this.away }],
             validate,
-            check: (op, fields) => this.encryption.check(op, fields),
+            check: (op, fields) => this.encryption.keys.check(op, fields),
             reply: (op, fields, data, { raw }) => this.encryption.reply(op, fields, data, raw),
         });
         this.encryption = new Encryption(this);

@@ -20,6 +20,7 @@ add_test(NAME web_logic_test
     sdk/cache.test.mjs
     sdk/chat.test.mjs
     sdk/client.test.mjs
+    sdk/encrypted_outbox.test.mjs
     sdk/fold.test.mjs
     sdk/history.test.mjs
     sdk/inbox.test.mjs

@@ -495,9 +495,9 @@ export class Conversation {
         if (client.uploads.encryptAgain(this, item)) return this.goOn();
         this.preparing = true;
         try {
-            const wire = await client.encryption.encrypt(this.c, item);
+            const encrypted = await client.encryption.encrypt(this.c, item);
             // A restore replaces the chat, and changes what waits.
-            if (chat === this.chat && outbox.ready(item, wire) && !this.save())
+            if (chat === this.chat && outbox.ready(item, encrypted) && !this.save())
                 throw Object.assign(new Error('the storage is full'), { reason: 'storage' });
         } catch (error) {
             const { reason = 'unavailable', users, message: msg } = error;

@@ -115,10 +115,11 @@ export class Outbox {
     }
 
     /* Give `next` its number and its encrypted fields, if its kind has any. False: it is not next any more. */
-    ready(item, wire) {
+    ready(item, { wire, messageId }) {
         if (item !== this.next) return false;
         this.renumber(this.used);
         item.wire = wire;
+        item.messageId = messageId; // It stays, so that readers drop a repeat if DEVS was a lie.
         delete item.unsent;
         return true;
     }

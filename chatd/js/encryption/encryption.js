@@ -26,8 +26,6 @@ export class Encryption {
         this.features = null;
         /** @type {Promise<Features> | null} */
         this.loading = null;
-        /** Chats whose roster the engine must read again. @type {Set<string>} */
-        this.outdated = new Set();
         this.started = false;
         this.borrowed = false; // The engine belongs to another client, and this one only sends.
         /** Resolves once a pushed event has been decrypted. @type {WeakMap<object, Promise<void>>} */
@@ -184,13 +182,9 @@ export class Encryption {
         }
     }
 
-    /** Returns the fields to send in place of an outbox item's own. @param {string} c @param {any} item */
+    /** Encrypts an outbox item, if its kind is encrypted. @param {string} c @param {any} item */
     async encrypt(c, item) {
-        if (!isEncryptedKind(item.k)) return undefined;
-        const { writer } = await this.load();
-        if (this.outdated.has(c)) await this.call('rosterChanged', c);
-        this.outdated.delete(c);
-        return writer.encrypt(c, item);
+        return isEncryptedKind(item.k) ? (await this.load()).writer.encrypt(c, item) : {};
     }
 
     /** Encrypts a file for upload. Throws a refusal that is final. @param {Blob} blob */
@@ -211,7 +205,7 @@ export class Encryption {
 
     /** The server refused a message because members or devices have changed. @param {string} c */
     rosterChanged(c) {
-        this.outdated.add(c);
+        this.keys.outdated.add(c);
     }
 
     /** Shares the room key while the user types, so that the message need not wait. @param {string} c */
@@ -231,13 +225,6 @@ export class Encryption {
         one?.encrypted();
         if (this.started) this.start();
         this.client.emit('encryption', { what: 'chat', c });
-    }
-
-    /** Throws instead of letting plain text leave for an encrypted chat. @param {string} op @param {any} fields */
-    check(op, fields) {
-        const plain = op === 'send' && isEncryptedKind(fields.k) && fields.roster === undefined;
-        if ((plain || op === 'command') && this.isEncrypted(fields.c))
-            throw new Refusal({ code: 403, t: 'ENCRYPTED', msg: 'this chat is encrypted' });
     }
 
     /** Returns a reply, once its events are decrypted. @param {string} op @param {any} fields @param {any} reply */

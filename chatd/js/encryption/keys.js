@@ -3,6 +3,9 @@
  * The engine is large, so it is loaded on first need. A chat that was once seen encrypted is
  * remembered in the store, and stays encrypted for this device whatever the server says later. */
 
+import { isEncryptedKind } from '../base/wire_event.js';
+import { Refusal } from '../connection/wire.js';
+
 /** @import { Session } from '../connection/session.js' */
 /** @import { Store } from '../storage/store.js' */
 
@@ -38,6 +41,8 @@ export class Keys {
         this.saved = owner.store.under('encrypted');
         /** The seq of each chat's `encrypt` event, in case the store is full. @type {Map<string, number>} */
         this.chats = new Map();
+        /** Chats whose members or devices have changed, says the server. @type {Set<string>} */
+        this.outdated = new Set();
         /** The organization's policy; undefined if the server has none. @type {string | undefined} */
         this.policy = undefined;
         /** @type {unknown} */
@@ -71,6 +76,13 @@ export class Keys {
         this.chats.set(c, from);
         if (this.saved.get(c) !== from) this.saved.set(c, from);
         return true;
+    }
+
+    /** Throws instead of letting plain text leave for an encrypted chat. @param {string} op @param {any} fields */
+    check(op, fields) {
+        const plain = op === 'send' && isEncryptedKind(fields.k) && fields.roster === undefined;
+        if ((plain || op === 'command') && this.from(fields.c) > 0)
+            throw new Refusal({ code: 403, t: 'ENCRYPTED', msg: 'this chat is encrypted' });
     }
 
     /** @param {{encryption?: string, epoch?: unknown}} hello - the server's reply */

@@ -8,13 +8,12 @@ import { encryptionError } from './keys.js';
 const PADDED_BYTES = 64;
 const CARRIER = { name: 'HMAC', hash: 'SHA-256' }; // WebCrypto wraps only keys, and this kind may be any bytes.
 
-/** @param {string} text - in either base64 alphabet */
-const fromBase64 = (text) =>
-    Uint8Array.from(atob(text.replace(/-/g, '+').replace(/_/g, '/')), (char) => char.charCodeAt(0));
+/** @param {string} text */
+const fromBase64 = (text) => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 
-/** A message from before encryption is no secret, and has no id. @param {string | undefined} id */
-function keyOf(id) {
-    const bytes = id === undefined ? new Uint8Array(32) : fromBase64(id);
+/** A message from before encryption is no secret, and has no id. @param {string} [id] - in hex */
+function keyOf(id = '00'.repeat(32)) {
+    const bytes = Uint8Array.from(id.match(/../g) ?? [], (byte) => parseInt(byte, 16));
     return crypto.subtle.importKey('raw', bytes, 'AES-KW', false, ['wrapKey', 'unwrapKey']);
 }
 

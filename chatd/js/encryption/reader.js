@@ -78,7 +78,13 @@ export class Reader {
         const from = this.host.keys.from(c);
         const own = events.filter((ev) => ev.k !== 'react' && mustBeEncrypted(ev, from));
         const edited = events.filter((ev) => ev.k === 'msg' && hasCiphertext(ev[WIRE].e?.b));
-        const edits = edited.map(({ s, u, [WIRE]: { e } }) => ({ u, k: 'edit', re: s, b: e.b }));
+        const edits = edited.map(({ s, u, [WIRE]: { e } }) => ({
+            ts: e.ts,
+            u,
+            k: 'edit',
+            re: s,
+            b: e.b,
+        }));
         const results = await this.call(c, [...own.map((ev) => ev[WIRE]), ...edits]);
         const resultOf = new Map(own.map((ev, at) => [ev, results[at]]));
         const editOf = new Map(edited.map((ev, at) => [ev, results[own.length + at]]));

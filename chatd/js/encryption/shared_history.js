@@ -1,7 +1,7 @@
 /* shared_history.js -- gives new members the keys to a chat's earlier messages.
  *
- * The keys go as an encrypted file in an encrypted message, so they also reach a member who has no
- * device at that time. Readers page backwards, and so meet that message before the earlier ones. */
+ * The keys go as a file in a message, whose `envelope` only the named members can open, even if they
+ * have no device at that time. Readers page backwards, and so meet that message before the earlier ones. */
 
 import { randomId } from '../base/ids.js';
 import { Refusal } from '../connection/wire.js';
@@ -27,10 +27,12 @@ export class SharedHistory {
 
     /** @param {string} c @param {string[]} users */
     async share(c, users) {
-        const bytes = await this.client.encryption.call('exportHistory', c);
+        const exported = await this.client.encryption.call('exportHistory', c, users);
+        if (!exported) return;
+        const { bytes, envelope } = exported;
         const about = { name: 'keys', mime: 'application/octet-stream' };
         const media = [await this.files.upload(c, new Blob([bytes]), about)];
-        const b = { type: 'history', users, text: 'Shared earlier messages' };
+        const b = { type: 'history', users, envelope, text: 'Shared earlier messages' };
         assertQueued(this.client.conversation(c).send(b, randomId(8), { media }));
     }
 
@@ -41,7 +43,7 @@ export class SharedHistory {
         delete ev.media; // It is not for people to open.
         const mine = Array.isArray(ev.b.users) && ev.b.users.includes(this.client.me);
         if (!mine || this.imports.has(file.id)) return;
-        const done = this.take(c, file).catch(() => this.imports.delete(file.id)); // Tried again with the message.
+        const done = this.take(c, ev, file).catch(() => this.imports.delete(file.id)); // Tried again with the message.
         this.imports.set(file.id, done);
         const [oldest] = this.imports.keys();
         if (this.imports.size > IMPORTED_MAX) this.imports.delete(oldest);
@@ -51,14 +53,15 @@ export class SharedHistory {
         this.running.set(c, all);
     }
 
-    /** @param {string} c @param {{id: string}} file */
-    async take(c, file) {
+    /** @param {string} c @param {any} ev @param {{id: string}} file */
+    async take(c, { u, b: { envelope } }, file) {
         const { encryption, store } = this.client;
         const imported = store.under('imported');
         const device = `${encryption.status.device} ${file.id}`;
         if (imported.get(c) === device) return;
         const blob = await this.files.download(c, file);
-        await encryption.call('importHistory', c, new Uint8Array(await blob.arrayBuffer()));
+        const bytes = new Uint8Array(await blob.arrayBuffer());
+        await encryption.call('importHistory', c, { u, envelope }, bytes);
         imported.set(c, device);
         encryption.notified('keys', { c });
     }

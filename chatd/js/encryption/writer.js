@@ -9,8 +9,9 @@ const MENTIONS_MAX = 64;
 const CONTENT_BYTES_MAX = 32768;
 
 /**
- * @typedef {{k: string, re?: number, th?: number, ment?: string[], b?: any, media?: any[]}} Plain
- * @typedef {{roster: number, b: any, ment?: string[], media?: {id: string}[]}} Encrypted
+ * @typedef {{k: string, re?: number, th?: number, ment?: string[], b?: any, media?: any[], messageId?: string}} Plain
+ * @typedef {{roster: number, b: any, ment?: string[], media?: {id: string}[]}} Wire
+ * @typedef {{wire: Wire, messageId?: string}} Encrypted
  */
 
 /** The server cannot read `b.mentions`, so they are named outside too. @param {Plain} plain */
@@ -34,6 +35,8 @@ export class Writer {
     async encrypt(c, plain) {
         const { session } = this.keys.owner;
         if (this.keys.from(c) === 0) await session.request('chat.get', { c }); // Only a refusal said so.
+        if (this.keys.outdated.has(c)) await this.keys.call('rosterChanged', c);
+        this.keys.outdated.delete(c);
         try {
             return await this.encryptOnce(c, plain);
         } catch (/** @type {any} */ error) {
@@ -56,7 +59,7 @@ export class Writer {
             const on = b?.on !== false;
             const wrapped = { e: await wrapEmoji(b?.e, target), on };
             this.reader.remember(c, { u, k, re, b: wrapped }, { b: { e: b.e, on } });
-            return { roster: await this.keys.call('roster', c), b: wrapped };
+            return { wire: { roster: await this.keys.call('roster', c), b: wrapped } };
         }
         const ment = mentionsOf(plain);
         const media = plain.media?.length
@@ -73,10 +76,11 @@ export class Writer {
                 t: 'BIG',
                 msg: `an encrypted message may have at most ${CONTENT_BYTES_MAX} bytes`,
             });
-        const content = { k, re, th, ment, target, b, media };
+        const content = { id: plain.messageId, k, re, th, ment, target, b, media };
         const { id, body, roster } = await this.keys.call('encrypt', c, content);
         this.reader.remember(c, { u, k, re, th, ment, b: body }, { id, b, media });
-        return { roster, b: body, ment, media: media?.map((file) => ({ id: file.id })) };
+        const wire = { roster, b: body, ment, media: media?.map((file) => ({ id: file.id })) };
+        return { wire, messageId: id };
     }
 
     /** The id of the message that an edit or a reaction changes. @param {string} c @param {number} s */
