@@ -1,0 +1,132 @@
+/* dehydrated.js -- the dehydrated device, whose private keys are stored encrypted on the server.
+ *
+ * It receives every room key and is never written back, so any device that has the secrets can read
+ * its queue again from the start. That covers being logged out, and whatever a real device loses. */
+
+import { backUp } from './backup.js';
+import { lockedError, throwUnlessBadInput } from './errors.js';
+import { userId } from './ids.js';
+import { sdk, using, withScratchMachine } from './library.js';
+import { derive, fromBase64 } from './primitives.js';
+import { olmEvents, queuePages, toLibraryJson } from './queue.js';
+import { exportRoomKeys, importRoomKeys } from './room_keys.js';
+
+/** @import { Device, Secrets } from './device.js' */
+/** @typedef {{device: string, device_data: unknown, retired: boolean, created: number, records: number}} Dehydrated */
+
+const AGE_MAX_MS = 90 * 24 * 3600_000;
+const RECORDS_MAX = 5000;
+
+/** @param {Secrets['bundle']} bundle */
+async function keyOf(bundle) {
+    const bytes = await derive(fromBase64(bundle.backup.key), 'parley dehydrated device');
+    return sdk.DehydratedDeviceKey.createKeyFromArray(bytes);
+}
+
+/** Returns a new dehydrated device, signed by the machine's identity. @param {sdk.OlmMachine} machine @param {Secrets['bundle']} bundle */
+export async function createDehydrated(machine, bundle) {
+    const key = await keyOf(bundle);
+    const created = await using(machine.dehydratedDevices(), (devices) => devices.create());
+    const request = await using(created, () => created.keysForUpload('', key));
+    const fields = JSON.parse(request.body);
+    delete fields.initial_device_display_name;
+    return fields;
+}
+
+/**
+ * Returns undefined if the secrets do not open this device.
+ * @param {sdk.OlmMachine} machine
+ * @param {Secrets['bundle']} bundle
+ * @param {Dehydrated} dehydrated
+ */
+export async function rehydrate(machine, bundle, { device, device_data: data }) {
+    try {
+        const [key, id] = [await keyOf(bundle), new sdk.DeviceId(String(device))];
+        return await using(machine.dehydratedDevices(), (devices) =>
+            devices.rehydrate(key, id, JSON.stringify(data ?? null)),
+        );
+    } catch (error) {
+        throwUnlessBadInput(error);
+        return undefined;
+    }
+}
+
+/**
+ * Imports the room keys in the queue from a position on. They go through a scratch machine, one
+ * message at a time, because the library would overwrite a stored key even with a worse one.
+ * @param {Device} device
+ * @param {Dehydrated} dehydrated
+ * @param {number} from
+ * @returns {Promise<{next: number, complete: boolean}>} complete: every message held a room key
+ */
+async function replay(device, dehydrated, from) {
+    const bundle = device.secrets?.bundle;
+    if (!bundle) throw lockedError();
+    const pages = queuePages(device, dehydrated.device, from);
+    let { value: page } = await pages.next();
+    let next = from;
+    for (; page && !olmEvents(page.events).length; { value: page } = await pages.next())
+        next = page.next;
+    if (!page) return { next, complete: true };
+
+    return withScratchMachine(userId(device.user), async (scratch) => {
+        let complete = true;
+        await using(await rehydrate(scratch, bundle, dehydrated), async (reader) => {
+            for (; reader && page; { value: page } = await pages.next()) {
+                for (const event of olmEvents(page.events)) {
+                    const keys = await reader
+                        .receiveEvents(toLibraryJson([event]))
+                        .catch(throwUnlessBadInput);
+                    if (!keys?.length) complete = false;
+                }
+                next = page.next;
+            }
+        });
+        await importRoomKeys(device, await exportRoomKeys(scratch));
+        return { next, complete };
+    });
+}
+
+/** Imports the keys that have reached these dehydrated devices since the last call. @param {Device} device @param {Dehydrated[]} all */
+export async function readDehydrated(device, all) {
+    const positions = new Map(Object.entries(device.record.dehydrated));
+    const read = [];
+    for (const dehydrated of all) {
+        const from = positions.get(dehydrated.device) ?? 0;
+        let result = await replay(device, dehydrated, from);
+        // Olm cannot skip more than 2,000 messages of one sender.
+        if (from && !result.complete) result = await replay(device, dehydrated, 0);
+        read.push([dehydrated.device, result.next]);
+    }
+    await device.save({ dehydrated: Object.fromEntries(read) });
+}
+
+/** Whether the user needs a new dehydrated device. @param {{dehydrated: Dehydrated[], now: number}} mine */
+export function isReplacementDue({ dehydrated, now }) {
+    const current = dehydrated.find(({ retired }) => !retired);
+    return !current || current.records >= RECORDS_MAX || now - current.created > AGE_MAX_MS;
+}
+
+/** Publishes a new dehydrated device, which retires the current one. @param {Device} device */
+export async function publishDehydrated(device) {
+    if (!device.secrets) throw lockedError();
+    const { device_id: id, ...keys } = await createDehydrated(
+        device.machine,
+        device.secrets.bundle,
+    );
+    await device.request('keys.upload', { device: id, ...keys });
+}
+
+/**
+ * Removes retired devices, once the backup has all of their keys. The server calls a device retired
+ * only when no chat accepts a message whose key went to it instead of its successor.
+ * @param {Device} device
+ * @param {Dehydrated[]} all
+ */
+export async function removeRetired(device, all) {
+    const retired = all.filter((dehydrated) => dehydrated.retired);
+    if (!retired.length) return;
+    await readDehydrated(device, all);
+    await backUp(device);
+    for (const { device: id } of retired) await device.request('keys.remove', { device: id });
+}

@@ -1,0 +1,181 @@
+/* sharing.js -- keys first: gives a chat's room key to every member before anything is encrypted
+ * with it, and rotates that key.
+ *
+ * A chat's `outbound` record is deleted before a share and written after it, and a chat without one
+ * gets a new key. So a key whose recipients are uncertain, as after a crash, is never used. */
+
+import { isBarred, refresh } from './directory.js';
+import { EncryptionError, usersError } from './errors.js';
+import { roomId, userId } from './ids.js';
+import { sdk } from './library.js';
+import { identityChangedError, loadMembers } from './membership.js';
+import { sendToDevices, startOlmSessions } from './outgoing.js';
+import { sessionStatement, sign } from './proofs.js';
+
+/** @import { Device } from './device.js' */
+
+/**
+ * @typedef {object} Outbound - a room key that has reached all of its recipients
+ * @property {string} session
+ * @property {string} proof
+ * @property {number} created
+ * @property {number} uses
+ * @property {number} [roster] - the roster for which it was shared; absent once that has changed
+ *
+ * @typedef {Map<string, string[]>} Recipients - the ids of each user's dehydrated devices
+ */
+
+const USES_MAX = 100;
+const AGE_MAX_MS = 7 * 24 * 3600_000;
+const ATTEMPTS_MAX = 3;
+const RETRY_UNREACHED_MS = 15_000;
+const EVENT_TYPE = 'parley.event';
+
+/** The library panics if it encrypts with an expired key, so its own limits are out of reach. */
+function librarySettings() {
+    const settings = new sdk.EncryptionSettings();
+    settings.sharingStrategy = sdk.CollectStrategy.identityBasedStrategy();
+    settings.rotationPeriodMessages = 10_000n;
+    settings.rotationPeriod = BigInt(AGE_MAX_MS) * 1000n * 100n; // In microseconds.
+    return settings;
+}
+
+/** The library also counts a key from the future as expired. @param {Outbound} outbound */
+function isUsable({ uses, created }) {
+    const age = Date.now() - created;
+    return uses < USES_MAX && age >= 0 && age < AGE_MAX_MS;
+}
+
+/** @param {string[]} users */
+const noDeviceError = (users) => usersError('no-device', 'cannot deliver the key to', users);
+
+/** Returns the Megolm content. @param {Device} device @param {string} c @param {string} json */
+export async function encryptWithRoomKey({ machine }, c, json) {
+    return JSON.parse(await machine.encryptRoomEvent(roomId(c), EVENT_TYPE, json));
+}
+
+/** Returns the chat's room key, after sharing it if necessary. @param {Device} device @param {string} c @returns {Promise<Outbound>} */
+export async function ensureShared(device, c) {
+    /** @type {Outbound | undefined} */
+    const stored = await device.db.get('outbound', c);
+    if (stored && isUsable(stored) && stored.roster !== undefined) return stored;
+
+    for (let attempt = 1; ; attempt++) {
+        try {
+            const { roster, recipients } = await chooseRecipients(device, c);
+            const outbound = { ...(await share(device, c, recipients)), roster };
+            await device.db.put('outbound', c, outbound);
+            return outbound;
+        } catch (/** @type {any} */ error) {
+            if (error.reason !== 'no-device' || attempt === ATTEMPTS_MAX) throw error;
+            // The member may have replaced that device just now.
+            if (!(await refresh(device, error.users)).length) throw error;
+        }
+    }
+}
+
+/** Makes the next message in this chat share the key again. @param {Device} device @param {string} c */
+export async function forgetRoster({ db }, c) {
+    const stored = await db.get('outbound', c);
+    if (stored) await db.put('outbound', c, { ...stored, roster: undefined });
+}
+
+/**
+ * Throws unless every member, or every member in `only`, may and can receive a room key.
+ * @param {Device} device
+ * @param {string} c
+ * @param {string[]} [only]
+ * @returns {Promise<{roster: number, recipients: Recipients}>}
+ */
+export async function chooseRecipients(device, c, only) {
+    const { roster, members: all } = await loadMembers(device, c);
+    const members = all.filter(({ u, identity }) => {
+        return u === device.user || (!identity.inactive && (!only || only.includes(u)));
+    });
+    const where = (/** @type {(member: typeof members[0]) => boolean} */ test) =>
+        members.filter(test).map(({ u }) => u);
+
+    const self = members.find(({ u }) => u === device.user);
+    if (!self || self.identity.masterKey !== device.secrets?.masterKey) {
+        throw new EncryptionError('offline', "this account's keys have changed", { t: 'VER' });
+    }
+    const unaccepted = where(({ accepted }) => !accepted);
+    if (unaccepted.length) throw usersError('unaccepted', 'no member has added', unaccepted);
+    const barred = where(({ identity }) => isBarred(identity));
+    if (barred.length) throw identityChangedError(barred);
+    const unreachable = where(({ identity }) => !identity.dehydrated.length);
+    if (unreachable.length) throw noDeviceError(unreachable);
+    return {
+        roster,
+        recipients: new Map(members.map(({ u, identity }) => [u, identity.dehydrated])),
+    };
+}
+
+/**
+ * Gives the room key to all signed devices of the recipients, and throws unless it has reached all
+ * of their dehydrated devices. The library rotates the key if a user or device that has it is gone.
+ * @param {Device} device
+ * @param {string} c
+ * @param {Recipients} recipients
+ * @returns {Promise<Outbound>}
+ */
+export async function share(device, c, recipients) {
+    const { db } = device;
+    const required = [...recipients].flatMap(([u, ids]) => ids.map((id) => `${u} ${id}`));
+    /** @type {{reached: string[], missed: string[], at: number} | undefined} */
+    const last = await db.get('reached', c);
+    // Without this pause, an unreachable member would make every keystroke rotate the key.
+    if (last && Math.abs(Date.now() - last.at) < RETRY_UNREACHED_MS) {
+        throwIfMissed(last.missed.filter((one) => required.includes(one)));
+    }
+
+    /** @type {Outbound | undefined} */
+    const stored = await db.get('outbound', c);
+    await db.delete('outbound', c);
+    if (!stored || !isUsable(stored)) await device.machine.invalidateGroupSession(roomId(c));
+    const sent = await sendRoomKey(device, c, [...recipients.keys()]);
+
+    // Encrypting is the only way to learn which key the library chose.
+    const { session_id: session } = await encryptWithRoomKey(device, c, '{}');
+    const kept = stored?.session === session ? stored : undefined;
+    const holders = new Set([...sent, ...((kept && last?.reached) ?? [])]);
+    const reached = required.filter((one) => holders.has(one));
+    const missed = required.filter((one) => !holders.has(one));
+    await db.put('reached', c, { reached, missed, at: Date.now() });
+    throwIfMissed(missed);
+    if (kept) return { ...kept, uses: kept.uses + 1 };
+    const proof = await sign(device, sessionStatement(device.user, c, session));
+    return { session, proof, created: Date.now(), uses: 0 };
+}
+
+/** @param {string[]} devices - each as "user id" */
+function throwIfMissed(devices) {
+    if (devices.length) throw noDeviceError([...new Set(devices.map((one) => one.split(' ')[0]))]);
+}
+
+/** Returns the devices that the key was sent to, each as "user id". @param {Device} device @param {string} c @param {string[]} users */
+async function sendRoomKey(device, c, users) {
+    const done = new Set();
+    const report = (/** @type {string[]} */ finished) => {
+        for (const u of finished) done.add(u);
+        device.host.notify('progress', { c, done: done.size, total: users.length });
+    };
+    try {
+        report([]);
+        await startOlmSessions(device, users);
+        const settings = librarySettings();
+        const sent = [];
+        for (const request of await device.machine.shareRoomKey(
+            roomId(c),
+            users.map(userId),
+            settings,
+        )) {
+            for (const [u, messages] of await sendToDevices(device, request, report)) {
+                sent.push(...Object.keys(messages).map((id) => `${u} ${id}`));
+            }
+        }
+        return sent;
+    } finally {
+        report(users);
+    }
+}
