@@ -13,6 +13,7 @@ add_test(NAME web_logic_test
     calls/calls.test.mjs
     calls/meeting.test.mjs
     composer/commands.test.mjs
+    encryption/verification.test.mjs
     files/media.test.mjs
     i18n/i18n.test.mjs
     markdown/markdown.test.mjs

@@ -5,7 +5,7 @@ import { qrCode, Scanner } from './qr.js';
 import { button, explain, lead, onEncryption, waiting, Wizard } from './wizard.js';
 
 /** @import { Client } from '../../js/client.js' */
-/** @typedef {{phase: string, qr: string, reason: string, emoji: {symbol: string, description: string}[]}} State */
+/** @import { State } from '../../js/encryption/engine/verification_flow.js' */
 
 /** @param {string} emoji */
 const withoutVariant = (emoji) => emoji.replaceAll('\ufe0f', '');

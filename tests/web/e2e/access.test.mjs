@@ -1,14 +1,12 @@
 /* tests/web/e2e/access.test.mjs -- everybody can use every screen: by ear, by keyboard, by a thumb, with
  * weak eyes. WCAG 2.2 AA, as far as axe-core can tell, and what it cannot. */
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 
+import { RULES, violationsIn } from '../lib/axe.mjs';
 import { SCENES, Stage } from '../lib/scenes.mjs';
 
-const AXE = await readFile(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 const SOAKING = process.env.PARLEY_SEED !== undefined;
-const RULES = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 const COMPUTER_PX = 1280;
 const PHONE_PX = 390;
 const THUMB_PX = 44;
@@ -38,15 +36,8 @@ function sampleEmoji() {
 
 /* What axe finds, a line each: in the dialog, if one covers the rest. */
 async function faults(page, runOnly) {
-    const options = { runOnly, preload: false, resultTypes: ['violations'] };
-    const look = (asked) =>
-        window.axe.run(document.querySelector('dialog[open]') ?? document, asked);
     if (!SOAKING) await page.evaluate(sampleEmoji);
-    await page.evaluate(AXE);
-    const { violations } = await page.evaluate(look, options);
-    return violations.flatMap(({ id, nodes }) =>
-        nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`),
-    );
+    return violationsIn(page, runOnly);
 }
 
 for (const scene of SCENES.filter(({ alike }) => !alike))

@@ -12,15 +12,19 @@ import { encryptMessage } from './encryption.js';
 import { classify, EncryptionError, isOutdated, lockedError, throwUnlessRemote } from './errors.js';
 import { decryptFile, encryptFile } from './files.js';
 import { exportHistory, importHistory } from './history.js';
+import { markVerified } from './identity.js';
 import { loadLibrary, panicListeners } from './library.js';
 import { Lock } from './lock.js';
 import { acceptMembers, describeMembers, hasSeenChat, readRoster, signAdd } from './membership.js';
+import { sendMessages } from './outgoing.js';
+import { VERIFICATION_MESSAGE } from './queue.js';
 import { reconcile, requireReady } from './reconcile.js';
 import { formatRecoveryKey, parseRecoveryKey } from './recovery_key.js';
 import { PASSKEY_PREFIX, prfBytes, RECOVERY, writeEntry } from './secret_storage.js';
 import { ensureShared, forgetRoster } from './sharing.js';
 import { decryptSignal, encryptSignal } from './signals.js';
 import { replaceDehydrated, sync } from './sync.js';
+import { Verification } from './verification.js';
 
 /**
  * @typedef {object} Options
@@ -43,6 +47,7 @@ export class Engine {
     #options;
     #device;
     #lock;
+    #verification;
     /** Ends this engine for good. @type {EncryptionError | undefined} */
     #fatal;
     /** Lasts until a task succeeds. @type {EncryptionError | undefined} */
@@ -68,9 +73,20 @@ export class Engine {
             ...options,
             request: async (op, fields) => this.#unlessFailed(() => options.request(op, fields)),
             heartbeat: () => this.#lock.heartbeat(),
-            onVerification: () => {},
+            onVerification: (events) => events.length && this.#verification.receive(events),
         };
         this.#device = new Device(host, new Database(storeName, Boolean(persist)));
+        this.#verification = new Verification({
+            ...options,
+            send: (user, content) => this.#run((device) => sendVerification(device, user, content)),
+            exportSecrets: () =>
+                this.#run(
+                    async ({ record, secrets }) =>
+                        (record.state === 'ready' && secrets?.bundle) || null,
+                ),
+            unlock: (secrets) => this.#run((device) => account.unlockWithSecrets(device, secrets)),
+            markVerified: (user, key) => this.#ready((device) => markVerified(device, user, key)),
+        });
         panicListeners.add(this.#fail);
     }
 
@@ -318,6 +334,11 @@ export class Engine {
         return this.#run((device) => acceptIdentity(device, user));
     }
 
+    /** Calls a method of verification.js, which takes the lock only when it needs it. @param {string} method @param {...any} args */
+    async verify(method, ...args) {
+        return this.#unlessFailed(() => this.#verification.call(method, args));
+    }
+
     /* ---- Running tasks ---- */
 
     /** @template Result @param {() => Result} action */
@@ -392,6 +413,7 @@ export class Engine {
         this.#fatal = new EncryptionError('closed', 'the encryption engine is closed');
         this.#device.db.close();
         this.#device.secrets = undefined;
+        this.#verification.close();
         panicListeners.delete(this.#fail);
     }
 }
@@ -399,4 +421,10 @@ export class Engine {
 /** @param {unknown} error @returns {never} */
 function rethrowNamed(error) {
     throw classify(error);
+}
+
+/** @param {Device} device @param {string} user @param {unknown} content */
+async function sendVerification(device, user, content) {
+    if (!device.reconciled) await account.requireListed(device);
+    await sendMessages(device, VERIFICATION_MESSAGE, [[user, { '*': content }]]);
 }
