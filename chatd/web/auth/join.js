@@ -110,10 +110,12 @@ async function endCookie(login) {
  * person's stays theirs.
  * @param {Client} client
  * @param {Login} login
+ * @param {() => Promise<void>} last - runs once the user is sure to leave, while still connected
  */
-export async function signOut(client, login) {
+export async function signOut(client, login, last) {
     if (client.session.state === 'over' && client.session.why === 'signin') return true;
     if (client.session.online && !(await canReturn(client))) return false;
+    await last();
     client.session.stop();
     await endCookie(login);
     return true;

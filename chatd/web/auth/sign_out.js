@@ -13,8 +13,9 @@ import { signOut, userOfCookie } from './join.js';
  * @param {import('../../js/client.js').Client} client
  * @param {import('./login.js').Login} login
  * @param {import('../../js/storage/store.js').Store} tab - the user's, of this tab
+ * @param {typeof import('../encryption/log_out.js')} keys
  */
-export function leaving(client, login, tab) {
+export function leaving(client, login, tab, { mayDeleteKeys, deleteKeys }) {
     const { me, session, store, cache, uploads } = client;
     const go = async () => {
         session.stop();
@@ -37,7 +38,10 @@ export function leaving(client, login, tab) {
         }
         const asked = t('Logging out will delete your drafts and unsent messages.');
         if (isUnsent(store) && !(await confirmDialog(asked, t('Log out')))) return;
-        if (login.token(me) === '' && !(await signOut(client, login))) return;
+        if (!(await mayDeleteKeys(client))) return;
+        const last = () => deleteKeys(client);
+        if (login.token(me) !== '') await last();
+        else if (!(await signOut(client, login, last))) return;
         tabs.postMessage('left');
         go();
     };
