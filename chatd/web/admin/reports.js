@@ -3,7 +3,7 @@
 import { t } from '../i18n/i18n.js';
 import { textOf } from '../messages/rows.js';
 import { busy, sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { h, icon } from '../ui/dom.js';
 import { exactTime } from '../ui/time.js';
 import { nameAndId } from '../users/names.js';
 import { showPagedList } from './paged_list.js';
@@ -16,6 +16,7 @@ import { showPagedList } from './paged_list.js';
  * @property {string} u - who wrote the message
  * @property {string} [why]
  * @property {{b?: object, media?: object[]}} [ev]
+ * @property {string} [unverified_text] - what the reporter says that an encrypted message says
  * @property {number} [closes] - it only says that another one was closed
  */
 
@@ -32,7 +33,7 @@ export function reportsDialog(client, show = sheet) {
 }
 
 /** @param {import('../../js/client.js').Client} client @param {Report} report */
-function line(client, { id, ts, by, u, why, ev }) {
+function line(client, { id, ts, by, u, why, ev, unverified_text: quoted }) {
     const close = async () => {
         await client.session.request('report.close', { id });
         root.remove();
@@ -49,7 +50,17 @@ function line(client, { id, ts, by, u, why, ev }) {
             'span.member-text',
             {},
             h('strong', { dir: 'auto' }, nameAndId(client, u)),
-            h('span.text', { dir: 'auto' }, textOf(ev?.b, ev?.media)),
+            h('span.text', { dir: 'auto' }, quoted ?? textOf(ev?.b, ev?.media)),
+            quoted === undefined
+                ? null
+                : h(
+                      'span.trust-warning',
+                      {},
+                      icon('warning'),
+                      t(
+                          'The message is encrypted. This text comes from the reporter and cannot be verified.',
+                      ),
+                  ),
             h('span.quiet-text', { dir: 'auto' }, told),
         ),
         button,

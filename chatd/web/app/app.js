@@ -9,9 +9,12 @@ import { CallView } from '../calls/call_view.js';
 import { Calls } from '../calls/calls.js';
 import { Meet } from '../calls/meeting_bar.js';
 import { openMedia, Peer } from '../calls/peer.js';
+import { tellRefused } from '../calls/refused_calls.js';
+import { Signaling } from '../calls/signaling.js';
 import { ThreadView } from '../chat/chat_view.js';
 import { DetailsView } from '../details/details.js';
 import { PersonView } from '../details/person.js';
+import { ChatTrust } from '../encryption/chat_trust.js';
 import { t } from '../i18n/i18n.js';
 import { addPreview } from '../messages/link_previews.js';
 import { previewOf, textOf } from '../messages/rows.js';
@@ -52,6 +55,8 @@ export class App {
         this.detailsShown = false;
         this.scheduled = false;
         this.attention = new Attention();
+        this.trust = new ChatTrust(this);
+        this.signaling = new Signaling(client);
         this.calls = new Calls(client, {
             open: (video) => {
                 this.meet.leave(); // One talks in one call.
@@ -106,8 +111,8 @@ export class App {
         if (what === 'place') this.goTo(detail);
         if (what === 'note' && detail.k === 'command')
             this.thread.composer.commands.add(detail.c, detail.b.text);
-        else if (what === 'note' && isDirect(detail.c)) this.calls.heard(detail);
-        else if (what === 'note') this.meet.meeting?.heard(detail);
+        else if (what === 'note') this.signaled(detail);
+        if (what === 'encryption') this.trust.told(detail);
         this.meet.told(what, detail);
         if (what === 'call') this.thread.changed = true;
         if (what === 'news') this.notify(detail);
@@ -116,6 +121,15 @@ export class App {
         if (what === 'expiring')
             toast(t('Your session expires soon. Open a new login link to stay logged in.'));
         this.schedule();
+    }
+
+    /* A note of a call. */
+    signaled(note) {
+        this.signaling.receive(
+            note,
+            (plain) => (isDirect(note.c) ? this.calls : this.meet.meeting)?.heard(plain),
+            (reason) => tellRefused(this.client, note, reason),
+        );
     }
 
     /* Say a new message of somebody else to those who listen to the page. */
@@ -179,6 +193,7 @@ export class App {
         const beside = this.detailsShown || replies !== null;
         this.root.classList.toggle('has-details', beside && this.active !== null);
         this.root.classList.toggle('has-replies', replies !== null);
+        this.trust.update(this.active);
         this.call.draw();
         this.meet.draw();
         this.thread.draw();
@@ -203,7 +218,7 @@ export class App {
 
     readWhatIsSeen() {
         if (this.active) this.active.reading = !this.thread.atEnd;
-        if (this.active && isLookedAt() && this.thread.settled)
+        if (this.active && isLookedAt() && this.thread.settled && this.trust.readable)
             this.client.read(this.active.c, this.thread.seen);
     }
 

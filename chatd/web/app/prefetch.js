@@ -45,7 +45,11 @@ async function fetchOne(client, { c, head }) {
     if (head <= chat.last) return;
     const near = head - chat.last <= PAGE;
     const page = near ? { from: chat.last + 1 } : { back: true };
-    const { ev, next, first } = await client.session.request('hist', { c, limit: PAGE, ...page });
+    const { ev, next, first } = await client.session.request(
+        'hist',
+        { c, limit: PAGE, ...page },
+        { raw: true },
+    );
     if (!near) chat.begin({ head: ev[0].s - 1, first });
     chat.fill(chat.last + 1, ev, next);
     chat.forget(first);

@@ -34,6 +34,7 @@ export const ends = () => ({
     elsewhere: t('Answered on another device.'),
     ended: t('Call ended.'),
     lost: t('The connection was lost.'),
+    unencrypted: t('The call could not be encrypted. Open the chat to see why.'),
     unconnected: t(
         'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.',
     ),

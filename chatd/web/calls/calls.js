@@ -11,6 +11,7 @@
 
 import { randomId } from '../../js/base/ids.js';
 import { attemptOf } from './peer.js';
+import { Signaling } from './signaling.js';
 
 /** @import { Peer } from './peer.js' */
 
@@ -51,6 +52,7 @@ export class Calls {
     constructor(client, media) {
         this.client = client;
         this.media = media;
+        this.signaling = new Signaling(client);
         /** @type {Call | null} */
         this.call = null;
         /** @type {Map<string, string>} Calls that ended here, and why. */
@@ -390,7 +392,12 @@ export class Calls {
     tell({ c, user, dev, re }, k, b = {}) {
         if (re === 0) return; // Nobody was called yet.
         const to = dev ? { u: user, dev } : { u: user };
-        this.client.session.tell('note', { c, k, re, to, b });
+        this.signaling.send({ c, k, re, to, b }, () => {
+            const { call } = this;
+            if (call?.c !== c || call.re !== re) return;
+            this.tell(call, 'end');
+            this.over(call, 'unencrypted');
+        });
     }
 
     /** My other devices stop ringing. @param {Call} call */

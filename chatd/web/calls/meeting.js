@@ -10,6 +10,8 @@
  * It is loaded when somebody joins a call, and shares no code with the page: what it needs of that
  * comes as kit. Pure but for that. */
 
+import { Signaling } from './signaling.js';
+
 /** @import { Refusal } from '../../js/base/types.js' */
 /** @import { Peer } from './peer.js' */
 
@@ -49,6 +51,7 @@ export class Meeting {
     constructor(client, kit, c, changed) {
         this.client = client;
         this.kit = kit;
+        this.signaling = new Signaling(client);
         this.c = c;
         this.changed = changed;
         /** @type {'asking' | 'joining' | 'on' | 'over'} */
@@ -149,11 +152,11 @@ export class Meeting {
               : error.name;
     }
 
-    leave() {
+    leave(why = 'ended') {
         if (this.over) return;
         if (this.phase !== 'asking')
             this.client.session.request('call.leave', { c: this.c }).catch(() => {});
-        this.end('ended');
+        this.end(why);
     }
 
     /** @param {string} why */
@@ -346,7 +349,7 @@ export class Meeting {
     /** @param {Link} link @param {string} k @param {object} b */
     say({ user, dev }, k, b) {
         const to = { u: user, dev };
-        this.client.session.tell('note', { c: this.c, k, re: this.re, to, b });
+        this.signaling.send({ c: this.c, k, re: this.re, to, b }, () => this.leave('unencrypted'));
     }
 
     beat() {

@@ -1,6 +1,8 @@
 /* chat_menu.js -- what one can do with a chat for oneself alone: pin, mute, hide, mark; and the
  * way to what is pinned there. */
 
+import { exportChat } from '../encryption/chat_export.js';
+import { mayTurnOn, turnOnFromMenu } from '../encryption/chat_switch.js';
 import { filesDialog } from '../files/files_dialog.js';
 import { t } from '../i18n/i18n.js';
 import { searchDialog } from '../search/search.js';
@@ -31,6 +33,7 @@ export function chatMenu(app, c, event) {
     };
     const muted = client.inbox.muted(row, client.now());
     const unread = row.unread > 0 || row.unseen || row.threads > 0;
+    const encrypted = client.encryption.isEncrypted(c);
     const readAll = () => {
         client.readAll(c);
         client.threads.readAll(c).catch((/** @type {unknown} */ refusal) => toast(whyNot(refusal)));
@@ -51,7 +54,7 @@ export function chatMenu(app, c, event) {
         unread
             ? { label: t('Mark as read'), act: readAll }
             : { label: t('Mark as unread'), act: away({ unseen: true }) },
-        ...(client.feat.has('find')
+        ...(client.feat.has('find') || encrypted
             ? [{ label: t('Search in this chat'), act: () => searchDialog(app, c) }]
             : []),
         ...(client.feat.has('pins')
@@ -59,6 +62,10 @@ export function chatMenu(app, c, event) {
             : []),
         ...(client.uploads.able
             ? [{ label: t('Photos and files'), act: () => filesDialog(app, c) }]
+            : []),
+        ...(encrypted ? [{ label: t('Export chat\u2026'), act: () => exportChat(app, c) }] : []),
+        ...(mayTurnOn(app, c)
+            ? [{ label: t('Turn on encryption\u2026'), act: () => turnOnFromMenu(app) }]
             : []),
         { label: t('Hide until the next message'), act: away({ hide: true }) },
     ]);

@@ -3,6 +3,7 @@
 import { isDirect, peerOf } from '../../js/base/ids.js';
 import { callMenu } from '../calls/call_view.js';
 import { Composer, whyClosed } from '../composer/composer.js';
+import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
 import { MessagesView } from '../messages/message_list.js';
 import { rowsOf } from '../messages/rows.js';
@@ -78,6 +79,7 @@ export class ThreadView {
         const { app } = this;
         this.face = h('span.face');
         this.title = h('h1.bar-title', { dir: 'auto' });
+        this.lock = lockMark();
         this.sub = h('div.bar-sub');
         this.infoButton = iconButton('people', t('Members'), () => app.toggleDetails());
         this.aboutButton = iconButton('info', t('User profile'), () => app.toggleDetails());
@@ -90,7 +92,7 @@ export class ThreadView {
             {},
             iconButton('back', t('Back to chats'), () => app.back(), 'back'),
             this.face,
-            h('div.bar-text', {}, this.title, this.sub),
+            h('div.bar-text', {}, h('div.title-line', {}, this.title, this.lock), this.sub),
             this.callButton,
             this.infoButton,
             this.aboutButton,
@@ -155,12 +157,14 @@ export class ThreadView {
         }
         this.infoButton.hidden = !face.group;
         const { client } = this.app;
+        this.lock.hidden = !client.encryption.isEncrypted(c);
         this.more.hidden = !client.feat.has('chat.mine') || !client.inbox.rows.has(c);
         this.aboutButton.hidden = face.group || face.id === client.me;
         const { calls, meet } = this.app;
         const sure = client.session.trouble === '';
         const able = face.group ? meet.able && meet.there(c).length === 0 : calls.able;
-        const callable = sure && able && !calls.busy && whyClosed(this.one) === '';
+        const open = whyClosed(this.one) === '' && !this.app.trust.notice?.blocks;
+        const callable = sure && able && !calls.busy && open;
         this.callButton.hidden = !callable || (!face.group && this.aboutButton.hidden);
         const peer = isDirect(c) ? peerOf(c, client.me) : client.me;
         const there = presenceOf(client, peer).state === 'online';

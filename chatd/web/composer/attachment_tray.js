@@ -10,6 +10,8 @@ import { arrange, h, iconButton } from '../ui/dom.js';
 
 /** @typedef {import('../files/attachment.js').Attachment} Attachment */
 
+const ENCRYPTED_BYTES_MAX = 100_000_000; // As in chatd/js/encryption/files.js, which is loaded later.
+
 export class Tray {
     /** @param {import('../../js/client.js').Client} client @param {() => void} changed */
     constructor(client, changed) {
@@ -18,6 +20,7 @@ export class Tray {
         /** @type {Map<string, Attachment[]>} By the place where they were chosen. */
         this.places = new Map();
         this.place = '';
+        this.encrypted = false; // The files are for an encrypted chat.
         this.reading = 0; // Files that are being made ready.
         /** @type {Map<Attachment, HTMLElement>} */
         this.elements = new Map();
@@ -49,7 +52,8 @@ export class Tray {
     /** @param {File[]} files */
     async add(files) {
         const { place } = this;
-        const max = /** @type {{file?: number}} */ (this.client.limits).file ?? Infinity;
+        const { file: allowed = Infinity } = /** @type {{file?: number}} */ (this.client.limits);
+        const max = Math.min(allowed, this.encrypted ? ENCRYPTED_BYTES_MAX : Infinity);
         for (const file of files) {
             if (file.size > max) {
                 const said = { name: file.name, size: sizeText(max) };

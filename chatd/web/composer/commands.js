@@ -45,8 +45,10 @@ export class Commands {
 
     /** Whether there are any where one writes. */
     get able() {
-        const { app, one, edited } = this.composer;
-        return one !== null && !one.direct && !edited && app.client.feat.has('command');
+        const { app, one, edited, encrypted } = this.composer;
+        return (
+            one !== null && !one.direct && !edited && !encrypted && app.client.feat.has('command')
+        );
     }
 
     /** @param {string} wanted @param {import('./autocomplete.js').Show} show */

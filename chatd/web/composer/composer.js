@@ -7,6 +7,8 @@
 import { duration } from '../../js/base/duration.js';
 import { bytesOf, cleanText, isVisible, peerOf, randomId } from '../../js/base/ids.js';
 import { emojiSource, pickEmoji } from '../emoji/picker.js';
+import { ChatNotice } from '../encryption/chat_notice.js';
+import { lockMark } from '../encryption/lock_mark.js';
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { h, iconButton, setText } from '../ui/dom.js';
@@ -109,12 +111,15 @@ export class Composer {
                 if (!this.recorder.active) this.focus();
             },
         );
+        this.lock = lockMark();
+        this.notice = new ChatNotice(app, () => this.focus());
         this.form = h(
             'form.composer',
             { onsubmit: (event) => this.submit(event) },
             this.clip,
             this.tray.input,
             this.area,
+            this.lock,
             this.emoji,
             this.recorder.root,
             this.recorder.button,
@@ -128,6 +133,7 @@ export class Composer {
         );
         this.waiting = h('div.editing', { hidden: true, role: 'timer' });
         const above = [
+            this.notice.root,
             this.commands.root,
             this.editing,
             this.waiting,
@@ -179,6 +185,10 @@ export class Composer {
         this.takeDraft();
     }
 
+    get encrypted() {
+        return this.one !== null && this.app.client.encryption.isEncrypted(this.one.c);
+    }
+
     /* Whether files can be sent from here now. */
     get takesFiles() {
         const { able } = this.app.client.uploads;
@@ -200,16 +210,20 @@ export class Composer {
         setText(this.waiting, text);
         if (free && !this.free) this.app.say(t('You can post again.'));
         this.free = free;
+        const notice = this.one && !closed ? this.app.trust.notice : null;
+        this.notice.draw(notice);
+        this.tray.encrypted = this.encrypted;
+        this.lock.hidden = !this.encrypted || this.recorder.active;
         const says = isVisible(this.area.value);
         this.tray.root.hidden = this.tray.files.length === 0 || this.edited !== null;
         const has = says || (this.tray.files.length > 0 && !this.edited);
         const reads = this.tray.reading > 0 && !this.edited;
-        this.button.disabled = !(has || reads) || !(free || this.edited);
+        this.button.disabled = !(has || reads) || !(free || this.edited) || Boolean(notice?.blocks);
         const speaks = this.recorder.active;
         this.recorder.root.hidden = !speaks;
         this.clip.hidden = !this.takesFiles || speaks;
         this.area.hidden = this.emoji.hidden = speaks;
-        const offered = this.takesFiles && canRecord() && !has && !reads && !speaks && free;
+        const offered = this.takesFiles && canRecord() && !has && !reads && !speaks && free && !notice?.blocks;
         this.recorder.button.hidden = !offered;
         this.button.hidden = offered || speaks;
     }
@@ -248,6 +262,10 @@ export class Composer {
         const files = this.edited ? [] : this.tray.chosen();
         this.eager = this.tray.reading > 0 && !this.edited;
         if (!this.one || this.eager || !(isVisible(text) || files.length > 0)) return;
+        if (this.app.trust.notice?.blocks) {
+            toast(this.notice.text);
+            return;
+        }
         const { limits } = this.app.client;
         const { mentions, ment } = this.mentions.read(this.one, text);
         const b = mentions.length > 0 ? { text, mentions } : { text };

@@ -2,6 +2,7 @@
 
 import { isDirect } from '../../js/base/ids.js';
 import { hookDialog } from '../admin/webhook.js';
+import { checkMembers, EncryptionSwitch } from '../encryption/chat_switch.js';
 import { filesButton } from '../files/files_dialog.js';
 import { t, tn } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
@@ -41,6 +42,9 @@ export class DetailsView {
         const addHook = () => hookDialog(app.client, app.active.c);
         this.hook = h('button.link', { type: 'button', onclick: addHook }, t('Add a webhook'));
         this.files = filesButton(app);
+        this.encryption = new EncryptionSwitch(app, 'group-encryption');
+        this.share = h('input', { type: 'checkbox' });
+        this.shareLine = h('label.check.share-history', {}, this.share, h('span', {}, t('Share earlier messages with them')));
         this.root = h(
             'aside.details',
             { 'aria-label': t('Members') },
@@ -55,10 +59,12 @@ export class DetailsView {
                     h('div.details-title', {}, this.title, this.renameButton),
                     this.count,
                 ),
+                this.encryption.root,
                 this.files,
                 this.form,
                 this.names.note,
                 this.names.list,
+                this.shareLine,
                 this.hook,
                 this.members.root,
                 this.settings.root,
@@ -85,7 +91,12 @@ export class DetailsView {
         setText(this.count, this.countText(one));
         this.form.hidden = this.renameButton.hidden = !one.manages || one.phase === 'gone';
         const { feat, isGuest } = app.client;
-        this.hook.hidden = this.form.hidden || !feat.has('hook.new') || isGuest;
+        const encrypted = app.client.encryption.isEncrypted(one.c);
+        this.hook.hidden = this.form.hidden || !feat.has('hook.new') || isGuest || encrypted;
+        this.shareLine.hidden = this.form.hidden || !encrypted || one.info?.settings.history !== 'all';
+        if (this.shareFor !== one.c || this.shareLine.hidden) this.share.checked = false;
+        this.shareFor = one.c;
+        this.encryption.draw(one);
         this.files.hidden = !app.client.uploads.able;
         // An owner may not leave.
         this.leaveButton.hidden = one.phase === 'gone' || one.info?.role === 'owner';
@@ -102,14 +113,24 @@ export class DetailsView {
 
     async add(event) {
         event.preventDefault();
+        const { client } = this.app;
         const { c } = this.app.active;
         const typed = this.names.input.value.trim();
         try {
-            for (const user of await this.names.users()) await this.app.client.groups.add(c, user);
+            const users = await this.names.users();
+            if (client.encryption.isEncrypted(c)) await this.addEncrypted(c, users);
+            else for (const user of users) await client.groups.add(c, user);
             this.names.clear();
         } catch (refusal) {
             toast(t('Could not add {who}: {why}', { who: typed, why: whyNot(refusal) }));
         }
+    }
+
+    async addEncrypted(c, users) {
+        const { client } = this.app;
+        if (users.length === 0) return;
+        await checkMembers(client, users);
+        await client.encryption.add(c, users, { shareHistory: this.share.checked });
     }
 
     async rename() {

@@ -62,14 +62,16 @@ export class SettingsView {
 
     /** @param {import('../../js/chats/conversation.js').Conversation} one */
     draw(one) {
-        const { feat } = this.app.client;
+        const { feat, encryption } = this.app.client;
+        const encrypted = encryption.isEncrypted(one.c);
         this.root.hidden = !one.manages || one.phase === 'gone';
         for (const { setting, input, root } of this.switches) {
             root.hidden = setting.feat !== null && !feat.has(setting.feat);
+            if (encrypted && setting.name === 'join') root.hidden = true;
             if (!input.disabled) input.checked = one.info?.settings[setting.name] === setting.on;
         }
         this.pace.draw(one);
-        this.invite.hidden = !mayInvite(this.app.client);
+        this.invite.hidden = !mayInvite(this.app.client) || encrypted;
         this.bans.hidden = !feat.has('chat.bans');
     }
 

@@ -2,6 +2,7 @@
 
 import { isBot } from '../../js/base/ids.js';
 import { adoptBot, mayAdoptBot } from '../admin/bots.js';
+import { verifyUser } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
 import { confirmDialog, toast } from '../ui/dialogs.js';
@@ -67,10 +68,19 @@ export class MembersView {
         drawDot(part.online, presence);
         if (isBot(u)) client.people.look(u); // No push reports that a bot was suspended.
         const suspended = client.people.of(u).suspended && t('suspended');
-        const labels = [isBot(u) && t('bot'), suspended, roles()[role]];
+        const labels = [isBot(u) && t('bot'), suspended, roles()[role], this.trustIn(u)];
         setText(part.role, labels.filter(Boolean).join(' \u00b7 '));
         part.more.hidden = u === client.me;
         return part.root;
+    }
+
+    /** What an encrypted chat knows about a member's identity. @param {string} user */
+    trustIn(user) {
+        const { unaccepted, changed, verified } =
+            this.app.trust.members.find(({ u }) => u === user) ?? {};
+        if (user === this.app.client.me) return '';
+        if (unaccepted) return t('added by the server');
+        return changed ? t('identity changed') : verified && t('verified');
     }
 
     /** @param {string} u */
@@ -102,6 +112,8 @@ export class MembersView {
         const items = [
             { label: t('Send a direct message'), act: () => app.go(client.direct(user)) },
         ];
+        if (client.encryption.isEncrypted(one.c) && !isBot(user))
+            items.push({ label: t('Verify'), act: () => verifyUser(app, user) });
         for (const { label, may, ask, act, danger } of deeds(client, one, { user, role })) {
             if (!may) continue;
             const doIt = async () => {
@@ -135,6 +147,17 @@ function deeds(client, one, { user, role }) {
     /** @param {'admin' | 'member' | 'reader'} wanted */
     const setRole = (wanted) => () => groups.setRole(one.c, user, wanted);
     return [
+        {
+            label: t('Share earlier messages'),
+            may:
+                client.encryption.isEncrypted(one.c) &&
+                one.writes &&
+                one.info?.settings.history === 'all',
+            ask: t('Let {who} read the messages from before they joined? This cannot be undone.', {
+                who,
+            }),
+            act: async () => (await client.encryption.load()).history.share(one.c, [user]),
+        },
         {
             label: t('Make admin'),
             may: owner && role !== 'admin' && feat.has('chat.role'),

@@ -4,6 +4,8 @@ import { isBot, isDirect, peerOf } from '../../js/base/ids.js';
 import { adoptBot, mayAdoptBot, mayRemoveBot, removeBot } from '../admin/bots.js';
 import { maySilence, silenceMenu } from '../admin/mute_user.js';
 import { mayReset, resetDialog } from '../auth/password_reset.js';
+import { EncryptionSwitch } from '../encryption/chat_switch.js';
+import { IdentityView } from '../encryption/identity_view.js';
 import { filesButton } from '../files/files_dialog.js';
 import { t } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
@@ -42,6 +44,8 @@ export class PersonView {
         const adopt = () => adoptBot(app.client, peerOf(app.active.c, app.client.me));
         this.adopt = h('button.link', { type: 'button', onclick: adopt }, t('Take ownership'));
         this.files = filesButton(app);
+        this.encryption = new EncryptionSwitch(app, 'direct-encryption');
+        this.identity = new IdentityView(app);
         this.root = h(
             'aside.details',
             { 'aria-label': t('User profile') },
@@ -51,6 +55,8 @@ export class PersonView {
                 {},
                 h('div.details-head', {}, this.face, this.name, this.presence, this.status),
                 h('dl.facts', {}, h('div', {}, h('dt', {}, t('User ID')), this.id), this.timeLine),
+                this.encryption.root,
+                this.identity.root,
                 this.files,
                 this.adopt,
                 this.block,
@@ -84,6 +90,8 @@ export class PersonView {
         const time = zone ? timeThere(client.now(), zone) : '';
         setText(this.time, time);
         this.timeLine.hidden = time === '';
+        this.encryption.draw(active);
+        this.identity.draw(user);
         this.files.hidden = !client.uploads.able;
         this.block.hidden = !client.blocks.able;
         this.silence.hidden = !maySilence(client);

@@ -6,6 +6,8 @@ export default {
     '[no text]': '[بلا نص]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'البوت برنامج يقرأ ويكتب كما يفعل الناس. أعطه رمزه الذي يُعرض مرة واحدة فقط، وأضفه إلى المجموعات باسمه. لإزالته افتح محادثة معه وانظر إلى تفاصيلها.',
+    'A group that anyone can join cannot be encrypted.':
+        'لا يمكن تشفير مجموعة يستطيع أي شخص الانضمام إليها.',
     'A message from before you joined': 'رسالة من قبل انضمامك',
     'A new device ({name}) can now read your encrypted chats.':
         'أصبح بإمكان جهاز جديد ({name}) قراءة محادثاتك المشفّرة.',
@@ -23,6 +25,7 @@ export default {
     'Add a passkey': 'إضافة مفتاح مرور',
     'Add a webhook': 'إضافة webhook',
     'Add someone by name or ID': 'إضافة شخص بالاسم أو المعرّف',
+    'added by the server': 'أضافه الخادم',
     'Added {on} to the cluster': 'أضاف {on} إلى العنقود',
     'Added {time}': 'تاريخ الإضافة: {time}',
     admin: 'مشرف',
@@ -32,6 +35,8 @@ export default {
     'Allow posting': 'السماح بالكتابة',
     'Allowed users to see everyone': 'سمح للجميع برؤية بعضهم',
     'An administrator has muted you.': 'منعك أحد المسؤولين من الكتابة.',
+    'An encrypted group can have at most {most} members.':
+        'الحد الأقصى لأعضاء المجموعة المشفّرة هو {most}.',
     'An exact phrase': 'عبارة مطابقة تمامًا',
     'an operator': 'مشغّل',
     'Animals and nature': 'حيوانات وطبيعة',
@@ -90,6 +95,8 @@ export default {
     'Cannot reach the server.': 'لا يمكن الوصول إلى الخادم.',
     'Cannot read encrypted chats': 'لا يمكنه قراءة المحادثات المشفّرة',
     Chat: 'دردشة',
+    '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
+        'محادثة {chat} غير مشفّرة، لذا يستطيع الخادم قراءة النسخة. هل تريد إعادة التوجيه رغم ذلك؟',
     'Chat type': 'النوع',
     Chats: 'الدردشات',
     'Check that both devices show the same emoji in the same order.':
@@ -113,6 +120,7 @@ export default {
     'Confirm that it is you to read and send encrypted messages on this device.':
         'أكّد هويتك لقراءة الرسائل المشفّرة وإرسالها على هذا الجهاز.',
     'Confirm your email address': 'تأكيد بريدك الإلكتروني',
+    'Connect to the server to decrypt these messages.': 'اتصل بالخادم لفك تشفير هذه الرسائل.',
     connected: 'متصل',
     'Connecting…': 'جارٍ الاتصال…',
     'Connection lost. Reconnecting…': 'انقطع الاتصال، جارٍ إعادة المحاولة…',
@@ -147,6 +155,7 @@ export default {
     'Deactivated {on}': 'عطّل حساب {on}',
     Decline: 'رفض',
     declined: 'مرفوضة',
+    'Decrypting…': 'جارٍ فك التشفير…',
     Delete: 'حذف',
     'Delete this message for everyone?': 'حذف هذه الرسالة لدى الجميع؟',
     Delivered: 'تم التسليم',
@@ -180,9 +189,17 @@ export default {
     'Encrypted chats are unavailable': 'المحادثات المشفّرة غير متاحة',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'تعمل المحادثات المشفّرة على الصفحات الآمنة فقط. افتح Parley من عنوان يبدأ بـ https:// أو اطلبه من المسؤول.',
+    'Encrypted from here on': 'مشفّرة من هنا فصاعدًا',
     'Encryption': 'التشفير',
     'Encryption could not start. Check your connection, then reload the page.':
         'تعذّر بدء التشفير. تحقّق من اتصالك ثم أعد تحميل الصفحة.',
+    'Encryption failed ({reason}). Reload the page and try again.':
+        'فشل التشفير ({reason}). أعد تحميل الصفحة وحاول مجددًا.',
+    'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
+        'لم يُعدّ التشفير لدى {names}. اطلب منهم فتح Parley مرة واحدة، ثم حاول مجددًا.',
+    'Encryption turned on': 'تم تفعيل التشفير',
+    'End-to-end encrypted': 'مشفّرة تمامًا بين الطرفين',
+    'End-to-end encryption': 'التشفير التام بين الطرفين',
     'Enter a group name.': 'تحتاج المجموعة إلى اسم.',
     'Enter at most {n} characters.': 'هذا طويل جدًا: {n} حرفًا على الأكثر.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
@@ -195,6 +212,9 @@ export default {
     'everyone in this chat': 'الجميع هنا',
     'Exclude a word, phrase or filter': 'استبعاد كلمة أو عبارة أو عامل تصفية',
     Expand: 'تكبير',
+    'Export': 'تصدير',
+    'Export chat': 'تصدير المحادثة',
+    'Export chat…': 'تصدير المحادثة…',
     'Exported all chats': 'صدّر كل المحادثات',
     'Exported data for {on}': 'صدّر بيانات {on}',
     'Exported {on}': 'صدّر {on}',
@@ -218,7 +238,9 @@ export default {
         other: 'لـ {n} شخص، حتى {time}',
     },
     'Forgot your password?': 'هل نسيت كلمة المرور؟',
+    'Forward': 'إعادة توجيه',
     'Forward to': 'إعادة التوجيه إلى',
+    'Forwarded': 'أُعيد توجيهها',
     'Forwarded from {who}': 'أُعيد توجيهها من {who}',
     'Forwarded to {chat}.': 'أُعيد التوجيه إلى {chat}.',
     'Forward…': 'إعادة توجيه…',
@@ -238,6 +260,7 @@ export default {
     'I already have an account': 'لديّ حساب',
     'I cannot use any of these': 'لا أستطيع استخدام أي منها',
     'Identity changed': 'تغيّرت الهوية',
+    'identity changed': 'تغيّرت الهوية',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
         'إذا سجّلت الخروج الآن فقد لا تتمكن من قراءة رسائلك المشفّرة أبدًا. للاحتفاظ بها احفظ أولًا مفتاح استرداد من قسم التشفير في الإعدادات.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
@@ -289,6 +312,8 @@ export default {
     'Leave group': 'مغادرة المجموعة',
     'Leave this group? You will no longer receive its messages.':
         'مغادرة هذه المجموعة؟ لن تصلك رسائلها بعد ذلك.',
+    'Let {who} read the messages from before they joined? This cannot be undone.':
+        'هل تسمح لـ {who} بقراءة الرسائل السابقة للانضمام؟ لا يمكن التراجع عن ذلك.',
     Light: 'فاتح',
     'Limited users to seeing people who share a group with them':
         'سمح برؤية أعضاء المجموعات المشتركة فقط',
@@ -318,6 +343,8 @@ export default {
     'Made {on} a regular member': 'جعل {on} عضوًا كغيره',
     'Made {on} an administrator': 'جعل {on} مشرفًا',
     'Make admin': 'تعيين مشرفًا',
+    'Make new messages, files and calls readable only by the members.':
+        'اجعل الرسائل والملفات والمكالمات الجديدة متاحة للأعضاء فقط.',
     'Make owner': 'تعيين مالكًا',
     'Make read-only': 'السماح بالقراءة فقط',
     'Mark as read': 'تمييز كمقروءة',
@@ -333,6 +360,10 @@ export default {
     Message: 'رسالة',
     Messages: 'الرسائل',
     'Messages from a person': 'رسائل من شخص معيّن',
+    'Messages from before you joined are encrypted, and were not shared with you.':
+        'الرسائل السابقة لانضمامك مشفّرة ولم تُشارَك معك.',
+    'Messages from before you reset your encryption cannot be read.':
+        'لا يمكن قراءة الرسائل السابقة لإعادة ضبط التشفير لديك.',
     'Messages in a group, or in your direct chat with a person':
         'رسائل في مجموعة أو في محادثتك مع شخص',
     'Messages with a link, a file or an image': 'رسائل تحتوي على رابط أو ملف أو صورة',
@@ -460,6 +491,8 @@ export default {
     '{names} typing…': '{names}: جارٍ الكتابة…',
     new: 'جديد',
     'New chat': 'دردشة جديدة',
+    'New direct messages are end-to-end encrypted if both people have opened Parley.':
+        'تُشفَّر الرسائل المباشرة الجديدة تمامًا بين الطرفين إذا سبق لكليهما فتح Parley.',
     'New line': 'سطر جديد',
     'New members can see earlier messages': 'يرى الأعضاء الجدد ما كُتب قبل انضمامهم',
     'New messages': 'رسائل جديدة',
@@ -487,15 +520,26 @@ export default {
     'No threads yet. You automatically follow threads that you post in or are mentioned in.':
         'لا شيء حتى الآن. تتابع السلاسل التي تكتب فيها أو يُشار إليك فيها.',
     'Not delivered yet': 'لم تصل بعد',
+    'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
+        'لم يُعدّ الجميع التشفير. اطلب منهم فتح Parley مرة واحدة، ثم حاول مجددًا.',
     'Not sent': 'لم تُرسل',
     'Not sent: a file is too large.': 'لم تُرسل: أحد الملفات كبير جدًا.',
     'Not sent: an administrator has muted you until {time}.':
         'لم تُرسل: منعك أحد المسؤولين من الكتابة حتى {time}.',
     'Not sent: an administrator has muted you.': 'لم تُرسل: منعك أحد المسؤولين من الكتابة.',
+    'Not sent: it could not be encrypted for {names}. Ask them to open Parley.':
+        'لم تُرسل: تعذّر تشفيرها لـ {names}. اطلب منهم فتح Parley.',
     'Not sent: the file is no longer available in this browser. Attach it again.':
         'لم تُرسل: لم يعد الملف موجودًا في هذا المتصفح. اختره مرة أخرى.',
+    'Not sent: the identity of {names} has changed.': 'لم تُرسل: تغيّرت هوية {names}.',
+    'Not sent: the message could not be encrypted.': 'لم تُرسل: تعذّر تشفير الرسالة.',
     'Not sent: the message is too long.': 'لم تُرسل: إنها طويلة جدًا.',
+    'Not sent: the server added {names} to this chat.':
+        'لم تُرسل: أضاف الخادم {names} إلى هذه المحادثة.',
     'Not sent: the server rejected the message.': 'لم تُرسل: رفضها الخادم.',
+    'Not sent: this chat is now encrypted. Try again.':
+        'لم تُرسل: أصبحت هذه المحادثة مشفّرة. حاول مجددًا.',
+    'Not sent: unlock this device first.': 'لم تُرسل: افتح قفل هذا الجهاز أولًا.',
     'Not sent: {why}.': 'لم تُرسل: {why}.',
     'Not sent: you are not a member of this chat.': 'لم تُرسل: لست عضوًا في هذه الدردشة.',
     'Not sent: you do not have permission to post here.': 'لم تُرسل: لا يمكنك الكتابة هنا.',
@@ -548,6 +592,9 @@ export default {
     online: 'متصل',
     'Only admins can post': 'المشرفون وحدهم يكتبون',
     'Only admins can post here.': 'المشرفون وحدهم يكتبون هنا.',
+    'Only the group’s admins can turn on encryption.': 'يمكن لمشرفي المجموعة فقط تفعيل التشفير.',
+    'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
+        'الأعضاء وحدهم يمكنهم قراءة الرسائل والملفات وسماع المكالمات. لا يمكن إيقاف التشفير.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'افتح Parley على جهاز تستطيع فيه قراءة المحادثات المشفّرة واقبل الطلب هناك.',
     'open to everyone': 'مفتوحة للجميع',
@@ -638,6 +685,7 @@ export default {
     'Resume notifications': 'إيقاف عدم الإزعاج',
     Retry: 'إعادة المحاولة',
     'Review devices': 'مراجعة الأجهزة',
+    'Review the warning in the encrypted chat first.': 'راجع التحذير في المحادثة المشفّرة أولًا.',
     Revoke: 'إلغاء الدعوة',
     'Revoked an invitation': 'أنهى دعوة',
     'Ringing…': 'يرنّ…',
@@ -662,6 +710,7 @@ export default {
     'Send reset link': 'أرسل لي رابطًا',
     Sending: 'جارٍ الإرسال',
     Sent: 'أُرسلت',
+    'Sent before the sender reset their encryption': 'أُرسلت قبل أن يعيد المرسل ضبط التشفير',
     '{sent} of {size}': '{sent} من {size}',
     'Set a password to log in elsewhere': 'اختر كلمة مرور لتسجيل الدخول من مكان آخر',
     'Set a username and password first, or you will not be able to log back in.':
@@ -673,7 +722,10 @@ export default {
     'Set the retention policy for {on}: {how}': 'حدّد ما يحتفظ به {on}: {how}',
     'Set up': 'إعداد',
     Settings: 'الإعدادات',
+    'Share earlier messages': 'مشاركة الرسائل السابقة',
+    'Share earlier messages with them': 'مشاركة الرسائل السابقة معهم',
     'Share screen': 'عرض شاشتك',
+    'Sharing your key with the members…': 'جارٍ مشاركة مفتاحك مع الأعضاء…',
     'Show all': 'عرض الكل',
     'Show keyboard shortcuts': 'عرض هذه المفاتيح',
     'Show more': 'عرض المزيد',
@@ -708,8 +760,12 @@ export default {
         'تسجيل الدخول هذا مستخدم بالفعل أو استغرق وقتًا طويلًا. سجّل الدخول مرة أخرى.',
     'That single sign-on account is already linked to another user.':
         'يسجّل شخص آخر الدخول هنا بحساب الشركة هذا.',
+    'The call could not be encrypted. Open the chat to see why.':
+        'تعذّر تشفير المكالمة. افتح المحادثة لمعرفة السبب.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'تعذّر الاتصال. قد تحتاج الشبكة إلى خادم ترحيل: اسأل من يدير هذا الخادم.',
+    'The call with {who} was blocked because it is not securely encrypted.':
+        'حُظرت المكالمة مع {who} لأنها غير مشفّرة بأمان.',
     'The camera is not available. Scan with the other device, or compare emoji.':
         'الكاميرا غير متاحة. امسح الرمز بالجهاز الآخر أو قارن الرموز التعبيرية.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
@@ -717,12 +773,23 @@ export default {
     'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
         'لم تتطابق الرموز، لذلك لم يتم التحقق. قد يكون هناك من يعترض الاتصال. إذا تكرر ذلك فأبلغ المسؤول.',
     'The connection was lost.': 'انقطع الاتصال.',
+    'The identity of {names} has changed since you verified it. Someone else may be using the account.':
+        'تغيّرت هوية {names} منذ أن تحققت منها. ربما يستخدم شخص آخر الحساب.',
+    'The identity of {names} has changed. This happens when someone resets their encryption.':
+        'تغيّرت هوية {names}. يحدث هذا عندما يعيد شخص ضبط التشفير لديه.',
+    'The key to this message never reached you, or was lost when the server was restored. Ask the sender to send it again.':
+        'لم يصلك مفتاح هذه الرسالة، أو فُقد عند استعادة الخادم. اطلب من المرسل إرسالها مجددًا.',
     'The link can be used once and expires {time}.': 'يصلح مرة واحدة، حتى {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'الرابط الذي فتحته تالف. اطلب رابطًا جديدًا.',
+    'The message is encrypted. This text comes from the reporter and cannot be verified.':
+        'الرسالة مشفّرة. هذا النص من المُبلِّغ ولا يمكن التحقق منه.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'يُعرض الرمز السري الجديد مرة واحدة فقط. أدخله في البرنامج الذي يستخدمه.',
     'The request was declined.': 'رُفض الطلب.',
+    'The sender’s identity has changed': 'تغيّرت هوية المرسل',
+    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
+        'أضاف الخادم {names} إلى هذه المحادثة، ولم يفعل ذلك أي عضو. إذا قبلت، فسيمكنهم قراءة ما ترسله.',
     'The server cannot handle this request right now. Try again in a moment.':
         'لا يستطيع الخادم فعل ذلك الآن. حاول مرة أخرى بعد قليل.',
     'The server is busy.': 'الخادم مشغول.',
@@ -746,6 +813,8 @@ export default {
     'There is not enough browser storage to save this message until it is sent.':
         'لا توجد مساحة في هذا المتصفح لحفظ الرسالة حتى إرسالها.',
     'These links work only on this computer.': 'هذه الروابط تُفتح على هذا الحاسوب فقط.',
+    'These messages cannot be read, because encryption did not start in this browser.':
+        'لا يمكن قراءة هذه الرسائل لأن التشفير لم يبدأ في هذا المتصفح.',
     'They are on another call.': 'الطرف الآخر في مكالمة أخرى.',
     'They cannot talk right now.': 'لا يمكن الرد الآن.',
     'They do not match': 'غير متطابقة',
@@ -769,6 +838,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'تمت استعادة بيانات هذا المتصفح أو نسخها، لذلك أُعدّ كجهاز جديد. إن لم تفعل ذلك فراجع أجهزتك.',
     'This call is full.': 'بلغت المكالمة الحد الأقصى لعدد المشاركين.',
+    'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
+        'هذه المحادثة مشفّرة. يتضمن البلاغ نص هذه الرسالة، دون أي رسائل أخرى أو ملفات.',
     'This device already has a passkey.': 'يوجد هنا مفتاح مرور بالفعل.',
     'This device can now read your encrypted chats.':
         'أصبح بإمكان هذا الجهاز قراءة محادثاتك المشفّرة.',
@@ -780,6 +851,7 @@ export default {
     'This invitation has expired or has already been used. Ask for a new link.':
         'استُخدمت هذه الدعوة في الأثناء أو انتهت. اطلب رابطًا جديدًا.',
     'This invitation is no longer valid': 'لم تعد هذه الدعوة صالحة',
+    'This is not available in an encrypted chat.': 'هذا غير متاح في محادثة مشفّرة.',
     'This is not the key that was shown. Go back and save it again.':
         'هذا ليس المفتاح الذي عُرض. ارجع واحفظه مرة أخرى.',
     'This is not the QR code of this verification.': 'هذا ليس رمز QR الخاص بهذا التحقق.',
@@ -789,6 +861,12 @@ export default {
     'This link is no longer valid': 'لم يعد هذا الرابط صالحًا',
     'This message cannot be shown': 'يتعذر عرض هذه الرسالة',
     'This message has been deleted.': 'هذه الرسالة محذوفة.',
+    'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
+        'هذه الرسالة تالفة ولا يمكن فك تشفيرها. اطلب من المرسل إرسالها مجددًا.',
+    'This message is hidden because it is a copy of an earlier one.':
+        'هذه الرسالة مخفية لأنها نسخة من رسالة سابقة.',
+    'This message is hidden because it may be forged.': 'هذه الرسالة مخفية لأنها قد تكون مزوّرة.',
+    'This message is hidden because it was not encrypted.': 'هذه الرسالة مخفية لأنها لم تكن مشفّرة.',
     'This message is too long. Split it into shorter messages.':
         'هذه الرسالة طويلة جدًا. أرسلها على أجزاء.',
     'This message was deleted': 'حُذفت هذه الرسالة',
@@ -806,6 +884,8 @@ export default {
         'مفتاح الاسترداد غير صحيح. تحقّق من الأخطاء المطبعية أو استخدم أحدث مفتاح لديك.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'سُحب هذا الطلب أو تم الرد عليه من علامة تبويب أخرى أو جهاز آخر.',
+    'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
+        'تُحفظ الرسائل في ملف نصي غير مشفّر. لا يتضمن المرفقات.',
     Thread: 'سلسلة الردود',
     Threads: 'سلاسل الردود',
     '{time}, by {who}': '{time}، من {who}',
@@ -846,6 +926,10 @@ export default {
     'Transferred ownership of {on} {how}': 'نقل ملكية {on}: {how}',
     'Travel and places': 'سفر وأماكن',
     'Try again': 'إعادة المحاولة',
+    'Turn on': 'تفعيل',
+    'Turn on encryption…': 'تفعيل التشفير…',
+    'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
+        'هل تريد تفعيل التشفير التام بين الطرفين؟ لن يقرأ الرسائل الجديدة إلا الأعضاء. لا يمكن إيقافه لاحقًا. ستتوقف معاينات الروابط وخطافات الويب والأوامر وروابط الدعوة عن العمل في هذه المحادثة.',
     'Turn on notifications': 'تلقَّ إشعارًا بالردود، حتى عندما يكون Parley مغلقًا',
     typing: 'يكتب',
     'typing…': 'يكتب…',
@@ -856,6 +940,9 @@ export default {
     'Unlinked the single sign-on account {how}': 'ألغى ربط حساب الشركة {how}',
     'Unlock': 'فتح',
     'Unlock encrypted chats': 'فتح المحادثات المشفّرة',
+    'Unlock this device to read and send encrypted messages.':
+        'افتح قفل هذا الجهاز لقراءة الرسائل المشفّرة وإرسالها.',
+    'Unlock this device to read these messages.': 'افتح قفل هذا الجهاز لقراءة هذه الرسائل.',
     'Unlocks your encrypted chats on a new device.': 'يفتح محادثاتك المشفّرة على جهاز جديد.',
     Unmute: 'إلغاء الكتم',
     'Unmuted {on}': 'سمح لـ {on} بالكتابة مجددًا',
@@ -883,6 +970,7 @@ export default {
     'User unmuted. They can send messages again.': 'يمكنه الكتابة.',
     'Username or email': 'الاسم أو البريد الإلكتروني',
     'Verified': 'تم التحقق',
+    'verified': 'تم التحقق',
     'Verify': 'تحقّق',
     'Verify {name}': 'التحقق من {name}',
     'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
@@ -896,6 +984,8 @@ export default {
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'افتح الرابط المرسل إلى {to}. يعمل لمدة يوم.',
     'Webhook name': 'ما الذي يكتب هناك',
+    'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
+        'لا يمكن أن تكون خطافات الويب والبوتات التي لا تدعم التشفير في محادثة مشفّرة: {names}.',
     'Weekend plans': 'خطط نهاية الأسبوع',
     'Welcome to Parley': 'مرحبًا بك في Parley',
     'When I am away, notify me about': 'عندما لا تنظر إلى أي جهاز، تخبرك أجهزتك بـ',
@@ -911,6 +1001,7 @@ export default {
     '{who} invited you to “{group}”. What is your name?': '{who} يدعوك إلى «{group}». ما اسمك؟',
     '{who} invited you. What is your name?': '{who} يدعوك. ما اسمك؟',
     '{who} is calling. Press F6 to answer.': '{who} يتصل بك. اضغط F6 للرد.',
+    '{who} is calling. Unlock this device to answer.': 'مكالمة من {who}. افتح قفل هذا الجهاز للرد.',
     '{who} joined': 'انضم {who}',
     '{who} joined the call.': 'انضم {who} إلى المكالمة.',
     '{who} left': 'غادر {who}',
@@ -926,6 +1017,7 @@ export default {
     '{who} removed {names}': 'أزال {who} {names}',
     '{who} removed you': 'أزالك {who}',
     '{who} replied in a thread': 'كتب {who} في سلسلة ردود',
+    '{who} shared earlier messages with {names}': 'شارك {who} الرسائل السابقة مع {names}',
     '{who} took ownership of the group': 'تولّى {who} المجموعة',
     '{who} transferred ownership to {names}': 'سلّم {who} المجموعة إلى {names}',
     '{who} transferred ownership to you': 'سلّمك {who} المجموعة',
@@ -977,6 +1069,7 @@ export default {
     'You removed a {emoji} reaction': 'سحبت {emoji}',
     'You removed {names}': 'أزلت {names}',
     'You replied in a thread': 'كتبت في سلسلة ردود',
+    'You shared earlier messages with {names}': 'شاركتَ الرسائل السابقة مع {names}',
     'You took ownership of the group': 'تولّيت المجموعة',
     'You transferred ownership to {names}': 'سلّمت المجموعة إلى {names}',
     'You unbanned {names}': 'ألغيت طرد {names}',

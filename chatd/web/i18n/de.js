@@ -6,6 +6,8 @@ export default {
     '[no text]': '[kein Text]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Ein Bot ist ein Programm, das liest und schreibt wie ein Mensch. Er braucht sein Token, das nur einmal gezeigt wird, und wird Gruppen über seinen Namen hinzugefügt. Entfernen lässt er sich in den Details eines Chats mit ihm.',
+    'A group that anyone can join cannot be encrypted.':
+        'Eine Gruppe, der alle beitreten können, lässt sich nicht verschlüsseln.',
     'A message from before you joined': 'Eine Nachricht von vor deinem Beitritt',
     'A new device ({name}) can now read your encrypted chats.':
         'Ein neues Gerät ({name}) kann jetzt deine verschlüsselten Chats lesen.',
@@ -23,6 +25,7 @@ export default {
     'Add a passkey': 'Passkey hinzufügen',
     'Add a webhook': 'Webhook hinzufügen',
     'Add someone by name or ID': 'Name oder ID hinzufügen',
+    'added by the server': 'vom Server hinzugefügt',
     'Added {on} to the cluster': 'Hat {on} zum Cluster hinzugefügt',
     'Added {time}': 'Hinzugefügt: {time}',
     admin: 'Admin',
@@ -32,6 +35,8 @@ export default {
     'Allow posting': 'Schreiben erlauben',
     'Allowed users to see everyone': 'Lässt alle einander sehen',
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',
+    'An encrypted group can have at most {most} members.':
+        'Eine verschlüsselte Gruppe kann höchstens {most} Mitglieder haben.',
     'An exact phrase': 'Eine genaue Wortfolge',
     'an operator': 'ein Betreiber',
     'Animals and nature': 'Tiere und Natur',
@@ -90,6 +95,8 @@ export default {
     'Cannot reach the server.': 'Der Server ist nicht erreichbar.',
     'Cannot read encrypted chats': 'Kann verschlüsselte Chats nicht lesen',
     Chat: 'Chat',
+    '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
+        '{chat} ist nicht verschlüsselt, der Server kann die Kopie also lesen. Trotzdem weiterleiten?',
     'Chat type': 'Art',
     Chats: 'Chats',
     'Check that both devices show the same emoji in the same order.':
@@ -114,6 +121,8 @@ export default {
     'Confirm that it is you to read and send encrypted messages on this device.':
         'Bestätige, dass du es bist, um auf diesem Gerät verschlüsselte Nachrichten zu lesen und zu senden.',
     'Confirm your email address': 'Mailadresse bestätigen',
+    'Connect to the server to decrypt these messages.':
+        'Verbinde dich mit dem Server, um diese Nachrichten zu entschlüsseln.',
     connected: 'verbunden',
     'Connecting…': 'Verbinden…',
     'Connection lost. Reconnecting…': 'Verbindung verloren, neuer Versuch…',
@@ -149,6 +158,7 @@ export default {
     'Deactivated {on}': 'Hat {on} deaktiviert',
     Decline: 'Ablehnen',
     declined: 'abgelehnt',
+    'Decrypting…': 'Wird entschlüsselt…',
     Delete: 'Löschen',
     'Delete this message for everyone?': 'Diese Nachricht für alle löschen?',
     Delivered: 'Zugestellt',
@@ -183,9 +193,17 @@ export default {
     'Encrypted chats are unavailable': 'Verschlüsselte Chats sind nicht verfügbar',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'Verschlüsselte Chats funktionieren nur auf sicheren Seiten. Öffne Parley unter einer Adresse, die mit https:// beginnt, oder frag deine Administration danach.',
+    'Encrypted from here on': 'Ab hier verschlüsselt',
     'Encryption': 'Verschlüsselung',
     'Encryption could not start. Check your connection, then reload the page.':
         'Die Verschlüsselung konnte nicht starten. Prüfe deine Verbindung und lade die Seite neu.',
+    'Encryption failed ({reason}). Reload the page and try again.':
+        'Die Verschlüsselung ist fehlgeschlagen ({reason}). Lade die Seite neu und versuche es erneut.',
+    'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
+        'Für {names} ist keine Verschlüsselung eingerichtet. Bitte darum, Parley einmal zu öffnen, und versuche es dann erneut.',
+    'Encryption turned on': 'Verschlüsselung eingeschaltet',
+    'End-to-end encrypted': 'Ende-zu-Ende-verschlüsselt',
+    'End-to-end encryption': 'Ende-zu-Ende-Verschlüsselung',
     'Enter a group name.': 'Die Gruppe braucht einen Namen.',
     'Enter at most {n} characters.': 'Das ist zu lang: höchstens {n} Zeichen.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
@@ -198,6 +216,9 @@ export default {
     'everyone in this chat': 'alle hier',
     'Exclude a word, phrase or filter': 'Ein Wort, eine Wortfolge oder einen Filter ausschließen',
     Expand: 'Größer',
+    'Export': 'Exportieren',
+    'Export chat': 'Chat exportieren',
+    'Export chat…': 'Chat exportieren…',
     'Exported all chats': 'Hat alle Chats exportiert',
     'Exported data for {on}': 'Hat die Daten von {on} exportiert',
     'Exported {on}': 'Hat {on} exportiert',
@@ -217,7 +238,9 @@ export default {
         other: 'Für {n} Personen, bis {time}',
     },
     'Forgot your password?': 'Passwort vergessen?',
+    'Forward': 'Weiterleiten',
     'Forward to': 'Weiterleiten an',
+    'Forwarded': 'Weitergeleitet',
     'Forwarded from {who}': 'Weitergeleitet von {who}',
     'Forwarded to {chat}.': 'An {chat} weitergeleitet.',
     'Forward…': 'Weiterleiten…',
@@ -237,6 +260,7 @@ export default {
     'I already have an account': 'Ich habe ein Konto',
     'I cannot use any of these': 'Ich kann nichts davon verwenden',
     'Identity changed': 'Identität geändert',
+    'identity changed': 'Identität geändert',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
         'Wenn du dich jetzt abmeldest, kannst du deine verschlüsselten Nachrichten vielleicht nie wieder lesen. Um sie zu behalten, speichere zuerst in den Einstellungen unter Verschlüsselung einen Wiederherstellungsschlüssel.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
@@ -288,6 +312,8 @@ export default {
     'Leave group': 'Gruppe verlassen',
     'Leave this group? You will no longer receive its messages.':
         'Diese Gruppe verlassen? Du bekommst dann keine Nachrichten mehr von ihr.',
+    'Let {who} read the messages from before they joined? This cannot be undone.':
+        'Darf {who} die Nachrichten von vor dem Beitritt lesen? Das lässt sich nicht rückgängig machen.',
     Light: 'Hell',
     'Limited users to seeing people who share a group with them':
         'Lässt nur sehen, mit wem man eine Gruppe teilt',
@@ -317,6 +343,8 @@ export default {
     'Made {on} a regular member': 'Hat {on} wieder zum normalen Mitglied gemacht',
     'Made {on} an administrator': 'Hat {on} zum Administrator gemacht',
     'Make admin': 'Zum Admin machen',
+    'Make new messages, files and calls readable only by the members.':
+        'Neue Nachrichten, Dateien und Anrufe nur für die Mitglieder zugänglich machen.',
     'Make owner': 'Zum Eigentümer machen',
     'Make read-only': 'Nur lesen lassen',
     'Mark as read': 'Als gelesen markieren',
@@ -332,6 +360,10 @@ export default {
     Message: 'Nachricht',
     Messages: 'Nachrichten',
     'Messages from a person': 'Nachrichten von einer Person',
+    'Messages from before you joined are encrypted, and were not shared with you.':
+        'Nachrichten von vor deinem Beitritt sind verschlüsselt und wurden nicht mit dir geteilt.',
+    'Messages from before you reset your encryption cannot be read.':
+        'Nachrichten von vor dem Zurücksetzen deiner Verschlüsselung sind nicht lesbar.',
     'Messages in a group, or in your direct chat with a person':
         'Nachrichten in einer Gruppe oder in deinem Chat mit einer Person',
     'Messages with a link, a file or an image':
@@ -404,6 +436,8 @@ export default {
     '{names} typing…': '{names}: schreibt…',
     new: 'neu',
     'New chat': 'Neuer Chat',
+    'New direct messages are end-to-end encrypted if both people have opened Parley.':
+        'Neue Direktnachrichten sind Ende-zu-Ende-verschlüsselt, wenn beide Personen Parley schon geöffnet haben.',
     'New line': 'Neue Zeile',
     'New members can see earlier messages': 'Neue Mitglieder sehen, was vorher geschrieben wurde',
     'New messages': 'Neue Nachrichten',
@@ -431,16 +465,29 @@ export default {
     'No threads yet. You automatically follow threads that you post in or are mentioned in.':
         'Bisher keine. Du folgst denen, in denen du schreibst oder erwähnt wirst.',
     'Not delivered yet': 'Noch nicht zugestellt',
+    'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
+        'Nicht alle haben die Verschlüsselung eingerichtet. Bitte sie, Parley einmal zu öffnen, und versuche es dann erneut.',
     'Not sent': 'Nicht gesendet',
     'Not sent: a file is too large.': 'Nicht gesendet: Eine Datei ist zu groß.',
     'Not sent: an administrator has muted you until {time}.':
         'Nicht gesendet: Ein Administrator hat dich bis {time} stummgeschaltet.',
     'Not sent: an administrator has muted you.':
         'Nicht gesendet: Ein Administrator hat dich stummgeschaltet.',
+    'Not sent: it could not be encrypted for {names}. Ask them to open Parley.':
+        'Nicht gesendet: Die Verschlüsselung für {names} war nicht möglich. Bitte darum, Parley zu öffnen.',
     'Not sent: the file is no longer available in this browser. Attach it again.':
         'Nicht gesendet: Dieser Browser hat die Datei nicht mehr. Wähle sie noch einmal aus.',
+    'Not sent: the identity of {names} has changed.':
+        'Nicht gesendet: Die Identität von {names} hat sich geändert.',
+    'Not sent: the message could not be encrypted.':
+        'Nicht gesendet: Die Nachricht konnte nicht verschlüsselt werden.',
     'Not sent: the message is too long.': 'Nicht gesendet: zu lang.',
+    'Not sent: the server added {names} to this chat.':
+        'Nicht gesendet: Der Server hat {names} zu diesem Chat hinzugefügt.',
     'Not sent: the server rejected the message.': 'Nicht gesendet: Der Server hat sie abgelehnt.',
+    'Not sent: this chat is now encrypted. Try again.':
+        'Nicht gesendet: Dieser Chat ist jetzt verschlüsselt. Versuche es erneut.',
+    'Not sent: unlock this device first.': 'Nicht gesendet: Entsperre zuerst dieses Gerät.',
     'Not sent: {why}.': 'Nicht gesendet: {why}.',
     'Not sent: you are not a member of this chat.': 'Nicht gesendet: Du bist nicht in diesem Chat.',
     'Not sent: you do not have permission to post here.':
@@ -482,6 +529,10 @@ export default {
     online: 'online',
     'Only admins can post': 'Nur Admins schreiben',
     'Only admins can post here.': 'Hier schreiben nur Admins.',
+    'Only the group’s admins can turn on encryption.':
+        'Nur die Admins der Gruppe können die Verschlüsselung einschalten.',
+    'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
+        'Nur die Mitglieder können Nachrichten und Dateien lesen und Anrufe hören. Die Verschlüsselung lässt sich nicht ausschalten.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Öffne Parley auf einem Gerät, auf dem du verschlüsselte Chats lesen kannst, und nimm dort die Anfrage an.',
     'open to everyone': 'offen für alle',
@@ -573,6 +624,8 @@ export default {
     'Resume notifications': '„Nicht stören“ beenden',
     Retry: 'Neu verbinden',
     'Review devices': 'Geräte prüfen',
+    'Review the warning in the encrypted chat first.':
+        'Sieh dir zuerst die Warnung im verschlüsselten Chat an.',
     Revoke: 'Beenden',
     'Revoked an invitation': 'Hat eine Einladung beendet',
     'Ringing…': 'Es klingelt…',
@@ -598,6 +651,8 @@ export default {
     'Send reset link': 'Link zusenden',
     Sending: 'Wird gesendet',
     Sent: 'Gesendet',
+    'Sent before the sender reset their encryption':
+        'Gesendet, bevor der Absender die Verschlüsselung zurückgesetzt hat',
     '{sent} of {size}': '{sent} von {size}',
     'Set a password to log in elsewhere': 'Wähle ein Passwort, um dich auch anderswo anzumelden',
     'Set a username and password first, or you will not be able to log back in.':
@@ -610,7 +665,10 @@ export default {
     'Set the retention policy for {on}: {how}': 'Hat festgelegt, was {on} aufbewahrt: {how}',
     'Set up': 'Einrichten',
     Settings: 'Einstellungen',
+    'Share earlier messages': 'Frühere Nachrichten teilen',
+    'Share earlier messages with them': 'Frühere Nachrichten mit ihnen teilen',
     'Share screen': 'Bildschirm zeigen',
+    'Sharing your key with the members…': 'Dein Schlüssel wird mit den Mitgliedern geteilt…',
     'Show all': 'Alles anzeigen',
     'Show keyboard shortcuts': 'Diese Tasten zeigen',
     'Show more': 'Mehr anzeigen',
@@ -646,8 +704,12 @@ export default {
         'Diese Anmeldung wurde schon benutzt oder hat zu lange gedauert. Melde dich noch einmal an.',
     'That single sign-on account is already linked to another user.':
         'Mit diesem Firmenkonto meldet sich hier schon jemand anderes an.',
+    'The call could not be encrypted. Open the chat to see why.':
+        'Der Anruf konnte nicht verschlüsselt werden. Öffne den Chat, um den Grund zu sehen.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'Es kam keine Verbindung zustande. Das Netzwerk braucht vielleicht ein Relay: Frag, wer diesen Server betreibt.',
+    'The call with {who} was blocked because it is not securely encrypted.':
+        'Der Anruf mit {who} wurde blockiert, weil er nicht sicher verschlüsselt ist.',
     'The camera is not available. Scan with the other device, or compare emoji.':
         'Die Kamera ist nicht verfügbar. Scanne mit dem anderen Gerät oder vergleiche Emojis.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
@@ -655,12 +717,23 @@ export default {
     'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
         'Die Codes stimmten nicht überein, daher wurde nichts verifiziert. Möglicherweise fängt jemand die Verbindung ab. Wenn das wieder passiert, informiere deine Administration.',
     'The connection was lost.': 'Die Verbindung ist abgebrochen.',
+    'The identity of {names} has changed since you verified it. Someone else may be using the account.':
+        'Die Identität von {names} hat sich seit deiner Verifizierung geändert. Vielleicht benutzt jemand anderes das Konto.',
+    'The identity of {names} has changed. This happens when someone resets their encryption.':
+        'Die Identität von {names} hat sich geändert. Das passiert, wenn jemand die Verschlüsselung zurücksetzt.',
+    'The key to this message never reached you, or was lost when the server was restored. Ask the sender to send it again.':
+        'Der Schlüssel zu dieser Nachricht hat dich nie erreicht oder ging beim Wiederherstellen des Servers verloren. Bitte darum, sie noch einmal zu senden.',
     'The link can be used once and expires {time}.': 'Er gilt einmal, bis {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'Der geöffnete Link ist beschädigt. Bitte um einen neuen.',
+    'The message is encrypted. This text comes from the reporter and cannot be verified.':
+        'Die Nachricht ist verschlüsselt. Dieser Text stammt von der meldenden Person und lässt sich nicht prüfen.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'Der neue Schlüssel wird nur einmal angezeigt. Trage ihn in das Programm ein, das ihn verwendet.',
     'The request was declined.': 'Die Anfrage wurde abgelehnt.',
+    'The sender’s identity has changed': 'Die Identität des Absenders hat sich geändert',
+    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
+        'Nicht ein Mitglied, sondern der Server hat {names} zu diesem Chat hinzugefügt. Wenn du zustimmst, sind deine Nachrichten auch dort lesbar.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Der Server kann das gerade nicht. Versuche es gleich noch einmal.',
     'The server is busy.': 'Der Server ist überlastet.',
@@ -685,6 +758,8 @@ export default {
     'There is not enough browser storage to save this message until it is sent.':
         'Dieser Browser hat keinen Platz, um die Nachricht bis zum Senden aufzuheben.',
     'These links work only on this computer.': 'Diese Links öffnen sich nur auf diesem Computer.',
+    'These messages cannot be read, because encryption did not start in this browser.':
+        'Diese Nachrichten sind nicht lesbar, weil die Verschlüsselung in diesem Browser nicht gestartet ist.',
     'They are on another call.': 'Am anderen Ende wird gerade telefoniert.',
     'They cannot talk right now.': 'Gerade nicht erreichbar.',
     'They do not match': 'Sie stimmen nicht überein',
@@ -708,6 +783,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Die Daten dieses Browsers wurden wiederhergestellt oder kopiert, daher wurde er als neues Gerät eingerichtet. Wenn du das nicht warst, prüfe deine Geräte.',
     'This call is full.': 'Im Anruf sind schon so viele Personen, wie möglich sind.',
+    'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
+        'Dieser Chat ist verschlüsselt. Die Meldung enthält den Text dieser Nachricht, aber keine anderen Nachrichten und keine Dateien.',
     'This device already has a passkey.': 'Hier gibt es schon einen Passkey.',
     'This device can now read your encrypted chats.':
         'Dieses Gerät kann jetzt deine verschlüsselten Chats lesen.',
@@ -720,6 +797,8 @@ export default {
     'This invitation has expired or has already been used. Ask for a new link.':
         'Diese Einladung wurde inzwischen benutzt oder ist abgelaufen. Bitte um einen neuen Link.',
     'This invitation is no longer valid': 'Diese Einladung gilt nicht mehr',
+    'This is not available in an encrypted chat.':
+        'Das ist in einem verschlüsselten Chat nicht möglich.',
     'This is not the key that was shown. Go back and save it again.':
         'Das ist nicht der angezeigte Schlüssel. Geh zurück und speichere ihn noch einmal.',
     'This is not the QR code of this verification.':
@@ -730,6 +809,14 @@ export default {
     'This link is no longer valid': 'Dieser Link gilt nicht mehr',
     'This message cannot be shown': 'Diese Nachricht kann nicht angezeigt werden',
     'This message has been deleted.': 'Diese Nachricht ist gelöscht.',
+    'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
+        'Diese Nachricht ist beschädigt und lässt sich nicht entschlüsseln. Bitte darum, sie noch einmal zu senden.',
+    'This message is hidden because it is a copy of an earlier one.':
+        'Diese Nachricht ist ausgeblendet, weil sie eine Kopie einer früheren ist.',
+    'This message is hidden because it may be forged.':
+        'Diese Nachricht ist ausgeblendet, weil sie gefälscht sein könnte.',
+    'This message is hidden because it was not encrypted.':
+        'Diese Nachricht ist ausgeblendet, weil sie nicht verschlüsselt war.',
     'This message is too long. Split it into shorter messages.':
         'Diese Nachricht ist zu lang. Bitte sende sie in Teilen.',
     'This message was deleted': 'Diese Nachricht wurde gelöscht',
@@ -747,6 +834,8 @@ export default {
         'Dieser Wiederherstellungsschlüssel ist falsch. Prüfe ihn auf Tippfehler oder verwende deinen neuesten Schlüssel.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'Diese Anfrage wurde zurückgezogen oder in einem anderen Tab oder auf einem anderen Gerät beantwortet.',
+    'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
+        'Die Nachrichten werden als unverschlüsselte Textdatei gespeichert. Anhänge sind nicht enthalten.',
     Thread: 'Thread',
     Threads: 'Threads',
     '{time}, by {who}': '{time}, von {who}',
@@ -779,6 +868,10 @@ export default {
     'Transferred ownership of {on} {how}': 'Hat {on} übergeben: {how}',
     'Travel and places': 'Reisen und Orte',
     'Try again': 'Noch einmal versuchen',
+    'Turn on': 'Einschalten',
+    'Turn on encryption…': 'Verschlüsselung einschalten…',
+    'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
+        'Ende-zu-Ende-Verschlüsselung einschalten? Neue Nachrichten können dann nur die Mitglieder lesen. Sie lässt sich nicht wieder ausschalten. Linkvorschauen, Webhooks, Befehle und Einladungslinks funktionieren in diesem Chat dann nicht mehr.',
     'Turn on notifications': 'Antworten melden lassen, auch wenn Parley geschlossen ist',
     typing: 'schreibt',
     'typing…': 'schreibt…',
@@ -790,6 +883,10 @@ export default {
         'Hat die Verknüpfung mit dem Firmenkonto {how} gelöst',
     'Unlock': 'Entsperren',
     'Unlock encrypted chats': 'Verschlüsselte Chats entsperren',
+    'Unlock this device to read and send encrypted messages.':
+        'Entsperre dieses Gerät, um verschlüsselte Nachrichten zu lesen und zu senden.',
+    'Unlock this device to read these messages.':
+        'Entsperre dieses Gerät, um diese Nachrichten zu lesen.',
     'Unlocks your encrypted chats on a new device.':
         'Entsperrt deine verschlüsselten Chats auf einem neuen Gerät.',
     Unmute: 'Stummschaltung aufheben',
@@ -818,6 +915,7 @@ export default {
     'User unmuted. They can send messages again.': 'Schreiben ist wieder möglich.',
     'Username or email': 'Name oder E-Mail-Adresse',
     'Verified': 'Verifiziert',
+    'verified': 'verifiziert',
     'Verify': 'Verifizieren',
     'Verify {name}': '{name} verifizieren',
     'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
@@ -831,6 +929,8 @@ export default {
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Öffne den Link, der an {to} unterwegs ist. Er gilt einen Tag lang.',
     'Webhook name': 'Was dort schreibt',
+    'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
+        'Webhooks und Bots ohne Verschlüsselung können nicht in einem verschlüsselten Chat sein: {names}.',
     'Weekend plans': 'Pläne fürs Wochenende',
     'Welcome to Parley': 'Willkommen bei Parley',
     'When I am away, notify me about': 'Während du auf kein Gerät schaust, melden sie dir',
@@ -847,6 +947,8 @@ export default {
         '{who} lädt dich zu „{group}“ ein. Wie heißt du?',
     '{who} invited you. What is your name?': '{who} lädt dich ein. Wie heißt du?',
     '{who} is calling. Press F6 to answer.': '{who} ruft dich an. Drücke F6, um anzunehmen.',
+    '{who} is calling. Unlock this device to answer.':
+        '{who} ruft an. Entsperre dieses Gerät, um anzunehmen.',
     '{who} joined': '{who} ist beigetreten',
     '{who} joined the call.': '{who} ist jetzt im Anruf.',
     '{who} left': '{who} hat die Gruppe verlassen',
@@ -862,6 +964,8 @@ export default {
     '{who} removed {names}': '{who} hat {names} entfernt',
     '{who} removed you': '{who} hat dich entfernt',
     '{who} replied in a thread': '{who} hat in einem Thread geschrieben',
+    '{who} shared earlier messages with {names}':
+        '{who} hat frühere Nachrichten für {names} freigegeben',
     '{who} took ownership of the group': '{who} hat die Gruppe übernommen',
     '{who} transferred ownership to {names}': '{who} hat die Gruppe an {names} übergeben',
     '{who} transferred ownership to you': '{who} hat dir die Gruppe übergeben',
@@ -915,6 +1019,8 @@ export default {
     'You removed a {emoji} reaction': 'Du hast {emoji} zurückgenommen',
     'You removed {names}': 'Du hast {names} entfernt',
     'You replied in a thread': 'Du hast in einem Thread geschrieben',
+    'You shared earlier messages with {names}':
+        'Du hast frühere Nachrichten für {names} freigegeben',
     'You took ownership of the group': 'Du hast die Gruppe übernommen',
     'You transferred ownership to {names}': 'Du hast die Gruppe an {names} übergeben',
     'You unbanned {names}': 'Du hast {names} entsperrt',

@@ -6,6 +6,8 @@ export default {
     '[no text]': '[sin texto]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Un bot es un programa que lee y escribe como las personas. Necesita su token, que solo se muestra una vez, y se añade a los grupos por su nombre. Se elimina en los detalles de un chat con él.',
+    'A group that anyone can join cannot be encrypted.':
+        'No se puede cifrar un grupo al que cualquiera puede unirse.',
     'A message from before you joined': 'Un mensaje anterior a tu llegada',
     'A new device ({name}) can now read your encrypted chats.':
         'Un dispositivo nuevo ({name}) ya puede leer tus chats cifrados.',
@@ -23,6 +25,7 @@ export default {
     'Add a passkey': 'Añadir una clave de acceso',
     'Add a webhook': 'Añadir un webhook',
     'Add someone by name or ID': 'Añadir por nombre o ID',
+    'added by the server': 'añadido por el servidor',
     'Added {on} to the cluster': 'Añadió {on} al clúster',
     'Added {time}': 'Añadida: {time}',
     admin: 'admin.',
@@ -32,6 +35,8 @@ export default {
     'Allow posting': 'Permitir escribir',
     'Allowed users to see everyone': 'Permitió que todos se vean',
     'An administrator has muted you.': 'Un administrador te ha silenciado.',
+    'An encrypted group can have at most {most} members.':
+        'Un grupo cifrado puede tener {most} miembros como máximo.',
     'An exact phrase': 'Una frase exacta',
     'an operator': 'un operador',
     'Animals and nature': 'Animales y naturaleza',
@@ -91,6 +96,8 @@ export default {
     'Cannot reach the server.': 'No se puede acceder al servidor.',
     'Cannot read encrypted chats': 'No puede leer los chats cifrados',
     Chat: 'Chat',
+    '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
+        '{chat} no está cifrado, así que el servidor podrá leer la copia. ¿Reenviar de todos modos?',
     'Chat type': 'Tipo',
     Chats: 'Chats',
     'Check that both devices show the same emoji in the same order.':
@@ -116,6 +123,8 @@ export default {
     'Confirm that it is you to read and send encrypted messages on this device.':
         'Confirma que eres tú para leer y enviar mensajes cifrados en este dispositivo.',
     'Confirm your email address': 'Confirmar tu dirección de correo',
+    'Connect to the server to decrypt these messages.':
+        'Conéctate al servidor para descifrar estos mensajes.',
     connected: 'conectado',
     'Connecting…': 'Conectando…',
     'Connection lost. Reconnecting…': 'Se perdió la conexión, reintentando…',
@@ -151,6 +160,7 @@ export default {
     'Deactivated {on}': 'Desactivó a {on}',
     Decline: 'Rechazar',
     declined: 'rechazada',
+    'Decrypting…': 'Descifrando…',
     Delete: 'Eliminar',
     'Delete this message for everyone?': '¿Eliminar este mensaje para todos?',
     Delivered: 'Entregado',
@@ -185,9 +195,17 @@ export default {
     'Encrypted chats are unavailable': 'Los chats cifrados no están disponibles',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'Los chats cifrados solo funcionan en páginas seguras. Abre Parley en una dirección que empiece por https://, o pídesela a tu administrador.',
+    'Encrypted from here on': 'Cifrado a partir de aquí',
     'Encryption': 'Cifrado',
     'Encryption could not start. Check your connection, then reload the page.':
         'No se pudo iniciar el cifrado. Comprueba tu conexión y recarga la página.',
+    'Encryption failed ({reason}). Reload the page and try again.':
+        'Error de cifrado ({reason}). Vuelve a cargar la página e inténtalo de nuevo.',
+    'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
+        'El cifrado no está configurado para {names}. Pide que abran Parley una vez y vuelve a intentarlo.',
+    'Encryption turned on': 'Cifrado activado',
+    'End-to-end encrypted': 'Cifrado de extremo a extremo',
+    'End-to-end encryption': 'Cifrado de extremo a extremo',
     'Enter a group name.': 'El grupo necesita un nombre.',
     'Enter at most {n} characters.': 'Es demasiado largo: como máximo {n} caracteres.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
@@ -200,6 +218,9 @@ export default {
     'everyone in this chat': 'todos los de aquí',
     'Exclude a word, phrase or filter': 'Excluir una palabra, una frase o un filtro',
     Expand: 'Ampliar',
+    'Export': 'Exportar',
+    'Export chat': 'Exportar chat',
+    'Export chat…': 'Exportar chat…',
     'Exported all chats': 'Exportó todos los chats',
     'Exported data for {on}': 'Exportó los datos de {on}',
     'Exported {on}': 'Exportó {on}',
@@ -219,7 +240,9 @@ export default {
         other: 'Para {n} personas, hasta {time}',
     },
     'Forgot your password?': '¿Olvidaste tu contraseña?',
+    'Forward': 'Reenviar',
     'Forward to': 'Reenviar a',
+    'Forwarded': 'Reenviado',
     'Forwarded from {who}': 'Reenviado de {who}',
     'Forwarded to {chat}.': 'Reenviado a {chat}.',
     'Forward…': 'Reenviar…',
@@ -239,6 +262,7 @@ export default {
     'I already have an account': 'Ya tengo una cuenta',
     'I cannot use any of these': 'No puedo usar ninguna de estas opciones',
     'Identity changed': 'La identidad ha cambiado',
+    'identity changed': 'identidad cambiada',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
         'Si cierras sesión ahora, puede que nunca vuelvas a leer tus mensajes cifrados. Para conservarlos, guarda antes una clave de recuperación en los ajustes, en Cifrado.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
@@ -290,6 +314,8 @@ export default {
     'Leave group': 'Salir del grupo',
     'Leave this group? You will no longer receive its messages.':
         '¿Salir de este grupo? No recibirás más mensajes suyos.',
+    'Let {who} read the messages from before they joined? This cannot be undone.':
+        '¿Permitir que {who} lea los mensajes anteriores a su llegada? No se puede deshacer.',
     Light: 'Claro',
     'Limited users to seeing people who share a group with them':
         'Permitió ver solo a quienes comparten un grupo',
@@ -320,6 +346,8 @@ export default {
     'Made {on} a regular member': 'Convirtió a {on} en un miembro como los demás',
     'Made {on} an administrator': 'Nombró administrador a {on}',
     'Make admin': 'Hacer administrador',
+    'Make new messages, files and calls readable only by the members.':
+        'Haz que solo los miembros tengan acceso a los nuevos mensajes, archivos y llamadas.',
     'Make owner': 'Hacer propietario',
     'Make read-only': 'Permitir solo leer',
     'Mark as read': 'Marcar como leído',
@@ -335,6 +363,10 @@ export default {
     Message: 'Mensaje',
     Messages: 'Mensajes',
     'Messages from a person': 'Mensajes de una persona',
+    'Messages from before you joined are encrypted, and were not shared with you.':
+        'Los mensajes anteriores a tu llegada están cifrados y no se han compartido contigo.',
+    'Messages from before you reset your encryption cannot be read.':
+        'No se pueden leer los mensajes anteriores al restablecimiento de tu cifrado.',
     'Messages in a group, or in your direct chat with a person':
         'Mensajes de un grupo o de tu chat con una persona',
     'Messages with a link, a file or an image': 'Mensajes con un enlace, un archivo o una imagen',
@@ -410,6 +442,8 @@ export default {
     '{names} typing…': '{names}: escribiendo…',
     new: 'nuevo',
     'New chat': 'Nuevo chat',
+    'New direct messages are end-to-end encrypted if both people have opened Parley.':
+        'Los mensajes directos nuevos se cifran de extremo a extremo si ambas personas ya han abierto Parley.',
     'New line': 'Nueva línea',
     'New members can see earlier messages': 'Los miembros nuevos ven lo que se escribió antes',
     'New messages': 'Mensajes nuevos',
@@ -437,15 +471,27 @@ export default {
     'No threads yet. You automatically follow threads that you post in or are mentioned in.':
         'Ninguno por ahora. Sigues aquellos en los que escribes o te mencionan.',
     'Not delivered yet': 'Aún sin recibir',
+    'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
+        'No todos han configurado el cifrado. Pide que abran Parley una vez y vuelve a intentarlo.',
     'Not sent': 'No enviado',
     'Not sent: a file is too large.': 'No enviado: un archivo es demasiado grande.',
     'Not sent: an administrator has muted you until {time}.':
         'No enviado: un administrador te ha silenciado hasta {time}.',
     'Not sent: an administrator has muted you.': 'No enviado: un administrador te ha silenciado.',
+    'Not sent: it could not be encrypted for {names}. Ask them to open Parley.':
+        'No enviado: no se pudo cifrar para {names}. Pide que abran Parley.',
     'Not sent: the file is no longer available in this browser. Attach it again.':
         'No enviado: este navegador ya no tiene el archivo. Elígelo de nuevo.',
+    'Not sent: the identity of {names} has changed.':
+        'No enviado: la identidad de {names} ha cambiado.',
+    'Not sent: the message could not be encrypted.': 'No enviado: no se pudo cifrar el mensaje.',
     'Not sent: the message is too long.': 'No enviado: es demasiado largo.',
+    'Not sent: the server added {names} to this chat.':
+        'No enviado: el servidor añadió a {names} a este chat.',
     'Not sent: the server rejected the message.': 'No enviado: el servidor lo rechazó.',
+    'Not sent: this chat is now encrypted. Try again.':
+        'No enviado: este chat ahora está cifrado. Vuelve a intentarlo.',
+    'Not sent: unlock this device first.': 'No enviado: desbloquea primero este dispositivo.',
     'Not sent: {why}.': 'No enviado: {why}.',
     'Not sent: you are not a member of this chat.': 'No enviado: no estás en este chat.',
     'Not sent: you do not have permission to post here.': 'No enviado: no puedes escribir aquí.',
@@ -486,6 +532,10 @@ export default {
     online: 'en línea',
     'Only admins can post': 'Solo escriben los administradores',
     'Only admins can post here.': 'Aquí solo escriben los administradores.',
+    'Only the group’s admins can turn on encryption.':
+        'Solo los administradores del grupo pueden activar el cifrado.',
+    'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
+        'Solo los miembros pueden leer los mensajes y archivos y oír las llamadas. El cifrado no se puede desactivar.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Abre Parley en un dispositivo en el que puedas leer los chats cifrados y acepta allí la solicitud.',
     'open to everyone': 'abierto a todos',
@@ -577,6 +627,8 @@ export default {
     'Resume notifications': 'Desactivar «No molestar»',
     Retry: 'Reintentar',
     'Review devices': 'Revisar dispositivos',
+    'Review the warning in the encrypted chat first.':
+        'Revisa primero la advertencia del chat cifrado.',
     Revoke: 'Anular',
     'Revoked an invitation': 'Terminó una invitación',
     'Ringing…': 'Llamando…',
@@ -602,6 +654,8 @@ export default {
     'Send reset link': 'Enviarme un enlace',
     Sending: 'Enviando',
     Sent: 'Enviado',
+    'Sent before the sender reset their encryption':
+        'Enviado antes de que el remitente restableciera su cifrado',
     '{sent} of {size}': '{sent} de {size}',
     'Set a password to log in elsewhere':
         'Elige una contraseña para iniciar sesión en otros sitios',
@@ -614,7 +668,10 @@ export default {
     'Set the retention policy for {on}: {how}': 'Cambió lo que conserva {on}: {how}',
     'Set up': 'Configurar',
     Settings: 'Ajustes',
+    'Share earlier messages': 'Compartir mensajes anteriores',
+    'Share earlier messages with them': 'Compartir los mensajes anteriores',
     'Share screen': 'Mostrar tu pantalla',
+    'Sharing your key with the members…': 'Compartiendo tu clave con los miembros…',
     'Show all': 'Mostrar todo',
     'Show keyboard shortcuts': 'Mostrar estas teclas',
     'Show more': 'Mostrar más',
@@ -649,8 +706,12 @@ export default {
         'Ese inicio de sesión ya se usó o tardó demasiado. Inicia sesión de nuevo.',
     'That single sign-on account is already linked to another user.':
         'Otra persona entra aquí con esa cuenta de empresa.',
+    'The call could not be encrypted. Open the chat to see why.':
+        'No se pudo cifrar la llamada. Abre el chat para ver por qué.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'No se pudo conectar. Puede que la red necesite un servidor de retransmisión: pregunta a quien administra este servidor.',
+    'The call with {who} was blocked because it is not securely encrypted.':
+        'Se bloqueó la llamada con {who} porque no está cifrada de forma segura.',
     'The camera is not available. Scan with the other device, or compare emoji.':
         'La cámara no está disponible. Escanea con el otro dispositivo o compara emojis.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
@@ -658,12 +719,23 @@ export default {
     'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
         'Los códigos no coinciden, así que no se verificó nada. Puede que alguien esté interceptando la conexión. Si vuelve a ocurrir, avisa a tu administrador.',
     'The connection was lost.': 'Se perdió la conexión.',
+    'The identity of {names} has changed since you verified it. Someone else may be using the account.':
+        'La identidad de {names} ha cambiado desde que la verificaste. Puede que otra persona esté usando la cuenta.',
+    'The identity of {names} has changed. This happens when someone resets their encryption.':
+        'La identidad de {names} ha cambiado. Esto ocurre cuando alguien restablece su cifrado.',
+    'The key to this message never reached you, or was lost when the server was restored. Ask the sender to send it again.':
+        'La clave de este mensaje nunca te llegó o se perdió al restaurar el servidor. Pide que te lo vuelvan a enviar.',
     'The link can be used once and expires {time}.': 'Vale una sola vez, hasta {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'El enlace que abriste está dañado. Pide uno nuevo.',
+    'The message is encrypted. This text comes from the reporter and cannot be verified.':
+        'El mensaje está cifrado. Este texto procede de quien lo denunció y no se puede comprobar.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'El secreto nuevo solo se muestra una vez. Ponlo en el programa que lo usa.',
     'The request was declined.': 'Se rechazó la solicitud.',
+    'The sender’s identity has changed': 'La identidad del remitente ha cambiado',
+    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
+        'Fue el servidor, y no un miembro, quien añadió a {names} a este chat. Si aceptas, podrán leer lo que envíes.',
     'The server cannot handle this request right now. Try again in a moment.':
         'El servidor no puede hacerlo ahora. Inténtalo de nuevo en un momento.',
     'The server is busy.': 'El servidor está ocupado.',
@@ -688,6 +760,8 @@ export default {
     'There is not enough browser storage to save this message until it is sent.':
         'Este navegador no tiene espacio para guardar el mensaje hasta que se envíe.',
     'These links work only on this computer.': 'Estos enlaces solo se abren en este ordenador.',
+    'These messages cannot be read, because encryption did not start in this browser.':
+        'No se pueden leer estos mensajes porque el cifrado no se inició en este navegador.',
     'They are on another call.': 'Está en otra llamada.',
     'They cannot talk right now.': 'No puede hablar ahora.',
     'They do not match': 'No coinciden',
@@ -711,6 +785,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Los datos de este navegador se restauraron o se copiaron, así que se configuró como un dispositivo nuevo. Si no fuiste tú, revisa tus dispositivos.',
     'This call is full.': 'La llamada ya tiene el máximo de participantes.',
+    'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
+        'Este chat está cifrado. La denuncia incluye el texto de este mensaje, pero no otros mensajes ni archivos.',
     'This device already has a passkey.': 'Ya hay una clave de acceso aquí.',
     'This device can now read your encrypted chats.':
         'Este dispositivo ya puede leer tus chats cifrados.',
@@ -722,6 +798,7 @@ export default {
     'This invitation has expired or has already been used. Ask for a new link.':
         'Esta invitación ya se usó o caducó. Pide un enlace nuevo.',
     'This invitation is no longer valid': 'Esta invitación ya no sirve',
+    'This is not available in an encrypted chat.': 'Esto no está disponible en un chat cifrado.',
     'This is not the key that was shown. Go back and save it again.':
         'Esta no es la clave que se mostró. Vuelve atrás y guárdala de nuevo.',
     'This is not the QR code of this verification.':
@@ -732,6 +809,14 @@ export default {
     'This link is no longer valid': 'Este enlace ya no es válido',
     'This message cannot be shown': 'No se puede mostrar este mensaje',
     'This message has been deleted.': 'Este mensaje está eliminado.',
+    'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
+        'Este mensaje está dañado y no se puede descifrar. Pide que te lo vuelvan a enviar.',
+    'This message is hidden because it is a copy of an earlier one.':
+        'Este mensaje está oculto porque es una copia de otro anterior.',
+    'This message is hidden because it may be forged.':
+        'Este mensaje está oculto porque podría ser falso.',
+    'This message is hidden because it was not encrypted.':
+        'Este mensaje está oculto porque no estaba cifrado.',
     'This message is too long. Split it into shorter messages.':
         'Este mensaje es demasiado largo. Envíalo por partes.',
     'This message was deleted': 'Se eliminó este mensaje',
@@ -749,6 +834,8 @@ export default {
         'Esta clave de recuperación es incorrecta. Comprueba si tiene errores o usa tu clave más reciente.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'Esta solicitud se retiró, o se respondió en otra pestaña o en otro dispositivo.',
+    'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
+        'Los mensajes se guardan en un archivo de texto sin cifrar. No se incluyen los adjuntos.',
     Thread: 'Hilo',
     Threads: 'Hilos',
     '{time}, by {who}': '{time}, de {who}',
@@ -781,6 +868,10 @@ export default {
     'Transferred ownership of {on} {how}': 'Traspasó {on}: {how}',
     'Travel and places': 'Viajes y lugares',
     'Try again': 'Reintentar',
+    'Turn on': 'Activar',
+    'Turn on encryption…': 'Activar el cifrado…',
+    'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
+        '¿Activar el cifrado de extremo a extremo? Solo los miembros podrán leer los mensajes nuevos. No se puede desactivar. Las vistas previas de enlaces, los webhooks, los comandos y los enlaces de invitación dejarán de funcionar en este chat.',
     'Turn on notifications': 'Recibir avisos de respuestas, también con Parley cerrado',
     typing: 'escribiendo',
     'typing…': 'escribiendo…',
@@ -791,6 +882,10 @@ export default {
     'Unlinked the single sign-on account {how}': 'Desvinculó la cuenta de la empresa {how}',
     'Unlock': 'Desbloquear',
     'Unlock encrypted chats': 'Desbloquear los chats cifrados',
+    'Unlock this device to read and send encrypted messages.':
+        'Desbloquea este dispositivo para leer y enviar mensajes cifrados.',
+    'Unlock this device to read these messages.':
+        'Desbloquea este dispositivo para leer estos mensajes.',
     'Unlocks your encrypted chats on a new device.':
         'Desbloquea tus chats cifrados en un dispositivo nuevo.',
     Unmute: 'Activar sonido',
@@ -819,6 +914,7 @@ export default {
     'User unmuted. They can send messages again.': 'Ya puede escribir.',
     'Username or email': 'Nombre o correo electrónico',
     'Verified': 'Identidad verificada',
+    'verified': 'verificado',
     'Verify': 'Verificar',
     'Verify {name}': 'Verificar a {name}',
     'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
@@ -832,6 +928,8 @@ export default {
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Abre el enlace que va de camino a {to}. Sirve durante un día.',
     'Webhook name': 'Qué escribe ahí',
+    'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
+        'Los webhooks y los bots sin cifrado no pueden estar en un chat cifrado: {names}.',
     'Weekend plans': 'Planes para el finde',
     'Welcome to Parley': 'Te damos la bienvenida a Parley',
     'When I am away, notify me about': 'Cuando no miras ningún dispositivo, te avisan de',
@@ -848,6 +946,8 @@ export default {
         '{who} te invita a «{group}». ¿Cómo te llamas?',
     '{who} invited you. What is your name?': '{who} te invita. ¿Cómo te llamas?',
     '{who} is calling. Press F6 to answer.': '{who} te llama. Pulsa F6 para contestar.',
+    '{who} is calling. Unlock this device to answer.':
+        '{who} está llamando. Desbloquea este dispositivo para responder.',
     '{who} joined': '{who} se unió',
     '{who} joined the call.': '{who} se unió a la llamada.',
     '{who} left': '{who} salió del grupo',
@@ -863,6 +963,8 @@ export default {
     '{who} removed {names}': '{who} eliminó a {names}',
     '{who} removed you': '{who} te eliminó',
     '{who} replied in a thread': '{who} escribió en un hilo',
+    '{who} shared earlier messages with {names}':
+        '{who} compartió mensajes anteriores. Destinatarios: {names}',
     '{who} took ownership of the group': '{who} se hizo cargo del grupo',
     '{who} transferred ownership to {names}': '{who} cedió el grupo a {names}',
     '{who} transferred ownership to you': '{who} te cedió el grupo',
@@ -916,6 +1018,7 @@ export default {
     'You removed a {emoji} reaction': 'Quitaste {emoji}',
     'You removed {names}': 'Eliminaste a {names}',
     'You replied in a thread': 'Escribiste en un hilo',
+    'You shared earlier messages with {names}': 'Compartiste mensajes anteriores con {names}',
     'You took ownership of the group': 'Te hiciste cargo del grupo',
     'You transferred ownership to {names}': 'Cediste el grupo a {names}',
     'You unbanned {names}': 'Readmitiste a {names}',

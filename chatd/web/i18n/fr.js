@@ -7,6 +7,8 @@ export default {
     '\u201c{name}\u201d is not a user ID.': '«\u00a0{name}\u00a0» n’est pas un identifiant.',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Un bot est un programme qui lit et écrit comme une personne. Il lui faut son jeton, affiché une seule fois, et il s’ajoute aux groupes par son nom. Il se supprime dans les détails d’une discussion avec lui.',
+    'A group that anyone can join cannot be encrypted.':
+        'Un groupe ouvert à tous ne peut pas être chiffré.',
     'A message from before you joined': 'Un message d’avant votre arrivée',
     'A new device ({name}) can now read your encrypted chats.':
         'Un nouvel appareil ({name}) peut désormais lire vos discussions chiffrées.',
@@ -24,6 +26,7 @@ export default {
     'Add a passkey': 'Ajouter une clé d’accès',
     'Add a webhook': 'Ajouter un webhook',
     'Add someone by name or ID': 'Ajouter par nom ou ID',
+    'added by the server': 'ajouté par le serveur',
     'Added {on} to the cluster': 'A ajouté {on} au cluster',
     'Added {time}': 'Ajoutée\u00a0: {time}',
     admin: 'admin',
@@ -33,6 +36,8 @@ export default {
     'Allow posting': 'Autoriser à écrire',
     'Allowed users to see everyone': 'A permis à tous de se voir',
     'An administrator has muted you.': 'Un administrateur vous a réduit au silence.',
+    'An encrypted group can have at most {most} members.':
+        'Un groupe chiffré peut compter au plus {most} membres.',
     'An exact phrase': 'Une expression exacte',
     'an operator': 'un opérateur',
     'Animals and nature': 'Animaux et nature',
@@ -93,6 +98,8 @@ export default {
     'Cannot reach the server.': 'Le serveur est injoignable.',
     'Cannot read encrypted chats': 'Ne peut pas lire les discussions chiffrées',
     Chat: 'Discussion',
+    '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
+        'La discussion {chat} n’est pas chiffrée : le serveur pourra lire la copie. Transférer quand même ?',
     'Chat type': 'Type',
     Chats: 'Discussions',
     'Check that both devices show the same emoji in the same order.':
@@ -118,6 +125,8 @@ export default {
     'Confirm that it is you to read and send encrypted messages on this device.':
         'Confirmez votre identité pour lire et envoyer des messages chiffrés sur cet appareil.',
     'Confirm your email address': 'Confirmer votre adresse e-mail',
+    'Connect to the server to decrypt these messages.':
+        'Connectez-vous au serveur pour déchiffrer ces messages.',
     connected: 'connecté',
     'Connecting…': 'Connexion…',
     'Connection lost. Reconnecting\u2026': 'Connexion perdue, nouvel essai…',
@@ -153,6 +162,7 @@ export default {
     'Deactivated {on}': 'A désactivé {on}',
     Decline: 'Refuser',
     declined: 'refusé',
+    'Decrypting…': 'Déchiffrement…',
     Delete: 'Supprimer',
     'Delete this message for everyone?': 'Supprimer ce message pour tout le monde\u202f?',
     Delivered: 'Distribué',
@@ -188,9 +198,17 @@ export default {
     'Encrypted chats are unavailable': 'Les discussions chiffrées sont indisponibles',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'Les discussions chiffrées ne fonctionnent que sur une page sécurisée. Ouvrez Parley à une adresse commençant par https://, ou demandez-en une à votre administrateur.',
+    'Encrypted from here on': 'Chiffré à partir d’ici',
     'Encryption': 'Chiffrement',
     'Encryption could not start. Check your connection, then reload the page.':
         'Le chiffrement n’a pas pu démarrer. Vérifiez votre connexion, puis rechargez la page.',
+    'Encryption failed ({reason}). Reload the page and try again.':
+        'Le chiffrement a échoué ({reason}). Rechargez la page et réessayez.',
+    'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
+        'Le chiffrement n’est pas configuré pour {names}. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
+    'Encryption turned on': 'Chiffrement activé',
+    'End-to-end encrypted': 'Chiffré de bout en bout',
+    'End-to-end encryption': 'Chiffrement de bout en bout',
     'Enter a group name.': 'Le groupe a besoin d’un nom.',
     'Enter at most {n} characters.': 'C’est trop long : {n} caractères au maximum.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
@@ -203,6 +221,9 @@ export default {
     'everyone in this chat': 'tout le monde ici',
     'Exclude a word, phrase or filter': 'Exclure un mot, une expression ou un filtre',
     Expand: 'Agrandir',
+    'Export': 'Exporter',
+    'Export chat': 'Exporter la discussion',
+    'Export chat…': 'Exporter la discussion…',
     'Exported all chats': 'A exporté toutes les discussions',
     'Exported data for {on}': 'A exporté les données de {on}',
     'Exported {on}': 'A exporté {on}',
@@ -222,7 +243,9 @@ export default {
         other: 'Pour {n} personnes, jusqu’à {time}',
     },
     'Forgot your password?': 'Mot de passe oublié\u202f?',
+    'Forward': 'Transférer',
     'Forward to': 'Transférer à',
+    'Forwarded': 'Transféré',
     'Forwarded from {who}': 'Transféré de {who}',
     'Forwarded to {chat}.': 'Transféré à {chat}.',
     'Forward…': 'Transférer…',
@@ -242,6 +265,7 @@ export default {
     'I already have an account': 'J’ai un compte',
     'I cannot use any of these': 'Je ne peux utiliser aucune de ces options',
     'Identity changed': 'L’identité a changé',
+    'identity changed': 'identité modifiée',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
         'Si vous vous déconnectez maintenant, vous risquez de ne plus jamais pouvoir lire vos messages chiffrés. Pour les conserver, enregistrez d’abord une clé de récupération dans les réglages, sous Chiffrement.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
@@ -293,6 +317,8 @@ export default {
     'Leave group': 'Quitter le groupe',
     'Leave this group? You will no longer receive its messages.':
         'Quitter ce groupe\u202f? Vous ne recevrez plus ses messages.',
+    'Let {who} read the messages from before they joined? This cannot be undone.':
+        'Autoriser {who} à lire les messages antérieurs à son arrivée ? Cette action est irréversible.',
     Light: 'Clair',
     'Limited users to seeing people who share a group with them':
         'N’a laissé voir que les personnes d’un même groupe',
@@ -323,6 +349,8 @@ export default {
     'Made {on} a regular member': 'A fait de {on} un membre comme les autres',
     'Made {on} an administrator': 'A nommé {on} administrateur',
     'Make admin': 'Nommer admin',
+    'Make new messages, files and calls readable only by the members.':
+        'Réserver aux membres l’accès aux nouveaux messages, fichiers et appels.',
     'Make owner': 'Nommer propriétaire',
     'Make read-only': 'Limiter à la lecture',
     'Mark as read': 'Marquer comme lu',
@@ -338,6 +366,10 @@ export default {
     Message: 'Message',
     Messages: 'Messages',
     'Messages from a person': 'Messages d’une personne',
+    'Messages from before you joined are encrypted, and were not shared with you.':
+        'Les messages antérieurs à votre arrivée sont chiffrés et ne vous ont pas été partagés.',
+    'Messages from before you reset your encryption cannot be read.':
+        'Les messages antérieurs à la réinitialisation de votre chiffrement sont illisibles.',
     'Messages in a group, or in your direct chat with a person':
         'Messages d’un groupe ou de votre discussion avec une personne',
     'Messages with a link, a file or an image':
@@ -415,6 +447,8 @@ export default {
     '{names} typing…': '{names}\u00a0: en train d’écrire…',
     new: 'nouveau',
     'New chat': 'Nouvelle discussion',
+    'New direct messages are end-to-end encrypted if both people have opened Parley.':
+        'Les nouveaux messages directs sont chiffrés de bout en bout si les deux personnes ont déjà ouvert Parley.',
     'New line': 'Nouvelle ligne',
     'New members can see earlier messages': 'Les nouveaux membres voient ce qui a été écrit avant',
     'New messages': 'Nouveaux messages',
@@ -442,16 +476,29 @@ export default {
     'No threads yet. You automatically follow threads that you post in or are mentioned in.':
         'Aucun pour l’instant. Vous suivez ceux où vous écrivez ou êtes mentionné.',
     'Not delivered yet': 'Pas encore reçu',
+    'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
+        'Tout le monde n’a pas configuré le chiffrement. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
     'Not sent': 'Non envoyé',
     'Not sent: a file is too large.': 'Non envoyé : un fichier est trop volumineux.',
     'Not sent: an administrator has muted you until {time}.':
         'Non envoyé\u00a0: un administrateur vous a réduit au silence jusqu’à {time}.',
     'Not sent: an administrator has muted you.':
         'Non envoyé\u00a0: un administrateur vous a réduit au silence.',
+    'Not sent: it could not be encrypted for {names}. Ask them to open Parley.':
+        'Non envoyé : le chiffrement pour {names} a échoué. Demandez-leur d’ouvrir Parley.',
     'Not sent: the file is no longer available in this browser. Attach it again.':
         'Non envoyé : ce navigateur n’a plus le fichier. Choisissez-le à nouveau.',
+    'Not sent: the identity of {names} has changed.':
+        'Non envoyé : l’identité de {names} a changé.',
+    'Not sent: the message could not be encrypted.':
+        'Non envoyé : le message n’a pas pu être chiffré.',
     'Not sent: the message is too long.': 'Non envoyé\u00a0: il est trop long.',
+    'Not sent: the server added {names} to this chat.':
+        'Non envoyé : le serveur a ajouté {names} à cette discussion.',
     'Not sent: the server rejected the message.': 'Non envoyé\u00a0: le serveur l’a refusé.',
+    'Not sent: this chat is now encrypted. Try again.':
+        'Non envoyé : cette discussion est désormais chiffrée. Réessayez.',
+    'Not sent: unlock this device first.': 'Non envoyé : déverrouillez d’abord cet appareil.',
     'Not sent: {why}.': 'Non envoyé\u00a0: {why}.',
     'Not sent: you are not a member of this chat.':
         'Non envoyé\u00a0: vous n’êtes pas dans cette discussion.',
@@ -495,6 +542,10 @@ export default {
     online: 'en ligne',
     'Only admins can post': 'Seuls les admins écrivent',
     'Only admins can post here.': 'Seuls les admins écrivent ici.',
+    'Only the group’s admins can turn on encryption.':
+        'Seuls les administrateurs du groupe peuvent activer le chiffrement.',
+    'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
+        'Seuls les membres peuvent lire les messages et les fichiers et entendre les appels. Le chiffrement ne peut pas être désactivé.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Ouvrez Parley sur un appareil où vous pouvez lire les discussions chiffrées, et acceptez-y la demande.',
     'open to everyone': 'ouvert à tous',
@@ -586,6 +637,8 @@ export default {
     'Resume notifications': 'Désactiver «\u00a0Ne pas déranger\u00a0»',
     Retry: 'Réessayer',
     'Review devices': 'Voir les appareils',
+    'Review the warning in the encrypted chat first.':
+        'Consultez d’abord l’avertissement dans la discussion chiffrée.',
     Revoke: 'Révoquer',
     'Revoked an invitation': 'A mis fin à une invitation',
     'Ringing…': 'Ça sonne…',
@@ -611,6 +664,8 @@ export default {
     'Send reset link': 'M’envoyer un lien',
     Sending: 'Envoi',
     Sent: 'Envoyé',
+    'Sent before the sender reset their encryption':
+        'Envoyé avant que l’expéditeur ne réinitialise son chiffrement',
     '{sent} of {size}': '{sent} sur {size}',
     'Set a password to log in elsewhere': 'Choisissez un mot de passe pour vous connecter ailleurs',
     'Set a username and password first, or you will not be able to log back in.':
@@ -623,7 +678,10 @@ export default {
     'Set the retention policy for {on}: {how}': 'A défini ce que {on} conserve : {how}',
     'Set up': 'Configurer',
     Settings: 'Réglages',
+    'Share earlier messages': 'Partager les messages précédents',
+    'Share earlier messages with them': 'Leur partager les messages précédents',
     'Share screen': 'Montrer votre écran',
+    'Sharing your key with the members…': 'Partage de votre clé avec les membres…',
     'Show all': 'Tout afficher',
     'Show keyboard shortcuts': 'Afficher ces touches',
     'Show more': 'Afficher plus',
@@ -659,8 +717,12 @@ export default {
         'Cette connexion a déjà servi ou a pris trop de temps. Connectez-vous à nouveau.',
     'That single sign-on account is already linked to another user.':
         'Quelqu’un d’autre se connecte ici avec ce compte d’entreprise.',
+    'The call could not be encrypted. Open the chat to see why.':
+        'L’appel n’a pas pu être chiffré. Ouvrez la discussion pour savoir pourquoi.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         'La connexion n’a pas pu s’établir. Le réseau a peut-être besoin d’un relais\u00a0: demandez à la personne qui gère ce serveur.',
+    'The call with {who} was blocked because it is not securely encrypted.':
+        'L’appel avec {who} a été bloqué, car il n’est pas chiffré de façon sûre.',
     'The camera is not available. Scan with the other device, or compare emoji.':
         'La caméra est indisponible. Scannez avec l’autre appareil, ou comparez des émojis.',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
@@ -668,12 +730,23 @@ export default {
     'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
         'Les codes ne correspondent pas, rien n’a donc été vérifié. Quelqu’un intercepte peut-être la connexion. Si cela se reproduit, prévenez votre administrateur.',
     'The connection was lost.': 'La connexion a été perdue.',
+    'The identity of {names} has changed since you verified it. Someone else may be using the account.':
+        'L’identité de {names} a changé depuis votre vérification. Quelqu’un d’autre utilise peut-être le compte.',
+    'The identity of {names} has changed. This happens when someone resets their encryption.':
+        'L’identité de {names} a changé. Cela arrive quand une personne réinitialise son chiffrement.',
+    'The key to this message never reached you, or was lost when the server was restored. Ask the sender to send it again.':
+        'La clé de ce message ne vous est jamais parvenue, ou a été perdue lors de la restauration du serveur. Demandez à l’expéditeur de le renvoyer.',
     'The link can be used once and expires {time}.': 'Il sert une seule fois, jusqu’à {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'Le lien que vous avez ouvert est abîmé. Demandez-en un nouveau.',
+    'The message is encrypted. This text comes from the reporter and cannot be verified.':
+        'Le message est chiffré. Ce texte provient de l’auteur du signalement et ne peut pas être vérifié.',
     'The new secret is shown only once. Copy it into the program that uses it.':
         'Le nouveau secret ne s’affiche qu’une fois. Transmettez-le au programme qui l’utilise.',
     'The request was declined.': 'La demande a été refusée.',
+    'The sender’s identity has changed': 'L’identité de l’expéditeur a changé',
+    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
+        'C’est le serveur, et non un membre, qui a ajouté {names} à cette discussion. Si vous acceptez, vos messages leur seront lisibles.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Le serveur ne peut pas le faire pour l’instant. Réessayez dans un instant.',
     'The server is busy.': 'Le serveur est occupé.',
@@ -698,6 +771,8 @@ export default {
     'There is not enough browser storage to save this message until it is sent.':
         'Ce navigateur n’a pas de place pour garder le message jusqu’à son envoi.',
     'These links work only on this computer.': 'Ces liens ne s’ouvrent que sur cet ordinateur.',
+    'These messages cannot be read, because encryption did not start in this browser.':
+        'Ces messages sont illisibles, car le chiffrement n’a pas démarré dans ce navigateur.',
     'They are on another call.': 'Déjà en ligne sur un autre appel.',
     'They cannot talk right now.': 'Indisponible pour le moment.',
     'They do not match': 'Ils sont différents',
@@ -721,6 +796,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Les données de ce navigateur ont été restaurées ou copiées, il a donc été configuré comme un nouvel appareil. Si ce n’était pas vous, vérifiez vos appareils.',
     'This call is full.': 'L’appel compte déjà le nombre maximal de participants.',
+    'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
+        'Cette discussion est chiffrée. Le signalement contient le texte de ce message, mais aucun autre message ni aucun fichier.',
     'This device already has a passkey.': 'Il y a déjà une clé d’accès ici.',
     'This device can now read your encrypted chats.':
         'Cet appareil peut désormais lire vos discussions chiffrées.',
@@ -733,6 +810,8 @@ export default {
     'This invitation has expired or has already been used. Ask for a new link.':
         'Cette invitation a servi entre-temps ou a expiré. Demandez un nouveau lien.',
     'This invitation is no longer valid': 'Cette invitation ne fonctionne plus',
+    'This is not available in an encrypted chat.':
+        'Cette fonction n’est pas disponible dans une discussion chiffrée.',
     'This is not the key that was shown. Go back and save it again.':
         'Ce n’est pas la clé affichée. Revenez en arrière et enregistrez-la de nouveau.',
     'This is not the QR code of this verification.':
@@ -743,6 +822,14 @@ export default {
     'This link is no longer valid': 'Ce lien n’est plus valable',
     'This message cannot be shown': 'Impossible d’afficher ce message',
     'This message has been deleted.': 'Ce message est supprimé.',
+    'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
+        'Ce message est endommagé et ne peut pas être déchiffré. Demandez à l’expéditeur de le renvoyer.',
+    'This message is hidden because it is a copy of an earlier one.':
+        'Ce message est masqué, car c’est la copie d’un message précédent.',
+    'This message is hidden because it may be forged.':
+        'Ce message est masqué, car il pourrait être falsifié.',
+    'This message is hidden because it was not encrypted.':
+        'Ce message est masqué, car il n’était pas chiffré.',
     'This message is too long. Split it into shorter messages.':
         'Ce message est trop long. Envoyez-le en plusieurs parties.',
     'This message was deleted': 'Ce message a été supprimé',
@@ -760,6 +847,8 @@ export default {
         'Cette clé de récupération est incorrecte. Vérifiez la saisie, ou utilisez votre clé la plus récente.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'Cette demande a été retirée, ou traitée dans un autre onglet ou sur un autre appareil.',
+    'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
+        'Les messages sont enregistrés dans un fichier texte non chiffré. Les pièces jointes ne sont pas incluses.',
     Thread: 'Fil',
     Threads: 'Fils',
     '{time}, by {who}': '{time}, par {who}',
@@ -792,6 +881,10 @@ export default {
     'Transferred ownership of {on} {how}': 'A transmis {on} : {how}',
     'Travel and places': 'Voyages et lieux',
     'Try again': 'Réessayer',
+    'Turn on': 'Activer',
+    'Turn on encryption…': 'Activer le chiffrement…',
+    'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
+        'Activer le chiffrement de bout en bout ? Seuls les membres pourront lire les nouveaux messages. Il ne pourra pas être désactivé. Les aperçus de liens, les webhooks, les commandes et les liens d’invitation ne fonctionneront plus dans cette discussion.',
     'Turn on notifications': 'Être averti des réponses, même quand Parley est fermé',
     typing: 'écrit',
     'typing…': 'écrit…',
@@ -802,6 +895,10 @@ export default {
     'Unlinked the single sign-on account {how}': 'A dissocié le compte d’entreprise {how}',
     'Unlock': 'Déverrouiller',
     'Unlock encrypted chats': 'Déverrouiller les discussions chiffrées',
+    'Unlock this device to read and send encrypted messages.':
+        'Déverrouillez cet appareil pour lire et envoyer des messages chiffrés.',
+    'Unlock this device to read these messages.':
+        'Déverrouillez cet appareil pour lire ces messages.',
     'Unlocks your encrypted chats on a new device.':
         'Déverrouille vos discussions chiffrées sur un nouvel appareil.',
     Unmute: 'Réactiver le son',
@@ -830,6 +927,7 @@ export default {
     'User unmuted. They can send messages again.': 'Cette personne peut écrire.',
     'Username or email': 'Nom ou adresse e-mail',
     'Verified': 'Identité vérifiée',
+    'verified': 'vérifié',
     'Verify': 'Vérifier',
     'Verify {name}': 'Vérifier {name}',
     'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
@@ -843,6 +941,8 @@ export default {
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Ouvrez le lien envoyé à {to}. Il est valable un jour.',
     'Webhook name': 'Ce qui y écrit',
+    'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
+        'Les webhooks et les bots sans chiffrement ne peuvent pas faire partie d’une discussion chiffrée : {names}.',
     'Weekend plans': 'Projets du week-end',
     'Welcome to Parley': 'Bienvenue sur Parley',
     'When I am away, notify me about': 'Quand vous ne regardez aucun appareil, ils vous signalent',
@@ -859,6 +959,8 @@ export default {
         '{who} vous invite dans «\u00a0{group}\u00a0». Comment vous appelez-vous\u202f?',
     '{who} invited you. What is your name?': '{who} vous invite. Comment vous appelez-vous\u202f?',
     '{who} is calling. Press F6 to answer.': '{who} vous appelle. Appuyez sur F6 pour répondre.',
+    '{who} is calling. Unlock this device to answer.':
+        '{who} vous appelle. Déverrouillez cet appareil pour répondre.',
     '{who} joined': '{who} a rejoint le groupe',
     '{who} joined the call.': '{who} a rejoint l’appel.',
     '{who} left': '{who} a quitté le groupe',
@@ -874,6 +976,8 @@ export default {
     '{who} removed {names}': '{who} a retiré {names}',
     '{who} removed you': '{who} vous a retiré',
     '{who} replied in a thread': '{who} a écrit dans un fil',
+    '{who} shared earlier messages with {names}':
+        '{who} a partagé les messages précédents avec {names}',
     '{who} took ownership of the group': '{who} a repris le groupe',
     '{who} transferred ownership to {names}': '{who} a confié le groupe à {names}',
     '{who} transferred ownership to you': '{who} vous a confié le groupe',
@@ -927,6 +1031,8 @@ export default {
     'You removed a {emoji} reaction': 'Vous avez retiré {emoji}',
     'You removed {names}': 'Vous avez retiré {names}',
     'You replied in a thread': 'Vous avez écrit dans un fil',
+    'You shared earlier messages with {names}':
+        'Vous avez partagé les messages précédents avec {names}',
     'You took ownership of the group': 'Vous avez repris le groupe',
     'You transferred ownership to {names}': 'Vous avez confié le groupe à {names}',
     'You unbanned {names}': 'Vous avez levé le bannissement de {names}',

@@ -6,6 +6,8 @@ export default {
     '[no text]': '[テキストなし]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'ボットは人と同じように読み書きするプログラムです。一度だけ表示されるトークンをボットに渡し、名前でグループに追加してください。削除するには、ボットとのチャットを開いて詳細を表示します。',
+    'A group that anyone can join cannot be encrypted.':
+        '誰でも参加できるグループは暗号化できません。',
     'A message from before you joined': '参加前のメッセージ',
     'A new device ({name}) can now read your encrypted chats.':
         '新しい端末（{name}）で暗号化チャットを読めるようになりました。',
@@ -23,6 +25,7 @@ export default {
     'Add a passkey': 'パスキーを追加',
     'Add a webhook': 'Webhook を追加',
     'Add someone by name or ID': '名前またはIDで追加',
+    'added by the server': 'サーバーが追加',
     'Added {on} to the cluster': '{on} をクラスターに追加しました',
     'Added {time}': '追加日: {time}',
     admin: '管理者',
@@ -32,6 +35,8 @@ export default {
     'Allow posting': '書き込みを許可',
     'Allowed users to see everyone': '全員がお互いを見られるようにしました',
     'An administrator has muted you.': '管理者により書き込みが停止されています。',
+    'An encrypted group can have at most {most} members.':
+        '暗号化グループのメンバーは最大{most}人です。',
     'An exact phrase': '完全に一致するフレーズ',
     'an operator': 'オペレーター',
     'Animals and nature': '動物と自然',
@@ -90,6 +95,8 @@ export default {
     'Cannot reach the server.': 'サーバーに接続できません。',
     'Cannot read encrypted chats': '暗号化チャットを読めません',
     Chat: 'トーク',
+    '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
+        '{chat}は暗号化されていないため、サーバーがコピーを読めます。転送しますか？',
     'Chat type': '種類',
     Chats: 'トーク',
     'Check that both devices show the same emoji in the same order.':
@@ -113,6 +120,8 @@ export default {
     'Confirm that it is you to read and send encrypted messages on this device.':
         'この端末で暗号化されたメッセージを送受信するには、本人であることを確認してください。',
     'Confirm your email address': 'メールアドレスを確認',
+    'Connect to the server to decrypt these messages.':
+        'これらのメッセージを復号するには、サーバーに接続してください。',
     connected: '接続中',
     'Connecting…': '接続中…',
     'Connection lost. Reconnecting…': '接続が切れました。再接続中…',
@@ -148,6 +157,7 @@ export default {
     'Deactivated {on}': '{on} を無効にしました',
     Decline: '拒否',
     declined: '拒否',
+    'Decrypting…': '復号中…',
     Delete: '削除',
     'Delete this message for everyone?': 'このメッセージを全員から削除しますか?',
     Delivered: '配信済み',
@@ -182,9 +192,17 @@ export default {
     'Encrypted chats are unavailable': '暗号化チャットを利用できません',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         '暗号化チャットは安全なページでのみ使えます。https:// で始まるアドレスでParleyを開くか、管理者に問い合わせてください。',
+    'Encrypted from here on': 'ここから暗号化されています',
     'Encryption': '暗号化',
     'Encryption could not start. Check your connection, then reload the page.':
         '暗号化を開始できませんでした。接続を確認して、ページを再読み込みしてください。',
+    'Encryption failed ({reason}). Reload the page and try again.':
+        '暗号化に失敗しました（{reason}）。ページを再読み込みして、もう一度お試しください。',
+    'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
+        '{names}は暗号化が未設定です。一度Parleyを開いてもらってから、もう一度お試しください。',
+    'Encryption turned on': '暗号化がオンになりました',
+    'End-to-end encrypted': 'エンドツーエンドで暗号化済み',
+    'End-to-end encryption': 'エンドツーエンド暗号化',
     'Enter a group name.': 'グループ名を入力してください。',
     'Enter at most {n} characters.': '長すぎます。{n} 文字までです。',
     'Enter the recovery key that you saved when you set up encrypted chats.':
@@ -197,6 +215,9 @@ export default {
     'everyone in this chat': 'ここにいる全員',
     'Exclude a word, phrase or filter': '単語、フレーズ、フィルターを除外',
     Expand: '拡大',
+    'Export': 'エクスポート',
+    'Export chat': 'チャットをエクスポート',
+    'Export chat…': 'チャットをエクスポート…',
     'Exported all chats': 'すべてのチャットをエクスポートしました',
     'Exported data for {on}': '{on}のデータをエクスポートしました',
     'Exported {on}': '{on}をエクスポートしました',
@@ -215,7 +236,9 @@ export default {
         other: '{n}人まで、{time}まで',
     },
     'Forgot your password?': 'パスワードをお忘れですか?',
+    'Forward': '転送',
     'Forward to': '転送先',
+    'Forwarded': '転送済み',
     'Forwarded from {who}': '{who}さんから転送',
     'Forwarded to {chat}.': '{chat}に転送しました。',
     'Forward…': '転送…',
@@ -235,6 +258,7 @@ export default {
     'I already have an account': 'アカウントを持っています',
     'I cannot use any of these': 'どの方法も使えません',
     'Identity changed': 'IDが変更されました',
+    'identity changed': 'IDが変更済み',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
         '今ログアウトすると、暗号化されたメッセージを二度と読めなくなるおそれがあります。残すには、先に設定の「暗号化」で復元キーを保存してください。',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
@@ -286,6 +310,8 @@ export default {
     'Leave group': 'グループを退出',
     'Leave this group? You will no longer receive its messages.':
         'このグループを退出しますか? メッセージは届かなくなります。',
+    'Let {who} read the messages from before they joined? This cannot be undone.':
+        '{who}さんが参加前のメッセージを読めるようにしますか？この操作は元に戻せません。',
     Light: 'ライト',
     'Limited users to seeing people who share a group with them':
         '同じグループの人だけが見えるようにしました',
@@ -316,6 +342,8 @@ export default {
     'Made {on} a regular member': '{on} を一般メンバーにしました',
     'Made {on} an administrator': '{on} を管理者にしました',
     'Make admin': '管理者にする',
+    'Make new messages, files and calls readable only by the members.':
+        '新しいメッセージ、ファイル、通話をメンバーだけが確認できるようにします。',
     'Make owner': 'オーナーにする',
     'Make read-only': '閲覧のみにする',
     'Mark as read': '既読にする',
@@ -331,6 +359,10 @@ export default {
     Message: 'メッセージ',
     Messages: 'メッセージ',
     'Messages from a person': '特定の人からのメッセージ',
+    'Messages from before you joined are encrypted, and were not shared with you.':
+        '参加前のメッセージは暗号化されており、あなたには共有されていません。',
+    'Messages from before you reset your encryption cannot be read.':
+        '暗号化をリセットする前のメッセージは読めません。',
     'Messages in a group, or in your direct chat with a person':
         'グループ内、または特定の人とのチャット内のメッセージ',
     'Messages with a link, a file or an image': 'リンク、ファイル、画像を含むメッセージ',
@@ -395,6 +427,8 @@ export default {
     '{names} typing…': '{names}が入力中…',
     new: '新着',
     'New chat': '新しいトーク',
+    'New direct messages are end-to-end encrypted if both people have opened Parley.':
+        '双方がParleyを開いたことがあれば、新しいダイレクトメッセージはエンドツーエンドで暗号化されます。',
     'New line': '改行',
     'New members can see earlier messages': '新しいメンバーに過去のメッセージを表示',
     'New messages': '新しいメッセージ',
@@ -422,15 +456,26 @@ export default {
     'No threads yet. You automatically follow threads that you post in or are mentioned in.':
         'まだありません。書き込んだり、メンションされたりしたスレッドをフォローします。',
     'Not delivered yet': '未配信',
+    'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
+        '暗号化が未設定の人がいます。一度Parleyを開いてもらってから、もう一度お試しください。',
     'Not sent': '未送信',
     'Not sent: a file is too large.': '送信できません: ファイルが大きすぎます。',
     'Not sent: an administrator has muted you until {time}.':
         '未送信: 管理者により{time}まで書き込みが停止されています。',
     'Not sent: an administrator has muted you.': '未送信: 管理者により書き込みが停止されています。',
+    'Not sent: it could not be encrypted for {names}. Ask them to open Parley.':
+        '未送信：{names}宛てに暗号化できませんでした。Parleyを開くよう依頼してください。',
     'Not sent: the file is no longer available in this browser. Attach it again.':
         '送信できません: このブラウザーにファイルが残っていません。もう一度選んでください。',
+    'Not sent: the identity of {names} has changed.': '未送信：{names}のIDが変更されました。',
+    'Not sent: the message could not be encrypted.': '未送信：メッセージを暗号化できませんでした。',
     'Not sent: the message is too long.': '未送信: 長すぎます。',
+    'Not sent: the server added {names} to this chat.':
+        '未送信：サーバーがこのチャットに{names}を追加しました。',
     'Not sent: the server rejected the message.': '未送信: サーバーに拒否されました。',
+    'Not sent: this chat is now encrypted. Try again.':
+        '未送信：このチャットは暗号化されました。もう一度お試しください。',
+    'Not sent: unlock this device first.': '未送信：先にこのデバイスのロックを解除してください。',
     'Not sent: {why}.': '未送信: {why}。',
     'Not sent: you are not a member of this chat.': '未送信: このトークのメンバーではありません。',
     'Not sent: you do not have permission to post here.': '未送信: ここには書き込めません。',
@@ -468,6 +513,10 @@ export default {
     online: 'オンライン',
     'Only admins can post': '管理者だけが書き込む',
     'Only admins can post here.': 'ここに書き込めるのは管理者だけです。',
+    'Only the group’s admins can turn on encryption.':
+        '暗号化をオンにできるのはグループの管理者だけです。',
+    'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
+        'メッセージ、ファイル、通話の内容はメンバーだけが確認できます。暗号化はオフにできません。',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         '暗号化チャットを読める端末でParleyを開き、リクエストを承認してください。',
     'open to everyone': 'だれでも参加可',
@@ -559,6 +608,8 @@ export default {
     'Resume notifications': 'おやすみモードを解除',
     Retry: '再試行',
     'Review devices': '端末を確認',
+    'Review the warning in the encrypted chat first.':
+        '先に暗号化チャットの警告を確認してください。',
     Revoke: '無効にする',
     'Revoked an invitation': '招待を終了しました',
     'Ringing…': '呼び出し中…',
@@ -584,6 +635,8 @@ export default {
     'Send reset link': 'リンクを送信',
     Sending: '送信中',
     Sent: '送信済み',
+    'Sent before the sender reset their encryption':
+        '送信者が暗号化をリセットする前に送信されました',
     '{sent} of {size}': '{size}中{sent}',
     'Set a password to log in elsewhere': 'ほかの端末でログインするためのパスワードを設定',
     'Set a username and password first, or you will not be able to log back in.':
@@ -596,7 +649,10 @@ export default {
     'Set the retention policy for {on}: {how}': '{on} の保存期間を変更しました: {how}',
     'Set up': '設定する',
     Settings: '設定',
+    'Share earlier messages': '過去のメッセージを共有',
+    'Share earlier messages with them': '過去のメッセージも共有する',
     'Share screen': '画面を共有',
+    'Sharing your key with the members…': 'メンバーと鍵を共有しています…',
     'Show all': 'すべて表示',
     'Show keyboard shortcuts': 'このキー一覧を表示',
     'Show more': 'さらに表示',
@@ -631,8 +687,12 @@ export default {
         'このログインは使用済みか、時間がかかりすぎました。もう一度ログインしてください。',
     'That single sign-on account is already linked to another user.':
         'その会社のアカウントは別の人がここで使っています。',
+    'The call could not be encrypted. Open the chat to see why.':
+        '通話を暗号化できませんでした。チャットを開いて理由を確認してください。',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
         '接続できませんでした。中継サーバーが必要なネットワークかもしれません。サーバーの管理者に問い合わせてください。',
+    'The call with {who} was blocked because it is not securely encrypted.':
+        '安全に暗号化されていないため、{who}さんとの通話をブロックしました。',
     'The camera is not available. Scan with the other device, or compare emoji.':
         'カメラを使えません。もう一方の端末でスキャンするか、絵文字を比較してください。',
     'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.':
@@ -640,12 +700,23 @@ export default {
     'The codes did not match, so nothing was verified. Someone may be intercepting the connection. If this happens again, tell your administrator.':
         'コードが一致しなかったため、確認は行われませんでした。通信が傍受されているおそれがあります。再び起きた場合は管理者に連絡してください。',
     'The connection was lost.': '接続が切れました。',
+    'The identity of {names} has changed since you verified it. Someone else may be using the account.':
+        '本人確認の後に{names}のIDが変更されました。別の人がアカウントを使っている可能性があります。',
+    'The identity of {names} has changed. This happens when someone resets their encryption.':
+        '{names}のIDが変更されました。暗号化をリセットすると変更されます。',
+    'The key to this message never reached you, or was lost when the server was restored. Ask the sender to send it again.':
+        'このメッセージの鍵は届いていないか、サーバーの復元時に失われました。送信者に再送を依頼してください。',
     'The link can be used once and expires {time}.': '1回だけ、{time}まで有効です。',
     'The link you opened is invalid. Ask for a new one.':
         '開いたリンクが壊れています。新しいリンクをもらってください。',
+    'The message is encrypted. This text comes from the reporter and cannot be verified.':
+        'このメッセージは暗号化されています。このテキストは報告者が提供したもので、検証できません。',
     'The new secret is shown only once. Copy it into the program that uses it.':
         '新しいシークレットは一度だけ表示されます。使用するプログラムに設定してください。',
     'The request was declined.': 'リクエストは拒否されました。',
+    'The sender’s identity has changed': '送信者のIDが変更されました',
+    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
+        '{names}はメンバーではなくサーバーによってこのチャットに追加されました。承認すると、あなたの送信内容を読めるようになります。',
     'The server cannot handle this request right now. Try again in a moment.':
         'サーバーは今それを実行できません。しばらくしてからもう一度お試しください。',
     'The server is busy.': 'サーバーが混み合っています。',
@@ -670,6 +741,8 @@ export default {
     'There is not enough browser storage to save this message until it is sent.':
         '送信までメッセージを保存する空きがこのブラウザにありません。',
     'These links work only on this computer.': 'このリンクは、このコンピューターでだけ開けます。',
+    'These messages cannot be read, because encryption did not start in this browser.':
+        'このブラウザで暗号化を開始できなかったため、これらのメッセージは読めません。',
     'They are on another call.': '相手は通話中です。',
     'They cannot talk right now.': '相手は今、出られません。',
     'They do not match': '一致しません',
@@ -693,6 +766,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'このブラウザのデータが復元またはコピーされたため、新しい端末として設定しました。心当たりがない場合は、端末の一覧を確認してください。',
     'This call is full.': '通話の参加者数が上限に達しています。',
+    'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
+        'このチャットは暗号化されています。報告にはこのメッセージのテキストが含まれますが、他のメッセージやファイルは含まれません。',
     'This device already has a passkey.': 'この端末にはすでにパスキーがあります。',
     'This device can now read your encrypted chats.':
         'この端末で暗号化チャットを読めるようになりました。',
@@ -704,6 +779,7 @@ export default {
     'This invitation has expired or has already been used. Ask for a new link.':
         'この招待は使用済みか、期限切れです。新しいリンクをもらってください。',
     'This invitation is no longer valid': 'この招待はもう使えません',
+    'This is not available in an encrypted chat.': '暗号化チャットでは利用できません。',
     'This is not the key that was shown. Go back and save it again.':
         '表示されたキーと違います。戻ってもう一度保存してください。',
     'This is not the QR code of this verification.': 'この確認用のQRコードではありません。',
@@ -713,6 +789,14 @@ export default {
     'This link is no longer valid': 'このリンクは無効になりました',
     'This message cannot be shown': 'このメッセージは表示できません',
     'This message has been deleted.': 'このメッセージは削除されています。',
+    'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
+        'このメッセージは破損しているため復号できません。送信者に再送を依頼してください。',
+    'This message is hidden because it is a copy of an earlier one.':
+        '以前のメッセージの複製であるため、このメッセージは非表示です。',
+    'This message is hidden because it may be forged.':
+        '偽造の可能性があるため、このメッセージは非表示です。',
+    'This message is hidden because it was not encrypted.':
+        '暗号化されていなかったため、このメッセージは非表示です。',
     'This message is too long. Split it into shorter messages.':
         'メッセージが長すぎます。分けて送信してください。',
     'This message was deleted': 'このメッセージは削除されました',
@@ -730,6 +814,8 @@ export default {
         '復元キーが正しくありません。入力ミスがないか確認するか、最新のキーを使ってください。',
     'This request was withdrawn, or answered in another tab or on another device.':
         'このリクエストは取り消されたか、別のタブまたは端末で応答されました。',
+    'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
+        'メッセージを暗号化されていないテキストファイルとして保存します。添付ファイルは含まれません。',
     Thread: 'スレッド',
     Threads: 'スレッド',
     '{time}, by {who}': '{time}、{who}さん',
@@ -760,6 +846,10 @@ export default {
     'Transferred ownership of {on} {how}': '{on} を引き継ぎました: {how}',
     'Travel and places': '旅行と場所',
     'Try again': 'もう一度試す',
+    'Turn on': 'オンにする',
+    'Turn on encryption…': '暗号化をオンにする…',
+    'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
+        'エンドツーエンド暗号化をオンにしますか？新しいメッセージはメンバーだけが読めるようになります。後からオフにはできません。このチャットでは、リンクのプレビュー、Webhook、コマンド、招待リンクが使えなくなります。',
     'Turn on notifications': 'Parleyを閉じていても返信の通知を受け取る',
     typing: '入力中',
     'typing…': '入力中…',
@@ -770,6 +860,10 @@ export default {
     'Unlinked the single sign-on account {how}': '会社のアカウント {how} の連携を解除しました',
     'Unlock': 'ロック解除',
     'Unlock encrypted chats': '暗号化チャットのロックを解除',
+    'Unlock this device to read and send encrypted messages.':
+        '暗号化されたメッセージを送受信するには、このデバイスのロックを解除してください。',
+    'Unlock this device to read these messages.':
+        'これらのメッセージを読むには、このデバイスのロックを解除してください。',
     'Unlocks your encrypted chats on a new device.':
         '新しい端末で暗号化チャットのロックを解除します。',
     Unmute: 'ミュートを解除',
@@ -798,6 +892,7 @@ export default {
     'User unmuted. They can send messages again.': '書き込めるようになりました。',
     'Username or email': '名前またはメールアドレス',
     'Verified': '確認済み',
+    'verified': '確認済み',
     'Verify': '本人確認',
     'Verify {name}': '{name}さんの本人確認',
     'Verify {name} to be sure that nobody is impersonating them in encrypted chats.':
@@ -811,6 +906,8 @@ export default {
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         '{to} に送ったリンクを開いてください。1日間有効です。',
     'Webhook name': '書き込むもの',
+    'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
+        'Webhookと暗号化に対応していないボットは暗号化チャットに参加できません：{names}',
     'Weekend plans': '週末の予定',
     'Welcome to Parley': 'Parleyへようこそ',
     'When I am away, notify me about': 'どの端末も見ていないときに通知するもの',
@@ -827,6 +924,8 @@ export default {
         '{who}さんから「{group}」に招待されています。お名前は?',
     '{who} invited you. What is your name?': '{who}さんから招待されています。お名前は?',
     '{who} is calling. Press F6 to answer.': '{who}さんから着信中です。F6キーで応答できます。',
+    '{who} is calling. Unlock this device to answer.':
+        '{who}さんから着信中です。応答するには、このデバイスのロックを解除してください。',
     '{who} joined': '{who}が参加しました',
     '{who} joined the call.': '{who}が通話に参加しました。',
     '{who} left': '{who}が退出しました',
@@ -842,6 +941,8 @@ export default {
     '{who} removed {names}': '{who}が{names}を削除しました',
     '{who} removed you': '{who}があなたを削除しました',
     '{who} replied in a thread': '{who}がスレッドに書き込みました',
+    '{who} shared earlier messages with {names}':
+        '{who}さんが{names}と過去のメッセージを共有しました',
     '{who} took ownership of the group': '{who}がグループを引き継ぎました',
     '{who} transferred ownership to {names}': '{who}がグループを{names}に譲りました',
     '{who} transferred ownership to you': '{who}があなたにグループを譲りました',
@@ -896,6 +997,7 @@ export default {
     'You removed a {emoji} reaction': 'あなたが{emoji}を取り消しました',
     'You removed {names}': 'あなたが{names}を削除しました',
     'You replied in a thread': 'あなたがスレッドに書き込みました',
+    'You shared earlier messages with {names}': '{names}と過去のメッセージを共有しました',
     'You took ownership of the group': 'あなたがグループを引き継ぎました',
     'You transferred ownership to {names}': 'あなたがグループを{names}に譲りました',
     'You unbanned {names}': 'あなたが{names}の追放を解除しました',

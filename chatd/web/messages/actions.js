@@ -53,7 +53,7 @@ export function actionsOf(app, one, row, composer) {
         if (await confirmDialog(t('Delete this message for everyone?'), t('Delete'))) send('del');
     };
     const threads = feat.has('th') && row.th === undefined;
-    const reads = one.info?.role === 'reader';
+    const reads = one.info?.role === 'reader' || row.unreadable; // A reaction needs the message's key.
     return {
         react: reads ? null : react,
         reactOther: reads ? null : (event) => pickEmoji(app, event, (emoji) => react(emoji, true)),

@@ -2,9 +2,10 @@
 
 import { isDirect, peerOf, randomId } from '../../js/base/ids.js';
 import { plain } from '../../js/base/words.js';
+import { lockMark } from '../encryption/lock_mark.js';
 import { t } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
-import { sheet, toast } from '../ui/dialogs.js';
+import { chooseDialog, sheet, toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 
@@ -32,8 +33,15 @@ export function forwardDialog(app, c, s) {
     const send = async (to) => {
         why.textContent = '';
         try {
-            const fields = { c: to, key, k: 'msg', fwd: { c, s } };
-            await client.session.request('send', fields);
+            const [source, target] = [c, to].map((chat) => client.encryption.isEncrypted(chat));
+            const exposed = t(
+                '{chat} is not encrypted, so the server can read the copy. Forward it anyway?',
+                { chat: client.title(to) ?? '' },
+            );
+            if (source && !target && !(await chooseDialog(exposed, t('Forward'), t('Cancel'))))
+                return;
+            if (source || target) await client.encryption.forward(c, s, to, key);
+            else await client.session.request('send', { c: to, key, k: 'msg', fwd: { c, s } });
             dialog.close();
             toast(t('Forwarded to {chat}.', { chat: client.title(to) ?? '' }));
         } catch (refusal) {
@@ -44,7 +52,17 @@ export function forwardDialog(app, c, s) {
     const line = ({ c: to }) => {
         const attributes = { type: 'button', onclick: () => send(to) };
         const name = h('span.chat-title', { dir: 'auto' }, client.title(to) ?? '\u2026');
-        return h('li', {}, h('button.chat', attributes, avatar(app.face(to)), name));
+        return h(
+            'li',
+            {},
+            h(
+                'button.chat',
+                attributes,
+                avatar(app.face(to)),
+                name,
+                lockMark(client.encryption.isEncrypted(to)),
+            ),
+        );
     };
     const draw = () => {
         const wanted = plain(input.value.trim());

@@ -72,6 +72,7 @@ async function thumbnail(image) {
 export async function addPreview(client, { c, s, ts, u, d, k, re, b, fwd }) {
     const own = u === client.me && d === client.dev && client.now() - ts < FRESH_MS;
     if (!own || !['msg', 'edit'].includes(k) || fwd || b?.link !== undefined) return;
+    if (client.encryption.isEncrypted(c)) return; // The server must not learn the link.
     const url = linksOf(b).find((link) => !link.startsWith(`${location.origin}/`));
     if (!url || !client.feat.has('link.get')) return;
     const said = await client.session.request('link.get', { url }).catch(() => ({}));

@@ -1,6 +1,7 @@
 /* message.js -- draws one message: author, text, files, time, delivery state, reactions and toolbar. */
 
 import { isBot } from '../../js/base/ids.js';
+import { notSentText, warningText } from '../encryption/chat_text.js';
 import { mediaNode } from '../files/media_view.js';
 import { loadingNode } from '../files/upload_progress.js';
 import { t, tn } from '../i18n/i18n.js';
@@ -8,6 +9,7 @@ import { isEmoji, markNames, textNodes } from '../markdown/render.js';
 import { avatar, hueOf } from '../ui/avatar.js';
 import { h } from '../ui/dom.js';
 import { clockTime, exactTime, untilTime } from '../ui/time.js';
+import { listNames } from '../users/names.js';
 import { previewCard } from './link_preview_card.js';
 import { previewOf } from './link_previews.js';
 
@@ -30,6 +32,7 @@ const REASONS = {
     BIG: () => t('Not sent: the message is too long.'),
     FIELD: () => t('Not sent: the server rejected the message.'),
     QUOTA: () => t('Not sent: you have reached your storage limit. Delete some files first.'),
+    ENCRYPTED: () => t('Not sent: this chat is now encrypted. Try again.'),
     LOST: () => t('Not sent: the file is no longer available in this browser. Attach it again.'),
 };
 
@@ -56,6 +59,7 @@ export function messageClass(row) {
     if (row.first) classes.push('first');
     if (row.last) classes.push('last');
     if (row.erased) classes.push('erased');
+    else if (row.unreadable) classes.push('unreadable');
     else if (row.called) classes.push('called');
     if (isEmoji(row.text) && !row.media?.length) classes.push('emoji');
     return classes.join(' ');
@@ -84,7 +88,7 @@ function bubble(ui, row, context) {
     const cut = !whole && isTall(row.text);
     const hasFiles = row.media?.length > 0 && !row.erased;
     const preview = !row.erased && row.b?.link && previewOf(row.b);
-    const forwarded = row.from && !row.erased && t('Forwarded from {who}', { who: row.from });
+    const forwarded = !row.erased && forwardedText(row);
     const replies = row.replies > 0 && tn('{n} reply', '{n} replies', row.replies);
     return ui.h(
         'div.bubble',
@@ -94,11 +98,18 @@ function bubble(ui, row, context) {
         ...(hasFiles ? attachments(ui, row, context) : []),
         (row.written || !hasFiles) && body(ui, row, cut),
         cut && link(ui, 'unfold', t('Show all'), unfold),
+        row.warning && !row.erased && ui.h('span.trust-warning', {}, ui.icon('warning'), warningText(row.warning)),
         preview && previewCard(ui, preview, actions?.plain),
         meta(ui, row, context),
         row.reactions?.length > 0 && reactions(ui, row, context),
         replies && link(ui, 'replies-count', replies, () => openThread(row.s)),
     );
+}
+
+/** An encrypted copy does not name its first author, whom nobody could check. @param {any} row */
+function forwardedText({ from, forwarded }) {
+    if (from) return t('Forwarded from {who}', { who: from });
+    return forwarded && t('Forwarded');
 }
 
 /** @param {Keyed} ui @param {any} row @param {boolean} cut - show only the start of the text */
@@ -247,11 +258,12 @@ function toolbar(ui, row, { actions, active }) {
 }
 
 /** @param {Keyed} ui @param {any} row @param {Context} context */
-function failure(ui, { why = {}, media }, { retry, forget }) {
+function failure(ui, { why = {}, media, whom = [] }, { retry, forget }) {
+    const text = why.t === 'ENCRYPTION' ? notSentText(why.reason, listNames(whom)) : whyNotSent(why, media);
     return ui.h(
         'div.failure',
         { role: 'alert' },
-        ui.h('span', { key: 'failure' }, whyNotSent(why, media)),
+        ui.h('span', { key: 'failure' }, text),
         link(ui, 'again', t('Try again'), retry),
         link(ui, 'forget', t('Delete'), forget),
     );

@@ -31,10 +31,10 @@ export function messageMenu(app, one, row) {
     items.push({ label: t('Copy link'), act: () => copySaid(link()) });
     if (!one.direct && client.feat.has('seen'))
         items.push({ label: t('Read receipts'), act: () => seenDialog(client, one.c, row) });
-    if (client.feat.has('fwd'))
+    if (client.feat.has('fwd') && !row.unreadable)
         items.push({ label: t('Forward\u2026'), act: () => forwardDialog(app, one.c, row.s) });
     if (!row.mine && client.feat.has('report'))
-        items.push({ label: t('Report\u2026'), act: () => reportDialog(client, one.c, row.s) });
+        items.push({ label: t('Report\u2026'), act: () => reportDialog(client, one.c, row) });
     if (one.manages && mayModerate(one) && (row.pinned || row.reactions?.length > 0))
         items.push({ label: t('Reactions and pins'), act: () => reactionsDialog(one, row.s) });
     return (event) => showMenu(t('Message'), event, items);

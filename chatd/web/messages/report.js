@@ -10,9 +10,13 @@ const WHY_BYTES_MAX = 1000; // As the server takes it.
 /**
  * @param {import('../../js/client.js').Client} client
  * @param {string} c
- * @param {number} s - the message
+ * @param {any} row - of the message, as rows.js makes it
  */
-export function reportDialog(client, c, s) {
+export function reportDialog(client, c, row) {
+    const { s } = row;
+    // The server cannot read an encrypted message, so the report carries its text.
+    const encrypted = client.encryption.isEncrypted(c) && !row.unreadable;
+    const quoted = encrypted ? { text: row.text } : {};
     const title = t('Report this message');
     const input = h('textarea', { rows: '3' });
     const why = h('p.why', { role: 'alert' });
@@ -25,7 +29,12 @@ export function reportDialog(client, c, s) {
             return;
         }
         const report = async () => {
-            await client.session.request('report', { c, s, ...(text ? { why: text } : {}) });
+            await client.session.request('report', {
+                c,
+                s,
+                ...quoted,
+                ...(text ? { why: text } : {}),
+            });
             dialog.close();
             toast(t('Report sent to the administrators.'));
         };
@@ -46,6 +55,15 @@ export function reportDialog(client, c, s) {
                     'Your organization\u2019s administrators will be able to read this message. No one else will be notified.',
                 ),
             ),
+            encrypted
+                ? h(
+                      'p.quiet-text',
+                      {},
+                      t(
+                          'This chat is encrypted. The report includes the text of this message, but no other messages and no files.',
+                      ),
+                  )
+                : null,
             h('label.field', {}, h('span', {}, t('Why are you reporting it?')), input),
             why,
             h(

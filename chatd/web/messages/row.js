@@ -9,6 +9,9 @@ import { unshowable } from './rows.js';
 
 /** @typedef {import('../ui/keyed.js').Child} Child */
 
+/** Scrolling loads nothing beyond a line that stands for this many unreadable messages. */
+export const LONG_RANGE = 100;
+
 /** The classes and the content of each kind of row.
  * @type {Record<string, (ui: Keyed, row: any, context: any) => [string, ...Child[]]>} */
 const KINDS = {
@@ -30,6 +33,14 @@ const KINDS = {
             callMenu && ui.h('button.round', more, ui.icon('more')),
         ];
     },
+    encryption: (ui, { text, count }, { skipUnreadable }) => [
+        'row system encryption-row',
+        ui.icon('lock'),
+        ui.h('span', { dir: 'auto' }, text),
+        count >= LONG_RANGE &&
+            skipUnreadable &&
+            ui.h('button.link', { type: 'button', onclick: skipUnreadable }, t('Show older')),
+    ],
     thread: (ui, { text, root }, { openThread }) => [
         'row system',
         ui.h('button.link', { type: 'button', dir: 'auto', onclick: () => openThread(root) }, text),

@@ -1,7 +1,7 @@
 /* rows.js -- what a chat's window and outbox look like as lines on the screen. Pure.
  *
  * A row is {key, kind, ...}: 'day' {ts}, 'unread', 'system' {text}, 'thread' {root, text}: somebody
- * replied to a message further up, 'msg' {user, face, mine,
+ * replied to a message further up, 'encryption' {text, count: of the unreadable messages that it stands for}, 'msg' {user, face, mine,
  * text, ts, state, th, replies, first, last, why, edited, pinned, reactions: [{emoji, count, mine, names}],
  * called: it mentions me, by one of these names, media: its files, loading: they are on their way}. first and last say where a run of one person's messages begins and ends. The key of a message of this device
  * is its number, so that it stays the same element from the moment it is typed. */
@@ -10,6 +10,7 @@ import { isBot, isVisible } from '../../js/base/ids.js';
 import { mentions } from '../../js/base/mentions.js';
 import { foldOf } from '../../js/chats/fold.js';
 import { isLoading } from '../../js/chats/outbox.js';
+import { rangeText, unreadableText } from '../encryption/chat_text.js';
 import { mediaOf, mediaText } from '../files/media.js';
 import { fill, t } from '../i18n/i18n.js';
 import { unmarked } from '../markdown/markdown.js';
@@ -42,7 +43,17 @@ export function rowsOf(one, { me, dev, unreadFrom = 0, faceOf = byId, th, calls 
     const own = [...sent, ...items].filter(({ k }) => k !== 'msg'); // Shown as if done.
     const ends = endsOf(one.chat.events);
     const folded = foldOf([...one.chat.events, ...own.map((item) => ({ ...item, u: me }))], me);
+    let range = null; // The line for the unreadable messages since the last readable one.
     for (const ev of one.chat.events) {
+        const unread = ev.k === 'msg' && rangeText(ev.encryption?.reason);
+        if (unread) {
+            const { s, ts } = ev;
+            if (range?.text !== unread)
+                rows.push((range = { key: `e:${s}`, kind: 'encryption', text: unread, ts, s, count: 0 }));
+            range.count++;
+            continue;
+        }
+        if (ev.k === 'msg' && ev.b !== undefined) range = null;
         if (ev.k === 'msg' && ev.th !== th && ev.th !== undefined) {
             threads.reply(rows, ev, folded.get(ev.s)?.deleted);
             continue;
@@ -142,7 +153,7 @@ function fold(row, { b, deleted, pinned, replies, reactions }, { me, faceOf }) {
         Object.assign(row, { text: textOf(undefined), erased: true });
         return;
     }
-    if (b !== undefined) {
+    if (b !== undefined && !row.unreadable) {
         const text = textOf(b, row.media);
         const edited = b?.link === undefined || text !== row.text; // Not by its preview alone.
         Object.assign(row, { text, written: isWritten(b), edited, b });
@@ -179,6 +190,7 @@ function pend(rows, shown, item, { me, dev, state, faceOf, th }) {
         state,
         id: item.key,
         why: item.why,
+        whom: item.why?.users?.map((user) => faceOf(user).name),
     });
 }
 
@@ -191,6 +203,9 @@ function rowOfCall(ev, end, { me, live }) {
 
 function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
     const { s, u, k, b, at: ts = ev.ts } = ev; // What was imported has a time of its own.
+    if (k === 'encrypt') return { key: `s:${s}`, kind: 'encryption', text: t('Encrypted from here on'), ts, s };
+    if (k === 'msg' && isSharedHistory(ev))
+        return { key: `s:${s}`, kind: 'encryption', text: sharedText(ev, me, (user) => faceOf(user).name), ts, s };
     if (k === 'msg') {
         const mine = u === me;
         const key = mine && ev.d === dev ? `m:${dev}:${ev.n}` : `s:${s}`;
@@ -215,6 +230,11 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
         if (!mine && mentions(ev, me)) row.called = [me, faceOf(me).name, 'all', 'here'];
         if (b === undefined) row.erased = true;
         row.written = isWritten(b);
+        if (b?.forwarded && ev.encryption) row.forwarded = true;
+        const { warning, pending, reason } = ev.encryption ?? {};
+        if (warning) row.warning = warning;
+        if (pending || reason)
+            Object.assign(row, { text: unreadableText(ev.encryption), written: false, unreadable: true });
         if (mine && others.length > 1) {
             const names = ticks.read.slice(0, NAMED_MAX).map((user) => faceOf(user).name);
             row.readBy = { n: ticks.read.length, all: ticks.all, names };
@@ -223,6 +243,16 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
     }
     const text = systemText(ev, me, (user) => faceOf(user).name);
     return text ? { key: `s:${s}`, kind: 'system', text, ts, s } : null;
+}
+
+const isSharedHistory = ({ b, encryption }) => encryption && b?.type === 'history';
+
+function sharedText({ u, b }, me, nameOf) {
+    const users = (b.users ?? []).map((user) => (user === me ? t('you') : nameOf(user)));
+    const names = listNames(users, 4) || t('someone');
+    return u === me
+        ? t('You shared earlier messages with {names}', { names })
+        : t('{who} shared earlier messages with {names}', { who: nameOf(u), names });
 }
 
 /* A webhook says for whom it speaks. */
@@ -337,7 +367,9 @@ function lineOf(ev, me, isDirect, nameOf) {
     if (k === 'pin' && off) return by(t('You unpinned a message'), t('{who} unpinned a message'));
     if (k === 'pin') return by(t('You pinned a message'), t('{who} pinned a message'));
     if (k === 'told') return by(t('You replied in a thread'), t('{who} replied in a thread'));
+    if (k === 'encrypt') return t('Encryption turned on');
     if (b === undefined) return '\u2026';
+    if (isSharedHistory(ev)) return sharedText(ev, me, nameOf);
     if (k === 'react' && off)
         return by(t('You removed a {emoji} reaction'), t('{who} removed a {emoji} reaction'));
     if (k === 'react') return by(t('You reacted with {emoji}'), t('{who} reacted with {emoji}'));

@@ -48,6 +48,8 @@ const body = object({
     link: (value) => (value === false ? value : link(value)),
     e: string,
     on: boolean,
+    forwarded: boolean,
+    users: listOf(string),
     video: boolean,
     group: boolean,
     ms: upTo(DURATION_MAX_MS),

@@ -9,6 +9,7 @@ import { passwordReminder } from '../auth/password.js';
 import { chatMenu } from '../chat/chat_menu.js';
 import { TroubleLine } from '../chat/connection_status.js';
 import { KeyNotices } from '../encryption/key_notices.js';
+import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
 import { previewOf } from '../messages/rows.js';
 import { Bell } from '../notifications/bell.js';
@@ -303,6 +304,7 @@ export class ListView {
         const { client } = this.app;
         const ment = mentionsOf(row);
         const muted = client.inbox.muted(row, client.now());
+        part.lock.hidden = !client.encryption.isEncrypted(row.c);
         part.pinned.hidden = !pin;
         part.muted.hidden = !muted;
         part.named.hidden = ment === 0;
@@ -329,6 +331,7 @@ export class ListView {
             told: h('span.unseen'), // What the marks say.
             preview: h('span.chat-preview', { dir: 'auto' }),
             time: h('span.chat-time'),
+            lock: lockMark(),
             pinned: h('span.chat-mark', { ...mark, title: t('Pinned') }, icon('pin')),
             muted: h('span.chat-mark', { ...mark, title: t('Muted') }, icon('mute')),
             named: h('span.mention', { ...mark, title: t('Mentions you') }, '@'),
@@ -343,7 +346,7 @@ export class ListView {
             h(
                 'span.chat-text',
                 {},
-                h('span.chat-row', {}, part.title, part.told, part.muted, part.pinned, part.time),
+                h('span.chat-row', {}, part.title, part.told, part.lock, part.muted, part.pinned, part.time),
                 h('span.chat-row', {}, part.preview, part.named, part.badge),
             ),
         );

@@ -1,5 +1,7 @@
 /* new_chat.js -- the dialog that starts a direct chat or creates a group. */
 
+import { checkMembers, mayEncrypt } from '../encryption/chat_switch.js';
+import { ensureRecovery } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { busy, dialogHead, openDialog } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
@@ -24,6 +26,28 @@ export function newChatDialog(client, go) {
     const why = h('p.why', { role: 'alert' });
     const label = h('span');
     const titleLine = h('label.field', { hidden: true }, h('span', {}, t('Group name')), title);
+    const byDefault = client.encryption.policy === 'default';
+    const encrypt = h('input', { type: 'checkbox', role: 'switch', checked: byDefault });
+    const encryptLine = h('label.check', {}, encrypt, h('span', {}, t('End-to-end encryption')));
+    const encryptNote = h('p.quiet-text');
+    const encrypts = () => !encryptLine.hidden && encrypt.checked;
+    const drawEncryption = () => {
+        // Under this policy the first message encrypts a new direct chat, and an old one stays as it is.
+        const automatic = byDefault && titleLine.hidden;
+        encryptLine.hidden = !mayEncrypt(client) || automatic;
+        encryptNote.hidden = !automatic && !encrypts();
+        encryptNote.textContent = automatic
+            ? t('New direct messages are end-to-end encrypted if both people have opened Parley.')
+            : t(
+                  'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.',
+              );
+    };
+    encrypt.addEventListener('change', drawEncryption);
+    /** Resolves to false if the user gives up. @param {string[]} users */
+    const prepare = async (users) => {
+        await checkMembers(client, users);
+        return ensureRecovery({ client });
+    };
     const button = h('button.primary', { type: 'submit' }, t('Start chat'));
     /** @param {boolean} group */
     const choose = (group) => {
@@ -31,6 +55,7 @@ export function newChatDialog(client, go) {
         label.textContent = group ? t('Member names, separated by commas') : t('Name or user ID');
         people.input.required = !group;
         people.take(group);
+        drawEncryption();
         button.textContent = group ? t('Create group') : t('Start chat');
         (group ? title : people.input).focus();
     };
@@ -59,21 +84,31 @@ export function newChatDialog(client, go) {
     const start = async (users) => {
         if (titleLine.hidden) {
             if (users.length !== 1) why.textContent = t('Choose one person for a direct message.');
-            else finish(client.direct(users[0]));
+            else await openDirect(client.direct(users[0]), users);
         } else if (title.value.trim() === '') {
             why.textContent = t('Enter a group name.');
         } else {
             await makeGroup(users);
         }
     };
+    /** @param {string} c @param {string[]} users */
+    const openDirect = async (c, users) => {
+        if (encrypts() && !client.encryption.isEncrypted(c)) {
+            if (!(await prepare(users))) return;
+            await client.encryption.enable(c);
+        }
+        finish(c);
+    };
     /** @param {string[]} users */
     const makeGroup = async (users) => {
+        if (encrypts() && !(await prepare(users))) return;
         try {
             finish(
                 await client.groups.make(
                     key,
                     title.value.trim(),
                     users.filter((user) => user !== client.me),
+                    { encrypt: encrypts() },
                 ),
             );
         } catch (refusal) {
@@ -104,6 +139,8 @@ export function newChatDialog(client, go) {
             h('label.field', {}, label, people.input),
             people.note,
             people.list,
+            encryptLine,
+            encryptNote,
             why,
             h('div.buttons', {}, button),
         ),

@@ -52,7 +52,8 @@ export class Replies {
             const page = { c, th: root, fold: true, back: true, limit: PAGE, from };
             const { ev, head, prev } = await client.session.request('hist', page);
             for (const message of ev)
-                if (message.s < chat.lo) this.events.set(message.s, { ...message, asOf: head });
+                if (message.s < chat.lo)
+                    this.events.set(message.s, Object.assign(message, { asOf: head }));
             this.from = prev;
             this.whole = prev === undefined;
         } catch (/** @type {any} */ refusal) {

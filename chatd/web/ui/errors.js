@@ -11,10 +11,14 @@ const kinds = () => {
         AUTH: t('Incorrect username or password.'),
         CROWDED: t('This call is full.'),
         DENIED: t('You do not have permission to do that.'),
+        ENCRYPTED: t('This is not available in an encrypted chat.'),
         GONE: t('This message has been deleted.'),
         INVITE: t('This invitation has expired or has already been used. Ask for a new link.'),
         MUTED: t('An administrator has muted you.'),
         NOCHAT: t('You are no longer a member of this chat.'),
+        NOKEYS: t(
+            'Not everyone has set up encryption. Ask them to open Parley once, then try again.',
+        ),
         RESET: t('This link has expired or has already been used. Ask for a new one.'),
         TAKEN: t('This name is already taken. Choose another one.'),
         BUG: later,
@@ -53,6 +57,16 @@ function tooOften(ms) {
     );
 }
 
+/** @param {string} reason - from the encryption engine */
+function encryptionErrorText(reason) {
+    if (reason === 'offline') return t('You are not connected. Try again in a moment.');
+    if (reason === 'locked') return t('Unlock this device to read and send encrypted messages.');
+    if (reason === 'no-identity') return kinds().NOKEYS;
+    if (['unaccepted', 'identity-changed'].includes(reason))
+        return t('Review the warning in the encrypted chat first.');
+    return t('Encryption failed ({reason}). Reload the page and try again.', { reason });
+}
+
 /**
  * What the server said, or the page itself, which has a text alone.
  * @param {unknown} error - whatever a request threw
@@ -61,6 +75,8 @@ function tooOften(ms) {
 export function whyNot(error) {
     const { code, t: kind = '', msg, message, after_ms = 0 } = /** @type {Refusal} */ (error);
     const text = msg ?? message ?? '';
+    const { reason } = /** @type {{reason?: string}} */ (error);
+    if (reason) return encryptionErrorText(reason);
     if (code === undefined) return text;
     if (code === 0) return t('You are not connected. Try again in a moment.');
     if (code === 429 && after_ms > 1000) return tooOften(after_ms);

@@ -1,0 +1,98 @@
+/* chat_notice.js -- the notice above an encrypted chat's composer: a locked device, a member whom the
+ * server added, a changed identity, or the progress of sharing a key. */
+
+import { html, nothing, render } from 'lit-html';
+
+import { t } from '../i18n/i18n.js';
+import { busy } from '../ui/dialogs.js';
+import { h, icon } from '../ui/dom.js';
+import { listNames, nameAndId } from '../users/names.js';
+import { failureText, unlockDevice, verifyUser } from './keys.js';
+
+/** @import { Notice } from './chat_trust.js' */
+
+const NAMED_MAX = 5; // A notice is about this many users at a time, so that it can name them all.
+
+export class ChatNotice {
+    root = h('div', { role: 'status' });
+    text = '';
+    icons = { lock: icon('lock'), warning: icon('warning') };
+
+    /**
+     * @param {import('../app/app.js').App} app
+     * @param {() => void} resolved - called after the user has pressed one of its buttons
+     */
+    constructor(app, resolved) {
+        this.app = app;
+        this.resolved = resolved;
+    }
+
+    /** @param {Notice | null} notice */
+    draw(notice) {
+        if (notice === null) {
+            render(nothing, this.root);
+            return;
+        }
+        const shown = { ...notice, users: notice.users.slice(0, NAMED_MAX) };
+        const calm = notice.kind === 'locked' || notice.kind === 'progress';
+        this.text = this.textOf(shown);
+        render(
+            html`<div class="encryption-notice ${calm ? '' : 'warns'}">
+                ${calm ? this.icons.lock : this.icons.warning}
+                <p dir="auto">${this.text}</p>
+                <div class="buttons">${this.controls(shown)}</div>
+            </div>`,
+            this.root,
+        );
+    }
+
+    /** @param {Notice} notice */
+    textOf({ kind, blocks, users }) {
+        const { client } = this.app;
+        const names = listNames(
+            users.map((user) => nameAndId(client, user)),
+            NAMED_MAX,
+        );
+        if (kind === 'locked') return t('Unlock this device to read and send encrypted messages.');
+        if (kind === 'failed') return failureText(client.encryption.status.reason);
+        if (kind === 'progress') return t('Sharing your key with the members\u2026');
+        if (kind === 'unaccepted')
+            return t(
+                'The server added {names} to this chat, and no member did. If you accept, they can read what you send.',
+                { names },
+            );
+        return blocks
+            ? t(
+                  'The identity of {names} has changed since you verified it. Someone else may be using the account.',
+                  { names },
+              )
+            : t(
+                  'The identity of {names} has changed. This happens when someone resets their encryption.',
+                  { names },
+              );
+    }
+
+    /** @param {Notice} notice */
+    controls(notice) {
+        const { app } = this;
+        const { kind, blocks, users } = notice;
+        const accept = () => app.trust.accept(notice);
+        const verify = this.button(t('Verify'), () => verifyUser(app, users[0]), blocks);
+        if (kind === 'locked') return this.button(t('Unlock'), () => unlockDevice(app), true);
+        if (kind === 'failed') return this.button(t('Reload'), async () => location.reload());
+        if (kind === 'unaccepted') return this.button(t('Accept'), accept);
+        if (kind === 'changed')
+            return [this.button(blocks ? t('Accept') : t('OK'), accept), verify];
+        const { done, total } = app.trust.progress ?? { done: 0, total: 1 };
+        return html`<progress aria-label=${this.text} max=${total} value=${done}></progress>`;
+    }
+
+    /** @param {string} label @param {() => Promise<unknown>} act */
+    button(label, act, primary = false) {
+        /** @param {Event} event */
+        const click = ({ currentTarget }) => busy(currentTarget, act).then(this.resolved);
+        return html`<button type="button" class=${primary ? 'primary' : ''} @click=${click}>
+            ${label}
+        </button>`;
+    }
+}

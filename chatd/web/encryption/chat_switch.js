@@ -1,0 +1,154 @@
+/* chat_switch.js -- turns encryption on in a chat: the checks, the confirmation, and the switch in the
+ * chat's details. */
+
+import { html, nothing, render } from 'lit-html';
+
+import { isBot, peerOf } from '../../js/base/ids.js';
+import { t } from '../i18n/i18n.js';
+import { busy, chooseDialog, toast } from '../ui/dialogs.js';
+import { h, icon } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { listNames } from '../users/names.js';
+import { ensureRecovery } from './keys.js';
+
+/** @import { App } from '../app/app.js' */
+/** @import { Client } from '../../js/client.js' */
+/** @import { Conversation } from '../../js/chats/conversation.js' */
+
+const MEMBERS_MAX = 256;
+
+const tooLargeText = () =>
+    t('An encrypted group can have at most {most} members.', { most: MEMBERS_MAX });
+
+/** Whether the organization lets users encrypt chats. @param {Client} client */
+export const mayEncrypt = ({ encryption }) =>
+    ['allowed', 'default'].includes(encryption.policy ?? '');
+
+/** @param {Conversation} one */
+const isKnown = ({ direct, members, info, phase }) =>
+    Boolean(direct || (members && info)) && phase !== 'gone';
+
+/** Why the user cannot encrypt this chat, or '' if they can. @param {Conversation} one */
+function whyNotOffered({ direct, manages, info, members }) {
+    if (direct) return '';
+    if (info?.settings.join === 'open')
+        return t('A group that anyone can join cannot be encrypted.');
+    if (members?.length > MEMBERS_MAX) return tooLargeText();
+    return manages ? '' : t('Only the group\u2019s admins can turn on encryption.');
+}
+
+/**
+ * Throws an error that names those who cannot be in an encrypted chat. The server checks this too,
+ * but only after the user has set up recovery, or after a new group has been created.
+ * @param {Client} client
+ * @param {string[]} members
+ */
+export async function checkMembers(client, members) {
+    const lacking = new Set(members.filter((user) => user !== client.me));
+    if (lacking.size >= MEMBERS_MAX) throw new Error(tooLargeText());
+    for (let asked = [...lacking]; asked.length > 0;) {
+        const users = Object.fromEntries(asked.map((user) => [user, -1]));
+        const reply = await client.session.request('keys.query', { users });
+        for (const user of asked) if (reply.users[user]?.master_key) lacking.delete(user);
+        asked = reply.rest?.length < asked.length ? reply.rest : [];
+    }
+    if (lacking.size === 0) return;
+    await client.people.load([...lacking]);
+    const bots = [...lacking].filter(isBot);
+    const named = bots.length > 0 ? bots : [...lacking];
+    const names = listNames(named.map((user) => client.people.name(user)));
+    throw new Error(
+        bots.length > 0
+            ? t('Webhooks and bots without encryption cannot be in an encrypted chat: {names}.', {
+                  names,
+              })
+            : t(
+                  'Encryption is not set up for {names}. Ask them to open Parley once, then try again.',
+                  { names },
+              ),
+    );
+}
+
+/** @param {App} app @param {Conversation} one */
+async function turnOn(app, { c, direct, members }) {
+    const { client } = app;
+    await checkMembers(
+        client,
+        direct ? [peerOf(c, client.me)] : members.map((/** @type {{u: string}} */ { u }) => u),
+    );
+    const question = t(
+        'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.',
+    );
+    if (!(await chooseDialog(question, t('Turn on'), t('Cancel')))) return;
+    if (await ensureRecovery(app)) await client.encryption.enable(c);
+}
+
+/** Whether the chat's menu offers it. Only the open chat's members are known. @param {App} app @param {string} c */
+export function mayTurnOn({ client, active }, c) {
+    if (active?.c !== c || !mayEncrypt(client) || client.encryption.isEncrypted(c)) return false;
+    return isKnown(active) && whyNotOffered(active) === '';
+}
+
+/** @param {App} app */
+export const turnOnFromMenu = (app) =>
+    turnOn(app, app.active).catch((error) => toast(whyNot(error)));
+
+/** The section of a chat's details. */
+export class EncryptionSwitch {
+    root = h('section.encryption-switch');
+    lock = icon('lock');
+    /** Why the last attempt failed, and in which chat. */
+    failure = { c: '', text: '' };
+
+    /** @param {App} app @param {string} id - of its description */
+    constructor(app, id) {
+        this.app = app;
+        this.id = id;
+    }
+
+    /** @param {Conversation} one */
+    draw(one) {
+        const { client } = this.app;
+        const on = client.encryption.isEncrypted(one.c);
+        this.root.hidden = !on && !(mayEncrypt(client) && isKnown(one));
+        if (this.root.hidden) return;
+        const why = on ? '' : whyNotOffered(one);
+        const about = on
+            ? t(
+                  'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.',
+              )
+            : why || t('Make new messages, files and calls readable only by the members.');
+        const failure = !on && this.failure.c === one.c && this.failure.text;
+        // It stays focusable when it cannot be changed, so that a screen reader reaches the reason.
+        render(
+            html`<label class="check">
+                    <input
+                        type="checkbox"
+                        role="switch"
+                        aria-describedby=${this.id}
+                        aria-disabled=${String(on || why !== '')}
+                        .checked=${on}
+                        @click=${(/** @type {Event} */ event) => this.clicked(event, one)}
+                    />
+                    <span>${t('End-to-end encryption')}</span>${this.lock}
+                </label>
+                <p class="quiet-text" id=${this.id}>${about}</p>
+                ${failure ? html`<p class="why" role="alert">${failure}</p>` : nothing}`,
+            this.root,
+        );
+    }
+
+    /** @param {Event} event @param {Conversation} one */
+    async clicked(event, one) {
+        event.preventDefault(); // It shows the chat's state, not the user's wish.
+        const { app } = this;
+        if (app.client.encryption.isEncrypted(one.c) || whyNotOffered(one)) return;
+        const failure = (this.failure = { c: one.c, text: '' });
+        await busy(
+            event.target,
+            () => turnOn(app, one),
+            (text) => void (failure.text = text),
+        );
+        app.schedule();
+    }
+}

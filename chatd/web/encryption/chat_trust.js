@@ -1,0 +1,105 @@
+/* chat_trust.js -- what the user must know or decide before writing in the open encrypted chat.
+ *
+ * The engine enforces all of it when a message is encrypted. This only shows it ahead of time. */
+
+/** @import { Conversation } from '../../js/chats/conversation.js' */
+
+/**
+ * @typedef {object} Member - as the engine describes one
+ * @property {string} u
+ * @property {boolean} [verified]
+ * @property {boolean} [wasVerified] - they were verified, perhaps with an earlier identity
+ * @property {boolean} [changed] - their identity is not the one that this device knew
+ * @property {boolean} [unaccepted] - no member added them
+ *
+ * @typedef {object} Notice
+ * @property {'locked' | 'failed' | 'unaccepted' | 'changed' | 'progress'} kind
+ * @property {boolean} blocks - nothing can be sent until it is resolved
+ * @property {string[]} users
+ */
+
+const RETRY_MS = 5000;
+
+export class ChatTrust {
+    /** @type {Conversation | null} */
+    one = null;
+    /** @type {Member[]} */
+    members = [];
+    /** What `members` was loaded for. It changes with each change of members. @type {unknown} */
+    loadedFor;
+    loading = false;
+    /** How far the open chat's room key has been shared. @type {{done: number, total: number} | null} */
+    progress = null;
+
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+    }
+
+    /** @param {any} news - the detail of the client's `encryption` event */
+    told({ what, c, done, total }) {
+        if (what === 'identity' || what === 'status') this.loadedFor = undefined;
+        if (what === 'progress' && c === this.one?.c)
+            this.progress = done < total ? { done, total } : null;
+    }
+
+    /** Call this before each draw. @param {Conversation | null} one - the open chat */
+    update(one) {
+        const { encryption, session } = this.app.client;
+        if (one !== this.one)
+            Object.assign(this, { one, members: [], loadedFor: undefined, progress: null });
+        if (!session.online) this.progress = null;
+        const able = session.online && encryption.status.state === 'ready';
+        if (!able || one?.phase !== 'open' || !encryption.isEncrypted(one.c)) return;
+        if (!this.loading && this.loadedFor !== (one.members ?? one)) this.load(one);
+    }
+
+    /** @param {Conversation} one */
+    async load(one) {
+        this.loading = true;
+        this.loadedFor = one.members ?? one;
+        try {
+            const members = await this.app.client.encryption.call('members', one.c);
+            if (one === this.one) this.members = members;
+        } catch {
+            setTimeout(() => (this.loadedFor = undefined), RETRY_MS);
+        }
+        this.loading = false;
+        this.app.schedule();
+    }
+
+    /** Whether this device can read the open chat at all. */
+    get readable() {
+        return !['locked', 'failed'].includes(this.notice?.kind ?? '');
+    }
+
+    /** The most urgent one. @returns {Notice | null} */
+    get notice() {
+        const { encryption, me } = this.app.client;
+        if (!this.one || !encryption.isEncrypted(this.one.c)) return null;
+        const { state } = encryption.status;
+        if (state === 'locked' || state === 'failed')
+            return { kind: state, blocks: true, users: [] };
+        const others = this.members.filter(({ u }) => u !== me);
+        /** @param {Notice['kind']} kind @param {boolean} blocks @param {(member: Member) => unknown} applies */
+        const about = (kind, blocks, applies) => {
+            const users = others.filter(applies).map(({ u }) => u);
+            return users.length > 0 ? { kind, blocks, users } : null;
+        };
+        return (
+            about('unaccepted', true, ({ unaccepted }) => unaccepted) ??
+            about('changed', true, ({ changed, wasVerified }) => changed && wasVerified) ??
+            (this.progress && { kind: 'progress', blocks: false, users: [] }) ??
+            about('changed', false, ({ changed }) => changed)
+        );
+    }
+
+    /** Goes on despite a notice. @param {Notice} notice */
+    async accept({ kind, users }) {
+        const { encryption } = this.app.client;
+        if (kind === 'unaccepted') await encryption.call('accept', this.one?.c, users);
+        else for (const user of users) await encryption.call('acceptIdentity', user);
+        this.loadedFor = undefined;
+        this.app.schedule();
+    }
+}
