@@ -26,6 +26,8 @@ import { CHECKSUMS, sha256 } from './checksums.mjs';
 
 const PACKERS = { br: promisify(brotliCompress), gz: promisify(gzip) };
 const TARGET = ['chrome110', 'edge110', 'firefox115', 'safari16.4']; // app/boot.js says so.
+const WASM =
+    '../js/node_modules/@matrix-org/matrix-sdk-crypto-wasm/pkg/matrix_sdk_crypto_wasm_bg.wasm';
 const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 const folder = path.resolve(process.argv[2]);
@@ -81,7 +83,7 @@ async function textsOfBoot() {
     return Object.fromEntries(await Promise.all(translated));
 }
 
-/** A name that tells what is in a file. @param {string} name @param {string} body */
+/** A name that tells what is in a file. @param {string} name @param {string | Uint8Array} body */
 function hashed(name, body) {
     const digits = [...createHash('sha256').update(body).digest().subarray(0, 8)];
     return name.replace(/\.\w+$/, (ending) => {
@@ -181,13 +183,32 @@ const emoji = {
     },
 };
 
+/**
+ * Builds a script that runs the encryption library. Front-ends allow WebAssembly only in scripts
+ * whose names start with `encryption_`.
+ * @param {import('esbuild').BuildOptions} options
+ */
+async function bundleWithLibrary({ define, ...options }) {
+    // The library looks for its .wasm file next to itself, even if it is given another URL.
+    const defaults = { LIBRARY: JSON.stringify(`/${library}`), 'import.meta.url': 'location.href' };
+    /** @type {import('esbuild').BuildOptions} */
+    const script = { define: { ...defaults, ...define }, format: 'iife', target: TARGET };
+    return Object.values(await bundle({ ...script, ...options }))[0];
+}
+
 await mkdir(folder, { recursive: true });
+const wasm = await readFile(WASM).finally(() => read.add(WASM));
+const library = hashed('encryption_library.wasm', wasm);
+await write(library, wasm);
+const worker = await bundleWithLibrary({
+    entryPoints: ['app/encryption_worker.js'],
+    entryNames: '[name]-[hash]',
+});
 const names = await bundle({
     entryPoints: ['main.js', 'main.css'],
     entryNames: '[name]-[hash]',
-    chunkNames: '[name]-[hash]',
-    format: 'esm',
-    splitting: true,
+    format: 'esm', // Without splitting: what `apart` does not name is part of the page's script.
+    define: { ENCRYPTION_WORKER: JSON.stringify(`/${worker}`) },
     plugins: [apart, emoji],
     sourcemap: true,
     target: TARGET,
@@ -215,6 +236,10 @@ await bundle({
     define: { FILES: JSON.stringify(files) },
     format: 'iife',
     target: TARGET,
+});
+await bundleWithLibrary({
+    entryPoints: ['app/encryption_sw.js'],
+    define: { FILES: JSON.stringify(files) },
 });
 await write('manifest.webmanifest', await source('manifest.webmanifest'));
 await writeIcons();

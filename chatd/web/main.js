@@ -6,8 +6,9 @@ import { watchNetwork } from '../js/connection/network.js';
 import { inherit, replaceDropped, takeDevice } from '../js/device.js';
 import { storageOf } from '../js/storage/store.js';
 import { App } from './app/app.js';
+import { useWorker } from './app/engine_proxy.js';
 import { showFramed } from './app/frame.js';
-import { registerServiceWorker } from './app/offline.js';
+import { decryptPushesFor, registerServiceWorker } from './app/offline.js';
 import { fetchAhead } from './app/prefetch.js';
 import { watchPolicy } from './app/stale_policy.js';
 import { confirmAddress } from './auth/confirm_email.js';
@@ -47,6 +48,9 @@ async function run(user, chat) {
     const dev = await takeDevice(store, tab, window);
     const identity = { user, tok: login.token(user), dev, ua: agentOf(navigator.userAgent) };
     const client = new Client(identity, ownAddress(), store, cache, validate);
+    const storeName = `parley keys ${user}`;
+    useWorker(client, storeName);
+    decryptPushesFor(client, storeName);
     replaceDropped(client, tab, () => location.reload());
     watchNetwork(client.session, window);
     window.onhashchange = () => linkOpened(client);
@@ -58,6 +62,8 @@ async function run(user, chat) {
     const place = login.takePlace();
     if (place) app.goTo(place);
     client.start();
+    client.encryption.start();
+    watchPolicy(app);
     fetchAhead(client);
     inherit(client, navigator.locks);
     client.uploads.sweep().catch(() => {}); // There is always another time.
@@ -131,7 +137,6 @@ async function main() {
     if (code !== null) await confirmAddress({ code });
 }
 
-watchPolicy();
 if (location.pathname === '/frame.html') {
     showFramed(ownAddress());
 } else {

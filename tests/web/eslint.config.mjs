@@ -7,10 +7,11 @@ export default [
     js.configs.recommended,
     {
         languageOptions: {
-            // FILES, LIBRARY and TEXTS are put in by build.mjs.
+            // The names in capitals are put in by build.mjs.
             globals: {
                 ...globals.browser,
                 ...globals.node,
+                ENCRYPTION_WORKER: 'readonly',
                 FILES: 'readonly',
                 LIBRARY: 'readonly',
                 TEXTS: 'readonly',

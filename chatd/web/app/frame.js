@@ -15,6 +15,8 @@ import { loadLanguage } from '../i18n/i18n.js';
 import { validate } from '../messages/validate.js';
 import { applyTheme } from '../settings/theme.js';
 import { App } from './app.js';
+import { useWorker } from './engine_proxy.js';
+import { watchPolicy } from './stale_policy.js';
 
 /** @param {object} what */
 const tell = (what) => window.parent.postMessage(what, '*'); // Nothing that others may not know.
@@ -77,6 +79,7 @@ export async function showFramed(own) {
     const dev = await takeDevice(store, of('sessionStorage'), window);
     const identity = { user, tok, dev, ua: agentOf(navigator.userAgent) };
     const client = new Client(identity, own, store, null, validate);
+    useWorker(client, `parley frame keys ${user}`); // It is a device of its own.
     watchNetwork(client.session, window);
     let doubted = false; // The last token was refused.
     client.subscribe(async (/** @type {string} */ what) => {
@@ -92,5 +95,7 @@ export async function showFramed(own) {
         if (what === 'inbox') tell({ parley: 'unread', count: client.inbox.unread(client.now()) });
     });
     client.start();
+    client.encryption.start();
+    watchPolicy(app);
     inherit(client, navigator.locks);
 }

@@ -3,6 +3,9 @@
  * There are two. encryption_sw.js is sw.js plus the encryption engine, and replaces it only in a
  * browser that gets notifications of encrypted chats. */
 
+import { hasEncryptedChats } from '../encryption/key_status.js';
+import { permission } from '../notifications/desktop.js';
+import { saveAccount } from '../notifications/push_account.js';
 import { scriptUrl } from './trusted_types.js';
 
 const PLAIN = '/sw.js';
@@ -22,4 +25,23 @@ export async function registerServiceWorker() {
     else await register(DECRYPTING).catch(() => register(PLAIN)); // The server may be older.
 }
 
-export const registerDecryptingWorker = () => register(DECRYPTING);
+/**
+ * Lets the service worker decrypt pushes, once the user has notifications and an encrypted chat.
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} storeName - of the user's encryption keys
+ */
+export function decryptPushesFor(client, storeName) {
+    const { me: user, session, encryption } = client;
+    /** The token that the service worker has been given. @type {string | undefined} */
+    let given;
+    client.subscribe((/** @type {string} */ what) => {
+        const tok = session.identity.tok ?? '';
+        if (tok === given || !['encryption', 'inbox'].includes(what)) return;
+        const wanted = encryption.status.state === 'ready' && hasEncryptedChats(client);
+        if (!wanted || permission() !== 'granted' || !navigator.serviceWorker) return;
+        given = tok;
+        saveAccount({ user, tok, storeName })
+            .then(() => register(DECRYPTING))
+            .catch(() => {}); // Until the next page load, notifications only say who wrote.
+    });
+}

@@ -12,6 +12,18 @@ import { showPush } from '../notifications/push_display.js';
 const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
 const PREFIX = 'page ';
 const NAME = PREFIX + FILES[0];
+const REFRESH_MS = 1000; // A reload waits at most this long for the network.
+const DECRYPT_MS = 3000; // After this long, a notification only says who wrote.
+
+/** @typedef {(push: {c: string, s: number}) => Promise<string | undefined>} Decrypt - gets a message's text */
+
+/** @type {Decrypt} */
+let decrypt = async () => undefined;
+
+/** For encryption_sw.js. @param {Decrypt} given */
+export function decryptPushes(given) {
+    decrypt = given;
+}
 
 async function keep() {
     const cache = await caches.open(NAME);
@@ -27,6 +39,7 @@ async function drop() {
 
 /** @param {Request} request @param {string} path */
 async function answer(request, path) {
+    if (path === FILES[0] && ['reload', 'no-cache'].includes(request.cache)) await refreshPage();
     const kept = await caches.match(path);
     if (kept) return kept;
     const reply = await fetch(request);
@@ -37,10 +50,11 @@ async function answer(request, path) {
     return reply;
 }
 
-/* The page's Content Security Policy follows the server's settings. The next load has the new one. */
+/* The page's Content Security Policy follows the server's settings, so a reload fetches it again. */
 async function refreshPage() {
     const cache = await caches.open(NAME);
-    await cache.add(FILES[0]).catch(() => {}); // The device is offline, or the server has been upgraded.
+    const request = new Request(FILES[0], { signal: AbortSignal.timeout(REFRESH_MS) });
+    await cache.add(request).catch(() => {}); // The device is offline, or the server has been upgraded.
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(keep()));
@@ -50,7 +64,6 @@ worker.addEventListener('fetch', (event) => {
     const path = pathname === '/' || pathname === '/index.html' ? FILES[0] : pathname;
     if (origin !== location.origin || !/^\/[^/]+-[A-Z2-7]{8}\.\w+$/.test(path)) return;
     event.respondWith(answer(event.request, path));
-    if (path === FILES[0]) event.waitUntil(refreshPage());
 });
 
 const pages = () => worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
@@ -59,8 +72,15 @@ const pages = () => worker.clients.matchAll({ type: 'window', includeUncontrolle
 async function tell(data) {
     const windows = await pages().catch(() => []);
     const quiet = windows.some(({ focused }) => focused);
+    let decrypting;
     try {
-        await showPush(worker.registration, data?.json(), quiet);
+        const push = data?.json();
+        if (push.encrypted) {
+            decrypting = decrypt(push).catch(() => undefined);
+            const late = new Promise((resolve) => setTimeout(resolve, DECRYPT_MS));
+            push.text = await Promise.race([decrypting, late]);
+        }
+        await showPush(worker.registration, push, quiet);
     } catch {
         await worker.registration.showNotification('Parley', { tag: 'parley' });
     }
@@ -68,6 +88,7 @@ async function tell(data) {
     await worker.navigator.setAppBadge?.(notices.length).catch(() => {}); // There is no icon to have one.
     // If the message has been read already, an open page removes its notification.
     for (const page of windows) page.postMessage({ pushed: true });
+    await decrypting; // The browser should not stop the engine while it writes.
 }
 
 /** In a page that is there, or a new one. @param {{c: string, s: number} | null} place */

@@ -5,6 +5,7 @@
  * The server forgets one that ended. */
 
 import { permission } from './desktop.js';
+import { eraseAccount } from './push_account.js';
 import { showNotice } from './push_display.js';
 
 /** Of a subscription, as the server tells it. @param {ArrayBuffer | null} key */
@@ -83,6 +84,7 @@ export class Push {
 
 /** The person signs out: this browser tells them nothing any more. */
 export async function endPush() {
+    await eraseAccount();
     const registration = await worker();
     const subscription = await registration?.pushManager?.getSubscription();
     await subscription?.unsubscribe().catch(() => {}); // The server forgets it with the log-in.

@@ -1,0 +1,55 @@
+/* encryption_sw.js -- the service worker of a browser that gets notifications of encrypted chats:
+ * sw.js, plus the engine to decrypt the message that a push is about.
+ *
+ * The engine takes the same Web Lock as those of the open tabs. The build substitutes LIBRARY. */
+
+import { Engine } from '../../js/encryption/engine/engine.js';
+import { loadAccount } from '../notifications/push_account.js';
+import { decryptPushes } from './sw.js';
+
+const REQUEST_MS = 10000;
+const TEXT_MAX = 300;
+
+/** Calls an operation over HTTP, and rejects like Session.request(). @param {string} tok - empty for a cookie */
+const requestAs = (tok) => async (/** @type {string} */ op, /** @type {object} */ fields) => {
+    const reply = await fetch(`/v1/${op}`, {
+        method: 'POST',
+        headers: {
+            'content-type': 'application/json',
+            ...(tok && { authorization: `Bearer ${tok}` }),
+        },
+        body: JSON.stringify(fields),
+        signal: AbortSignal.timeout(REQUEST_MS),
+    }).catch(() => null);
+    const body = await reply?.json().catch(() => null);
+    if (reply?.ok && body) return body;
+    throw Object.assign(new Error(`${op} failed`), body ?? { code: 0, lost: true });
+};
+
+/** @param {{c: string, s: number}} push @returns {Promise<string | undefined>} */
+async function decrypt({ c, s }) {
+    const account = await loadAccount();
+    if (!account) return undefined;
+    const { user, tok, storeName } = account;
+    const request = requestAs(tok);
+    const [
+        me,
+        {
+            ev: [event],
+        },
+    ] = await Promise.all([request('me.get', {}), request('hist', { c, from: s, limit: 1 })]);
+    // Another user may have logged in to this browser since.
+    if (me.u !== user || event?.s !== s || event.b?.encrypted === undefined) return undefined;
+    const wasmUrl = new URL(LIBRARY, location.href).href;
+    const engine = await Engine.open({ user, request, notify() {}, storeName, wasmUrl });
+    try {
+        const [{ b, media, warning }] = await engine.decrypt(c, [event]);
+        if (warning) return undefined; // A notification has no room to explain it.
+        const text = [b?.text, media?.[0]?.name].find((one) => typeof one === 'string' && one);
+        return text?.slice(0, TEXT_MAX);
+    } finally {
+        await engine.close();
+    }
+}
+
+decryptPushes(decrypt);
