@@ -474,3 +474,54 @@ Test(encryption, the_roster_follows_members_and_devices)
     an_encrypted_group_is_never_open();
     deactivation_and_erasure_are_fenced();
 }
+
+/* ---- restoring a backup ---- */
+
+static void put_key(const char *user, const char *key, struct slice value)
+{
+    char stream[USER_STREAM_BYTES];
+    snprintf(stream, sizeof(stream), KEYS_STREAM "%s", user);
+    put_attribute(&cluster, stream,
+                  (struct txn_set){slice_str(key), value, value.len == 0 ? TXN_SET_DROP : 0});
+}
+
+static void restore(const char *folder)
+{
+    ws_close(&alice.ws);
+    PARLEY(0, "", "backup revocations %s", folder);
+    PARLEY(0, "", "dev --stop");
+    PARLEY(0, "", "dev --detach --fresh --restore %s --port %u --nodes 1 --fronts 1", folder,
+           cluster.port);
+    connect_as(&alice, &cluster, "alice", "laptop", 1);
+}
+
+Test(encryption, a_restore_brings_back_no_roster_and_no_revoked_key)
+{
+    struct dir backup;
+    dir_set_up(&backup);
+    make_encrypted("'users':['bob','carol']");
+    put_key("alice", KEYS_SLOT "0", slice_str("handed out after the backup"));
+    put_key("alice", KEYS_SECRET "0", slice_str("replaced recovery key"));
+    /* Bob's partition was copied before the chat was encrypted. */
+    put_key("bob", (const char *)KEY(KEYS_CHAT, slice_str(chat)).data, slice_str(""));
+    PARLEY(0, "", "backup %s", backup.path);
+
+    long long before = roster();
+    EXPECT("ok", &alice, "chat.kick", "'users':['carol']");
+    put_key("alice", KEYS_SECRET "0", slice_str(""));
+    put_key("alice", KEYS_SECRET "1", slice_str("new recovery key"));
+    put_key("carol", KEYS_EARLIER, (struct slice){"\5carol\0", 7});
+    restore(backup.path);
+
+    for (long long known = before; known < before + 8; known++)
+        EXPECT("DEVS", &alice, "send", "'key':'%lld','k':'msg','b':{},'roster':%lld", known, known);
+    EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{},'roster':%lld", roster());
+    cr_assert(is_listed("bob"));
+    cr_assert(!has_attribute("alice", slice_str(KEYS_SLOT "0")));
+    cr_assert(!has_attribute("alice", slice_str(KEYS_SECRET "0")));
+    cr_assert(has_attribute("alice", slice_str(KEYS_SECRET "1")));
+    cr_assert(has_attribute("bob", slice_str(KEYS_IDENTITY)));
+    cr_assert(!has_attribute("carol", slice_str(KEYS_IDENTITY)));
+    PARLEY(0, "users can turn on", "org encrypt");
+    dir_tear_down(&backup);
+}

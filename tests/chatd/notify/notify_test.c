@@ -91,6 +91,20 @@ Test(news, a_message_that_was_imported_is_none)
     news_release(news);
 }
 
+Test(news, an_encrypted_message_has_no_text)
+{
+    for (enum org_notices shown = NOTICES_WHOLE; shown <= NOTICES_NAMED; shown++) {
+        struct news *news = news_of("{\"text\":\"Hello\"},\"encrypted\":true");
+        news_write(news, shown, slice_str("Alice"), slice_str(""));
+        buf_u8(&news->notice, 0);
+        const char *notice = (const char *)news->notice.data;
+        cr_expect_eq(news->text.len, 0);
+        cr_expect_null(strstr(notice, "text"));
+        cr_expect_eq(strstr(notice, "\"encrypted\":true") != NULL, shown == NOTICES_WHOLE);
+        news_release(news);
+    }
+}
+
 /* JSON writes a control character in six bytes, and a quote in two. */
 Test(news, the_longest_notice_fits_what_a_push_service_takes)
 {

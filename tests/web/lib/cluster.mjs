@@ -22,8 +22,9 @@ const FRONTS = 2;
 export class Cluster {
     again = []; // Front-ends that startFront started.
 
-    /* One node is enough for tests that kill none, and costs less CPU. */
-    static async start({ nodes = 1 } = {}) {
+    /* One node is enough for tests that kill none, and costs less CPU. So does leaving
+     * encryption off: otherwise each first sign-in makes keys. */
+    static async start({ nodes = 1, encryption = false } = {}) {
         const cluster = new Cluster();
         cluster.nodes = Array.from({ length: nodes }, (_, i) => `logd-${i + 1}`);
         cluster.dir = await mkdtemp(path.join(tmpdir(), 'parley-web-'));
@@ -38,6 +39,7 @@ export class Cluster {
             nodes,
             '--fronts',
             FRONTS,
+            ...(encryption ? [] : ['--no-e2ee']),
         ];
         cluster.output = '';
         cluster.process = spawn(PARLEY, args.map(String), { stdio: ['ignore', 'pipe', 'pipe'] });
