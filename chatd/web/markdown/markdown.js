@@ -20,6 +20,7 @@ import MarkdownIt from 'markdown-it';
 
 const DEPTH_MAX = 4; // Of quotes in quotes, and lists in lists.
 const MARKS_DEPTH_MAX = 16; // Thousands of nested elements overflow the stack, or crash the tab.
+const PIECE_SEPARATOR = '\ufdd0'; // A noncharacter, which the parser treats as a letter.
 const FENCE = /^ {0,3}```[\w+#.-]*\s*$/;
 const FENCE_END = /^ {0,3}```\s*$/;
 const QUOTE = /^ {0,3}>(?: |$)/; // Not >:( and the like.
@@ -166,6 +167,17 @@ function wordsOf(piece) {
 export function unmarked(text, most) {
     const words = read(text.slice(0, 4 * most)).map(wordsOf);
     return words.join('').replace(/\s+/g, ' ').trim().slice(0, most);
+}
+
+/**
+ * The same for a text in pieces, such as a search hit. They are returned unchanged if one of them
+ * would get lost, as a match in a link's address would.
+ * @param {string[]} pieces
+ */
+export function unmarkedPieces(pieces) {
+    const text = pieces.join(PIECE_SEPARATOR);
+    const plain = unmarked(text, text.length).split(PIECE_SEPARATOR);
+    return plain.length === pieces.length ? plain : pieces;
 }
 
 /** @param {string[]} lines @param {number} depth @returns {Piece[]} */

@@ -2,6 +2,7 @@
  * in a dialog. Each leads to where it was said. */
 
 import { t, tn } from '../i18n/i18n.js';
+import { unmarkedPieces } from '../markdown/markdown.js';
 import { sheet } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
@@ -134,7 +135,9 @@ export class SearchView {
     line({ c, s, ts, u, th, text }) {
         const { app } = this;
         const { client } = app;
-        const pieces = text.map((piece, at) => (at % 2 === 1 ? h('mark', {}, piece) : piece));
+        const pieces = unmarkedPieces(text).map((piece, at) =>
+            at % 2 === 1 ? h('mark', {}, piece) : piece,
+        );
         const who = u === client.me ? t('You') : client.people.name(u);
         const where = this.c ? '' : `${client.title(c) ?? ''} \u00b7 `;
         const about = `${where}${who}, ${listTime(ts, client.now())}`;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { read, unescaped, unmarked } from '../../../chatd/web/markdown/markdown.js';
+import { read, unescaped, unmarked, unmarkedPieces } from '../../../chatd/web/markdown/markdown.js';
 
 /* Pieces as text: <b>bold</b>. */
 const show = (pieces) =>
@@ -79,6 +79,12 @@ test('a message is named by its words alone', () => {
     const text = '**Ferry** at ~~six~~ [seven](https://a.b)\n- coat\n- `2*3*4`\nbye';
     assert.equal(unmarked(text, 100), 'Ferry at six seven coat 2*3*4 bye');
     assert.equal(unmarked(text, 7), 'Ferry a');
+});
+
+test('a search hit loses its Markdown, but none of its matches', () => {
+    assert.deepEqual(unmarkedPieces(['**', 'Ferry', '** at `six`']), ['', 'Ferry', ' at six']);
+    const inAddress = ['[plan](https://a.b/', 'ferry', ')'];
+    assert.deepEqual(unmarkedPieces(inAddress), inAddress);
 });
 
 /* A browser that reads for minutes would be lost: a message of 32 KiB may hold anything. */
