@@ -10,6 +10,7 @@ import { endingOf, kindOf, shapeOf, sizeText } from './media.js';
 import { player } from './player.js';
 
 const ALONE_PX = 360; // A picture that stands alone is no larger.
+const DEFAULT_SHAPE = { w: ALONE_PX, h: (ALONE_PX * 3) / 4 };
 const BLUR_MAX = 60; // Characters; a ThumbHash has 25 bytes.
 
 /**
@@ -46,6 +47,13 @@ export function mediaNode(media, files) {
 /** @param {Media} media @param {Files} files */
 const address = (media, { c, addresses }) => addresses.of(c, media);
 
+/** @param {HTMLElement} box @param {{w: number, h: number}} shape */
+function fit(box, { w, h: height }) {
+    const scale = Math.min(1, ALONE_PX / Math.max(w, height));
+    box.style.aspectRatio = `${Math.max(0.5, Math.min(3, w / height))}`;
+    box.style.width = `${Math.max(120, Math.round(w * scale))}px`;
+}
+
 /** A picture or a film; alone it keeps its shape. @param {Media} media @param {Files} files @param {boolean} [alone] */
 export function cell(media, files, alone = false) {
     const isPicture = kindOf(media) === 'picture';
@@ -60,12 +68,15 @@ export function cell(media, files, alone = false) {
           });
     const look = { type: 'button', 'aria-label': label, onclick: () => files.look(media) };
     const box = isPicture ? h('button.media-cell', look, shown) : h('div.media-cell', {}, shown);
-    const { w, h: height } = shapeOf(media) ?? { w: 4, h: 3 };
-    if (alone) {
-        box.style.aspectRatio = `${Math.max(0.5, Math.min(3, w / height))}`;
-        const scale = Math.min(1, ALONE_PX / Math.max(w, height));
-        box.style.width = `${Math.max(120, Math.round((shapeOf(media) ? w : ALONE_PX) * scale))}px`;
-    }
+    if (alone) fit(box, shapeOf(media) ?? DEFAULT_SHAPE);
+    // Imports and bots may leave out the dimensions.
+    if (alone && !shapeOf(media) && shown instanceof HTMLImageElement)
+        shown.addEventListener('load', () => {
+            const measured = { ...media, w: shown.naturalWidth, h: shown.naturalHeight };
+            fit(box, shapeOf(measured) ?? DEFAULT_SHAPE);
+            // The message list has to keep its scroll position.
+            box.dispatchEvent(new Event('reshaped', { bubbles: true }));
+        });
     const blur = blurOf(media);
     if (blur) box.style.backgroundImage = `url(${blur})`;
     // What cannot be shown can be had, at least.

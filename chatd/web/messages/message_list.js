@@ -88,6 +88,7 @@ export class MessagesView {
         this.root.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) =>
             this.key(event),
         );
+        rows.addEventListener('reshaped', () => this.restore());
         composer.editLast = () => this.editLast();
         new ResizeObserver(() => this.restore()).observe(this.root);
     }

@@ -93,6 +93,26 @@ test('pictures and files go with a text; they are seen and saved elsewhere', asy
     await phone.locator('.viewer').waitFor({ state: 'detached' });
 });
 
+test('an image without dimensions gets its shape when it has loaded', async () => {
+    await attach(ada, await photo('tower.jpg', 200, 400));
+    await say(ada, 'with dimensions');
+    await has(phone, 'with dimensions');
+    const sent = await ada.evaluate(async () => {
+        const ask = async (op, fields) =>
+            (await fetch(`/v1/${op}`, { method: 'POST', body: JSON.stringify(fields) })).json();
+        const [{ c, last }] = (await ask('inbox', {})).chats;
+        const media = [{ id: last.media[0].id }];
+        await ask('send', { c, key: 'shape', k: 'msg', b: { text: 'imported' }, media });
+        return (await ask('inbox', {})).chats[0].last;
+    });
+    assert.deepEqual([sent.b.text, sent.media[0].w], ['imported', undefined]);
+    const picture = phone.getByRole('button', { name: 'Photo: tower.jpg' }).nth(1);
+    await until('the box is upright', async () => (await picture.boundingBox()).height === 360);
+    const { y, height } = await picture.boundingBox();
+    const list = await phone.locator('.thread .messages').boundingBox();
+    assert.ok(y + height <= list.y + list.height, 'the list stays at its end');
+});
+
 test('a screenshot is pasted, and sent before it is ready', async () => {
     const { buffer } = await photo('image.png', 50, 50);
     await ada.locator('.thread textarea').evaluate(
