@@ -24,7 +24,7 @@ export class Cluster {
 
     /* One node is enough for tests that kill none, and costs less CPU. So does leaving
      * encryption off: otherwise each first sign-in makes keys. */
-    static async start({ nodes = 1, encryption = false } = {}) {
+    static async start({ nodes = 1, encryption = false, restore = '' } = {}) {
         const cluster = new Cluster();
         cluster.nodes = Array.from({ length: nodes }, (_, i) => `logd-${i + 1}`);
         cluster.dir = await mkdtemp(path.join(tmpdir(), 'parley-web-'));
@@ -40,6 +40,7 @@ export class Cluster {
             '--fronts',
             FRONTS,
             ...(encryption ? [] : ['--no-e2ee']),
+            ...(restore ? ['--restore', restore] : []),
         ];
         cluster.output = '';
         cluster.process = spawn(PARLEY, args.map(String), { stdio: ['ignore', 'pipe', 'pipe'] });

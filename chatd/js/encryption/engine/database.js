@@ -15,7 +15,7 @@ const TABLES = /** @type {const} */ ([
     'chats', // Each chat's accepted members (membership.js).
     'outbound', // Each chat's current room key (sharing.js).
     'reached', // The dehydrated devices that have that key (sharing.js).
-    'seen', // The seq of each decrypted message (decryption.js).
+    'seen', // The seq of each decrypted message (replays.js).
 ]);
 
 /** @typedef {typeof TABLES[number]} Table */
@@ -47,7 +47,10 @@ export class Database {
         const blocked = new EncryptionError('storage-blocked', 'IndexedDB is not available');
         if (!globalThis.indexedDB) throw blocked;
         const opening = openDB(this.name, 1, {
-            upgrade: (db) => TABLES.forEach((table) => db.createObjectStore(table)),
+            upgrade(db, _from, _to, transaction) {
+                for (const table of TABLES) db.createObjectStore(table);
+                transaction.objectStore('seen').createIndex('at', 'at');
+            },
             blocking: () => this.#disconnect(),
             terminated: () => this.#disconnect(),
         });
@@ -93,6 +96,16 @@ export class Database {
     /** @param {Table} table @param {string} key */
     async delete(table, key) {
         await (await this.#connect()).delete(table, key);
+    }
+
+    /** Deletes the oldest records of `seen` until at most `max` are left. @param {number} max */
+    async trimSeen(max) {
+        const db = await this.#connect();
+        const excess = (await db.count('seen')) - max;
+        if (excess <= 0) return;
+        const keys = await db.getAllKeysFromIndex('seen', 'at', null, excess);
+        const { store, done } = db.transaction('seen', 'readwrite');
+        await Promise.all([done, ...keys.map((key) => store.delete(key))]);
     }
 
     /** Empties these tables, by default all, in one transaction. @param {readonly Table[]} tables */

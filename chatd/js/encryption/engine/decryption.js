@@ -10,6 +10,7 @@ import { matrixId, roomId } from './ids.js';
 import { findKeys } from './key_lookup.js';
 import { sdk, using } from './library.js';
 import { sessionSigner, sessionStatement } from './proofs.js';
+import { dropReplays } from './replays.js';
 
 /** @import { Device } from './device.js' */
 
@@ -32,7 +33,6 @@ import { sessionSigner, sessionStatement } from './proofs.js';
  */
 
 const { MissingRoomKey, UnknownMessageIndex } = sdk.DecryptionErrorCode;
-const ID_PREFIX_LENGTH = 24; // The rest of an id is not stored, because it is the key to reactions.
 
 /** @param {Item[]} items */
 const stillValid = (items) => items.filter(({ reason }) => !reason);
@@ -130,31 +130,4 @@ async function checkProofs(device, c, items) {
         throwUnlessRemote(error);
         for (const item of unproven) item.reason = 'offline';
     }
-}
-
-/**
- * A message belongs to the seq at which this device first decrypted it. It can be decrypted there
- * any number of times, and nowhere else.
- * @param {Device} device
- * @param {string} c
- * @param {Item[]} items
- */
-async function dropReplays({ db }, c, items) {
-    const keyOf = (/** @type {Item} */ { inner }) =>
-        `${c} ${inner.u} ${inner.id.slice(0, ID_PREFIX_LENGTH)}`;
-    const placed = items.filter(({ event }) => event.s !== undefined);
-    if (!placed.length) return;
-    placed.sort((a, b) => Number(a.event.s) - Number(b.event.s));
-    const seen = await db.getMany('seen', placed.map(keyOf));
-    /** @type {[string, unknown][]} */
-    const added = [];
-    for (const item of placed) {
-        const key = keyOf(item);
-        if (seen.get(key) === undefined) {
-            seen.set(key, item.event.s);
-            added.push([key, item.event.s]);
-        }
-        if (seen.get(key) !== item.event.s) item.reason = 'replayed';
-    }
-    await db.putMany('seen', added);
 }

@@ -85,7 +85,7 @@ export class Engine {
                         (record.state === 'ready' && secrets?.bundle) || null,
                 ),
             unlock: (secrets) => this.#run((device) => account.unlockWithSecrets(device, secrets)),
-            markVerified: (user, key) => this.#ready((device) => markVerified(device, user, key)),
+            markVerified: (user, key) => this.markVerified(user, key),
         });
         panicListeners.add(this.#fail);
     }
@@ -334,6 +334,11 @@ export class Engine {
         return this.#run((device) => acceptIdentity(device, user));
     }
 
+    /** Signs an identity whose key was compared in person. @param {string} user @param {string} masterKey */
+    markVerified(user, masterKey) {
+        return this.#ready((device) => markVerified(device, user, masterKey));
+    }
+
     /** Calls a method of verification.js, which takes the lock only when it needs it. @param {string} method @param {...any} args */
     async verify(method, ...args) {
         return this.#unlessFailed(() => this.#verification.call(method, args));
@@ -402,7 +407,10 @@ export class Engine {
 
     /** After a panic the library's memory cannot be trusted, so only a new worker helps. @param {unknown} error */
     #fail = (error) => {
-        this.#fatal ??= classify(error);
+        if (this.#fatal) return;
+        this.#fatal = classify(error);
+        // An unusable room key is the known cause of a panic, so the next engine makes new ones.
+        if (this.#fatal.reason === 'crashed') this.#device.db.clear(['outbound']).catch(() => {});
         this.#device.db.close();
         this.#lock.abandon(this.#fatal);
         this.#announceStatus();

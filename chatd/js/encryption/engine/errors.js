@@ -47,7 +47,11 @@ export function classify(error) {
     return new EncryptionError('internal', `encryption failed (${text})`);
 }
 
-/** Rethrows `error` unless it only means that the library rejected its input. @param {unknown} error */
+/**
+ * Rethrows `error` unless it only means that the library rejected its input.
+ * @param {unknown} error
+ * @returns {undefined}
+ */
 export function throwUnlessBadInput(error) {
     const named = classify(error);
     if (named.reason !== 'internal') throw named;

@@ -54,6 +54,7 @@ async function explain(device, c, items, { since = Infinity }) {
     const { user } = device;
     const roster = await readRoster(device, c).catch((error) => {
         if (error.reason !== 'refused' && error.reason !== 'not-encrypted') throw error;
+        return null;
     });
     const joined = roster?.members.find(({ u }) => u === user)?.joined ?? 0;
     const hadOtherIdentity = (await storedIdentities(device, [user]))(user).earlier.length > 0;
