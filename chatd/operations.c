@@ -8,48 +8,56 @@
 
 /* The table of each op_*.c file. A lookup goes through them in this order, so the most frequent
  * come first. reference_test runs their examples in this order too. */
-#define OP_TABLES(X)                   \
-    X(HELLO_OPS)     /* sync/ */       \
-    X(SEND_OPS)      /* messages/ */   \
-    X(FOLLOW_OPS)    /* sync/ */       \
-    X(HIST_OPS)      /* messages/ */   \
-    X(SEEN_OPS)      /* messages/ */   \
-    X(NOTE_OPS)      /* sync/ */       \
-    X(PRESENCE_OPS)  /* sync/ */       \
-    X(FILE_OPS)      /* files/ */      \
-    X(FILE_PUT_OPS)  /* files/ */      \
-    X(LINK_OPS)      /* previews/ */   \
-    X(CHAT_OPS)      /* groups/ */     \
-    X(INFO_OPS)      /* groups/ */     \
-    X(CALL_OPS)      /* calls/ */      \
-    X(TURN_OPS)      /* calls/ */      \
-    X(HOOK_OPS)      /* bots/ */       \
-    X(BAN_OPS)       /* groups/ */     \
-    X(MEMBERS_OPS)   /* groups/ */     \
-    X(ENCRYPT_OPS)   /* groups/ */     \
-    X(OWNER_OPS)     /* groups/ */     \
-    X(JOIN_OPS)      /* groups/ */     \
-    X(COMMAND_OPS)   /* bots/ */       \
-    X(BOT_OPS)       /* bots/ */       \
-    X(THREAD_OPS)    /* messages/ */   \
-    X(THREADS_OPS)   /* messages/ */   \
-    X(PINS_OPS)      /* messages/ */   \
-    X(MINE_OPS)      /* sync/ */       \
-    X(INBOX_OPS)     /* sync/ */       \
-    X(PUSH_OPS)      /* notify/ */     \
-    X(REPORT_OPS)    /* moderation/ */ \
-    X(REPORTS_OPS)   /* moderation/ */ \
-    X(SILENCE_OPS)   /* moderation/ */ \
-    X(PROFILE_OPS)   /* users/ */      \
-    X(BLOCK_OPS)     /* users/ */      \
-    X(DIRECTORY_OPS) /* search/ */     \
-    X(SEARCH_OPS)    /* search/ */     \
-    X(DEVICE_OPS)    /* accounts/ */   \
-    X(PASSWORD_OPS)  /* accounts/ */   \
-    X(PASSKEY_OPS)   /* accounts/ */   \
-    X(SESSIONS_OPS)  /* accounts/ */   \
-    X(INVITE_OPS)    /* accounts/ */   \
-    X(RESET_OPS)     /* accounts/ */
+#define OP_TABLES(X)                       \
+    X(HELLO_OPS)         /* sync/ */       \
+    X(SEND_OPS)          /* messages/ */   \
+    X(FOLLOW_OPS)        /* sync/ */       \
+    X(HIST_OPS)          /* messages/ */   \
+    X(SEEN_OPS)          /* messages/ */   \
+    X(NOTE_OPS)          /* sync/ */       \
+    X(PRESENCE_OPS)      /* sync/ */       \
+    X(FILE_OPS)          /* files/ */      \
+    X(FILE_PUT_OPS)      /* files/ */      \
+    X(LINK_OPS)          /* previews/ */   \
+    X(KEYS_UPLOAD_OPS)   /* keys/ */       \
+    X(KEYS_IDENTITY_OPS) /* keys/ */       \
+    X(KEYS_SIGN_OPS)     /* keys/ */       \
+    X(KEYS_MINE_OPS)     /* keys/ */       \
+    X(KEYS_QUERY_OPS)    /* keys/ */       \
+    X(KEYS_CLAIM_OPS)    /* keys/ */       \
+    X(KEYS_QUEUE_OPS)    /* keys/ */       \
+    X(KEYS_BACKUP_OPS)   /* keys/ */       \
+    X(CHAT_OPS)          /* groups/ */     \
+    X(INFO_OPS)          /* groups/ */     \
+    X(CALL_OPS)          /* calls/ */      \
+    X(TURN_OPS)          /* calls/ */      \
+    X(HOOK_OPS)          /* bots/ */       \
+    X(BAN_OPS)           /* groups/ */     \
+    X(MEMBERS_OPS)       /* groups/ */     \
+    X(ENCRYPT_OPS)       /* groups/ */     \
+    X(OWNER_OPS)         /* groups/ */     \
+    X(JOIN_OPS)          /* groups/ */     \
+    X(COMMAND_OPS)       /* bots/ */       \
+    X(BOT_OPS)           /* bots/ */       \
+    X(THREAD_OPS)        /* messages/ */   \
+    X(THREADS_OPS)       /* messages/ */   \
+    X(PINS_OPS)          /* messages/ */   \
+    X(MINE_OPS)          /* sync/ */       \
+    X(INBOX_OPS)         /* sync/ */       \
+    X(PUSH_OPS)          /* notify/ */     \
+    X(REPORT_OPS)        /* moderation/ */ \
+    X(REPORTS_OPS)       /* moderation/ */ \
+    X(SILENCE_OPS)       /* moderation/ */ \
+    X(PROFILE_OPS)       /* users/ */      \
+    X(BLOCK_OPS)         /* users/ */      \
+    X(DIRECTORY_OPS)     /* search/ */     \
+    X(SEARCH_OPS)        /* search/ */     \
+    X(DEVICE_OPS)        /* accounts/ */   \
+    X(PASSWORD_OPS)      /* accounts/ */   \
+    X(PASSKEY_OPS)       /* accounts/ */   \
+    X(SESSIONS_OPS)      /* accounts/ */   \
+    X(INVITE_OPS)        /* accounts/ */   \
+    X(RESET_OPS)         /* accounts/ */
 
 #define DECLARE(table) extern const struct op_row table[];
 #define LIST(table) table,

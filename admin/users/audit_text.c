@@ -14,6 +14,7 @@ static const struct line {
     {"user.activate", NULL, "reactivated {on}"},
     {"user.reset", NULL, "created a password reset link for {on}"},
     {"login", NULL, "logged in {how}"},
+    {"keys.identity", NULL, "replaced their encryption identity"},
     {"oidc.link", NULL, "linked the single sign-on account {how}"},
     {"oidc.unlink", NULL, "unlinked the single sign-on account {how}"},
     {"user.role", "admin, ", "became an administrator {how}"},

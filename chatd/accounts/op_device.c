@@ -7,6 +7,7 @@
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/reset_link.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/live/key_logins.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
@@ -130,6 +131,7 @@ static int op_me_device_drop(struct rpc *rpc)
         else
             drop_one(txn, rows, device, env_wall_ms(rpc->task->env));
         err = account_commit(txn);
+        if (err == 0) return key_logins_sweep(rpc->task, rpc->worker, rpc->user);
         if (err != ERR_NOT_FOUND) return err; /* Otherwise something changed since the read. */
     }
     return ERR_BUSY;

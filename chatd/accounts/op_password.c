@@ -6,6 +6,7 @@
 #include "chatd/accounts/reauth.h"
 #include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/text.h"
+#include "chatd/live/key_logins.h"
 
 /* The login names of an account, as the names of their streams. Empty: there is none. */
 struct names {
@@ -79,6 +80,7 @@ static int op_me_password(struct rpc *rpc)
     err = browser_log_out(txn, (struct browser_filter){.except = browser, .recheck = true});
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* Another tab was faster. */
     if (names.renamed && names.before.len > 0) login_release(task, names.before, rpc->user);
+    key_logins_expire(task, rpc->worker, rpc->user);
     return 0;
 }
 

@@ -4,6 +4,7 @@
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/reset_link.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/live/key_logins.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
@@ -65,7 +66,8 @@ static int op_me_session_end(struct rpc *rpc)
         db_put(txn, reset_links_cut(rpc->task));
     }
     int err = browser_log_out(txn, which);
-    return err == ERR_NOT_FOUND ? 0 : err;
+    if (err != 0 && err != ERR_NOT_FOUND) return err;
+    return key_logins_sweep(rpc->task, rpc->worker, rpc->user);
 }
 
 const struct op_row SESSIONS_OPS[] = {

@@ -47,3 +47,22 @@ int reauthenticate(struct rpc *rpc, struct db_txn *txn, struct slice browser)
     return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_DENIED, "the current password is incorrect")
                                 : err;
 }
+
+int reauth_recent(struct rpc *rpc, struct slice browser)
+{
+    struct task *task = rpc->task;
+    struct item_view login, password;
+    struct device_value value;
+    if (id_is_bot(rpc->user)) return 0;
+    if (browser.len > 0) {
+        int err = db_get(task, rpc->user_stream, KEY(USER_BROWSER, browser), &login);
+        if (err == 0) err = db_get(task, rpc->user_stream, slice_str(USER_PASSWORD), &password);
+        if (err != 0) return err;
+        if (device_decode(login.value, &value) == 0 &&
+            env_wall_ms(task->env) - value.first_ms <= REAUTH_RECENT_MS)
+            return 0;
+        if (password.version == 0)
+            return rpc_fail(rpc, FAULT_DENIED, "this needs a recent login: log in again first");
+    }
+    return reauthenticate(rpc, db_txn(task, rpc->user_stream), browser);
+}

@@ -3,7 +3,7 @@
  *
  * A user who logs in only through the identity provider may not add another method, which would
  * still work after they leave the company.
- * Thread: the worker's. Both functions refuse the request themselves. */
+ * Thread: the worker's. The functions refuse the request themselves. */
 #ifndef CHATD_ACCOUNTS_REAUTH_H_
 #define CHATD_ACCOUNTS_REAUTH_H_
 
@@ -16,5 +16,11 @@ MUST_CHECK int reauth_browser(struct rpc *rpc, struct slice *browser);
 /* Verify the request's field "old", unless the account has no password. txn is on the user's
  * stream, and gets one check: that the password has not changed since. */
 MUST_CHECK int reauthenticate(struct rpc *rpc, struct db_txn *txn, struct slice browser);
+
+/* For an action that any kind of account may take. It passes within REAUTH_RECENT_MS of the
+ * browser's login, or with the password in the field "old". Bots pass, and so do tokens of users
+ * without a password, since their issuer vouches for them. browser: empty for a token. */
+enum { REAUTH_RECENT_MS = 10 * 60 * 1000 };
+MUST_CHECK int reauth_recent(struct rpc *rpc, struct slice browser);
 
 #endif /* CHATD_ACCOUNTS_REAUTH_H_ */

@@ -10,6 +10,7 @@
 #include "chatd/accounts/login_throttle.h"
 #include "chatd/accounts/password.h"
 #include "chatd/limits/rates.h"
+#include "chatd/live/key_logins.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
@@ -112,7 +113,8 @@ static int route_logout(struct rpc *rpc)
     if (!access_cookie(rpc->http->cookie, &claims)) return 0;
     int err = browser_log_out(account_txn(rpc->task, slice_str(claims.user)),
                               (struct browser_filter){.only = slice_str(claims.mark)});
-    return err == ERR_NOT_FOUND ? 0 : err;
+    if (err != 0 && err != ERR_NOT_FOUND) return err;
+    return key_logins_sweep(rpc->task, rpc->worker, slice_str(claims.user));
 }
 
 const struct op_row LOGIN_ROUTES[] = {

@@ -39,6 +39,7 @@ enum pool {
     POOL_OUTGOING, /* Link previews and slash commands. */
     POOL_BLOCKS,   /* Changes of the block list, which are counted one at a time. */
     POOL_MAIL,
+    POOL_KEYS,     /* Requests for the encryption keys of many users, which take many stacks. */
     POOL_REQUESTS, /* Stacks for request handlers (chatd/rpc/rpc.h). */
     POOLS
 };

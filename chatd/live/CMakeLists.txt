@@ -11,6 +11,8 @@ target_sources(parley_chat PRIVATE
   inbox_push.c
   intake.c
   journal.c
+  key_logins.c
+  key_push.c
   mentions.c
   note.c
   org.c

@@ -86,6 +86,16 @@ static enum refusal credential_judge(struct permit *permit)
     return expired(permit, permit->user.until_ms) ? REFUSAL_EXPIRED : REFUSAL_NONE;
 }
 
+enum refusal permit_judge(struct worker *worker, const struct credential *credential,
+                          struct slice rows)
+{
+    struct permit permit = {.credential = *credential, .state.worker = worker};
+    buf_put(&permit.user.rows, rows.data, rows.len);
+    enum refusal refusal = credential_judge(&permit);
+    permit_end(&permit);
+    return refusal;
+}
+
 static bool any_browser_valid(const struct permit *permit)
 {
     struct slice rows = buf_bytes(&permit->user.rows), mark;

@@ -107,6 +107,10 @@ void permit_ask_again(struct permit *permit);
 const char *permit_rank(const struct permit *permit);
 void permit_end(struct permit *permit); /* Frees the answer. */
 
+/* Judge a credential by the access rows of its user, as a permit would. */
+enum refusal permit_judge(struct worker *worker, const struct credential *credential,
+                          struct slice rows);
+
 /* Whether one attribute of a user's stream revokes a credential that was granted at `version` of
  * that stream. Open connections apply this to every change. */
 enum refusal permit_revokes(const struct item_view *item, const struct credential *credential,

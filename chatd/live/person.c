@@ -7,6 +7,7 @@
 
 #include "chatd/chat/push_message.h"
 #include "chatd/db/user_codec.h"
+#include "chatd/live/key_push.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -298,6 +299,7 @@ static void person_free(struct person *person)
 {
     if (person->tail != NULL) client_tail_close(person->tail);
     alert_close(person);
+    key_push_close(person);
     env_timer_stop(person->worker->env, &person->timers.retry);
     env_timer_stop(person->worker->env, &person->timers.later);
     env_timer_stop(person->worker->env, &person->timers.grace);

@@ -81,7 +81,8 @@ struct person {
     bool seen; /* The cluster told which devices are online. Before that watchers hear nothing. */
     struct session *sessions; /* Here, by session->next_own. */
     struct watch *watches;
-    struct notes_come *notes; /* NULL: none ever came. note.c writes it. */
+    struct notes_come *notes;  /* NULL: none ever came. note.c writes it. */
+    struct key_push *key_push; /* NULL: no session asked for it. key_push.c writes it. */
     struct client_tail *tail;
     struct env_task push; /* Private: tell the watchers at the end of the turn. */
     struct person_timers timers;

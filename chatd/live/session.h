@@ -76,6 +76,7 @@ struct session {
     struct json_t *stream;       /* Owned, of an event stream. stream.c writes it. */
     bool open;                   /* hello was answered. */
     bool admitted;               /* The cluster says that this device may come in. */
+    bool wants_keys;             /* It gets the `keys` push. key_push.c writes it. */
     struct session_who who;
     struct session_entry entry;
     struct budget *budget; /* Retained; NULL until the user is authenticated. */

@@ -1,6 +1,7 @@
 /* chatd/sso/oidc_session.c -- see oidc_session.h. Also POST /v1/oidc/logout, with which the
  * provider ends sessions (OpenID Connect Back-Channel Logout). */
 #include "chatd/sso/oidc_session.h"
+#include "chatd/live/key_logins.h"
 
 #include "chatd/accounts/browser_session.h"
 #include "chatd/sso/oidc_call.h"
@@ -56,6 +57,7 @@ static int log_out(struct oidc_call *call)
             : session_user_find(task, slice_str(person->session), &user);
     if (err == 0)
         err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
+    if (err == 0) key_logins_expire(task, call->rpc->worker, user);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 

@@ -68,6 +68,18 @@ static const struct {
     {"confirm", 0, has_email},
     {"find.or", LEVEL_LISTS, has_search},
     {"chat.encrypt", LEVEL_ENCRYPTION, NULL},
+    {"keys.upload", LEVEL_ENCRYPTION, NULL},
+    {"keys.remove", LEVEL_ENCRYPTION, NULL},
+    {"keys.identity", LEVEL_ENCRYPTION, NULL},
+    {"keys.secret", LEVEL_ENCRYPTION, NULL},
+    {"keys.sign", LEVEL_ENCRYPTION, NULL},
+    {"keys.mine", LEVEL_ENCRYPTION, NULL},
+    {"keys.query", LEVEL_ENCRYPTION, NULL},
+    {"keys.claim", LEVEL_ENCRYPTION, NULL},
+    {"keys.send", LEVEL_ENCRYPTION, NULL},
+    {"keys.receive", LEVEL_ENCRYPTION, NULL},
+    {"keys.backup", LEVEL_ENCRYPTION, NULL},
+    {"keys.restore", LEVEL_ENCRYPTION, NULL},
 };
 
 void features_of_operations(const struct op_row rows[], size_t count, struct buf *out)

@@ -315,7 +315,7 @@ static void run_examples(void)
 /* A value of another type than the field's, or larger than its limit. */
 static json_t *wrong_for(const struct field *field)
 {
-    static char text[BODY_BYTES_MAX + 1];
+    static char text[CLIENT_FRAME_BYTES_MAX];
     static const char *const STRINGS[] = {"string", "chat", "user", "device"};
     for (size_t i = 0; i < ARRAY_COUNT(STRINGS); i++)
         if (strcmp(field->type, STRINGS[i]) == 0) return json_integer(7);
@@ -622,6 +622,39 @@ static void hear_bob_go(void)
     hear_presence("last");
 }
 
+/* A browser's encryption device, one that expired with the password, a user who is deactivated,
+ * and a backup of more than one page. */
+static void hear_keys(void)
+{
+    struct browser browser = {.cluster = &cluster};
+    char *out = NULL, data[2000] = {0};
+    json_decref(ask_ok(&zoe, "keys.upload", fill(op_row_find("keys.upload")->example)));
+    json_decref(ask_ok(&zoe, "keys.mine", json_object()));
+    ws_close(&zoe.ws);
+    cr_assert_eq(login(&browser, 1, "zoe@example.org", "correct horse"), 200);
+    cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
+    browser_close(&browser);
+    json_decref(ask_ok(&zoe, "me.password",
+                       json_pack("{s:s, s:s}", "old", "correct horse", "new", "correct horse")));
+    json_decref(ask_ok(&zoe, "keys.mine", fill(op_row_find("keys.mine")->example)));
+    cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate frank"), 0, "%s", out);
+    free(out);
+    json_decref(ask_ok(&alice, "keys.query", json_pack("{s:{s:i}}", "users", "frank", -1)));
+    memset(data, 'x', sizeof(data) - 1);
+    for (int request = 0; request < 6; request++) {
+        json_t *keys = json_array();
+        for (int i = 0; i < 25; i++)
+            json_array_append_new(
+                keys, json_pack("{s:s, s:o, s:i, s:{s:s}}", "c", "d/alice/bob", "session",
+                                json_sprintf("%d.%d", request, i), "first_message_index", 0,
+                                "session_data", "x", data));
+        json_decref(ask_ok(&alice, "keys.backup",
+                           json_pack("{s:s, s:o}", "master_key", "nqOvzeuG", "keys", keys)));
+    }
+    json_decref(ask_ok(&alice, "keys.restore", json_object()));
+    hear_push(&alice, "keys");
+}
+
 static void expect_heard(const char *name, const struct field *field)
 {
     for (; field->name != NULL; field++)
@@ -655,6 +688,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_late_member();
     hear_call();
     hear_hits();
+    hear_keys();
     hear_refusals(); /* Later: an inbox that is asked for saves its push. */
     hear_bob_go();
     hear_carol();

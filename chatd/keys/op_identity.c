@@ -1,0 +1,251 @@
+/* chatd/keys/op_identity.c -- keys.identity and keys.secret: the user's cross-signing keys, and the
+ * secret storage from which a new device gets their private halves.
+ *
+ * Tests: keys_test. */
+#include "chatd/accounts/password.h"
+#include "chatd/accounts/reauth.h"
+#include "chatd/db/roster.h"
+#include "chatd/keys/device.h"
+#include "chatd/keys/op_backup.h"
+#include "chatd/keys/signatures.h"
+#include "log/base/bytes.h"
+
+enum {
+    SECRET_BYTES_MAX = 4096,
+    SECRET_NAME_BYTES_MAX = 1536
+}; /* A passkey's id has up to 1,364. */
+
+/* ---- keys.secret ---- */
+
+static void put_secret(struct db_txn *txn, unsigned slot, struct slice name, struct slice secret)
+{
+    struct buf *value = task_buf(txn->task);
+    buf_slice(value, name);
+    buf_slice(value, secret);
+    db_set(txn, keys_slot_name(txn->task, KEYS_SECRET, slot), buf_bytes(value));
+}
+
+static int try_secret(struct task *task, void *arg)
+{
+    struct rpc *rpc = arg;
+    struct slice rows, name = arg_text(rpc->args, "name"), secret = arg_text(rpc->args, "secret");
+    struct user_keys *keys;
+    int err = keys_read(task, rpc->user, &keys);
+    if (err == 0) err = keys_require_master(rpc, keys);
+    if (err == 0) err = db_list(task, keys->stream, slice_str(KEYS_SECRET), KEY_SECRETS_MAX, &rows);
+    if (err != 0) return err;
+
+    struct db_txn *txn = db_txn(task, keys->stream);
+    unsigned found = KEY_SECRETS_MAX, vacant = KEY_SECRETS_MAX;
+    db_if_version(txn, slice_str(KEYS_VERSION), keys->version);
+    for (unsigned slot = KEY_SECRETS_MAX; slot-- > 0;) {
+        struct slice key = keys_slot_name(task, KEYS_SECRET, slot);
+        struct item_view item = find_item(rows, key);
+        struct reader r = reader_of(item.value);
+        db_if_version(txn, key, item.version);
+        if (item.version == 0) vacant = slot;
+        if (slice_equal(read_slice(&r, SECRET_NAME_BYTES_MAX), name)) found = slot;
+    }
+    if (secret.len == 0 && found == KEY_SECRETS_MAX) return 0;
+    if (secret.len == 0)
+        db_drop(txn, keys_slot_name(task, KEYS_SECRET, found));
+    else if (found < KEY_SECRETS_MAX || vacant < KEY_SECRETS_MAX)
+        put_secret(txn, found < KEY_SECRETS_MAX ? found : vacant, name, secret);
+    else
+        return rpc_fail(rpc, FAULT_QUOTA,
+                        "secret storage has at most %d entries: remove a passkey's entry first",
+                        KEY_SECRETS_MAX);
+    keys_announce(txn, keys->head.last);
+    return db_commit(txn);
+}
+
+static int op_keys_secret(struct rpc *rpc)
+{
+    return keys_retry(rpc->task, try_secret, rpc);
+}
+
+/* ---- keys.identity ---- */
+
+struct new_identity {
+    struct device_use use;
+    struct key_identity identity;
+    struct slice dehydrated_id;
+    struct device_upload dehydrated;
+    const struct value *secrets;
+    uint64_t approved; /* The directory's version at which a replacement was approved. */
+    uint64_t version;  /* The answer. */
+};
+
+static int read_identity(struct rpc *rpc, struct key_identity *out)
+{
+    static const char *const NAMES[] = {"master_key", "self_signing_key", "user_signing_key"};
+    struct slice *parts[] = {&out->master, &out->self_signing, &out->user_signing};
+    struct buf *id = task_buf(rpc->task);
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
+        const struct value *key = value_member(arg_value(rpc->args, "identity"), NAMES[i]);
+        if (!value_is(key, VALUE_OBJECT) || key->text.len > KEY_JSON_BYTES_MAX)
+            return rpc_fail(rpc, FAULT_FIELD,
+                            "identity.%s must be a JSON object of at most %d bytes", NAMES[i],
+                            KEY_JSON_BYTES_MAX);
+        *parts[i] = key->text;
+    }
+    if (!signed_first_key(out->master, id) || !keys_id_valid(buf_bytes(id)))
+        return rpc_bad_field(rpc, "identity", "must have the public key in master_key.keys");
+    out->id = buf_bytes(id);
+    out->since_ms = env_wall_ms(rpc->task->env);
+    return 0;
+}
+
+static int read_dehydrated(struct rpc *rpc, struct new_identity *request)
+{
+    const struct value *object = arg_value(rpc->args, "dehydrated");
+    int err = device_upload_read(rpc, object, &request->dehydrated);
+    request->dehydrated_id = value_string(value_member(object, "device_id"));
+    if (err != 0) return err;
+    if (keys_id_valid(request->dehydrated_id) && request->dehydrated.device_keys != NULL &&
+        request->dehydrated.device_data != NULL)
+        return 0;
+    return rpc_bad_field(rpc, "dehydrated", "must have device_id, device_keys and device_data");
+}
+
+static int validate_secrets(struct rpc *rpc, const struct value *secrets)
+{
+    bool valid = value_count(secrets) <= KEY_SECRETS_MAX;
+    for (const struct value *secret = NULL; (secret = value_next(secrets, secret)) != NULL;) {
+        size_t name_bytes = strlen(secret->key), bytes = value_string(secret).len;
+        valid &= name_bytes > 0 && name_bytes <= SECRET_NAME_BYTES_MAX && bytes > 0 &&
+                 bytes <= SECRET_BYTES_MAX;
+    }
+    if (valid) return 0;
+    return rpc_fail(rpc, FAULT_FIELD, "secrets must have at most %d strings of 1 to %d bytes",
+                    KEY_SECRETS_MAX, SECRET_BYTES_MAX);
+}
+
+static int refuse_race(struct rpc *rpc)
+{
+    return rpc_fail(rpc, FAULT_VER,
+                    "the user's keys have changed: call keys.mine and decide again");
+}
+
+static int approve(struct new_identity *request)
+{
+    struct rpc *rpc = request->use.rpc;
+    struct user_keys *keys;
+    bool allowed = true;
+    int err = keys_read(rpc->task, rpc->user, &keys);
+    if (err != 0 || slice_equal(keys->identity.id, request->identity.id)) return err;
+    if (keys->identity.id.len == 0) {
+        if (keys->earlier.len == 0) err = encryption_allowed(rpc->task, &allowed);
+        if (err != 0 || allowed) return err;
+        return rpc_fail(rpc, FAULT_DENIED, "this organization has turned encryption off");
+    }
+    if (keys_version(rpc->task, keys, 0) != (uint64_t)arg_number(rpc->args, "if_ver"))
+        return refuse_race(rpc);
+    if (keys_find(keys, request->use.id) == NULL)
+        return device_refuse_unknown(rpc, request->use.id);
+    const struct key_login *login = &request->use.login;
+    err = reauth_recent(rpc, login->kind == CREDENTIAL_BROWSER ? login->mark : slice_str(""));
+    if (err == 0) err = rpc_audit(rpc, rpc->user, slice_str(""));
+    request->approved = keys->version;
+    return err;
+}
+
+static int try_identity(struct task *task, void *arg)
+{
+    struct new_identity *request = arg;
+    struct rpc *rpc = request->use.rpc;
+    struct user_keys *keys;
+    uint64_t one_time_count;
+    int err = keys_read(task, rpc->user, &keys);
+    if (err != 0) return err;
+    request->version = keys_version(task, keys, 0);
+    if (slice_equal(keys->identity.id, request->identity.id)) return 0;
+    bool replaces = keys->identity.id.len > 0;
+    if (replaces && keys->version != request->approved) return refuse_race(rpc);
+    const struct key_device *own = keys_find(keys, request->use.id);
+    if (own == NULL || own->dehydrated) return device_refuse_unknown(rpc, request->use.id);
+    if (keys_list_find(keys->earlier, request->identity.id).id.len > 0)
+        return rpc_fail(rpc, FAULT_VER, "this identity has been replaced, and cannot come back");
+
+    err = keys_edit(task, keys);
+    if (err != 0) return err;
+    for (struct key_device *device = NULL; keys_next(keys, &device);)
+        if (device != own && (replaces || device->dehydrated))
+            keys_drop_device(keys, device, false);
+    if (keys_find(keys, request->dehydrated_id) != NULL)
+        return rpc_bad_field(rpc, "dehydrated", "must have a new device_id");
+    keys_drop_identity(keys);
+    keys->identity = request->identity;
+    keys_put_identity(keys);
+    unsigned slot = 0;
+    for (const struct value *item = NULL; (item = value_next(request->secrets, item)) != NULL;)
+        put_secret(keys->txn, slot++, slice_str(item->key), value_string(item));
+    err = device_add(rpc, keys, (struct key_device){.id = request->dehydrated_id},
+                     &request->dehydrated, &one_time_count);
+    if (err == 0) err = keys_commit(keys);
+    keys->version = keys->txn->outcome.version;
+    request->version = keys_version(task, keys, 0);
+    return err;
+}
+
+static int op_keys_identity(struct rpc *rpc)
+{
+    struct new_identity request = {.secrets = arg_value(rpc->args, "secrets")};
+    int err = device_use_open(rpc, &request.use);
+    if (err == 0) err = read_identity(rpc, &request.identity);
+    if (err == 0) err = read_dehydrated(rpc, &request);
+    if (err == 0) err = validate_secrets(rpc, request.secrets);
+    if (err == 0) err = approve(&request);
+    if (err == 0) err = keys_retry(rpc->task, try_identity, &request);
+    if (err == 0) err = roster_fence(rpc->task, rpc->user);
+    if (err == 0) err = key_backup_reset(rpc->task, rpc->user);
+    if (err == 0) out_key_uint(rpc->reply, "ver", request.version);
+    return err;
+}
+
+const struct op_row KEYS_IDENTITY_OPS[] = {
+    {.name = "keys.identity",
+     .run = op_keys_identity,
+     .precheck = keys_precheck,
+     .does = "Sets the user's [encryption identity](ENCRYPTION.md#identities), together with its "
+             "dehydrated device and secret storage. If the user had an identity, this removes all "
+             "their other encryption devices, secret storage and the key backup. That needs "
+             "reauthentication, and is recorded in the audit log. Repeating the request with the "
+             "same master key succeeds.",
+     .fields = FIELDS(
+         REQUIRED("if_ver", INT, "`ver` from `keys.mine`; checked if the user has an identity"),
+         REQUIRED("device", STRING, "this encryption device, which must be uploaded already",
+                  .max = KEY_ID_BYTES_MAX),
+         REQUIRED("identity", OBJECT, "`master_key`, `self_signing_key` and `user_signing_key`",
+                  .max = 4 * KEY_JSON_BYTES_MAX),
+         REQUIRED("dehydrated", OBJECT,
+                  "`device_id`, `device_keys`, `device_data`, `one_time_keys` and `fallback_keys`",
+                  .max = KEYS_BATCH_BYTES_MAX),
+         OPTIONAL("secrets", OBJECT, "the entries of secret storage: strings, by name",
+                  .max = KEYS_OBJECT_BYTES_MAX),
+         OPTIONAL("old", STRING, "the user's password, to replace an identity",
+                  .max = PASSWORD_BYTES_MAX)),
+     .answers = FIELDS(ALWAYS("ver", "int", "the new version of the user's keys")),
+     .example = "{\"if_ver\":0,\"device\":\"LAPTOP\","
+                "\n \"identity\":{\"master_key\":{\"keys\":{\"ed25519:nqOvzeuG\":\"nqOvzeuG\"}},"
+                "\n             \"self_signing_key\":{},\"user_signing_key\":{}},"
+                "\n \"dehydrated\":{\"device_id\":\"3C5BFWi2\",\"device_keys\":{},"
+                "\"device_data\":{}}}",
+     .answer = "{\"ver\":3141592653589793}"},
+
+    {.name = "keys.secret",
+     .run = op_keys_secret,
+     .precheck = keys_precheck,
+     .does = "Sets or deletes an entry of secret storage: the user's private keys, encrypted with "
+             "a recovery key or a passkey. A user can have 32 entries.",
+     .fields = FIELDS(REQUIRED("name", STRING, "`recovery`, or `passkey/` and the passkey's id",
+                               .max = SECRET_NAME_BYTES_MAX),
+                      OPTIONAL("secret", STRING, "the ciphertext; omit it to delete the entry",
+                               .max = SECRET_BYTES_MAX),
+                      REQUIRED("master_key", STRING, "the current master key, or else 409 `VER`",
+                               .max = KEY_ID_BYTES_MAX)),
+     .answers = NO_FIELDS,
+     .example = "{\"name\":\"recovery\",\"secret\":\"r8Kc1x0T\",\"master_key\":\"nqOvzeuG\"}",
+     .answer = "{}"},
+    {0},
+};

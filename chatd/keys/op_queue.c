@@ -1,0 +1,285 @@
+/* chatd/keys/op_queue.c -- keys.send and keys.receive: to-device messages, in one queue per user.
+ *
+ * The transaction that appends a record also rewrites the sender's KEY_QUEUE_SENDER. That makes it
+ * happen once for each key, and gives each sender a share of their own, so that no sender can use
+ * up another's. Tests: keys_test. */
+#include "chatd/keys/device.h"
+#include "chatd/keys/fan_out.h"
+#include "chatd/keys/one_time.h"
+#include "chatd/limits/quotas.h"
+#include "chatd/live/key_push.h"
+#include "log/base/bytes.h"
+#include "log/base/mutant.h"
+
+enum {
+    TYPE_BYTES_MAX = 128,
+    ADDRESSES_MAX = 32, /* Devices of one user in one request; some may have been removed. */
+    REQUESTS_MAX = 128, /* Of one sender, that are recognized when they are repeated. */
+    /* What one sender may add between two trims. A record usually serves 100 messages. */
+    SHARE_RECORDS_MAX = 20000,
+    SHARE_BYTES_MAX = 64 * 1024 * 1024,
+    /* The addressee's devices read in order, so a flood would delay everybody else's keys. */
+    SEND_EVERY_MS = 200,
+    SEND_BURST = 600,
+    PAGE_RECORDS = 1000,
+};
+
+/* ---- keys.send ---- */
+
+struct share {
+    uint64_t version;
+    seq_t first; /* Of the queue when counting began. */
+    uint64_t records, bytes;
+    int64_t rate_ms;
+    struct slice requests; /* Hashes. */
+};
+
+static int share_read(struct task *task, struct slice queue, struct slice name, struct share *share)
+{
+    struct store_query query = query_attributes(queue, name, 1);
+    int err = db_query(task, &query);
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+    struct item_view item = find_item(buf_bytes(&query.rows), name);
+    struct reader r = reader_of(item.value);
+    share->version = item.version;
+    share->first = read_varint(&r);
+    share->records = read_varint(&r);
+    share->bytes = read_varint(&r);
+    share->rate_ms = (int64_t)read_u64(&r);
+    share->requests = read_bytes(&r, reader_left(&r));
+    seq_t first = err == 0 ? query.head.first : 1;
+    if (share->first != first) share->records = share->bytes = 0;
+    share->first = first;
+    return 0;
+}
+
+static struct slice share_encode(struct task *task, const struct share *share, uint64_t request)
+{
+    struct buf *out = task_buf(task), *requests = task_buf(task);
+    buf_append(requests, share->requests);
+    keys_hashes_add(requests, request, REQUESTS_MAX);
+    buf_varint(out, share->first);
+    buf_varint(out, share->records);
+    buf_varint(out, share->bytes);
+    buf_u64(out, (uint64_t)share->rate_ms);
+    buf_append(out, buf_bytes(requests));
+    return buf_bytes(out);
+}
+
+static int share_spend(struct task *task, const struct target *target, struct share *share,
+                       size_t bytes)
+{
+    share->records++;
+    share->bytes += bytes;
+    if (share->records > SHARE_RECORDS_MAX || share->bytes > SHARE_BYTES_MAX)
+        return rpc_fail(target->rpc, FAULT_QUOTA,
+                        "too many of your keys are waiting for %.*s: try again after they have "
+                        "been online",
+                        (int)target->user.len, (const char *)target->user.data);
+    /* Every room key goes to its sender too, whatever the chat. */
+    if (slice_equal(target->user, target->rpc->user)) return 0;
+    uint32_t after_ms = keys_spend(task, &share->rate_ms, SEND_EVERY_MS, SEND_BURST);
+    if (after_ms == 0) return 0;
+    return keys_refuse_rate(target->rpc, after_ms, "too many to-device messages to one user");
+}
+
+/* Slices: the sender, the type, and then a device and its content in turn. */
+static struct slice payload_encode(struct task *task, const struct target *target)
+{
+    struct buf *out = task_buf(task);
+    buf_slice(out, target->rpc->user);
+    buf_slice(out, arg_text(target->rpc->args, "type"));
+    for (const struct value *item = NULL; (item = value_next(target->value, item)) != NULL;) {
+        buf_slice(out, slice_str(item->key));
+        buf_slice(out, item->text);
+    }
+    return buf_bytes(out);
+}
+
+static uint64_t request_hash(struct rpc *rpc)
+{
+    return keys_hash(arg_text(rpc->args, "device"), arg_text(rpc->args, "key"));
+}
+
+static int try_append(struct task *task, void *arg)
+{
+    const struct target *target = arg;
+    struct db_txn *txn = db_txn(task, db_name(task, KEY_QUEUE_STREAM, target->user));
+    struct slice name = db_name(task, KEY_QUEUE_SENDER, target->rpc->user);
+    uint64_t request = request_hash(target->rpc);
+    struct share share;
+    int err = share_read(task, txn->txn.stream, name, &share);
+    if (err != 0) return err;
+    if (keys_hashes_contain(share.requests, request) && !MUTANT(enqueued_twice)) return 0;
+    if (share.version == 0) { /* A user who never had a device gets no queue. */
+        struct item_view directory;
+        err = db_get(task, KEY(KEYS_STREAM, target->user), slice_str(KEYS_VERSION), &directory);
+        if (err != 0 || directory.version == 0) return err;
+    }
+    struct slice payload = payload_encode(task, target);
+    err = share_spend(task, target, &share, payload.len);
+    if (err != 0) return err;
+    db_if_version(txn, name, share.version);
+    db_set(txn, name, share_encode(task, &share, request));
+    db_append(txn, (struct txn_record){.kind = KEY_QUEUE_MESSAGES, .payload = payload});
+    return db_commit(txn);
+}
+
+/* Skipping a user in silence would make the sender believe that they have the room key. */
+static int send_to_user(struct task *task, void *arg)
+{
+    const struct target *target = arg;
+    enum reachability reach;
+    if (value_count(target->value) == 0) return 0;
+    int err = target_reach(task, target, PURPOSE_SEND, &reach);
+    if (err != 0 || reach == REACH_GONE) return err;
+    if (reach == REACH_OPEN) return keys_retry(task, try_append, arg);
+    return rpc_fail(target->rpc, FAULT_DENIED, "you cannot send keys to %.*s",
+                    (int)target->user.len, (const char *)target->user.data);
+}
+
+static bool messages_valid(const struct value *messages)
+{
+    if (messages->kind != VALUE_OBJECT || value_count(messages) > ADDRESSES_MAX) return false;
+    for (const struct value *item = NULL; (item = value_next(messages, item)) != NULL;)
+        if (item->kind != VALUE_OBJECT || !keys_id_valid(slice_str(item->key))) return false;
+    return true;
+}
+
+static int op_keys_send(struct rpc *rpc)
+{
+    struct device_use use;
+    struct fan_out users;
+    struct fault fault;
+    if (!quota_bytes(rpc->worker, rpc->user, args_json(rpc->args).len, &fault))
+        return rpc_refuse(rpc, fault);
+    int err = device_use_open(rpc, &use);
+    if (err == 0) err = fan_out_open(rpc, "messages", &users);
+    for (size_t i = 0; err == 0 && i < users.count; i++)
+        if (!messages_valid(users.targets[i].value))
+            err = rpc_bad_field(rpc, "messages",
+                                "must map users to at most 32 device ids, and those to objects");
+    use.counter = (uint64_t)arg_number(rpc->args, "counter");
+    use.counter_use = request_hash(rpc);
+    if (err == 0) err = device_use(&use);
+    if (err != 0) return err;
+    if (use.device == NULL || use.device->dehydrated) return device_refuse_unknown(rpc, use.id);
+    return fan_out_run(rpc, &users, send_to_user);
+}
+
+/* ---- keys.receive ---- */
+
+static void put_event(struct buf *out, struct slice payload, struct slice device)
+{
+    struct reader r = reader_of(payload);
+    struct slice sender = read_slice(&r, ID_BYTES_MAX), type = read_slice(&r, TYPE_BYTES_MAX);
+    struct slice content = {0};
+    while (!r.failed && reader_left(&r) > 0) {
+        struct slice to = read_slice(&r, KEY_ID_BYTES_MAX),
+                     item = read_slice(&r, PAYLOAD_BYTES_MAX);
+        if (slice_equal(to, device) || (slice_is(to, "*") && content.len == 0)) content = item;
+    }
+    if (content.len == 0) return;
+    out_object(out);
+    out_key_string(out, "u", sender);
+    out_key_string(out, "type", type);
+    out_key_raw(out, "content", content);
+    out_object_end(out);
+}
+
+/* A position outside the queue was trimmed, or is from before a restore. Either way the device
+ * reads from the start, since a repeated message is harmless and a skipped one is not. */
+static int read_page(struct rpc *rpc, const struct key_device *device, struct store_query *query)
+{
+    struct slice queue = db_name(rpc->task, KEY_QUEUE_STREAM, rpc->user);
+    seq_t start = device_queue_start(rpc->task, device, 0);
+    seq_t from = (seq_t)arg_number(rpc->args, "from");
+    *query = query_records(queue, from > start ? from : start, PAGE_RECORDS);
+    int err = db_query(rpc->task, query);
+    if (err == ERR_RESET || (err == 0 && query->from > query->head.last + 1)) {
+        *query = query_records(queue, 0, PAGE_RECORDS);
+        err = db_query(rpc->task, query);
+    }
+    if (err == ERR_NO_STREAM) query->head = (struct stream_head){0};
+    return err == ERR_NO_STREAM ? 0 : err;
+}
+
+static int op_keys_receive(struct rpc *rpc)
+{
+    struct task *task = rpc->task;
+    struct device_use use;
+    struct store_query page;
+    struct item_view fallback;
+    uint64_t count;
+    bool waited;
+    key_push_subscribe(rpc_session(rpc));
+    int err = device_use_open(rpc, &use);
+    if (err == 0) err = rpc_await_reader(rpc, &waited);
+    if (err == 0) err = device_use(&use);
+    if (err != 0) return err;
+    if (use.device == NULL) return device_refuse_unknown(rpc, use.id);
+    err = read_page(rpc, use.device, &page);
+    if (err == 0) err = one_time_count(task, use.keys->stream, use.device, &count);
+    if (err == 0)
+        err = db_get(task, use.keys->stream, keys_slot_name(task, KEYS_FALLBACK, use.device->slot),
+                     &fallback);
+    if (err != 0) return err;
+
+    struct buf *out = rpc->reply;
+    struct slice rows = buf_bytes(&page.rows);
+    seq_t last = page.head.last;
+    out_key(out, "events");
+    out_array(out);
+    for (struct record_view record; next_record(&rows, &record); last = record.seq)
+        put_event(out, record.payload, use.id);
+    out_array_end(out);
+    out_key_uint(out, "next", last + 1);
+    out_key_bool(out, "more", last < page.head.last);
+    out_key_uint(out, "one_time_keys", count);
+    out_key_bool(out, "fallback", fallback.version != 0);
+    return 0;
+}
+
+const struct op_row KEYS_QUEUE_OPS[] = {
+    {.name = "keys.send",
+     .run = op_keys_send,
+     .precheck = keys_precheck,
+     .pool = POOL_KEYS,
+     .does = "Appends to-device messages to the [key queues](ENCRYPTION.md#key-queues) of up to "
+             "256 users, once for each user and `key`. It responds when all queues have them. "
+             "After an error, some may have them. It fails with 403 for a user whom the caller "
+             "[may not reach](ENCRYPTION.md#who-can-reach-whom).",
+     .fields = FIELDS(
+         REQUIRED("key", STRING, "an idempotency key", .max = KEYS_REQUEST_KEY_BYTES_MAX),
+         REQUIRED("device", STRING, "the sending encryption device", .max = KEY_ID_BYTES_MAX),
+         REQUIRED("counter", INT, "the device's [counter](ENCRYPTION.md#the-counter)"),
+         REQUIRED("type", STRING, "the type of the messages", .max = TYPE_BYTES_MAX),
+         REQUIRED("messages", OBJECT, "by user, and then by device id or `*` for all: the content",
+                  .max = KEYS_BATCH_BYTES_MAX)),
+     .answers = NO_FIELDS,
+     .example = "{\"key\":\"7dec11d0\",\"device\":\"LAPTOP\",\"counter\":2,"
+                "\"type\":\"m.room.encrypted\","
+                "\n \"messages\":{\"alice\":{\"*\":{\"ciphertext\":\"AwogGJJz\"}}}}",
+     .answer = "{}"},
+
+    {.name = "keys.receive",
+     .run = op_keys_receive,
+     .precheck = keys_precheck,
+     .flags = OP_LARGE,
+     .does = "Returns a page of the to-device messages for one of the user's encryption devices "
+             "or dehydrated devices, in order. Reading deletes nothing. From then on, the "
+             "connection gets the `keys` push.",
+     .fields = FIELDS(REQUIRED("device", STRING, "the device's id", .max = KEY_ID_BYTES_MAX),
+                      REQUIRED("from", INT, "`next` of the previous page, or 0 for the start")),
+     .answers = FIELDS(
+         ALWAYS("events", "todevice[]", "the messages; it can be empty although `more` is `true`"),
+         ALWAYS("next", "int", "where the next page starts"),
+         ALWAYS("more", "bool", "whether the queue has more records now"),
+         ALWAYS("one_time_keys", "int", "how many one-time keys the device has left"),
+         ALWAYS("fallback", "bool", "whether the device has a fallback key")),
+     .example = "{\"device\":\"LAPTOP\",\"from\":0}",
+     .answer = "{\"events\":[{\"u\":\"alice\",\"type\":\"m.room.encrypted\","
+               "\"content\":{\"ciphertext\":\"AwogGJJz\"}}],"
+               "\n \"next\":2,\"more\":false,\"one_time_keys\":0,\"fallback\":false}"},
+    {0},
+};

@@ -1,0 +1,110 @@
+/* chatd/keys/request.c -- see request.h. */
+#include "chatd/keys/request.h"
+
+#include <sodium.h>
+
+#include "log/base/level.h"
+#include "log/base/pack.h"
+
+enum {
+    ATTEMPTS_MAX = 10,
+    PAUSE_MS = 2, /* It doubles with each attempt, so all pauses together are below 2 s. */
+    VERSION_BITS = 52,
+};
+
+int keys_precheck(struct rpc *rpc)
+{
+    return client_level(rpc->task->client) >= LEVEL_ENCRYPTION ? 0 : ERR_LEVEL;
+}
+
+bool keys_id_valid(struct slice id)
+{
+    const char *text = id.data;
+    for (size_t i = 0; i < id.len; i++)
+        if (text[i] <= ' ' || text[i] > '~') return false;
+    return id.len > 0 && id.len <= KEY_ID_BYTES_MAX;
+}
+
+int keys_id_field(struct rpc *rpc, const char *field, struct slice *id)
+{
+    *id = arg_text(rpc->args, field);
+    if (id->len == 0 || keys_id_valid(*id)) return 0;
+    return rpc_bad_field(rpc, field, "must be printable ASCII characters without spaces");
+}
+
+int keys_require_master(struct rpc *rpc, const struct user_keys *keys)
+{
+    if (slice_equal(keys->identity.id, arg_text(rpc->args, "master_key"))) return 0;
+    return rpc_fail(rpc, FAULT_VER, "master_key is not that of the user's current identity");
+}
+
+uint64_t keys_version(const struct task *task, const struct user_keys *keys, uint64_t view)
+{
+    uint8_t parts[3 * sizeof(uint64_t)];
+    if (keys->version == 0 && keys->earlier.len == 0) return 0;
+    put_u64(parts, client_epoch(task->client));
+    put_u64(parts + 8, keys->version);
+    put_u64(parts + 16, view);
+    return (hash64((struct slice){parts, sizeof(parts)}) >> (64 - VERSION_BITS)) + 1;
+}
+
+uint64_t keys_hash(struct slice scope, struct slice name)
+{
+    uint8_t digest[crypto_generichash_BYTES_MIN];
+    crypto_generichash_state state;
+    crypto_generichash_init(&state, NULL, 0, sizeof(digest));
+    crypto_generichash_update(&state, scope.data, scope.len);
+    crypto_generichash_update(&state, (const uint8_t *)" ", 1);
+    crypto_generichash_update(&state, name.data, name.len);
+    crypto_generichash_final(&state, digest, sizeof(digest));
+    return get_u64(digest) | 1;
+}
+
+bool keys_hashes_contain(struct slice hashes, uint64_t hash)
+{
+    for (struct reader r = reader_of(hashes); reader_left(&r) >= sizeof(hash);)
+        if (read_u64(&r) == hash) return true;
+    return false;
+}
+
+void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max)
+{
+    if (hashes->len >= count_max * sizeof(hash)) {
+        hashes->len -= sizeof(hash);
+        memmove(hashes->data, hashes->data + sizeof(hash), hashes->len);
+    }
+    buf_u64(hashes, hash);
+}
+
+uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t every_ms, int64_t burst)
+{
+    int64_t now_ms = env_wall_ms(task->env), burst_ms = every_ms * burst;
+    /* A time that far ahead was written by a front-end whose clock was wrong. */
+    if (*full_ms < now_ms || *full_ms > now_ms + 2 * burst_ms) *full_ms = now_ms;
+    int64_t over_ms = *full_ms + every_ms - (now_ms + burst_ms);
+    if (over_ms > 0) return (uint32_t)over_ms;
+    *full_ms += every_ms;
+    return 0;
+}
+
+int keys_refuse_rate(struct rpc *rpc, uint32_t after_ms, const char *why)
+{
+    struct fault fault;
+    (void)fault_set(&fault, FAULT_RATE, "%s: try again shortly", why);
+    fault.after_ms = after_ms;
+    return rpc_refuse(rpc, fault);
+}
+
+int keys_retry(struct task *task, int (*attempt)(struct task *task, void *arg), void *arg)
+{
+    const struct task_block *mark = task_mark(task);
+    for (unsigned count = 0; count < ATTEMPTS_MAX; count++) {
+        int err = count == 0
+                      ? 0
+                      : task_sleep(task, env_random_below(task->env, (uint64_t)PAUSE_MS << count));
+        if (err == 0) err = attempt(task, arg);
+        if (err != ERR_REJECTED) return err;
+        task_free_since(task, mark);
+    }
+    return ERR_BUSY;
+}

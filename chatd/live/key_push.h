@@ -1,0 +1,16 @@
+/* chatd/live/key_push.h -- the `keys` push: the user's key queue or own keys have changed.
+ *
+ * Only users who have asked for it get the two tails, so a cluster without encryption pays nothing.
+ * The push carries no data, and may come when nothing has changed. Thread: the worker's. */
+#ifndef CHATD_LIVE_KEY_PUSH_H_
+#define CHATD_LIVE_KEY_PUSH_H_
+
+struct person;
+struct session;
+
+/* Push to this connection until it closes. It misses no change that a read after this call misses.
+ */
+void key_push_subscribe(struct session *session);
+void key_push_close(struct person *person);
+
+#endif /* CHATD_LIVE_KEY_PUSH_H_ */
