@@ -11,6 +11,11 @@
 enum { PLAIN_MEMBER, PLAIN_HEAD, PLAIN_CHECKS };
 enum { TARGET_MEMBER, TARGET_EXISTS, TARGET_ALLOWED, TARGET_HEAD, TARGET_CHECKS };
 
+static unsigned head_position(const struct send *send)
+{
+    return send_target(send) != 0 ? TARGET_HEAD : PLAIN_HEAD;
+}
+
 /* No chat has the attribute CHAT_REFUSED, so only the last check fails. */
 static unsigned refused_checks(enum send_refused refused, struct txn_check checks[])
 {
@@ -44,7 +49,7 @@ static unsigned access_checks(struct send *send, struct slice member, struct txn
         checks[i] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = member};
     if (has_target) target_checks(send, member, checks);
     if (send->if_head >= 0)
-        checks[has_target ? TARGET_HEAD : PLAIN_HEAD] =
+        checks[head_position(send)] =
             (struct txn_check){.kind = TXN_IF_LAST, .number = (seq_t)send->if_head};
 
     /* Neither a role nor a block keeps a member from taking something back. */
@@ -81,11 +86,17 @@ unsigned send_checks(struct send *send, struct slice member,
     if (send->refused != 0) return refused_checks(send->refused, checks);
     unsigned count = access_checks(send, member, checks);
     if (!kind_is_encryptable(send->kind)) return count;
-    /* Without if_head, position 1 may be unused, but a failure there means FAULT_HEAD. */
+    /* An ordinary send has no use for the position of if_head, so its check costs nothing more. */
+    bool ordinary = send->roster == 0 && send->if_head < 0;
     if (count < PLAIN_CHECKS) checks[count++] = checks[PLAIN_MEMBER];
-    send->commit.roster_check_at = count;
-    checks[count] = roster_check(send);
-    return count + 1;
+    send->commit.roster_check_at = ordinary ? head_position(send) : count++;
+    checks[send->commit.roster_check_at] = roster_check(send);
+    return count;
+}
+
+bool send_check_is_ambiguous(const struct send *send, unsigned failed)
+{
+    return failed == head_position(send) && send->if_head < 0 && kind_is_encryptable(send->kind);
 }
 
 static struct fault roster_fault(const struct send *send)
@@ -141,7 +152,7 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
                                     : permission_fault(send_permission(send->kind));
     if (failed == (has_target ? TARGET_MEMBER : PLAIN_MEMBER)) return fault;
     if (failed == send->commit.roster_check_at) return roster_fault(send);
-    if (failed == (has_target ? TARGET_HEAD : PLAIN_HEAD)) {
+    if (failed == head_position(send)) {
         /* The check may be that of an earlier attempt, which this one repeats as a void. */
         fault.kind = FAULT_HEAD;
         if (send->if_head >= 0)

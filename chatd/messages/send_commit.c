@@ -140,6 +140,23 @@ static void gap_checked(struct client_query *request, int err)
                 &(struct fault){.kind = member ? FAULT_GAP : FAULT_NOCHAT}, false);
 }
 
+static void refuse_rejected(struct send *send)
+{
+    struct fault fault = send_check_fault(send, send->commit.outcome.failed);
+    send_refuse(send, &fault, true);
+}
+
+/* In a chat that is not encrypted, the check that failed was that of if_head. */
+static void encryption_checked(struct client_query *request, int err)
+{
+    struct send *send = CONTAINER_OF(request, struct send, commit.query);
+    send->commit.roster_check_at = err == ERR_REJECTED ? send->commit.outcome.failed : 0;
+    if (err == 0 || err == ERR_REJECTED)
+        refuse_rejected(send);
+    else
+        send_fail(send, ERR_UNKNOWN); /* The client will send it again. */
+}
+
 static void read_chat(struct send *send, struct store_query query,
                       void (*done)(struct client_query *request, int err))
 {
@@ -151,9 +168,14 @@ static void read_chat(struct send *send, struct store_query query,
 static void answer(struct send *send)
 {
     const struct outcome *outcome = &send->commit.outcome;
-    if (outcome->status == ERR_REJECTED) {
-        struct fault fault = send_check_fault(send, outcome->failed);
-        send_refuse(send, &fault, true);
+    if (outcome->status == ERR_REJECTED && outcome->duplicate &&
+        send_check_is_ambiguous(send, outcome->failed)) {
+        struct txn_check plain = {TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)};
+        read_chat(send,
+                  (struct store_query){.kind = STORE_HEAD, .checks = &plain, .checks_count = 1},
+                  encryption_checked);
+    } else if (outcome->status == ERR_REJECTED) {
+        refuse_rejected(send);
     } else if (outcome->status == ERR_GAP) {
         struct txn_check member = {TXN_IF_PRESENT, .key = KEY(CHAT_MEMBER, send_user(send))};
         read_chat(send,

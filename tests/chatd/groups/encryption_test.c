@@ -177,6 +177,7 @@ static void a_direct_chat_is_created_encrypted(void)
     /* Bob's front-end has never heard of the chat, and does not load it for a first message. */
     EXPECT("ENCRYPTED", &bob, "send", "'n':1,'k':'msg','b':{'text':'plain'}");
     EXPECT_TEXT("'used':true");
+    EXPECT("ENCRYPTED", &bob, "send", "'n':1,'k':'msg','b':{'text':'plain'}");
     EXPECT("ok", &bob, "chat.encrypt", NO_MORE);
     cr_assert_eq(number("seq"), 1);
     const char *const OPS[] = {"chat.get", "open", "inbox"};
@@ -187,6 +188,8 @@ static void a_direct_chat_is_created_encrypted(void)
 
     strcpy(chat, "d/alice/carol");
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{}");
+    EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{},'if_head':0");
+    EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{}"); /* A number keeps its outcome. */
     EXPECT("ok", &carol, "me.block", "'user':'alice'");
     EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
     EXPECT("ok", &carol, "me.unblock", "'user':'alice'");
@@ -254,7 +257,7 @@ static void nothing_is_forwarded_in_or_out(void)
     EXPECT("FIELD", &alice, "send",
            "'n':2,'k':'msg','fwd':{'c':'d/alice/carol','s':1},'roster':%lld", roster());
     strcpy(chat, "d/alice/carol");
-    EXPECT("ENCRYPTED", &alice, "send", "'n':2,'k':'msg','fwd':{'c':'%s','s':2}", encrypted);
+    EXPECT("ENCRYPTED", &alice, "send", "'n':3,'k':'msg','fwd':{'c':'%s','s':2}", encrypted);
 }
 
 static void the_server_keeps_no_text(void)
