@@ -56,7 +56,7 @@ export class Rig {
         rig.fast = `http://127.0.0.1:${rig.fastWeb.address().port}/fast`;
         rig.smtp = await listen(net.createServer()); // It never greets.
         rig.mock = `http://127.0.0.1:${rig.web.address().port}`;
-        rig.cluster = await Cluster.start({ nodes });
+        rig.cluster = await Cluster.start({ nodes, encryption: true });
         rig.url = rig.cluster.url(1);
         try {
             rig.secret = (await readFile(path.join(rig.cluster.dir, 'secret'), 'utf8')).trimEnd();

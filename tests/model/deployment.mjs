@@ -35,7 +35,7 @@ export class Deployment {
             FAKETIME_DONT_FAKE_MONOTONIC: '1',
         });
         await this.#advanceClock(0);
-        this.site = await Site.open({ nodes });
+        this.site = await Site.open({ nodes, encryption: true });
         process.on('exit', this.#killAll);
         this.receivers = await Receivers.open(run);
         this.provider = await IdentityProvider.start(FRONTS.map((j) => `${this.origin(j)}/`));

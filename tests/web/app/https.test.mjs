@@ -33,6 +33,7 @@ before(async () => {
     const { stdout } = await run(PARLEY, [
         'dev',
         '--detach',
+        '--no-e2ee',
         '--tls',
         '--host',
         'localhost',

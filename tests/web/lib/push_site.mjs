@@ -32,8 +32,8 @@ export class Site {
     log = '';
     secret = randomBytes(32).toString('hex');
 
-    /* The log store alone. */
-    static async open({ nodes = 1, partitions = 4 } = {}) {
+    /* The log store alone. Without encryption, a first sign-in makes no keys. */
+    static async open({ nodes = 1, partitions = 4, encryption = false } = {}) {
         const site = new Site();
         site.dir = await mkdtemp(path.join(tmpdir(), 'parley-push-'));
         site.port = await freePort();
@@ -47,6 +47,7 @@ export class Site {
         }
         const init = () => site.parley('cluster', 'init', '--partitions', `${partitions}`);
         await eventually('a cluster', init);
+        if (!encryption) await site.parley('org', 'encrypt', 'off');
         return site;
     }
 
