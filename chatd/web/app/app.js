@@ -113,6 +113,8 @@ export class App {
             this.thread.composer.commands.add(detail.c, detail.b.text);
         else if (what === 'note') this.signaled(detail);
         if (what === 'encryption') this.trust.told(detail);
+        if (what === 'encryption' && detail.what === 'chat')
+            this.thread.changed = this.replies.changed = true;
         this.meet.told(what, detail);
         if (what === 'call') this.thread.changed = true;
         if (what === 'news') this.notify(detail);

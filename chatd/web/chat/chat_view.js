@@ -210,6 +210,7 @@ export class ThreadView {
             me: client.me,
             dev: client.dev,
             unreadFrom: this.unreadFrom,
+            encryptedFrom: client.encryption.encryptedFrom(this.one.c),
             faceOf: (user) => client.people.face(user),
             calls: (s) => this.app.calls.lives(this.one.c, s),
         });

@@ -223,7 +223,8 @@ export class Composer {
         this.recorder.root.hidden = !speaks;
         this.clip.hidden = !this.takesFiles || speaks;
         this.area.hidden = this.emoji.hidden = speaks;
-        const offered = this.takesFiles && canRecord() && !has && !reads && !speaks && free && !notice?.blocks;
+        const offered =
+            this.takesFiles && canRecord() && !has && !reads && !speaks && free && !notice?.blocks;
         this.recorder.button.hidden = !offered;
         this.button.hidden = offered || speaks;
     }

@@ -44,7 +44,12 @@ export class DetailsView {
         this.files = filesButton(app);
         this.encryption = new EncryptionSwitch(app, 'group-encryption');
         this.share = h('input', { type: 'checkbox' });
-        this.shareLine = h('label.check.share-history', {}, this.share, h('span', {}, t('Share earlier messages with them')));
+        this.shareLine = h(
+            'label.check.share-history',
+            {},
+            this.share,
+            h('span', {}, t('Share earlier messages with them')),
+        );
         this.root = h(
             'aside.details',
             { 'aria-label': t('Members') },
@@ -93,7 +98,8 @@ export class DetailsView {
         const { feat, isGuest } = app.client;
         const encrypted = app.client.encryption.isEncrypted(one.c);
         this.hook.hidden = this.form.hidden || !feat.has('hook.new') || isGuest || encrypted;
-        this.shareLine.hidden = this.form.hidden || !encrypted || one.info?.settings.history !== 'all';
+        this.shareLine.hidden =
+            this.form.hidden || !encrypted || one.info?.settings.history !== 'all';
         if (this.shareFor !== one.c || this.shareLine.hidden) this.share.checked = false;
         this.shareFor = one.c;
         this.encryption.draw(one);

@@ -701,8 +701,10 @@ export default {
     'Search chats and messages': 'البحث في الدردشات والرسائل',
     'Search chats, people and groups': 'البحث في المحادثات والأشخاص والمجموعات',
     'Search emoji': 'ابحث عن رمز تعبيري',
+    'Search encrypted chats too': 'البحث في المحادثات المشفّرة أيضًا',
     'Search in this chat': 'البحث في هذه الدردشة',
     'Search tips': 'نصائح البحث',
+    'Searching on this device…': 'جارٍ البحث على هذا الجهاز…',
     'Select a chat or start a new one.': 'اختر دردشة أو ابدأ واحدة جديدة.',
     Send: 'إرسال',
     'Send a direct message': 'إرسال رسالة',
@@ -808,6 +810,8 @@ export default {
     'The verification timed out.': 'انتهت مهلة التحقق.',
     'The verification was canceled on the other device.': 'أُلغي التحقق من الجهاز الآخر.',
     Theme: 'الألوان',
+    'There are more results. Add words to narrow your search.':
+        'توجد نتائج أخرى. أضف كلمات لتضييق البحث.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'لا مساحة في هذا المتصفح للملفات: اترك هذه الصفحة مفتوحة حتى تُرسل.',
     'There is not enough browser storage to save this message until it is sent.':

@@ -642,8 +642,10 @@ export default {
     'Search chats and messages': 'Chats, Nachrichten suchen',
     'Search chats, people and groups': 'Chats, Personen und Gruppen suchen',
     'Search emoji': 'Emoji suchen',
+    'Search encrypted chats too': 'Auch verschlüsselte Chats durchsuchen',
     'Search in this chat': 'In diesem Chat suchen',
     'Search tips': 'Suchtipps',
+    'Searching on this device…': 'Suche auf diesem Gerät…',
     'Select a chat or start a new one.': 'Wähle einen Chat aus oder beginne einen neuen.',
     Send: 'Senden',
     'Send a direct message': 'Nachricht schreiben',
@@ -753,6 +755,8 @@ export default {
     'The verification was canceled on the other device.':
         'Die Verifizierung wurde auf dem anderen Gerät abgebrochen.',
     Theme: 'Farben',
+    'There are more results. Add words to narrow your search.':
+        'Es gibt weitere Treffer. Grenze die Suche mit mehr Wörtern ein.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Dieser Browser hat keinen Platz für die Dateien: Lass diese Seite offen, bis sie gesendet sind.',
     'There is not enough browser storage to save this message until it is sent.':

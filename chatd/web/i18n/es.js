@@ -645,8 +645,10 @@ export default {
     'Search chats and messages': 'Buscar chats y mensajes',
     'Search chats, people and groups': 'Buscar chats, personas y grupos',
     'Search emoji': 'Buscar emoji',
+    'Search encrypted chats too': 'Buscar también en los chats cifrados',
     'Search in this chat': 'Buscar en este chat',
     'Search tips': 'Consejos de búsqueda',
+    'Searching on this device…': 'Buscando en este dispositivo…',
     'Select a chat or start a new one.': 'Elige un chat o inicia uno nuevo.',
     Send: 'Enviar',
     'Send a direct message': 'Enviar mensaje',
@@ -755,6 +757,8 @@ export default {
     'The verification was canceled on the other device.':
         'La verificación se canceló en el otro dispositivo.',
     Theme: 'Colores',
+    'There are more results. Add words to narrow your search.':
+        'Hay más resultados. Añade palabras para acotar la búsqueda.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Este navegador no tiene espacio para los archivos: deja esta página abierta hasta que se envíen.',
     'There is not enough browser storage to save this message until it is sent.':

@@ -655,8 +655,10 @@ export default {
     'Search chats and messages': 'Rechercher',
     'Search chats, people and groups': 'Rechercher des discussions, des personnes et des groupes',
     'Search emoji': 'Rechercher un emoji',
+    'Search encrypted chats too': 'Chercher aussi dans les discussions chiffrées',
     'Search in this chat': 'Rechercher dans cette discussion',
     'Search tips': 'Astuces de recherche',
+    'Searching on this device…': 'Recherche sur cet appareil…',
     'Select a chat or start a new one.': 'Choisissez une discussion ou commencez-en une.',
     Send: 'Envoyer',
     'Send a direct message': 'Envoyer un message',
@@ -766,6 +768,8 @@ export default {
     'The verification was canceled on the other device.':
         'La vérification a été annulée sur l’autre appareil.',
     Theme: 'Couleurs',
+    'There are more results. Add words to narrow your search.':
+        'Il y a d’autres résultats. Ajoutez des mots pour affiner la recherche.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Ce navigateur n’a pas de place pour les fichiers : laissez cette page ouverte jusqu’à leur envoi.',
     'There is not enough browser storage to save this message until it is sent.':

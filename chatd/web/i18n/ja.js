@@ -626,8 +626,10 @@ export default {
     'Search chats and messages': 'トークとメッセージを検索',
     'Search chats, people and groups': 'チャット、人、グループを検索',
     'Search emoji': '絵文字を検索',
+    'Search encrypted chats too': '暗号化チャットも検索',
     'Search in this chat': 'このトーク内を検索',
     'Search tips': '検索のヒント',
+    'Searching on this device…': 'このデバイスで検索中…',
     'Select a chat or start a new one.': 'トークを選ぶか、新しく始めましょう。',
     Send: '送信',
     'Send a direct message': 'メッセージを送る',
@@ -736,6 +738,8 @@ export default {
     'The verification was canceled on the other device.':
         'もう一方の端末で確認がキャンセルされました。',
     Theme: '配色',
+    'There are more results. Add words to narrow your search.':
+        '他にも結果があります。単語を追加して絞り込んでください。',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'このブラウザーにはファイルを保存する空きがありません。送信が終わるまでこのページを開いたままにしてください。',
     'There is not enough browser storage to save this message until it is sent.':

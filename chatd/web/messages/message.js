@@ -98,7 +98,9 @@ function bubble(ui, row, context) {
         ...(hasFiles ? attachments(ui, row, context) : []),
         (row.written || !hasFiles) && body(ui, row, cut),
         cut && link(ui, 'unfold', t('Show all'), unfold),
-        row.warning && !row.erased && ui.h('span.trust-warning', {}, ui.icon('warning'), warningText(row.warning)),
+        row.warning &&
+            !row.erased &&
+            ui.h('span.trust-warning', {}, ui.icon('warning'), warningText(row.warning)),
         preview && previewCard(ui, preview, actions?.plain),
         meta(ui, row, context),
         row.reactions?.length > 0 && reactions(ui, row, context),
@@ -259,7 +261,8 @@ function toolbar(ui, row, { actions, active }) {
 
 /** @param {Keyed} ui @param {any} row @param {Context} context */
 function failure(ui, { why = {}, media, whom = [] }, { retry, forget }) {
-    const text = why.t === 'ENCRYPTION' ? notSentText(why.reason, listNames(whom)) : whyNotSent(why, media);
+    const text =
+        why.t === 'ENCRYPTION' ? notSentText(why.reason, listNames(whom)) : whyNotSent(why, media);
     return ui.h(
         'div.failure',
         { role: 'alert' },

@@ -11,7 +11,7 @@ import { arrange, h } from '../ui/dom.js';
 import { actionsOf } from './actions.js';
 import { callRowMenu } from './moderate.js';
 import { seenDialog } from './read_receipts.js';
-import { drawRow } from './row.js';
+import { drawRow, LONG_RANGE } from './row.js';
 
 /** @import { Media } from '../../js/files/uploads.js' */
 
@@ -199,6 +199,7 @@ export class MessagesView {
                 this.draw();
             },
             openThread: (/** @type {number} */ root) => app.openThread(root),
+            skipUnreadable: row.count > 0 && this.startOfEncryption(one),
             showReaders: seen ? () => seenDialog(app.client, one.c, row) : null,
             one,
             files: {
@@ -209,6 +210,16 @@ export class MessagesView {
             },
         };
         return context;
+    }
+
+    /**
+     * Returns a function that goes to the last unencrypted messages, unless they are loaded already.
+     * @param {import('../../js/chats/conversation.js').Conversation} one
+     */
+    startOfEncryption({ c, chat }) {
+        const s = this.app.client.encryption.encryptedFrom(c);
+        const hidden = s > chat.first && !this.reader?.covers(s) && this.app.trust.readable;
+        return hidden && (() => this.goTo(s));
     }
 
     /* All that one comes by when one scrolls. */
@@ -283,8 +294,11 @@ export class MessagesView {
         const below = root.scrollHeight - above - root.clientHeight;
         const ends = from + SHOWN >= all.length;
         this.place = ends && reader.joined && below < NEAR_END_PX ? null : this.placeAt(above);
-        if (from === 0 && above < AHEAD_PX) reader.before();
-        if (ends && below < AHEAD_PX) reader.after();
+        // Unreadable messages take up no room, so there would be no end of loading them.
+        const isMessage = (/** @type {any} */ { kind, count }) => kind === 'msg' || count > 0;
+        const [first, last] = [all.find(isMessage), all.findLast(isMessage)];
+        if (from === 0 && above < AHEAD_PX && !(first?.count >= LONG_RANGE)) reader.before();
+        if (ends && below < AHEAD_PX && !(last?.count >= LONG_RANGE)) reader.after();
         this.moved();
     }
 

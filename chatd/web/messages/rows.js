@@ -1,7 +1,7 @@
 /* rows.js -- what a chat's window and outbox look like as lines on the screen. Pure.
  *
  * A row is {key, kind, ...}: 'day' {ts}, 'unread', 'system' {text}, 'thread' {root, text}: somebody
- * replied to a message further up, 'encryption' {text, count: of the unreadable messages that it stands for}, 'msg' {user, face, mine,
+ * replied to a message further up, 'encryption' (encrypted_rows.js), 'msg' {user, face, mine,
  * text, ts, state, th, replies, first, last, why, edited, pinned, reactions: [{emoji, count, mine, names}],
  * called: it mentions me, by one of these names, media: its files, loading: they are on their way}. first and last say where a run of one person's messages begins and ends. The key of a message of this device
  * is its number, so that it stays the same element from the moment it is typed. */
@@ -10,13 +10,14 @@ import { isBot, isVisible } from '../../js/base/ids.js';
 import { mentions } from '../../js/base/mentions.js';
 import { foldOf } from '../../js/chats/fold.js';
 import { isLoading } from '../../js/chats/outbox.js';
-import { rangeText, unreadableText } from '../encryption/chat_text.js';
+import { unreadableText } from '../encryption/chat_text.js';
 import { mediaOf, mediaText } from '../files/media.js';
 import { fill, t } from '../i18n/i18n.js';
 import { unmarked } from '../markdown/markdown.js';
 import { sameDay } from '../ui/time.js';
 import { listNames } from '../users/names.js';
 import { callText, endsOf } from './call_rows.js';
+import { EncryptedRows, sharedHistoryText } from './encrypted_rows.js';
 import { contained, unshowableText } from './error_boundary.js';
 
 const RUN_MS = 5 * 60000; // Messages further apart are not one run.
@@ -28,12 +29,13 @@ const byId = (user) => ({ id: user, name: user });
 /**
  * @param {{chat: {events: any[], lo: number, ticks: Function}, outbox: any, others: () => string[],
  *     direct: boolean, apart?: boolean}} one - a conversation, or what somebody reads of it (chatd/js/chats/history.js)
- * @param {{me: string, dev: string, unreadFrom?: number, calls?: (s: number) => boolean,
+ * @param {{me: string, dev: string, unreadFrom?: number, encryptedFrom?: number, calls?: (s: number) => boolean,
  *     faceOf?: (user: string) => import('../../js/users/people.js').Face, th?: number}} options - unreadFrom: the
  *     first seq to be marked as new, or 0; th: the message whose thread it is, if it is one; calls: whether
  *     the call that began with an event goes on
  */
-export function rowsOf(one, { me, dev, unreadFrom = 0, faceOf = byId, th, calls = () => false }) {
+export function rowsOf(one, options) {
+    const { me, dev, unreadFrom = 0, faceOf = byId, th, calls = () => false } = options;
     const threads = new Threads(me, faceOf);
     const rows = [];
     const others = one.others();
@@ -43,17 +45,9 @@ export function rowsOf(one, { me, dev, unreadFrom = 0, faceOf = byId, th, calls 
     const own = [...sent, ...items].filter(({ k }) => k !== 'msg'); // Shown as if done.
     const ends = endsOf(one.chat.events);
     const folded = foldOf([...one.chat.events, ...own.map((item) => ({ ...item, u: me }))], me);
-    let range = null; // The line for the unreadable messages since the last readable one.
+    const encrypted = new EncryptedRows(rows, options.encryptedFrom ?? 0);
     for (const ev of one.chat.events) {
-        const unread = ev.k === 'msg' && rangeText(ev.encryption?.reason);
-        if (unread) {
-            const { s, ts } = ev;
-            if (range?.text !== unread)
-                rows.push((range = { key: `e:${s}`, kind: 'encryption', text: unread, ts, s, count: 0 }));
-            range.count++;
-            continue;
-        }
-        if (ev.k === 'msg' && ev.b !== undefined) range = null;
+        if (encrypted.take(ev)) continue;
         if (ev.k === 'msg' && ev.th !== th && ev.th !== undefined) {
             threads.reply(rows, ev, folded.get(ev.s)?.deleted);
             continue;
@@ -80,6 +74,7 @@ export function rowsOf(one, { me, dev, unreadFrom = 0, faceOf = byId, th, calls 
         rows.push(row);
         shown.add(row.key);
     }
+    encrypted.end();
     threads.end(rows);
     if (one.apart) return withRuns(withDays(rows)); // The latest stands elsewhere.
     for (const item of sent) pend(rows, shown, item, { me, dev, state: 'sent', faceOf, th });
@@ -203,9 +198,8 @@ function rowOfCall(ev, end, { me, live }) {
 
 function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
     const { s, u, k, b, at: ts = ev.ts } = ev; // What was imported has a time of its own.
-    if (k === 'encrypt') return { key: `s:${s}`, kind: 'encryption', text: t('Encrypted from here on'), ts, s };
-    if (k === 'msg' && isSharedHistory(ev))
-        return { key: `s:${s}`, kind: 'encryption', text: sharedText(ev, me, (user) => faceOf(user).name), ts, s };
+    const shared = k === 'msg' && sharedHistoryText(ev, me, (user) => faceOf(user).name);
+    if (shared) return { key: `s:${s}`, kind: 'encryption', text: shared, ts, s };
     if (k === 'msg') {
         const mine = u === me;
         const key = mine && ev.d === dev ? `m:${dev}:${ev.n}` : `s:${s}`;
@@ -233,8 +227,10 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
         if (b?.forwarded && ev.encryption) row.forwarded = true;
         const { warning, pending, reason } = ev.encryption ?? {};
         if (warning) row.warning = warning;
-        if (pending || reason)
-            Object.assign(row, { text: unreadableText(ev.encryption), written: false, unreadable: true });
+        if (pending || reason) {
+            const text = unreadableText(ev.encryption);
+            Object.assign(row, { text, written: false, unreadable: true });
+        }
         if (mine && others.length > 1) {
             const names = ticks.read.slice(0, NAMED_MAX).map((user) => faceOf(user).name);
             row.readBy = { n: ticks.read.length, all: ticks.all, names };
@@ -243,16 +239,6 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
     }
     const text = systemText(ev, me, (user) => faceOf(user).name);
     return text ? { key: `s:${s}`, kind: 'system', text, ts, s } : null;
-}
-
-const isSharedHistory = ({ b, encryption }) => encryption && b?.type === 'history';
-
-function sharedText({ u, b }, me, nameOf) {
-    const users = (b.users ?? []).map((user) => (user === me ? t('you') : nameOf(user)));
-    const names = listNames(users, 4) || t('someone');
-    return u === me
-        ? t('You shared earlier messages with {names}', { names })
-        : t('{who} shared earlier messages with {names}', { who: nameOf(u), names });
 }
 
 /* A webhook says for whom it speaks. */
@@ -369,7 +355,8 @@ function lineOf(ev, me, isDirect, nameOf) {
     if (k === 'told') return by(t('You replied in a thread'), t('{who} replied in a thread'));
     if (k === 'encrypt') return t('Encryption turned on');
     if (b === undefined) return '\u2026';
-    if (isSharedHistory(ev)) return sharedText(ev, me, nameOf);
+    const shared = sharedHistoryText(ev, me, nameOf);
+    if (shared) return shared;
     if (k === 'react' && off)
         return by(t('You removed a {emoji} reaction'), t('{who} removed a {emoji} reaction'));
     if (k === 'react') return by(t('You reacted with {emoji}'), t('{who} reacted with {emoji}'));

@@ -8,6 +8,7 @@ import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { composes } from '../ui/keyboard.js';
 import { exactTime, listTime } from '../ui/time.js';
+import { encryptedChats, searchOnDevice } from './device_search.js';
 import { searchTipsDialog } from './search_tips.js';
 
 /**
@@ -58,8 +59,21 @@ export class SearchView {
             { type: 'button', onclick: searchTipsDialog },
             t('Search tips'),
         );
-        this.root = h('section.found', {}, this.title, this.items, this.more, this.note, tips);
+        this.onDevice = new AbortController(); // Ends the search of encrypted chats.
+        this.encrypted = h(
+            'button.link',
+            { type: 'button', onclick: () => this.askDevice(encryptedChats(app.client)) },
+            t('Search encrypted chats too'),
+        );
+        // The tips are about the server's search.
+        const links = this.isLocal ? [] : [this.encrypted, tips];
+        this.root = h('section.found', {}, this.title, this.items, this.more, this.note, ...links);
         this.clear();
+    }
+
+    /** Whether it searches one encrypted chat. */
+    get isLocal() {
+        return this.c !== undefined && this.app.client.encryption.isEncrypted(this.c);
     }
 
     /** Any message was found. */
@@ -69,7 +83,8 @@ export class SearchView {
 
     /** @param {string} wanted - the text of the search; '' for none */
     search(wanted) {
-        if (wanted === this.wanted || !this.app.client.feat.has('find')) return;
+        if (wanted === this.wanted || !(this.isLocal || this.app.client.feat.has('find'))) return;
+        this.onDevice.abort();
         this.wanted = wanted;
         clearTimeout(this.timer);
         if (wanted === '') this.clear();
@@ -92,6 +107,11 @@ export class SearchView {
         const { session } = this.app.client;
         const zone = -new Date().getTimezoneOffset();
         const { c } = this;
+        if (c && this.isLocal) {
+            this.clear();
+            await this.askDevice([c]);
+            return;
+        }
         try {
             const page = await session.request('find', { q: begun(wanted), c, zone, next });
             if (wanted === this.wanted) this.show(page, next !== undefined);
@@ -101,6 +121,39 @@ export class SearchView {
             // Nothing to look for yet, as in a quote that begins, is no mistake.
             if (refusal.t !== 'FIELD') this.tell(whyNot(refusal));
         }
+    }
+
+    /**
+     * Adds the hits in encrypted chats as they are found. Resolves with the first, or at the end.
+     * @param {string[]} chats
+     * @returns {Promise<void>}
+     */
+    askDevice(chats) {
+        this.onDevice.abort();
+        const { signal } = (this.onDevice = new AbortController());
+        // The server has found those from before a chat was encrypted.
+        const shown = new Set([...this.items.children].map(({ dataset }) => dataset.hit));
+        const searching = t('Searching on this device\u2026');
+        if (document.activeElement === this.encrypted) this.root.lastChild.focus();
+        this.encrypted.hidden = true;
+        this.tell(searching);
+        return new Promise((resolve) => {
+            /** @param {Hit} hit */
+            const found = (hit) => {
+                if (!shown.has(`${hit.c} ${hit.s}`)) this.items.append(this.line(hit));
+                this.tell(searching);
+                resolve();
+            };
+            /** @param {boolean} all */
+            const count = (all) =>
+                all
+                    ? tn('{n} message found', '{n} messages found', this.items.children.length)
+                    : t('There are more results. Add words to narrow your search.');
+            searchOnDevice(this.app.client, { chats, query: this.wanted, signal }, found)
+                .then(count, whyNot)
+                .then((text) => signal.aborted || this.tell(text))
+                .then(() => resolve());
+        });
     }
 
     clear() {
@@ -115,6 +168,11 @@ export class SearchView {
         arrange(this.items, [...before, ...lines]);
         this.next = next ?? '';
         this.more.hidden = !more;
+        if (!older) {
+            this.onDevice.abort();
+            this.encrypted.hidden =
+                this.c !== undefined || encryptedChats(this.app.client).length === 0;
+        }
         const count = this.items.children.length;
         const found = tn('{n} message found', '{n} messages found', count);
         this.tell(
@@ -150,7 +208,11 @@ export class SearchView {
         const says = h('span.text', { dir: 'auto' }, ...pieces);
         const below = h('span.quiet-text', { dir: 'auto', title: exactTime(ts) }, about);
         const parts = h('span.member-text', {}, says, below);
-        return h('li', {}, h('button.member', { type: 'button', onclick: open }, parts));
+        return h(
+            'li',
+            { 'data-hit': `${c} ${s}` },
+            h('button.member', { type: 'button', onclick: open }, parts),
+        );
     }
 }
 
@@ -171,6 +233,7 @@ export function searchDialog(app, c) {
         },
     });
     const dialog = sheet(label, input, view.root);
+    dialog.addEventListener('close', () => view.search(''));
     view.opened = () => dialog.close();
     input.focus();
 }

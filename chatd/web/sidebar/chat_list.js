@@ -346,7 +346,16 @@ export class ListView {
             h(
                 'span.chat-text',
                 {},
-                h('span.chat-row', {}, part.title, part.told, part.lock, part.muted, part.pinned, part.time),
+                h(
+                    'span.chat-row',
+                    {},
+                    part.title,
+                    part.told,
+                    part.lock,
+                    part.muted,
+                    part.pinned,
+                    part.time,
+                ),
                 h('span.chat-row', {}, part.preview, part.named, part.badge),
             ),
         );

@@ -81,6 +81,7 @@ export class RepliesView {
                 me: client.me,
                 dev: client.dev,
                 th: replies.root,
+                encryptedFrom: client.encryption.encryptedFrom(replies.one.c),
                 faceOf: (user) => client.people.face(user),
             }),
         );

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { makeGroup, newContext, Pages, say, until, writeTo } from '../lib/pages.mjs';
-import { CALL_FLAGS, startRelay } from '../lib/relay.mjs';
+import { byRelay, CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 
 const PLAIN = 'parley.test'; // A name of this machine that browsers do not take for it.
 
@@ -15,16 +15,6 @@ let relay;
 let alice;
 let laptop;
 let phone;
-
-/* In the page, before all else: connections by relays alone. */
-function byRelay() {
-    const Connection = window.RTCPeerConnection;
-    window.RTCPeerConnection = class extends Connection {
-        constructor(options) {
-            super({ ...options, iceTransportPolicy: 'relay' });
-        }
-    };
-}
 
 async function visit(user, viewport) {
     const context = await newContext(pages.browser, { viewport });

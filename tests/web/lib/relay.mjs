@@ -35,3 +35,13 @@ export async function startRelay(cluster, ...options) {
     await cluster.startFront(1);
     return relay;
 }
+
+/* In the page, before all else: connections by relays alone. */
+export function byRelay() {
+    const Connection = window.RTCPeerConnection;
+    window.RTCPeerConnection = class extends Connection {
+        constructor(options) {
+            super({ ...options, iceTransportPolicy: 'relay' });
+        }
+    };
+}

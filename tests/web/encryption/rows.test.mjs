@@ -1,0 +1,51 @@
+/* rows.test.mjs -- how the web client shows what it cannot read or trust in an encrypted chat. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { rowsOf } from '../../../chatd/web/messages/rows.js';
+
+const START = 'Encrypted from here on';
+
+/* The texts on the screen, in a chat that is encrypted from seq 3 on. */
+function shown(...events) {
+    const chat = { events: events.map((ev) => ({ k: 'msg', u: 'bob', ts: 1, ...ev })), lo: 1 };
+    const one = { chat, outbox: { sent: [], items: [], refused: [] }, others: () => ['bob'] };
+    const rows = rowsOf(one, { me: 'alice', dev: 'd', encryptedFrom: 3 });
+    return rows.filter(({ kind }) => kind !== 'day').map(({ text }) => text);
+}
+
+const readable = (s, text) => ({ s, b: { text }, encryption: {} });
+const unreadable = (s, reason) => ({ s, b: { text: 'Encrypted message' }, encryption: { reason } });
+
+test('plain text is above the line, even if the server withholds the encrypt event', () => {
+    const plain = { s: 2, b: { text: 'plain' } };
+    const expected = ['plain', START, 'secret'];
+    assert.deepEqual(shown(plain, { s: 3, k: 'encrypt', b: {} }, readable(4, 'secret')), expected);
+    assert.deepEqual(shown(plain, readable(4, 'secret')), expected);
+    assert.deepEqual(shown(plain), ['plain', START]);
+    assert.deepEqual(shown(readable(9, 'secret')), ['secret']);
+});
+
+test('messages from before the first key are one line, whatever happened between them', () => {
+    const [first, second] = [4, 6].map((s) => unreadable(s, 'before-join'));
+    const reply = { ...unreadable(7, 'before-join'), th: 4 };
+    const texts = shown(first, { s: 5, k: 'leave', b: {} }, second, reply, readable(8, 'hello'));
+    assert.match(texts[0], /before you joined/);
+    assert.deepEqual(texts.slice(1), ['bob left', 'hello']);
+});
+
+test('every reason is named', () => {
+    const named = {
+        'earlier-identity': /reset your encryption/,
+        'missing-key': /never reached you/,
+        unencrypted: /was not encrypted/,
+        unproven: /forged/,
+        replayed: /a copy/,
+        malformed: /damaged/,
+        locked: /Unlock/,
+        offline: /Connect/,
+        'storage-full': /did not start/,
+    };
+    for (const [reason, text] of Object.entries(named))
+        assert.match(shown(unreadable(4, reason)).join(), text);
+});
