@@ -15,10 +15,18 @@ import { BACKUP_VERSION } from './room_keys.js';
 const importSecrets = (machine, bundle) =>
     machine.importSecretsBundle(sdk.SecretsBundle.from_json(bundle));
 
-/** Returns the public keys of the machine's identity, which is created if there is none. @param {sdk.OlmMachine} machine */
+/**
+ * Returns the signed public keys of the machine's identity. The library's own upload request lacks
+ * the signatures if the secrets were imported.
+ * @param {sdk.OlmMachine} machine
+ */
 async function publicIdentity(machine) {
-    const requests = await machine.bootstrapCrossSigning(false);
-    return JSON.parse(requests.uploadSigningKeysRequest.body);
+    const own = /** @type {sdk.OwnUserIdentity} */ (await machine.getIdentity(machine.userId));
+    return using(own, () => ({
+        master_key: JSON.parse(own.masterKey),
+        self_signing_key: JSON.parse(own.selfSigningKey),
+        user_signing_key: JSON.parse(own.userSigningKey),
+    }));
 }
 
 /** @param {sdk.OlmMachine} machine @returns {Promise<Secrets>} */
@@ -38,6 +46,7 @@ export async function pendingSecrets(device) {
     const stored = await device.db.unwrap(device.record.pending);
     if (stored) return stored;
     const secrets = await withScratchMachine(userId(device.user), async (machine) => {
+        await machine.bootstrapCrossSigning(true);
         const backupKey = sdk.BackupDecryptionKey.createRandomKey();
         await machine.saveBackupDecryptionKey(backupKey, BACKUP_VERSION);
         return secretsOf(machine);

@@ -27,7 +27,7 @@ import { offlineError } from './server.js';
  * @property {object} [master_key]
  * @property {number} [since] - when the identity was created
  * @property {number} now
- * @property {boolean} [chats] - whether the user has ever been in an encrypted chat
+ * @property {boolean} [chats] - whether the user is in an encrypted chat
  * @property {number} [counter] - absent if this device is not listed
  * @property {boolean} [expired] - it is not listed, but nobody removed it on purpose
  * @property {Record<string, string>} secrets
@@ -87,7 +87,7 @@ function checkOnly({ record, hasMachine }, mine) {
 async function step(device, mine, { epoch, create }) {
     if (device.record.epoch !== epoch) await enterEpoch(device, epoch);
     const masterKey = publicKeyOf(mine.master_key);
-    if (!masterKey && !create) return { state: 'none' };
+    if (!masterKey && !create && !mine.chats) return { state: 'none' };
 
     if (mine.counter === undefined || !device.hasMachine) return register(device, mine, epoch);
     if (mine.counter > device.record.counter) {
@@ -99,12 +99,7 @@ async function step(device, mine, { epoch, create }) {
     }
     await device.save({ listed: true });
 
-    if (!masterKey) {
-        // A device has secrets here only if a restore lost the identity.
-        const secrets = device.secrets ?? (await pendingSecrets(device));
-        await publishIdentity(device, secrets, { if_ver: mine.ver });
-        return undefined;
-    }
+    if (!masterKey) return publishMissingIdentity(device, mine);
     const pending = await device.db.unwrap(device.record.pending);
     if (pending?.masterKey === masterKey) await adoptSecrets(device, pending);
 
@@ -117,6 +112,25 @@ async function step(device, mine, { epoch, create }) {
     if (record.signedBy === masterKey && (await hasPrivateKeys(device))) return { state: 'ready' };
     await signThisDevice(device, secrets);
     return undefined;
+}
+
+/**
+ * A user who has secrets or encrypted chats but no identity lost it in a restore. Only a device with
+ * the latest secrets may publish them again; the others wait for it, or for an explicit reset.
+ * @param {Device} device
+ * @param {Mine} mine
+ * @returns {Promise<Outcome | undefined>}
+ */
+async function publishMissingIdentity(device, mine) {
+    if (!device.secrets && mine.chats) return { state: 'locked' };
+    try {
+        const secrets = device.secrets ?? (await pendingSecrets(device));
+        await publishIdentity(device, secrets, { if_ver: mine.ver });
+        return undefined;
+    } catch (/** @type {any} */ error) {
+        if (error.t !== 'VER' || !device.secrets) throw error;
+        return { state: 'locked', reason: 'identity-replaced' };
+    }
 }
 
 /**
