@@ -14,6 +14,7 @@ add_test(NAME web_logic_test
     calls/meeting.test.mjs
     composer/commands.test.mjs
     encryption/verification.test.mjs
+    encryption/recovery_key.test.mjs
     files/media.test.mjs
     i18n/i18n.test.mjs
     markdown/markdown.test.mjs
@@ -89,6 +90,11 @@ foreach(file admin/roles app/https app/modules app/shell auth/account auth/join 
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} release)
 endforeach()
+web_test(engine_messages_test encryption/messages release)
+web_test(engine_failures_test encryption/failures release)
+web_test(engine_devices_soak encryption/devices release)
+web_test(engine_restore_soak encryption/restore release)
+parley_soak(engine_devices_soak engine_restore_soak)
 web_test(web_access_soak e2e/access release)
 parley_soak(web_access_soak)
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.

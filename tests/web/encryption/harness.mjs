@@ -241,6 +241,16 @@ export class TestDevice {
         });
     }
 
+    async id() {
+        return (await this.engine.status()).device;
+    }
+
+    /** Returns the library's databases, as {name, version}. */
+    async stores() {
+        const prefix = `${this.options.storeName}::`;
+        return (await indexedDB.databases()).filter(({ name }) => name.startsWith(prefix));
+    }
+
     /** Signs another user's identity, as the end of a verification does. */
     async markVerified({ user }) {
         const { masterKey } = await this.engine.identity(user);

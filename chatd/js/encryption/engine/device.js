@@ -9,7 +9,7 @@ import { userId } from './ids.js';
 import { sdk, using } from './library.js';
 import { fromBase64, randomBytes, toBase64 } from './primitives.js';
 import { exportRoomKeys, importRoomKeys } from './room_keys.js';
-import { requestWithRetry } from './server.js';
+import { Server } from './server.js';
 
 /** @import { Database } from './database.js' */
 
@@ -29,6 +29,7 @@ import { requestWithRetry } from './server.js';
  * @property {string} [storeKey] - wrapped
  * @property {string} [ed25519] - the device's public key, to notice that the library's store is lost
  * @property {number} counter
+ * @property {boolean} [copied] - the server has refused a counter
  * @property {boolean} [listed] - the server has known this id
  * @property {string} [signedBy] - the master key under which the server acknowledged its signature
  * @property {number} position - in the key queue
@@ -71,6 +72,7 @@ export class Device {
         this.host = host;
         this.user = host.user;
         this.db = db;
+        this.server = new Server(host.request);
     }
 
     get hasMachine() {
@@ -143,6 +145,7 @@ export class Device {
             storeKey: await this.db.wrap(storeKey),
             ed25519: this.#machine.identityKeys.ed25519.toBase64(),
             counter: 0,
+            copied: false,
             listed: false,
             signedBy: undefined,
             position: 0,
@@ -182,8 +185,14 @@ export class Device {
     }
 
     /** @param {string} op @param {object} fields */
-    request(op, fields) {
+    async request(op, fields) {
         this.host.heartbeat();
-        return requestWithRetry(this.host.request, op, fields);
+        try {
+            return await this.server.request(op, fields);
+        } catch (/** @type {any} */ error) {
+            // keys.mine cannot show this if the other copy has sent exactly as many requests.
+            if (error.t === 'COUNTER') await this.save({ copied: true });
+            throw error;
+        }
     }
 }

@@ -23,7 +23,7 @@ import { formatRecoveryKey, parseRecoveryKey } from './recovery_key.js';
 import { PASSKEY_PREFIX, prfBytes, RECOVERY, writeEntry } from './secret_storage.js';
 import { ensureShared, forgetRoster } from './sharing.js';
 import { decryptSignal, encryptSignal } from './signals.js';
-import { replaceDehydrated, sync } from './sync.js';
+import { replaceDehydrated, SyncScheduler } from './sync.js';
 import { Verification } from './verification.js';
 
 /**
@@ -52,8 +52,7 @@ export class Engine {
     #fatal;
     /** Lasts until a task succeeds. @type {EncryptionError | undefined} */
     #storageError;
-    /** A sync that has not started yet. @type {Promise<void> | undefined} */
-    #nextSync;
+    #syncs = new SyncScheduler((task) => this.#run(task));
     #lastStatus = '';
 
     /** Never rejects: status() reports a failure. @param {Options} options */
@@ -96,18 +95,13 @@ export class Engine {
     connected({ epoch, create }) {
         this.#device.connection = { epoch, create };
         this.#device.reconciled = false;
+        this.#device.server.reconnected();
         return this.sync();
     }
 
     /** Call this on each `keys` push. */
     sync() {
-        const started = () => this.#nextSync === result && (this.#nextSync = undefined);
-        /** @type {Promise<void>} */
-        const result = (this.#nextSync ??= this.#run((device) => {
-            started();
-            return sync(device);
-        }).finally(started));
-        return result;
+        return this.#syncs.request();
     }
 
     /** Does not wait for the lock. */
@@ -363,7 +357,10 @@ export class Engine {
     /** Runs a task that also works offline, if the device was ready before. @template Result @param {Task<Result>} task */
     #local(task) {
         return this.#run(async (device) => {
-            if (device.connection && !device.reconciled)
+            const { connection, record, reconciled } = device;
+            const isCurrent =
+                record.state === 'ready' && record.epoch === connection?.epoch && device.hasMachine;
+            if (connection && !reconciled && !isCurrent)
                 await reconcile(device).catch(throwUnlessRemote);
             if (device.record.state !== 'ready' || !device.hasMachine) throw lockedError();
             return task(device);
@@ -421,6 +418,7 @@ export class Engine {
         this.#fatal = new EncryptionError('closed', 'the encryption engine is closed');
         this.#device.db.close();
         this.#device.secrets = undefined;
+        this.#syncs.stop();
         this.#verification.close();
         panicListeners.delete(this.#fail);
     }

@@ -88,19 +88,21 @@ export async function sendMessages(device, type, messages, onSent) {
     );
 }
 
+/** Leaves out notices that a key was withheld, since nothing reads them. @param {sdk.ToDeviceRequest} request */
+export function olmMessagesOf(request) {
+    const isOlm = request.event_type === OLM_MESSAGE;
+    return isOlm ? entriesByUser(JSON.parse(request.body).messages) : [];
+}
+
 /**
- * Returns the messages that were sent. Notices that a key was withheld are not, since nothing
- * reads them.
  * @param {Device} device
  * @param {sdk.ToDeviceRequest} request
  * @param {(users: string[]) => void} [onSent]
  */
 export async function sendToDevices(device, request, onSent) {
-    const isOlm = request.event_type === OLM_MESSAGE;
-    const messages = isOlm ? entriesByUser(JSON.parse(request.body).messages) : [];
+    const messages = olmMessagesOf(request);
     if (messages.length) await sendMessages(device, OLM_MESSAGE, messages, onSent);
     await device.machine.markRequestAsSent(request.id, request.type, '{}');
-    return messages;
 }
 
 /** Publishes signatures, and fetches the keys that they are on. @param {Device} device @param {sdk.SignatureUploadRequest} request */

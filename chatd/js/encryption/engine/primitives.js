@@ -58,7 +58,7 @@ export async function decryptJson(key, text) {
 }
 
 /** @param {string} publicKey */
-function importPublicKey(publicKey) {
+async function importPublicKey(publicKey) {
     return crypto.subtle.importKey('raw', fromBase64(publicKey), 'Ed25519', false, ['verify']);
 }
 

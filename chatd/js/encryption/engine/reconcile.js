@@ -61,7 +61,10 @@ export async function reconcile(device) {
 
 /** Reconciles once per connection, and throws unless the device is ready. @param {Device} device */
 export async function requireReady(device) {
-    if (!device.reconciled) await reconcile(device);
+    const { state, signedBy, copied } = device.record;
+    // Another tab may have been interrupted while it replaced the device.
+    const isUnfinished = state === 'ready' && (!signedBy || copied);
+    if (!device.reconciled || isUnfinished) await reconcile(device);
     if (device.record.state !== 'ready') throw lockedError();
 }
 
@@ -90,7 +93,7 @@ async function step(device, mine, { epoch, create }) {
     if (!masterKey && !create && !mine.chats) return { state: 'none' };
 
     if (mine.counter === undefined || !device.hasMachine) return register(device, mine, epoch);
-    if (mine.counter > device.record.counter) {
+    if (mine.counter > device.record.counter || device.record.copied) {
         // This storage was rolled back or copied, so its ratchets have been used already.
         await device.replace();
         const { id } = device.record;

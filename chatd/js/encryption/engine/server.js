@@ -8,6 +8,8 @@ import { batches, withTimeout } from './tasks.js';
 const TIMEOUT_MS = 20_000;
 const RETRY_FOR_MS = 15_000;
 const FIRST_BACKOFF_MS = 200;
+const SLOW_FAILURE_MS = 5000;
+const FAIL_FAST_MS = 3000;
 const USERS_MAX = 256;
 
 /** The most JSON that one request carries; a frame has 64 KiB. */
@@ -18,6 +20,35 @@ export const REQUEST_BYTES_MAX = 48 * 1024;
 /** @param {string} op @param {string} why */
 export const offlineError = (op, why) => new EncryptionError('offline', `${op} failed: ${why}`);
 
+/** A circuit breaker: after one task has waited in vain, those queued behind it do not wait too. */
+export class Server {
+    #request;
+    #failFastUntil = 0;
+
+    /** @param {Request} request */
+    constructor(request) {
+        this.#request = request;
+    }
+
+    reconnected() {
+        this.#failFastUntil = 0;
+    }
+
+    /** @type {Request} */
+    async request(op, fields) {
+        const start = performance.now();
+        if (start < this.#failFastUntil) throw offlineError(op, 'the server is not responding');
+        try {
+            return await requestWithRetry(this.#request, op, fields);
+        } catch (/** @type {any} */ error) {
+            const now = performance.now();
+            const wasSlow = error.reason === 'offline' && now - start > SLOW_FAILURE_MS;
+            if (wasSlow && error.t !== 'RATE') this.#failFastUntil = now + FAIL_FAST_MS;
+            throw error;
+        }
+    }
+}
+
 /**
  * Sends a request, and repeats it for a short time if the server asks for that. All operations
  * that the engine uses are idempotent. Rejects with the reason 'offline' or 'refused'.
@@ -25,7 +56,7 @@ export const offlineError = (op, why) => new EncryptionError('offline', `${op} f
  * @param {string} op
  * @param {object} fields
  */
-export async function requestWithRetry(request, op, fields) {
+async function requestWithRetry(request, op, fields) {
     const deadline = performance.now() + RETRY_FOR_MS;
     for (let backoff = FIRST_BACKOFF_MS; ; backoff *= 2) {
         try {

@@ -9,7 +9,13 @@ import { EncryptionError, usersError } from './errors.js';
 import { roomId, userId } from './ids.js';
 import { sdk } from './library.js';
 import { identityChangedError, loadMembers } from './membership.js';
-import { sendToDevices, startOlmSessions } from './outgoing.js';
+import {
+    OLM_MESSAGE,
+    olmMessagesOf,
+    sendMessages,
+    sendToDevices,
+    startOlmSessions,
+} from './outgoing.js';
 import { sessionStatement, sign } from './proofs.js';
 
 /** @import { Device } from './device.js' */
@@ -21,6 +27,12 @@ import { sessionStatement, sign } from './proofs.js';
  * @property {number} created
  * @property {number} uses
  * @property {number} [roster] - the roster for which it was shared; absent once that has changed
+ *
+ * @typedef {object} LastShare - devices are written as "user id"
+ * @property {number} at
+ * @property {string[]} [reached] - the dehydrated devices that have the key
+ * @property {string[]} [missed] - those that could not be given it
+ * @property {[string, Record<string, unknown>][]} [unsent] - messages that the server refused
  *
  * @typedef {Map<string, string[]>} Recipients - the ids of each user's dehydrated devices
  */
@@ -122,12 +134,16 @@ export async function chooseRecipients(device, c, only) {
 export async function share(device, c, recipients) {
     const { db } = device;
     const required = [...recipients].flatMap(([u, ids]) => ids.map((id) => `${u} ${id}`));
-    /** @type {{reached: string[], missed: string[], at: number} | undefined} */
+    /** @type {LastShare | undefined} */
     const last = await db.get('reached', c);
     // Without this pause, an unreachable member would make every keystroke rotate the key.
     if (last && Math.abs(Date.now() - last.at) < RETRY_UNREACHED_MS) {
-        throwIfMissed(last.missed.filter((one) => required.includes(one)));
+        throwIfMissed(last.missed?.filter((one) => required.includes(one)) ?? []);
     }
+    // Each share advances the Olm ratchets, and a receiver can skip only 2,000 messages. So after a
+    // refusal, nothing more is encrypted until the server has taken the refused messages.
+    const unsent = last?.unsent?.filter(([u]) => recipients.has(u)) ?? [];
+    if (unsent.length) await sendMessages(device, OLM_MESSAGE, unsent);
 
     /** @type {Outbound | undefined} */
     const stored = await db.get('outbound', c);
@@ -160,21 +176,22 @@ async function sendRoomKey(device, c, users) {
         for (const u of finished) done.add(u);
         device.host.notify('progress', { c, done: done.size, total: users.length });
     };
+    /** @type {NonNullable<LastShare['unsent']>} */
+    let messages = [];
     try {
         report([]);
         await startOlmSessions(device, users);
         const settings = librarySettings();
-        const sent = [];
-        for (const request of await device.machine.shareRoomKey(
-            roomId(c),
-            users.map(userId),
-            settings,
-        )) {
-            for (const [u, messages] of await sendToDevices(device, request, report)) {
-                sent.push(...Object.keys(messages).map((id) => `${u} ${id}`));
-            }
+        const requests = await device.machine.shareRoomKey(roomId(c), users.map(userId), settings);
+        messages = requests.flatMap(olmMessagesOf);
+        for (const request of requests) await sendToDevices(device, request, report);
+        return messages.flatMap(([u, byDevice]) => Object.keys(byDevice).map((id) => `${u} ${id}`));
+    } catch (/** @type {any} */ error) {
+        if (error.reason === 'refused' && messages.length) {
+            const unsent = new Map(messages.filter(([u]) => !done.has(u)));
+            await device.db.put('reached', c, { at: Date.now(), unsent: [...unsent] });
         }
-        return sent;
+        throw error;
     } finally {
         report(users);
     }

@@ -1,0 +1,261 @@
+/* tests/web/encryption/devices.test.mjs -- a user's history survives whatever happens to their devices.
+ *
+ * Method: real engines against a real cluster. Alice only writes, and each test has its own reader. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { connectionLost, lying, World } from './harness.mjs';
+
+let world, alice;
+
+before(async () => {
+    world = await World.start();
+    [alice] = await world.people('alice');
+});
+after(() => world.stop());
+
+async function readerWithMessage() {
+    const [bob] = await world.people('bob');
+    const c = await alice.group(bob);
+    await alice.send(c, 'first');
+    return { bob, c };
+}
+
+const stateOf = async ({ engine }) => {
+    const { state, reason } = await engine.status();
+    return reason ? `${state} ${reason}` : state;
+};
+
+test('of two first logins one creates the identity, and a lost answer loses nothing', async () => {
+    const user = world.newUser('twin');
+    const twins = [world.device(user), world.device(user)];
+    const waiting = [];
+    for (const twin of twins) {
+        twin.intercept = async (op, fields, forward) => {
+            if (op !== 'keys.identity') return forward();
+            await new Promise((go) => waiting.push(go) === 2 && waiting.forEach((one) => one()));
+            await forward();
+            throw connectionLost();
+        };
+    }
+    await Promise.allSettled(twins.map((twin) => twin.start()));
+    for (const twin of twins) {
+        twin.intercept = undefined;
+        await twin.start();
+    }
+    assert.deepEqual((await Promise.all(twins.map(stateOf))).sort(), ['locked', 'ready']);
+});
+
+test('an identity that was never used does not lock its user out', async () => {
+    const [bob] = await world.people('bob');
+    await bob.engine.logOut();
+    assert.equal(await stateOf(await world.device(bob.user).start()), 'ready');
+});
+
+test('the dehydrated device is replaced when it is old, and any device finishes that', async () => {
+    const { bob, c } = await readerWithMessage();
+    const dehydratedIds = async () =>
+        (await bob.request('keys.mine', {})).dehydrated.map(({ device }) => device);
+    const [old] = await dehydratedIds();
+    const phone = await bob.another();
+    phone.intercept = async (op, fields, forward) => {
+        const answer = await forward();
+        if (op === 'keys.mine') answer.now += 91 * 86400_000;
+        if (op === 'keys.upload' && fields.device_data) throw connectionLost();
+        return answer;
+    };
+    await assert.rejects(phone.engine.sync(), { reason: 'offline' });
+    assert.equal((await dehydratedIds()).length, 2);
+    await alice.send(c, 'second');
+
+    // Bob's first device has never read its queue, so only the retired device has the first key.
+    const tablet = await bob.another();
+    await tablet.engine.sync();
+    const [current, ...others] = await dehydratedIds();
+    assert.deepEqual([current === old, others], [false, []]);
+    assert.deepEqual(await (await bob.another()).read(c), ['first', 'second']);
+
+    const full = ({ dehydrated }) => (dehydrated[0].records = 5000);
+    await lying(tablet, 'keys.mine', full, () => tablet.engine.sync());
+    assert.ok(!(await dehydratedIds()).includes(current));
+});
+
+test('an entry of the key backup counts only for its own session', async () => {
+    const { bob, c } = await readerWithMessage();
+    await bob.send(c, 'second');
+    await bob.engine.sync();
+    const { keys } = await bob.request('keys.restore', { c });
+    const swap = (answer) => {
+        for (const key of answer.keys)
+            key.session_data = keys.find(({ session }) => session !== key.session).session_data;
+    };
+    const phone = await bob.another();
+    assert.deepEqual(await lying(phone, 'keys.restore', swap, () => phone.read(c)), [
+        'first',
+        'second',
+    ]);
+});
+
+test('a rolled-back device continues as a new one, with its secrets and room keys', async () => {
+    const { bob, c } = await readerWithMessage();
+    await bob.send(c, 'one');
+    const [id, rollBack] = [await bob.id(), await bob.snapshot()];
+    const [second, third] = [await bob.group(alice), await bob.group(alice)];
+    await bob.send(second, 'two');
+    await rollBack();
+    await bob.start();
+    assert.notEqual(await bob.id(), id);
+    assert.ok(bob.notes.some(({ replaced }) => replaced));
+    await bob.send(third, 'three');
+    assert.deepEqual([await alice.read(second), await alice.read(third)], [['two'], ['three']]);
+    assert.equal((await bob.stores()).length, 2, 'the old store is deleted');
+    const own = (await bob.events(c)).slice(1);
+    bob.disconnect();
+    assert.deepEqual(await bob.read(c, own), ['one']);
+});
+
+test('of two running copies of a profile, the second to send becomes a new device', async () => {
+    const [bob] = await world.people('bob');
+    const chats = [await bob.group(alice), await bob.group(alice), await bob.group(alice)];
+    await bob.send(chats[0], 'original');
+    const copy = world.device(bob.user);
+    await (
+        await bob.snapshot()
+    )(copy);
+    await copy.start();
+    await bob.send(chats[1], 'original');
+    await copy.send(chats[2], 'copy');
+    assert.notEqual(await copy.id(), await bob.id());
+    assert.deepEqual(await alice.read(chats[2]), ['copy']);
+});
+
+test('a device whose library store was lost is replaced', async () => {
+    const { bob, c } = await readerWithMessage();
+    await bob.close();
+    for (const { name } of await bob.stores()) indexedDB.deleteDatabase(name);
+    await bob.start();
+    await bob.send(c, 'second');
+    assert.deepEqual(await bob.read(c), ['first', 'second']);
+});
+
+test('a removed device gets no more keys, and erases its own', async () => {
+    const { bob, c } = await readerWithMessage();
+    const phone = await bob.another();
+    phone.dev = bob.dev; // With a shared login, removing the device does not end it.
+    bob.disconnect();
+    await phone.connect();
+    await alice.send(c, 'second');
+    assert.deepEqual(await phone.read(c), ['first', 'second']);
+    await bob.connect();
+    const devices = await bob.engine.devices();
+    assert.deepEqual(
+        devices.map(({ verified }) => verified),
+        [true, true],
+    );
+    await bob.engine.removeDevice(devices.find(({ current }) => !current).device);
+    await alice.send(c, 'third');
+    const events = await bob.events(c);
+    phone.disconnect();
+    assert.deepEqual(await phone.read(c, events), ['first', 'second', '<offline>']);
+
+    bob.disconnect();
+    await phone.connect();
+    assert.equal(await stateOf(phone), 'locked removed');
+    await phone.engine.unlock({ recoveryKey: phone.recoveryKey });
+    phone.disconnect();
+    assert.deepEqual(await phone.read(c, events.slice(0, 1)), ['<offline>']);
+});
+
+test('the only copy of the secrets survives a removal', async () => {
+    const { bob, c } = await readerWithMessage();
+    await bob.request('keys.remove', { device: await bob.id() });
+    await bob.send(c, 'second');
+    assert.deepEqual(await bob.read(c), ['first', 'second']);
+});
+
+test('a reset with history keeps it, and locks the other devices', async () => {
+    const { bob, c } = await readerWithMessage();
+    await bob.send(c, 'old');
+    await alice.read(c);
+    const phone = await bob.another();
+    const recoveryKey = await phone.engine.resetIdentity({ keepHistory: true });
+    await alice.send(c, 'to new');
+    await phone.send(c, 'new');
+    assert.deepEqual(await alice.read(c), [
+        'first',
+        'old <earlier-identity>',
+        'to new',
+        'new <identity-changed>',
+    ]);
+    assert.ok(alice.notes.some(({ what, user }) => what === 'identity' && user === bob.user));
+    await alice.engine.acceptIdentity(bob.user);
+    assert.equal((await alice.read(c))[3], 'new');
+
+    await phone.engine.logOut();
+    const laptop = await world.device(bob.user).start();
+    await assert.rejects(laptop.engine.unlock({ recoveryKey: bob.recoveryKey }), {
+        reason: 'wrong-key',
+    });
+    await laptop.engine.unlock({ recoveryKey });
+    const all = ['first', 'old <earlier-identity>', 'to new', 'new'];
+    assert.deepEqual(await laptop.read(c), all);
+    await bob.connect();
+    assert.equal(await stateOf(bob), 'locked identity-replaced');
+    await bob.engine.unlock({ recoveryKey });
+    assert.deepEqual(await bob.read(c), all);
+});
+
+test('a reset without history names the reason, and is a barrier for those who had verified', async () => {
+    const { bob, c } = await readerWithMessage();
+    await alice.markVerified(bob);
+    assert.equal((await alice.engine.identity(bob.user)).verified, true);
+    const phone = await world.device(bob.user).start();
+    await assert.rejects(phone.engine.resetIdentity({ keepHistory: true }), { reason: 'locked' });
+    await phone.engine.resetIdentity();
+    const barrier = { reason: 'identity-changed', users: [bob.user] };
+    await assert.rejects(alice.send(c, 'x'), barrier);
+    await assert.rejects(alice.engine.signAdd(c, [bob.user]), barrier);
+    await alice.engine.acceptIdentity(bob.user);
+    await alice.send(c, 'second');
+    assert.deepEqual(await phone.read(c), ['<earlier-identity>', 'second']);
+
+    // Bob's verifications end with his identity, which must not stop him from writing.
+    await phone.markVerified(alice);
+    await phone.engine.resetIdentity({ keepHistory: true });
+    await phone.send(c, 'third');
+    assert.equal((await phone.engine.identity(alice.user)).verified, false);
+});
+
+test('an eleventh device can remove another and then unlock', async () => {
+    const { bob, c } = await readerWithMessage();
+    const recoveryKey = await bob.engine.createRecoveryKey();
+    let last;
+    for (let i = 0; i < 10; i++) last = await world.device(bob.user).start();
+    assert.equal(await stateOf(last), 'locked too-many-devices');
+    await assert.rejects(last.engine.unlock({ recoveryKey }), { reason: 'too-many-devices' });
+    await last.engine.removeDevice(
+        (await last.engine.devices()).find(({ verified }) => !verified).device,
+    );
+    await last.engine.unlock({ recoveryKey });
+    assert.deepEqual(await last.read(c), ['first']);
+});
+
+test('a refused reset changes nothing', async () => {
+    const { bob, c } = await readerWithMessage();
+    bob.intercept = (op, fields, forward) =>
+        op === 'keys.identity'
+            ? Promise.reject({ code: 403, t: 'DENIED', msg: 'wrong password' })
+            : forward();
+    await assert.rejects(bob.engine.resetIdentity(), { reason: 'refused', t: 'DENIED' });
+    await bob.send(c, 'second');
+    assert.deepEqual(await alice.read(c), ['first', 'second']);
+});
+
+test('a deactivated member does not stop the others', async () => {
+    const { bob, c } = await readerWithMessage();
+    await bob.send(c, 'bye');
+    await world.cluster.parley('user', 'deactivate', bob.user);
+    await alice.engine.rosterChanged(c);
+    await alice.send(c, 'second');
+    assert.deepEqual(await (await alice.another()).read(c), ['first', 'bye', 'second']);
+});

@@ -1,0 +1,350 @@
+/* tests/web/encryption/messages.test.mjs -- the engine's rules for sharing keys and reading messages.
+ *
+ * Method: real engines against a real cluster. To play a lying server, a test changes the answers
+ * or events that one device gets. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { connectionLost, lying, World } from './harness.mjs';
+
+let world, alice, bob, carol;
+
+before(async () => {
+    world = await World.start();
+    // The library accepts none of the unusual characters in this id.
+    [alice, bob, carol] = await world.people('Alice@x:y|', 'bob', 'carol');
+});
+after(() => world.stop());
+
+const sessionOf = ({ body }) => body.encrypted.session_id;
+
+test('members read messages, edits and threads, and the server sees none of it', async () => {
+    const c = await alice.direct(bob);
+    const media = [{ id: 'file', name: 'secret.txt' }];
+    const first = await alice.send(c, 'secret \ud800', { ment: [bob.user], media });
+    await bob.send(c, 'secret reply', { th: first.s });
+    await alice.send(c, 'secret edit', { k: 'edit', re: first.s, target: first.id });
+    const events = await bob.events(c);
+    assert.doesNotMatch(JSON.stringify([events, alice.requests, bob.requests]), /secret[ .]/);
+    assert.deepEqual(await alice.read(c), ['secret \ufffd', 'secret reply', 'secret edit']);
+    const [message, , edit] = await bob.engine.decrypt(c, events);
+    assert.deepEqual(message, { id: first.id, b: { text: 'secret \ufffd' }, media });
+    assert.equal(edit.target, first.id);
+    await assert.rejects(alice.send(c, 'x'.repeat(40_000)), { reason: 'too-large' });
+
+    bob.disconnect();
+    await bob.open();
+    assert.deepEqual(await bob.read(c, events.slice(1, 2)), ['secret reply'], 'offline');
+    const later = await alice.send(await alice.group(bob), 'x');
+    assert.deepEqual(await bob.read(c, [{ ...events[0], b: later.body }]), ['<offline>']);
+    await bob.connect();
+});
+
+test('a removed member reads nothing later, and a late joiner nothing earlier', async () => {
+    const c = await alice.group(bob);
+    await alice.send(c, 'before');
+    await alice.add(c, carol);
+    await alice.send(c, 'all');
+    await bob.send(c, 'signed add');
+    await alice.request('chat.kick', { c, users: [bob.user] });
+    await alice.send(c, 'after');
+    assert.deepEqual(await carol.read(c), ['<before-join>', 'all', 'signed add', 'after']);
+    const stolen = await alice.events(c);
+    assert.deepEqual(await bob.read(c, stolen), ['before', 'all', 'signed add', '<missing-key>']);
+});
+
+test('messages sent while a user had no device are read after recovery', async () => {
+    const [dave] = await world.people('dave');
+    const c = await alice.group(dave);
+    await alice.send(c, 'first');
+    await dave.send(c, 'own');
+    const recoveryKey = await dave.engine.createRecoveryKey();
+    const passkey = { id: 'cGFzcw', prf: new Uint8Array(32).fill(7) };
+    await dave.engine.addPasskey(passkey);
+    assert.ok(!JSON.stringify(dave.requests).includes(recoveryKey));
+    await dave.engine.logOut();
+    await alice.send(c, 'logged out');
+    assert.deepEqual(await dave.stores(), []);
+
+    const phone = await world.device(dave.user).start();
+    const { device, ...status } = await phone.engine.status();
+    assert.deepEqual(status, {
+        state: 'locked',
+        reason: undefined,
+        recovery: true,
+        passkeys: ['cGFzcw'],
+    });
+    await alice.send(c, 'locked');
+    assert.ok(
+        !JSON.stringify(alice.requests.filter(({ op }) => op === 'keys.send')).includes(device),
+    );
+    assert.deepEqual(await phone.read(c), Array(4).fill('<locked>'));
+    await assert.rejects(phone.send(c, 'x'), { reason: 'locked' });
+    const wrong = [
+        [{ recoveryKey: await phone.engine.generateRecoveryKey() }, 'wrong-key'],
+        [{ recoveryKey: recoveryKey.slice(1) }, 'malformed-key'],
+        [{ passkey: { ...passkey, prf: new Uint8Array(32) } }, 'wrong-key'],
+        [{ passkey: { ...passkey, prf: undefined } }, 'malformed-key'],
+        [{ passkey: { ...passkey, id: 'other' } }, 'no-recovery'],
+    ];
+    for (const [secret, reason] of wrong)
+        await assert.rejects(phone.engine.unlock(secret), { reason });
+    await phone.engine.unlock({ recoveryKey: recoveryKey.toLowerCase() });
+    const all = ['first', 'own', 'logged out', 'locked'];
+    assert.deepEqual(await phone.read(c), all);
+
+    const tablet = await world.device(dave.user).start();
+    await tablet.engine.unlock({ passkey });
+    await tablet.engine.removePasskey(passkey.id);
+    await phone.engine.sync();
+    assert.deepEqual((await phone.engine.status()).passkeys, []);
+    const announced = phone.notes.filter(({ what }) => what === 'device');
+    assert.deepEqual(announced, [{ what: 'device', device: await tablet.id(), name: tablet.dev }]);
+});
+
+test('shared history reaches only its addressees, and does not depend on their devices', async () => {
+    const [dave] = await world.people('dave');
+    const c = await alice.group();
+    await alice.send(c, 'earlier');
+    await alice.add(c, bob, dave);
+    const { bytes, envelope } = await alice.engine.exportHistory(c, [dave.user]);
+    await alice.send(c, 'later');
+    const message = { u: alice.user, envelope };
+    await assert.rejects(bob.engine.importHistory(c, message, bytes), { reason: 'missing-key' });
+    assert.deepEqual(await bob.read(c), ['<before-join>', 'later']);
+    const phone = await dave.another();
+    assert.equal(await phone.engine.importHistory(c, message, bytes), 1);
+    assert.deepEqual(await phone.read(c), ['earlier', 'later']);
+    assert.deepEqual(await dave.read(c), ['earlier', 'later'], 'through the key backup');
+});
+
+test('the room key is rotated after 100 messages, a week, or a clock that went back', async (t) => {
+    const c = await alice.group();
+    const encrypt = async () => sessionOf(await alice.engine.encrypt(c, { k: 'msg', b: {} }));
+    const sessions = [];
+    for (let i = 0; i < 101; i++) sessions.push(await encrypt());
+    assert.equal(sessions.lastIndexOf(sessions[0]), 99);
+    const now = Date.now();
+    const clock = t.mock.method(Date, 'now');
+    const at = (days) => (clock.mock.mockImplementation(() => now + days * 86400_000), encrypt());
+    assert.equal(await at(6), sessions[100]);
+    const nextWeek = await at(8);
+    assert.notEqual(nextWeek, sessions[100]);
+    assert.notEqual(await at(0), nextWeek);
+});
+
+test('a key whose share was interrupted is never used', async () => {
+    const c = await alice.group(bob);
+    const first = await alice.send(c, 'one');
+    await alice.add(c, carol);
+    alice.intercept = async (op, fields, forward) => {
+        const answer = await forward();
+        if (op === 'keys.send') throw connectionLost();
+        return answer;
+    };
+    await assert.rejects(alice.send(c, 'lost'), { reason: 'offline' });
+    delete alice.intercept;
+    // Carol has the key now, but the library does not know that.
+    await alice.request('chat.kick', { c, users: [carol.user] });
+    await alice.start();
+    assert.notEqual(sessionOf(await alice.send(c, 'two')), sessionOf(first));
+    assert.deepEqual(await carol.read(c, await alice.events(c)), [
+        '<missing-key>',
+        '<missing-key>',
+    ]);
+    assert.deepEqual(await bob.read(c), ['one', 'two']);
+});
+
+test('a sender who is blocked does not use up the ratchets by retrying', async () => {
+    const c = await carol.direct(bob);
+    const refused = async () => {
+        carol.intercept = (op, fields, forward) =>
+            op === 'keys.send' ? Promise.reject({ code: 403, t: 'DENIED' }) : forward();
+        await assert.rejects(carol.engine.prepare(c), { reason: 'refused', t: 'DENIED' });
+        carol.intercept = undefined;
+        return carol.requests.at(-1).fields.messages;
+    };
+    assert.deepEqual(await refused(), await refused());
+    await carol.send(c, 'unblocked');
+    assert.deepEqual(await bob.read(c), ['unblocked']);
+});
+
+test('a moved, changed, reattributed or replayed message is not shown', async () => {
+    const [c, other] = [await alice.group(bob, carol), await alice.group(bob)];
+    await alice.send(c, 'one');
+    await alice.send(c, 'two');
+    const carols = await carol.send(c, 'three');
+    const [one, two] = await bob.events(c);
+    const cases = [
+        [{ u: carol.user }, 'mismatch'],
+        [{ k: 'edit' }, 'mismatch'],
+        [{ re: 1 }, 'mismatch'],
+        [{ th: 1 }, 'mismatch'],
+        [{ ment: [bob.user] }, 'mismatch'],
+        [{ b: { ...one.b, proof: carols.body.proof } }, 'unproven'],
+        [{ b: { ...one.b, proof: '%' } }, 'unproven'],
+        [{ b: { ...one.b, encrypted: { ...one.b.encrypted, ciphertext: 'AwgA' } } }, 'malformed'],
+        [{ b: { ...one.b, encrypted: { ...one.b.encrypted, algorithm: [] } } }, 'malformed'],
+        [{ b: { text: 'plain' } }, 'malformed'],
+        [{ b: null }, 'malformed'],
+        [{ u: '\n' }, 'malformed'],
+    ];
+    assert.deepEqual(
+        await bob.read(
+            c,
+            cases.map(([change]) => ({ ...one, ...change })),
+        ),
+        cases.map(([, reason]) => `<${reason}>`),
+    );
+    assert.deepEqual(await bob.read(other, [one]), ['<missing-key>']);
+
+    const replay = { ...one, s: 99 };
+    assert.deepEqual(await bob.read(c, [replay, two, one, one]), [
+        '<replayed>',
+        'two',
+        'one',
+        'one',
+    ]);
+    await bob.start();
+    assert.deepEqual(await bob.read(c, [replay]), ['<replayed>']);
+    assert.deepEqual(await bob.read(c, [one, two]), ['one', 'two']);
+});
+
+test('a member whom no member added gets no key until the user accepts them', async () => {
+    const c = await alice.group(bob);
+    await bob.send(c, 'first');
+    const refused = { reason: 'unaccepted', users: [carol.user] };
+    const withCarol = (member) => (answer) => answer.members.push({ u: carol.user, ...member });
+    const sendWith = async (member) => {
+        await bob.engine.rosterChanged(c);
+        return lying(bob, 'chat.members', withCarol(member), () => bob.send(c, 'leak'));
+    };
+    const proofBy = async (device, chat) => ({
+        by: device.user,
+        proof: (await device.engine.signAdd(chat, [carol.user]))[carol.user],
+    });
+    await assert.rejects(sendWith({}), refused);
+    await assert.rejects(sendWith(await proofBy(carol, c)), refused);
+    await assert.rejects(sendWith(await proofBy(alice, 'c/other')), refused);
+
+    await alice.request('chat.add', { c, users: [carol.user], proofs: { [carol.user]: 'AAAA' } });
+    await assert.rejects(bob.send(c, 'leak'), refused);
+    const unaccepted = (await bob.engine.members(c)).filter((member) => member.unaccepted);
+    assert.deepEqual(
+        unaccepted.map(({ u }) => u),
+        [carol.user],
+    );
+    await bob.engine.accept(c, [carol.user]);
+    await bob.send(c, 'welcome');
+    assert.deepEqual(await carol.read(c), ['<before-join>', 'welcome']);
+
+    const direct = await bob.direct(alice);
+    await bob.engine.rosterChanged(direct);
+    const sent = await lying(bob, 'chat.members', withCarol({}), () => bob.send(direct, 'private'));
+    assert.deepEqual(await carol.read(direct, [{ u: bob.user, k: 'msg', b: sent.body }]), [
+        '<missing-key>',
+    ]);
+});
+
+test('a malformed key names its owner, and nothing is sent', async (t) => {
+    const [erin] = await world.people('erin');
+    const c = await alice.group(bob, erin);
+    const refused = { reason: 'no-device', users: [erin.user] };
+    const dehydrated = (await erin.request('keys.mine', {})).dehydrated[0].device;
+    const damages = [
+        (keys) => (keys.master_key = { keys: { 'ed25519:x': 'x' } }),
+        (keys) => (keys.devices = 'devices'),
+        (keys) => delete keys.devices[dehydrated],
+        (keys) => (keys.devices[dehydrated].signatures = {}),
+    ];
+    for (const damage of damages) {
+        const change = ({ users }) => {
+            if (!users[erin.user]) return;
+            damage(users[erin.user]);
+            users[erin.user].ver = 1;
+        };
+        await assert.rejects(
+            lying(alice, 'keys.query', change, () => alice.send(c, 'x')),
+            refused,
+        );
+    }
+    const badOneTimeKey = ({ keys }) =>
+        (keys[erin.user][dehydrated] = { 'signed_curve25519:x': { key: 1 } });
+    await assert.rejects(
+        lying(alice, 'keys.claim', badOneTimeKey, () => alice.send(c, 'x')),
+        refused,
+    );
+    alice.requests.length = 0;
+    await assert.rejects(alice.send(c, 'x'), refused);
+    assert.ok(
+        !alice.requests.some(({ op }) => op === 'keys.send'),
+        'it does not rotate again at once',
+    );
+
+    await alice.start();
+    const later = Date.now() + 20_000;
+    t.mock.method(Date, 'now', () => later);
+    await alice.send(c, 'repaired');
+    assert.deepEqual(await (await erin.another()).read(c), ['repaired']);
+});
+
+test('junk in the key queue does not block what follows', async () => {
+    const c = await alice.group(bob);
+    await alice.send(c, 'after junk');
+    const contents = [
+        null,
+        { ciphertext: '\ud800' },
+        { algorithm: 'm.olm.v1.curve25519-aes-sha2' },
+    ];
+    const junk = contents.map((content) => ({ u: carol.user, type: 'm.room.encrypted', content }));
+    const addJunk = ({ events }) => events.unshift(null, { u: ':' }, ...junk);
+    await lying(bob, 'keys.receive', addJunk, () => bob.engine.sync());
+    assert.ok(bob.notes.some((note) => note.what === 'keys' && note.c === c));
+    assert.deepEqual(await bob.read(c), ['after junk']);
+});
+
+test('a key that the device lost comes from the dehydrated device, once for a whole page', async () => {
+    const c = await alice.group(bob, carol);
+    for (const sender of [alice, carol, alice]) await sender.send(c, 'text');
+    const { device } = await bob.engine.status();
+    const lose = (answer, fields) => fields.device === device && (answer.events = []);
+    bob.requests.length = 0;
+    assert.deepEqual(await lying(bob, 'keys.receive', lose, () => bob.read(c)), [
+        'text',
+        'text',
+        'text',
+    ]);
+    const count = (name) => bob.requests.filter(({ op }) => op === name).length;
+    assert.ok(count('keys.restore') <= 2 && count('keys.mine') === 1 && count('keys.backup') === 1);
+});
+
+test('call signals are bound to their call, sender and addressee', async () => {
+    const c = await alice.group(bob, carol);
+    const signal = { call: 7, to: bob.user };
+    const b = await alice.engine.encryptSignal(c, { ...signal, b: { sdp: 'offer' } });
+    const open = (change) =>
+        bob.engine.decryptSignal(c, { ...signal, u: alice.user, b, ...change });
+    assert.deepEqual(await open(), { sdp: 'offer' });
+    for (const change of [{ call: 8 }, { to: carol.user }, { u: carol.user }]) {
+        await assert.rejects(open(change), { reason: 'mismatch' });
+    }
+    assert.deepEqual(await bob.read(c, [{ u: alice.user, k: 'msg', b }]), ['<mismatch>']);
+    await alice.request('chat.kick', { c, users: [carol.user] });
+    const next = await alice.engine.encryptSignal(c, { ...signal, b: {} });
+    assert.notEqual(next.encrypted.session_id, b.encrypted.session_id);
+});
+
+test('a file decrypts only if it is unchanged', async () => {
+    for (const plain of [new Uint8Array(), new TextEncoder().encode('the content of a file')]) {
+        const { bytes, info } = await alice.engine.encryptFile(plain.buffer);
+        assert.deepEqual(await bob.engine.decryptFile(bytes, info), plain);
+        for (const [data, key] of [
+            [Uint8Array.of(...bytes, 0), info],
+            [bytes, {}],
+            [bytes],
+            [bytes, { ...info, hashes: {} }],
+        ]) {
+            await assert.rejects(bob.engine.decryptFile(data, key), { reason: 'malformed' });
+        }
+    }
+});

@@ -1,0 +1,72 @@
+/* tests/web/encryption/restore.test.mjs -- devices repair what the server forgets when it is restored.
+ *
+ * Method: back up a real cluster, go on using it, and replace it with the backup. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { World } from './harness.mjs';
+
+test('all messages are readable after a restore', async (t) => {
+    const world = await World.start();
+    t.after(() => world.stop());
+    const [alice, bob] = await world.people('alice', 'bob');
+    const c = await alice.group(bob);
+    const kept = await alice.send(c, 'kept');
+    await bob.engine.createRecoveryKey().then((key) => (bob.recoveryKey = key));
+    await world.backUp();
+
+    const phone = await bob.another();
+    const [carol] = await world.people('carol');
+    const { masterKey } = await carol.engine.identity(carol.user);
+    await alice.send(c, 'lost');
+    const resent = await alice.send(c, 'resent');
+    for (const device of [bob, phone])
+        assert.deepEqual(await device.read(c), ['kept', 'lost', 'resent']);
+
+    await world.restore();
+    for (const device of [alice, phone, carol]) await device.connect();
+    const again = await alice.send(c, 'resent', { id: resent.id });
+    assert.ok(
+        again.s < resent.s && again.body.encrypted.session_id !== resent.body.encrypted.session_id,
+    );
+    assert.deepEqual(await phone.read(c), ['kept', 'resent'], 'a device that the backup lacks');
+    const backedUp = (await phone.request('keys.restore', { c })).keys.map(
+        ({ session }) => session,
+    );
+    for (const { body } of [kept, resent]) assert.ok(backedUp.includes(body.encrypted.session_id));
+    assert.equal(
+        (await alice.engine.identity(carol.user)).masterKey,
+        masterKey,
+        'an identity that it lacks',
+    );
+
+    await bob.connect();
+    const events = await bob.events(c);
+    bob.disconnect();
+    assert.deepEqual(await bob.read(c, events), ['kept', 'resent'], 'from its own queue');
+    await bob.connect();
+    await bob.send(c, 'reply');
+    assert.deepEqual(await alice.read(c), ['kept', 'resent', 'reply']);
+    assert.deepEqual(await (await bob.another()).read(c), ['kept', 'resent', 'reply']);
+});
+
+test('an identity that was replaced after the backup does not come back', async (t) => {
+    const world = await World.start();
+    t.after(() => world.stop());
+    const [alice, stolen] = await world.people('alice', 'bob');
+    const phone = await stolen.another();
+    const c = await alice.group(stolen);
+    await alice.send(c, 'first');
+    await world.backUp();
+    await phone.engine.resetIdentity({ keepHistory: true });
+    await world.cluster.parley('backup', 'revocations', world.backupDir);
+
+    await world.restore();
+    const fresh = await world.device(phone.user).start();
+    for (const device of [stolen, alice]) await device.connect();
+    for (const { engine } of [fresh, stolen]) assert.equal((await engine.status()).state, 'locked');
+    await assert.rejects(alice.send(c, 'x'), { reason: 'no-device', users: [phone.user] });
+    await phone.connect();
+    await alice.send(c, 'second');
+    assert.deepEqual(await phone.read(c), ['first', 'second']);
+});
