@@ -14,6 +14,8 @@
 #include "log/base/bytes.h"
 #include "tests/chatd/lib/browser.h"
 
+enum { ROUNDS = 24 }; /* Of a race. */
+
 static struct cluster cluster = {.search = true};
 static struct talker alice, bob, carol; /* Dave has no identity. */
 static char chat[CHAT_BYTES_MAX + 1];   /* The chat that requests are about. */
@@ -317,8 +319,11 @@ static void programs_and_invitations_stay_out(void)
     snprintf(text, sizeof(text), "{\"code\":\"%s\"}", code);
     cr_assert_eq(post(&browser, 1, "invitation", text), 200);
     cr_assert_str_empty(said(&browser, "c"));
-    cr_assert_eq(join(&browser, code, "Zoe", ""), 200);
-    cr_assert_str_empty(said(&browser, "c"));
+    for (int i = 0; i < 2; i++) { /* The same request is repeated once Zoe has an identity. */
+        cr_assert_eq(join(&browser, code, "Zoe", ",\"key\":\"0123456789abcdef\""), 200);
+        cr_assert_str_empty(said(&browser, "c"));
+        put_identity(&cluster, said(&browser, "user"));
+    }
 
     EXPECT("ENCRYPTED", &alice, "hook.new", "'name':'More'");
     EXPECT("ENCRYPTED", &alice, "invite.new", NO_MORE);
@@ -377,24 +382,36 @@ static void the_repair_job_finishes_a_fence(void)
 {
     make_encrypted("'users':['bob']");
     long long known = roster();
+    /* An add has put the chat on Carol's list. It can commit until the roster changes. */
+    uint8_t as_of[8];
+    put_u64(as_of, (uint64_t)known);
+    put_attribute(&cluster, "k/carol",
+                  (struct txn_set){KEY(KEYS_CHAT, slice_str(chat)), {as_of, sizeof(as_of)}, 0});
     fence("carol");
+    cr_assert(is_listed("carol"));
     cr_assert_eq(roster(), known);
     fence("bob");
     expect_new_roster(&known);
     fence("bob");
     expect_new_roster(&known);
+    fence("carol");
+    cr_assert(!is_listed("carol"));
 }
 
 /* Whichever comes first, an encrypted group has only members whom a fence would find. */
 static void an_add_races_with_the_switch(void)
 {
-    for (int round = 0; round < 12; round++) {
+    for (int round = 0; round < ROUNDS; round++) {
         make_group("'users':['bob']");
         EXPECT("ok", &alice, "chat.role", "'users':['bob'],'role':'admin'");
         start(&alice, "chat.encrypt", NO_MORE);
-        start(&bob, "chat.add", "'users':['%s']", round % 2 == 0 ? "carol" : "dave");
+        poll(NULL, 0, round / 3); /* Bob's request meets another step of Alice's in each round. */
+        if (round % 3 == 2)
+            start(&bob, "chat.set", "'settings':{'join':'open'}");
+        else
+            start(&bob, "chat.add", "'users':['%s']", round % 3 == 0 ? "carol" : "dave");
         bool encrypted = strcmp(finish(&alice), "ok") == 0, added = strcmp(finish(&bob), "ok") == 0;
-        if (round % 2 == 0)
+        if (round % 3 == 0)
             cr_assert(encrypted && added && is_listed("carol"));
         else
             cr_assert_neq(encrypted, added);
@@ -413,6 +430,25 @@ static void a_group_has_at_most_256_members(void)
     EXPECT_TEXT(" and others");
     make_encrypted("'users':['carol']");
     EXPECT("QUOTA", &alice, "chat.add", "%s", users);
+
+    /* Two adds compete for the last place. */
+    static char keys[253][8];
+    struct txn_set members[253];
+    for (int i = 0; i < 253; i++) {
+        snprintf(keys[i], sizeof(keys[i]), CHAT_MEMBER "u%d", i);
+        members[i] = (struct txn_set){slice_str(keys[i]), slice_str("member"), TXN_SET_STAMP};
+    }
+    put_txn(&cluster, (struct txn){.stream = slice_str(chat), .sets = members, .sets_count = 253});
+    put_identity(&cluster, "erin");
+    ws_close(&alice.ws);
+    ws_close(&carol.ws);
+    restart_front(&cluster, 1, "--limit-members 0"); /* That limit makes them conflict too. */
+    connect_as(&alice, &cluster, "alice", "phone", 1);
+    connect_as(&carol, &cluster, "carol", "phone", 1);
+    start(&alice, "chat.add", "'users':['bob']");
+    start(&alice, "chat.add", "'users':['erin']");
+    bool first = strcmp(finish(&alice), "ok") == 0;
+    cr_assert_str_eq(finish(&alice), first ? "QUOTA" : "ok");
 }
 
 static void an_encrypted_group_is_never_open(void)
