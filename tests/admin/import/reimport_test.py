@@ -99,6 +99,21 @@ def texts(user, chat):
 
 
 class Later(unittest.TestCase):
+    def test_an_encrypted_chat_is_skipped(self):
+        team = Team("secret")
+        alice, chat = team.first([team.said("alice", 10, "before")])
+        for user in alice, team.user("bob"):
+            user.do("keys.upload", device="A", device_keys={})
+            user.do("keys.identity", if_ver=0, device="A",
+                    identity={"master_key": {"keys": {"id": "M"}}, "self_signing_key": {}, "user_signing_key": {}},
+                    dehydrated={"device_id": "B", "device_keys": {}, "device_data": {}})
+        alice.do("chat.set", c=chat, settings={"history": "all"})  # It was open.
+        alice.do("chat.encrypt", c=chat)
+        imported(team.archive([team.said("alice", 10, "before"), team.said("carol", 20, "after")],
+                              members=["alice", "bob", "carol"]))
+        self.assertIn("end-to-end encrypted", REPORT.read_text())
+        self.assertEqual((texts(alice, chat), alice.ask("chat.get", c=chat)["count"]), (["before"], 2))
+
     def test_a_repaired_archive_adds_only_what_is_missing(self):
         team = Team("repair")
         said = team.said

@@ -445,8 +445,13 @@ static void a_group_has_at_most_256_members(void)
     restart_front(&cluster, 1, "--limit-members 0"); /* That limit makes them conflict too. */
     connect_as(&alice, &cluster, "alice", "phone", 1);
     connect_as(&carol, &cluster, "carol", "phone", 1);
-    start(&alice, "chat.add", "'users':['bob']");
-    start(&alice, "chat.add", "'users':['erin']");
+    /* With the chat on both lists already, the two requests take the same steps at the same time.
+     */
+    const struct txn_set entry = {KEY(KEYS_CHAT, slice_str(chat)), {"\0\0\0\1\0\0\0\0", 8}, 0};
+    put_attribute(&cluster, "k/bob", entry);
+    put_attribute(&cluster, "k/erin", entry);
+    start(&alice, "chat.add", "'users':['bob']}}\n{'i':7,'chat.add':{'c':'%s','users':['erin']",
+          chat);
     bool first = strcmp(finish(&alice), "ok") == 0;
     cr_assert_str_eq(finish(&alice), first ? "QUOTA" : "ok");
 }
@@ -539,14 +544,18 @@ Test(encryption, a_restore_brings_back_no_roster_and_no_revoked_key)
     struct dir backup;
     dir_set_up(&backup);
     make_encrypted("'users':['bob','carol']");
-    put_key("alice", KEYS_SLOT "0", slice_str("handed out after the backup"));
     put_key("alice", KEYS_SECRET "0", slice_str("replaced recovery key"));
+    EXPECT("ok", &alice, "keys.upload",
+           "'device':'KEPT','device_keys':{},'one_time_keys':{'a':'x'}");
+    cr_assert_eq(number("one_time_keys"), 1);
+    EXPECT("ok", &alice, "keys.upload", "'device':'STOLEN','device_keys':{}");
     /* Bob's partition was copied before the chat was encrypted. */
     put_key("bob", (const char *)KEY(KEYS_CHAT, slice_str(chat)).data, slice_str(""));
     PARLEY(0, "", "backup %s", backup.path);
 
     long long before = roster();
     EXPECT("ok", &alice, "chat.kick", "'users':['carol']");
+    EXPECT("ok", &alice, "keys.remove", "'device':'STOLEN'");
     put_key("alice", KEYS_SECRET "0", slice_str(""));
     put_key("alice", KEYS_SECRET "1", slice_str("new recovery key"));
     put_key("carol", KEYS_EARLIER, (struct slice){"\5carol\0", 7});
@@ -556,7 +565,9 @@ Test(encryption, a_restore_brings_back_no_roster_and_no_revoked_key)
         EXPECT("DEVS", &alice, "send", "'key':'%lld','k':'msg','b':{},'roster':%lld", known, known);
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{},'roster':%lld", roster());
     cr_assert(is_listed("bob"));
-    cr_assert(!has_attribute("alice", slice_str(KEYS_SLOT "0")));
+    EXPECT("ok", &alice, "keys.receive", "'device':'KEPT','from':0");
+    cr_assert_eq(number("one_time_keys"), 0);
+    EXPECT("NODEVICE", &alice, "keys.receive", "'device':'STOLEN','from':0");
     cr_assert(!has_attribute("alice", slice_str(KEYS_SECRET "0")));
     cr_assert(has_attribute("alice", slice_str(KEYS_SECRET "1")));
     cr_assert(has_attribute("bob", slice_str(KEYS_IDENTITY)));
