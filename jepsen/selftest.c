@@ -34,6 +34,11 @@ static const struct row {
     {"resume_skips", "follow", "kill", "0.3", BY(FOLLOW)},
     {"slow_skipped", "follow", "front", "0.5", BY(FOLLOW)},
     {"removed_follows", "member", "front", "0.2", BY(MEMBER)},
+    {"claim_unchecked", "keys", "pause,front", "0.5", BY(CLAIM)},
+    {"claimed_revived", "keys", "front", "0.2", BY(CLAIM)},
+    {"enqueued_twice", "keys", "front", "0.2", BY(QUEUE)},
+    {"fence_skipped", "keys", "front", "0.2", BY(ROSTER)},
+    {"roster_unchecked", "keys", "front", "0.2", BY(ROSTER)},
     {"backup_behind", NULL, NULL, "0.1", BY(KEPT)},
 };
 

@@ -8,6 +8,7 @@ add_library(parley_check STATIC
   check_follow.c
   check_health.c
   check_inbox.c
+  check_keys.c
   check_member.c
   check_once.c
   check_online.c

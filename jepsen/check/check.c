@@ -80,6 +80,9 @@ static void check_log(struct verdict *verdict, const struct shelf *shelf, name_t
         check_member(verdict, &book);
         check_cursor(verdict, &book);
         check_inbox(verdict, &book);
+        check_claims(verdict, &book);
+        check_queue(verdict, &book);
+        check_roster(verdict, &book);
         check_log_works(verdict, &book);
     }
     book_close(&book);

@@ -16,42 +16,46 @@
 #include "jepsen/check/history.h"
 #include "log/base/codec.h"
 
-/* What a check protects. G1 .. G11 as in admin/docs/architecture.md. */
+/* What a check protects. G1 .. G13 as in admin/docs/architecture.md. */
 #define GUARANTEE(n) (1u << (n))
-#define ALIVE GUARANTEE(12)    /* G13: it works whenever a majority does. */
-#define PRESENCE GUARANTEE(13) /* Best effort: right once all is quiet. */
-enum { GUARANTEES_COUNT = 14 };
+#define ALIVE GUARANTEE(13)    /* It works whenever a majority does. */
+#define PRESENCE GUARANTEE(14) /* Best effort: right once all is quiet. */
+enum { GUARANTEES_COUNT = 15 };
 
 /* id, name, what it protects, what must hold */
-#define CHECK_TABLE(X)                                                                          \
-    X(DENSE, "dense", GUARANTEE(1), "a log has no gaps, and all complete reads of it agree")    \
-    X(TIME, "time", GUARANTEE(1),                                                               \
-      "timestamps never decrease within a log, whatever the clocks do")                         \
-    X(SAME, "same", GUARANTEE(1) | GUARANTEE(10),                                               \
-      "everything that was read or pushed matches the log")                                     \
-    X(KEPT, "kept", GUARANTEE(2),                                                               \
-      "every acknowledged record is in the log, at the acknowledged position")                  \
-    X(ORDER, "order", GUARANTEE(3), "sends and reads of a log are linearizable")                \
-    X(WHOLE, "whole", GUARANTEE(3), "records sent together are stored together, or not at all") \
-    X(VERSION, "version", GUARANTEE(3) | GUARANTEE(6),                                          \
-      "a compare-and-set succeeds only on the expected version")                                \
-    X(LEADER, "leader", GUARANTEE(3), "each term has one leader, and terms never decrease")     \
-    X(ONCE, "once", GUARANTEE(4),                                                               \
-      "duplicates are stored once, and a producer's records stay in order")                     \
-    X(FOLLOW, "follow", GUARANTEE(5),                                                           \
-      "a subscriber gets every record once, in order, and in the end all of them")              \
-    X(INBOX, "inbox", GUARANTEE(5),                                                             \
-      "every user's inbox lists their chats with correct unread counts")                        \
-    X(MEMBER, "member", GUARANTEE(6), "nonmembers can neither send nor receive")                \
-    X(CURSOR, "cursor", GUARANTEE(7),                                                           \
-      "a cursor never moves backward, or to a position that no client set")                     \
-    X(HASH, "hash", GUARANTEE(9), "replicas at the same index have the same history hash")      \
-    X(HONEST, "honest", GUARANTEE(11), "a write that definitely failed is not in the log")      \
-    X(WORKS, "works", ALIVE, "every log accepts writes again in time, and nothing crashes")     \
-    X(PROGRESS, "progress", ALIVE,                                                              \
-      "clients that reach a majority make progress in nearly every second")                     \
-    X(HEALTH, "health", ALIVE, "status, /readyz and the alerts agree with what clients see")    \
-    X(ONLINE, "online", PRESENCE, "after a quiet period, all front-ends know who is online")    \
+#define CHECK_TABLE(X)                                                                            \
+    X(DENSE, "dense", GUARANTEE(1), "a log has no gaps, and all complete reads of it agree")      \
+    X(TIME, "time", GUARANTEE(1),                                                                 \
+      "timestamps never decrease within a log, whatever the clocks do")                           \
+    X(SAME, "same", GUARANTEE(1) | GUARANTEE(10),                                                 \
+      "everything that was read or pushed matches the log")                                       \
+    X(KEPT, "kept", GUARANTEE(2),                                                                 \
+      "every acknowledged record is in the log, at the acknowledged position")                    \
+    X(ORDER, "order", GUARANTEE(3), "sends and reads of a log are linearizable")                  \
+    X(WHOLE, "whole", GUARANTEE(3), "records sent together are stored together, or not at all")   \
+    X(VERSION, "version", GUARANTEE(3) | GUARANTEE(6),                                            \
+      "a compare-and-set succeeds only on the expected version")                                  \
+    X(LEADER, "leader", GUARANTEE(3), "each term has one leader, and terms never decrease")       \
+    X(ONCE, "once", GUARANTEE(4),                                                                 \
+      "duplicates are stored once, and a producer's records stay in order")                       \
+    X(FOLLOW, "follow", GUARANTEE(5),                                                             \
+      "a subscriber gets every record once, in order, and in the end all of them")                \
+    X(INBOX, "inbox", GUARANTEE(5),                                                               \
+      "every user's inbox lists their chats with correct unread counts")                          \
+    X(MEMBER, "member", GUARANTEE(6), "nonmembers can neither send nor receive")                  \
+    X(CURSOR, "cursor", GUARANTEE(7),                                                             \
+      "a cursor never moves backward, or to a position that no client set")                       \
+    X(HASH, "hash", GUARANTEE(9), "replicas at the same index have the same history hash")        \
+    X(HONEST, "honest", GUARANTEE(11), "a write that definitely failed is not in the log")        \
+    X(CLAIM, "claim", GUARANTEE(12), "no one-time key is handed out twice")                       \
+    X(QUEUE, "queue", GUARANTEE(12), "a key queue has every acknowledged message once, in order") \
+    X(ROSTER, "roster", GUARANTEE(12),                                                            \
+      "no message is accepted for members or devices that have changed")                          \
+    X(WORKS, "works", ALIVE, "every log accepts writes again in time, and nothing crashes")       \
+    X(PROGRESS, "progress", ALIVE,                                                                \
+      "clients that reach a majority make progress in nearly every second")                       \
+    X(HEALTH, "health", ALIVE, "status, /readyz and the alerts agree with what clients see")      \
+    X(ONLINE, "online", PRESENCE, "after a quiet period, all front-ends know who is online")      \
     X(ENOUGH, "enough", 0, "the run had enough operations, faults and retries to be conclusive")
 
 enum check {

@@ -23,7 +23,14 @@ static void kinds(struct verdict *v)
                                                   [OP_SET] = "value writes",
                                                   [OP_GET] = "value reads",
                                                   [OP_ERASE] = "erasures",
-                                                  [OP_MEMBERS] = "member list reads"};
+                                                  [OP_MEMBERS] = "member list reads",
+                                                  [OP_UPLOAD] = "key uploads",
+                                                  [OP_CLAIM] = "one-time key claims",
+                                                  [OP_ENQUEUE] = "to-device messages",
+                                                  [OP_RECEIVE] = "key queue reads",
+                                                  [OP_ROSTER] = "roster reads",
+                                                  [OP_CHANGE_ROSTER] = "roster changes",
+                                                  [OP_SEND_ENCRYPTED] = "encrypted sends"};
     uint64_t tried[OP_F_COUNT] = {0}, worked[OP_F_COUNT] = {0};
     for (size_t i = 0; i < v->history->ops_count; i++) {
         const struct op *op = &v->history->ops[i];

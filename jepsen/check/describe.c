@@ -66,6 +66,27 @@ static void describe_op(const struct history *h, const struct op *op, struct buf
             put(out, "list members");
             if (op->members.after != 0) put(out, " after %s", history_text(h, op->members.after));
             break;
+        case OP_UPLOAD:
+            put(out, "upload keys");
+            break;
+        case OP_CLAIM:
+            put(out, "claim a one-time key as request %lu", op->keys.id);
+            break;
+        case OP_ENQUEUE:
+            put(out, "send to-device message %lu", op->keys.id);
+            break;
+        case OP_RECEIVE:
+            put(out, "read the key queue from %lu", op->hist.from);
+            break;
+        case OP_ROSTER:
+            put(out, "read the roster");
+            break;
+        case OP_CHANGE_ROSTER:
+            put(out, "change members or devices as request %lu", op->keys.id);
+            break;
+        case OP_SEND_ENCRYPTED:
+            put(out, "send an encrypted message for roster %lu", op->keys.value);
+            break;
         default:
             put(out, "erase record %lu", op->erase.seq);
     }
@@ -105,7 +126,12 @@ static void describe_answer(const struct history *h, const struct op *op, struct
     if (op->f == OP_FOLLOW) put_told(out, "log length", op->follow.head);
     if (op->f == OP_MARK || op->f == OP_MARKS) put_told(out, "at", op->mark.result);
     if (op->f == OP_ADD || op->f == OP_KICK) put(out, "record %lu", op->member.seq);
-    if (op->f == OP_ERASE) put(out, "ok");
+    if (op->f == OP_ERASE || op->f == OP_UPLOAD || op->f == OP_ENQUEUE ||
+        op->f == OP_CHANGE_ROSTER || op->f == OP_SEND_ENCRYPTED)
+        put(out, "ok");
+    if (op->f == OP_CLAIM) put(out, "key %lu", op->keys.value);
+    if (op->f == OP_RECEIVE) put(out, "%u messages", op->hist.entries_count);
+    if (op->f == OP_ROSTER) put(out, "version %lu", op->keys.value);
     if (op->f == OP_MEMBERS) describe_members(h, &op->members, out);
     if (op->f == OP_GET) put(out, "%u, ", op->setting.value);
     if (op->f == OP_SET || op->f == OP_GET) put_told(out, "version", op->setting.version);

@@ -42,6 +42,9 @@ void check_follow(struct verdict *verdict, const struct book *book);
 void check_member(struct verdict *verdict, const struct book *book);
 void check_cursor(struct verdict *verdict, const struct book *book);
 void check_inbox(struct verdict *verdict, const struct book *book);
+void check_claims(struct verdict *verdict, const struct book *book);
+void check_queue(struct verdict *verdict, const struct book *book);
+void check_roster(struct verdict *verdict, const struct book *book);
 void check_log_works(struct verdict *verdict, const struct book *book);
 
 /* The checks of the whole run. */

@@ -208,7 +208,7 @@ void history_done(struct history *h, struct op *op)
     CHECK(kept->outcome == OP_OPEN && kept->f == op->f);
     *kept = *op;
     if (op->f == OP_SEND) kept->send.entries = sent;
-    if (op->f == OP_HIST)
+    if (op->f == OP_HIST || op->f == OP_RECEIVE)
         kept->hist.entries = entries_keep(impl, op->hist.entries, op->hist.entries_count);
     if (op->f == OP_MEMBERS)
         kept->members.who = entries_keep(impl, op->members.who, op->members.who_count);

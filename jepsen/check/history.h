@@ -52,6 +52,14 @@ enum op_f {
     OP_GET,     /* Read a value and its version. */
     OP_ERASE,   /* Wipe what a record says, for ever; it keeps its place. */
     OP_MEMBERS, /* Read who is a member, in byte order. */
+    /* End-to-end encryption. */
+    OP_UPLOAD,         /* Publish keys, or turn encryption on. No check looks at it. */
+    OP_CLAIM,          /* Take one of a device's one-time keys. */
+    OP_ENQUEUE,        /* Append a message to a user's key queue. */
+    OP_RECEIVE,        /* Read a page of a key queue. */
+    OP_ROSTER,         /* Read the version of a chat's members and their devices. */
+    OP_CHANGE_ROSTER,  /* Add or remove a member, or a member's device. */
+    OP_SEND_ENCRYPTED, /* Send a message on the condition that the roster has this version. */
     OP_F_COUNT,
 };
 enum op_outcome {
@@ -142,6 +150,12 @@ struct op_members {
     bool more; /* There are others behind the last one. */
 };
 
+struct op_keys {
+    uint64_t id;    /* Identifies a claim, message or change; all attempts at it have the same. */
+    uint64_t value; /* OP_CLAIM: the one-time key received, or 0 for the fallback key.
+                       OP_ROSTER, OP_SEND_ENCRYPTED: the roster's version. */
+};
+
 /* One request and its answer. All zeroes but for what is said. */
 struct op {
     int64_t invoked_ns; /* Taken before the request leaves. */
@@ -156,13 +170,14 @@ struct op {
     uint8_t why;     /* enum op_why */
     union {          /* By f. */
         struct op_send send;
-        struct op_hist hist;
+        struct op_hist hist; /* OP_HIST, OP_RECEIVE */
         struct op_follow follow;
         struct op_mark mark;       /* OP_MARK, OP_MARKS */
         struct op_member member;   /* OP_ADD, OP_KICK */
         struct op_setting setting; /* OP_SET, OP_GET */
         struct op_erase erase;
         struct op_members members;
+        struct op_keys keys; /* The other operations of end-to-end encryption. */
     };
 };
 

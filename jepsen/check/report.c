@@ -34,8 +34,11 @@ static const char *const GUARANTEES[GUARANTEES_COUNT][2] = {
     [10] = {"G10",
             "Damage on disk is detected and never served (checked in runs with the corrupt fault)"},
     [11] = {"G11", "A request that cannot be carried out is rejected and has no effect"},
-    [12] = {"G13", "Writes succeed whenever a majority of the nodes is up, even if it is slow"},
-    [13] = {"Presence", "Presence is correct once the cluster is quiet (best effort)"},
+    [12] = {"G12",
+            "Room keys reach all devices of an encrypted chat's members, and no others (the "
+            "server's part)"},
+    [13] = {"G13", "Writes succeed whenever a majority of the nodes is up, even if it is slow"},
+    [14] = {"Presence", "Presence is correct once the cluster is quiet (best effort)"},
 };
 
 double report_seconds(int64_t time_ns)

@@ -138,7 +138,7 @@ static void guarantees(enum check check, char *out, size_t room)
     size_t used = 0;
     out[0] = '\0';
     for (int n = 1; n < GUARANTEES_COUNT; n++)
-        if ((check_rows[check].guarantees & GUARANTEE(n)) != 0 && n < 12)
+        if ((check_rows[check].guarantees & GUARANTEE(n)) != 0 && n <= 12)
             used += (size_t)snprintf(out + used, room - used, "%sG%d", used > 0 ? " " : "", n);
 }
 

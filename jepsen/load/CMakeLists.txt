@@ -8,6 +8,7 @@ add_library(parley_load STATIC
   hist.c
   host.c
   inbox.c
+  keys.c
   load.c
   mark.c
   member.c

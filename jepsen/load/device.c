@@ -126,6 +126,8 @@ static void line_answered(struct line *line, uint64_t i, json_t *tree)
         if (!line->ready) line_give_up(line);
         if (!line->ready || line != device->lines) return;
         device->tries = 0;
+        const char *policy = json_string_value(json_object_get(ok, "encryption"));
+        device->load->encryption = policy != NULL && strcmp(policy, "off") != 0;
         if (device->handlers->ready != NULL) device->handlers->ready(device->arg);
         return;
     }

@@ -156,6 +156,7 @@ enum op_outcome load_refusal(struct load *load, json_t *err, enum op_why *why)
         {"REUSED", OP_FAIL, WHY_REUSED},   {"GAP", OP_FAIL, WHY_GAP},
         {"HEAD", OP_FAIL, WHY_MISMATCH},   {"VER", OP_FAIL, WHY_MISMATCH},
         {"RATE", OP_FAIL, WHY_BUSY},       {"FULL", OP_FAIL, WHY_BUSY},
+        {"DEVS", OP_FAIL, WHY_MISMATCH},   {"QUOTA", OP_FAIL, WHY_BUSY},
         {"NOLEADER", OP_FAIL, WHY_LEADER}, {"UNKNOWN", OP_INFO, WHY_TIMEOUT},
     };
     const char *t = json_string_value(json_object_get(err, "t"));

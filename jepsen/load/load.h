@@ -50,6 +50,7 @@ struct load {
     char tag[12]; /* Of this run: all names carry it, so that a cluster may be used again. */
     struct load_counts counts;
     unsigned devices_open; /* Connections and timers that still run. */
+    bool encryption;       /* The cluster allows end-to-end encryption, says the latest hello. */
     uint32_t writers;      /* Numbers given out by load_writer. */
     /* Told of each message of a sender that is acknowledged, and when it was first said. May be
      * NULL. */

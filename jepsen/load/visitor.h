@@ -12,9 +12,9 @@ struct visitor {
     struct device *device;
     const char *chat; /* Borrowed; "" while it is not made. */
     struct splitmix chance;
-    struct op op;      /* Under way, or to be asked next. */
-    uint64_t known;    /* What it remembers, by workload: a length, a version. */
-    const void *about; /* Likewise: whom or what it deals with. Borrowed. */
+    struct op op;   /* Under way, or to be asked next. */
+    uint64_t known; /* What it remembers, by workload: a length, a version. */
+    void *about;    /* Likewise: whom or what it deals with. Borrowed. */
 
     /* Set visitor->op and ask, with visitor_ask; or leave it. */
     void (*turn)(struct visitor *visitor);

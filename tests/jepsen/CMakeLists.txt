@@ -20,6 +20,9 @@ parley_test(check_test parley_check
 parley_test(check_small_test parley_check
   check_small_test.c
   tale.c)
+parley_test(check_keys_test parley_check
+  check_keys_test.c
+  tale.c)
 parley_test(check_chat_test parley_check
   check_chat_test.c
   tale.c)

@@ -34,6 +34,9 @@ soak(sim_seeds "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
 soak(selftest "${tests}/jepsen/selftest_test ./parley-sim duplicate_admitted cursor_last_wins \
   apply_unstable resume_skips GATE_F17" parley-sim)
+soak(selftest_keys "for bug in claim_unchecked claimed_revived enqueued_twice fence_skipped \
+  roster_unchecked; do ./parley-jepsen selftest $bug --out jepsen-keys; done; rm -r jepsen-keys"
+  sanitized parley-jepsen)
 soak(sim_gray "./parley-sim --seed $seed --seeds 60 --faults gray --seconds 1" parley-sim)
 soak(sim_gray_resize "./parley-sim --seed $seed --seeds 20 --faults gray,add,remove,place --seconds 2"
   parley-sim)
