@@ -19,7 +19,7 @@ import { setPassword } from './auth/password_reset.js';
 import { leaving } from './auth/sign_out.js';
 import { askSwitch, showSignIn, signInText } from './auth/signin.js';
 import { agentOf } from './auth/user_agent.js';
-import { deleteKeys, mayDeleteKeys } from './encryption/log_out.js';
+import { logOutSteps } from './encryption/log_out.js';
 import { loadLanguage } from './i18n/i18n.js';
 import { validate } from './messages/validate.js';
 import { applyTheme } from './settings/theme.js';
@@ -57,7 +57,7 @@ async function run(user, chat) {
     window.addEventListener('pagehide', () => cache.save(client));
     window.addEventListener('pageshow', (event) => event.persisted && location.reload());
     await client.ready(); // The first drawing has it.
-    const signOut = leaving(client, login, tab, { mayDeleteKeys, deleteKeys });
+    const signOut = leaving(client, login, tab, logOutSteps(client, storeName));
     const app = new App(client, { chat, login, signOut });
     const place = login.takePlace();
     if (place) app.goTo(place);

@@ -163,7 +163,7 @@ function line(client, { id, name, last, on, here, end, unlocked }, gone, stolen)
             h('span', { dir: 'auto' }, here ? t('This browser') : name),
             h('span.quiet-text', {}, seen),
             unlocked === undefined ? null : h('span.quiet-text', {}, keys),
-            mayReport ? h('button.link.stolen', report, t('This device was stolen')) : null,
+            mayReport ? h('button.link.stolen', report, t('Report as stolen')) : null,
         ),
         button,
     );

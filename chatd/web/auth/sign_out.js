@@ -13,9 +13,9 @@ import { signOut, userOfCookie } from './join.js';
  * @param {import('../../js/client.js').Client} client
  * @param {import('./login.js').Login} login
  * @param {import('../../js/storage/store.js').Store} tab - the user's, of this tab
- * @param {typeof import('../encryption/log_out.js')} keys
+ * @param {ReturnType<typeof import('../encryption/log_out.js').logOutSteps>} keys
  */
-export function leaving(client, login, tab, { mayDeleteKeys, deleteKeys }) {
+export function leaving(client, login, tab, keys) {
     const { me, session, store, cache, uploads } = client;
     const go = async () => {
         session.stop();
@@ -28,7 +28,7 @@ export function leaving(client, login, tab, { mayDeleteKeys, deleteKeys }) {
         location.reload();
     };
     const tabs = new BroadcastChannel(`parley ${me}`);
-    tabs.onmessage = go;
+    tabs.onmessage = ({ data }) => (data === 'leaving' ? keys.close() : go());
     return async () => {
         if (session.state === 'over' && session.why === 'signin') {
             // They may have logged in again in another tab.
@@ -38,8 +38,11 @@ export function leaving(client, login, tab, { mayDeleteKeys, deleteKeys }) {
         }
         const asked = t('Logging out will delete your drafts and unsent messages.');
         if (isUnsent(store) && !(await confirmDialog(asked, t('Log out')))) return;
-        if (!(await mayDeleteKeys(client))) return;
-        const last = () => deleteKeys(client);
+        if (!(await keys.confirm())) return;
+        const last = () => {
+            tabs.postMessage('leaving');
+            return keys.erase();
+        };
         if (login.token(me) !== '') await last();
         else if (!(await signOut(client, login, last))) return;
         tabs.postMessage('left');

@@ -8,28 +8,30 @@ import { busy } from '../ui/dialogs.js';
 import { h, icon } from '../ui/dom.js';
 import { verifyUser } from './keys.js';
 
+const REFRESH_MS = 10_000; // The server does not push changes of other users' keys.
+
 /** @typedef {{known: boolean, verified: boolean, changed: boolean}} Identity */
 
 export class IdentityView {
     root = h('div.identity', { hidden: true });
     user = '';
-    stale = false;
+    loadedAt = -Infinity;
 
     /** @param {{client: import('../../js/client.js').Client}} app */
     constructor(app) {
         this.app = app;
         app.client.subscribe((/** @type {string} */ kind, /** @type {any} */ detail) => {
             if (kind === 'encryption' && ['identity', 'status'].includes(detail.what))
-                this.stale = true;
+                this.loadedAt = -Infinity;
         });
     }
 
     /** @param {string} user */
     draw(user) {
-        if (user === this.user && !this.stale) return;
+        if (user === this.user && performance.now() - this.loadedAt < REFRESH_MS) return;
         if (user !== this.user) this.root.hidden = true;
         this.user = user;
-        this.stale = false;
+        this.loadedAt = performance.now();
         this.load(user);
     }
 

@@ -16,7 +16,7 @@ const tryCall = (client, method) =>
     ]);
 
 /** Resolves to false if this is the only copy of the keys and the user wants to keep it. @param {Client} client */
-export async function mayDeleteKeys(client) {
+async function mayDeleteKeys(client) {
     if (!hasEncryptedChats(client)) return true;
     const status = (await tryCall(client, 'status')) ?? client.encryption.status;
     if (status.state === 'locked' || status.state === 'none' || hasRecovery(status)) return true;
@@ -29,8 +29,29 @@ export async function mayDeleteKeys(client) {
     return confirmDialog(warning, t('Log out anyway'));
 }
 
-/** Removes this device from the account, and its keys from the browser. @param {Client} client */
-export async function deleteKeys(client) {
-    if (usesEncryption(client) || client.encryption.status.state !== 'loading')
-        await tryCall(client, 'logOut');
-}
+/** @param {Client} client */
+const mayHaveEngine = (client) =>
+    usesEncryption(client) || client.encryption.status.state !== 'loading';
+
+/**
+ * Returns the steps of logging out that concern the keys.
+ * @param {Client} client
+ * @param {string} storeName - of the engine's database
+ */
+export const logOutSteps = (client, storeName) => ({
+    confirm: () => mayDeleteKeys(client),
+    /** In the other tabs, whose engines would register the removed device again. */
+    async close() {
+        if (mayHaveEngine(client)) await tryCall(client, 'close');
+    },
+    /** Removes this device from the account, and its keys from the browser. */
+    async erase() {
+        if (mayHaveEngine(client)) await tryCall(client, 'logOut');
+        try {
+            // This works even if the engine could not start. It holds the key to the library's store.
+            indexedDB.deleteDatabase(storeName);
+        } catch {
+            // Storage is blocked, so there are no keys.
+        }
+    },
+});

@@ -1,5 +1,6 @@
 /* recovery.js -- saving a recovery key or adding a passkey, with which a new device is unlocked. */
 
+import { formatRecoveryKey, parseRecoveryKey } from '../../js/encryption/engine/recovery_key.js';
 import { h, html, passkeysWork, t, toast } from './kit.js';
 import { createPasskey } from './passkey_prf.js';
 import { action, button, explain, lead, Wizard } from './wizard.js';
@@ -8,8 +9,14 @@ import { action, button, explain, lead, Wizard } from './wizard.js';
 
 const DOWNLOAD_MS = 60_000; // How long the browser may take to read the file.
 
-/** @param {string} key */
-const normalize = (key) => key.replace(/[^a-z0-9]/gi, '').toUpperCase();
+/** It accepts what unlocking accepts, such as the letter O for a zero. @param {string} input @param {string} key */
+function isKey(input, key) {
+    try {
+        return parseRecoveryKey(input).some((bytes) => formatRecoveryKey(bytes) === key);
+    } catch {
+        return false;
+    }
+}
 
 export const recoveryKeyField = () => html`
     <label class="field">
@@ -64,7 +71,7 @@ async function offerKey(client, wizard) {
     };
     /** @param {Record<string, string>} fields */
     const save = async (fields) => {
-        if (normalize(fields.key) !== normalize(key))
+        if (!isKey(fields.key, key))
             throw { msg: t('This is not the key that was shown. Go back and save it again.') };
         await encryption.call('createRecoveryKey', key);
         wizard.finish();

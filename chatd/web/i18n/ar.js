@@ -673,6 +673,7 @@ export default {
     Reply: 'رد',
     'Reply in thread': 'الرد في سلسلة',
     Report: 'إبلاغ',
+    'Report as stolen': 'الإبلاغ عن سرقته',
     'Report sent to the administrators.': 'يراها المسؤولون الآن.',
     'Report this message': 'الإبلاغ عن هذه الرسالة',
     'Reported messages': 'الرسائل المُبلَّغ عنها',

@@ -612,6 +612,7 @@ export default {
     Reply: 'Antworten',
     'Reply in thread': 'Im Thread antworten',
     Report: 'Melden',
+    'Report as stolen': 'Als gestohlen melden',
     'Report sent to the administrators.': 'Die Administratoren sehen sie jetzt.',
     'Report this message': 'Diese Nachricht melden',
     'Reported messages': 'Gemeldete Nachrichten',

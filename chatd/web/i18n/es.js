@@ -615,6 +615,7 @@ export default {
     Reply: 'Responder',
     'Reply in thread': 'Responder en un hilo',
     Report: 'Denunciar',
+    'Report as stolen': 'Marcar como robado',
     'Report sent to the administrators.': 'Los administradores ya lo ven.',
     'Report this message': 'Denunciar este mensaje',
     'Reported messages': 'Mensajes denunciados',

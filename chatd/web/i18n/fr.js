@@ -625,6 +625,7 @@ export default {
     Reply: 'Répondre',
     'Reply in thread': 'Répondre dans un fil',
     Report: 'Signaler',
+    'Report as stolen': 'Signaler comme volé',
     'Report sent to the administrators.': 'Les administrateurs le voient maintenant.',
     'Report this message': 'Signaler ce message',
     'Reported messages': 'Messages signalés',

@@ -596,6 +596,7 @@ export default {
     Reply: '返信',
     'Reply in thread': 'スレッドで返信',
     Report: '報告',
+    'Report as stolen': '盗難として報告',
     'Report sent to the administrators.': '管理者に報告しました。',
     'Report this message': 'このメッセージを報告',
     'Reported messages': '報告されたメッセージ',

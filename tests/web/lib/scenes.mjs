@@ -9,6 +9,7 @@ const FLAGS = ['--use-fake-device-for-media-stream', '--use-fake-ui-for-media-st
 
 export class Stage {
     patience = PATIENCE_MS;
+    usersWithKeys = 0;
 
     static async open() {
         const stage = new Stage();
@@ -109,6 +110,18 @@ const inSettings = (part) => async (page) => {
     await press(page, 'Settings');
     if (part) await press(page.locator('dialog'), part);
     await page.getByText('Loading').waitFor({ state: 'hidden' });
+};
+
+/* The settings of a new user who has keys. The other scenes save the cost of making them. */
+const withKeys = (then) => async (page, stage) => {
+    const { cluster } = stage.pages;
+    await cluster.parley('org', 'encrypt', 'allowed');
+    const token = (await cluster.parley('token', `keys${++stage.usersWithKeys}`)).trim();
+    await page.goto(`${stage.home}#token=${token}`);
+    await inSettings('Encryption')(page);
+    await page.getByText('This device can read').waitFor();
+    await cluster.parley('org', 'encrypt', 'off');
+    await then?.(page);
 };
 
 /**
@@ -293,6 +306,15 @@ export const SCENES = [
     { name: 'settings-notifications', alike: true, go: inSettings('Notifications') },
     { name: 'settings-appearance', alike: true, go: inSettings('Appearance') },
     { name: 'settings-devices', go: inSettings('Devices') },
+    { name: 'settings-encryption', alike: true, out: true, go: withKeys() },
+    {
+        name: 'recovery-key',
+        out: true,
+        go: withKeys(async (page) => {
+            await press(page, 'Set up');
+            await page.locator('.recovery-key').waitFor();
+        }),
+    },
     { name: 'settings-password', alike: true, go: inSettings('Login and password') },
     { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
     { name: 'settings-invite', go: inSettings('Invite people') },
