@@ -13,6 +13,7 @@ add_test(NAME web_logic_test
     calls/calls.test.mjs
     calls/meeting.test.mjs
     composer/commands.test.mjs
+    encryption/rows.test.mjs
     encryption/verification.test.mjs
     encryption/recovery_key.test.mjs
     files/media.test.mjs
@@ -100,6 +101,9 @@ web_test(engine_restore_soak encryption/restore release)
 parley_soak(engine_devices_soak engine_restore_soak)
 web_test(web_access_soak e2e/access release)
 parley_soak(web_access_soak)
+web_test(web_encrypted_chats_test encryption/chats release)
+web_test(web_encrypted_chats_soak encryption/chats release)
+parley_soak(web_encrypted_chats_soak)
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
 foreach(file auth/oidc notifications/push notifications/push_apps notifications/push_mail
     server/bolt server/permit server/waiting)

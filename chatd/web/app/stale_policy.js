@@ -8,6 +8,8 @@ import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 
 const RECHECK_MS = 10000; // After a blocked request, others are ignored for this long.
+const PAUSE_MS = 250;
+const TRIES_MAX = 8;
 const RELOAD_MS = 60000; // Front-ends behind one name may disagree while they are being restarted.
 
 /** The bucket is the only host in `media-src`. @param {string | null | undefined} policy */
@@ -34,10 +36,16 @@ export function watchPolicy(app) {
     const { session } = client;
     const tab = new Store(storageOf(window, 'sessionStorage'));
     const loaded = fetchSources('default');
+    let retry = 0;
     /** @param {string | undefined} own */
-    const check = async (own) => {
+    const check = async (own, tries = 0) => {
+        if (!own) return; // Another web server has sent the page, with a policy of its own.
         const current = await fetchSources('reload');
-        if (!own || !current || own === current) return;
+        clearTimeout(retry);
+        // The client may have failed over while the page's own front-end restarts.
+        if (!current && tries < TRIES_MAX)
+            retry = setTimeout(check, PAUSE_MS * 2 ** tries, own, tries + 1);
+        if (!current || own === current) return;
         if (isBusy(app) || Date.now() - tab.get('policy reload', 0) < RELOAD_MS) {
             toast(t('The server\u2019s settings have changed. Reload the page.'));
             return;
@@ -51,7 +59,7 @@ export function watchPolicy(app) {
     client.subscribe(() => {
         if (session.online === online) return;
         online = session.online;
-        if (online && !fresh) loaded.then(check);
+        if (online && !fresh) loaded.then((own) => check(own));
         fresh = false;
     });
     let blockedAt = -Infinity;

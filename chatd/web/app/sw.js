@@ -39,7 +39,10 @@ async function drop() {
 
 /** @param {Request} request @param {string} path */
 async function answer(request, path) {
-    if (path === FILES[0] && ['reload', 'no-cache'].includes(request.cache)) await refreshPage();
+    if (path === FILES[0] && ['reload', 'no-cache'].includes(request.cache))
+        await refreshPage().catch((error) => {
+            if (request.mode !== 'navigate') throw error; // The page itself opens offline.
+        });
     const kept = await caches.match(path);
     if (kept) return kept;
     const reply = await fetch(request);
@@ -54,7 +57,7 @@ async function answer(request, path) {
 async function refreshPage() {
     const cache = await caches.open(NAME);
     const request = new Request(FILES[0], { signal: AbortSignal.timeout(REFRESH_MS) });
-    await cache.add(request).catch(() => {}); // The device is offline, or the server has been upgraded.
+    await cache.add(request);
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(keep()));

@@ -1,0 +1,609 @@
+/* chats.test.mjs -- encrypted chats in the web client, as users go through them in browsers.
+ *
+ * The tests build on each other. The soak run adds the rarer flows, and checks every scene with axe.
+ * With SCREENSHOTS=FOLDER it also takes pictures of the scenes, at two widths, light and dark. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import http from 'node:http';
+import net from 'node:net';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+
+import { violationsIn } from '../lib/axe.mjs';
+import { PARLEY } from '../lib/cluster.mjs';
+import { has, makeGroup, newContext, Pages, say, texts, until, writeTo } from '../lib/pages.mjs';
+import { byRelay, CALL_FLAGS, startRelay } from '../lib/relay.mjs';
+
+const SOAKING = process.env.PARLEY_SEED !== undefined;
+const soak = (name, run) => test(name, { skip: !SOAKING }, run);
+const MARKER = 'zanzibar'; // Every encrypted text has it, and nothing that the server gets may.
+const DIRECT = 'd/alice/bob';
+const PLAIN_HOST = 'parley.test'; // A name of this machine that browsers do not take for it.
+const PNG = Buffer.from(
+    'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNkYPhfDwAChwGA60e6kgAAAABJRU5ErkJggg==',
+    'base64',
+);
+
+let pages, relay, shop, mirror, alice, bob, carol, group;
+const recoveryKeys = new Map();
+const leaks = [];
+
+before(async () => {
+    const flags = [...CALL_FLAGS, `--host-resolver-rules=MAP ${PLAIN_HOST} 127.0.0.1`];
+    pages = await Pages.open(SOAKING ? flags : [], { encryption: true });
+    if (!SOAKING) return;
+    [shop, mirror] = await Promise.all([serveShop(), serveMirror()]);
+    const origins = [shop, mirror].map(originOf);
+    const plain = new URL(pages.cluster.url(1).replace('127.0.0.1', PLAIN_HOST)).origin;
+    const allowed = ['--frame', origins[0], '--origin', origins[1], '--origin', plain];
+    relay = await startRelay(pages.cluster, ...allowed);
+    await pages.cluster.kill('chatd-2'); // It does not know the relay.
+});
+
+after(async () => {
+    relay?.kill();
+    await pages?.close();
+    for (const server of [shop, mirror]) server?.close().closeAllConnections();
+});
+
+const originOf = (server) => `http://localhost:${server.address().port}`;
+const listen = async (server) =>
+    once(server.listen(0, '127.0.0.1'), 'listening').then(() => server);
+
+/* Another site, whose page embeds the direct chat. */
+const serveShop = () =>
+    listen(
+        http.createServer((request, response) => {
+            response.setHeader('content-type', 'text/html');
+            response.end(`<!doctype html><script src="${pages.cluster.url(1)}parley-chat.js"></script>
+                <parley-chat chat="${DIRECT}"></parley-chat>`);
+        }),
+    );
+
+/* A web server with its own copy of the client, which passes on only the WebSocket. */
+function serveMirror() {
+    const types = {
+        html: 'text/html',
+        js: 'text/javascript',
+        css: 'text/css',
+        wasm: 'application/wasm',
+    };
+    const server = http.createServer(async ({ url }, response) => {
+        const name = url === '/' ? 'index.html' : path.basename(url);
+        const body = await readFile(path.join(path.dirname(PARLEY), 'web', name)).catch(() => '{}');
+        response.writeHead(200, { 'content-type': types[name.split('.').at(-1)] ?? 'text/plain' });
+        response.end(body);
+    });
+    server.on('upgrade', ({ headers }, socket) => {
+        const front = net.connect(new URL(pages.cluster.url(1)).port, '127.0.0.1');
+        const fields = Object.entries({ ...headers, host: new URL(pages.cluster.url(1)).host });
+        front.write(
+            `GET /ws HTTP/1.1\r\n${fields.map((field) => `${field.join(': ')}\r\n`).join('')}\r\n`,
+        );
+        socket
+            .on('error', () => front.destroy())
+            .pipe(front.on('error', () => socket.destroy()))
+            .pipe(socket);
+    });
+    return listen(server);
+}
+
+const press = (scope, name) => scope.getByRole('button', { name, exact: true }).click();
+const dialog = (page) => page.locator('dialog[open]').last();
+const shows = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+const message = (page, text) => page.locator('.thread .msg', { hasText: text }).last();
+const notice = (page) => page.locator('.thread .encryption-notice');
+const locks = (page, where) => page.locator(`${where} .lock-mark:visible`);
+const encryptionSwitch = (scope) => scope.getByRole('switch', { name: 'End-to-end encryption' });
+const openChat = (page, c) => page.locator(`.chat[data-chat="${c}"]`).click();
+const tokenOf = async (user) => (await pages.cluster.parley('token', user)).trim();
+
+/* Calls an operation as another program of the user's would. */
+async function post(user, op, fields) {
+    const headers = { authorization: `Bearer ${await tokenOf(user)}` };
+    const request = { method: 'POST', headers, body: JSON.stringify(fields) };
+    const reply = await fetch(`${pages.cluster.url(1)}v1/${op}`, request);
+    assert.ok(reply.ok, `${op}: ${await reply.clone().text()}`);
+    return reply.json();
+}
+
+/* Opens a tab, and records whatever plain text it sends. */
+async function openTab(context, user, url) {
+    const page = await pages.tab(context, user);
+    const check = (sent) =>
+        /zanzibar|a=fingerprint/.test(sent) && leaks.push(String(sent).slice(0, 300));
+    page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => check(payload)));
+    page.on('request', (request) => check(`${request.url()} ${request.postData()}`));
+    await page.goto(url);
+    await page.locator('.dot.online').waitFor();
+    return page;
+}
+
+/* In the page. A headless browser has neither notifications nor a push service. */
+function allowNotifications() {
+    Object.defineProperty(Notification, 'permission', { value: 'granted' });
+    delete window.PushManager;
+}
+
+async function visit(user, options = {}, origin = pages.cluster.url(1)) {
+    const context = await newContext(pages.browser, options);
+    if (SOAKING) await context.addInitScript(byRelay);
+    if (options.serviceWorkers) await context.addInitScript(allowNotifications);
+    return openTab(context, user, `${origin}#token=${await tokenOf(user)}`);
+}
+
+const hasIdentity = (user) =>
+    until(
+        `${user} has an identity`,
+        async () => 'master_key' in (await post(user, 'keys.mine', {})),
+    );
+
+/* Waits for a scene. The soak run also checks it. */
+async function scene(page, name, text) {
+    await shows(page, text);
+    if (!SOAKING) return;
+    assert.deepEqual(await violationsIn(page), [], name);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    assert.deepEqual(await violationsIn(page, ['color-contrast']), [], `${name}, dark`);
+    const size = page.viewportSize();
+    for (const width of process.env.SCREENSHOTS ? [1440, 390] : []) {
+        await page.setViewportSize({ width, height: 800 });
+        for (const colorScheme of ['dark', 'light']) {
+            await page.emulateMedia({ colorScheme });
+            await page.screenshot({
+                path: `${process.env.SCREENSHOTS}/${name}-${width}-${colorScheme}.png`,
+            });
+        }
+    }
+    await page.emulateMedia({ colorScheme: 'light' });
+    await page.setViewportSize(size);
+}
+
+async function saveRecoveryKey(page, user) {
+    const key = await page.locator('.recovery-key').textContent();
+    await press(dialog(page), 'Continue');
+    await dialog(page).getByLabel('Recovery key').fill(key);
+    await press(dialog(page), 'Confirm');
+    await shows(page, 'Your recovery key is ready');
+    recoveryKeys.set(user, key);
+}
+
+async function unlock(page, user) {
+    await press(notice(page), 'Unlock');
+    const field = dialog(page).getByRole('textbox', { name: 'Recovery key' });
+    await dialog(page).getByRole('button', { name: 'Use your recovery key' }).click();
+    await field.fill(recoveryKeys.get(user));
+    await field.press('Enter');
+    await press(dialog(page), 'Done');
+}
+
+async function useTool(page, text, name, item) {
+    await message(page, text).hover();
+    await press(message(page, text), name);
+    if (item) await page.getByRole('menuitem', { name: item }).click();
+}
+
+async function useChatMenu(page, item) {
+    await press(page.locator('.thread header'), 'More');
+    await page.getByRole('menuitem', { name: item }).click();
+}
+
+soak('where encryption is off, the library is neither loaded nor precached', async () => {
+    await pages.cluster.parley('org', 'encrypt', 'off');
+    const page = await visit('dora', { serviceWorkers: 'allow' });
+    await writeTo(page, 'bob');
+    await say(page, 'in the open');
+    await page.locator('.tick.sent').waitFor();
+    await press(page, 'User profile');
+    await shows(page, 'User ID');
+    assert.equal(await encryptionSwitch(page).count(), 0);
+    const loaded = await page.evaluate(async () => {
+        await navigator.serviceWorker.ready;
+        const kept = await (await caches.open((await caches.keys())[0])).keys();
+        return [...kept.map(({ url }) => url), ...performance.getEntries().map(({ name }) => name)];
+    });
+    assert.deepEqual(
+        loaded.filter((url) => url.includes('/encryption_')),
+        [],
+    );
+    assert.deepEqual(page.workers(), []);
+    await page.context().close();
+    await pages.cluster.parley('org', 'encrypt', 'allowed');
+});
+
+test('the switch names who has no keys yet, and then turns encryption on', async () => {
+    alice = await visit('alice');
+    await writeTo(alice, 'bob');
+    await say(alice, 'in the open');
+    await press(alice, 'User profile');
+    await encryptionSwitch(alice).press('Space');
+    await scene(alice, 'switch-refused', 'Encryption is not set up for bob');
+
+    bob = await visit('bob', { serviceWorkers: 'allow' });
+    await hasIdentity('bob');
+    await encryptionSwitch(alice).press('Space');
+    await scene(alice, 'switch-confirm', 'It cannot be turned off');
+    await press(dialog(alice), 'Turn on');
+    await saveRecoveryKey(alice, 'alice');
+    await openChat(bob, DIRECT);
+    for (const page of [alice, bob]) {
+        await shows(page, 'Encrypted from here on');
+        for (const where of ['.thread header', '.chats', '.thread .composer'])
+            await locks(page, where).waitFor();
+    }
+    assert.ok(await encryptionSwitch(alice).isChecked());
+    await scene(alice, 'switch-on', 'Not verified');
+    await press(alice.locator('aside.details:visible'), 'Close');
+});
+
+test('when a tab is killed while it holds the lock, another sends both their messages', async () => {
+    const doomed = await openTab(alice.context(), 'alice', pages.cluster.url(1));
+    await doomed.evaluate(() => {
+        const { send } = WebSocket.prototype;
+        WebSocket.prototype.send = function (text) {
+            if (text.includes('"keys.send"')) window.stuck = true;
+            else send.call(this, text);
+        };
+    });
+    await openChat(doomed, DIRECT);
+    await say(doomed, `${MARKER} from the killed tab`);
+    await until('it is sharing the room key', () => doomed.evaluate(() => window.stuck));
+    await say(alice, `${MARKER} from the other tab`);
+    await until('the other tab waits for the lock', async () => {
+        const { pending } = await alice.evaluate(() => navigator.locks.query());
+        return pending.some(({ name }) => name === 'parley keys alice');
+    });
+    await doomed.close();
+    for (const page of [bob, alice]) {
+        await has(page, 'from the killed tab');
+        await has(page, 'from the other tab');
+        assert.equal((await texts(page)).length, 3);
+    }
+});
+
+test('edits, reactions and photos arrive', async () => {
+    await useTool(alice, 'from the other tab', 'Edit');
+    await say(alice, `${MARKER} at https://example.org/${MARKER}`);
+    await useTool(bob, 'example.org', 'React with \u{1f389}');
+    await message(alice, 'example.org').locator('.reaction', { hasText: '\u{1f389} 1' }).waitFor();
+    const photo = { name: `${MARKER}.png`, mimeType: 'image/png', buffer: PNG };
+    await alice.locator('.thread input[type=file]').setInputFiles(photo);
+    await say(alice, `A photo of ${MARKER}`);
+    const image = bob.locator('.media-cell img[src^="blob:"]');
+    await until('the photo is shown', () => image.evaluate((img) => img.naturalWidth === 1));
+    await scene(bob, 'chat', 'A photo of');
+});
+
+test('the service worker decrypts a push, or says who wrote if it cannot in time', async () => {
+    const context = bob.context();
+    const decrypting = () =>
+        context.serviceWorkers().find((one) => one.url().includes('encryption_sw'));
+    await until('the service worker has the engine', async () => {
+        const url = await bob.evaluate(
+            async () => (await navigator.serviceWorker.ready).active.scriptURL,
+        );
+        return url === decrypting()?.url();
+    });
+    await bob.goto(`${pages.cluster.url(1)}healthz`); // No tab has an engine now.
+    // A headless browser has no notifications or badges.
+    await decrypting().evaluate(() => {
+        self.navigator.setAppBadge = async () => {};
+        self.registration.getNotifications = async () => [];
+        self.registration.showNotification = async (title, { body }) => self.show([title, body]);
+    });
+    const push = (s) =>
+        decrypting().evaluate(
+            (data) => {
+                const event = new self.PushEvent('push', { data });
+                event.waitUntil = () => {};
+                self.dispatchEvent(event);
+                return new Promise((resolve) => (self.show = resolve));
+            },
+            JSON.stringify({ c: DIRECT, s, name: 'Alice', encrypted: true }),
+        );
+
+    const { head } = await post('alice', 'chat.get', { c: DIRECT });
+    await say(alice, `${MARKER} while you were away`);
+    await message(alice, 'while you were away').locator('.tick.sent').waitFor();
+    assert.deepEqual(await push(head + 1), ['Alice', `${MARKER} while you were away`]);
+    if (SOAKING) {
+        await bob.evaluate(
+            () =>
+                new Promise((held) =>
+                    navigator.locks.request('parley keys bob', () => new Promise(() => held())),
+                ),
+        );
+        assert.deepEqual(await push(head + 1), ['Alice', '']);
+    }
+    await bob.goto(pages.cluster.url(1));
+    await openChat(bob, DIRECT);
+    await has(bob, 'while you were away');
+});
+
+soak('threads, pins and voice messages work', async () => {
+    await useTool(bob, 'A photo of', 'Reply in thread');
+    await bob.locator('.replies textarea').fill(`${MARKER} in a thread`);
+    await bob.keyboard.press('Enter');
+    await press(alice, '1 reply');
+    await alice.locator('.replies .msg', { hasText: 'in a thread' }).waitFor();
+    for (const page of [alice, bob]) await press(page.locator('.replies'), 'Close');
+    await useTool(alice, 'while you were away', 'Pin');
+    await bob.locator('.pin-bar', { hasText: 'while you were away' }).waitFor();
+    await press(alice, 'Voice message');
+    await alice
+        .locator('.thread .recorder [role=timer]')
+        .filter({ hasNotText: /^0:0[01]$/ })
+        .waitFor();
+    await press(alice.locator('.thread .recorder'), 'Send');
+    await press(bob.locator('.player'), 'Play');
+    await until('it is played', () =>
+        bob.locator('.player audio').evaluate(({ played }) => played.length > 0),
+    );
+});
+
+soak('an encrypted chat opens offline', async () => {
+    await bob.reload();
+    await has(bob, 'while you were away');
+    await bob.context().setOffline(true);
+    await bob.reload();
+    await has(bob, 'while you were away');
+    await bob.context().setOffline(false);
+    await bob.locator('.dot.online').waitFor();
+});
+
+soak('the device searches and exports the chat', async () => {
+    await useChatMenu(alice, 'Search in this chat');
+    await dialog(alice).getByRole('searchbox').fill('killed');
+    await scene(alice, 'search', '1 message found');
+    assert.equal(await dialog(alice).locator('mark').textContent(), 'killed');
+    await alice.keyboard.press('Enter');
+    await dialog(alice).waitFor({ state: 'detached' });
+
+    await alice.getByLabel('Search chats').fill('killed');
+    await press(alice, 'Search encrypted chats too');
+    await alice.locator('.list .found mark', { hasText: 'killed' }).waitFor();
+    await alice.getByLabel('Search chats').fill('');
+
+    await useChatMenu(alice, 'Export chat');
+    await scene(alice, 'export', 'which is not encrypted');
+    const [download] = await Promise.all([
+        alice.waitForEvent('download'),
+        press(dialog(alice), 'Export'),
+    ]);
+    assert.match(
+        await readFile(await download.path(), 'utf8'),
+        /in the open[^]*from the killed tab/,
+    );
+});
+
+const call = (page) => page.getByRole('region', { name: 'Call', exact: true });
+
+async function ring(page) {
+    await press(page, 'Call');
+    await page.getByRole('menuitem', { name: 'Call', exact: true }).click();
+}
+
+soak('a call is encrypted, and an unencrypted offer does not ring', async () => {
+    const { s: re } = await post('alice', 'send', {
+        c: DIRECT,
+        key: 'old client',
+        k: 'call',
+        b: {},
+    });
+    const offer = { c: DIRECT, k: 'offer', re, to: { u: 'bob' }, b: { type: 'offer', sdp: 'v=0' } };
+    await post('alice', 'note', offer);
+    await shows(bob, 'The call with alice was blocked');
+    assert.equal(await call(bob).count(), 0);
+
+    await ring(alice);
+    await press(call(bob), 'Answer');
+    for (const page of [alice, bob])
+        await call(page).getByRole('timer').filter({ hasText: ':' }).waitFor();
+    await call(alice).locator('.call-end').click();
+    await call(bob).getByText('Call ended').waitFor();
+});
+
+soak('a new group is encrypted, and hides what it cannot do', async () => {
+    await press(alice, 'New chat');
+    await alice.getByText('Group', { exact: true }).click();
+    await alice.locator('input[name=title]').fill('Secret plans');
+    await alice.locator('input[name=people]').fill('bob dora');
+    await encryptionSwitch(dialog(alice)).check();
+    await press(alice, 'Create group');
+    await scene(alice, 'new-group', 'Encryption is not set up for dora');
+    await alice.locator('input[name=people]').fill('bob');
+    await press(alice, 'Create group');
+    await alice.locator('.thread .bar-title', { hasText: 'Secret plans' }).waitFor();
+    group = await alice.locator('.chat[aria-current=true]').getAttribute('data-chat');
+    for (const text of [`/deploy ${MARKER}`, `@bob ${MARKER} first`, `${MARKER} second`])
+        await say(alice, text);
+    await openChat(bob, group);
+    await bob.locator('.msg.called', { hasText: 'first' }).waitFor();
+    await has(bob, '/deploy');
+
+    await press(alice, 'Members');
+    await alice.getByRole('switch', { name: 'New members can see earlier messages' }).check();
+    await scene(alice, 'group-details', 'Share earlier messages with them');
+    for (const text of ['Add a webhook', 'Invite with a link', 'Anyone can find and join'])
+        assert.equal(await alice.getByText(text).isVisible(), false, text);
+});
+
+async function add(user) {
+    await alice.getByLabel('Add someone by name or ID').fill(user);
+    await press(alice, 'Add');
+    await alice.locator('.members .member', { hasText: user }).waitFor();
+}
+
+soak('a late joiner sees one line, until a member shares the earlier messages', async () => {
+    carol = await visit('carol');
+    await hasIdentity('carol');
+    await add('carol');
+    await say(alice, `${MARKER} third`);
+    await openChat(carol, group);
+    await has(carol, 'third');
+    await scene(carol, 'late-joiner', 'Messages from before you joined');
+    assert.equal(await carol.getByText('Messages from before you joined').count(), 1);
+    assert.deepEqual(await texts(carol), [`${MARKER} third`]);
+
+    await press(alice, 'More actions for carol');
+    await alice.getByRole('menuitem', { name: 'Share earlier messages' }).click();
+    await press(dialog(alice), 'Share earlier messages');
+    await has(carol, 'second');
+    await scene(carol, 'shared-history', 'alice shared earlier messages with you');
+
+    const erin = await visit('erin');
+    await hasIdentity('erin');
+    await alice.getByLabel('Share earlier messages with them').check();
+    await add('erin');
+    await openChat(erin, group);
+    await has(erin, 'second');
+    await erin.context().close();
+});
+
+soak('three people talk in an encrypted group call', async () => {
+    await ring(alice);
+    for (const page of [bob, carol])
+        await page.getByRole('button', { name: 'in a call' }).press('Enter');
+    const heard = (videos) =>
+        videos.slice(1).filter(({ srcObject }) => srcObject?.getAudioTracks()[0]?.muted === false)
+            .length;
+    for (const page of [alice, bob, carol])
+        await until(
+            'both others are heard',
+            async () => (await page.locator('.tile video').evaluateAll(heard)) === 2,
+        );
+    for (const page of [alice, bob, carol]) await press(page, 'Leave call');
+});
+
+soak('nothing is sent until a member whom the server added is accepted', async () => {
+    const mallory = await visit('mallory');
+    await hasIdentity('mallory');
+    await post('alice', 'chat.add', { c: group, users: ['mallory'] }); // Without a signature.
+    await scene(bob, 'added-by-server', 'The server added mallory to this chat');
+    await say(bob, `${MARKER} for everyone`);
+    assert.equal(await message(bob, 'for everyone').count(), 0);
+    await press(notice(bob), 'Accept');
+    await notice(bob).waitFor({ state: 'detached' });
+    await bob.keyboard.press('Enter'); // The draft has the focus again.
+    await openChat(mallory, group);
+    await has(mallory, 'for everyone');
+    await mallory.context().close();
+    for (const page of [alice, carol]) await press(notice(page), 'Accept');
+});
+
+soak(
+    'a message is forwarded with its photo, and out of encryption only after a warning',
+    async () => {
+        await openChat(alice, DIRECT);
+        await useTool(alice, 'A photo of', 'More', 'Forward');
+        await dialog(alice).getByRole('button', { name: 'Secret plans' }).click();
+        await message(carol, 'A photo of').getByText('Forwarded').waitFor();
+        const image = carol.locator('.media-cell img[src^="blob:"]');
+        await until('the photo is shown', () => image.evaluate((img) => img.naturalWidth === 1));
+
+        await makeGroup(alice, 'Public', ['bob']);
+        await openChat(
+            bob,
+            await alice.locator('.chat[aria-current=true]').getAttribute('data-chat'),
+        );
+        await press(bob, 'Members');
+        await scene(bob, 'switch-not-admin', 'Only the group\u2019s admins can turn on encryption');
+        await openChat(alice, DIRECT);
+        await say(alice, 'nothing secret');
+        await message(alice, 'nothing secret').locator('.tick:not(.sending)').waitFor();
+        await useTool(alice, 'nothing secret', 'More', 'Forward');
+        await dialog(alice).getByRole('button', { name: 'Public' }).click();
+        await scene(alice, 'forward-warning', 'Public is not encrypted');
+        await press(dialog(alice), 'Forward');
+        await has(bob, 'nothing secret');
+    },
+);
+
+soak('a report has the text, and administrators learn that it is unverified', async () => {
+    await openChat(bob, DIRECT);
+    await useTool(bob, 'nothing secret', 'More', 'Report');
+    await scene(bob, 'report', 'The report includes the text of this message');
+    await press(dialog(bob), 'Report');
+    await pages.cluster.parley('user', 'role', 'carol', 'admin');
+    await carol.reload();
+    await press(carol, '1 reported message');
+    await scene(carol, 'reports', 'comes from the reporter');
+    await dialog(carol).getByText('nothing secret').waitFor();
+    await carol.keyboard.press('Escape');
+});
+
+soak(
+    'a new device, with the client from another server, is locked until it has the key',
+    async () => {
+        const laptop = await visit('alice', {}, `${originOf(mirror)}/`);
+        await openChat(laptop, DIRECT);
+        await scene(laptop, 'locked', 'Unlock this device to read these messages');
+        assert.deepEqual(await texts(laptop), ['in the open']);
+        await unlock(laptop, 'alice');
+        await has(laptop, 'from the killed tab');
+        await laptop.context().close();
+    },
+);
+
+soak('<parley-chat> reads and writes an encrypted chat', async () => {
+    const page = await pages.tab(await newContext(pages.browser), 'shop');
+    await page.goto(originOf(shop));
+    await page.evaluate(
+        (tok) => (document.querySelector('parley-chat').token = tok),
+        await tokenOf('alice'),
+    );
+    const frame = page.frameLocator('parley-chat iframe');
+    await unlock(frame, 'alice');
+    await has(frame, 'nothing secret');
+    await frame.locator('.thread .composer textarea').fill(`${MARKER} from the shop`);
+    await page.keyboard.press('Enter');
+    await has(bob, 'from the shop');
+    await page.context().close();
+});
+
+soak('an insecure page says why it cannot take part, and sends nothing', async () => {
+    const page = await visit('alice', {}, pages.cluster.url(1).replace('127.0.0.1', PLAIN_HOST));
+    await openChat(page, DIRECT);
+    await scene(page, 'insecure', 'Encrypted chats work only on secure pages');
+    await say(page, `${MARKER} over HTTP`);
+    assert.equal(await message(page, 'over HTTP').count(), 0);
+    await page.context().close();
+});
+
+async function resetEncryption(page, user) {
+    await press(page, 'Settings');
+    await press(dialog(page), 'Encryption');
+    await press(dialog(page), 'Reset encryption');
+    await dialog(page).locator('button.final').click();
+    await saveRecoveryKey(page, user);
+    while ((await page.locator('dialog[open]').count()) > 0) await page.keyboard.press('Escape');
+}
+
+soak('a changed identity is a warning, and a barrier if it was verified', async () => {
+    await resetEncryption(alice, 'alice');
+    await say(bob, `${MARKER} despite the warning`);
+    await has(alice, 'despite the warning');
+    await scene(bob, 'identity-changed', 'The identity of alice has changed. This happens');
+
+    await press(notice(bob), 'Verify');
+    await press(alice.locator('.key-alert'), 'Accept');
+    await press(dialog(bob), 'Compare emoji');
+    for (const page of [alice, bob]) await press(dialog(page), 'They match');
+    for (const page of [alice, bob]) await press(dialog(page), 'Done');
+    await notice(bob).waitFor({ state: 'detached' });
+
+    await resetEncryption(alice, 'alice');
+    await say(bob, `${MARKER} after the barrier`);
+    await shows(bob, 'Not sent: the identity of alice has changed');
+    await scene(bob, 'identity-barrier', 'has changed since you verified it');
+    await press(notice(bob), 'Accept');
+    await notice(bob).waitFor({ state: 'detached' });
+    await press(bob, 'Try again');
+    await has(alice, 'after the barrier');
+});
+
+test('no plain text left a page, and no page broke its policy', () => {
+    assert.deepEqual(leaks, []);
+    assert.deepEqual(pages.complaints, []);
+});
