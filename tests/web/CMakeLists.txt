@@ -12,6 +12,7 @@ add_test(NAME web_logic_test
     app/links.test.mjs
     calls/calls.test.mjs
     calls/meeting.test.mjs
+    calls/signaling.test.mjs
     composer/commands.test.mjs
     encryption/rows.test.mjs
     encryption/verification.test.mjs

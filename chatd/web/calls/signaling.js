@@ -1,21 +1,28 @@
 /* signaling.js -- sends and receives the notes of calls. In an encrypted chat, offers and answers are
  * encrypted, which authenticates the keys of the media connection. Pure.
  *
- * Encryption takes time, so all notes of an encrypted chat wait in line to keep their order. */
+ * Encryption takes time, so all notes of an encrypted chat wait in line to keep their order. Offers and
+ * answers are repeated, but encrypted and decrypted only once, or a slow device would never catch up. */
 
 /** @import { Client } from '../../js/client.js' */
 
 const QUEUED_MAX = 256; // Further notes are dropped. Calls expect notes to be lost.
+const DECRYPTED_MAX = 32;
 
 /** @param {{k: string}} note */
 const isDescription = ({ k }) => k === 'offer' || k === 'answer';
 
 export class Signaling {
+    outgoing = { last: Promise.resolve(), length: 0 };
+    incoming = { last: Promise.resolve(), length: 0 };
+    /** By description. Each is made for one addressee. @type {WeakMap<object, object>} */
+    encrypted = new WeakMap();
+    /** The latest descriptions, by the JSON of their notes. @type {Map<string, object>} */
+    decrypted = new Map();
+
     /** @param {Client} client */
     constructor(client) {
         this.client = client;
-        this.outgoing = { last: Promise.resolve(), length: 0 };
-        this.incoming = { last: Promise.resolve(), length: 0 };
     }
 
     /** @param {string} c */
@@ -25,25 +32,18 @@ export class Signaling {
 
     /**
      * @param {{c: string, k: string, re: number, to: {u: string, dev?: string}, b: object}} note
-     * @param {() => void} [failed] - called if it cannot be encrypted, in which case it is not sent
+     * @param {() => void} failed - called if it cannot be encrypted, in which case it is not sent
      */
     send(note, failed) {
-        const { session, encryption } = this.client;
-        const { c, re: call, to } = note;
-        if (!this.isEncrypted(c)) {
-            session.tell('note', note);
-            return;
-        }
-        enqueue(this.outgoing, async () => {
-            try {
-                const b = isDescription(note)
-                    ? await encryption.call('encryptSignal', c, { call, to: to.u, b: note.b })
-                    : note.b;
-                session.tell('note', { ...note, b });
-            } catch (/** @type {any} */ error) {
-                if (error.reason !== 'offline') failed?.();
-            }
-        });
+        const tell = (/** @type {object} */ sent) => this.client.session.tell('note', sent);
+        if (!this.isEncrypted(note.c)) tell(note);
+        else
+            enqueue(this.outgoing, () =>
+                this.encrypt(note).then(
+                    tell,
+                    ({ reason }) => void (reason === 'offline' || failed()),
+                ),
+            );
     }
 
     /**
@@ -52,24 +52,38 @@ export class Signaling {
      * @param {(reason: string) => void} refused - called instead, if it cannot be authenticated
      */
     receive(note, deliver, refused) {
-        if (!this.isEncrypted(note.c) && note.b?.encrypted === undefined) {
-            deliver(note);
-            return;
-        }
-        enqueue(this.incoming, () =>
-            this.decrypt(note).then(deliver, (error) => refused(error.reason)),
-        );
+        if (!this.isEncrypted(note.c) && note.b?.encrypted === undefined) deliver(note);
+        else
+            enqueue(this.incoming, () =>
+                this.decrypt(note).then(deliver, ({ reason }) => refused(reason)),
+            );
+    }
+
+    /** @param {any} note */
+    async encrypt(note) {
+        if (!isDescription(note)) return note;
+        const { c, re: call, to, b } = note;
+        const signal = { call, to: to.u, b };
+        if (!this.encrypted.has(b))
+            this.encrypted.set(b, await this.client.encryption.call('encryptSignal', c, signal));
+        return { ...note, b: this.encrypted.get(b) };
     }
 
     /** @param {any} note */
     async decrypt(note) {
-        const { encryption, me, validate } = this.client;
         if (!isDescription(note)) return note;
-        if (note.b?.encrypted === undefined)
+        const { encryption, me, validate } = this.client;
+        const { c, u, re: call, b } = note;
+        if (b?.encrypted === undefined)
             throw Object.assign(new Error('the note is not encrypted'), { reason: 'unencrypted' });
-        const signal = { u: note.u, call: note.re, to: me, b: note.b };
-        const b = await encryption.call('decryptSignal', note.c, signal);
-        return validate('push', { note: { ...note, b } }).note;
+        const key = JSON.stringify([c, u, call, b]);
+        const plain =
+            this.decrypted.get(key) ??
+            (await encryption.call('decryptSignal', c, { u, call, to: me, b }));
+        this.decrypted.set(key, plain);
+        const [oldest] = this.decrypted.keys();
+        if (this.decrypted.size > DECRYPTED_MAX) this.decrypted.delete(oldest);
+        return validate('push', { note: { ...note, b: plain } }).note;
     }
 }
 
