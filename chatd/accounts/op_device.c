@@ -119,7 +119,7 @@ static void drop_one(struct db_txn *txn, struct slice rows, struct slice device,
 static int op_me_device_drop(struct rpc *rpc)
 {
     struct slice rows, device = arg_text(rpc->args, "dev");
-    bool all = arg_flag(rpc->args, "all");
+    bool own, all = arg_flag(rpc->args, "all");
     if (all == (device.len > 0))
         return rpc_bad_field(rpc, "dev", "or all:true must be given, not both");
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -130,8 +130,9 @@ static int op_me_device_drop(struct rpc *rpc)
             drop_all(txn, rows, env_wall_ms(rpc->task->env));
         else
             drop_one(txn, rows, device, env_wall_ms(rpc->task->env));
-        err = account_commit(txn);
-        if (err == 0) return key_logins_sweep(rpc->task, rpc->worker, rpc->user);
+        err = key_logins_before(rpc->task, rpc_session(rpc), &txn->txn, &own);
+        if (err == 0) err = account_commit(txn);
+        if (err == 0) return key_logins_after(rpc->task, rpc->worker, rpc->user, own);
         if (err != ERR_NOT_FOUND) return err; /* Otherwise something changed since the read. */
     }
     return ERR_BUSY;

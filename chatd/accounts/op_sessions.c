@@ -65,9 +65,14 @@ static int op_me_session_end(struct rpc *rpc)
         which.except = task_copy(rpc->task, slice_str(rpc_session(rpc)->access.credential.mark));
         db_put(txn, reset_links_cut(rpc->task));
     }
-    int err = browser_log_out(txn, which);
+    const struct txn_set revoked = {.key = db_name(rpc->task, USER_REVOKED_TOKEN, which.only)};
+    const struct txn logout = {.sets = &revoked,
+                               .sets_count = !all && access_by_browser(&rpc_session(rpc)->access)};
+    bool own;
+    int err = key_logins_before(rpc->task, rpc_session(rpc), &logout, &own);
+    if (err == 0) err = browser_log_out(txn, which);
     if (err != 0 && err != ERR_NOT_FOUND) return err;
-    return key_logins_sweep(rpc->task, rpc->worker, rpc->user);
+    return key_logins_after(rpc->task, rpc->worker, rpc->user, own);
 }
 
 const struct op_row SESSIONS_OPS[] = {

@@ -6,10 +6,17 @@
 #include "chatd/db/access_rows.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
-#include "chatd/live/permit.h"
+#include "chatd/live/session.h"
 #include "log/base/level.h"
 
 enum { ATTEMPTS_MAX = 10 };
+
+struct sweep {
+    struct worker *worker;
+    struct slice user;
+    struct slice coming; /* Access rows that are not committed yet. */
+    bool expired;
+};
 
 static enum refusal judge(struct worker *worker, const struct key_login *login, struct slice rows)
 {
@@ -24,42 +31,78 @@ static enum refusal judge(struct worker *worker, const struct key_login *login, 
 /* The devices are read first, so that the access rows have every login that they name. A removal
  * does not check the device's own state: its holder could keep changing that to escape it.
  * ERR_NOT_FOUND: the user has no keys. */
-static int try_sweep(struct task *task, struct worker *worker, struct slice user, bool expired)
+static int try_sweep(struct task *task, const struct sweep *sweep)
 {
     struct user_keys *keys;
-    struct slice rows = {0};
-    int err = keys_read(task, user, &keys);
+    struct slice stored = {0};
+    struct buf *rows = task_buf(task);
+    int err = keys_read(task, sweep->user, &keys);
     if (err != 0) return err;
     if (keys->version == 0) return ERR_NOT_FOUND;
-    err = access_rows_get(task, db_name(task, USER_STREAM, user), &rows, NULL);
+    err = access_rows_get(task, db_name(task, USER_STREAM, sweep->user), &stored, NULL);
     if (err != 0 && err != ERR_NO_STREAM) return err;
+    buf_put(rows, stored.data, stored.len);
+    buf_put(rows, sweep->coming.data, sweep->coming.len);
     for (struct key_device *device = NULL; keys_next(keys, &device);) {
-        enum refusal refusal =
-            device->dehydrated ? REFUSAL_NONE : judge(worker, &device->login, rows);
+        if (device->dehydrated) continue;
+        enum refusal refusal = judge(sweep->worker, &device->login, buf_bytes(rows));
         if (!refusal_final(refusal)) continue;
         err = keys->txn == NULL ? keys_edit(task, keys) : 0;
         if (err != 0) return err;
-        keys_drop_device(keys, device, expired || refusal == REFUSAL_EXPIRED);
+        keys_drop_device(keys, device, sweep->expired || refusal == REFUSAL_EXPIRED);
     }
     return keys->txn == NULL ? 0 : keys_commit(keys);
 }
 
-static int sweep(struct task *task, struct worker *worker, struct slice user, bool expired)
+static int run_sweep(struct task *task, struct sweep sweep)
 {
     if (client_level(task->client) < LEVEL_ENCRYPTION) return 0;
     int err = ERR_REJECTED;
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX && err == ERR_REJECTED; attempt++)
-        err = try_sweep(task, worker, user, expired);
-    if (err == 0) return roster_fence(task, user);
+        err = try_sweep(task, &sweep);
+    if (err == 0) return roster_fence(task, sweep.user);
     return err == ERR_NOT_FOUND ? 0 : err == ERR_REJECTED ? ERR_BUSY : err;
 }
 
 int key_logins_sweep(struct task *task, struct worker *worker, struct slice user)
 {
-    return sweep(task, worker, user, false);
+    return run_sweep(task, (struct sweep){.worker = worker, .user = user});
 }
 
 void key_logins_expire(struct task *task, struct worker *worker, struct slice user)
 {
-    (void)sweep(task, worker, user, true);
+    (void)run_sweep(task, (struct sweep){.worker = worker, .user = user, .expired = true});
+}
+
+int key_logins_before(struct task *task, const struct session *caller, const struct txn *logout,
+                      bool *own)
+{
+    struct buf *coming = task_buf(task);
+    *own = false;
+    for (unsigned i = 0; i < logout->sets_count && caller != NULL; i++) {
+        const struct txn_set *set = &logout->sets[i];
+        const struct item_view item = {.key = set->key, .value = set->value, .version = INT64_MAX};
+        if (set->flags & TXN_SET_DROP) continue;
+        *own |= permit_revokes(&item, &caller->access.credential, 0) != REFUSAL_NONE;
+        item_encode(&item, coming);
+    }
+    if (!*own) return 0;
+    return run_sweep(task, (struct sweep){.worker = caller->worker,
+                                          .user = task_copy(task, session_user(caller)),
+                                          .coming = buf_bytes(coming)});
+}
+
+static void sweep_in_background(struct task *task, void *sweep)
+{
+    (void)run_sweep(task, *(struct sweep *)sweep);
+}
+
+int key_logins_after(struct task *task, struct worker *worker, struct slice user, bool own)
+{
+    if (!own) return key_logins_sweep(task, worker, user);
+    struct task *background = task_create(task->scheduler);
+    struct sweep *sweep = task_alloc(background, sizeof(*sweep));
+    *sweep = (struct sweep){.worker = worker, .user = task_copy(background, user)};
+    task_start(background, sweep_in_background, sweep);
+    return 0;
 }

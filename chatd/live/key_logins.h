@@ -8,6 +8,8 @@
 
 #include "chatd/task/task.h"
 
+struct session;
+struct txn;
 struct worker;
 
 /* Remove the user's encryption devices whose login has ended, and finish the fence. For a user
@@ -16,5 +18,14 @@ MUST_CHECK int key_logins_sweep(struct task *task, struct worker *worker, struct
 /* The same after logins ended as a side effect, such as of a new password. Their devices count as
  * expired, so they keep their secrets. That request cannot be repeated, so errors are ignored. */
 void key_logins_expire(struct task *task, struct worker *worker, struct slice user);
+
+/* For a request that may end its caller's own login. The connection closes right after that commit,
+ * so the response cannot wait for a sweep. If logout, which is about to commit, ends the login of
+ * caller, key_logins_before sets *own and removes the devices first. key_logins_after then sweeps
+ * without waiting, for a device that came in between. caller: NULL if it has closed. */
+MUST_CHECK int key_logins_before(struct task *task, const struct session *caller,
+                                 const struct txn *logout, bool *own);
+MUST_CHECK int key_logins_after(struct task *task, struct worker *worker, struct slice user,
+                                bool own);
 
 #endif /* CHATD_LIVE_KEY_LOGINS_H_ */
