@@ -185,7 +185,8 @@ const struct op_row KEYS_UPLOAD_OPS[] = {
      .run = op_keys_upload,
      .precheck = keys_precheck,
      .does = "Publishes the public keys of one of the user's [encryption "
-             "devices](ENCRYPTION.md#devices), or adds one-time keys to it. With `device_data`, it "
+             "devices](ENCRYPTION.md#encryption-devices), or adds one-time keys to it. With "
+             "`device_data`, it "
              "publishes a new dehydrated device and retires the current one. Repeating an upload "
              "does not bring back keys that were claimed.",
      .fields = FIELDS(
