@@ -119,6 +119,12 @@ parley_test(block_test parley_chat
 parley_test(device_test parley_chat
   accounts/device_test.c
   lib/people.c)
+parley_test(keys_test parley_chat
+  keys/keys_test.c
+  lib/browser.c
+  lib/people.c)
+parley_fuzz(chat_keys_fuzz parley_chat 3000
+  keys/signatures_fuzz.c)
 parley_test(me_test parley_chat
   users/me_test.c
   lib/people.c)

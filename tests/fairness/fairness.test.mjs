@@ -66,6 +66,7 @@ const SAMPLE = [
     'link.get', // Outgoing requests for previews.
     'command', // Outgoing requests to bots.
     'chat.add', // Writes to the log store.
+    'keys.query', // Stacks for work on many users at once.
     'hello', // Reads from the log store.
     'hello: 1,500 connections', // WebSocket connections.
     '/v1/files: downloads that are not read', // HTTP connections and download buffers.

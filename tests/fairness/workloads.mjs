@@ -11,6 +11,7 @@
 import { BYSTANDER_LOGIN } from './bystander.mjs';
 import { TUS } from './client.mjs';
 import { BODY_BYTES, coin, subscription, words } from './fixtures.mjs';
+import { KEYS } from './key_workloads.mjs';
 import { MIB, PASSWORD, times } from './rig.mjs';
 
 const PAD = 'x'.repeat(BODY_BYTES);
@@ -533,6 +534,7 @@ export const WORKLOADS = {
     ...PEOPLE,
     ...ADMINISTRATION,
     ...FILES,
+    ...KEYS,
     ...ROUTES,
     // This is the last, since the bystander stays in those groups.
     'chat.new: with the bystander': repeated('chat.new', (f) => ({

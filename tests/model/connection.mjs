@@ -87,7 +87,7 @@ export class Connection {
         const { ok, err } = message;
         if (!ok && !err) return this.tracked && this.#hearPush(text, message);
         // The server does not push the entries that it has just returned.
-        for (const entry of ok?.chats ?? []) this.inbox.set(entry.c, entry);
+        if (Array.isArray(ok?.chats)) for (const entry of ok.chats) this.inbox.set(entry.c, entry);
         const id = this.isStream ? 'hello' : message.i;
         const { resolve, since } = this.#waiting.get(id) ?? {};
         this.#waiting.delete(id);

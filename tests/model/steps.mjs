@@ -13,6 +13,7 @@ import groups from './ops/groups.mjs';
 import history from './ops/history.mjs';
 import integrations from './ops/integrations.mjs';
 import invitations from './ops/invitations.mjs';
+import keys from './ops/keys.mjs';
 import live from './ops/live.mjs';
 import messages from './ops/messages.mjs';
 import moderation from './ops/moderation.mjs';
@@ -33,6 +34,7 @@ export const STEPS = {
     ...history,
     ...integrations,
     ...invitations,
+    ...keys,
     ...live,
     ...messages,
     ...moderation,

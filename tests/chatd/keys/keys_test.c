@@ -1,0 +1,595 @@
+/* tests/chatd/keys/keys_test.c -- the key directory, one-time keys, key queues and the key backup.
+ *
+ * Method: one node and two front-ends. The server does no cryptography, so keys are short words.
+ * JSON is written with single quotes here. */
+#include <criterion/criterion.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "chatd/db/keys.h"
+#include "chatd/db/user_codec.h"
+#include "log/base/bytes.h"
+#include "tests/chatd/lib/browser.h"
+
+enum { DAY_MS = 24 * 3600 * 1000, LINE_BYTES = 16 * 1024 };
+
+static struct cluster cluster;                 /* Each test runs in its own process. */
+static struct talker alice, phone, bob, carol; /* phone is Alice's, on the other front-end. */
+static json_t *reply;                          /* Of the last request. */
+static int asked = 100;
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    connect_as(&alice, &cluster, "alice", "d1", 1);
+    connect_as(&phone, &cluster, "alice", "d2", 2);
+    connect_as(&bob, &cluster, "bob", "d1", 1);
+    connect_as(&carol, &cluster, "carol", "d1", 2);
+}
+static void tear_down(void)
+{
+    json_decref(reply);
+    ws_close(&alice.ws);
+    ws_close(&phone.ws);
+    ws_close(&bob.ws);
+    ws_close(&carol.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(keys, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* ---- requests ---- */
+
+static char *requote(char *text)
+{
+    for (char *at = text; (at = strchr(at, '\'')) != NULL;)
+        *at = '"';
+    return text;
+}
+
+/* Send a request without waiting, and return its id. */
+static int PRINTF_LIKE(3, 4) begin(struct talker *who, const char *op, const char *format, ...)
+{
+    static char fields[LINE_BYTES], line[LINE_BYTES + 64];
+    va_list args;
+    va_start(args, format);
+    cr_assert_lt(vsnprintf(fields, sizeof(fields), format, args), LINE_BYTES);
+    va_end(args);
+    snprintf(line, sizeof(line), "{'i':%d,'%s':{%s}}", ++asked, op, fields);
+    ws_send(&who->ws, requote(line));
+    return asked;
+}
+
+/* A value of the last reply: "ok.users.bob", "ok.devices.0". */
+static json_t *at(const char *path)
+{
+    json_t *value = reply;
+    for (struct slice rest = slice_str(path); rest.len > 0;) {
+        struct slice key = slice_split(&rest, '.');
+        value = json_is_array(value) ? json_array_get(value, (size_t)slice_integer(key))
+                                     : json_object_getn(value, key.data, key.len);
+    }
+    return value;
+}
+
+/* Wait for an answer; id 0 is any. Returns "ok" or the error's name. */
+static const char *await(struct talker *who, int id)
+{
+    json_decref(reply);
+    reply = id == 0 ? hear(who, "i") : answer(who, id);
+    return at("ok") != NULL ? "ok" : json_string_value(at("err.t"));
+}
+
+#define EXPECT(outcome, who, ...) \
+    cr_assert_str_eq(await(who, begin(who, __VA_ARGS__)), outcome, "%s", json_dumps(reply, 0))
+#define OK(...) EXPECT("ok", __VA_ARGS__)
+
+static bool equals(json_t *value, const char *expected)
+{
+    char *text = requote(strdup(expected));
+    json_t *tree = json_loads(text, JSON_DECODE_ANY, NULL);
+    bool same = json_equal(value == NULL ? json_null() : value, tree);
+    json_decref(tree);
+    free(text);
+    return same;
+}
+#define IS(path, expected) \
+    cr_expect(equals(at(path), expected), "%s: %s", path, json_dumps(reply, 0))
+
+static long long number(const char *path)
+{
+    cr_assert(json_is_integer(at(path)), "%s: %s", path, json_dumps(reply, 0));
+    return json_integer_value(at(path));
+}
+
+static void parley(const char *command)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "%s", command), 0, "%s", out);
+    free(out);
+}
+
+/* ---- keys ---- */
+
+#define SIGNED_DEVICE "'device_keys':{'signatures':{'me':{'ed25519:D':'own','ed25519:S':'cross'}}}"
+#define IDENTITY                                                                        \
+    "'device':'%s','if_ver':%lld,'identity':{'master_key':{'keys':{'ed25519:M':'%s'}}," \
+    "'self_signing_key':{'keys':{'ed25519:S':'S'}},'user_signing_key':{}},"             \
+    "'dehydrated':{'device_id':'%s'," SIGNED_DEVICE ",'device_data':{'pickle':1}}"
+#define SEND "'device':'%s','counter':%d,'key':'k%d','type':'t','messages':"
+
+static void add_device(struct talker *who, const char *device)
+{
+    OK(who, "keys.upload", "'device':'%s'," SIGNED_DEVICE ",'fallback_keys':{'f':'last'}", device);
+}
+
+/* The device "A", an identity, and the dehydrated device "X". */
+static void enroll(struct talker *who, const char *master)
+{
+    add_device(who, "A");
+    OK(who, "keys.identity", IDENTITY, "A", 0LL, master, "X");
+}
+
+/* Make a device of Alice's look as if it was last used this long ago. */
+static void set_idle(const char *id, int64_t idle_ms)
+{
+    struct scheduler scheduler = {0};
+    struct task *task = task_create(&scheduler);
+    struct user_keys keys = {0};
+    struct db_txn *txn = db_txn(task, slice_str("k/alice"));
+    struct buf rows =
+        read_rows(&cluster, query_attributes(txn->txn.stream, slice_str(KEYS_DIRECTORY), 100));
+    cr_assert_eq(keys_decode(buf_bytes(&rows), &keys), 0);
+    struct key_device *device = keys_find(&keys, slice_str(id));
+    device->seen_ms = time(NULL) * 1000 - idle_ms;
+    keys_put_state(txn, device);
+    put_txn(&cluster, txn->txn);
+    buf_free(&rows);
+    task_destroy(task);
+}
+
+/* The ids of the user's devices, one after the other. */
+static const char *devices_of(struct talker *who)
+{
+    static char ids[128];
+    size_t i;
+    json_t *device;
+    OK(who, "keys.mine", " ");
+    ids[0] = '\0';
+    json_array_foreach(at("ok.devices"), i, device)
+        strncat(ids, json_string_value(json_object_get(device, "device")), 4);
+    return ids;
+}
+
+static const char *one_time_keys(int count)
+{
+    static char text[LINE_BYTES / 2];
+    int len = 0;
+    for (int i = 0; i < count; i++)
+        len +=
+            snprintf(text + len, sizeof(text) - (size_t)len, "%s'k%d':%d", i > 0 ? "," : "", i, i);
+    return text;
+}
+
+/* A group of the owner and one more user, encrypted. */
+static void encrypted_group(struct talker *owner, const char *member, char chat[64])
+{
+    OK(owner, "chat.new", "'key':'g','users':['%s']", member);
+    snprintf(chat, 64, "%s", json_string_value(at("ok.c")));
+    OK(owner, "chat.encrypt", "'c':'%s'", chat);
+}
+
+static bool roster_changed(struct talker *who, const char *chat)
+{
+    static long long before;
+    OK(who, "chat.members", "'c':'%s'", chat);
+    bool changed = number("ok.roster") != before;
+    before = number("ok.roster");
+    return changed;
+}
+
+/* ---- one-time keys ---- */
+
+/* Three connections on two front-ends claim at once, and the owner repeats the upload. */
+Test(keys, a_one_time_key_is_handed_out_once)
+{
+    enum { EACH = 8, STOCK = 3 * EACH + 1 };
+    struct talker *claimers[] = {&bob, &carol, &phone};
+    bool taken[STOCK] = {0};
+    add_device(&alice, "A");
+    OK(&alice, "keys.upload", "'device':'A','one_time_keys':{%s}", one_time_keys(STOCK));
+    for (int i = 0; i < 3 * EACH; i++)
+        begin(claimers[i % 3], "keys.claim", "'key':'%d','devices':{'alice':['A','A','none']}", i);
+    OK(&alice, "keys.upload", "'device':'A','one_time_keys':{%s}", one_time_keys(STOCK));
+    for (int i = 0; i < 3 * EACH; i++) {
+        cr_assert_str_eq(await(claimers[i % 3], 0), "ok");
+        json_t *key = json_object_iter_value(json_object_iter(at("ok.keys.alice.A")));
+        cr_assert(json_is_integer(key));
+        cr_expect_not(taken[json_integer_value(key)]);
+        taken[json_integer_value(key)] = true;
+    }
+    OK(&alice, "keys.upload", "'device':'A','one_time_keys':{%s}", one_time_keys(STOCK));
+    IS("ok.one_time_keys", "1");
+
+    for (int retry = 0; retry < 2; retry++) {
+        OK(retry ? &alice : &phone, "keys.claim", "'key':'last','devices':{'alice':['A']}");
+        IS("ok.keys", "{'alice':{'A':{'k24':24}}}");
+    }
+    OK(&bob, "keys.claim", "'key':'last','devices':{'alice':['A'],'nobody':['A']}");
+    IS("ok.keys", "{'alice':{'A':{'f':'last'}}}");
+
+    int claims = 0;
+    while (strcmp(await(&bob,
+                        begin(&bob, "keys.claim", "'key':'x%d','devices':{'alice':['A']}", claims)),
+                  "ok") == 0)
+        cr_assert_lt(++claims, 1000);
+    IS("err.t", "'RATE'");
+    OK(&carol, "keys.claim", "'key':'y','devices':{'alice':['A']}");
+    EXPECT("BIG", &alice, "keys.upload", "'device':'A','one_time_keys':{%s}", one_time_keys(101));
+    EXPECT("FIELD", &alice, "keys.upload", "'device':'A','device_keys':{'keys':{'other':1}}");
+    EXPECT("FIELD", &alice, "keys.upload", "'device':'a b'," SIGNED_DEVICE);
+    EXPECT("NODEVICE", &alice, "keys.upload", "'device':'B','one_time_keys':{'k':1}");
+}
+
+/* ---- key queues ---- */
+
+static void expect_contents(const char *device, int from, const char *expected)
+{
+    size_t i;
+    json_t *event, *contents = json_array();
+    OK(&alice, "keys.receive", "'device':'%s','from':%d", device, from);
+    json_array_foreach(at("ok.events"), i, event)
+        json_array_append(contents, json_object_get(json_object_get(event, "content"), "n"));
+    cr_expect(equals(contents, expected), "%s: %s", device, json_dumps(reply, 0));
+    json_decref(contents);
+}
+
+/* Pretend that Bob has sent this many records to Alice, and is this far into his rate limit. */
+static void set_share(uint64_t records, int64_t ahead_ms)
+{
+    struct buf share = {0};
+    buf_varint(&share, 1);
+    buf_varint(&share, records);
+    buf_varint(&share, 0);
+    buf_u64(&share, (uint64_t)(time(NULL) * 1000 + ahead_ms));
+    put_attribute(&cluster, "q/alice",
+                  (struct txn_set){.key = KEY(KEY_QUEUE_SENDER, slice_str("bob")),
+                                   .value = buf_bytes(&share)});
+    buf_free(&share);
+}
+
+Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
+{
+    enroll(&alice, "M");
+    add_device(&alice, "OLD");
+    add_device(&alice, "IDLE");
+    add_device(&bob, "A");
+    add_device(&carol, "A");
+    expect_contents("A", 0, "[]");
+    json_decref(hear(&alice, "keys")); /* The first push says nothing. */
+    for (int i = 0; i < 4; i++)
+        begin(&bob, "keys.send", SEND "{'alice':{'A':{'n':1},'*':{'n':2}},'nobody':{'*':{}}}", "A",
+              1, 1);
+    for (int i = 0; i < 4; i++)
+        cr_assert_str_eq(await(&bob, 0), "ok");
+    json_decref(hear(&alice, "keys"));
+    OK(&bob, "keys.send", SEND "{'carol':{'A':{'n':9}}}", "A", 1, 1);
+    OK(&carol, "keys.send", SEND "{'alice':{'X':{'n':3}}}", "A", 1, 1);
+    OK(&bob, "keys.send", SEND "{'alice':{'A':{'n':4}}}", "A", 5, 2);
+    EXPECT("COUNTER", &bob, "keys.send", SEND "{'alice':{'A':{'n':0}}}", "A", 4, 3);
+    EXPECT("COUNTER", &bob, "keys.send", SEND "{'alice':{'A':{'n':0}}}", "A", 5, 3);
+    EXPECT("COUNTER", &bob, "keys.upload", "'device':'A','counter':5");
+    EXPECT("NODEVICE", &bob, "keys.send", SEND "{'alice':{'A':{'n':0}}}", "B", 9, 3);
+    EXPECT("FIELD", &bob, "keys.send", SEND "{'alice':{'A':7}}", "A", 9, 3);
+    expect_contents("X", 0, "[2,3]");
+    expect_contents("A", 2, "[4]");
+    expect_contents("A", 99, "[1,4]");
+    IS("ok.events.0", "{'u':'bob','type':'t','content':{'n':1}}");
+    IS("ok.next", "4");
+    OK(&carol, "keys.receive", "'device':'A','from':0");
+    IS("ok.events.0.content", "{'n':9}");
+
+    set_share(0, 200000);
+    EXPECT("RATE", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 6, 4);
+    set_share(20000, 0);
+    EXPECT("QUOTA", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 6, 4);
+    EXPECT("FIELD", &alice, "keys.remove", "'device':'X'");
+    EXPECT("VER", &alice, "keys.upload",
+           "'device':'Y','device_data':{},'device_keys':{'signatures':{'me':{'a':'1','b':'2'}}}");
+    OK(&alice, "keys.upload", "'device':'Y','device_data':{'pickle':2}," SIGNED_DEVICE);
+    OK(&carol, "keys.send", SEND "{'alice':{'*':{'n':5}}}", "A", 2, 2);
+    OK(&alice, "keys.mine", "'device':'A'");
+    IS("ok.dehydrated.0.retired", "true");
+    IS("ok.dehydrated.0.records", "4");
+    IS("ok.dehydrated.1.records", "1");
+    OK(&bob, "keys.query", "'users':{'alice':-1}");
+    IS("ok.users.alice.devices.X", "null");
+    expect_contents("X", 0, "[2,3,5]");
+    expect_contents("Y", 0, "[5]");
+
+    set_idle("OLD", 8LL * DAY_MS);
+    set_idle("IDLE", 2LL * DAY_MS);
+    OK(&alice, "keys.remove", "'device':'X'");
+    cr_expect_str_eq(devices_of(&alice), "AIDLE");
+    expect_contents("A", 1, "[5]");
+    EXPECT("NODEVICE", &alice, "keys.upload", "'device':'X','device_data':{}," SIGNED_DEVICE);
+    OK(&bob, "keys.send", SEND "{'alice':{'*':{'n':6}}}", "A", 6, 4);
+    expect_contents("Y", 0, "[5,6]");
+}
+
+/* ---- identities ---- */
+
+#define BACKUP                           \
+    "'master_key':'%s','keys':[{'c':'c/" \
+    "%s','session':'%s','first_message_index':%d,'session_data':{}}]"
+
+static void check_backup(void)
+{
+    OK(&alice, "keys.backup", BACKUP, "M", "one", "s1", 5);
+    OK(&phone, "keys.backup", BACKUP, "M", "one", "s1", 2);
+    OK(&alice, "keys.backup", BACKUP, "M", "one", "s1", 3);
+    OK(&alice, "keys.backup", BACKUP, "M", "one2", "s2", 0);
+    EXPECT("VER", &alice, "keys.backup", BACKUP, "other", "one", "s3", 0);
+    EXPECT("FIELD", &alice, "keys.backup", BACKUP, "M", "one", "s3", -1);
+    OK(&alice, "keys.restore", "'c':'c/one'");
+    IS("ok", "{'keys':[{'c':'c/one','session':'s1','first_message_index':2,'session_data':{}}]}");
+    OK(&alice, "keys.restore", "'c':'c/one','session':'s'");
+    IS("ok.keys", "[]");
+    OK(&alice, "keys.restore", "'from':'c/one s1'");
+    IS("ok.keys.0.session", "'s2'");
+    OK(&bob, "keys.restore", " ");
+    IS("ok.keys", "[]");
+}
+
+/* Bob signs Alice's master key. */
+static void check_signature(void)
+{
+    OK(&bob, "keys.query", "'users':{'alice':-1}");
+    IS("ok.users.alice.user_signing_key", "null");
+    long long ver = number("ok.users.alice.ver");
+    OK(&bob, "keys.query", "'users':{'alice':%lld}", ver);
+    IS("ok.users", "{}");
+    EXPECT("VER", &bob, "keys.sign", "'signed':{'alice':{'A':{'signatures':{'bob':{'U':'x'}}}}}");
+    OK(&bob, "keys.sign", "'signed':{'alice':{'M':{'signatures':{'bob':{'U':'met'}}}}}");
+    OK(&bob, "keys.query", "'users':{'alice':%lld}", ver);
+    IS("ok.users.alice.master_key.signatures", "{'bob':{'U':'met'}}");
+    OK(&carol, "keys.query", "'users':{'alice':-1}");
+    IS("ok.users.alice.master_key", "{'keys':{'ed25519:M':'M'}}");
+    OK(&alice, "keys.query", "'users':{'alice':-1}");
+    IS("ok.users.alice.master_key.signatures", "null");
+}
+
+Test(keys, a_new_identity_replaces_all_of_the_old_one)
+{
+    char chat[64];
+    enroll(&alice, "M");
+    enroll(&bob, "B");
+    OK(&alice, "keys.identity", IDENTITY, "A", 0LL, "M", "X");
+    OK(&phone, "keys.upload", "'device':'P','device_keys':{}");
+    EXPECT("VER", &phone, "keys.identity", IDENTITY, "P", 0LL, "N", "Y");
+    OK(&alice, "keys.secret", "'name':'recovery','secret':'one','master_key':'M'");
+    OK(&alice, "keys.secret", "'name':'passkey/a','secret':'two','master_key':'M'");
+    OK(&alice, "keys.secret", "'name':'passkey/a','secret':'three','master_key':'M'");
+    OK(&alice, "keys.secret", "'name':'recovery','master_key':'M'");
+    check_backup();
+    check_signature();
+
+    encrypted_group(&bob, "alice", chat);
+    cr_assert(roster_changed(&bob, chat));
+    OK(&phone, "keys.upload", "'device':'Q','device_keys':{}");
+    cr_expect_not(roster_changed(&bob, chat), "an unsigned device gets no room key");
+    OK(&alice, "keys.sign", "'signed':{'alice':{'P':{'signatures':{'me':{'ed25519:S':'x'}}}}}");
+    cr_expect(roster_changed(&bob, chat));
+
+    OK(&phone, "keys.mine", " ");
+    IS("ok.secrets", "{'passkey/a':'three'}");
+    OK(&phone, "keys.identity", IDENTITY ",'secrets':{'recovery':'new'}", "P", number("ok.ver"),
+       "N", "Y");
+    long long ver = number("ok.ver");
+    cr_expect(roster_changed(&bob, chat));
+    cr_expect_str_eq(devices_of(&phone), "P");
+    cr_expect_eq(number("ok.ver"), ver);
+    IS("ok.secrets", "{'recovery':'new'}");
+    cr_expect_eq(json_array_size(at("ok.dehydrated")), 1);
+    OK(&phone, "keys.restore", " ");
+    IS("ok.keys", "[]");
+    OK(&bob, "keys.query", "'users':{'alice':-1}");
+    IS("ok.users.alice.earlier", "['M']");
+    IS("ok.users.alice.master_key.signatures", "null");
+    EXPECT("VER", &alice, "keys.secret", "'name':'recovery','secret':'old','master_key':'M'");
+    EXPECT("VER", &alice, "keys.backup", BACKUP, "M", "one", "s1", 0);
+    EXPECT("NODEVICE", &alice, "keys.upload", "'device':'A'," SIGNED_DEVICE);
+    parley("user role bob admin");
+    OK(&bob, "audit", " ");
+    char *audit = json_dumps(reply, 0);
+    cr_expect_not_null(strstr(audit, "keys.identity"), "%s", audit);
+    free(audit);
+
+    parley("org encrypt off");
+    add_device(&carol, "A");
+    EXPECT("DENIED", &carol, "keys.identity", IDENTITY, "A", 0LL, "C", "X");
+}
+
+/* ---- logins ---- */
+
+/* Zoe logs in on one more browser, which adds a device. */
+static void zoe_logs_in(struct browser *browser, struct talker *zoe, const char *device)
+{
+    cr_assert_eq(login(browser, 2, "zoe", "correct horse"), 200);
+    cr_assert_eq(come(browser, zoe, browser->cookie, 2), 0);
+    add_device(zoe, device);
+}
+
+static void make_login_old(struct talker *zoe, const char *user)
+{
+    struct buf value = {0};
+    char stream[USER_STREAM_BYTES + 1];
+    snprintf(stream, sizeof(stream), USER_STREAM "%s", user);
+    OK(zoe, "keys.mine", " ");
+    device_encode(&(struct device_value){.first_ms = 1, .last_ms = time(NULL) * 1000}, &value);
+    struct slice session = slice_str(json_string_value(at("ok.devices.0.session")));
+    put_attribute(&cluster, stream,
+                  (struct txn_set){.key = KEY(USER_BROWSER, session), .value = buf_bytes(&value)});
+    buf_free(&value);
+}
+
+/* keys.mine would remove the devices itself, so only Bob looks. */
+static void expect_removed(const char *user, const char *device, const char *chat)
+{
+    cr_expect(roster_changed(&bob, chat), "%s", device);
+    OK(&bob, "keys.query", "'users':{'%s':-1}", user);
+    json_t *devices = json_object_get(json_object_get(at("ok.users"), user), "devices");
+    cr_expect_null(json_object_get(devices, device), "%s", device);
+    cr_expect_not_null(json_object_get(devices, "A"));
+}
+
+Test(keys, a_device_ends_with_its_login)
+{
+    struct browser browser = {.cluster = &cluster};
+    struct talker zoe, other;
+    char chat[64], user[65], session[64], *code = invite(&browser, "");
+    cr_assert_eq(join(&browser, code, "Zoe", ",\"login\":\"zoe\",\"password\":\"correct horse\""),
+                 200);
+    snprintf(user, sizeof(user), "%s", said(&browser, "user"));
+    cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
+    char *cookie = strdup(browser.cookie);
+    enroll(&zoe, "Z");
+    enroll(&alice, "M");
+    enroll(&bob, "B");
+    encrypted_group(&bob, user, chat);
+    OK(&bob, "chat.add", "'c':'%s','users':['alice']", chat);
+
+    for (const char *device = "1234"; *device != '\0'; device++) {
+        char id[] = {*device, '\0'};
+        zoe_logs_in(&browser, &other, id);
+        OK(&other, "keys.mine", " ");
+        snprintf(session, sizeof(session), "%s", json_string_value(at("ok.devices.1.session")));
+        cr_assert(roster_changed(&bob, chat));
+        if (*device == '1') OK(&zoe, "me.session.end", "'id':'%s'", session);
+        if (*device == '2') cr_assert_eq(post_as(&browser, browser.cookie, 1, "logout", ""), 200);
+        if (*device == '3') OK(&zoe, "keys.remove", "'device':'3'");
+        if (*device == '4') OK(&zoe, "me.password", "'old':'correct horse','new':'correct horse'");
+        expect_removed(user, id, chat);
+        cr_expect_eq(ws_close_code(&other.ws), 4501);
+        ws_close(&other.ws);
+        OK(&zoe, "keys.mine", "'device':'%s'", id);
+        IS("ok.expired", *device == '4' ? "true" : "null");
+    }
+    add_device(&phone, "P");
+    cr_assert(roster_changed(&bob, chat));
+    OK(&alice, "me.device.drop", "'dev':'d2'");
+    expect_removed("alice", "P", chat);
+
+    make_login_old(&zoe, user);
+    long long ver = number("ok.ver");
+    EXPECT("FIELD", &zoe, "keys.identity", IDENTITY, "A", ver, "N", "Y");
+    EXPECT("DENIED", &zoe, "keys.identity", IDENTITY ",'old':'wrong horse'", "A", ver, "N", "Y");
+    OK(&zoe, "keys.identity", IDENTITY ",'old':'correct horse'", "A", ver, "N", "Y");
+
+    /* A request that ends its own login is still answered, after the removal. */
+    cr_assert_eq(post_as(&browser, cookie, 1, "me.device.drop", "{\"all\":true}"), 200);
+    OK(&bob, "keys.query", "'users':{'%s':-1}", user);
+    json_t *left = json_object_get(json_object_get(at("ok.users"), user), "devices");
+    cr_expect_null(json_object_get(left, "A"));
+    free(cookie);
+    ws_close(&zoe.ws);
+    browser_close(&browser);
+    free(code);
+}
+
+/* ---- who reaches whom, and limits ---- */
+
+static void check_device_limit(void)
+{
+    for (char id[] = "B"; id[0] <= 'J'; id[0]++)
+        add_device(&alice, id);
+    EXPECT("QUOTA", &alice, "keys.upload", "'device':'K'," SIGNED_DEVICE);
+    set_idle("C", 2LL * DAY_MS);
+    add_device(&alice, "K");
+    cr_expect_str_eq(devices_of(&alice), "ABKDEFGHIJ");
+    OK(&alice, "keys.remove", "'device':'K'"); /* It shares the caller's login, which stays. */
+    int changes = 0;
+    while (strcmp(await(&alice, begin(&alice, "keys.sign",
+                                      "'signed':{'alice':{'A':{'signatures':{'me':{'%d':'x'}}}}}",
+                                      changes)),
+                  "ok") == 0)
+        cr_assert_lt(++changes, 200);
+    IS("err.t", "'RATE'");
+    OK(&alice, "keys.remove", "'device':'J'");
+    OK(&alice, "keys.query", "'users':{'alice':-1}");
+    cr_expect_eq(json_object_size(at("ok.users.alice.devices.A.signatures.me")), 8);
+    IS("ok.users.alice.devices.A.signatures.me.ed25519:D", "'own'");
+}
+
+/* Each of these users has 8 KB of keys, so they do not fit into one answer. */
+static void check_query_pages(void)
+{
+    enum { USERS = 40 };
+    static char key[4001];
+    struct buf identity = {0}, users = {0};
+    snprintf(key, sizeof(key), "{\"k\":\"%03990d\"}", 0);
+    buf_slice(&identity, slice_str("M"));
+    for (int i = 0; i < 3; i++)
+        buf_slice(&identity, slice_str(key));
+    buf_varint(&identity, 1);
+    for (int i = 0; i < 256; i++) {
+        char stream[16];
+        snprintf(stream, sizeof(stream), "k/u%d", i);
+        if (i < USERS)
+            put_attribute(
+                &cluster, stream,
+                (struct txn_set){.key = slice_str(KEYS_IDENTITY), .value = buf_bytes(&identity)});
+        buf_printf(&users, "%s'u%d':-1", i > 0 ? "," : "", i);
+    }
+    OK(&alice, "keys.query", "'users':{%.*s}", (int)users.len, (const char *)users.data);
+    size_t answered = json_object_size(at("ok.users"));
+    cr_expect(answered > 0 && answered < USERS);
+    cr_expect_eq(answered + json_array_size(at("ok.rest")), 256);
+    EXPECT("BIG", &alice, "keys.query", "'users':{%.*s,'bob':-1}", (int)users.len,
+           (const char *)users.data);
+    buf_free(&identity);
+    buf_free(&users);
+}
+
+Test(keys, only_users_who_may_meet_reach_each_other)
+{
+    char chat[64];
+    enroll(&alice, "M");
+    enroll(&bob, "B");
+    enroll(&carol, "C");
+    encrypted_group(&alice, "bob", chat);
+    OK(&alice, "me.block", "'user':'bob'");
+    OK(&alice, "me.block", "'user':'carol'");
+    OK(&bob, "keys.send", SEND "{'alice':{'*':{}}}", "A", 1, 1);
+    OK(&bob, "keys.claim", "'key':'1','devices':{'alice':['A']}");
+    IS("ok.keys", "{'alice':{'A':{'f':'last'}}}");
+    EXPECT("DENIED", &carol, "keys.send", SEND "{'alice':{'*':{}}}", "A", 1, 1);
+    OK(&carol, "keys.claim", "'key':'1','devices':{'alice':['A']}");
+    IS("ok.keys", "{}");
+    OK(&carol, "keys.query", "'users':{'alice':-1}");
+    cr_expect_not_null(at("ok.users.alice.master_key"));
+    OK(&alice, "chat.kick", "'c':'%s','users':['bob']", chat);
+    EXPECT("DENIED", &bob, "keys.send", SEND "{'alice':{'*':{}}}", "A", 2, 2);
+
+    parley("user role carol guest");
+    ws_close(&carol.ws);
+    connect_as(&carol, &cluster, "carol", "d1", 2);
+    OK(&carol, "keys.query", "'users':{'bob':-1,'nobody':-1}");
+    IS("ok.users.bob", "{'ver':0,'earlier':[],'devices':{}}");
+    IS("ok.users.nobody", "{'ver':0,'earlier':[],'devices':{}}");
+    EXPECT("DENIED", &carol, "keys.send", SEND "{'bob':{'*':{}}}", "A", 2, 2);
+
+    OK(&alice, "keys.query", "'users':{'bob':-1}");
+    long long ver = number("ok.users.bob.ver");
+    parley("user deactivate bob");
+    OK(&alice, "keys.query", "'users':{'bob':%lld}", ver);
+    IS("ok.users.bob.off", "true");
+    IS("ok.users.bob.devices", "{}");
+    parley("user erase bob");
+    OK(&alice, "keys.send", SEND "{'bob':{'*':{}}}", "A", 1, 1);
+    OK(&alice, "keys.query", "'users':{'bob':-1}");
+    IS("ok.users.bob.earlier", "['B']");
+    check_device_limit();
+    check_query_pages();
+}
