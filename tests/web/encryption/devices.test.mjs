@@ -103,7 +103,9 @@ test('a rolled-back device continues as a new one, with its secrets and room key
     const [second, third] = [await bob.group(alice), await bob.group(alice)];
     await bob.send(second, 'two');
     await rollBack();
+    bob.requests.length = 0;
     await bob.start();
+    assert.ok(!bob.requests.some(({ fields }) => fields.device === id && fields.counter));
     assert.notEqual(await bob.id(), id);
     assert.ok(bob.notes.some(({ replaced }) => replaced));
     await bob.send(third, 'three');
@@ -176,8 +178,10 @@ test('the only copy of the secrets survives a removal', async () => {
 test('a reset with history keeps it, and locks the other devices', async () => {
     const { bob, c } = await readerWithMessage();
     await bob.send(c, 'old');
+    await bob.engine.sync();
     await alice.read(c);
     const phone = await bob.another();
+    await phone.read(c);
     const recoveryKey = await phone.engine.resetIdentity({ keepHistory: true });
     await alice.send(c, 'to new');
     await phone.send(c, 'new');
@@ -249,6 +253,28 @@ test('a refused reset changes nothing', async () => {
     await assert.rejects(bob.engine.resetIdentity(), { reason: 'refused', t: 'DENIED' });
     await bob.send(c, 'second');
     assert.deepEqual(await alice.read(c), ['first', 'second']);
+});
+
+test('a reset that is interrupted at any request keeps the history', async () => {
+    const { bob, c } = await readerWithMessage();
+    for (let requests = 0, done = false; !done; requests++) {
+        let left = requests;
+        bob.intercept = async (op, fields, forward) => {
+            const answer = left >= 0 && (await forward());
+            if (left-- <= 0) throw connectionLost();
+            return answer;
+        };
+        await bob.engine
+            .resetIdentity({ keepHistory: true })
+            .catch(({ reason }) => assert.equal(reason, 'offline'));
+        done = left >= 0;
+        bob.intercept = undefined;
+        await bob.start();
+        assert.equal(await stateOf(bob), 'ready');
+        assert.equal((await bob.request('keys.restore', { c })).keys.length, 1);
+    }
+    await alice.send(c, 'second');
+    assert.deepEqual(await (await bob.another()).read(c), ['first', 'second']);
 });
 
 test('a deactivated member does not stop the others', async () => {

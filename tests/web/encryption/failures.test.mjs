@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { openDB } from '../../../chatd/js/node_modules/idb/build/index.js';
+import { classify } from '../../../chatd/js/encryption/engine/errors.js';
 import { Lock } from '../../../chatd/js/encryption/engine/lock.js';
 import { Server } from '../../../chatd/js/encryption/engine/server.js';
 import { lying, webLocks, World } from './harness.mjs';
@@ -102,6 +103,7 @@ test('a browser that lacks something gets a reason', async (t) => {
 
 test('a full disk at any write is reported, and loses nothing', async (t) => {
     const { put } = IDBObjectStore.prototype;
+    const opens = t.mock.method(indexedDB, 'open');
     let writesLeft = Infinity;
     t.mock.method(IDBObjectStore.prototype, 'put', function (...args) {
         if (writesLeft-- <= 0) throw new DOMException('full', 'QuotaExceededError');
@@ -115,9 +117,18 @@ test('a full disk at any write is reported, and loses nothing', async (t) => {
             .catch(({ reason }) => assert.equal(reason, 'storage-full'));
         writesLeft = Infinity;
         assert.equal((await alice.engine.status()).state, sent ? 'ready' : 'failed');
+        opens.mock.resetCalls();
         if (!sent) await alice.send(chat, 'text');
+        assert.equal(opens.mock.callCount() > 0, !sent, 'what was not stored is forgotten');
         assert.deepEqual(await bob.read(chat), ['text']);
     }
+});
+
+test("the library's error for an exceeded quota in Chromium means a full disk", () => {
+    const store = 'failed to read or write to the crypto store';
+    const aborted = `${store} Expected the Transaction to be committed, but it was aborted.`;
+    assert.equal(classify(new Error(aborted)).reason, 'storage-full');
+    assert.equal(classify(new Error(`${store} for another reason`)).reason, 'storage-blocked');
 });
 
 test('a request that is never answered ends as offline, and the next does not wait', async (t) => {

@@ -144,14 +144,9 @@ test('a key whose share was interrupted is never used', async () => {
     };
     await assert.rejects(alice.send(c, 'lost'), { reason: 'offline' });
     delete alice.intercept;
-    // Carol has the key now, but the library does not know that.
-    await alice.request('chat.kick', { c, users: [carol.user] });
     await alice.start();
     assert.notEqual(sessionOf(await alice.send(c, 'two')), sessionOf(first));
-    assert.deepEqual(await carol.read(c, await alice.events(c)), [
-        '<missing-key>',
-        '<missing-key>',
-    ]);
+    assert.deepEqual(await carol.read(c), ['<before-join>', 'two']);
     assert.deepEqual(await bob.read(c), ['one', 'two']);
 });
 

@@ -38,10 +38,11 @@ export function classify(error) {
     if (error?.name === 'RuntimeError') {
         return new EncryptionError('crashed', `the encryption library crashed (${text})`);
     }
-    if (/QuotaExceeded/i.test(text)) {
+    // When the quota is exceeded, the library says only that its transaction was aborted.
+    if (/QuotaExceeded|Transaction to be committed/i.test(text)) {
         return new EncryptionError('storage-full', 'there is no space left for encryption keys');
     }
-    if (error instanceof DOMException || /DomException|IndexedDB/i.test(text)) {
+    if (error instanceof DOMException || /DomException|IndexedDB|crypto store/i.test(text)) {
         return new EncryptionError('storage-blocked', `cannot store encryption keys (${text})`);
     }
     return new EncryptionError('internal', `encryption failed (${text})`);

@@ -8,7 +8,7 @@ import { backUp, restoreAll } from './backup.js';
 import { decryptEvents } from './decryption.js';
 import { readDehydrated } from './dehydrated.js';
 import { encryptFields } from './encryption.js';
-import { EncryptionError, throwUnlessRemote } from './errors.js';
+import { EncryptionError, throwUnlessBadInput, throwUnlessRemote } from './errors.js';
 import { decryptFile, encryptFile } from './files.js';
 import { utf8 } from './primitives.js';
 import { exportRoomKeys, importRoomKeys } from './room_keys.js';
@@ -49,20 +49,20 @@ export async function importHistory(device, c, { u, envelope }, bytes) {
     const [{ inner, reason }] = await decryptEvents(device, c, [{ u, k: KIND, b: envelope }]);
     if (reason)
         throw new EncryptionError(reason, `cannot decrypt the history from ${u} (${reason})`);
-    const keys = parseKeys(await decryptFile(bytes, inner.b)).filter(
-        (key) => key?.room_id === `!${c}`,
-    );
-    const count = await importRoomKeys(device, keys);
+    const json = new TextDecoder().decode(await decryptFile(bytes, inner.b));
+    const count = await importKeys(device, c, json);
     if (count) device.host.notify('keys', { c });
     await backUp(device).catch(throwUnlessRemote); // The next sync continues it.
     return count;
 }
 
-/** @param {Uint8Array} bytes @returns {any[]} */
-function parseKeys(bytes) {
+/** @param {Device} device @param {string} c @param {string} json */
+async function importKeys(device, c, json) {
     try {
-        return [...JSON.parse(new TextDecoder().decode(bytes))];
-    } catch {
+        const keys = [...JSON.parse(json)].filter((key) => key.room_id === `!${c}`);
+        return await importRoomKeys(device, keys);
+    } catch (error) {
+        throwUnlessBadInput(error);
         throw new EncryptionError('malformed', 'the shared history is not a list of room keys');
     }
 }

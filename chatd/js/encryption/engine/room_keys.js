@@ -1,6 +1,5 @@
 /* room_keys.js -- moves room keys into and out of the library's store. */
 
-import { throwUnlessBadInput } from './errors.js';
 import { chatOf, roomId } from './ids.js';
 import { fromBase64, toBase64 } from './primitives.js';
 import { batches } from './tasks.js';
@@ -43,30 +42,20 @@ function matchesItsId(key) {
 }
 
 /**
- * Imports the keys that are new, or that open earlier messages than the stored ones. Skips
- * malformed keys. Returns the number imported.
+ * Imports the keys that are new, or that open earlier messages than the stored ones, and
+ * returns their number.
  * @param {Device} device
  * @param {RoomKey[]} keys
  * @param {{backedUp?: boolean}} [options]
  */
 export async function importRoomKeys(device, keys, { backedUp = false } = {}) {
     const store = backedUp ? storeBackedUp : storeExported;
-    /** @param {RoomKey[]} batch @returns {Promise<number>} */
-    const importBatch = async (batch) => {
+    let count = 0;
+    for (const batch of batches(keys.filter(matchesItsId), IMPORT_BATCH)) {
         device.host.heartbeat();
-        try {
-            return (await store(device.machine, batch)).importedCount;
-        } catch (error) {
-            throwUnlessBadInput(error);
-            return batch.length > 1 ? importAll(batches(batch, 1)) : 0;
-        }
-    };
-    const importAll = async (/** @type {RoomKey[][]} */ all) => {
-        let count = 0;
-        for (const batch of all) count += await importBatch(batch);
-        return count;
-    };
-    return importAll(batches(keys.filter(matchesItsId), IMPORT_BATCH));
+        count += (await store(device.machine, batch)).importedCount;
+    }
+    return count;
 }
 
 /** @param {sdk.OlmMachine} machine @param {RoomKey[]} keys */
