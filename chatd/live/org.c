@@ -1,7 +1,9 @@
 /* chatd/live/org.c -- see org.h. Calls the log client. */
 #include "chatd/live/org.h"
 
+#include "chatd/proto/out.h"
 #include "chatd/worker.h"
+#include "log/base/level.h"
 
 enum { RETRY_MS = 1000 };
 
@@ -31,12 +33,35 @@ static void org_item(void *arg, const struct item_view *item)
                                                                            : NOTICES_WHOLE;
 }
 
+const char *org_encryption(const struct worker *worker)
+{
+    const struct org *org = &worker->org;
+    if (!org->known) return "unknown";
+    if (client_level(worker->client) < LEVEL_ENCRYPTION) return NULL;
+    return org->encryption != NULL ? org->encryption : ENCRYPTION_ALLOWED;
+}
+
+static void announce_encryption(struct worker *worker)
+{
+    const char *policy = org_encryption(worker);
+    if (policy == NULL) policy = ENCRYPTION_OFF;
+    if (worker->org.announced != NULL && strcmp(worker->org.announced, policy) == 0) return;
+    worker->org.announced = policy;
+    struct buf out = {0};
+    out_object(&out);
+    out_key_string(&out, "encryption", slice_str(policy));
+    out_object_end(&out);
+    for (struct session *session = worker->sessions; session != NULL; session = session->next)
+        if (session->open && !session->visits) session_say(session, &out);
+    buf_free(&out);
+}
+
 static void org_head(void *arg, const struct stream_head *head)
 {
     struct org *org = arg;
     (void)head;
     org->known = true;
-    if (org->encryption == NULL) org->encryption = ENCRYPTION_ALLOWED;
+    announce_encryption(CONTAINER_OF(org, struct worker, org));
 }
 
 /* What was set before comes next, and ends with the head; if nothing was, that never comes. */

@@ -22,6 +22,9 @@ static const struct op_object OBJECTS[] = {
          MAYBE("keys", "object",
                "always `{}`: the user's key queue or own encryption keys may have changed. Only "
                "after `keys.mine` or `keys.receive`"),
+         MAYBE(
+             "encryption", "string",
+             "the organization's encryption policy has changed, or has become known; see `hello`"),
          MAYBE("exp", "exp", "the token is about to expire: renew it with `auth`"),
          MAYBE("drain", "drain", "this front-end is about to shut down: connect to another one"))},
     {"event", "An entry in a chat's history.",

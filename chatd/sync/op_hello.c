@@ -14,7 +14,6 @@
 #include "chatd/sync/features.h"
 #include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
-#include "log/base/level.h"
 
 enum {
     PROTOCOL_VERSION = 1,
@@ -173,9 +172,8 @@ static void hello_answer(struct hello *hello)
     out_alt(hello, session, &ok);
     out_key_uint(&ok, "back_ms", SESSION_BACK_MS);
     out_limits(front, &ok);
-    const char *encryption = session->worker->org.encryption;
-    if (client_level(session->worker->client) >= LEVEL_ENCRYPTION)
-        out_key_string(&ok, "encryption", slice_str(encryption ? encryption : ENCRYPTION_OFF));
+    const char *encryption = org_encryption(session->worker);
+    if (encryption != NULL) out_key_string(&ok, "encryption", slice_str(encryption));
     out_key(&ok, "feat");
     features_write(session->worker, &ok);
     out_object_end(&ok);
@@ -543,7 +541,8 @@ const struct op_row HELLO_OPS[] = {
          ALWAYS("lim", "limits", "the server's limits"),
          MAYBE("encryption", "string",
                "the organization's policy for [end-to-end encryption](ENCRYPTION.md): `off`, "
-               "`allowed` or `default`. Missing if the cluster does not support it"),
+               "`allowed` or `default`. Missing if the cluster does not support it. A front-end "
+               "that has just started may say `unknown`, and then sends the push `encryption`"),
          ALWAYS("feat", "string[]",
                 "the features added since version 0.1 that this server supports. A feature can be "
                 "an event kind for `send`, an operation, a role or a setting")),

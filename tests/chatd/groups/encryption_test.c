@@ -107,12 +107,17 @@ static long long roster(void)
     return number("roster");
 }
 
+static void use_chat(const char *id)
+{
+    snprintf(chat, sizeof(chat), "%s", id);
+}
+
 /* Alice makes a group, which becomes the chat. */
 static void make_group(const char *fields)
 {
     static int count = 0;
     EXPECT("ok", &alice, "chat.new", "'key':'%d',%s", count++, fields);
-    snprintf(chat, sizeof(chat), "%s", json_string_value(json_object_get(last, "c")));
+    use_chat(json_string_value(json_object_get(last, "c")));
 }
 
 static void make_encrypted(const char *fields)
@@ -167,12 +172,12 @@ static void fence(const char *user)
 
 static void a_direct_chat_is_created_encrypted(void)
 {
-    strcpy(chat, "d/alice/dave");
+    use_chat("d/alice/dave");
     EXPECT("NOKEYS", &alice, "chat.encrypt", NO_MORE);
     EXPECT_TEXT("'users':['dave']");
     EXPECT("NOCHAT", &alice, "chat.get", NO_MORE);
 
-    strcpy(chat, "d/alice/bob");
+    use_chat("d/alice/bob");
     EXPECT("NOCHAT", &carol, "chat.encrypt", NO_MORE);
     EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
     cr_assert(is_listed("alice") && is_listed("bob"));
@@ -188,7 +193,7 @@ static void a_direct_chat_is_created_encrypted(void)
         EXPECT_TEXT("'encrypted':1");
     }
 
-    strcpy(chat, "d/alice/carol");
+    use_chat("d/alice/carol");
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{}");
     EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{},'if_head':0");
     EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{}"); /* A number keeps its outcome. */
@@ -203,10 +208,33 @@ static void the_policy_applies_only_to_turning_it_on(void)
     PARLEY(0, "users cannot", "org encrypt off");
     make_group("'users':['bob']");
     EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
-    strcpy(chat, "d/alice/bob");
+    use_chat("d/alice/bob");
     EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{},'roster':%lld", roster());
     PARLEY(0, "new direct chats", "org encrypt default");
+}
+
+/* A front-end answers hello even if it reaches no node. It must not guess the policy. */
+static void a_new_front_end_announces_the_policy(void)
+{
+    char *token = cluster_token(&cluster, "bob");
+    ws_close(&bob.ws);
+    cr_assert_eq(kill(cluster_pid(&cluster, "logd", 1), SIGSTOP), 0);
+    cluster_kill(&cluster, "chatd", 2, SIGKILL);
+    cluster_restart_chatd(&cluster, 2);
+    for (int tries = 0; !ws_try(&bob.ws, cluster_front(&cluster, 2)); tries++) {
+        cr_assert_lt(tries, 1000);
+        poll(NULL, 0, 20);
+    }
+    start(&bob, "hello", "'v':[1,1],'dev':'phone','tok':'%s'", token);
+    const char *result = finish(&bob);
+    cr_assert_eq(kill(cluster_pid(&cluster, "logd", 1), SIGCONT), 0);
+    cr_assert_str_eq(result, "ok", "%s", last_text());
+    EXPECT_TEXT("'encryption':'unknown'");
+    json_t *push = hear(&bob, "encryption");
+    cr_assert_str_eq(json_string_value(json_object_get(push, "encryption")), "default");
+    json_decref(push);
+    free(token);
 }
 
 /* ---- sending ---- */
@@ -254,11 +282,11 @@ static void only_ciphertext_under_the_current_roster_is_accepted(void)
 static void nothing_is_forwarded_in_or_out(void)
 {
     char encrypted[sizeof(chat)];
-    strcpy(encrypted, chat);
+    memcpy(encrypted, chat, sizeof(chat));
     EXPECT("ENCRYPTED", &alice, "send", "'n':1,'k':'msg','fwd':{'c':'d/alice/carol','s':1}");
     EXPECT("FIELD", &alice, "send",
            "'n':2,'k':'msg','fwd':{'c':'d/alice/carol','s':1},'roster':%lld", roster());
-    strcpy(chat, "d/alice/carol");
+    use_chat("d/alice/carol");
     EXPECT("ENCRYPTED", &alice, "send", "'n':3,'k':'msg','fwd':{'c':'%s','s':2}", encrypted);
 }
 
@@ -348,6 +376,7 @@ Test(encryption, an_encrypted_chat_takes_only_ciphertext)
     nothing_is_forwarded_in_or_out();
     the_server_keeps_no_text();
     programs_and_invitations_stay_out();
+    a_new_front_end_announces_the_policy();
 }
 
 /* ---- members and devices ---- */
@@ -477,9 +506,9 @@ static void deactivation_and_erasure_are_fenced(void)
 {
     char group[sizeof(chat)];
     make_encrypted("'users':['bob']");
-    strcpy(group, chat);
+    memcpy(group, chat, sizeof(chat));
     long long in_group = roster();
-    strcpy(chat, "d/alice/bob");
+    use_chat("d/alice/bob");
     EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
     long long known = roster();
     PARLEY(0, "", "user deactivate bob");
@@ -492,7 +521,7 @@ static void deactivation_and_erasure_are_fenced(void)
     PARLEY(2, "key queue", "retention q/bob --days 1");
     PARLEY(0, "", "user erase bob");
     expect_new_roster(&known);
-    strcpy(chat, group);
+    use_chat(group);
     expect_new_roster(&in_group);
     struct buf rows = read_rows(&cluster, query_attributes(slice_str("k/bob"), slice_str(""), 100));
     struct slice rest = buf_bytes(&rows);

@@ -692,6 +692,10 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_refusals(); /* Later: an inbox that is asked for saves its push. */
     hear_bob_go();
     hear_carol();
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "org encrypt default"), 0, "%s", out);
+    free(out);
+    hear_push(&alice, "encryption");
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 1), SIGTERM), 0);
     hear_push(&alice, "drain");
 
