@@ -59,6 +59,8 @@ const WORDS = new Map([
                 ? t('Allowed users to see everyone')
                 : t('Limited users to seeing people who share a group with them'),
     ],
+    ['org.encrypt', ({ how }) => t('Set end-to-end encryption: {how}', { how })],
+    ['keys.identity', () => t('Reset their encryption keys')],
     ['org.notices', ({ how }) => t('Set notification content: {how}', { how })],
     ['cluster.add', ({ on }) => t('Added {on} to the cluster', { on })],
     ['cluster.remove', ({ on }) => t('Removed {on} from the cluster', { on })],

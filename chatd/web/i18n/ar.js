@@ -720,6 +720,8 @@ export default {
         'اختر ما تسجّل به الدخول في المرة القادمة: بدونه لن تستطيع العودة.',
     'Set a username and password first, or you will not be able to log back in. You can also close this dialog and add a passkey in Settings.':
         'اختر ما تسجّل به الدخول في المرة القادمة: بدونه لن تستطيع العودة. أو أغلق هذه النافذة وأضف مفتاح مرور في ملفك الشخصي.',
+    'Set end-to-end encryption: {how}': 'ضبط التشفير التام بين الطرفين: {how}',
+    'Reset their encryption keys': 'أعاد تعيين مفاتيح التشفير الخاصة به',
     'Set notification content: {how}': 'حدّد ما تعرضه الإشعارات: {how}',
     'Set the retention policy for all chats: {how}': 'حدّد ما تحتفظ به كل المحادثات: {how}',
     'Set the retention policy for {on}: {how}': 'حدّد ما يحتفظ به {on}: {how}',

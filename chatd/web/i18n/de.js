@@ -662,6 +662,8 @@ export default {
         'Lege fest, womit du dich nächstes Mal anmeldest: Sonst kommst du nicht wieder hinein.',
     'Set a username and password first, or you will not be able to log back in. You can also close this dialog and add a passkey in Settings.':
         'Lege fest, womit du dich nächstes Mal anmeldest: Sonst kommst du nicht wieder hinein. Oder schließe dies und füge in deinem Profil einen Passkey hinzu.',
+    'Set end-to-end encryption: {how}': 'Hat die Ende-zu-Ende-Verschlüsselung eingestellt: {how}',
+    'Reset their encryption keys': 'Hat die eigenen Schlüssel zurückgesetzt',
     'Set notification content: {how}': 'Festgelegt, was Benachrichtigungen verraten: {how}',
     'Set the retention policy for all chats: {how}':
         'Hat festgelegt, was alle Chats behalten: {how}',

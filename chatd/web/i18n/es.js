@@ -666,6 +666,8 @@ export default {
         'Elige con qué iniciarás sesión la próxima vez: sin eso no podrías volver.',
     'Set a username and password first, or you will not be able to log back in. You can also close this dialog and add a passkey in Settings.':
         'Elige con qué iniciarás sesión la próxima vez: sin eso no podrías volver. O cierra esto y añade una clave de acceso en tu perfil.',
+    'Set end-to-end encryption: {how}': 'Configuró el cifrado de extremo a extremo: {how}',
+    'Reset their encryption keys': 'Restableció sus claves de cifrado',
     'Set notification content: {how}': 'Eligió qué dicen las notificaciones: {how}',
     'Set the retention policy for all chats: {how}': 'Fijó lo que conservan todos los chats: {how}',
     'Set the retention policy for {on}: {how}': 'Cambió lo que conserva {on}: {how}',

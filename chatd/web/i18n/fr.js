@@ -675,6 +675,8 @@ export default {
         'Choisissez comment vous connecter la prochaine fois\u00a0: sans cela, vous ne pourriez pas revenir.',
     'Set a username and password first, or you will not be able to log back in. You can also close this dialog and add a passkey in Settings.':
         'Choisissez comment vous connecter la prochaine fois\u00a0: sans cela, vous ne pourriez pas revenir. Ou fermez ceci et ajoutez une clé d’accès dans votre profil.',
+    'Set end-to-end encryption: {how}': 'A réglé le chiffrement de bout en bout : {how}',
+    'Reset their encryption keys': 'A réinitialisé ses clés de chiffrement',
     'Set notification content: {how}': 'A choisi ce que disent les notifications : {how}',
     'Set the retention policy for all chats: {how}':
         'A défini ce que gardent toutes les discussions : {how}',

@@ -646,6 +646,8 @@ export default {
         '次回のログイン方法を決めてください。決めないと戻れなくなります。',
     'Set a username and password first, or you will not be able to log back in. You can also close this dialog and add a passkey in Settings.':
         '次回のログイン方法を決めてください。決めないと戻れなくなります。または、ここを閉じてプロフィールでパスキーを追加してください。',
+    'Set end-to-end encryption: {how}': 'エンドツーエンド暗号化を設定: {how}',
+    'Reset their encryption keys': '自分の暗号鍵をリセットしました',
     'Set notification content: {how}': '通知に表示する内容を設定: {how}',
     'Set the retention policy for all chats: {how}':
         'すべてのチャットの保存期間を設定しました: {how}',
