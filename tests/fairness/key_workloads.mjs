@@ -1,4 +1,4 @@
-/* tests/fairness/key_workloads.mjs -- the workloads of the `keys.*` operations; see workloads.mjs. */
+/* tests/fairness/key_workloads.mjs -- the workloads of encryption; see workloads.mjs. */
 import { times } from './rig.mjs';
 
 const USERS = 256;
@@ -87,7 +87,52 @@ const fill = (op, count, fields) => async (f) => {
     for (let i = 0; i < count; i++) await f.user.post(op, fields(f));
 };
 
+async function addAndRemoveDevice(f, connection) {
+    const device = f.unique();
+    const signatures = { me: { own: 'x', cross: 'x' } };
+    await connection.request('keys.upload', { device, device_keys: { signatures } });
+    await connection.request('keys.remove', { device });
+}
+
+/* The user's new group with everybody who has keys. It is not encrypted yet. */
+async function groupWithKeys(f) {
+    await manyUsers(f);
+    return f.group({ users: await crowd });
+}
+
 export const KEYS = {
+    'chat.encrypt': {
+        async run(f) {
+            await enroll(f, f.user);
+            const connection = await f.user.connect();
+            f.repeat(16, async () =>
+                connection.request('chat.encrypt', { c: await groupWithKeys(f) }),
+            );
+        },
+    },
+    'chat.add: to an encrypted group': {
+        async run(f) {
+            await enroll(f, f.user);
+            const c = await groupWithKeys(f);
+            const users = await crowd;
+            const connection = await f.user.connect();
+            await connection.ask('chat.encrypt', { c });
+            f.repeat(16, async () => {
+                await connection.request('chat.kick', { c, users });
+                await connection.request('chat.add', { c, users });
+            });
+        },
+    },
+    'keys.remove: with 100 encrypted groups': {
+        long: true,
+        async run(f) {
+            await enroll(f, f.user);
+            const connection = await f.user.connect();
+            for (let i = 0; i < 100; i++)
+                await connection.ask('chat.encrypt', { c: await f.group() });
+            f.repeat(8, () => addAndRemoveDevice(f, connection));
+        },
+    },
     'keys.query': enrolled('keys.query', (_, users) => ({ users: byUser(users, -1) })),
     'keys.claim': enrolled('keys.claim', (f, users) => ({
         key: f.unique(),
@@ -123,10 +168,5 @@ export const KEYS = {
         const { ver } = await connection.ask('keys.mine');
         await connection.request('keys.identity', identity(f, f.unique(), ver));
     }),
-    'keys.remove': inTurn(async (f, connection) => {
-        const device = f.unique();
-        const signatures = { me: { own: 'x', cross: 'x' } };
-        await connection.request('keys.upload', { device, device_keys: { signatures } });
-        await connection.request('keys.remove', { device });
-    }),
+    'keys.remove': inTurn(addAndRemoveDevice),
 };

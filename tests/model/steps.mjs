@@ -7,6 +7,7 @@ import audits from './ops/audits.mjs';
 import connections from './ops/connections.mjs';
 import deliveries from './ops/deliveries.mjs';
 import devices from './ops/devices.mjs';
+import encryption from './ops/encryption.mjs';
 import exports from './ops/exports.mjs';
 import files from './ops/files.mjs';
 import groups from './ops/groups.mjs';
@@ -28,6 +29,7 @@ export const STEPS = {
     ...connections,
     ...deliveries,
     ...devices,
+    ...encryption,
     ...exports,
     ...files,
     ...groups,
