@@ -28,7 +28,6 @@ const INBOX_PAGES_MAX = 50;
 const LOOK_MS = 15000;
 const MARK_MS = 200; // Marks are gathered this long.
 const MARK_AGAIN_MS = 2000;
-const NO_NEWS = new Set(['unencrypted', 'replayed', 'forged']); // The sender did not write these.
 const RECALL_MS = 1000;
 const WATCHED_MAX = 400; // Of the server's 500 a connection.
 
@@ -270,6 +269,7 @@ export class Client {
         if (!fresh) return;
         this.encryption.whenDecrypted(ev, () => {
             this.emit('event', ev);
+            if (!this.encryption.isGenuine(ev)) return;
             if (ev.th && !ev.at) this.threadNews(ev);
             else this.news(ev);
         });
@@ -277,8 +277,12 @@ export class Client {
 
     news(ev) {
         if (ev?.at) return; // An import has added an old message.
-        if (NO_NEWS.has(ev?.encryption?.reason)) return;
         if (this.inboxLoaded && ev?.k === 'msg' && ev.u !== this.me) this.emit('news', ev);
+    }
+
+    newsOfRow({ c, last }) {
+        const { encryption } = this;
+        encryption.whenDecrypted(last, () => encryption.isGenuine({ ...last, c }) && this.news(last));
     }
 
     /* Something was said in a thread: news to those who follow it. */
@@ -312,8 +316,7 @@ export class Client {
             const old = before.get(c);
             const events = row.head - (old?.head ?? 0);
             const told = row.last?.th ? (row.ment ?? 0) > (old?.ment ?? 0) : row.unread > 0;
-            const { last } = row;
-            if (told && events > 0) this.encryption.whenDecrypted(last, () => this.news(last));
+            if (told && events > 0) this.newsOfRow(row);
             // More than messages came, perhaps a title: asked for again when shown.
             if (events > 0 && events !== row.unread - old?.unread) this.titles.forget(c);
             this.watchRow(row);

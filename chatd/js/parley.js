@@ -12,6 +12,7 @@
 import { directId, randomId } from './base/ids.js';
 import { Session } from './connection/session.js';
 import { Refusal } from './connection/wire.js';
+import { BotEncryption } from './encryption/bot.js';
 import { Memory, Store } from './storage/store.js';
 
 const FOLLOWED_MAX = 500; // Chats that hello follows again; of others the inbox tells, 200 ms later.
@@ -40,6 +41,9 @@ const WHY = {
  * @property {number} [re] - the message that this event refers or replies to
  * @property {number} [th] - the root message of the thread that this event is in
  * @property {any} [b] - the body as it was sent; any field may hold any JSON value
+ * @property {any[]} [media] - the attachments; see download()
+ * @property {{reason?: string, warning?: string}} [encryption] - set in an encrypted chat. With a
+ *     `reason`, the event could not be decrypted, and `b` is not its body.
  */
 
 /**
@@ -61,6 +65,11 @@ const WHY = {
  * @property {string} [name] - the client name to report to the server
  * @property {(state: string, why: string) => void} [onState] - called when the connection state
  *     changes, for example to `online` or `waiting`
+ * @property {boolean | import('./encryption/keys.js').Load} [encryption] - whether to take part in
+ *     end-to-end encrypted chats. In a browser, pass a function that opens an Engine.
+ * @property {string} [recoveryKey] - gives a new store the user's encryption keys; implies `encryption`
+ * @property {(event: ChatEvent) => void} [onUnreadable] - called for each message that messages()
+ *     skips because it cannot be decrypted. By default, a warning is logged.
  */
 
 /** A received message, with a method to reply to it. */
@@ -121,10 +130,17 @@ export class Parley {
      *     one. The function is called again before the token expires.
      * @param {Options} [options]
      */
-    constructor(url, token, { store = new Memory(), name = 'parley-client/1', onState } = {}) {
+    constructor(url, token, options = {}) {
+        const { store = new Memory(), name = 'parley-client/1', onState } = options;
+        const { recoveryKey, encryption = recoveryKey !== undefined } = options;
+        if (encryption === true)
+            throw new TypeError(
+                'here, the option `encryption` must be a function that opens an Engine',
+            );
         const urls = [url].flat().map((one) => new URL('/ws', one).href.replace(/^http/, 'ws'));
         this.token = token;
         this.onState = onState;
+        this.onUnreadable = options.onUnreadable ?? warn;
         this.store = new Store(store);
         this.positions = this.store.under('at');
         this.unsent = this.store.under('unsent');
@@ -153,9 +169,17 @@ export class Parley {
             hello: (/** @type {any} */ reply) => this.hello(reply),
             push: (/** @type {any} */ object) => this.push(object),
             probe: () => null,
+            check: (/** @type {string} */ op, /** @type {any} */ fields) =>
+                this.encryption.keys.check(op, fields),
+            reply: (
+                /** @type {string} */ op,
+                /** @type {any} */ fields,
+                /** @type {any} */ reply,
+            ) => this.encryption.reply(op, fields, reply),
         });
+        this.encryption = new BotEncryption(this, encryption || undefined, recoveryKey);
         this.renew();
-        for (const kept of this.unsent.keys().sort()) this.say(kept).catch(() => {}); // Nobody waits.
+        for (const kept of this.unsent.keys().sort()) this.say(kept, true).catch(() => {}); // Nobody waits.
     }
 
     // ---- What a program calls --------------------------------------------------------------
@@ -167,9 +191,12 @@ export class Parley {
      * @returns {AsyncGenerator<Message, void, void>}
      */
     async *messages() {
-        for await (const event of this.events())
-            if (event.k === 'msg' && event.u !== this.me && !event.at)
+        for await (const event of this.events()) {
+            if (event.k !== 'msg' || event.u === this.me || event.at) continue;
+            if (event.encryption?.reason) this.onUnreadable(event);
+            else if (!event.encryption || event.b.type !== 'history')
                 yield new Message(this, event);
+        }
     }
 
     /**
@@ -180,6 +207,7 @@ export class Parley {
     async *events() {
         while (!this.closed) {
             try {
+                if (this.encryption.enabled) await this.encryption.ready();
                 await this.until(() => this.behind.size > 0);
                 const [c] = this.behind;
                 this.behind.delete(c); // And to the end of the row, if there is more.
@@ -211,7 +239,8 @@ export class Parley {
             );
         const b = typeof what === 'string' ? { text: what } : what;
         const kept = `${String(Date.now()).padStart(15, '0')} ${String(++this.sent).padStart(9, '0')}`;
-        if (!this.unsent.set(kept, { to, send: { key, k: 'msg', b, ...more } }))
+        const id = this.encryption.enabled ? randomId(32) : undefined;
+        if (!this.unsent.set(kept, { to, id, send: { key, k: 'msg', b, ...more } }))
             return Promise.reject(
                 new Refusal({ msg: 'cannot save the message: the store is full or unavailable' }),
             );
@@ -238,6 +267,28 @@ export class Parley {
         }
     }
 
+    /**
+     * Uploads a file, and encrypts it if the chat is encrypted. Pass the result to send() in `media`.
+     * @param {string} to - a chat id or a user id
+     * @param {Blob} blob - its `type` is the file's media type
+     * @param {string} name
+     * @returns {Promise<object>}
+     */
+    async upload(to, blob, name) {
+        const mime = blob.type || 'application/octet-stream';
+        return this.encryption.upload(await this.chatOf(to), blob, { name, mime });
+    }
+
+    /**
+     * Downloads an attachment, and decrypts it if necessary.
+     * @param {string} c - the message's chat
+     * @param {object} media - an entry of the event's `media`
+     * @returns {Promise<Blob>}
+     */
+    download(c, media) {
+        return this.encryption.persistently(() => this.encryption.files.download(c, media));
+    }
+
     /** Resolves when the client is connected. */
     online() {
         return this.until(() => this.session.online);
@@ -246,6 +297,7 @@ export class Parley {
     /** Closes the connection. Pending calls reject, and messages() and events() finish. */
     close() {
         this.session.stop();
+        this.encryption.keys.close();
         this.closed = true;
         this.why = 'the client was closed';
         this.wake();
@@ -257,11 +309,14 @@ export class Parley {
     async next(c) {
         const line = this.lines.get(c);
         if (line?.queue.length === 0) await this.read(c, line);
+        if (line?.queue.length) await this.encryption.decrypt(c, line.queue[0]);
         return line?.queue.shift();
     }
 
     /** Fill the queue of c. @param {string} c @param {Line} line */
     async read(c, line) {
+        // An answer marks the chat as read, so a restart could not tell where its first message was.
+        if (this.positions.get(c) === null) this.positions.set(c, line.at);
         line.reading = true;
         try {
             const from = line.last + 1;
@@ -326,7 +381,9 @@ export class Parley {
     }
 
     /** @param {Record<string, any>} push */
-    push({ ev, inbox, closed, exp }) {
+    push(push) {
+        const { ev, inbox, closed, exp } = push;
+        this.encryption.push(push);
         if (ev) {
             const line = this.lines.get(ev.c);
             if (line?.last === ev.s - 1 && !line.reading && line.queue.length < QUEUE_MAX) {
@@ -351,13 +408,16 @@ export class Parley {
         return { pos, ...(epoch === null ? {} : { epoch }) };
     }
 
-    /** @param {{user: string, epoch: string}} reply */
-    hello({ user, epoch }) {
+    /** @param {{user: string, epoch: string, encryption?: string}} reply */
+    hello(reply) {
+        const { user, epoch } = reply;
         this.me = user;
         this.doubted = false;
         const before = this.store.get('epoch');
         this.store.set('epoch', epoch);
-        if (before === null || before === epoch) return;
+        const restored = before !== null && before !== epoch;
+        this.encryption.hello(reply, restored);
+        if (!restored) return;
         // The cluster was restored: numbers of events may be those of others now.
         for (const c of [...this.positions.keys(), ...this.lines.keys()]) this.forget(c);
     }
@@ -396,24 +456,36 @@ export class Parley {
 
     // ---- Sending ---------------------------------------------------------------------------
 
-    /** Send what is kept as unsent, after what is before it in its chat. @param {string} kept */
-    async say(kept) {
-        const { to, send } = this.unsent.get(kept);
+    /** @param {string} to - a chat id or a user id */
+    async chatOf(to) {
+        await this.online();
+        return to.includes('/') ? to : directId(to, this.me);
+    }
+
+    /**
+     * Send what is kept as unsent, after what is before it in its chat.
+     * @param {string} kept
+     * @param {boolean} resumed - it is from an earlier run, so no caller would hear of an error
+     */
+    async say(kept, resumed = false) {
+        const { to, id = randomId(32), send } = this.unsent.get(kept);
         this.waiting++;
         const before = this.sending.get(to);
         const sent = (async () => {
             await before;
-            await this.online();
-            const c = to.includes('/') ? to : directId(to, this.me);
-            return this.request('send', { c, ...send });
+            return this.encryption.send(await this.chatOf(to), send, id);
         })();
         const done = sent.catch(() => {});
         this.sending.set(to, done);
+        let keep = false;
         try {
             return await sent;
+        } catch (/** @type {any} */ error) {
+            keep = resumed && ['locked', 'unavailable'].includes(error.reason); // Until it is set up.
+            throw error;
         } finally {
             this.waiting--;
-            if (!this.why) this.unsent.delete(kept); // Else the next start sends it.
+            if (!this.why && !keep) this.unsent.delete(kept); // Else the next start sends it.
             if (this.sending.get(to) === done) this.sending.delete(to);
         }
     }
@@ -431,6 +503,12 @@ export class Parley {
         for (const wake of this.sleepers) wake();
         this.sleepers.clear();
     }
+}
+
+/** @param {ChatEvent} event */
+function warn({ c, s, encryption }) {
+    const hint = encryption?.reason === 'unavailable' ? '; see the option `encryption`' : '';
+    console.warn(`parley: skipped encrypted message ${s} of ${c} (${encryption?.reason}${hint})`);
 }
 
 /** @param {number} ms @returns {Promise<void>} */

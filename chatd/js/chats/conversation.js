@@ -379,7 +379,7 @@ export class Conversation {
         const item = this.outbox.refused.find((one) => one.key === key);
         if (!item) return;
         const { b, th, ment } = item;
-        const media = item.media?.map(({ id, up, ...file }) => file); // Perhaps it had gone there.
+        const media = item.media?.map(({ id, up, ...file }) => (file.key ? file : { id, ...file })); // Upload it again.
         if (this.send(b, key, { th, ment, media }) !== null) return;
         this.outbox.dropRefused(key);
         this.save();
@@ -460,7 +460,7 @@ export class Conversation {
         if (!this.outbox.encrypted && encryption.isEncrypted(this.c)) this.outbox.encrypt(); // Another tab saw it.
         const known = this.checked || this.phase === 'open' || inbox.rows.has(this.c);
         if (known || this.outbox.encrypted || policy === undefined) return true;
-        if (this.phase === 'absent' && policy !== 'default') return true;
+        if (this.phase === 'absent' && (policy === 'off' || policy === 'allowed')) return true;
         if (this.outbox.items.length > 0 && !this.preparing) this.check();
         return false;
     }

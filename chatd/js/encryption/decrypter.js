@@ -7,7 +7,7 @@
 
 const UNREAD_MAX = 10000;
 const RETRY_MS = 10000;
-const FINAL = new Set(['unencrypted', 'replayed', 'forged', 'malformed', 'deleted']);
+const FINAL = new Set(['unencrypted', 'replayed', 'forged', 'mismatch', 'malformed', 'deleted']);
 const TEMPORARY = new Set(['offline', 'unavailable', 'unreadable-edit']);
 
 /** @param {any} ev @returns {string | undefined} */

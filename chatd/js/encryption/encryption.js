@@ -8,7 +8,7 @@ import { isDirect } from '../base/ids.js';
 import { isEncryptedKind, WIRE } from '../base/wire_event.js';
 import { Refusal } from '../connection/wire.js';
 import { Keys } from './keys.js';
-import { hide, mask, mustBeEncrypted } from './mask.js';
+import { hide, mask, mustBeEncrypted, onPage } from './mask.js';
 
 /** @import { Client } from '../client.js' */
 /** @import { Features } from './features.js' */
@@ -16,6 +16,7 @@ import { hide, mask, mustBeEncrypted } from './mask.js';
 
 const DEFAULT_MEMBERS_MAX = 50; // The policy `default` does not cover larger groups.
 const PAGE_WAIT_MS = 5000; // After this long, a history page is delivered with pending events.
+const NOT_GENUINE = new Set(['unencrypted', 'replayed', 'forged', 'mismatch', 'unproven']);
 
 export class Encryption {
     /** @param {Client} client */
@@ -39,7 +40,7 @@ export class Encryption {
         this.keys.load = load;
     }
 
-    /** `off`, `allowed` or `default`; undefined if the server does not support encryption. */
+    /** `off`, `allowed`, `default`, or briefly `unknown`; undefined if the server does not support encryption. */
     get policy() {
         return this.keys.policy;
     }
@@ -52,8 +53,7 @@ export class Encryption {
     /** Loads the engine in the background, as soon as the policy or a chat calls for it. */
     start() {
         this.started = true;
-        const offered = this.policy !== undefined && this.policy !== 'off';
-        if (this.client.session.online && (offered || this.keys.chats.size > 0))
+        if (this.client.session.online && (this.keys.offered || this.keys.chats.size > 0))
             this.call('status').catch(() => {}); // The status says what failed.
     }
 
@@ -87,11 +87,16 @@ export class Encryption {
     async add(c, users, { shareHistory = false } = {}) {
         const proofs = await this.call('signAdd', c, users);
         await this.client.groups.change('chat.add', c, { users, proofs });
-        if (shareHistory) await (await this.load()).history.share(c, users);
+        if (shareHistory) await this.shareHistory(c, users);
+    }
+
+    /** Gives members the keys to earlier messages. @param {string} c @param {string[]} users */
+    async shareHistory(c, users) {
+        await (await this.load()).history.share(c, users);
     }
 
     /**
-     * Searches a chat on this device, newest message first. Resolves when all of it has been read, or
+     * Searches a chat on this device, newest first, each thread with its root. Resolves when all of it has been read, or
      * the signal is aborted.
      * @param {string} c
      * @param {string} query - words and "phrases"; a leading minus excludes one
@@ -163,7 +168,7 @@ export class Encryption {
      * @param {number} members
      */
     async applyPolicy(c, members) {
-        if (this.policy !== 'default' || members > DEFAULT_MEMBERS_MAX) return;
+        if (members > DEFAULT_MEMBERS_MAX || (await this.keys.knownPolicy()) !== 'default') return;
         await this.call('status').catch(() => {}); // Another device may have created the identity.
         try {
             await this.request(c);
@@ -234,6 +239,7 @@ export class Encryption {
         else if (op === 'find') reply.hits &&= reply.hits.filter(this.isPlain, this);
         if (op !== 'hist') return reply;
         const events = this.admit(fields.c, reply.ev ?? []);
+        if (this.isEncrypted(fields.c)) reply.ev = onPage(fields, reply);
         if (raw || events.length === 0) return reply;
         return new Promise((resolve) => {
             const timer = setTimeout(resolve, PAGE_WAIT_MS, reply);
@@ -245,7 +251,12 @@ export class Encryption {
     }
 
     /** Masks a push. Returns false if it is to be dropped. @param {any} push */
-    push({ ev, inbox, note, keys }) {
+    push({ ev, inbox, note, keys, encryption }) {
+        if (encryption) {
+            this.keys.setPolicy(encryption);
+            if (this.started) this.start();
+            this.client.emit('encryption', { what: 'policy' });
+        }
         if (ev) this.decrypt(ev.c, this.admit(ev.c, [ev]));
         if (inbox) this.rows(inbox.chats);
         if (keys) this.keys.sync();
@@ -256,7 +267,10 @@ export class Encryption {
     rows(rows = [], background = false) {
         for (const { c, encrypted, last } of rows) {
             this.learn(c, encrypted);
-            if (last) this.decrypt(c, this.admit(c, [last]), background);
+            if (!last) continue;
+            this.decrypt(c, this.admit(c, [last]), background);
+            // A preview cannot show that it is from before encryption.
+            if (!last[WIRE] && this.isEncrypted(c)) last.b = last.media = undefined;
         }
     }
 
@@ -301,6 +315,11 @@ export class Encryption {
         );
         for (const ev of rest) this.decrypting.set(ev, done);
         await done;
+    }
+
+    /** Whether an event is by its sender, as far as its chat can prove that. @param {any} ev */
+    isGenuine({ c, encryption }) {
+        return encryption ? !NOT_GENUINE.has(encryption.reason) : !this.isEncrypted(c);
     }
 
     /** Calls fn once an event is no longer pending. @param {any} ev @param {() => void} fn */

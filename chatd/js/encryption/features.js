@@ -33,11 +33,11 @@ export class Features {
         this.decrypter = new Decrypter(client, this.reader, (c, ev) => this.history.read(c, ev));
     }
 
-    /** Decrypts an event at once if it was just read or written. @param {string} c @param {any} ev */
+    /** See Reader.recall(). @param {string} c @param {any} ev */
     recall(c, ev) {
-        if (!this.reader.recall(c, ev)) return false;
+        const done = this.reader.recall(c, ev);
         this.history.read(c, ev);
-        return true;
+        return done;
     }
 
     /** @param {string} c @param {string} query @param {(ev: any) => void} onHit @param {AbortSignal} [signal] */

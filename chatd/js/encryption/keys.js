@@ -25,7 +25,10 @@ import { Refusal } from '../connection/wire.js';
  * @typedef {(options: EngineOptions) => Promise<any>} Load - resolves to an Engine, or a proxy of one
  */
 
-const RELOAD_MS = 10000; // After the engine failed to load, calls fail for this long.
+const RELOAD_MS = 10000; // After the engine failed to load or crashed, calls fail for this long.
+const POLICY_POLL_MS = 50;
+const POLICY_WAIT_MS = 10000;
+const FATAL = new Set(['load-failed', 'crashed']);
 
 /** @param {string} reason @param {string} message */
 export const encryptionError = (reason, message) => Object.assign(new Error(message), { reason });
@@ -87,17 +90,40 @@ export class Keys {
 
     /** @param {{encryption?: string, epoch?: unknown}} hello - the server's reply */
     connected({ encryption, epoch }) {
-        this.policy = encryption;
         this.epoch = epoch;
+        this.setPolicy(encryption);
+    }
+
+    /** Whether the policy lets users create keys and encrypt chats. */
+    get offered() {
+        return this.policy === 'allowed' || this.policy === 'default';
+    }
+
+    /** A front-end that has just started says `unknown`, and pushes the policy later. */
+    async knownPolicy() {
+        for (let waited = 0; this.policy === 'unknown'; waited += POLICY_POLL_MS) {
+            if (waited >= POLICY_WAIT_MS)
+                throw new Refusal({
+                    code: 503,
+                    retry: true,
+                    msg: 'the server has not read its encryption policy yet',
+                });
+            await new Promise((resolve) => setTimeout(resolve, POLICY_POLL_MS));
+        }
+        return this.policy;
+    }
+
+    /** @param {string | undefined} policy */
+    setPolicy(policy) {
+        this.policy = policy;
         this.engine?.then((engine) => this.connect(engine)).catch(() => {}); // See open().
     }
 
     /** @param {any} engine */
     connect(engine) {
         if (!this.owner.session.online) return;
-        const create = this.policy === 'allowed' || this.policy === 'default';
         this.connecting = engine
-            .connected({ epoch: this.epoch, create })
+            .connected({ epoch: this.epoch, create: this.offered })
             .catch(() => {}) // The status says what failed.
             .then(() => this.refresh(engine))
             .then(() => this.notify('connected', {}));
@@ -110,10 +136,17 @@ export class Keys {
 
     /** Calls a method of the engine. @param {string} method @param {...any} args @returns {Promise<any>} */
     async call(method, ...args) {
-        if (performance.now() - this.failedAt > RELOAD_MS) this.engine = null;
+        if (performance.now() - this.failedAt > RELOAD_MS) {
+            this.close();
+            this.engine = null;
+        }
         const engine = await (this.engine ??= this.open());
         await this.connecting;
         return engine[method](...args);
+    }
+
+    close() {
+        this.engine?.then((engine) => engine.close()).catch(() => {}); // It failed before.
     }
 
     async open() {
@@ -125,7 +158,7 @@ export class Keys {
                 user,
                 request: (op, fields) => session.request(op, fields),
                 notify: (what, detail) => {
-                    if (what === 'status') this.engine?.then((opened) => this.refresh(opened));
+                    if (what === 'status') this.setStatus(detail);
                     else this.notify(what, detail);
                 },
             });
@@ -150,6 +183,8 @@ export class Keys {
 
     /** @param {Status} status */
     setStatus(status) {
+        if (FATAL.has(String(status.reason)))
+            this.failedAt = Math.min(this.failedAt, performance.now());
         if (JSON.stringify(status) === JSON.stringify(this.status)) return;
         this.status = status;
         this.notify('status', status);

@@ -10,11 +10,24 @@ const CONTENT_FIELDS = ['b', 'media', 'e', 'r', 'fwd', 'orig'];
 export const hasCiphertext = (b) => b?.encrypted !== undefined;
 
 /**
- * Whether an event must be encrypted. So must one that changes such an event, whatever seq it claims.
- * @param {{s?: any, re?: any}} ev
+ * Whether an event must be encrypted. So must one that refers to such an event, whatever seq it claims.
+ * @param {{s?: any, re?: any, th?: any}} ev
  * @param {number} from - the seq of the chat's `encrypt` event
  */
-export const mustBeEncrypted = ({ s, re }, from) => !(s < from) || re >= from;
+export const mustBeEncrypted = ({ s, re, th }, from) => !(s < from) || re >= from || th >= from;
+
+/**
+ * Returns the events that belong on a history page, in order. A server could otherwise place plain
+ * text among encrypted messages by giving it an early seq.
+ * @param {{from?: number, back?: boolean, th?: number}} fields - of `hist`
+ * @param {{ev: any[], prev?: number, next?: number}} page
+ */
+export function onPage({ from, back, th }, { ev, prev = 0, next = Infinity }) {
+    const first = Math.max(prev + 1, (!back && from) || 0);
+    const last = Math.min(next - 1, (back && from) || Infinity);
+    const inRange = ev.filter(({ s }) => th !== undefined || (s >= first && s <= last));
+    return inRange.sort((a, b) => a.s - b.s);
+}
 
 /**
  * Removes an event's content, and says why.

@@ -1,8 +1,8 @@
 /* reader.js -- decrypts masked events (mask.js) in place, for both Client and the bot API.
  *
- * The engine authenticates a single event. This file checks what concerns several: a message is
- * shown once, an edit is by the author of the message that it names, and a reaction belongs to its
- * message. Everything that it remembers for that is bounded. */
+ * The engine authenticates each event and drops replays. This file checks what concerns two events:
+ * an edit is by the author of the message that it names, and a reaction belongs to its message.
+ * Everything that it remembers for that is bounded. */
 
 import { WIRE } from '../base/wire_event.js';
 import { isTemporary } from '../connection/wire.js';
@@ -15,7 +15,7 @@ const FILES_MAX = 10;
 const FILE_ID = /^f[0-9a-f]{32}$/;
 
 /**
- * @typedef {{id?: string, b?: any, media?: any[], target?: string, warning?: string, reason?: string}} Result
+ * @typedef {{s?: number, id?: string, b?: any, media?: any[], target?: string, warning?: string, reason?: string}} Result
  * @typedef {{id?: string, u?: string, reason?: string}} Target - a message; from before encryption, it has no id
  *
  * @typedef {object} Host
@@ -49,15 +49,13 @@ export class Reader {
         this.host = host;
         /** By chat and seq. @type {Map<string, Target>} */
         this.targets = new Map();
-        /** Where each id was first seen, by chat and id. @type {Map<string, {s: number, ev?: WeakRef<any>}>} */
-        this.seen = new Map();
         /** By fingerprint. @type {Map<string, Result>} */
         this.recent = new Map();
     }
 
     /** The cluster was restored, so a seq may now be another event's. */
     clear() {
-        for (const map of [this.targets, this.seen, this.recent]) map.clear();
+        for (const map of [this.targets, this.recent]) map.clear();
     }
 
     /** Notes what an event says, so that it is never shown as pending. @param {string} c @param {any} wire @param {Result} result */
@@ -65,12 +63,13 @@ export class Reader {
         keep(this.recent, fingerprint(c, wire), result, RECENT_MAX);
     }
 
-    /** Decrypts an event at once if it was just read or written. @param {string} c @param {any} ev */
+    /** Shows an event at once if it was just read or written. False: decrypt() still needs it. @param {string} c @param {any} ev */
     recall(c, ev) {
         const wire = ev[WIRE];
-        const result = ev.encryption && !wire.e && !wire.r && this.recent.get(fingerprint(c, wire));
-        if (result) this.show(c, ev, result);
-        return Boolean(result);
+        const known = ev.encryption && !wire.e && !wire.r && this.recent.get(fingerprint(c, wire));
+        if (!known || (known.s ?? ev.s) !== ev.s) return false;
+        this.show(c, ev, known);
+        return known.s !== undefined; // The engine must see each message once, to notice a replay.
     }
 
     /** Decrypts events of one chat. It never rejects: each event says why it is unreadable. @param {string} c @param {any[]} events */
@@ -139,33 +138,16 @@ export class Reader {
     /** @param {string} c @param {any} ev @param {Result} result */
     show(c, ev, result) {
         const { id, b, warning } = result;
-        const reason = result.reason ?? (isObject(b) ? this.checkReplay(c, ev, id) : 'malformed');
+        const reason = result.reason ?? (isObject(b) ? undefined : 'malformed');
         if (reason) {
             hide(ev, { reason });
             return;
         }
-        this.remember(c, ev[WIRE], result);
+        this.remember(c, ev[WIRE], { ...result, s: ev.s });
         if (ev.k === 'msg') keep(this.targets, `${c} ${ev.s}`, { id, u: ev.u }, IDS_MAX);
         const media = ev.k === 'msg' ? filesOf(result.media) : [];
         Object.assign(ev, this.host.validate(media.length > 0 ? { b, media } : { b }));
         ev.encryption = warning ? { warning } : {};
-    }
-
-    /** Of two events with one id, the later is a replay, whichever was read first. @param {string} c @param {any} ev @param {string} [id] */
-    checkReplay(c, ev, id) {
-        if (id === undefined) return undefined;
-        // With the sender in the key, a member who reuses an id cannot hide another's message.
-        const key = `${c} ${ev.u} ${id}`;
-        const first = this.seen.get(key);
-        if (first && first.s < ev.s) return 'replayed';
-        if (first && first.s > ev.s) {
-            const replay = first.ev?.deref();
-            if (replay) hide(replay, { reason: 'replayed' });
-            this.targets.delete(`${c} ${first.s}`);
-        }
-        if (first?.s !== ev.s || !first?.ev?.deref())
-            keep(this.seen, key, { s: ev.s, ev: new WeakRef(ev) }, IDS_MAX);
-        return undefined;
     }
 
     /** Decrypts the edit and the reactions that the server folded into a message. @param {string} c @param {any} ev @param {Result} [edit] */
@@ -213,9 +195,11 @@ async function reactions(counts, id, older) {
     const all = new Map();
     for (const [wrapped, count, mine] of counts.filter(Array.isArray)) {
         const e =
-            (await unwrapEmoji(wrapped, id)) ?? (older && wrapped?.length < 96 ? wrapped : null);
+            (await unwrapEmoji(wrapped, id)) ??
+            (older && typeof wrapped === 'string' && wrapped.length < 96 ? wrapped : null);
+        if (e === null) continue;
         const [, before = 0, mineBefore = false] = all.get(e) ?? [];
-        if (e !== null) all.set(e, [e, before + Number(count), mineBefore || Boolean(mine)]);
+        all.set(e, [e, before + Number(count), mineBefore || Boolean(mine)]);
     }
     return [...all.values()];
 }

@@ -1,9 +1,9 @@
 /* search.js -- reads a chat backwards on this device, to search it or to export it. It keeps no index. */
 
-import { isDirect } from '../base/ids.js';
 import { t } from '../base/translate.js';
 import { plain } from '../base/words.js';
 import { isTemporary } from '../connection/wire.js';
+import { oneLine } from '../users/people.js';
 import { encryptionError } from './keys.js';
 
 /** @import { Client } from '../client.js' */
@@ -14,11 +14,11 @@ const PAUSE_MS = 500;
 const BLOCKING = new Set(['locked', 'offline', 'unavailable']);
 const MARKUP = /[*_~`]/g;
 
-/** Returns a decrypted page. @param {Client} client @param {string} c @param {number | undefined} from */
-async function pageOf({ session, encryption }, c, from) {
+/** Returns a decrypted page. @param {Client} client @param {{c: string, th?: number, from?: number}} place */
+async function pageOf({ session, encryption }, place) {
     for (let tries = 1; ; tries++) {
         try {
-            const fields = { c, from, back: true, fold: true, limit: PAGE };
+            const fields = { ...place, back: true, fold: true, limit: PAGE };
             const page = await session.request('hist', fields);
             await Promise.all(
                 page.ev.map((/** @type {object} */ ev) => encryption.decrypting.get(ev)),
@@ -34,15 +34,28 @@ async function pageOf({ session, encryption }, c, from) {
     }
 }
 
-/** Yields a chat's folded messages, newest first. @param {Client} client @param {string} c @param {AbortSignal} [signal] */
-async function* messagesOf(client, c, signal) {
+/**
+ * Yields the folded messages of a chat or a thread, newest first. A message comes after its replies.
+ * @param {Client} client
+ * @param {string} c
+ * @param {AbortSignal} [signal]
+ * @param {number} [th]
+ * @returns {AsyncGenerator<any>}
+ */
+async function* messagesOf(client, c, signal, th) {
     for (let from = Infinity; !signal?.aborted;) {
-        const { ev, prev } = await pageOf(client, c, from === Infinity ? undefined : from);
+        const { ev, prev } = await pageOf(client, {
+            c,
+            th,
+            from: from === Infinity ? undefined : from,
+        });
         // Keys that a member shared on this page unlock the messages before them.
         await client.encryption.features?.history.settled(c, ev);
         for (const one of ev.reverse()) {
+            if (one.k !== 'msg' || one.s === th) continue;
+            if (th === undefined && one.t?.[0] > 0) yield* messagesOf(client, c, signal, one.s);
             if (signal?.aborted) return;
-            if (one.k === 'msg' && !one.x && one.b !== undefined) yield one;
+            if (!one.x && one.b !== undefined) yield one;
         }
         if (!(prev > 0 && prev < from)) return;
         from = prev;
@@ -86,7 +99,7 @@ export async function search(client, c, query, onHit, signal) {
 }
 
 /** @param {string} text */
-const oneLine = (text) => text.replace(/[\p{Cc}\u2028\u2029]+/gu, ' ');
+const withoutControls = (text) => text.replace(/(?!\t)[\p{Cc}\u2028\u2029]/gu, ' ');
 
 /** Every line of the text is indented, so that none can pose as another message. @param {Client} client @param {any} ev */
 function entryOf({ people }, ev) {
@@ -102,7 +115,7 @@ function entryOf({ people }, ev) {
         ...(reactions.length > 0 ? [reactions.join(', ')] : []),
     ];
     if (ev.encryption?.reason) notes.push(`[${ev.encryption.reason}]`);
-    return `${[head, ...notes].join(' ')}\n${lines.map((line) => `    ${oneLine(line)}\n`).join('')}\n`;
+    return `${[head, ...notes].join(' ')}\n${lines.map((line) => `    ${withoutControls(line)}\n`).join('')}\n`;
 }
 
 /** @param {Client} client @param {string} c @param {AbortSignal} [signal] */
@@ -110,14 +123,16 @@ export async function exportChat(client, c, signal) {
     /** @type {Blob[]} A browser can move blobs to disk. */
     const parts = [];
     let entries = [];
+    client.title(c); // This requests it, if it is not known yet.
     for await (const ev of messagesOf(client, c, signal)) {
+        await client.people.load([ev.u]);
         entries.push(entryOf(client, ev));
         if (entries.length < PAGE) continue;
         parts.push(new Blob(entries.reverse()));
         entries = [];
     }
     signal?.throwIfAborted();
-    const title = oneLine(client.title(c) ?? (isDirect(c) ? c : t('Group')));
+    const title = oneLine(client.title(c) ?? c);
     const all = [`${title}\n\n`, ...entries.reverse(), ...parts.reverse()];
     return new Blob(all, { type: 'text/plain;charset=utf-8' });
 }

@@ -1,6 +1,7 @@
 /* build.mjs FOLDER -- packs the client library for npm: FOLDER/parley-client-VERSION.tgz.
  *
- * A script for Node and one for browsers, each with all it needs, and their types. */
+ * A script for Node and one for browsers, each with all it needs, and their types. The encryption engine
+ * has scripts of its own, because only they import the optional peer dependencies. */
 import { execFile } from 'node:child_process';
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -12,6 +13,12 @@ const run = promisify(execFile);
 const folder = path.resolve(process.argv[2]);
 const packed = path.join(folder, 'package');
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+
+const { devDependencies, ...about } = JSON.parse(await readFile('package.json', 'utf8'));
+const BROWSERS = ['chrome110', 'firefox115', 'safari16.4'];
+const PEERS = ['@matrix-org/matrix-sdk-crypto-wasm', 'fake-indexeddb'];
+about.peerDependencies = Object.fromEntries(PEERS.map((name) => [name, devDependencies[name]]));
+about.peerDependenciesMeta = Object.fromEntries(PEERS.map((name) => [name, { optional: true }]));
 
 /** @param {string} entry @param {string} name @param {import('esbuild').BuildOptions} options */
 const bundle = (entry, name, options) =>
@@ -40,7 +47,7 @@ async function writeTypes(types) {
 
 await rm(folder, { recursive: true, force: true });
 await mkdir(packed, { recursive: true });
-await bundle('index.js', 'browser.js', { target: ['chrome110', 'firefox115', 'safari16.4'] });
+await bundle('index.js', 'browser.js', { target: BROWSERS });
 await bundle('node.js', 'node.js', {
     platform: 'node',
     target: 'node18',
@@ -50,8 +57,13 @@ await bundle('node.js', 'node.js', {
         js: "import { createRequire } from 'node:module';\nconst require = createRequire(import.meta.url);",
     },
 });
+await bundle('encryption/engine/engine.js', 'engine.js', { target: BROWSERS, external: PEERS });
+await bundle('encryption/node_engine.js', 'encryption/node_engine.js', {
+    platform: 'node',
+    target: 'node18',
+    external: PEERS,
+});
 await writeTypes(path.join(packed, 'types'));
-const { devDependencies, ...about } = JSON.parse(await readFile('package.json', 'utf8'));
 await writeFile(path.join(packed, 'package.json'), `${JSON.stringify(about, null, 2)}\n`);
 await copyFile('README.md', path.join(packed, 'README.md'));
 await copyFile('../../LICENSE', path.join(packed, 'LICENSE'));

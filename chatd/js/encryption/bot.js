@@ -1,0 +1,222 @@
+/* bot.js -- `parley.encryption`: encrypted chats in the bot API.
+ *
+ * A bot sends with idempotency keys, and the server accepts other bytes for the repeat of an encrypted
+ * message. So a bot need not save ciphertext: it encrypts again after 409 DEVS or a restart. */
+
+import { isDirect } from '../base/ids.js';
+import { isEncryptedKind } from '../base/wire_event.js';
+import { isTemporary, Refusal } from '../connection/wire.js';
+import { Files } from './files.js';
+import { encryptionError, Keys } from './keys.js';
+import { mask, onPage } from './mask.js';
+import { Reader } from './reader.js';
+import { Writer } from './writer.js';
+
+/** @import { Parley } from '../parley.js' */
+/** @import { Load } from './keys.js' */
+
+const CHECKED_MAX = 10000;
+const PAUSE_FIRST_MS = 100;
+const PAUSE_LAST_MS = 10000;
+const NOT_SET_UP =
+    'this chat is end-to-end encrypted; to take part, connect with the option `encryption: true`';
+const LOCKED =
+    "this store does not have the user's encryption keys; connect with the option `recoveryKey`";
+
+export class BotEncryption {
+    /** @param {Parley} parley @param {Load | undefined} load @param {string | undefined} recoveryKey */
+    constructor(parley, load, recoveryKey) {
+        this.parley = parley;
+        this.recoveryKey = recoveryKey;
+        this.keys = new Keys(parley, () => {});
+        this.keys.load = load ?? null;
+        this.reader = new Reader({
+            keys: this.keys,
+            fetch: async (c, s) => {
+                const [ev] = (await parley.request('hist', { c, from: s, limit: 1 })).ev;
+                if (ev) this.mask(c, ev);
+                return ev;
+            },
+            validate: (content) => content,
+        });
+        this.writer = new Writer(this.keys, this.reader);
+        this.files = new Files(this.keys);
+        /** Chats that the server was asked about. @type {Set<string>} */
+        this.checked = new Set();
+        /** @type {Promise<void> | null} */
+        this.unlocking = null;
+    }
+
+    // ---- What a program calls --------------------------------------------------------------
+
+    /** Resolves when this device has its keys, and rejects with what to do if it cannot get them. */
+    ready() {
+        this.unlocking ??= this.persistently(() => this.unlock()).finally(() => {
+            this.unlocking = null;
+        });
+        return this.unlocking;
+    }
+
+    /**
+     * Returns a new recovery key, which replaces the previous one. With it, the program can read its
+     * chats again after its store is lost.
+     * @returns {Promise<string>}
+     */
+    createRecoveryKey() {
+        return this.call('createRecoveryKey');
+    }
+
+    /** Turns encryption on in a direct chat, or in a group that this user manages. @param {string} c */
+    async enable(c) {
+        await this.ready();
+        this.keys.learn(c, (await this.parley.request('chat.encrypt', { c })).seq);
+    }
+
+    /** Adds members to an encrypted group. @param {string} c @param {string[]} users */
+    async add(c, users) {
+        const proofs = await this.call('signAdd', c, users);
+        await this.parley.request('chat.add', { c, users, proofs });
+    }
+
+    /** Agrees to send to members whom no member added. @param {string} c @param {string[]} users */
+    async accept(c, users) {
+        await this.call('accept', c, users);
+    }
+
+    // ---- For parley.js ---------------------------------------------------------------------
+
+    get enabled() {
+        return this.keys.load !== null;
+    }
+
+    /** @param {string} method @param {...any} args */
+    async call(method, ...args) {
+        await this.ready();
+        return this.persistently(() => this.keys.call(method, ...args));
+    }
+
+    async unlock() {
+        if (!this.enabled) throw encryptionError('unavailable', NOT_SET_UP);
+        if (this.keys.status.state === 'ready') return;
+        await this.keys.knownPolicy();
+        await this.keys.call('sync');
+        const { state, reason } = await this.keys.call('status');
+        if (state === 'failed') throw encryptionError(reason, `encryption has failed: ${reason}`);
+        if (state !== 'locked') return;
+        if (!this.recoveryKey) throw encryptionError('locked', LOCKED);
+        await this.keys.call('unlock', { recoveryKey: this.recoveryKey });
+    }
+
+    /** Repeats an action until it succeeds or fails permanently. @template T @param {() => Promise<T>} action */
+    async persistently(action) {
+        for (let tries = 0; ; tries++) {
+            await this.parley.online();
+            try {
+                return await action();
+            } catch (/** @type {any} */ error) {
+                if (!isTemporary(error) && error.t !== 'DEVS') throw error;
+                const grown = Math.min(PAUSE_LAST_MS, PAUSE_FIRST_MS * 2 ** Math.min(tries, 10));
+                const ms = Math.max(error.after_ms ?? 0, grown * (0.5 + Math.random() / 2));
+                await new Promise((resolve) => setTimeout(resolve, ms));
+            }
+        }
+    }
+
+    /** @param {{encryption?: string}} reply @param {boolean} restored */
+    hello(reply, restored) {
+        if (restored) this.reader.clear();
+        this.keys.connected(reply);
+        if (this.enabled) this.ready().catch(() => {}); // messages() and send() report it.
+    }
+
+    /** @param {Record<string, any>} push */
+    push({ ev, inbox, keys, encryption }) {
+        if (encryption) this.keys.setPolicy(encryption);
+        if (ev?.k === 'encrypt') this.keys.learn(ev.c, ev.s);
+        for (const { c, encrypted } of inbox?.chats ?? []) this.keys.learn(c, encrypted);
+        if (keys) this.keys.sync();
+    }
+
+    /** @param {string} op @param {any} fields @param {any} reply */
+    reply(op, fields, reply) {
+        if (op === 'chat.get' || op === 'open') this.keys.learn(fields.c, reply.encrypted);
+        if (op === 'hist' && this.keys.from(fields.c) > 0) reply.ev = onPage(fields, reply);
+    }
+
+    /** Returns whether the event has something to decrypt. @param {string} c @param {any} ev */
+    mask(c, ev) {
+        if ('encryption' in ev) delete ev.encryption; // Only this client may set it.
+        ev.c = c;
+        if (ev.k === 'encrypt') this.keys.learn(c, ev.s);
+        const from = this.keys.from(c);
+        return from > 0 && mask(ev, from);
+    }
+
+    /** Decrypts an event in place. It rejects rather than skip what the right keys would open. @param {string} c @param {any} ev */
+    async decrypt(c, ev) {
+        if (!this.mask(c, ev)) return;
+        if (!this.enabled) {
+            ev.encryption = { reason: 'unavailable' };
+            return;
+        }
+        await this.persistently(async () => {
+            await this.ready();
+            await this.reader.decrypt(c, [ev]);
+            const { reason } = ev.encryption;
+            const failed = (await this.keys.call('status')).state === 'failed';
+            if (['offline', 'locked', 'unavailable'].includes(reason) || (reason && failed))
+                throw encryptionError(reason, `cannot decrypt message ${ev.s} of ${c}: ${reason}`);
+        });
+    }
+
+    /** Finds out whether a chat is encrypted, or has to be, before the first send. @param {string} c */
+    async check(c) {
+        const { parley, keys, checked } = this;
+        if (keys.policy === undefined || parley.lines.has(c) || checked.has(c)) return;
+        const found = await parley.request('chat.get', { c }).catch((refusal) => {
+            if (!(refusal instanceof Refusal)) throw refusal; // Otherwise the send reports it.
+        });
+        const mayEnable = !found && isDirect(c) && this.enabled;
+        if (mayEnable && (await this.persistently(() => keys.knownPolicy())) === 'default')
+            await this.enable(c).catch((error) => {
+                if (error.t !== 'NOKEYS') throw error;
+            });
+        if (checked.size >= CHECKED_MAX) checked.clear();
+        checked.add(c);
+    }
+
+    /**
+     * Sends a message, encrypted if its chat is.
+     * @param {string} c
+     * @param {any} send - the fields of `send`, with a key
+     * @param {string} id - the same for every attempt, so that readers can drop a repeat
+     */
+    async send(c, send, id) {
+        await this.check(c);
+        try {
+            return await this.parley.request('send', { c, ...send });
+        } catch (/** @type {any} */ refusal) {
+            if (refusal.t !== 'ENCRYPTED' || !isEncryptedKind(send.k)) throw refusal;
+        }
+        if (!this.enabled) throw new Refusal({ code: 403, t: 'ENCRYPTED', msg: NOT_SET_UP });
+        return this.persistently(async () => {
+            await this.ready();
+            const { wire } = await this.writer.encrypt(c, { ...send, messageId: id });
+            const { b, media, ment, ...outside } = send;
+            try {
+                return await this.parley.request('send', { c, ...outside, ...wire });
+            } catch (/** @type {any} */ refusal) {
+                if (refusal.t === 'DEVS') this.keys.outdated.add(c);
+                throw refusal;
+            }
+        });
+    }
+
+    /** @param {string} c @param {Blob} blob @param {{name: string, mime: string}} about */
+    async upload(c, blob, about) {
+        await this.parley.online();
+        await this.check(c);
+        if (this.keys.from(c) > 0) await this.ready();
+        return this.persistently(() => this.files.upload(c, blob, about));
+    }
+}

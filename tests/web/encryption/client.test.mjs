@@ -1,0 +1,284 @@
+/* tests/web/encryption/client.test.mjs -- encrypted chats as views and bots see them.
+ *
+ * Every text that must stay private starts with "secret", and the last test looks for that in all frames. */
+import assert from 'node:assert/strict';
+import { resolveObjectURL } from 'node:buffer';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+
+import { file, randomId } from '../../../chatd/js/node.js';
+import { expect, frames, LIMIT, shown, World } from './clients.mjs';
+
+const DIRECT = 'd/alice/bob';
+
+let world, alice, bob, group;
+
+before(async () => {
+    world = await World.start();
+    alice = await world.tab('alice');
+    bob = await world.tab('bob', { cache: true });
+    group = await alice.groups.make('g', 'Team', ['bob']);
+}, LIMIT);
+
+after(() => world?.stop());
+
+const change = (client, c, k, text, b) =>
+    client.conversation(c).send(b, randomId(), { k, re: client.seqOf(c, text) });
+const folded = async (client, c) => {
+    const { ev, head } = await client.session.request('hist', { c, fold: true, back: true });
+    return shown(ev.map((one) => ({ ...one, asOf: head })));
+};
+
+function attach(client, c, text, content, mime) {
+    const media = { key: randomId(), name: 'secret.name', mime, size: content.length };
+    client.uploads.keep([{ file: new Blob([content], { type: mime }), media }]);
+    client.say(c, text, { media: [media] });
+}
+
+async function attachment(client, c, text) {
+    await expect(() => client.seqOf(c, text) > 0, true);
+    const { media } = client.open(c).chat.events.find(({ b }) => b?.text === text);
+    const blob = resolveObjectURL(await client.addresses.of(c, media[0]));
+    return { ...media[0], type: blob.type, content: await blob.text() };
+}
+
+test('messages that were queued as plain text are encrypted, in order', LIMIT, async () => {
+    alice.say(group, 'before');
+    await expect(() => bob.texts(group), ['before']);
+    bob.session.leave();
+    bob.session.change('waiting'); // He hears nothing of it.
+    await alice.encryption.enable(group);
+    for (const text of ['one', 'two', 'three']) bob.say(group, text);
+    bob.session.connect();
+    await expect(() => alice.texts(group), ['before', 'one', 'two', 'three']);
+    const { ev } = await world.site.person('alice').ask('hist', { c: group });
+    const stored = ev.filter(({ k }) => k === 'msg').map(({ b }) => b.text);
+    assert.deepEqual(stored, ['before', ...Array(3).fill('Encrypted message')]);
+});
+
+test('edits, reactions, threads and mentions look like ordinary ones', LIMIT, async () => {
+    alice.conversation(group).send({ text: 'secret 1', mentions: ['bob'] }, randomId());
+    await expect(() => bob.heard.at(-1), 'secret 1');
+    await expect(() => bob.inbox.rows.get(group).ment, 1);
+    await expect(() => bob.inbox.rows.get(group).last.b.text, 'secret 1');
+    await expect(() => alice.seqOf(group, 'secret 1') > 0, true);
+    for (const client of [alice, bob])
+        change(client, group, 'react', 'secret 1', { e: '👍', on: true });
+    change(bob, group, 'react', 'before', { e: '🎉', on: true });
+    change(alice, group, 'edit', 'secret 1', { text: 'secret Café' });
+    change(alice, group, 'edit', 'before', { text: 'secret before' });
+    bob.say(group, 'secret reply', { th: bob.seqOf(group, 'secret 1') });
+    const all = ['secret before 🎉1', 'one', 'two', 'three', 'secret Café 👍2', 'secret reply'];
+    for (const client of [alice, bob]) {
+        await expect(() => client.texts(group), all);
+        assert.deepEqual(await folded(client, group), all.slice(0, -1));
+    }
+});
+
+test('search and export read the current text', LIMIT, async () => {
+    const search = async (query, signal, onHit = () => {}) => {
+        const hits = [];
+        await bob.encryption.search(
+            group,
+            query,
+            (ev) => onHit(hits.push((ev.e ?? ev).b.text)),
+            signal,
+        );
+        return hits;
+    };
+    assert.deepEqual(await search('CAFE*'), ['secret Café']);
+    assert.deepEqual(await search('secret -"t caf"'), ['secret reply', 'secret before']);
+    assert.deepEqual(await search('Encrypted'), []);
+    const stop = new AbortController();
+    assert.deepEqual(await search('secret', stop.signal, () => stop.abort()), ['secret reply']);
+    const text = await (await bob.encryption.exportChat(group)).text();
+    assert.match(
+        text,
+        /^Team\n[^]* {4}secret before\n[^]*\(alice\) edited\n {4}secret Café\n {4}👍 2\n/,
+    );
+});
+
+test('the cache holds ciphertext, and a reloaded page decrypts it', LIMIT, async () => {
+    const all = bob.texts(group);
+    await expect(() => bob.marksWait, false);
+    bob.changed(group);
+    await bob.cache.save(bob);
+    const cached = JSON.stringify([
+        await bob.cache.chat(group),
+        await bob.cache.read('list', 'list'),
+    ]);
+    assert.match(cached, /ciphertext/);
+    assert.doesNotMatch(cached, /secret |👍/);
+    await bob.close();
+    bob = await world.tab('bob', { browser: bob.browser, dev: bob.dev, cache: true });
+    await expect(() => bob.texts(group), all);
+    await expect(() => bob.inbox.rows.get(group).last.encryption, {});
+});
+
+test('nothing that the server makes up is shown as a message', LIMIT, async () => {
+    const honest = await folded(bob, group);
+    const lie = async (tamper) => {
+        bob.tamper = (source, data) =>
+            void (source === 'hist' && tamper(Object.assign(data, { next: 100 }).ev));
+        const texts = await folded(bob, group).finally(() => (bob.tamper = null));
+        return texts.filter((text) => !honest.includes(text));
+    };
+    const forged = { text: 'forged' };
+    const edited = (events) => events.findLast(({ e }) => e);
+    const last = (events) => events.findLast(({ k, e }) => k === 'msg' && !e);
+    assert.deepEqual(await lie((ev) => Object.assign(last(ev), { b: forged, encryption: {} })), [
+        '<unencrypted>',
+    ]);
+    assert.deepEqual(await lie((ev) => (last(ev).e = { b: forged })), []);
+    assert.deepEqual(await lie((ev) => (last(ev).r = [['forged', 1, false], edited(ev).r[0]])), []);
+    assert.deepEqual(await lie((ev) => (last(ev).e = edited(ev).e)), []);
+    assert.deepEqual(await lie((ev) => (last(ev).u = 'alice')), ['<mismatch>']);
+    assert.deepEqual(await lie((ev) => ev.push({ ...last(ev), s: 99 })), ['<replayed>']);
+    const edit = (ev) => ({ s: 1, u: 'bob', k: 'edit', re: last(ev).s, b: forged });
+    assert.deepEqual(await lie((ev) => ev.push({ ...edit(ev), s: 99 }, edit(ev))), []);
+    bob.tamper = (source, data) =>
+        void (source === 'hist' && data.ev.push({ s: 1, u: 'alice', k: 'msg', b: forged }));
+    const page = await bob.session.request('hist', {
+        c: group,
+        from: bob.seqOf(group, 'one'),
+        limit: 1,
+    });
+    bob.tamper = null;
+    assert.deepEqual(shown(page.ev), ['one']);
+
+    const notes = [];
+    bob.subscribe((what, note) => what === 'note' && notes.push(note));
+    bob.session.push({ note: { c: group, k: 'command', b: forged } });
+    assert.deepEqual(notes, []);
+    const plain = { c: group, key: 'k', k: 'msg', b: { text: 'secret plain' } };
+    await assert.rejects(bob.session.request('send', plain), { t: 'ENCRYPTED' });
+});
+
+test('an edit counts only if it is by the author and names its message', LIMIT, async () => {
+    const re = bob.seqOf(group, 'secret 1');
+    const { id } = await (await bob.encryption.load()).reader.target(group, re);
+    const edits = [
+        [bob, id],
+        [alice, '0'.repeat(64)],
+        [alice, id],
+    ];
+    const reasons = [];
+    for (const [{ me: u, encryption }, target] of edits) {
+        const { body } = await encryption.call('encrypt', group, {
+            k: 'edit',
+            re,
+            target,
+            b: { text: 'x' },
+        });
+        const ev = { s: 100 + reasons.length, u, k: 'edit', re, b: body };
+        await bob.encryption.decrypt(group, bob.encryption.admit(group, [ev]));
+        reasons.push(ev.encryption.reason ?? ev.b.text);
+    }
+    assert.deepEqual(reasons, ['forged', 'forged', 'x']);
+});
+
+test(
+    'files are encrypted, get a safe type, and are uploaded again when forwarded',
+    LIMIT,
+    async () => {
+        attach(alice, group, 'secret page', '<script>secret</script>', 'text/html');
+        attach(alice, group, 'secret photo', 'secret pixels', 'image/png');
+        const page = await attachment(bob, group, 'secret page');
+        assert.deepEqual([page.name, page.type], ['secret.name', 'application/octet-stream']);
+        assert.equal(
+            (await attachment(alice, group, 'secret page')).type,
+            'application/octet-stream',
+        );
+        const photo = await attachment(bob, group, 'secret photo');
+        assert.deepEqual([photo.type, photo.content], ['image/png', 'secret pixels']);
+        const { headers } = world.site.person('bob');
+        const stored = await fetch(world.site.origin() + bob.addresses.at(group, photo.id), {
+            headers,
+        });
+        assert.doesNotMatch([...stored.headers] + (await stored.text()), /secret|png/);
+
+        await world.site.parley('org', 'encrypt', 'default');
+        await expect(() => bob.encryption.policy, 'default');
+        await bob.encryption.forward(group, bob.seqOf(group, 'secret photo'), DIRECT, 'copy');
+        await expect(() => alice.encryption.isEncrypted(DIRECT), true);
+        const copy = await attachment(alice, DIRECT, 'secret photo');
+        assert.equal(copy.content, 'secret pixels');
+        assert.notEqual(copy.id, photo.id);
+    },
+);
+
+test('the policy leaves a chat plain if a member has no keys', LIMIT, async () => {
+    bob.say('d/bob/carol', 'hello');
+    await expect(() => bob.texts('d/bob/carol'), ['hello']);
+    assert.ok(!bob.encryption.isEncrypted('d/bob/carol'));
+    assert.ok(!bob.encryption.isEncrypted(await bob.groups.make('a', 'Plain', ['carol'])));
+    bob.session.push({ encryption: 'unknown' }); // As a front-end that has just started.
+    const made = bob.groups.make('b', 'Private', ['alice']);
+    await expect(() => [...bob.inbox.rows.keys()].some((c) => bob.title(c) === 'Private'), true);
+    bob.session.push({ encryption: 'default' });
+    assert.ok(bob.encryption.isEncrypted(await made));
+});
+
+test('a new device is locked, and shows everything once it is unlocked', LIMIT, async () => {
+    const recoveryKey = await bob.encryption.call('createRecoveryKey');
+    const phone = await world.tab('bob');
+    await expect(() => phone.texts(DIRECT), ['<locked>']);
+    phone.say(DIRECT, 'secret early');
+    const { outbox } = phone.conversation(DIRECT);
+    await expect(
+        () => outbox.refused.map(({ why }) => [why.t, why.reason]),
+        [['ENCRYPTION', 'locked']],
+    );
+    await phone.encryption.call('unlock', { recoveryKey });
+    await expect(() => phone.texts(DIRECT), ['secret photo']);
+
+    // The new device has changed the roster, so the first of these is refused with DEVS.
+    const sent = frames.length;
+    const texts = ['secret a', 'secret b', 'secret c'];
+    for (const text of texts) bob.say(DIRECT, text);
+    await expect(() => phone.texts(DIRECT), ['secret photo', ...texts]);
+    assert.equal(frames.slice(sent).filter((frame) => frame.includes('"send"')).length, 4);
+    await phone.close();
+});
+
+test('a bot is a member, keeps its keys in its file, and answers once', LIMIT, async () => {
+    const store = () => file(path.join(world.site.dir, 'bot.store'));
+    let bot = world.bot('echo', { store: store(), encryption: true });
+    await bot.encryption.ready();
+    await alice.groups.add(group, 'echo');
+    attach(alice, group, 'secret question', 'secret table', 'text/csv');
+    const answer = async (text) => {
+        const { value: message } = await bot.messages().next();
+        assert.equal(message.text, 'secret question');
+        assert.equal(
+            await (await bot.download(group, message.event.media[0])).text(),
+            'secret table',
+        );
+        const media = [await bot.upload(group, new Blob(['secret chart']), 'secret.txt')];
+        return message.answer(text, { media });
+    };
+    const first = await answer('secret answer');
+    const { device } = bot.encryption.keys.status;
+    bot.close(); // Before the message counts as handled.
+    bot = world.bot('echo', { store: store(), encryption: true });
+    assert.equal((await answer('secret again')).s, first.s);
+    assert.equal(bot.encryption.keys.status.device, device);
+    assert.equal((await attachment(bob, group, 'secret answer')).content, 'secret chart');
+    bot.close();
+
+    const unreadable = [];
+    bot = world.bot('echo', { onUnreadable: (ev) => unreadable.push(ev.encryption.reason) });
+    await assert.rejects(bot.send(group, 'secret plain'), /option `encryption: true`/);
+    const next = bot.messages().next();
+    alice.say(group, 'secret unheard');
+    await expect(() => unreadable, ['unavailable']);
+    bot.close();
+    assert.equal((await next).done, true);
+});
+
+test('no plain text was sent', () => {
+    assert.deepEqual(
+        frames.filter((frame) => /secret[ .]|👍/.test(frame)),
+        [],
+    );
+});

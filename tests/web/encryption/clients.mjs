@@ -1,0 +1,131 @@
+/* tests/web/encryption/clients.mjs -- the library's Client and bots in Node, with real engines, on a real
+ * cluster. It records every frame that they send. */
+import assert from 'node:assert/strict';
+import { register } from 'node:module';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { WebSocket } from '../../../chatd/js/connection/socket.js';
+import { openEngine } from '../../../chatd/js/encryption/node_engine.js';
+import { Cache, Client, connect, Memory, randomId, Store } from '../../../chatd/js/node.js';
+import { foldOf } from '../../../chatd/js/chats/fold.js';
+import { validate } from '../../../chatd/web/messages/validate.js';
+import { Site } from '../lib/push_site.mjs';
+
+const PATIENCE_MS = 60000;
+
+export const LIMIT = { timeout: 4 * PATIENCE_MS };
+export const frames = [];
+
+globalThis.WebSocket = class extends WebSocket {
+    send(text) {
+        frames.push(text);
+        super.send(text);
+    }
+};
+
+/* The page's uploader gives tus-js-client a Blob and relative URLs, but in Node it takes neither. */
+const TUS = `import { Upload as Real } from '${new URL('../../../chatd/js/node_modules/tus-js-client/lib.es5/node/index.js', import.meta.url)}';
+    export class Upload {
+        constructor(blob, options) { Object.assign(this, { blob, options }); }
+        get url() { return this.real.url; }
+        abort() { this.aborted = true; this.real?.abort(); }
+        async start() {
+            const { endpoint, uploadUrl, ...options } = this.options;
+            const at = (path) => path && globalThis.parleyOrigin + path;
+            const bytes = Buffer.from(await this.blob.arrayBuffer());
+            this.real = new Real(bytes, { ...options, endpoint: at(endpoint), uploadUrl: at(uploadUrl) });
+            if (!this.aborted) this.real.start();
+        }
+    }`;
+const moduleOf = (source) => `data:text/javascript,${encodeURIComponent(source)}`;
+register(
+    moduleOf(`export const resolve = (name, context, next) =>
+        name === 'tus-js-client' ? { url: ${JSON.stringify(moduleOf(TUS))}, shortCircuit: true } : next(name, context);`),
+);
+
+/* Waits until get() equals what is expected. */
+export async function expect(get, expected) {
+    for (const end = Date.now() + PATIENCE_MS; ; await sleep(20)) {
+        try {
+            return assert.deepEqual(await get(), expected);
+        } catch (error) {
+            if (Date.now() > end) throw error;
+        }
+    }
+}
+
+/* What a view would show of some events: each message's text, or why it has none. */
+export function shown(events, me = '') {
+    const folded = foldOf(events, me);
+    return events
+        .filter(({ k, s, b }) => k === 'msg' && b !== undefined && !folded.get(s)?.deleted)
+        .map(({ s, b, encryption = {} }) => {
+            if (encryption.pending || encryption.reason)
+                return `<${encryption.reason ?? 'pending'}>`;
+            const { b: edit = b, reactions = [] } = folded.get(s) ?? {};
+            return [edit.text, ...[...reactions].map(([e, { count }]) => `${e}${count}`)].join(' ');
+        });
+}
+
+export class World {
+    open = new Set();
+
+    static async start() {
+        const world = new World();
+        world.site = await Site.open({ partitions: 1, encryption: true });
+        await world.site.startFront(1, []);
+        globalThis.parleyOrigin = world.site.origin();
+        return world;
+    }
+
+    token(user) {
+        return this.site.person(user).headers.Authorization.slice('Bearer '.length);
+    }
+
+    /* A tab. Pass the `browser` and `dev` of another to reload it. tamper(source, data) plays a lying server. */
+    async tab(
+        user,
+        { browser = new Store(new Memory()), dev = randomId(), cache = false, tamper } = {},
+    ) {
+        const url = `${this.site.origin().replace('http', 'ws')}/ws`;
+        const client = new Client(
+            { user, tok: this.token(user), dev },
+            url,
+            browser,
+            cache ? new Cache(user) : null,
+            validate,
+        );
+        const { on } = client.session;
+        on.validate = (source, data) => validate(source, client.tamper?.(source, data) ?? data);
+        Object.assign(client, { browser, tamper, heard: [] });
+        client.subscribe((what, ev) => what === 'news' && client.heard.push(ev.b?.text));
+        client.encryption.use((options) => openEngine(options, browser.under('keys'), 'Test'));
+        client.encryption.start();
+        client.texts = (c) => shown(client.open(c).chat.events, user);
+        client.say = (c, text, about) =>
+            assert.equal(client.conversation(c).send({ text }, randomId(), about), null);
+        client.seqOf = (c, text) => client.open(c).chat.events.find(({ b }) => b?.text === text)?.s;
+        client.close = async () => {
+            this.open.delete(client);
+            client.session.stop();
+            await (await client.encryption.keys.engine)?.close();
+            client.cache?.close();
+        };
+        this.open.add(client);
+        await client.start();
+        await expect(() => client.inboxLoaded, true);
+        await client.encryption.call('status');
+        return client;
+    }
+
+    bot(user, options) {
+        const bot = connect(this.site.origin(), this.token(user), options);
+        this.open.add(bot);
+        return bot;
+    }
+
+    async stop() {
+        for (const one of [...this.open]) await one.close();
+        await this.site.close();
+    }
+}
