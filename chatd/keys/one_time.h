@@ -17,6 +17,7 @@ enum {
 MUST_CHECK int one_time_validate(struct rpc *rpc, const char *field, const struct value *keys,
                                  size_t count_max);
 
+/* How many one-time keys the device has left. stream: the user's KEYS_STREAM. */
 MUST_CHECK int one_time_count(struct task *task, struct slice stream,
                               const struct key_device *device, uint64_t *count);
 

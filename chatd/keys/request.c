@@ -1,8 +1,8 @@
 /* chatd/keys/request.c -- see request.h. */
 #include "chatd/keys/request.h"
 
-#include <sodium.h>
-
+#include "chatd/proto/secret.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
 
@@ -50,13 +50,14 @@ uint64_t keys_version(const struct task *task, const struct user_keys *keys, uin
 
 uint64_t keys_hash(struct slice scope, struct slice name)
 {
-    uint8_t digest[crypto_generichash_BYTES_MIN];
-    crypto_generichash_state state;
-    crypto_generichash_init(&state, NULL, 0, sizeof(digest));
-    crypto_generichash_update(&state, scope.data, scope.len);
-    crypto_generichash_update(&state, (const uint8_t *)" ", 1);
-    crypto_generichash_update(&state, name.data, name.len);
-    crypto_generichash_final(&state, digest, sizeof(digest));
+    char mark[SECRET_MARK_BYTES + 1];
+    uint8_t digest[SECRET_MARK_BYTES / 2];
+    struct buf text = {0};
+    buf_slice(&text, scope);
+    buf_append(&text, name);
+    secret_mark(buf_bytes(&text), mark);
+    buf_free(&text);
+    CHECK(hex_decode(slice_str(mark), digest, sizeof(digest)));
     return get_u64(digest) | 1;
 }
 

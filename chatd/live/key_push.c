@@ -70,7 +70,7 @@ static void push_now(struct env_timer *timer)
     open_tails(push);
     buf_str(&out, "{\"keys\":{}}");
     for (struct session *s = push->person->sessions; s != NULL; s = s->next_own)
-        if (s->wants_keys) session_say(s, &out);
+        if (s->seats.keys) session_say(s, &out);
     buf_free(&out);
 }
 
@@ -78,7 +78,7 @@ void key_push_subscribe(struct session *session)
 {
     struct person *person = session->person;
     if (session->visits || person == NULL) return;
-    session->wants_keys = true;
+    session->seats.keys = true;
     if (person->key_push == NULL) {
         person->key_push = mem_zero(sizeof(*person->key_push));
         person->key_push->person = person;

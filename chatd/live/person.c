@@ -89,7 +89,7 @@ static void person_profile(struct person *person, uint64_t version)
     bool news = version > person->profile;
     person->profile = version;
     if (news && person->loaded) person_told(person, NULL, (struct slice){NULL, 0});
-    env_defer(person->worker->env, &person->push);
+    env_defer(person->worker->env, &person->timers.push);
 }
 
 /* A blocked user who watches sees them go. */
@@ -97,7 +97,7 @@ static void person_blocks(struct person *person, struct slice user, bool there)
 {
     if (!block_item(person, user, there)) return;
     if (person->loaded) person_told(person, there ? "block" : "unblock", user);
-    env_defer(person->worker->env, &person->push);
+    env_defer(person->worker->env, &person->timers.push);
 }
 
 static void person_item(void *arg, const struct item_view *item)
@@ -134,7 +134,7 @@ static void person_head(void *arg, const struct stream_head *head)
     blocks_settle(person);
     if (person->loaded) return;
     person->loaded = true;
-    env_defer(person->worker->env, &person->push); /* Who may see it is known now. */
+    env_defer(person->worker->env, &person->timers.push); /* Who may see it is known now. */
     for (struct session *s = person->sessions; s != NULL; s = s->next_own)
         inbox_soon(s);
 }
@@ -153,7 +153,7 @@ static void person_grace_over(struct env_timer *timer)
     struct person *person = CONTAINER_OF(timer, struct person, timers.grace);
     if (person->seen || person->seen_ms == 0) return;
     person->seen = true;
-    env_defer(person->worker->env, &person->push);
+    env_defer(person->worker->env, &person->timers.push);
 }
 
 /* Where it is in the list, or the list's end. */
@@ -197,7 +197,7 @@ static void person_session_reset(void *arg)
     struct person *person = arg;
     person->seen = true;
     devices_free(person);
-    env_defer(person->worker->env, &person->push);
+    env_defer(person->worker->env, &person->timers.push);
 }
 
 /* The payload of a claim tells connections of one device apart: the later one stays. */
@@ -216,7 +216,7 @@ static void person_session(void *arg, struct slice key, struct slice payload, bo
     }
     for (struct session *s = person->sessions; present && s != NULL; s = s->next_own)
         if (!s->visits && slice_equal(key, session_device(s))) claim_told(s, payload);
-    env_defer(person->worker->env, &person->push);
+    env_defer(person->worker->env, &person->timers.push);
 }
 
 static void person_signal(void *arg, struct slice payload)
@@ -331,7 +331,7 @@ static struct message *presence_message(const struct person *person, struct slic
 
 static void person_push(struct env_task *task)
 {
-    struct person *person = CONTAINER_OF(task, struct person, push);
+    struct person *person = CONTAINER_OF(task, struct person, timers.push);
     if (person->watches == NULL) {
         if (person->sessions == NULL) person_free(person);
         return;
@@ -359,7 +359,7 @@ static void person_push(struct env_task *task)
 static void person_later(struct env_timer *timer)
 {
     struct person *person = CONTAINER_OF(timer, struct person, timers.later);
-    env_defer(person->worker->env, &person->push);
+    env_defer(person->worker->env, &person->timers.push);
 }
 
 /* ---- coming and going ---- */
@@ -373,7 +373,7 @@ static struct person *person_take(struct worker *worker, struct slice user)
     person->worker = worker;
     memcpy(person->user, user.data, user.len);
     person->user_len = (uint8_t)user.len;
-    env_task_init(&person->push, ENV_PHASE_WORK, person_push);
+    env_task_init(&person->timers.push, ENV_PHASE_WORK, person_push);
     env_timer_init(&person->timers.retry, person_retry);
     env_timer_init(&person->timers.later, person_later);
     env_timer_init(&person->timers.grace, person_grace_over);
@@ -386,7 +386,7 @@ static struct person *person_take(struct worker *worker, struct slice user)
 static void person_release(struct person *person)
 {
     if (person->sessions == NULL && person->watches == NULL)
-        env_defer(person->worker->env, &person->push);
+        env_defer(person->worker->env, &person->timers.push);
 }
 
 static void person_add(struct person *person, struct session *session)
@@ -575,6 +575,6 @@ void people_destroy(struct worker *worker)
     HASH_ITER(hh, worker->people, person, next)
     {
         CHECK(person->sessions == NULL && person->watches == NULL);
-        env_defer(worker->env, &person->push);
+        env_defer(worker->env, &person->timers.push);
     }
 }

@@ -57,6 +57,7 @@ struct person_timers {
     struct env_timer retry; /* The tail is opened again. */
     struct env_timer grace; /* See PRESENCE_GRACE_MS. */
     struct env_timer later; /* The watchers are told when there is less to do. */
+    struct env_task push;   /* The watchers are told at the end of the turn. */
 };
 
 struct person {
@@ -84,7 +85,6 @@ struct person {
     struct notes_come *notes;  /* NULL: none ever came. note.c writes it. */
     struct key_push *key_push; /* NULL: no session asked for it. key_push.c writes it. */
     struct client_tail *tail;
-    struct env_task push; /* Private: tell the watchers at the end of the turn. */
     struct person_timers timers;
 };
 

@@ -65,6 +65,7 @@ struct session_calls {
 struct session_seats {
     struct seat *by_chat;
     struct env_timer timer; /* Looks for seats that are in use no more. */
+    bool keys;              /* It also subscribes to the `keys` push. key_push.c writes this. */
 };
 
 struct session {
@@ -76,7 +77,6 @@ struct session {
     struct json_t *stream;       /* Owned, of an event stream. stream.c writes it. */
     bool open;                   /* hello was answered. */
     bool admitted;               /* The cluster says that this device may come in. */
-    bool wants_keys;             /* It gets the `keys` push. key_push.c writes it. */
     struct session_who who;
     struct session_entry entry;
     struct budget *budget; /* Retained; NULL until the user is authenticated. */

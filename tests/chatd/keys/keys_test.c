@@ -87,7 +87,7 @@ static const char *await(struct talker *who, int id)
 
 static bool equals(json_t *value, const char *expected)
 {
-    char *text = requote(strdup(expected));
+    char *text = requote(mem_string(slice_str(expected)));
     json_t *tree = json_loads(text, JSON_DECODE_ANY, NULL);
     bool same = json_equal(value == NULL ? json_null() : value, tree);
     json_decref(tree);
@@ -153,12 +153,12 @@ static void set_idle(const char *id, int64_t idle_ms)
 static const char *devices_of(struct talker *who)
 {
     static char ids[128];
-    size_t i;
+    size_t i, len = 0;
     json_t *device;
     OK(who, "keys.mine", " ");
     ids[0] = '\0';
-    json_array_foreach(at("ok.devices"), i, device)
-        strncat(ids, json_string_value(json_object_get(device, "device")), 4);
+    json_array_foreach(at("ok.devices"), i, device) len += (size_t)snprintf(
+        ids + len, sizeof(ids) - len, "%s", json_string_value(json_object_get(device, "device")));
     return ids;
 }
 
@@ -453,7 +453,7 @@ Test(keys, a_device_ends_with_its_login)
                  200);
     snprintf(user, sizeof(user), "%s", said(&browser, "user"));
     cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
-    char *cookie = strdup(browser.cookie);
+    char *cookie = mem_string(slice_str(browser.cookie));
     enroll(&zoe, "Z");
     enroll(&alice, "M");
     enroll(&bob, "B");
