@@ -29,8 +29,8 @@ const folded = async (client, c) => {
     return shown(ev.map((one) => ({ ...one, asOf: head })));
 };
 
-function attach(client, c, text, content, mime) {
-    const media = { key: randomId(), name: 'secret.name', mime, size: content.length };
+function attach(client, c, text, content, mime, name = 'secret.name') {
+    const media = { key: randomId(), name, mime, size: content.length };
     client.uploads.keep([{ file: new Blob([content], { type: mime }), media }]);
     client.say(c, text, { media: [media] });
 }
@@ -48,12 +48,16 @@ test('messages that were queued as plain text are encrypted, in order', LIMIT, a
     bob.session.leave();
     bob.session.change('waiting'); // He hears nothing of it.
     await alice.encryption.enable(group);
-    for (const text of ['one', 'two', 'three']) bob.say(group, text);
+    bob.say(group, 'one');
+    attach(bob, group, 'two', 'notes', 'text/plain', 'notes.txt');
+    bob.say(group, 'three');
     bob.session.connect();
     await expect(() => alice.texts(group), ['before', 'one', 'two', 'three']);
     const { ev } = await world.site.person('alice').ask('hist', { c: group });
     const stored = ev.filter(({ k }) => k === 'msg').map(({ b }) => b.text);
     assert.deepEqual(stored, ['before', ...Array(3).fill('Encrypted message')]);
+    const { content, encryption } = await attachment(alice, group, 'two');
+    assert.ok(content === 'notes' && encryption);
 });
 
 test('edits, reactions, threads and mentions look like ordinary ones', LIMIT, async () => {
@@ -210,7 +214,12 @@ test(
 test('the policy leaves a chat plain if a member has no keys', LIMIT, async () => {
     bob.say('d/bob/carol', 'hello');
     await expect(() => bob.texts('d/bob/carol'), ['hello']);
-    assert.ok(!bob.encryption.isEncrypted('d/bob/carol'));
+    await bob.encryption.forward(group, bob.seqOf(group, 'two'), 'd/bob/carol', 'copy');
+    await expect(() => bob.texts('d/bob/carol'), ['hello', 'two']);
+    const carol = world.bot('carol');
+    const { ev } = await carol.request('hist', { c: 'd/bob/carol', back: true, limit: 1 });
+    assert.deepEqual([ev[0].b.forwarded, ev[0].media[0].encryption], [true, undefined]);
+    assert.equal(await (await carol.download('d/bob/carol', ev[0].media[0])).text(), 'notes');
     assert.ok(!bob.encryption.isEncrypted(await bob.groups.make('a', 'Plain', ['carol'])));
     bob.session.push({ encryption: 'unknown' }); // As a front-end that has just started.
     const made = bob.groups.make('b', 'Private', ['alice']);
