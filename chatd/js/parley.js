@@ -205,9 +205,9 @@ export class Parley {
      * @returns {AsyncGenerator<ChatEvent, void, void>}
      */
     async *events() {
-        while (!this.closed) {
+        for (let first = true; !this.closed; first = false) {
             try {
-                if (this.encryption.enabled) await this.encryption.ready();
+                if (first && this.encryption.enabled) await this.encryption.ready();
                 await this.until(() => this.behind.size > 0);
                 const [c] = this.behind;
                 this.behind.delete(c); // And to the end of the row, if there is more.

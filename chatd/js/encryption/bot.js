@@ -98,7 +98,7 @@ export class BotEncryption {
     async unlock() {
         if (!this.enabled) throw encryptionError('unavailable', NOT_SET_UP);
         if (this.keys.status.state === 'ready') return;
-        await this.keys.knownPolicy();
+        if ((await this.keys.knownPolicy()) === undefined) return; // The server has no encryption.
         await this.keys.call('sync');
         const { state, reason } = await this.keys.call('status');
         if (state === 'failed') throw encryptionError(reason, `encryption has failed: ${reason}`);
@@ -163,8 +163,8 @@ export class BotEncryption {
             await this.ready();
             await this.reader.decrypt(c, [ev]);
             const { reason } = ev.encryption;
-            const failed = (await this.keys.call('status')).state === 'failed';
-            if (['offline', 'locked', 'unavailable'].includes(reason) || (reason && failed))
+            const failed = reason && (await this.keys.call('status')).state === 'failed';
+            if (['offline', 'locked', 'unavailable'].includes(reason) || failed)
                 throw encryptionError(reason, `cannot decrypt message ${ev.s} of ${c}: ${reason}`);
         });
     }

@@ -33,8 +33,14 @@ export class Decrypter {
     decrypt(c, events, background) {
         if (!background) return this.run(c, events);
         const isShown = () => events.includes(this.client.inbox.rows.get(c)?.last);
-        this.background = this.background.then(() => (isShown() ? this.run(c, events) : undefined));
-        return this.background;
+        return this.enqueue(() => (isShown() ? this.run(c, events) : undefined));
+    }
+
+    /** @param {() => unknown} task */
+    enqueue(task) {
+        const done = this.background.then(task).then(() => {});
+        this.background = done.catch(() => {}); // A view that throws must not stop the rest.
+        return done;
     }
 
     /** @param {string} c @param {any[]} events */
@@ -87,7 +93,7 @@ export class Decrypter {
         });
         for (const [c, events] of chats) {
             if (this.client.conversations.has(c)) this.run(c, events);
-            else this.background = this.background.then(() => this.run(c, events));
+            else this.enqueue(() => this.run(c, events));
         }
     }
 }
