@@ -155,21 +155,22 @@ async function scan(scanner, shower) {
     assert.equal(await scanner.evaluate(() => window.camera.active), false);
 }
 
-test('a user who is pulled into an encrypted chat is reminded to save a recovery key', async () => {
+test('a user with an encrypted chat is reminded to save a recovery key', async () => {
     laptop = await pages.newcomer(pages.invitation.replace('127.0.0.1', 'localhost'), 1100);
     await comeIn(laptop, 'Alice');
     alice = (await post(laptop, 'me.get')).u;
     await post(laptop, 'me.password', { login: 'alice', new: PASSWORD });
-    bob = await pages.visit(2, 'bob');
-    for (const page of [laptop, bob]) {
+    // To save a browser, the default run has Alice write to herself.
+    if (SOAKING) bob = await pages.visit(2, 'bob');
+    for (const page of SOAKING ? [laptop, bob] : [laptop]) {
         await openSettings(page, 'Encryption');
         await shows(page, 'This device can read your encrypted chats');
         await closeDialogs(page);
     }
-    const c = `d/${[alice, 'bob'].sort().join('/')}`;
+    const c = `d/${[alice, SOAKING ? 'bob' : alice].sort().join('/')}`;
     assert.ok((await post(laptop, 'chat.encrypt', { c })).seq > 0);
-    await writeTo(bob, alice);
-    await say(bob, SECRET);
+    await (SOAKING ? writeTo(bob, alice) : press(laptop, 'Notes to self'));
+    await say(bob ?? laptop, SECRET);
 
     await press(laptop, 'Save your recovery key');
     await step(laptop, 'recovery-key', 'If you lose your devices');

@@ -1,7 +1,8 @@
 /* verification.test.mjs -- emoji and QR code verification with the real library, through a relay that
  * can lie. keys.test.mjs runs the same flows in browsers against a cluster. */
 import assert from 'node:assert/strict';
-import { after, afterEach, before, mock, test } from 'node:test';
+import { EventEmitter, once } from 'node:events';
+import { afterEach, before, mock, test } from 'node:test';
 
 import { matrixId } from '../../../chatd/js/encryption/engine/ids.js';
 import { loadLibrary, sdk } from '../../../chatd/js/encryption/engine/library.js';
@@ -22,11 +23,6 @@ let alice, bob, fakeAlice;
 let tabs = [];
 let tamper = (content) => content;
 
-const deadline = setTimeout(
-    () => assert.fail(JSON.stringify(tabs.map((tab) => tab.states))),
-    120_000,
-);
-after(() => clearTimeout(deadline));
 before(async () => {
     await loadLibrary();
     [alice, bob, fakeAlice] = await Promise.all(['alice', 'bob', 'alice'].map(makeIdentity));
@@ -40,7 +36,14 @@ afterEach(() => {
 
 /* Of the tabs of one device, the last one opened reads the queue. */
 function openTab(user, device, secrets, directory = { alice, bob }) {
-    const tab = { user, device, states: [], unlocked: null, verified: [] };
+    const tab = {
+        user,
+        device,
+        states: [],
+        unlocked: null,
+        verified: [],
+        events: new EventEmitter(),
+    };
     tab.verification = new Verification({
         user,
         deviceName: device,
@@ -48,7 +51,7 @@ function openTab(user, device, secrets, directory = { alice, bob }) {
         request: async () => ({ users: { alice: directory.alice.keys, bob: directory.bob.keys } }),
         notify(what, state) {
             tab.states.push(state);
-            tab.changed?.();
+            tab.events.emit('state');
         },
         async send(to, content) {
             const readers = new Map(tabs.map((one) => [one.device, one]));
@@ -66,8 +69,11 @@ function openTab(user, device, secrets, directory = { alice, bob }) {
 }
 
 async function reaches(tab, phase) {
+    const signal = AbortSignal.timeout(60_000);
+    const giveUp = () =>
+        assert.fail(`${tab.device} is not ${phase}: ${JSON.stringify(tab.states.at(-1))}`);
     while (tab.states.at(-1)?.phase !== phase)
-        await new Promise((resolve) => (tab.changed = resolve));
+        await once(tab.events, 'state', { signal }).catch(giveUp);
     return tab.states.at(-1);
 }
 

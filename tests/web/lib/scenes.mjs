@@ -309,6 +309,7 @@ export const SCENES = [
     { name: 'settings-encryption', alike: true, out: true, go: withKeys() },
     {
         name: 'recovery-key',
+        alike: true,
         out: true,
         go: withKeys(async (page) => {
             await press(page, 'Set up');
