@@ -9,6 +9,7 @@ add_executable(parley-jepsen
   parley_jepsen.c
   run.c
   selftest.c
+  serve.c
   target.c
   year/people.c
   year/site.c

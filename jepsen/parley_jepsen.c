@@ -16,6 +16,7 @@
 #include "jepsen/rig/fault.h"
 #include "jepsen/run.h"
 #include "jepsen/selftest.h"
+#include "jepsen/serve.h"
 #include "jepsen/year/year.h"
 #include "raft/program/commands.h"
 #include "raft/program/settings.h"
@@ -230,6 +231,14 @@ static const struct command_option YEAR[] = {
     {0},
 };
 
+static const struct command_option SERVE[] = {
+    {"faults", "F,...", "choose the faults to inject, or none (default all)", .set = set_faults},
+    {"nodes", "3|5", "set the number of logd nodes (default 3)", .set = set_nodes},
+    {"seed", "S", "set the seed of the faults (default random)", .set = set_seed},
+    {"out", "DIR", "write the nodes' data and logs here (default jepsen-SEED)", .set = set_out},
+    {0},
+};
+
 /* ---- commands ---- */
 
 static int fail(int exit_code, const char *what, const char *why)
@@ -315,6 +324,13 @@ static int command_year(struct cli *cli)
     return rv != 0 ? rv : judge(cli->run.dir);
 }
 
+static int command_serve(struct cli *cli)
+{
+    int rv = run_defaults(cli);
+    if (rv == 0) rv = take_dir(cli->run.dir);
+    return rv != 0 ? rv : serve(&cli->run);
+}
+
 static int command_list(struct cli *cli)
 {
     (void)cli;
@@ -352,6 +368,10 @@ static const struct command COMMANDS[] = {
      .summary = "Run a year of operator tasks on a cluster under load, and check it",
      .shared = YEAR,
      .run = command_year},
+    {.name = "serve",
+     .summary = "Run a cluster for other clients, and inject faults when standard input asks",
+     .shared = SERVE,
+     .run = command_serve},
     {.name = "list", .summary = "List the workloads and faults", .run = command_list},
     {.name = "check",
      .arguments = "HISTORY",

@@ -8,7 +8,8 @@
  * Thread: create and destroy on one; the others on any, while two threads never start or kill the
  *         same process at once. All of them may block, some for seconds: off a loop that must turn.
  * Errors: 0, or ERR_* with one line for people in why.
- * Folder: dir holds n<i>/ (data of node i), n<i>.log, f<j>.log, tools.log and secret. */
+ * Folder: dir holds n<i>/ (data of node i), n<i>.log, f<j>.log, tools.log and secret. If
+ *         f<j>.ini is added, front-end j reads that configuration from its next start on. */
 #ifndef JEPSEN_RIG_RIG_H_
 #define JEPSEN_RIG_RIG_H_
 
@@ -22,6 +23,7 @@ enum {
     RIG_FRONTS_MAX = 8,
     RIG_PROCS_MAX = NODES_MAX + RIG_FRONTS_MAX,
     RIG_WHY_BYTES = 512,
+    RIG_LIST_BYTES = NODES_MAX * 32,
 };
 
 struct rig; /* Opaque. Made by rig_create, freed by rig_destroy. */
@@ -83,6 +85,8 @@ const char *rig_name(const struct rig *rig, unsigned who);
 /* Where clients reach it: raft/client/client.h those of nodes, WebSockets at /ws those of
  * front-ends. */
 struct env_address rig_address(const struct rig *rig, unsigned who);
+/* HOST:PORT,... of the nodes of a set, for the `parley` command. */
+void rig_node_list(const struct rig *rig, procs_t set, char out[RIG_LIST_BYTES]);
 /* What tokens are signed with (HS256, no key id); lives as long as the rig. */
 const char *rig_secret(const struct rig *rig);
 
@@ -113,6 +117,8 @@ void rig_fill(struct rig *rig, procs_t set, uint64_t but_bytes);
 void rig_free(struct rig *rig, procs_t set);
 
 /* ---- a node that lost its disk ---- */
+/* Empty the disk of a node that is not running. */
+MUST_CHECK int rig_disk_empty(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES]);
 /* Empty the disk of a node that does not run, start it and have the cluster take it back
  * (`parley cluster replace`). Until it votes in every partition it counts as not well. An error is
  * a trouble too: the cluster had a majority, or has one soon. */

@@ -18,7 +18,6 @@ enum {
     RIG_PATH_BYTES = 512,
     RIG_DIR_BYTES_MAX = 256,
     RIG_SECRET_BYTES = 32,
-    RIG_LIST_BYTES = NODES_MAX * 32,
     RIG_PORT_CLIENT = 1, /* Offsets of the ports; front-ends have no peers. */
     RIG_PORT_PEER = 2,
     RIG_PORT_OPS = 3,
@@ -74,8 +73,6 @@ int rig_tool(struct rig *rig, const char *name, const char *const args[], int ms
 
 /* Remove all in a folder, but not itself; false: errno tells why. */
 bool rig_empty(const char *path);
-/* HOST:PORT,... of the nodes of a set, for clients. */
-void rig_node_list(const struct rig *rig, procs_t set, char out[RIG_LIST_BYTES]);
 /* A disk for each node, mounted at its folder. */
 MUST_CHECK int rig_disks_make(struct rig *rig, char why[RIG_WHY_BYTES]);
 

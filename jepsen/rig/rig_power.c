@@ -53,7 +53,7 @@ procs_t rig_power_back(struct rig *rig, procs_t set)
 
 /* ---- lost disks ---- */
 
-static int disk_empty(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
+int rig_disk_empty(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
 {
     char path[RIG_PATH_BYTES];
     if (rig->procs[who].disk != NULL) return disk_replace(rig->procs[who].disk, why);
@@ -82,7 +82,7 @@ int rig_replace(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
 {
     procs_t one = (procs_t)1 << who;
     rig_mark(rig, one, RIG_ILL_LOST, true);
-    int err = disk_empty(rig, who, why);
+    int err = rig_disk_empty(rig, who, why);
     pthread_mutex_lock(&rig->mutex);
     rig->procs[who].lost = err != 0;
     pthread_mutex_unlock(&rig->mutex);

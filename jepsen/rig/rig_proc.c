@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include "jepsen/rig/rig_impl.h"
 
@@ -63,7 +64,7 @@ static void args_logd(const struct rig *rig, unsigned who, const char *folder, u
 
 static void args_chatd(const struct rig *rig, unsigned who, struct args *args)
 {
-    char nodes[RIG_LIST_BYTES];
+    char nodes[RIG_LIST_BYTES], config[RIG_PATH_BYTES];
     rig_node_list(rig, rig_all_nodes(rig), nodes);
     arg(args, "%s/chatd", rig->programs);
     arg_address(args, "--listen", rig_port(rig, who, RIG_PORT_CLIENT));
@@ -72,6 +73,11 @@ static void args_chatd(const struct rig *rig, unsigned who, struct args *args)
     arg(args, "%s", nodes);
     arg(args, "--key");
     arg(args, "HS256::%s/secret", rig->dir);
+    rig_path(rig, who, ".ini", config);
+    if (access(config, F_OK) == 0) {
+        arg(args, "--config");
+        arg(args, "%s", config);
+    }
     for (unsigned k = rig->nodes; k < rig_procs(rig); k++) {
         if (k == who) continue;
         struct env_address other = rig_address(rig, k);
