@@ -11,6 +11,7 @@ set(waiting
   quickstart_test
   year_test
   model_test
+  encryption_model_test
   transport_api_test
   move_test
   copy_test
