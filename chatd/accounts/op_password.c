@@ -27,6 +27,7 @@ static int read_names(struct rpc *rpc, struct slice login, struct names *names)
     if (next_item(&rows, &item)) names->before = item.key;
     err = login_resolve(rpc->task, login, task_alloc(rpc->task, LOGIN_STREAM_BYTES), &names->after);
     if (err != 0 && err != ERR_NOT_FOUND) return err;
+    if (err == ERR_NOT_FOUND) names->after.len = 0;
     if (err == 0)
         names->renamed = !slice_equal(names->after, names->before);
     else if (names->before.len == 0)

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/db.h"
+#include "log/base/bytes.h"
 #include "tests/chatd/lib/browser.h"
 
 static struct cluster cluster;
@@ -56,6 +58,16 @@ Test(account, a_password_is_set_and_changed_by_who_knows_the_old_one)
     cr_expect_eq(login(&b, 2, "zz", "correct horse"), 401);
     cr_expect_eq(login(&b, 2, "zz", "battery staple"), 200);
     cr_expect_eq(ask(phone, "me.get", "{}"), 401, "other browsers are signed out");
+    cr_expect_eq(ask(zoe, "me.password", "{\"old\":\"battery staple\",\"new\":\"battery staple\"}"),
+                 200);
+    struct slice cookie = slice_str(zoe), user = slice_split(&cookie, '.');
+    struct buf names =
+        read_rows(&cluster, query_attributes(KEY(USER_STREAM, user), slice_str(LOGIN_NAMES), 9));
+    struct slice rows = buf_bytes(&names);
+    for (struct item_view name; next_item(&rows, &name);)
+        cr_expect(slice_is(name.value, "zz"), "without login, the account keeps its one name");
+    cr_expect_gt(names.len, 0);
+    buf_free(&names);
     cr_expect_eq(ask(zoe, "me.get", "{}"), 200);
     snprintf(fields, sizeof(fields), "Authorization: Bearer %s\r\n", token);
     cr_expect_eq(
