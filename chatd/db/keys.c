@@ -81,6 +81,7 @@ int keys_decode(struct slice rows, struct user_keys *out)
             struct reader r = reader_of(item.value);
             out->version = item.version;
             out->rate_ms = (int64_t)read_u64(&r);
+            out->activated_ms = (int64_t)read_u64(&r);
         }
     }
     return 0;
@@ -248,7 +249,10 @@ void keys_drop_identity(struct user_keys *keys)
 int keys_commit(struct user_keys *keys)
 {
     struct db_txn *txn = keys->txn;
-    db_set(txn, slice_str(KEYS_VERSION), db_time(txn->task, keys->rate_ms));
+    struct buf *version = task_buf(txn->task);
+    buf_u64(version, (uint64_t)keys->rate_ms);
+    buf_u64(version, (uint64_t)keys->activated_ms);
+    db_set(txn, slice_str(KEYS_VERSION), buf_bytes(version));
     if (keys->removed.len > 0) db_set(txn, slice_str(KEYS_REMOVED), keys->removed);
     if (keys->fence) db_set(txn, slice_str(KEYS_FENCE), slice_str(VALUE_SET));
     keys_announce(txn, keys->head.last);

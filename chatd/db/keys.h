@@ -58,8 +58,9 @@ struct key_identity {
 struct user_keys {
     struct slice stream;
     struct stream_head head;
-    uint64_t version; /* Of KEYS_VERSION; 0: the user has never had keys. */
-    int64_t rate_ms;  /* The value of KEYS_VERSION: the state of the rate limit on changes. */
+    uint64_t version;     /* Of KEYS_VERSION; 0: the user has never had keys. */
+    int64_t rate_ms;      /* The value of KEYS_VERSION: the state of the rate limit on changes. */
+    int64_t activated_ms; /* Also in that value: when the account was last turned off or on. */
     struct key_identity identity;
     struct slice earlier;                 /* Master keys in base64, for keys_list_next. */
     struct key_device devices[KEY_SLOTS]; /* By slot. A free slot has an empty id. */

@@ -245,6 +245,7 @@ int roster_fence_account(struct task *task, struct slice user)
         err = keys_read(task, user, &keys);
         if (err != 0 || keys->version == 0) return err;
         keys->fence = true;
+        keys->activated_ms = env_wall_ms(task->env);
         err = keys_edit(task, keys);
         if (err == 0) err = keys_commit(keys);
     }

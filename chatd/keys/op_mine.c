@@ -105,6 +105,7 @@ static int try_mine(struct task *task, void *arg)
         out_key_raw(out, "master_key", keys->identity.master);
         out_key_uint(out, "since", (uint64_t)keys->identity.since_ms);
     }
+    if (keys->activated_ms > 0) out_key_uint(out, "activated", (uint64_t)keys->activated_ms);
     if (use->device != NULL) out_key_uint(out, "counter", use->device->counter);
     if (keys_list_find(removed, use->id).expired) out_key_bool(out, "expired", true);
     out_key_bool(out, "chats", queries[CHATS].rows_count > 0);
@@ -139,6 +140,9 @@ const struct op_row KEYS_MINE_OPS[] = {
          ALWAYS("now", "time", "the server's clock"),
          MAYBE("master_key", "object", "the public master key; missing without an identity"),
          MAYBE("since", "time", "when the identity was set"),
+         MAYBE(
+             "activated", "time",
+             "when the account was last reactivated; it got no room keys while it was deactivated"),
          MAYBE("counter", "int", "the highest counter of `device`; missing if it is not listed"),
          MAYBE("expired", "bool",
                "`true` if `device` was removed without anyone asking for that: its login expired, "

@@ -586,6 +586,11 @@ Test(keys, only_users_who_may_meet_reach_each_other)
     OK(&alice, "keys.query", "'users':{'bob':%lld}", ver);
     IS("ok.users.bob.off", "true");
     IS("ok.users.bob.devices", "{}");
+    parley("user activate bob");
+    ws_close(&bob.ws);
+    connect_as(&bob, &cluster, "bob", "d1", 1);
+    cr_expect_str_eq(devices_of(&bob), "A");
+    cr_expect_geq(number("ok.activated"), number("ok.since"));
     parley("user erase bob");
     OK(&alice, "keys.send", SEND "{'bob':{'*':{}}}", "A", 1, 1);
     OK(&alice, "keys.query", "'users':{'bob':-1}");

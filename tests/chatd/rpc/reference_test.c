@@ -636,6 +636,8 @@ static void hear_keys(void)
     browser_close(&browser);
     json_decref(ask_ok(&zoe, "me.password",
                        json_pack("{s:s, s:s}", "old", "correct horse", "new", "correct horse")));
+    cr_assert_eq(cluster_parley(&cluster, &out, "user activate %s", account), 0, "%s", out);
+    free(out);
     json_decref(ask_ok(&zoe, "keys.mine", fill(op_row_find("keys.mine")->example)));
     cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate frank"), 0, "%s", out);
     free(out);
