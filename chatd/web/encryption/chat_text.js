@@ -21,6 +21,8 @@ export function rangeText(reason) {
             );
         case 'earlier-identity':
             return t('Messages from before you reset your encryption cannot be read.');
+        case 'deactivated':
+            return t('Messages sent while your account was deactivated cannot be read.');
         case 'locked':
             return t('Unlock this device to read these messages.');
         case 'offline':

@@ -364,6 +364,8 @@ export default {
         'الرسائل السابقة لانضمامك مشفّرة ولم تُشارَك معك.',
     'Messages from before you reset your encryption cannot be read.':
         'لا يمكن قراءة الرسائل السابقة لإعادة ضبط التشفير لديك.',
+    'Messages sent while your account was deactivated cannot be read.':
+        'لا يمكن قراءة الرسائل التي أُرسلت أثناء تعطيل حسابك.',
     'Messages in a group, or in your direct chat with a person':
         'رسائل في مجموعة أو في محادثتك مع شخص',
     'Messages with a link, a file or an image': 'رسائل تحتوي على رابط أو ملف أو صورة',

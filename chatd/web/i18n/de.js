@@ -364,6 +364,8 @@ export default {
         'Nachrichten von vor deinem Beitritt sind verschlüsselt und wurden nicht mit dir geteilt.',
     'Messages from before you reset your encryption cannot be read.':
         'Nachrichten von vor dem Zurücksetzen deiner Verschlüsselung sind nicht lesbar.',
+    'Messages sent while your account was deactivated cannot be read.':
+        'Nachrichten aus der Zeit, in der dein Konto deaktiviert war, sind nicht lesbar.',
     'Messages in a group, or in your direct chat with a person':
         'Nachrichten in einer Gruppe oder in deinem Chat mit einer Person',
     'Messages with a link, a file or an image':

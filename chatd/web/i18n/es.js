@@ -367,6 +367,8 @@ export default {
         'Los mensajes anteriores a tu llegada están cifrados y no se han compartido contigo.',
     'Messages from before you reset your encryption cannot be read.':
         'No se pueden leer los mensajes anteriores al restablecimiento de tu cifrado.',
+    'Messages sent while your account was deactivated cannot be read.':
+        'No se pueden leer los mensajes enviados mientras tu cuenta estaba desactivada.',
     'Messages in a group, or in your direct chat with a person':
         'Mensajes de un grupo o de tu chat con una persona',
     'Messages with a link, a file or an image': 'Mensajes con un enlace, un archivo o una imagen',

@@ -370,6 +370,8 @@ export default {
         'Les messages antérieurs à votre arrivée sont chiffrés et ne vous ont pas été partagés.',
     'Messages from before you reset your encryption cannot be read.':
         'Les messages antérieurs à la réinitialisation de votre chiffrement sont illisibles.',
+    'Messages sent while your account was deactivated cannot be read.':
+        'Les messages envoyés pendant que votre compte était désactivé sont illisibles.',
     'Messages in a group, or in your direct chat with a person':
         'Messages d’un groupe ou de votre discussion avec une personne',
     'Messages with a link, a file or an image':

@@ -363,6 +363,8 @@ export default {
         '参加前のメッセージは暗号化されており、あなたには共有されていません。',
     'Messages from before you reset your encryption cannot be read.':
         '暗号化をリセットする前のメッセージは読めません。',
+    'Messages sent while your account was deactivated cannot be read.':
+        'アカウントが無効だった間に送信されたメッセージは読めません。',
     'Messages in a group, or in your direct chat with a person':
         'グループ内、または特定の人とのチャット内のメッセージ',
     'Messages with a link, a file or an image': 'リンク、ファイル、画像を含むメッセージ',

@@ -277,11 +277,17 @@ test('a reset that is interrupted at any request keeps the history', async () =>
     assert.deepEqual(await (await bob.another()).read(c), ['first', 'second']);
 });
 
-test('a deactivated member does not stop the others', async () => {
+test('a deactivated member gets no key, and does not stop the others', async () => {
     const { bob, c } = await readerWithMessage();
     await bob.send(c, 'bye');
     await world.cluster.parley('user', 'deactivate', bob.user);
     await alice.engine.rosterChanged(c);
     await alice.send(c, 'second');
     assert.deepEqual(await (await alice.another()).read(c), ['first', 'bye', 'second']);
+
+    await world.cluster.parley('user', 'activate', bob.user);
+    await alice.send(c, 'third');
+    world.tokens.delete(bob.user);
+    await bob.connect();
+    assert.deepEqual(await bob.read(c), ['first', 'bye', '<deactivated>', 'third']);
 });

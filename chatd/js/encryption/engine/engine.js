@@ -231,7 +231,8 @@ export class Engine {
      * Returns a result for each event, and never rejects. Stored keys work offline.
      * @param {string} c
      * @param {import('./decryption.js').Event[]} events
-     * @returns {Promise<({id: string, b: any, media?: any, target?: any, warning?: string} | {reason: string})[]>}
+     * @returns {Promise<{id?: string, b?: any, media?: any, target?: any, warning?: string, reason?: string}[]>}
+     *     either the decrypted fields or a `reason`
      */
     async decrypt(c, events) {
         try {

@@ -12,7 +12,7 @@ import { catchUp } from './sync.js';
 /** @import { Device } from './device.js' */
 /** @import { Mine } from './reconcile.js' */
 
-/** Chats accept messages for the old identity until the fence of the new one has reached them. */
+/** After a change of a user's keys, chats accept the old roster until the fence has reached them. */
 const FENCE_MS = 60_000;
 
 /**
@@ -50,7 +50,7 @@ export async function findKeys(device, c, missing, attempt) {
 }
 
 /** @param {Device} device @param {string} c @param {Item[]} items @param {Mine} mine */
-async function explain(device, c, items, { since = Infinity }) {
+async function explain(device, c, items, { since = Infinity, activated = 0 }) {
     const { user } = device;
     const roster = await readRoster(device, c).catch((error) => {
         if (error.reason !== 'refused' && error.reason !== 'not-encrypted') throw error;
@@ -63,5 +63,6 @@ async function explain(device, c, items, { since = Infinity }) {
         const { re, s = re ?? Infinity, ts = 0 } = item.event;
         if (s < joined) item.reason = 'before-join';
         else if (hadOtherIdentity && ts < since + FENCE_MS) item.reason = 'earlier-identity';
+        else if (activated && ts < activated + FENCE_MS) item.reason = 'deactivated';
     }
 }

@@ -26,6 +26,7 @@ import { offlineError } from './server.js';
  * @property {unknown} ver
  * @property {object} [master_key]
  * @property {number} [since] - when the identity was created
+ * @property {number} [activated] - when the account was last reactivated
  * @property {number} now
  * @property {boolean} [chats] - whether the user is in an encrypted chat
  * @property {number} [counter] - absent if this device is not listed
