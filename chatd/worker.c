@@ -203,6 +203,17 @@ static void say_drain(struct worker *worker)
     buf_free(&out);
 }
 
+static void say_encryption(struct worker *worker, const char *policy)
+{
+    struct buf out = {0};
+    out_object(&out);
+    out_key_string(&out, "encryption", slice_str(policy));
+    out_object_end(&out);
+    for (struct session *session = worker->sessions; session != NULL; session = session->next)
+        if (session->open && !session->visits) session_say(session, &out);
+    buf_free(&out);
+}
+
 static void stop_asked(uv_async_t *async)
 {
     struct worker *worker = CONTAINER_OF(async, struct worker, stop.asked);
@@ -311,7 +322,7 @@ int worker_create(const struct front *front,
     env_timer_start(worker->env, &worker->told.tick, 0);
     load_open(worker);
     memory_open(worker);
-    org_open(worker);
+    org_open(worker, say_encryption);
     jobs_begin(worker, jobs, jobs_count);
     *out = worker;
     return 0;

@@ -1,7 +1,6 @@
 /* chatd/live/org.c -- see org.h. Calls the log client. */
 #include "chatd/live/org.h"
 
-#include "chatd/proto/out.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"
 
@@ -47,13 +46,7 @@ static void announce_encryption(struct worker *worker)
     if (policy == NULL) policy = ENCRYPTION_OFF;
     if (worker->org.announced != NULL && strcmp(worker->org.announced, policy) == 0) return;
     worker->org.announced = policy;
-    struct buf out = {0};
-    out_object(&out);
-    out_key_string(&out, "encryption", slice_str(policy));
-    out_object_end(&out);
-    for (struct session *session = worker->sessions; session != NULL; session = session->next)
-        if (session->open && !session->visits) session_say(session, &out);
-    buf_free(&out);
+    worker->org.announce(worker, policy);
 }
 
 static void org_head(void *arg, const struct stream_head *head)
@@ -95,8 +88,9 @@ static void org_again(struct env_timer *timer)
     org_begin(CONTAINER_OF(timer, struct org, retry));
 }
 
-void org_open(struct worker *worker)
+void org_open(struct worker *worker, void (*announce)(struct worker *worker, const char *policy))
 {
+    worker->org.announce = announce;
     env_timer_init(&worker->org.retry, org_again);
     org_begin(&worker->org);
 }

@@ -23,17 +23,19 @@ struct org {
     enum org_notices notices;
     const char *encryption; /* One of the ENCRYPTION_ values. NULL: it is not set. */
     const char *announced;  /* The policy that sessions were last told. NULL: none yet. */
-    int64_t trace_ms;       /* Until then this user is traced; 0: nobody. */
+    void (*announce)(struct worker *worker, const char *policy);
+    int64_t trace_ms; /* Until then this user is traced; 0: nobody. */
     char traced[ID_BYTES_MAX];
     uint8_t traced_len;
 };
 
-void org_open(struct worker *worker);
+/* announce: called when the encryption policy has become known, or has changed. */
+void org_open(struct worker *worker, void (*announce)(struct worker *worker, const char *policy));
 void org_close(struct worker *worker); /* Before client_destroy. */
 /* Whether everybody sees everybody; false as long as that is not known. */
 bool org_open_to_all(const struct worker *worker);
 /* The encryption policy for `hello`, or NULL if the cluster does not support encryption. It is
- * "unknown" until it has been read. Sessions get a push then, and whenever it changes. */
+ * "unknown" until it has been read. */
 const char *org_encryption(const struct worker *worker);
 bool org_traces(const struct worker *worker, struct slice user); /* See journal.h. */
 

@@ -95,7 +95,7 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     send->kind = kind;
     send->n = n;
     send->if_head = if_head;
-    send->roster = roster;
+    send->commit.roster = roster;
     send->re = kind == EVENT_NONE ? 0 : re;
     send->thread = kind == EVENT_NONE ? 0 : thread;
     if (key.len > 0) {

@@ -64,9 +64,10 @@ struct send_commit {
     struct client_txn request;
     struct client_query query;                  /* Afterwards, for a duplicate or a gap. */
     unsigned role_checks_at, role_checks_count; /* Their place among the checks. */
-    unsigned roster_check_at;                   /* Its place among the checks, or 0. */
-    unsigned tagged_count;                      /* The mentions that fitted into the record. */
-    unsigned key_attempts;                      /* 0 unless it has a key in place of n. */
+    uint64_t roster;          /* The request's. 0 unless the body is ciphertext. */
+    unsigned roster_check_at; /* Its place among the checks, or 0. */
+    unsigned tagged_count;    /* The mentions that fitted into the record. */
+    unsigned key_attempts;    /* 0 unless it has a key in place of n. */
     uint64_t proposed_us;
     bool has_outcome;
     bool trimmed; /* It is a duplicate whose record has expired. */
@@ -85,7 +86,6 @@ struct send {
     enum event_kind kind; /* EVENT_NONE for `void`. */
     uint64_t n;
     int64_t if_head;    /* -1 if it is not given. */
-    uint64_t roster;    /* 0 unless the body is ciphertext. */
     seq_t re;           /* The event that it changes or answers, or 0. */
     seq_t thread;       /* The root of its thread, or 0. */
     struct buf payload; /* The body, followed by the metadata. */

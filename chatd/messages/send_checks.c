@@ -73,10 +73,10 @@ static unsigned access_checks(struct send *send, struct slice member, struct txn
 static struct txn_check roster_check(const struct send *send)
 {
     struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)};
-    if (send->roster == 0) return check;
+    if (send->commit.roster == 0) return check;
     check.kind = MUTANT(roster_unchecked) ? TXN_IF_PRESENT : TXN_IF_VERSION;
     if (check.kind == TXN_IF_VERSION)
-        check.number = roster_version(send->call.worker->client, send->roster);
+        check.number = roster_version(send->call.worker->client, send->commit.roster);
     return check;
 }
 
@@ -87,7 +87,7 @@ unsigned send_checks(struct send *send, struct slice member,
     unsigned count = access_checks(send, member, checks);
     if (!kind_is_encryptable(send->kind)) return count;
     /* An ordinary send has no use for the position of if_head, so its check costs nothing more. */
-    bool ordinary = send->roster == 0 && send->if_head < 0;
+    bool ordinary = send->commit.roster == 0 && send->if_head < 0;
     if (count < PLAIN_CHECKS) checks[count++] = checks[PLAIN_MEMBER];
     send->commit.roster_check_at = ordinary ? head_position(send) : count++;
     checks[send->commit.roster_check_at] = roster_check(send);
@@ -101,7 +101,7 @@ bool send_check_is_ambiguous(const struct send *send, unsigned failed)
 
 static struct fault roster_fault(const struct send *send)
 {
-    if (send->roster != 0)
+    if (send->commit.roster != 0)
         return (struct fault){.kind = FAULT_DEVS,
                               .msg =
                                   "roster is out of date: share the room key with the current "

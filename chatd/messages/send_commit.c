@@ -83,7 +83,7 @@ static void propose(struct sending *sending)
     if (send->kind == EVENT_NONE || send->original.seq != 0 || send->refused == SEND_NO_FILE)
         txn.flags = TXN_ANY_CONTENT;
     /* A program that keeps no state encrypts its message again for each attempt. */
-    if (send->roster != 0 && send->commit.key_attempts > 0) txn.flags = TXN_ANY_CONTENT;
+    if (send->commit.roster != 0 && send->commit.key_attempts > 0) txn.flags = TXN_ANY_CONTENT;
     send->commit.proposed_us = env_now_us(send->call.worker->env);
     send->commit.request = (struct client_txn){.txn = &txn, .done = committed};
     client_txn(send->call.worker->client, &send->commit.request);
