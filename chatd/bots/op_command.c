@@ -45,7 +45,7 @@ static int check_user(struct rpc *rpc)
     if (!conn_is_open(rpc_session(rpc)->conn)) return ERR_CANCELED;
     bool allowed = silence_over(rpc_session(rpc), &fault) &&
                    permission_held(&rpc->op->allow, room, rpc->user, &fault);
-    if (allowed && room->roster.since != 0)
+    if (allowed && room->about.roster.since != 0)
         return rpc_fail(rpc, FAULT_ENCRYPTED, "slash commands do not work in an encrypted group");
     return allowed ? 0 : rpc_refuse(rpc, fault);
 }
@@ -200,7 +200,7 @@ static int op_commands(struct rpc *rpc)
 
     out_key(rpc->reply, "commands");
     out_array(rpc->reply);
-    for (struct item_view item; room->roster.since == 0 && next_item(&rows, &item);) {
+    for (struct item_view item; room->about.roster.since == 0 && next_item(&rows, &item);) {
         struct slash command;
         if (command_decode(item.value, &command) != 0) continue;
         if (room_role(room, command.bot) == ROLE_NONE) continue; /* Its bot was removed. */

@@ -40,7 +40,7 @@ static int op_hook_new(struct rpc *rpc)
     int err = rpc_enter_chat(rpc, bot.chat);
     if (err == 0) err = rpc_permit(rpc, &room);
     if (err != 0) return err;
-    if (room->roster.since != 0)
+    if (room->about.roster.since != 0)
         return rpc_fail(rpc, FAULT_ENCRYPTED, "webhooks do not work in an encrypted group");
     if (!quota_webhook(rpc->worker, rpc->user, &fault)) return rpc_refuse(rpc, fault);
 

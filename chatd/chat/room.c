@@ -99,7 +99,7 @@ static void description_clear(struct room *room)
     free(room->about.settings);
     room->about.title = room->about.settings = NULL;
     room->about.rules = (struct chat_rules){0};
-    room->roster = (struct roster){0};
+    room->about.roster = (struct roster){0};
     room->about.version = room->bans = room->replies_since = 0;
 }
 
@@ -140,7 +140,7 @@ static void room_item(void *arg, const struct item_view *item)
     else if (slice_equal(item->key, slice_str(MEETING_KEY)))
         meeting_item(room, item);
     else if (slice_equal(item->key, slice_str(CHAT_ROSTER)))
-        room->roster = roster_decode(item);
+        room->about.roster = roster_decode(item);
     else if (slice_equal(item->key, slice_str(CHAT_TITLE)))
         text_replace(&room->about.title, item);
     else if (slice_equal(item->key, slice_str(CHAT_SETTINGS)))

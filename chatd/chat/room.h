@@ -99,6 +99,7 @@ struct room_about {
     char *settings;          /* JSON text; NULL: none. */
     struct chat_rules rules; /* What the settings say. */
     uint64_t version;        /* Of the last change of title or settings. */
+    struct roster roster;
 };
 
 /* Private: the transaction that the tail is telling. */
@@ -134,7 +135,6 @@ struct room {
     unsigned members_count;      /* Those with member set. */
     struct room_member *owner;   /* One of them; NULL in a direct chat, or when they were erased. */
     struct room_about about;
-    struct roster roster;
     uint64_t trimmed_ordinal;  /* The last ordinal that retention removed. */
     uint64_t bans;             /* Version of the last ban; 0: there was none. */
     uint64_t reactions_erased; /* The version of CHAT_REACTIONS_ERASED; 0: there is none. */

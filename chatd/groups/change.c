@@ -222,7 +222,7 @@ static int load_and_check(struct rpc *rpc, struct change *change, uint64_t versi
 /* A chat never stops being encrypted, but it may start at any moment. */
 static void write_roster(const struct room *room, struct db_txn *txn)
 {
-    if (room->roster.since != 0)
+    if (room->about.roster.since != 0)
         roster_rewrite(txn);
     else
         roster_if_plain(txn);

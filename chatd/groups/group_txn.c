@@ -43,7 +43,7 @@ void group_remove_member(struct db_txn *txn, struct room *room, struct slice use
 {
     group_if_same_role(txn, room, user);
     db_drop(txn, member_key(txn, user));
-    if (room->roster.since != 0) db_drop(txn, db_name(txn->task, CHAT_PROOF, user));
+    if (room->about.roster.since != 0) db_drop(txn, db_name(txn->task, CHAT_PROOF, user));
 }
 
 void group_set_role(struct db_txn *txn, struct room *room, struct slice user, enum role role)

@@ -140,7 +140,7 @@ static int check_set(struct rpc *rpc, struct change *change, struct room *room)
     bool same = unchanged(wanted->title, room->about.title, "") &&
                 unchanged(wanted->settings, room->about.settings, "{}") &&
                 (wanted->if_version == 0 || wanted->if_version == room->about.version);
-    if (room->roster.since != 0 && chat_rules_of(wanted->settings).open)
+    if (room->about.roster.since != 0 && chat_rules_of(wanted->settings).open)
         return rpc_fail(rpc, FAULT_ENCRYPTED, "an encrypted group cannot be open to everyone");
     change->version = room->about.version;
     /* A retry finds the group closed already, but the first attempt may have left it listed. */

@@ -32,8 +32,8 @@ static int check_encrypt(struct rpc *rpc, struct change *change, struct room *ro
 {
     struct encryption *encryption = change->arg;
     struct enrollment *enrollment = &encryption->enrollment;
-    if (room->roster.since != 0) {
-        change->seq = room->roster.since;
+    if (room->about.roster.since != 0) {
+        change->seq = room->about.roster.since;
         return CHANGE_NOT_NEEDED;
     }
     if (!encryption->allowed) return refuse_off(rpc);

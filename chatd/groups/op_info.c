@@ -44,7 +44,7 @@ static int op_chat_get(struct rpc *rpc)
     out_key_uint(out, "read", me == NULL ? 0 : me->read);
     out_key_uint(out, "n", query.number);
     out_key_uint(out, "ver", room->about.version);
-    if (room->roster.since != 0) out_key_uint(out, "encrypted", room->roster.since);
+    if (room->about.roster.since != 0) out_key_uint(out, "encrypted", room->about.roster.since);
     return 0;
 }
 

@@ -37,7 +37,7 @@ static int check_encrypted_add(struct rpc *rpc, struct change *change, struct ro
                         "invitations and webhooks do not work in an encrypted group");
     int err = encrypted_check_size(rpc, room->members_count + count);
     if (err == 0) err = change_charge_adds(rpc, change);
-    if (err != 0 || room->roster.version <= addition->enrollment.version) return err;
+    if (err != 0 || room->about.roster.version <= addition->enrollment.version) return err;
     return encrypted_enroll(rpc, &addition->enrollment, room, users, count);
 }
 
@@ -52,8 +52,8 @@ static int check_add(struct rpc *rpc, struct change *change, struct room *room)
     if (!affect(change, false)) return CHANGE_NOT_NEEDED;
     int err = change_check_size(rpc, change, room);
     if (err != 0) return err;
-    return room->roster.since != 0 ? check_encrypted_add(rpc, change, room)
-                                   : change_charge_adds(rpc, change);
+    return room->about.roster.since != 0 ? check_encrypted_add(rpc, change, room)
+                                         : change_charge_adds(rpc, change);
 }
 
 static void write_proof(const struct change *change, struct slice user, struct db_txn *txn)
@@ -75,10 +75,11 @@ static void write_add(const struct change *change, struct room *room, struct db_
         if (!change->targets[i].affected) continue;
         group_if_not_member(txn, change->targets[i].user);
         group_add_member(txn, change->targets[i].user, ROLE_MEMBER);
-        if (room->roster.since != 0) write_proof(change, change->targets[i].user, txn);
+        if (room->about.roster.since != 0) write_proof(change, change->targets[i].user, txn);
     }
     /* The size was checked, and the users were enrolled, for this roster. */
-    if (room->roster.since != 0) db_if_version(txn, slice_str(CHAT_ROSTER), room->roster.version);
+    if (room->about.roster.since != 0)
+        db_if_version(txn, slice_str(CHAT_ROSTER), room->about.roster.version);
     group_targets_event(txn, change, EVENT_JOIN);
 }
 

@@ -71,7 +71,7 @@ bool message_fetch(struct task *task, struct message_fetch *fetch, struct fault 
 
     err = call_await_room(task, fetch->call, query.head.version, &room);
     if (err != 0) return fail(fault, err);
-    fetch->chat_encrypted = room->roster.since != 0;
+    fetch->chat_encrypted = room->about.roster.since != 0;
     bool other = fetch->any_kind && message->kind != EVENT_MSG && event_posted(message);
     if (fetch->seq < room_first_visible(room, fetch->user) ||
         (other && room_hides(room, fetch->user, message->kind, message->ref)))

@@ -86,7 +86,7 @@ static void open_answer(struct room_waiter *waiter, int err)
     out_key_uint(&ok, "head", head->last);
     out_key_uint(&ok, "first", head->first > visible ? head->first : visible);
     out_key_uint(&ok, "n", request->query.number);
-    if (room->roster.since != 0) out_key_uint(&ok, "encrypted", room->roster.since);
+    if (room->about.roster.since != 0) out_key_uint(&ok, "encrypted", room->about.roster.since);
     out_marks(&ok, room);
     out_mine(&ok, me);
     out_object_end(&ok);
