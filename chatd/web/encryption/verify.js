@@ -10,9 +10,9 @@ import { button, explain, lead, onEncryption, waiting, Wizard } from './wizard.j
 /** @param {string} emoji */
 const withoutVariant = (emoji) => emoji.replaceAll('\ufe0f', '');
 
-/** The names of emoji in the page's language; empty if they cannot be loaded. */
+/** The names of emoji in the page's language. Without them, the library's English ones are shown. */
 async function emojiNames() {
-    const groups = await loadEmoji().catch(() => []);
+    const groups = document.documentElement.lang === 'en' ? [] : await loadEmoji().catch(() => []);
     return new Map(groups.flat().map(({ emoji, name }) => [withoutVariant(emoji), name]));
 }
 
