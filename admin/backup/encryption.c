@@ -22,7 +22,8 @@ static int drop_prefix(struct task *task, struct slice stream, const char *prefi
     return err != 0 ? err : batch_flush(&batch);
 }
 
-/* The revocations have brought KEYS_REMOVED and KEYS_EARLIER up to date. */
+/* The revocations have brought KEYS_REMOVED and KEYS_EARLIER up to date. A dehydrated device that
+ * was replaced since stays: the backup has neither its successor nor its keys in the key backup. */
 static int drop_revoked(struct task *task, struct slice user)
 {
     struct user_keys *keys;
@@ -32,7 +33,7 @@ static int drop_revoked(struct task *task, struct slice user)
     struct slice removed = keys->removed;
     bool replaced = keys_list_find(keys->earlier, keys->identity.id).id.len > 0;
     for (struct key_device *device = NULL; keys_next(keys, &device);)
-        if (replaced || keys_list_find(removed, device->id).id.len > 0)
+        if (replaced || (!device->dehydrated && keys_list_find(removed, device->id).id.len > 0))
             keys_drop_device(keys, device, false);
     if (replaced) keys_drop_identity(keys);
     keys->removed = removed; /* The device that replaced the identity may come back. */

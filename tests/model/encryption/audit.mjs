@@ -62,7 +62,7 @@ export class Audit {
         const { draft, encryptedAt, sentAt } = ciphertext;
         const session = event.b.encrypted?.session_id;
         const when = `encrypted at ${encryptedAt}, sent at ${sentAt}`;
-        const what = `${event.k} ${event.s} of ${chat.name} (draft ${draft?.key} by ${event.d}, ${when}, session ${session})`;
+        const what = `${event.k} ${event.s} of ${chat.name} (draft ${draft?.key} by ${draft?.login}, ${when}, session ${session})`;
         this.run.report(rule, `${what}: ${detail}`);
     }
 
@@ -224,6 +224,7 @@ export class Audit {
             const { u, b, media, re, encryption = { reason: 'unmarked' } } = shown[at];
             const { draft } = entry.ciphertext;
             const { reason } = encryption;
+            if (re < entries[0].event.s && !b) continue; // The server hides its message.
             if (reason) {
                 // An edit or a reaction needs its message. A reaction has no key of its own.
                 const parts = [draft?.k !== 'react' && entry, bySeq.get(re)].filter(Boolean);
@@ -231,8 +232,7 @@ export class Audit {
                     const expected = this.#expectation(device.user, part).reasons;
                     return part.members.has(device.user) ? expected : ['before-join'];
                 });
-                if (reasons.includes(reason) || (reason === 'deleted' && re < entries[0].event.s))
-                    continue;
+                if (reasons.includes(reason)) continue;
                 this.#report(
                     'a view shows an unreadable message',
                     entry,

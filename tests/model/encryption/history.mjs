@@ -63,6 +63,7 @@ export class History {
     removals = new Map();
     /* The ids of the devices that the server has accepted, by user. */
     #published = new Map();
+    #dehydrated = new Set(); // Their ids.
     /* The users who are replacing their identity. */
     resetting = new Set();
     /* The devices that an identity replaces, by its master key. */
@@ -85,6 +86,14 @@ export class History {
 
     ciphertextOf(b) {
         return this.#ciphertexts.get(fingerprint(b));
+    }
+
+    /* A restore brings back the dehydrated devices that were replaced since the backup. */
+    restored(backup) {
+        for (const draft of this.drafts.values())
+            draft.optional ||= !(draft.storedAt < backup.from);
+        for (const id of this.#dehydrated)
+            if (this.removals.get(id) > backup.from) this.removals.delete(id);
     }
 
     abandonOutbox(device) {
@@ -122,6 +131,8 @@ export class History {
         if (!this.#published.has(user)) this.#published.set(user, new Set());
         const published = this.#published.get(user);
         const remove = (id) => this.removals.has(id) || this.removals.set(id, this.now());
+        if (fields?.device_data || fields?.dehydrated)
+            this.#dehydrated.add(fields.dehydrated?.device_id ?? fields.device);
         if (op === 'keys.upload') return () => published.add(fields.device);
         if (op === 'keys.remove') return () => remove(fields.device);
         if (op !== 'keys.identity') return undefined;

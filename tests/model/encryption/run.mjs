@@ -222,8 +222,7 @@ export class Run {
         await cluster.parley('backup', 'revocations', cluster.backups);
         if (!this.options.script) await stopAndSearch(this);
         this.trace('restore', backup);
-        for (const draft of history.drafts.values())
-            draft.optional ||= !(draft.storedAt < backup.from);
+        history.restored(backup);
         await cluster.restore();
         const reasons = ['missing-key', 'earlier-identity'];
         history.exceptions.push({ name: 'sent during the restored backup', ...backup, reasons });

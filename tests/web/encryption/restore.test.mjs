@@ -50,6 +50,23 @@ test('all messages are readable after a restore', async (t) => {
     assert.deepEqual(await (await bob.another()).read(c), ['kept', 'resent', 'reply']);
 });
 
+test('a dehydrated device that was replaced after the backup comes back', async (t) => {
+    const world = await World.start();
+    t.after(() => world.stop());
+    const [alice, bob] = await world.people('alice', 'bob');
+    bob.recoveryKey = await bob.engine.createRecoveryKey();
+    const c = await alice.group(bob);
+    await alice.send(c, 'before');
+    await world.backUp();
+    await bob.engine.replaceDehydratedDevice();
+    await world.cluster.parley('backup', 'revocations', world.backupDir);
+
+    await world.restore();
+    await alice.connect();
+    await alice.send(c, 'after');
+    assert.deepEqual(await (await bob.another()).read(c), ['before', 'after']);
+});
+
 test('an identity that was replaced after the backup does not come back', async (t) => {
     const world = await World.start();
     t.after(() => world.stop());
