@@ -102,6 +102,8 @@ export class Watchdog {
     checkEvent(channel, viewer, ev) {
         const event = this.world.chat(ev.c)?.events.get(ev.s);
         const subject = `event ${ev.s} of ${ev.c}`;
+        // An operator's export of all chats also has the groups of ops/encryption.mjs.
+        if (ev.encrypted && !viewer) return;
         expect(event || ev.k !== 'msg', `${channel} has a message that nobody sent`, subject);
         if (!event) return;
         const rule = `${channel} misstates an event`;

@@ -1,7 +1,7 @@
 /* tests/model/ops/encryption.mjs -- chat.encrypt, and the roster of an encrypted group.
  *
- * The other steps send plain text, so the actors' own chats are never encrypted. A step that
- * succeeds has users and a group of its own. */
+ * The other steps send plain text, so the actors' own chats are never encrypted. They only try what must
+ * be refused, and then the step goes on with users and a group of its own. */
 import { FRONTS } from '../deployment.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { Client, User } from '../reference.mjs';
@@ -47,6 +47,8 @@ async function change(t, { c, owner, members }, client) {
 }
 
 async function useEncryptedGroup(t) {
+    // Otherwise the owner could add nobody.
+    if (t.world.people !== 'all') await t.do('parley org people', { people: 'all' });
     const [owner, first, second] = [
         await withIdentity(t),
         await withIdentity(t),
@@ -84,7 +86,7 @@ export default {
             const isOpen = refuse(403, chat.isOpen, 'an open group');
             const rules = [...needsRole(chat, user, 'admin', isOpen), notSilenced(user)];
             if (rules.some(Boolean)) await t.request(user, 'chat.encrypt', { c: chat.id }, rules);
-            else await useEncryptedGroup(t);
+            await useEncryptedGroup(t);
         },
     },
 };
