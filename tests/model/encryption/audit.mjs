@@ -124,9 +124,10 @@ export class Audit {
         }
     }
 
-    #isJustified({ c, device, at, refusal }) {
+    #isJustified({ c, device, at, refusal, optional }) {
         const { founders } = this.run.chats.find((chat) => chat.c === c);
         const { reason = refusal.t } = refusal;
+        if (reason === 'closed') return optional; // The user logged out.
         // The client asks the user to unlock the device, or to accept a member.
         if (reason === 'locked' || reason === 'unaccepted') return true;
         if (['refused', 'DENIED', 'NOCHAT'].includes(reason))

@@ -118,6 +118,18 @@ test('shared history reaches only its addressees, and does not depend on their d
     assert.deepEqual(await dave.read(c), ['earlier', 'later'], 'through the key backup');
 });
 
+test('shared history opens nothing that is sent after the removal of its addressee', async () => {
+    const [dave] = await world.people('dave');
+    const c = await alice.group(bob);
+    await bob.send(c, 'earlier');
+    await alice.add(c, dave);
+    const { bytes, envelope } = await alice.engine.exportHistory(c, [dave.user]);
+    await dave.engine.importHistory(c, { u: alice.user, envelope }, bytes);
+    await alice.request('chat.kick', { c, users: [dave.user] });
+    await bob.send(c, 'later'); // Bob's device never saw that Dave was a member.
+    assert.deepEqual(await dave.read(c, await bob.events(c)), ['earlier', '<missing-key>']);
+});
+
 test('the room key is rotated after 100 messages, a week, or a clock that went back', async (t) => {
     const c = await alice.group();
     const encrypt = async () => sessionOf(await alice.engine.encrypt(c, { k: 'msg', b: {} }));

@@ -14,7 +14,7 @@ const TABLES = /** @type {const} */ ([
     'users', // What is known of each user's identity (directory.js).
     'chats', // Each chat's accepted members (membership.js).
     'outbound', // Each chat's current room key (sharing.js).
-    'reached', // The dehydrated devices that have that key (sharing.js).
+    'reached', // What the last share could not deliver (sharing.js).
     'seen', // The seq of each decrypted message (replays.js).
 ]);
 

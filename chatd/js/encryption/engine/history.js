@@ -28,8 +28,6 @@ export async function exportHistory(device, c, users) {
     const { bytes, info } = await encryptFile(utf8(JSON.stringify(keys)));
 
     const { recipients } = await chooseRecipients(device, c, users);
-    // Without an outbound record, this share and the next one each start a new room key.
-    await device.db.delete('outbound', c);
     const { proof } = await share(device, c, recipients);
     const fields = { k: KIND, b: info };
     const { encrypted } = (await encryptFields(device, c, proof, fields)).body;

@@ -1,8 +1,11 @@
 /* sharing.js -- keys first: gives a chat's room key to every member before anything is encrypted
  * with it, and rotates that key.
  *
- * A chat's `outbound` record is deleted before a share and written after it, and a chat without one
- * gets a new key. So a key whose recipients are uncertain, as after a crash, is never used. */
+ * Every share starts a new room key, and a chat's `outbound` record is written only after it. So a
+ * key whose recipients are uncertain, as after a crash, is never used.
+ *
+ * A key serves only one roster. The library would keep it unless one of its own recipients has gone.
+ * But a user who joined and left in between may have received it with the chat's history. */
 
 import { isBarred, refresh } from './directory.js';
 import { EncryptionError, usersError } from './errors.js';
@@ -26,12 +29,11 @@ import { sessionStatement, sign } from './proofs.js';
  * @property {string} proof
  * @property {number} created
  * @property {number} uses
- * @property {number} [roster] - the roster for which it was shared; absent once that has changed
+ * @property {number} roster - the roster for which it was shared
  *
  * @typedef {object} LastShare - devices are written as "user id"
  * @property {number} at
- * @property {string[]} [reached] - the dehydrated devices that have the key
- * @property {string[]} [missed] - those that could not be given it
+ * @property {string[]} [missed] - the dehydrated devices that could not be given the key
  * @property {[string, Record<string, unknown>][]} [unsent] - messages that the server refused
  *
  * @typedef {Map<string, string[]>} Recipients - the ids of each user's dehydrated devices
@@ -70,7 +72,7 @@ export async function encryptWithRoomKey({ machine }, c, json) {
 export async function ensureShared(device, c) {
     /** @type {Outbound | undefined} */
     const stored = await device.db.get('outbound', c);
-    if (stored && isUsable(stored) && stored.roster !== undefined) return stored;
+    if (stored && isUsable(stored)) return stored;
 
     for (let attempt = 1; ; attempt++) {
         try {
@@ -86,10 +88,9 @@ export async function ensureShared(device, c) {
     }
 }
 
-/** Makes the next message in this chat share the key again. @param {Device} device @param {string} c */
+/** Makes the next message in this chat start a new room key. @param {Device} device @param {string} c */
 export async function forgetRoster({ db }, c) {
-    const stored = await db.get('outbound', c);
-    if (stored) await db.put('outbound', c, { ...stored, roster: undefined });
+    await db.delete('outbound', c);
 }
 
 /**
@@ -124,12 +125,12 @@ export async function chooseRecipients(device, c, only) {
 }
 
 /**
- * Gives the room key to all signed devices of the recipients, and throws unless it has reached all
- * of their dehydrated devices. The library rotates the key if a user or device that has it is gone.
+ * Gives a new room key to all signed devices of the recipients, and throws unless it has reached all
+ * of their dehydrated devices.
  * @param {Device} device
  * @param {string} c
  * @param {Recipients} recipients
- * @returns {Promise<Outbound>}
+ * @returns {Promise<Omit<Outbound, 'roster'>>}
  */
 export async function share(device, c, recipients) {
     const { db } = device;
@@ -145,21 +146,15 @@ export async function share(device, c, recipients) {
     const unsent = last?.unsent?.filter(([u]) => recipients.has(u)) ?? [];
     if (unsent.length) await sendMessages(device, OLM_MESSAGE, unsent);
 
-    /** @type {Outbound | undefined} */
-    const stored = await db.get('outbound', c);
     await db.delete('outbound', c);
-    if (!stored || !isUsable(stored)) await device.machine.invalidateGroupSession(roomId(c));
-    const sent = await sendRoomKey(device, c, [...recipients.keys()]);
+    await device.machine.invalidateGroupSession(roomId(c));
+    const sent = new Set(await sendRoomKey(device, c, [...recipients.keys()]));
 
-    // Encrypting is the only way to learn which key the library chose.
+    // Encrypting is the only way to learn the new key's id.
     const { session_id: session } = await encryptWithRoomKey(device, c, '{}');
-    const kept = stored?.session === session ? stored : undefined;
-    const holders = new Set([...sent, ...((kept && last?.reached) ?? [])]);
-    const reached = required.filter((one) => holders.has(one));
-    const missed = required.filter((one) => !holders.has(one));
-    await db.put('reached', c, { reached, missed, at: Date.now() });
+    const missed = required.filter((one) => !sent.has(one));
+    await db.put('reached', c, { missed, at: Date.now() });
     throwIfMissed(missed);
-    if (kept) return { ...kept, uses: kept.uses + 1 };
     const proof = await sign(device, sessionStatement(device.user, c, session));
     return { session, proof, created: Date.now(), uses: 0 };
 }
