@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { sdk } from '../../../chatd/js/encryption/engine/library.js';
 import { connectionLost, lying, World } from './harness.mjs';
 
 let world, alice, bob, carol;
@@ -323,6 +324,21 @@ test('a key that the device lost comes from the dehydrated device, once for a wh
     ]);
     const count = (name) => bob.requests.filter(({ op }) => op === name).length;
     assert.ok(count('keys.restore') <= 2 && count('keys.mine') === 1 && count('keys.backup') === 1);
+});
+
+test("the dehydrated device's queue is read by the page, or one by one if it has junk", async (t) => {
+    const { mock } = t.mock.method(sdk.RehydratedDevice.prototype, 'receiveEvents');
+    const device = await bob.id();
+    const junk = { u: carol.user, type: 'm.room.encrypted', content: { ciphertext: '\ud800' } };
+    for (const extra of [[], [junk]]) {
+        const c = await alice.group(bob, carol);
+        for (const sender of [alice, carol]) await sender.send(c, 'text');
+        const change = (answer, fields) =>
+            (answer.events = fields.device === device ? [] : [...extra, ...answer.events]);
+        const read = await lying(bob, 'keys.receive', change, () => bob.read(c));
+        assert.deepEqual(read, ['text', 'text']);
+        if (!extra.length) assert.equal(mock.callCount(), 1);
+    }
 });
 
 test('call signals are bound to their call, sender and addressee', async () => {

@@ -10,6 +10,7 @@ import { sdk, using, withScratchMachine } from './library.js';
 import { derive, fromBase64 } from './primitives.js';
 import { olmEvents, queuePages, toLibraryJson } from './queue.js';
 import { exportRoomKeys, importRoomKeys } from './room_keys.js';
+import { batches } from './tasks.js';
 
 /** @import { Device, Secrets } from './device.js' */
 /** @typedef {{device: string, device_data: unknown, retired: boolean, created: number, records: number}} Dehydrated */
@@ -52,14 +53,31 @@ export async function rehydrate(machine, bundle, { device, device_data: data }) 
 }
 
 /**
- * Imports the room keys in the queue from a position on. They go through a scratch machine, one
- * message at a time, because the library would overwrite a stored key even with a worse one.
+ * Gives messages to a rehydrated device. Returns how many room keys they held, or undefined if the
+ * library rejected them, or if a key came twice: then it keeps the last copy, even a worse one.
+ * @param {sdk.RehydratedDevice} reader
+ * @param {import('./queue.js').QueuedEvent[]} events
+ */
+async function receiveBatch(reader, events) {
+    const keys = await reader.receiveEvents(toLibraryJson(events)).catch(throwUnlessBadInput);
+    if (!keys) return undefined;
+    const sessions = new Set(keys.map(({ sessionId }) => sessionId));
+    return sessions.size === keys.length ? keys.length : undefined;
+}
+
+/**
+ * Imports the room keys in the queue from a position on. They go through a scratch machine, because
+ * the library would overwrite a stored key even with a worse one.
+ *
+ * A call of the library costs several times as much as a message, so it gets a page at a time. If it
+ * cannot take a page as a whole, the replay starts over with one message at a time.
  * @param {Device} device
  * @param {Dehydrated} dehydrated
  * @param {number} from
+ * @param {boolean} [oneByOne]
  * @returns {Promise<{next: number, complete: boolean}>} complete: every message held a room key
  */
-async function replay(device, dehydrated, from) {
+async function replay(device, dehydrated, from, oneByOne = false) {
     const bundle = device.secrets?.bundle;
     if (!bundle) throw lockedError();
     const pages = queuePages(device, dehydrated.device, from);
@@ -69,22 +87,23 @@ async function replay(device, dehydrated, from) {
         next = page.next;
     if (!page) return { next, complete: true };
 
-    return withScratchMachine(userId(device.user), async (scratch) => {
-        let complete = true;
-        await using(await rehydrate(scratch, bundle, dehydrated), async (reader) => {
+    const result = await withScratchMachine(userId(device.user), async (scratch) =>
+        using(await rehydrate(scratch, bundle, dehydrated), async (reader) => {
+            let complete = true;
             for (; reader && page; { value: page } = await pages.next()) {
-                for (const event of olmEvents(page.events)) {
-                    const keys = await reader
-                        .receiveEvents(toLibraryJson([event]))
-                        .catch(throwUnlessBadInput);
-                    if (!keys?.length) complete = false;
+                const events = olmEvents(page.events);
+                for (const batch of batches(events, oneByOne ? 1 : events.length)) {
+                    const count = await receiveBatch(reader, batch);
+                    if (count === undefined && !oneByOne) return undefined;
+                    if (count !== batch.length) complete = false;
                 }
                 next = page.next;
             }
-        });
-        await importRoomKeys(device, await exportRoomKeys(scratch));
-        return { next, complete };
-    });
+            await importRoomKeys(device, await exportRoomKeys(scratch));
+            return { next, complete };
+        }),
+    );
+    return result ?? replay(device, dehydrated, from, true);
 }
 
 /** Imports the keys that have reached these dehydrated devices since the last call. @param {Device} device @param {Dehydrated[]} all */
