@@ -72,12 +72,13 @@ foreach(name translations_test web_layers_test web_logic_test web_types_test)
 endforeach()
 parley_needs(web_types_test pack_packages)
 
-# web_test(NAME FILE PROGRAMS): run FILE.test.mjs against the `release` or `sanitized` programs.
+# web_test(NAME FILE PROGRAMS [WRAPPER...]): run FILE.test.mjs against the `release` or `sanitized`
+# programs.
 function(web_test name file programs)
   set(tree_release ${CMAKE_SOURCE_DIR}/build)
   set(tree_sanitized ${CMAKE_BINARY_DIR})
   add_test(NAME ${name}
-    COMMAND ${NODE} --test ${file}.test.mjs
+    COMMAND ${ARGN} ${NODE} --test ${file}.test.mjs
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES
     FIXTURES_REQUIRED web_browser
@@ -110,6 +111,10 @@ parley_soak(web_access_soak)
 web_test(web_encrypted_chats_test encryption/chats release)
 web_test(web_encrypted_chats_soak encryption/chats release)
 parley_soak(web_encrypted_chats_soak)
+# Firefox runs in a network namespace that has only loopback, together with the cluster.
+web_test(web_firefox_soak encryption/firefox release
+  unshare --map-root-user --net sh -c "ip link set lo up && exec \"$@\"" sh)
+parley_soak(web_firefox_soak)
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
 foreach(file auth/oidc notifications/push notifications/push_apps notifications/push_mail
     server/bolt server/permit server/waiting)
