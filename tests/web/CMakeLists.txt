@@ -15,6 +15,7 @@ add_test(NAME web_logic_test
     calls/signaling.test.mjs
     composer/commands.test.mjs
     encryption/rows.test.mjs
+    encryption/saved.test.mjs
     encryption/verification.test.mjs
     encryption/recovery_key.test.mjs
     files/media.test.mjs
@@ -101,6 +102,9 @@ web_test(sdk_encryption_soak encryption/interruptions release)
 set_property(TEST sdk_encryption_soak APPEND PROPERTY FIXTURES_REQUIRED release_0_2)
 parley_needs(sdk_encryption_soak pack_packages)
 parley_soak(sdk_encryption_soak)
+web_test(sdk_lying_server_test encryption/lying_server release)
+web_test(sdk_lying_server_soak encryption/lying_server release)
+parley_soak(sdk_lying_server_soak)
 web_test(engine_messages_test encryption/messages release)
 web_test(engine_failures_test encryption/failures release)
 web_test(engine_devices_soak encryption/devices release)

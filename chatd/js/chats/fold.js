@@ -10,6 +10,7 @@
 /**
  * @typedef {object} State - the current state of a message
  * @property {any} [b] - the body of its latest edit
+ * @property {string} [warning] - about that edit, or a later one, in an encrypted chat
  * @property {boolean} deleted
  * @property {boolean} pinned
  * @property {number} replies - the number of replies in its thread
@@ -26,7 +27,11 @@ function stateOf({ e, x = false, pin = false, t: [replies] = [0], r = [] }, me) 
 }
 
 /** @param {State} state @param {any} ev - about that message */
-function change(state, { k, u, b }) {
+function change(state, { k, u, b, encryption }) {
+    if (k === 'edit' && encryption && !encryption.pending)
+        state.warning = encryption.reason
+            ? (state.warning ?? 'unreadable-edit')
+            : encryption.warning;
     if (k === 'msg') state.replies++;
     else if (k === 'del') state.deleted = true;
     else if (k === 'edit' && b !== undefined) state.b = b;
@@ -82,6 +87,7 @@ export function foldOf(events, me) {
     const folded = new Map();
     const asOf = new Map();
     const deleted = new Set(events.filter(({ k }) => k === 'del').map(({ re }) => re));
+    const authors = new Map(events.filter(({ k }) => k === 'msg').map(({ s, u }) => [s, u]));
     for (const ev of events) {
         if (ev.asOf !== undefined) {
             folded.set(ev.s, stateOf(ev, me));
@@ -90,6 +96,8 @@ export function foldOf(events, me) {
         const s = changed(ev);
         if (s === undefined || ev.s <= asOf.get(s)) continue;
         if (ev.x || deleted.has(ev.s)) continue; // A deleted reply, reaction or pin does not count.
+        // The edit was checked against the message with this seq, but a server can give it to two.
+        if (ev.k === 'edit' && ev.encryption && authors.get(s) !== ev.u) continue;
         if (!folded.has(s)) folded.set(s, stateOf({}, me));
         change(folded.get(s), ev);
     }

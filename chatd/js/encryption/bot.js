@@ -69,7 +69,7 @@ export class BotEncryption {
     /** Turns encryption on in a direct chat, or in a group that this user manages. @param {string} c */
     async enable(c) {
         await this.ready();
-        this.keys.learn(c, (await this.parley.request('chat.encrypt', { c })).seq);
+        this.keys.learn(c, Keys.seqOf(await this.parley.request('chat.encrypt', { c })));
     }
 
     /** Adds members to an encrypted group. @param {string} c @param {string[]} users */

@@ -158,8 +158,7 @@ export class Encryption {
 
     /** @param {string} c */
     async request(c) {
-        const { seq } = await this.client.session.request('chat.encrypt', { c });
-        this.learn(c, seq);
+        this.learn(c, Keys.seqOf(await this.client.session.request('chat.encrypt', { c })));
     }
 
     /**

@@ -81,6 +81,11 @@ export class Keys {
         return true;
     }
 
+    /** Returns the seq in the answer to `chat.encrypt`. A server that omits it must not get plain text. @param {{seq?: any}} reply */
+    static seqOf({ seq }) {
+        return Number.isInteger(seq) && seq > 0 ? seq : 1;
+    }
+
     /** Throws instead of letting plain text leave for an encrypted chat. @param {string} op @param {any} fields */
     check(op, fields) {
         const plain = op === 'send' && isEncryptedKind(fields.k) && fields.roster === undefined;

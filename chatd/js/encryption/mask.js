@@ -17,16 +17,20 @@ export const hasCiphertext = (b) => b?.encrypted !== undefined;
 export const mustBeEncrypted = ({ s, re, th }, from) => !(s < from) || re >= from || th >= from;
 
 /**
- * Returns the events that belong on a history page, in order. A server could otherwise place plain
- * text among encrypted messages by giving it an early seq.
+ * Returns the events that belong on a history page, once each and in order. A server could otherwise
+ * place plain text among encrypted messages by giving it an early seq, repeat a message, or move one
+ * into a thread.
  * @param {{from?: number, back?: boolean, th?: number}} fields - of `hist`
  * @param {{ev: any[], prev?: number, next?: number}} page
  */
 export function onPage({ from, back, th }, { ev, prev = 0, next = Infinity }) {
     const first = Math.max(prev + 1, (!back && from) || 0);
     const last = Math.min(next - 1, (back && from) || Infinity);
-    const inRange = ev.filter(({ s }) => th !== undefined || (s >= first && s <= last));
-    return inRange.sort((a, b) => a.s - b.s);
+    /** @param {any} one */
+    const belongs = ({ s, k = 'msg', th: root = s }) =>
+        th === undefined ? s >= first && s <= last : k !== 'msg' || root === th;
+    const bySeq = new Map(ev.filter(belongs).map((one) => [one.s, one]));
+    return [...bySeq.values()].sort((a, b) => a.s - b.s);
 }
 
 /**
@@ -55,9 +59,15 @@ export function mask(ev, from) {
         if (wire.b !== undefined) ev.b = withoutText(wire.b);
         return false;
     }
-    const encrypted = ev.k === 'react' || hasCiphertext(wire.b);
-    hide(ev, encrypted ? { pending: true } : { reason: 'unencrypted' });
-    return encrypted;
+    const reason = whyNotDecrypted(ev.k, wire);
+    hide(ev, reason ? { reason } : { pending: true });
+    return !reason;
+}
+
+/** @param {string} k @param {{s?: unknown, b: any}} wire */
+function whyNotDecrypted(k, { s, b }) {
+    if (k !== 'react' && !hasCiphertext(b)) return 'unencrypted';
+    return Number.isInteger(s) ? undefined : 'malformed'; // Without a seq, a replay is not noticed.
 }
 
 /** An older message stays readable, but its later edits and reactions are encrypted. @param {any} ev */

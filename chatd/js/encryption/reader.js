@@ -163,8 +163,10 @@ export class Reader {
             const { b, reason, warning } = checkEdit(ev.u, edit, target);
             const readable = !reason && isObject(b);
             if (readable) ev.e = { ts: e.ts, b: this.host.validate({ b }).b };
-            if (!readable || warning)
-                ev.encryption = { warning: readable ? warning : 'unreadable-edit' };
+            // Doubt about the sender matters more than an edit that is missing.
+            const own = older ? undefined : ev.encryption.warning;
+            const shown = own ?? (readable ? warning : 'unreadable-edit');
+            if (shown) ev.encryption = { warning: shown };
             else if (older) delete ev.encryption;
         }
         if (Array.isArray(r)) ev.r = await reactions(r, target.id, older);

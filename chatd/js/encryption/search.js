@@ -114,7 +114,8 @@ function entryOf({ people }, ev) {
         ...fileNames(ev).map((name) => `\u{1f4ce} ${name}`),
         ...(reactions.length > 0 ? [reactions.join(', ')] : []),
     ];
-    if (ev.encryption?.reason) notes.push(`[${ev.encryption.reason}]`);
+    const trouble = ev.encryption?.reason ?? ev.encryption?.warning;
+    if (trouble) notes.push(`[${trouble}]`);
     return `${[head, ...notes].join(' ')}\n${lines.map((line) => `    ${withoutControls(line)}\n`).join('')}\n`;
 }
 

@@ -19,8 +19,8 @@ export class SharedHistory {
     constructor(client, files) {
         this.client = client;
         this.files = files;
-        /** By file id. @type {Map<string, Promise<unknown>>} */
-        this.imports = new Map();
+        /** The ids of the files that were imported, or are about to be. @type {Set<string>} */
+        this.imports = new Set();
         /** Chats in which an import has not finished. @type {Map<string, Promise<unknown>>} */
         this.running = new Map();
     }
@@ -43,13 +43,16 @@ export class SharedHistory {
         delete ev.media; // It is not for people to open.
         const mine = Array.isArray(ev.b.users) && ev.b.users.includes(this.client.me);
         if (!mine || this.imports.has(file.id)) return;
-        const done = this.take(c, ev, file).catch(() => this.imports.delete(file.id)); // Tried again with the message.
-        this.imports.set(file.id, done);
-        const [oldest] = this.imports.keys();
+        this.imports.add(file.id);
+        const [oldest] = this.imports;
         if (this.imports.size > IMPORTED_MAX) this.imports.delete(oldest);
-        const all = Promise.all([this.running.get(c), done]).then(() => {
-            if (this.running.get(c) === all) this.running.delete(c);
-        });
+        // One at a time, because each file may take 100 MB of memory.
+        const all = Promise.resolve(this.running.get(c))
+            .then(() => this.take(c, ev, file))
+            .catch(() => this.imports.delete(file.id)) // It is tried again with the message.
+            .then(() => {
+                if (this.running.get(c) === all) this.running.delete(c);
+            });
         this.running.set(c, all);
     }
 

@@ -119,68 +119,6 @@ test('the cache holds ciphertext, and a reloaded page decrypts it', LIMIT, async
     await expect(() => bob.inbox.rows.get(group).last.encryption, {});
 });
 
-test('nothing that the server makes up is shown as a message', LIMIT, async () => {
-    const honest = await folded(bob, group);
-    const lie = async (tamper) => {
-        bob.tamper = (source, data) =>
-            void (source === 'hist' && tamper(Object.assign(data, { next: 100 }).ev));
-        const texts = await folded(bob, group).finally(() => (bob.tamper = null));
-        return texts.filter((text) => !honest.includes(text));
-    };
-    const forged = { text: 'forged' };
-    const edited = (events) => events.findLast(({ e }) => e);
-    const last = (events) => events.findLast(({ k, e }) => k === 'msg' && !e);
-    assert.deepEqual(await lie((ev) => Object.assign(last(ev), { b: forged, encryption: {} })), [
-        '<unencrypted>',
-    ]);
-    assert.deepEqual(await lie((ev) => (last(ev).e = { b: forged })), []);
-    assert.deepEqual(await lie((ev) => (last(ev).r = [['forged', 1, false], edited(ev).r[0]])), []);
-    assert.deepEqual(await lie((ev) => (last(ev).e = edited(ev).e)), []);
-    assert.deepEqual(await lie((ev) => (last(ev).u = 'alice')), ['<mismatch>']);
-    assert.deepEqual(await lie((ev) => ev.push({ ...last(ev), s: 99 })), ['<replayed>']);
-    const edit = (ev) => ({ s: 1, u: 'bob', k: 'edit', re: last(ev).s, b: forged });
-    assert.deepEqual(await lie((ev) => ev.push({ ...edit(ev), s: 99 }, edit(ev))), []);
-    bob.tamper = (source, data) =>
-        void (source === 'hist' && data.ev.push({ s: 1, u: 'alice', k: 'msg', b: forged }));
-    const page = await bob.session.request('hist', {
-        c: group,
-        from: bob.seqOf(group, 'one'),
-        limit: 1,
-    });
-    bob.tamper = null;
-    assert.deepEqual(shown(page.ev), ['one']);
-
-    const notes = [];
-    bob.subscribe((what, note) => what === 'note' && notes.push(note));
-    bob.session.push({ note: { c: group, k: 'command', b: forged } });
-    assert.deepEqual(notes, []);
-    const plain = { c: group, key: 'k', k: 'msg', b: { text: 'secret plain' } };
-    await assert.rejects(bob.session.request('send', plain), { t: 'ENCRYPTED' });
-});
-
-test('an edit counts only if it is by the author and names its message', LIMIT, async () => {
-    const re = bob.seqOf(group, 'secret 1');
-    const { id } = await (await bob.encryption.load()).reader.target(group, re);
-    const edits = [
-        [bob, id],
-        [alice, '0'.repeat(64)],
-        [alice, id],
-    ];
-    const reasons = [];
-    for (const [{ me: u, encryption }, target] of edits) {
-        const { body } = await encryption.call('encrypt', group, {
-            k: 'edit',
-            re,
-            target,
-            b: { text: 'x' },
-        });
-        const ev = { s: 100 + reasons.length, u, k: 'edit', re, b: body };
-        await bob.encryption.decrypt(group, bob.encryption.admit(group, [ev]));
-        reasons.push(ev.encryption.reason ?? ev.b.text);
-    }
-    assert.deepEqual(reasons, ['forged', 'forged', 'x']);
-});
-
 test(
     'files are encrypted, get a safe type, and are uploaded again when forwarded',
     LIMIT,

@@ -82,11 +82,8 @@ export class World {
         return this.site.person(user).headers.Authorization.slice('Bearer '.length);
     }
 
-    /* A tab. Pass the `browser` and `dev` of another to reload it. tamper(source, data) plays a lying server. */
-    async tab(
-        user,
-        { browser = new Store(new Memory()), dev = randomId(), cache = false, tamper } = {},
-    ) {
+    /* A tab. Pass the `browser` and `dev` of another to reload it. */
+    async tab(user, { browser = new Store(new Memory()), dev = randomId(), cache = false } = {}) {
         const url = `${this.site.origin().replace('http', 'ws')}/ws`;
         const client = new Client(
             { user, tok: this.token(user), dev },
@@ -95,9 +92,7 @@ export class World {
             cache ? new Cache(user) : null,
             validate,
         );
-        const { on } = client.session;
-        on.validate = (source, data) => validate(source, client.tamper?.(source, data) ?? data);
-        Object.assign(client, { browser, tamper, heard: [] });
+        Object.assign(client, { browser, heard: [] });
         client.subscribe((what, ev) => what === 'news' && client.heard.push(ev.b?.text));
         client.encryption.use((options) => openEngine(options, browser.under('keys'), 'Test'));
         client.encryption.start();

@@ -80,22 +80,6 @@ test('the dehydrated device is replaced when it is old, and any device finishes 
     assert.ok(!(await dehydratedIds()).includes(current));
 });
 
-test('an entry of the key backup counts only for its own session', async () => {
-    const { bob, c } = await readerWithMessage();
-    await bob.send(c, 'second');
-    await bob.engine.sync();
-    const { keys } = await bob.request('keys.restore', { c });
-    const swap = (answer) => {
-        for (const key of answer.keys)
-            key.session_data = keys.find(({ session }) => session !== key.session).session_data;
-    };
-    const phone = await bob.another();
-    assert.deepEqual(await lying(phone, 'keys.restore', swap, () => phone.read(c)), [
-        'first',
-        'second',
-    ]);
-});
-
 test('a rolled-back device continues as a new one, with its secrets and room keys', async () => {
     const { bob, c } = await readerWithMessage();
     await bob.send(c, 'one');

@@ -166,6 +166,15 @@ test('an identity that the server has swapped is never accepted', async () => {
     }
 });
 
+test('an identity with a second key is not verified', async () => {
+    const { master_key: real } = alice.keys;
+    const both = { ...real, keys: { ...real.keys, ...fakeAlice.keys.master_key.keys } };
+    const lies = { alice: { keys: { ...alice.keys, master_key: both } }, bob };
+    const b = openTab('bob', 'b', bob.secrets, lies);
+    await b.call('start', { user: 'alice' });
+    assert.equal(b.states.at(-1).reason, 'failed');
+});
+
 test('the secrets are not sent to a device that the server has swapped in', async () => {
     const [laptop, phone] = laptopAndPhone();
     const thief = openTab('alice', 'thief', null);

@@ -3,12 +3,13 @@
  * The library can name a key's sender only in some cases, so this module never relies on that. The
  * sender's proof must hold for every room key, wherever the key came from. */
 
-import { isUser } from '../../base/ids.js';
+import { isDirect, isUser } from '../../base/ids.js';
 import { hasChanged, refresh, storedIdentities } from './directory.js';
 import { throwUnlessBadInput, throwUnlessRemote } from './errors.js';
 import { matrixId, roomId } from './ids.js';
 import { findKeys } from './key_lookup.js';
 import { sdk, using } from './library.js';
+import { directMembers } from './membership.js';
 import { sessionSigner, sessionStatement } from './proofs.js';
 import { dropReplays } from './replays.js';
 
@@ -42,7 +43,7 @@ export async function decryptEvents(device, c, events) {
     /** @type {Item[]} */
     const items = events.map((event) => ({
         event,
-        reason: isWellFormed(event) ? undefined : 'malformed',
+        reason: checkEnvelope(c, event),
     }));
     const attempt = async (/** @type {Item[]} */ some) => {
         for (const item of some) Object.assign(item, await decryptOne(device, c, item.event));
@@ -55,6 +56,13 @@ export async function decryptEvents(device, c, events) {
     await checkProofs(device, c, stillValid(items));
     await dropReplays(device, c, stillValid(items));
     return items;
+}
+
+/** Returns a reason if the event is not worth decrypting. @param {string} c @param {Event} event */
+function checkEnvelope(c, event) {
+    if (!isWellFormed(event)) return 'malformed';
+    // Anyone can make a room key for any chat, and a direct chat does not show senders' names.
+    return isDirect(c) && !directMembers(c).includes(event.u) ? 'mismatch' : undefined;
 }
 
 /** @param {Event} event */

@@ -16,8 +16,9 @@ import { requestByUser } from './server.js';
  * @property {unknown} [ver]
  * @property {string} [generation] - `ver` counts only while this equals the device's
  * @property {string} [masterKey] - the current key, as validated by the library
- * @property {string} [pinned] - the key that was first seen, or last accepted or verified
- * @property {string[]} seen - every key that this device has seen as current
+ * @property {string} [pinned] - the key that was first seen, or last accepted or verified; empty
+ *     after a change that was undone before the user had accepted it
+ * @property {string[]} seen - the current key, and every key that was pinned
  * @property {string[]} earlier - former keys, on the server's word
  * @property {boolean} [verified] - we have signed the current key
  * @property {boolean} [wasVerified] - we had signed the pinned key
@@ -62,17 +63,24 @@ export async function refresh(device, users, { force = false, requestId } = {}) 
     const answers = await requestByUser(device, 'keys.query', wanted);
     if (!answers.size) return [];
 
+    // If this is interrupted, the library may have keys that were never compared with the pins. So
+    // nothing can be shared with these users until they are stored again below.
+    await device.db.putMany(
+        'users',
+        [...answers.keys()].map((user) => [user, { ...before(user), ver: -1, dehydrated: [] }]),
+    );
     const rejected = await giveToLibrary(device.machine, [...answers], requestId);
     /** @type {[string, Identity][]} */
     const updated = [];
     for (const [user, answer] of answers) {
-        const { earlier, off, ver } = answer;
+        const { off, ver } = answer;
+        const current = await withCurrentKey(device, user, before(user));
         const identity = {
-            ...(await withCurrentKey(device, user, before(user))),
+            ...current,
             ver,
             generation,
             inactive: off === true,
-            earlier: Array.isArray(earlier) ? earlier.slice(-KEYS_MAX) : [],
+            earlier: formerKeys(before(user), current, answer.earlier),
             dehydrated: rejected.includes(user) ? [] : await dehydratedOf(device, user, answer),
         };
         updated.push([user, identity]);
@@ -87,6 +95,19 @@ export async function refresh(device, users, { force = false, requestId } = {}) 
 }
 
 /**
+ * The server's list counts only for a new contact or together with a change, which the user is shown.
+ * Otherwise the server could add its own key at any time, and sign messages with it.
+ * @param {Identity} old
+ * @param {Identity} current
+ * @param {unknown} listed
+ */
+function formerKeys(old, current, listed) {
+    if (old.masterKey && old.masterKey === current.masterKey) return old.earlier;
+    const keys = [...old.earlier, ...(Array.isArray(listed) ? listed : []), old.masterKey];
+    return [...new Set(keys.filter((key) => typeof key === 'string'))].slice(-KEYS_MAX);
+}
+
+/**
  * Returns the users whose keys the library could not parse. They do not affect the others.
  * @param {sdk.OlmMachine} machine
  * @param {[string, any][]} answers
@@ -94,15 +115,13 @@ export async function refresh(device, users, { force = false, requestId } = {}) 
  * @returns {Promise<string[]>}
  */
 async function giveToLibrary(machine, answers, requestId) {
-    const byUser = (/** @type {string} */ field, /** @type {unknown} */ absent = undefined) =>
-        Object.fromEntries(
-            answers.map(([user, answer]) => [matrixId(user), answer[field] ?? absent]),
-        );
+    const byUser = (/** @type {(answer: any) => unknown} */ valueOf) =>
+        Object.fromEntries(answers.map(([user, answer]) => [matrixId(user), valueOf(answer)]));
     const response = JSON.stringify({
-        device_keys: byUser('devices', {}),
-        master_keys: byUser('master_key'),
-        self_signing_keys: byUser('self_signing_key'),
-        user_signing_keys: byUser('user_signing_key'),
+        device_keys: byUser(({ devices }) => devices ?? {}),
+        master_keys: byUser(({ master_key: key }) => publicKeyOf(key) && key),
+        self_signing_keys: byUser((answer) => answer.self_signing_key),
+        user_signing_keys: byUser((answer) => answer.user_signing_key),
     });
     const id = requestId ?? machine.queryKeysForUsers(answers.map(([user]) => userId(user))).id;
     try {
@@ -131,14 +150,18 @@ async function withCurrentKey(device, user, old) {
         // isBarred() takes the place of the library's own barrier, which would also go up for
         // everyone we had verified when we reset our own identity.
         if (current.hasVerificationViolation()) await current.withdrawVerification();
+        // The server must not hide a swap by swapping back, or keep a key that nobody accepted.
+        const wasTransient = hasChanged(old) && old.masterKey !== masterKey;
+        const seen = old.seen.filter((key) => !wasTransient || key !== old.masterKey);
+        const pinned = wasTransient && !old.wasVerified ? '' : (old.pinned ?? masterKey);
         return {
             ...old,
             masterKey,
             verified,
-            pinned: verified ? masterKey : (old.pinned ?? masterKey),
+            pinned: verified ? masterKey : pinned,
             wasVerified: verified || old.wasVerified,
             changedAt: old.masterKey && old.masterKey !== masterKey ? Date.now() : old.changedAt,
-            seen: [...new Set([...old.seen, masterKey])].slice(-KEYS_MAX),
+            seen: [...new Set([...seen, masterKey])].slice(-KEYS_MAX),
         };
     });
 }

@@ -23,8 +23,14 @@ export const roomId = (c) => new sdk.RoomId(`!${c}`);
 export const chatOf = (room) => room.slice(1);
 
 /**
- * Returns the base64 public key in a cross-signing key object.
+ * Returns the base64 public key in a cross-signing key object, if it has exactly one. With several,
+ * the library could trust another key than the one that is pinned or verified.
  * @param {any} key
  * @returns {string | undefined}
  */
-export const publicKeyOf = (key) => Object.values(key?.keys ?? {})[0];
+export function publicKeyOf(key) {
+    const entries = Object.entries(key?.keys ?? {});
+    const [id, value] = entries[0] ?? [];
+    const isValid = entries.length === 1 && typeof value === 'string' && id === `ed25519:${value}`;
+    return isValid ? value : undefined;
+}

@@ -43,12 +43,15 @@ export async function readRoster(device, c) {
         members.push(...page.members.filter((/** @type {Member} */ { u }) => u && isUser(u)));
         if (page.more) continue;
         // The id of a direct chat names its members, whatever the server says.
-        if (isDirect(c)) members = [...new Set(c.split('/').slice(1))].map((u) => ({ u }));
+        if (isDirect(c)) members = directMembers(c).map((u) => ({ u }));
         if (!(await hasSeenChat(device, c))) await saveAccepted(device, c, usersOf(members));
         return { roster, members };
     }
     throw offlineError('chat.members', 'the list of members does not end');
 }
+
+/** @param {string} c - a direct chat */
+export const directMembers = (c) => [...new Set(c.split('/').slice(1))];
 
 /** @param {Member[]} members */
 const usersOf = (members) => members.map(({ u }) => u);
@@ -76,13 +79,15 @@ export async function acceptMembers(device, c, users) {
  * @param {string} c
  * @param {Member} member
  * @param {Set<string>} accepted
+ * @param {string[]} users - the current members
  */
-async function isVouchedFor(device, c, { u, by, proof }, accepted) {
+async function isVouchedFor(device, c, { u, by, proof }, accepted, users) {
     if (!by || !proof || !accepted.has(by)) return false;
     const identityOf = await storedIdentities(device, [u, by]);
     const adder = identityOf(by);
-    // The server could have made up a key that replaced a verified one.
-    const adderKeys = adder.seen.filter((key) => !isBarred(adder) || key !== adder.masterKey);
+    // The server could have made up a changed key, and only a member's change is shown to the user.
+    const isDoubtful = isBarred(adder) || (hasChanged(adder) && !users.includes(by));
+    const adderKeys = adder.seen.filter((key) => !isDoubtful || key !== adder.masterKey);
     for (const key of keysOf(identityOf(u))) {
         if (!(await findSigner(adderKeys, proof, addStatement(c, u, key)))) continue;
         await pinFormerKey(device, u, key);
@@ -110,7 +115,7 @@ export async function loadMembers(device, c) {
     for (let before = -1; before < accepted.size;) {
         before = accepted.size;
         for (const member of newcomers()) {
-            if (await isVouchedFor(device, c, member, accepted)) accepted.add(member.u);
+            if (await isVouchedFor(device, c, member, accepted, users)) accepted.add(member.u);
         }
     }
     // Members who have left are forgotten: they can no longer add anyone, or return unsigned.

@@ -110,7 +110,9 @@ export async function chooseRecipients(device, c, only) {
 
     const self = members.find(({ u }) => u === device.user);
     if (!self || self.identity.masterKey !== device.secrets?.masterKey) {
-        throw new EncryptionError('offline', "this account's keys have changed", { t: 'VER' });
+        // The engine compares this device with the server's list, and tries once more.
+        const message = `the server does not list this user and their keys as a member of ${c}`;
+        throw new EncryptionError('inconsistent', message, { t: 'VER' });
     }
     const unaccepted = where(({ accepted }) => !accepted);
     if (unaccepted.length) throw usersError('unaccepted', 'no member has added', unaccepted);

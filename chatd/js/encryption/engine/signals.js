@@ -2,10 +2,10 @@
  * authenticating them authenticates the call's media. */
 
 import { decryptEvents } from './decryption.js';
-import { isBarred, storedIdentities } from './directory.js';
+import { isBarred } from './directory.js';
 import { encryptMessage } from './encryption.js';
 import { EncryptionError } from './errors.js';
-import { identityChangedError, readRoster } from './membership.js';
+import { identityChangedError, loadMembers, readRoster } from './membership.js';
 import { forgetRoster } from './sharing.js';
 
 /** @import { Device } from './device.js' */
@@ -29,6 +29,9 @@ export async function decryptSignal(device, c, { u, call, to, b }) {
     if (reason) throw fail(reason);
     if (warning === 'earlier-identity') throw fail('unproven');
     if (inner.call !== call || inner.to !== to) throw fail('mismatch');
-    if (isBarred((await storedIdentities(device, [u]))(u))) throw identityChangedError([u]);
+    // Anyone can make a room key for any chat, and a connection would give them the user's audio.
+    const sender = (await loadMembers(device, c)).members.find((member) => member.u === u);
+    if (!sender?.accepted) throw fail('unproven');
+    if (isBarred(sender.identity)) throw identityChangedError([u]);
     return inner.b;
 }

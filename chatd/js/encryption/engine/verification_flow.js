@@ -1,6 +1,7 @@
 /* verification_flow.js -- one verification in which this tab takes part: its messages, its timeouts,
  * and what follows when it succeeds. */
 
+import { publicKeyOf } from './ids.js';
 import { required, VerificationMachine } from './verification_machine.js';
 
 const TIMEOUT_MS = 10 * 60_000;
@@ -134,7 +135,8 @@ export class Flow {
         const { users } = await host.request('keys.query', {
             users: { [host.user]: -1, [this.user]: -1 },
         });
-        if (!users[this.user]?.master_key) throw new Error('the user has no identity');
+        if (![host.user, this.user].every((user) => publicKeyOf(users[user]?.master_key)))
+            throw new Error('a user has no valid identity');
         if (needsSecrets) this.secrets = await host.exportSecrets();
         if (needsSecrets && !this.secrets) throw new Error('this device is locked');
         const parties = { user: host.user, peer: this.user, identities: users };
