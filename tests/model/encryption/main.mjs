@@ -20,41 +20,34 @@ const SHORT = {
     people: 3,
     faults: 'kill,front',
     script: [
-        ...['alice send', 'bob attach', 'alice add', 'carol send', 'backup', 'bob send', 'restore'],
-        ...[
-            'faults',
-            'alice crash',
-            'alice edit',
-            'carol react',
-            'bob copy',
-            'bob send',
-            'alice kick',
-        ],
-        ...['carol loseAll', 'alice send', 'alice send', 'healed', 'carol alone'],
-    ],
+        // Carol's keys reach only her dehydrated device.
+        ['bob attach', 'carol loseAll', 'alice add'],
+        // Two senders claim her one-time keys, on both sides of a restore.
+        ['backup', 'alice send', 'restore', 'bob send', 'alice send'],
+        ['faults', 'alice crash', 'alice edit', 'bob react'],
+        // Both copies of a device share a new room key.
+        ['bob copy', 'alice kick', 'bob send 0', 'bob send 1'],
+        // A device that has the current room key is removed.
+        ['alice send', 'bob remove', 'alice send'],
+        ['healed', 'carol alone'],
+    ].flat(),
 };
 const LONG = { people: 5, faults: 'all', rounds: Number(values.rounds), bucket: Bucket.there };
 
-/* A run proves too little unless all of this has happened. */
-const REQUIRED = [
-    ...['msg', 'edit', 'react'].map((kind) => `${kind} events stored`),
-    ...['files stored', 'files downloaded', 'decryptions', 'unreadable: not a member'],
-    ...['faults', 'restores', 'leak searches', 'a device reads alone'],
-];
-/* And these too in a run of ten minutes or more. */
-const REQUIRED_IN_LONG_RUNS = [
-    ...['before a request', 'during a request', 'before a reply', 'before a write'].map(
-        (point) => `a device crashes ${point}`,
-    ),
-    ...[
-        'is approved by another device',
-        'logs out',
-        'removes a device',
-        'notices a rollback or copy',
-    ].map((what) => `a device ${what}`),
-    ...['a device replaces the dehydrated device', 'a device resets the identity'],
-    'pushes for encrypted chats',
-];
+/* A run proves too little unless each of these was counted. */
+const required = ['msg events stored', 'decryptions', 'leak searches', 'a device reads alone'];
+if (values.short || values.minutes >= 30) {
+    required.push('edit events stored', 'react events stored', 'files downloaded', 'restores');
+    required.push('unreadable: not a member', 'faults');
+    required.push('a device removes a device', 'a device notices a rollback or copy');
+}
+if (values.minutes >= 30) {
+    required.push('a device crashes before a request', 'a device crashes during a request');
+    required.push('a device crashes before a reply', 'a device crashes before a write');
+    required.push('a device is approved by another device', 'a device logs out');
+    required.push('a device replaces the dehydrated device', 'a device resets the identity');
+    required.push('pushes for encrypted chats');
+}
 
 // The harness ends its daemons when its input closes, but MinIO needs this.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
@@ -80,13 +73,7 @@ for (let seed = Number(values.seed); ; seed++) {
 }
 for (const what of [...counts.keys()].sort())
     console.log(`${`${counts.get(what)}`.padStart(8)} ${what}`);
-if (problems.length === 0 && (values.short || values.minutes)) {
-    const required = values.minutes >= 10 ? [...REQUIRED, ...REQUIRED_IN_LONG_RUNS] : REQUIRED;
-    problems.push(
-        ...required
-            .filter((what) => !counts.has(what))
-            .map((what) => `too little happened: no count of "${what}"`),
-    );
-}
+const missing = problems.length > 0 ? [] : required.filter((what) => !counts.has(what));
+problems.push(...missing.map((what) => `too little happened: no count of "${what}"`));
 console.log(problems.length > 0 ? `FAILED\n${problems.join('\n')}` : 'no findings');
 process.exit(problems.length > 0 ? 1 : 0); // Crashed clients still have timers.

@@ -110,6 +110,12 @@ export class Run {
             await cluster.request(user, 'push.add', cluster.pushes.subscribe(`/${user}`).toJSON());
         }
         await this.#addGroup('all', names.slice(0, 2), names);
+        if (!this.options.script) await this.#addOtherChats(names);
+        await this.#writeControls([...names, OFFLINE_USER]);
+        if (!this.options.script) await this.#backUp();
+    }
+
+    async #addOtherChats(names) {
         await this.#addGroup('joined', names.slice(1, 2), names);
         const pair = [names[0], names.at(-1)];
         await this.#addChat({
@@ -119,8 +125,6 @@ export class Run {
             admins: [],
             may: pair,
         });
-        await this.#writeControls([...names, OFFLINE_USER]);
-        await this.#backUp();
     }
 
     async #addGroup(history, founders, may) {
@@ -190,7 +194,7 @@ export class Run {
         await this.#auditAlone(await Audit.begin(this), this.people);
     }
 
-    /* Each line is "PERSON STEP", which is repeated until it is complete, or an action of the test. */
+    /* A line is "PERSON STEP [DEVICE]", which is repeated until it is complete, or an action below. */
     async #playScript(script) {
         let faults;
         const actions = {
@@ -201,10 +205,11 @@ export class Run {
             alone: async (person) => this.#auditAlone(await Audit.begin(this), [person]),
         };
         for (const line of script) {
-            const [action, name] = line.split(' ').reverse();
+            const [name, step, deviceNumber = 0] = line.split(' ');
             const person = this.people.find((one) => one.name === name);
-            await (actions[action]?.(person) ??
-                (person && until(line, () => takeStep(person, action))));
+            if (person && !actions[step])
+                await until(line, () => takeStep(person, step, deviceNumber));
+            else await actions[step ?? name](person);
         }
     }
 

@@ -65,12 +65,12 @@ export const attachment = (marker) => ({
 export const reaction = (marker) => ({ b: { e: marker('emoji'), on: true } });
 
 /* Usually waits until the outbox is empty. Otherwise the next step overlaps with the sending. */
-async function waitForOutbox({ random }, device, { c, name }) {
-    if (random.chance(0.2)) return;
+async function waitForOutbox({ random, run }, device, { c, name }) {
+    if (!run.options.script && random.chance(0.2)) return;
     const outbox = () => device.client.conversation(c).outbox;
     await device.until(
         () => `the outbox of ${name}: ${JSON.stringify(outbox())}`,
-        ({ session }) => outbox().items.length === 0 || !session.online,
+        ({ session }) => outbox().items.length === 0 || !(session.online || run.options.script),
     );
 }
 
@@ -122,7 +122,7 @@ const changeMember = (isMember, action) => async (person, device) => {
 };
 
 async function add({ random, run }, device, { c }, user) {
-    const shareHistory = random.chance(0.3);
+    const shareHistory = !run.options.script && random.chance(0.3);
     try {
         await device.use('add', ({ groups }) => groups.add(c, user, { shareHistory }));
     } catch (error) {
@@ -296,9 +296,9 @@ function unlessGivenUp(error) {
 }
 
 /* Takes the named step, or a random one. Returns whether it was completed. */
-export async function takeStep(person, name) {
-    const { random, run } = person;
-    const device = random.pick(person.devices) ?? person.newDevice();
+export async function takeStep(person, name, deviceNumber) {
+    const { devices, random, run } = person;
+    const device = (name ? devices[deviceNumber] : random.pick(devices)) ?? person.newDevice();
     if (name) await person.connect(device);
     else arm(random, random.prefer(0.7, [device], person.devices));
     name ??= choose(random);
