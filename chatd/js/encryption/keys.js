@@ -48,6 +48,8 @@ export class Keys {
         this.outdated = new Set();
         /** The organization's policy; undefined if the server has none. @type {string | undefined} */
         this.policy = undefined;
+        /** The connection that told it. @type {unknown} */
+        this.policyWire = undefined;
         /** @type {unknown} */
         this.epoch = undefined;
         /** @type {Status} */
@@ -96,7 +98,8 @@ export class Keys {
     /** @param {{encryption?: string, epoch?: unknown}} hello - the server's reply */
     connected({ encryption, epoch }) {
         this.epoch = epoch;
-        this.setPolicy(encryption);
+        // A push in the frame of this reply is newer, but it was handled first.
+        this.setPolicy(this.policyWire === this.owner.session.wire ? this.policy : encryption);
     }
 
     /** Whether the policy lets users create keys and encrypt chats. */
@@ -121,6 +124,7 @@ export class Keys {
     /** @param {string | undefined} policy */
     setPolicy(policy) {
         this.policy = policy;
+        this.policyWire = this.owner.session.wire;
         this.engine?.then((engine) => this.connect(engine)).catch(() => {}); // See open().
     }
 

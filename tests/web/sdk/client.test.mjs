@@ -163,3 +163,16 @@ test('in slow mode it is known when the next message may be sent, and when one t
     await pass(100);
     assert.equal(await why, 'slowly; try again in 1:01');
 });
+
+test('an encryption policy that is pushed in the frame of the hello reply holds', async () => {
+    await begin(0);
+    const { session } = client;
+    session.connect();
+    const { wire } = session;
+    wire.write = () => true;
+    const reply = { i: wire.next, ok: { user: 'bob', encryption: 'unknown' } };
+    const hello = session.hello(wire);
+    wire.frame(`${JSON.stringify(reply)}\n{"encryption":"default"}`);
+    await hello;
+    assert.equal(client.encryption.policy, 'default');
+});
