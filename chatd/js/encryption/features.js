@@ -1,6 +1,7 @@
 /* features.js -- the part of `client.encryption` that is loaded with the first encrypted chat. */
 
 import { randomId } from '../base/ids.js';
+import { wireOf } from '../base/wire_event.js';
 import { Refusal } from '../connection/wire.js';
 import { safeBlob } from '../files/file_urls.js';
 import { Decrypter } from './decrypter.js';
@@ -50,6 +51,18 @@ export class Features {
         return exportChat(this.client, c, signal);
     }
 
+    /**
+     * Whether a message is the one that the chat shows at its seq, if any. A server could otherwise
+     * have another message forwarded to a chat that it can read.
+     * @param {string} c
+     * @param {any} ev
+     */
+    isAsShown(c, ev) {
+        const one = this.client.conversations.get(c);
+        const shown = one?.past.view.chat.events.find((/** @type {any} */ { s }) => s === ev.s);
+        return !shown || JSON.stringify(wireOf(shown).b) === JSON.stringify(wireOf(ev).b);
+    }
+
     /** Queues a copy of a message, with copies of its files. @param {string} from @param {number} s @param {string} to @param {string} key */
     async forward(from, s, to, key) {
         const { session, encryption, uploads } = this.client;
@@ -63,6 +76,8 @@ export class Features {
         await encryption.decrypting.get(ev);
         const { reason } = ev.encryption ?? {};
         if (reason) throw encryptionError(reason, `the message cannot be decrypted (${reason})`);
+        if (!this.isAsShown(from, ev))
+            throw encryptionError('mismatch', 'the server has replaced the message to forward');
         const files = [];
         for (const file of (ev.media ?? []).filter((/** @type {any} */ one) => one?.id)) {
             const { id, sha256, encryption: _, ...about } = file;

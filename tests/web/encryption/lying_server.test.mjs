@@ -234,6 +234,14 @@ test('an edit counts only if it is by the author and names its message', LIMIT, 
     assert.equal(await textAfter('mallory', hers), 'secret two');
 });
 
+test('a forward copies only the message that the user saw', LIMIT, async () => {
+    const { body: b } = await engine(bob, 'encrypt', group, { k: 'msg', b: { text: 'secret x' } });
+    const lie = { hist: ({ ev }) => Object.assign(ev[0], { b }) };
+    const s = alice.seqOf(group, 'secret two');
+    const forward = () => alice.encryption.forward(group, s, 'd/alice/mallory', 'copy');
+    await assert.rejects(liar.lie(lie, forward), { reason: 'mismatch' });
+});
+
 test('an outsider can neither write in a direct chat nor join a call', LIMIT, async (t) => {
     // An honest engine shares a direct chat's key only with the users in its id.
     const { split } = String.prototype;
