@@ -32,12 +32,11 @@ async function decrypt({ c, s }) {
     if (!account) return undefined;
     const { user, tok, storeName } = account;
     const request = requestAs(tok);
-    const [
-        me,
-        {
-            ev: [event],
-        },
-    ] = await Promise.all([request('me.get', {}), request('hist', { c, from: s, limit: 1 })]);
+    const [me, page] = await Promise.all([
+        request('me.get', {}),
+        request('hist', { c, from: s, limit: 1 }),
+    ]);
+    const [event] = page.ev;
     // Another user may have logged in to this browser since.
     if (me.u !== user || event?.s !== s || event.b?.encrypted === undefined) return undefined;
     const wasmUrl = new URL(LIBRARY, location.href).href;

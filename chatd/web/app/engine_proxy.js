@@ -14,7 +14,7 @@ const failure = (reason, message) => Object.assign(new Error(message), { reason 
 /** Safari has no requestIdleCallback. */
 const idle = () =>
     new Promise((resolve) => {
-        if (globalThis.requestIdleCallback) requestIdleCallback(resolve, { timeout: IDLE_MS });
+        if ('requestIdleCallback' in globalThis) requestIdleCallback(resolve, { timeout: IDLE_MS });
         else setTimeout(resolve);
     });
 

@@ -12,6 +12,7 @@ import { failureText, unlockDevice, verifyUser } from './keys.js';
 /** @import { Notice } from './chat_trust.js' */
 
 const NAMED_MAX = 5; // A notice is about this many users at a time, so that it can name them all.
+const PERMANENT = ['insecure', 'no-webassembly', 'no-ed25519']; // A reload does not fix these.
 
 export class ChatNotice {
     root = h('div', { role: 'status' });
@@ -58,7 +59,7 @@ export class ChatNotice {
         if (kind === 'progress') return t('Sharing your key with the members\u2026');
         if (kind === 'unaccepted')
             return t(
-                'The server added {names} to this chat, and no member did. If you accept, they can read what you send.',
+                'The server added {names} to this chat, without proof that a member asked for it. If you accept, they can read what you send.',
                 { names },
             );
         return blocks
@@ -79,12 +80,18 @@ export class ChatNotice {
         const accept = () => app.trust.accept(notice);
         const verify = this.button(t('Verify'), () => verifyUser(app, users[0]), blocks);
         if (kind === 'locked') return this.button(t('Unlock'), () => unlockDevice(app), true);
+        if (kind === 'failed' && PERMANENT.includes(app.client.encryption.status.reason ?? ''))
+            return nothing;
         if (kind === 'failed') return this.button(t('Reload'), async () => location.reload());
         if (kind === 'unaccepted') return this.button(t('Accept'), accept);
         if (kind === 'changed')
             return [this.button(blocks ? t('Accept') : t('OK'), accept), verify];
         const { done, total } = app.trust.progress ?? { done: 0, total: 1 };
-        return html`<progress aria-label=${this.text} max=${total} value=${done}></progress>`;
+        return html`<progress
+            aria-label=${this.text}
+            max=${total}
+            value=${done || nothing}
+        ></progress>`;
     }
 
     /** @param {string} label @param {() => Promise<unknown>} act */

@@ -20,7 +20,6 @@
 
 const RETRY_MS = 5000;
 const PROGRESS_MEMBERS_MIN = 10; // Sharing a key with fewer is too quick to show.
-const PROGRESS_MS = 15000; // Without a report for this long, sharing has failed.
 
 export class ChatTrust {
     /** @type {Conversation | null} */
@@ -30,7 +29,7 @@ export class ChatTrust {
     /** What `members` was loaded for. It changes with each change of members. @type {unknown} */
     loadedFor;
     loading = false;
-    /** How far the open chat's room key has been shared. @type {{done: number, total: number, at: number} | null} */
+    /** How far the open chat's room key has been shared. @type {{done: number, total: number} | null} */
     progress = null;
 
     /** @param {import('../app/app.js').App} app */
@@ -42,10 +41,7 @@ export class ChatTrust {
     told({ what, c, done, total }) {
         if (what === 'identity' || what === 'status') this.loadedFor = undefined;
         if (what === 'progress' && c === this.one?.c)
-            this.progress =
-                done < total && total >= PROGRESS_MEMBERS_MIN
-                    ? { done, total, at: performance.now() }
-                    : null;
+            this.progress = done < total && total >= PROGRESS_MEMBERS_MIN ? { done, total } : null;
     }
 
     /** Call this before each draw. @param {Conversation | null} one - the open chat */
@@ -53,8 +49,6 @@ export class ChatTrust {
         const { encryption, session } = this.app.client;
         if (one !== this.one)
             Object.assign(this, { one, members: [], loadedFor: undefined, progress: null });
-        if (!session.online || performance.now() - (this.progress?.at ?? 0) > PROGRESS_MS)
-            this.progress = null;
         const able = session.online && encryption.status.state === 'ready';
         if (!able || one?.phase !== 'open' || !encryption.isEncrypted(one.c)) return;
         if (this.loading || this.loadedFor === (one.members ?? one)) return;

@@ -795,8 +795,8 @@ export default {
         'يُعرض الرمز السري الجديد مرة واحدة فقط. أدخله في البرنامج الذي يستخدمه.',
     'The request was declined.': 'رُفض الطلب.',
     'The sender’s identity has changed': 'تغيّرت هوية المرسل',
-    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
-        'أضاف الخادم {names} إلى هذه المحادثة، ولم يفعل ذلك أي عضو. إذا قبلت، فسيمكنهم قراءة ما ترسله.',
+    'The server added {names} to this chat, without proof that a member asked for it. If you accept, they can read what you send.':
+        'أضاف الخادم {names} إلى هذه المحادثة دون دليل على أن عضوًا طلب ذلك. إذا قبلت، فسيمكنهم قراءة ما ترسله.',
     'The server cannot handle this request right now. Try again in a moment.':
         'لا يستطيع الخادم فعل ذلك الآن. حاول مرة أخرى بعد قليل.',
     'The server is busy.': 'الخادم مشغول.',

@@ -739,8 +739,8 @@ export default {
         'Der neue Schlüssel wird nur einmal angezeigt. Trage ihn in das Programm ein, das ihn verwendet.',
     'The request was declined.': 'Die Anfrage wurde abgelehnt.',
     'The sender’s identity has changed': 'Die Identität des Absenders hat sich geändert',
-    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
-        'Nicht ein Mitglied, sondern der Server hat {names} zu diesem Chat hinzugefügt. Wenn du zustimmst, sind deine Nachrichten auch dort lesbar.',
+    'The server added {names} to this chat, without proof that a member asked for it. If you accept, they can read what you send.':
+        'Der Server hat {names} zu diesem Chat hinzugefügt, ohne Nachweis, dass ein Mitglied das veranlasst hat. Wenn du zustimmst, sind deine Nachrichten auch für sie lesbar.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Der Server kann das gerade nicht. Versuche es gleich noch einmal.',
     'The server is busy.': 'Der Server ist überlastet.',

@@ -741,8 +741,8 @@ export default {
         'El secreto nuevo solo se muestra una vez. Ponlo en el programa que lo usa.',
     'The request was declined.': 'Se rechazó la solicitud.',
     'The sender’s identity has changed': 'La identidad del remitente ha cambiado',
-    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
-        'Fue el servidor, y no un miembro, quien añadió a {names} a este chat. Si aceptas, podrán leer lo que envíes.',
+    'The server added {names} to this chat, without proof that a member asked for it. If you accept, they can read what you send.':
+        'El servidor añadió a {names} a este chat sin prueba de que lo pidiera un miembro. Si aceptas, podrán leer lo que envíes.',
     'The server cannot handle this request right now. Try again in a moment.':
         'El servidor no puede hacerlo ahora. Inténtalo de nuevo en un momento.',
     'The server is busy.': 'El servidor está ocupado.',

@@ -752,8 +752,8 @@ export default {
         'Le nouveau secret ne s’affiche qu’une fois. Transmettez-le au programme qui l’utilise.',
     'The request was declined.': 'La demande a été refusée.',
     'The sender’s identity has changed': 'L’identité de l’expéditeur a changé',
-    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
-        'C’est le serveur, et non un membre, qui a ajouté {names} à cette discussion. Si vous acceptez, vos messages leur seront lisibles.',
+    'The server added {names} to this chat, without proof that a member asked for it. If you accept, they can read what you send.':
+        'Le serveur a ajouté {names} à cette discussion, sans preuve qu’un membre l’ait demandé. Si vous acceptez, vos messages leur seront lisibles.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Le serveur ne peut pas le faire pour l’instant. Réessayez dans un instant.',
     'The server is busy.': 'Le serveur est occupé.',

@@ -722,8 +722,8 @@ export default {
         '新しいシークレットは一度だけ表示されます。使用するプログラムに設定してください。',
     'The request was declined.': 'リクエストは拒否されました。',
     'The sender’s identity has changed': '送信者のIDが変更されました',
-    'The server added {names} to this chat, and no member did. If you accept, they can read what you send.':
-        '{names}はメンバーではなくサーバーによってこのチャットに追加されました。承認すると、あなたの送信内容を読めるようになります。',
+    'The server added {names} to this chat, without proof that a member asked for it. If you accept, they can read what you send.':
+        'メンバーが依頼した証明がないまま、サーバーが{names}をこのチャットに追加しました。承認すると、あなたの送信内容を読めるようになります。',
     'The server cannot handle this request right now. Try again in a moment.':
         'サーバーは今それを実行できません。しばらくしてからもう一度お試しください。',
     'The server is busy.': 'サーバーが混み合っています。',

@@ -108,7 +108,7 @@ export function newChatDialog(client, go) {
                     key,
                     title.value.trim(),
                     users.filter((user) => user !== client.me),
-                    { encrypt: encrypts() },
+                    { encrypt: encryptLine.hidden ? undefined : encrypt.checked },
                 ),
             );
         } catch (refusal) {

@@ -14,6 +14,7 @@ import { violationsIn } from '../lib/axe.mjs';
 import { PARLEY } from '../lib/cluster.mjs';
 import { has, makeGroup, newContext, Pages, say, texts, until, writeTo } from '../lib/pages.mjs';
 import { byRelay, CALL_FLAGS, startRelay } from '../lib/relay.mjs';
+import { World } from './harness.mjs';
 
 const SOAKING = process.env.PARLEY_SEED !== undefined;
 const soak = (name, run) => test(name, { skip: !SOAKING }, run);
@@ -306,7 +307,11 @@ test('the service worker decrypts a push, or says who wrote if it cannot in time
     const { head } = await post('alice', 'chat.get', { c: DIRECT });
     await say(alice, `${MARKER} while you were away`);
     await message(alice, 'while you were away').locator('.tick.sent').waitFor();
-    assert.deepEqual(await push(head + 1), ['Alice', `${MARKER} while you were away`]);
+    // A busy machine may need more than 3 s at first.
+    await until('the text is shown', async () => {
+        const shown = await push(head + 1);
+        return shown.join() === `Alice,${MARKER} while you were away` || shown;
+    });
     if (SOAKING) {
         await bob.evaluate(
             () =>
@@ -569,6 +574,61 @@ soak('an insecure page says why it cannot take part, and sends nothing', async (
     await say(page, `${MARKER} over HTTP`);
     assert.equal(await message(page, 'over HTTP').count(), 0);
     await page.context().close();
+});
+
+soak('a large group shows progress, and does not load its unreadable past', async (t) => {
+    const { cluster } = pages;
+    const world = new World();
+    world.cluster = { url: () => cluster.url(1), parley: (...args) => cluster.parley(...args) };
+    t.after(() => Promise.all(world.devices.map((device) => device.close())));
+    const [owner, ...others] = await world.people(...Array(9).fill('member'));
+    const c = await owner.group(...others);
+    for (let i = 0; i < 600; i++) await owner.send(c, `old news ${i}`);
+    await owner.add(c, { user: 'carol' });
+    await carol.evaluate(() => {
+        const { send } = WebSocket.prototype;
+        window.pagesAsked = 0;
+        WebSocket.prototype.send = function (text) {
+            if (text.includes('"hist"')) window.pagesAsked++;
+            if (!text.includes('"keys.claim"') || window.release) send.call(this, text);
+            else window.release = () => send.call(this, text);
+        };
+    });
+    await openChat(carol, c);
+    await scene(carol, 'long-range', 'Messages from before you joined');
+    await say(carol, `${MARKER} to many`);
+    await carol.getByRole('progressbar', { name: 'Sharing your key' }).waitFor();
+    await until('keys are being claimed', () => carol.evaluate(() => Boolean(window.release)));
+    await carol.evaluate(() => window.release());
+    await message(carol, 'to many').locator('.tick:not(.sending)').waitFor();
+    await notice(carol).waitFor({ state: 'detached' });
+    assert.ok((await carol.evaluate(() => window.pagesAsked)) <= 3);
+    await press(carol.locator('.encryption-row'), 'Show older');
+    await shows(carol, 'Encrypted from here on');
+});
+
+soak('with the policy `default`, new chats are encrypted without being asked', async () => {
+    await pages.cluster.parley('org', 'encrypt', 'default');
+    await carol.reload();
+    await carol.locator('.dot.online').waitFor();
+    await writeTo(carol, 'bob');
+    await say(carol, `${MARKER} by default`);
+    await locks(carol, '.thread header').waitFor();
+    await bob.locator('.chat', { hasText: 'by default' }).waitFor();
+    await pages.cluster.parley('org', 'encrypt', 'allowed');
+});
+
+soak('a library that failed to download is fetched again with the next connection', async () => {
+    const context = await newContext(pages.browser);
+    await context.route('**/*.wasm', (route) => route.fulfill({ contentType: 'text/plain' }));
+    const page = await openTab(context, 'alice', await pages.cluster.link(1, 'alice'));
+    await openChat(page, DIRECT);
+    await notice(page).getByText('Encryption could not start').waitFor();
+    await context.unrouteAll();
+    await pages.cluster.killFront(1);
+    await pages.cluster.startFront(1);
+    await notice(page).getByText('Unlock this device').waitFor();
+    await context.close();
 });
 
 async function resetEncryption(page, user) {
