@@ -7,8 +7,21 @@ function fieldsOf(error) {
 }
 
 /**
+ * Returns the buffers to move instead of copying them. A file can have 100 MB, and neither side uses
+ * its bytes after passing them on.
+ * @param {string} method
+ * @param {any} value - its first argument, or its result
+ * @returns {ArrayBuffer[]}
+ */
+function buffersOf(method, value) {
+    if (method !== 'encryptFile' && method !== 'decryptFile') return [];
+    const bytes = value?.bytes instanceof Uint8Array ? value.bytes : value;
+    return bytes instanceof Uint8Array ? [/** @type {ArrayBuffer} */ (bytes.buffer)] : [];
+}
+
+/**
  * Answers the other side's calls with handle(), and returns a function that calls the other side.
- * @param {{postMessage(data: unknown): void, onmessage: ((event: MessageEvent) => void) | null}} port
+ * @param {{postMessage(data: unknown, transfer: ArrayBuffer[]): void, onmessage: ((event: MessageEvent) => void) | null}} port
  * @param {(method: string, args: any[]) => unknown} handle
  * @returns {(method: string, ...args: unknown[]) => Promise<any>}
  */
@@ -24,15 +37,16 @@ export function connect(port, handle) {
             return;
         }
         try {
-            port.postMessage({ id, result: await handle(method, args) });
+            const answer = await handle(method, args);
+            port.postMessage({ id, result: answer }, buffersOf(method, answer));
         } catch (thrown) {
-            port.postMessage({ id, error: fieldsOf(thrown) });
+            port.postMessage({ id, error: fieldsOf(thrown) }, []);
         }
     };
     return (method, ...args) =>
         new Promise((resolve, reject) => {
             const id = next++;
-            port.postMessage({ id, method, args });
+            port.postMessage({ id, method, args }, buffersOf(method, args[0]));
             pending.set(id, { resolve, reject });
         });
 }
