@@ -206,6 +206,21 @@ test("the dehydrated device's queue is read by the page, or one by one if it has
     }
 });
 
+test('after a large page, keys are read from memory, and later keys still work', async (t) => {
+    const c = await alice.group(bob);
+    await alice.send(c, 'early');
+    await bob.engine.sync();
+    const [event] = await bob.events(c);
+    const { mock } = t.mock.method(sdk.OlmMachine.prototype, 'decryptRoomEvent');
+    const page = [...Array(149).fill(event), { ...event, u: bob.user }];
+    assert.deepEqual(await bob.read(c, page), [...Array(149).fill('early'), '<mismatch>']);
+    assert.ok(mock.calls.every((call) => call.this.deviceId.toString() === 'cache'));
+    await bob.send(c, 'late');
+    assert.deepEqual(await bob.read(c), ['early', 'late']);
+    await bob.open();
+    await bob.connect();
+});
+
 test('call signals are bound to their call, sender and addressee', async () => {
     const c = await alice.group(bob, carol);
     const signal = { call: 7, to: bob.user };

@@ -49,6 +49,7 @@ export async function decryptEvents(device, c, events) {
         for (const item of some) Object.assign(item, await decryptOne(device, c, item.event));
         return some.filter(({ reason }) => reason === 'missing-key');
     };
+    await device.keyCache.expect(device, events.length);
     const missing = await attempt(stillValid(items));
     if (missing.length) await findKeys(device, c, missing, attempt);
 
@@ -87,7 +88,9 @@ async function decryptOne(device, c, { u, b }) {
     });
     const settings = new sdk.DecryptionSettings(sdk.TrustRequirement.Untrusted);
     try {
-        const decrypted = await device.machine.decryptRoomEvent(json, roomId(c), settings);
+        const decrypted =
+            (await device.keyCache.decrypt(json, c, settings)) ??
+            (await device.machine.decryptRoomEvent(json, roomId(c), settings));
         const { content } = await using(decrypted, ({ event }) => JSON.parse(event));
         return { inner: content, reason: undefined };
     } catch (/** @type {any} */ error) {

@@ -6,6 +6,7 @@
 
 import { randomId } from '../../base/ids.js';
 import { userId } from './ids.js';
+import { KeyCache } from './key_cache.js';
 import { sdk, using } from './library.js';
 import { fromBase64, randomBytes, toBase64 } from './primitives.js';
 import { exportRoomKeys, importRoomKeys } from './room_keys.js';
@@ -62,6 +63,7 @@ export class Device {
     reconciled = false;
     /** The master key that signed for each room key (proofs.js). @type {Map<string, string>} */
     signers = new Map();
+    keyCache = new KeyCache();
     /** @type {sdk.OlmMachine | undefined} */
     #machine;
     /** Stored in the database for as long as no other engine has used it. */
@@ -102,6 +104,7 @@ export class Device {
 
     /** Forgets what is in memory, which after a failure may be ahead of what is stored. */
     unload() {
+        this.keyCache.clear();
         this.#machine?.close();
         this.#machine = undefined;
         this.#token = randomId();

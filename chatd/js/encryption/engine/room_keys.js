@@ -54,12 +54,13 @@ export async function importRoomKeys(device, keys, { backedUp = false } = {}) {
     for (const batch of batches(keys.filter(matchesItsId), IMPORT_BATCH)) {
         device.host.heartbeat();
         count += (await store(device.machine, batch)).importedCount;
+        if (device.keyCache.machine) await storeExported(device.keyCache.machine, batch);
     }
     return count;
 }
 
 /** @param {sdk.OlmMachine} machine @param {RoomKey[]} keys */
-function storeExported(machine, keys) {
+export function storeExported(machine, keys) {
     return machine.importExportedRoomKeys(JSON.stringify(keys), () => {});
 }
 
