@@ -39,10 +39,12 @@ export class MembersView {
         this.c = one.c;
         /** @param {Member} member */
         const name = ({ u }) => this.app.client.people.name(u);
-        const sorted = [...(one.members ?? [])].sort(
-            (a, b) =>
-                rankOf(a) - rankOf(b) || name(a).localeCompare(name(b)) || (a.u < b.u ? -1 : 1),
-        );
+        const sorted = this.app.trust
+            .withHidden(one.members ?? [])
+            .sort(
+                (a, b) =>
+                    rankOf(a) - rankOf(b) || name(a).localeCompare(name(b)) || (a.u < b.u ? -1 : 1),
+            );
         arrange(
             this.root,
             sorted.map((member) => this.line(member)),

@@ -58,10 +58,12 @@ export function unreadableText({ pending, reason }) {
 }
 
 /** @param {string} warning - about a message that could be decrypted */
-export const warningText = (warning) =>
-    warning === 'earlier-identity'
+export function warningText(warning) {
+    if (warning === 'unreadable-edit') return t('An edit of this message cannot be decrypted');
+    return warning === 'earlier-identity'
         ? t('Sent before the sender reset their encryption')
         : t('The sender\u2019s identity has changed');
+}
 
 /**
  * Why a message was not sent.

@@ -71,6 +71,15 @@ export class ChatTrust {
         this.app.schedule();
     }
 
+    /**
+     * Adds those who get room keys although the server's list for the views leaves them out.
+     * @param {{u: string, role: string}[]} listed
+     */
+    withHidden(listed) {
+        const hidden = this.members.filter(({ u }) => !listed.some((member) => member.u === u));
+        return [...listed, ...hidden.map(({ u }) => ({ u, role: 'member' }))];
+    }
+
     /** Whether this device can read the open chat at all. */
     get readable() {
         return !['locked', 'failed'].includes(this.notice?.kind ?? '');

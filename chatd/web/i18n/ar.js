@@ -35,6 +35,7 @@ export default {
     'Allow posting': 'السماح بالكتابة',
     'Allowed users to see everyone': 'سمح للجميع برؤية بعضهم',
     'An administrator has muted you.': 'منعك أحد المسؤولين من الكتابة.',
+    'An edit of this message cannot be decrypted': 'تعذّر فك تشفير أحد تعديلات هذه الرسالة',
     'An encrypted group can have at most {most} members.':
         'الحد الأقصى لأعضاء المجموعة المشفّرة هو {most}.',
     'An exact phrase': 'عبارة مطابقة تمامًا',

@@ -35,6 +35,8 @@ export default {
     'Allow posting': 'Schreiben erlauben',
     'Allowed users to see everyone': 'Lässt alle einander sehen',
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',
+    'An edit of this message cannot be decrypted':
+        'Eine Änderung dieser Nachricht kann nicht entschlüsselt werden',
     'An encrypted group can have at most {most} members.':
         'Eine verschlüsselte Gruppe kann höchstens {most} Mitglieder haben.',
     'An exact phrase': 'Eine genaue Wortfolge',

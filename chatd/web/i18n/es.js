@@ -35,6 +35,8 @@ export default {
     'Allow posting': 'Permitir escribir',
     'Allowed users to see everyone': 'Permitió que todos se vean',
     'An administrator has muted you.': 'Un administrador te ha silenciado.',
+    'An edit of this message cannot be decrypted':
+        'No se puede descifrar una edición de este mensaje',
     'An encrypted group can have at most {most} members.':
         'Un grupo cifrado puede tener {most} miembros como máximo.',
     'An exact phrase': 'Una frase exacta',

@@ -36,6 +36,8 @@ export default {
     'Allow posting': 'Autoriser à écrire',
     'Allowed users to see everyone': 'A permis à tous de se voir',
     'An administrator has muted you.': 'Un administrateur vous a réduit au silence.',
+    'An edit of this message cannot be decrypted':
+        'Une modification de ce message ne peut pas être déchiffrée',
     'An encrypted group can have at most {most} members.':
         'Un groupe chiffré peut compter au plus {most} membres.',
     'An exact phrase': 'Une expression exacte',

@@ -35,6 +35,7 @@ export default {
     'Allow posting': '書き込みを許可',
     'Allowed users to see everyone': '全員がお互いを見られるようにしました',
     'An administrator has muted you.': '管理者により書き込みが停止されています。',
+    'An edit of this message cannot be decrypted': 'このメッセージの編集内容を復号できません',
     'An encrypted group can have at most {most} members.':
         '暗号化グループのメンバーは最大{most}人です。',
     'An exact phrase': '完全に一致するフレーズ',

@@ -142,7 +142,7 @@ class Threads {
  * @param {import('../../js/chats/fold.js').State} state
  * @param {{me: string, faceOf: (user: string) => import('../../js/users/people.js').Face}} told
  */
-function fold(row, { b, deleted, pinned, replies, reactions }, { me, faceOf }) {
+function fold(row, { b, warning, deleted, pinned, replies, reactions }, { me, faceOf }) {
     if (replies > 0) row.replies = replies;
     if (deleted || row.erased) {
         Object.assign(row, { text: textOf(undefined), erased: true });
@@ -154,6 +154,7 @@ function fold(row, { b, deleted, pinned, replies, reactions }, { me, faceOf }) {
         Object.assign(row, { text, written: isWritten(b), edited, b });
         delete row.from; // An edited copy no longer says what the first author wrote.
     }
+    if (warning && !row.unreadable) row.warning ??= warning;
     row.pinned = pinned;
     row.reactions = [...reactions].map(([emoji, { count, users }]) => {
         const names = [...users].slice(0, NAMED_MAX).map((user) => faceOf(user).name);

@@ -2,17 +2,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { warningText } from '../../../chatd/web/encryption/chat_text.js';
+import { ChatTrust } from '../../../chatd/web/encryption/chat_trust.js';
 import { rowsOf } from '../../../chatd/web/messages/rows.js';
 
 const START = 'Encrypted from here on';
 
-/* The texts on the screen, in a chat that is encrypted from seq 3 on. */
-function shown(...events) {
+/* The rows on the screen, in a chat that is encrypted from seq 3 on. */
+function rowsFor(...events) {
     const chat = { events: events.map((ev) => ({ k: 'msg', u: 'bob', ts: 1, ...ev })), lo: 1 };
     const one = { chat, outbox: { sent: [], items: [], refused: [] }, others: () => ['bob'] };
     const rows = rowsOf(one, { me: 'alice', dev: 'd', encryptedFrom: 3 });
-    return rows.filter(({ kind }) => kind !== 'day').map(({ text }) => text);
+    return rows.filter(({ kind }) => kind !== 'day');
 }
+
+const shown = (...events) => rowsFor(...events).map(({ text }) => text);
 
 const readable = (s, text) => ({ s, b: { text }, encryption: {} });
 const unreadable = (s, reason) => ({ s, b: { text: 'Encrypted message' }, encryption: { reason } });
@@ -48,4 +52,21 @@ test('every reason is named', () => {
     };
     for (const [reason, text] of Object.entries(named))
         assert.match(shown(unreadable(4, reason)).join(), text);
+});
+
+test("an edit's warning is shown with its message", () => {
+    const after = (edit) => {
+        const [row] = rowsFor(readable(4, 'old'), { s: 5, k: 'edit', re: 4, ...edit });
+        return `${row.text}: ${row.warning && warningText(row.warning)}`;
+    };
+    const doubtful = { b: { text: 'new' }, encryption: { warning: 'identity-changed' } };
+    assert.match(after(doubtful), /^new: .* identity has changed/);
+    assert.match(after({ encryption: { reason: 'missing-key' } }), /^old: An edit .* cannot be/);
+    assert.equal(after({ encryption: { pending: true } }), 'old: undefined');
+});
+
+test('the list of members has everyone who gets room keys', () => {
+    const trust = Object.assign(new ChatTrust(), { members: [{ u: 'bob' }, { u: 'mallory' }] });
+    const users = trust.withHidden([{ u: 'bob', role: 'owner' }]).map(({ u }) => u);
+    assert.deepEqual(users, ['bob', 'mallory']);
 });
