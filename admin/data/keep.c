@@ -80,6 +80,20 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
     return 0;
 }
 
+/* An application may have its own stream with such a name. Only a user with keys has a queue. */
+static int refuse_key_queue(struct task *task, const char *name)
+{
+    struct slice user;
+    struct item_view keys;
+    if (!key_strip(slice_str(name), KEY_QUEUE_STREAM, &user) || !id_valid(user)) return 0;
+    int err = db_get(task, db_name(task, KEYS_STREAM, user), slice_str(KEYS_VERSION), &keys);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", name, err_text(err));
+    if (keys.version == 0) return 0;
+    return cli_fail(EXIT_USAGE,
+                    "%s is a key queue: limiting it would make encrypted messages unreadable",
+                    name);
+}
+
 static int run(struct cli *cli)
 {
     const struct keep_options *options = cli->options;
@@ -94,14 +108,11 @@ static int run(struct cli *cli)
     if (name[0] == '\0' || strlen(name) > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream name must be 1 to %d bytes long",
                         STREAM_NAME_BYTES_MAX);
-    if (limits && starts_with(name, KEY_QUEUE_STREAM))
-        return cli_fail(EXIT_USAGE,
-                        "%s is a key queue: limiting it would make encrypted messages unreadable",
-                        name);
     int rv = writes ? cli_acts(cli) : 0;
     if (rv == 0 && writes) rv = check_level(cli);
     if (rv == 0) rv = cli_connect(cli);
     if (rv == 0) rv = find_chat(cli->link, name, FIND_STREAM, &name);
+    if (rv == 0 && limits) rv = refuse_key_queue(cli->link->task, name);
     if (rv != 0) return rv;
 
     struct slice stream = slice_str(name);

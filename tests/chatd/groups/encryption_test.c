@@ -519,6 +519,8 @@ static void deactivation_and_erasure_are_fenced(void)
     put_record("q/bob");
     put_attribute(&cluster, "kb/bob", (struct txn_set){.key = slice_str(KEY_BACKUP_OWNER)});
     PARLEY(2, "key queue", "retention q/bob --days 1");
+    put_record("q/jobs"); /* An application's own stream. */
+    PARLEY(0, "1 day", "retention q/jobs --days 1");
     PARLEY(0, "", "user erase bob");
     expect_new_roster(&known);
     use_chat(group);
