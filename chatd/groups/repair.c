@@ -145,6 +145,13 @@ static void add_item(struct repair_partition *partition, struct repair_item item
     partition->end = &(*partition->end)->next;
 }
 
+/* No item runs before the batch is complete, so one fence serves all of a user's records in it. */
+static bool follows_same_stream(const struct repair_partition *partition, struct slice stream)
+{
+    return partition->batch != NULL &&
+           slice_equal(CONTAINER_OF(partition->end, struct repair_item, next)->stream, stream);
+}
+
 /* The only records in a user's stream are those of blocks. */
 static bool is_user(struct slice stream)
 {
@@ -179,7 +186,7 @@ static void on_record(void *arg, struct slice stream, const struct record_view *
         item.body = record->payload;
         add_item(partition, item, repair_block);
     } else if (is_keys(stream)) {
-        add_item(partition, item, repair_fence);
+        if (!follows_same_stream(partition, stream)) add_item(partition, item, repair_fence);
     } else if (kind == EVENT_DEL) {
         item.seq = record->ref;
         add_item(partition, item, repair_files);
