@@ -155,6 +155,46 @@ static int erase_keys(struct erasure *erasure)
     return err != 0 ? err : drop_attributes(task, queue, NONE_KEPT);
 }
 
+static bool is_their_key(const struct erasure *erasure, const struct record_view *record)
+{
+    struct reader r = reader_of(record->payload);
+    return record->kind == KEY_QUEUE_MESSAGES &&
+           slice_equal(read_slice(&r, ID_BYTES_MAX), erasure->user);
+}
+
+/* A key queue has an attribute for each of its senders. It goes last, so that another run finds the
+ * queue again. */
+static int erase_sent_keys(struct erasure *erasure, struct slice queue)
+{
+    struct task *task = erasure->link->task;
+    struct slice sender = db_name(task, KEY_QUEUE_SENDER, erasure->user);
+    struct item_view item;
+    int err = db_get(task, queue, sender, &item);
+    if (err != 0 || item.version == 0) return err;
+    err = erase_records(erasure, queue, is_their_key);
+    if (err != 0) return err;
+    struct db_txn *txn = db_txn(task, queue);
+    db_drop(txn, sender);
+    return sync_commit(txn);
+}
+
+static int erase_in_stream(void *erasure, struct slice stream, const struct stream_head *head)
+{
+    (void)head;
+    if (slice_starts(stream, KEY_QUEUE_STREAM)) return erase_sent_keys(erasure, stream);
+    return chat_parse(stream, NULL, NULL) == CHAT_INVALID ? 0 : erase_chat(erasure, stream);
+}
+
+static int erase_in_streams(struct erasure *erasure)
+{
+    int err = 0;
+    for (unsigned part = 0; part < client_partitions(erasure->link->client) && err == 0; part++) {
+        struct client_changed walk = {.part = (part_t)part};
+        err = sync_changed(erasure->link->task, &walk, erase_in_stream, erasure);
+    }
+    return err;
+}
+
 /* Make other users' devices read the profile again, and update the directory. */
 static int publish_profile(struct task *task, struct slice own)
 {
@@ -174,7 +214,7 @@ int erase_all(struct erasure *erasure)
     struct slice own = db_name(task, USER_STREAM, erasure->user);
     int err = deactivate(task, own);
     if (err == 0) err = erase_keys(erasure);
-    if (err == 0) err = sync_chats(erasure->link, erase_chat, erasure);
+    if (err == 0) err = erase_in_streams(erasure);
     if (err == 0) err = erase_records(erasure, slice_str(REPORTS_STREAM), is_their_report);
     if (err == 0) err = erase_files(erasure);
     if (err == 0)

@@ -1,6 +1,6 @@
 /* admin/data/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
  *
- *     deactivate -> encryption keys -> each chat (erase_chat.c) -> reports -> files
+ *     deactivate -> encryption keys -> each chat (erase_chat.c) and key queue -> reports -> files
  *         -> the user's own streams
  *
  * Each step finds out what is left to do, so another run continues an interrupted one. The name is

@@ -153,7 +153,7 @@ int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login log
     int err = audit_login(rpc, &txn->txn, user, login.how, &audit);
     if (err == 0) err = commit_session(rpc, txn, secret, &login);
     audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
-    if (err == 0 && login.exclusive) key_logins_expire(rpc->task, rpc->worker, user);
+    if (err == 0 && login.exclusive) err = key_logins_expire(rpc->task, rpc->worker, user);
     if (err == 0) request_cookie(rpc->request, account_token(rpc->task, user, secret));
     return err;
 }

@@ -81,8 +81,7 @@ static int op_me_password(struct rpc *rpc)
     err = browser_log_out(txn, (struct browser_filter){.except = browser, .recheck = true});
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* Another tab was faster. */
     if (names.renamed && names.before.len > 0) login_release(task, names.before, rpc->user);
-    key_logins_expire(task, rpc->worker, rpc->user);
-    return 0;
+    return key_logins_expire(task, rpc->worker, rpc->user);
 }
 
 const struct op_row PASSWORD_OPS[] = {

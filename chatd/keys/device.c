@@ -7,8 +7,13 @@
 enum {
     SEEN_STEP_MS = 3600 * 1000,  /* `seen` is written no more often, since reads update it too. */
     EVICT_MS = 24 * 3600 * 1000, /* Devices that are in use must not evict each other in turn. */
-    CHANGE_EVERY_MS = 10000,
-    CHANGE_BURST = 100,
+    /* A change uses up some time of the user's allowance. That grows with their encrypted chats,
+     * since the repair job rewrites each roster at nobody's expense. */
+    CHANGE_MS_MIN = 10000,
+    CHANGE_MS_PER_CHAT = 10,
+    CHANGE_ALLOWANCE_MS = 100 * CHANGE_MS_MIN,
+    CHANGE_MS_MAX = CHANGE_ALLOWANCE_MS / 4, /* Setting up a device takes up to three changes. */
+    CHATS_PAGE = 1000,
 };
 
 /* ---- using a device ---- */
@@ -85,7 +90,14 @@ int device_refuse_unknown(struct rpc *rpc, struct slice id)
 
 int device_count_change(struct rpc *rpc, struct user_keys *keys)
 {
-    uint32_t after_ms = keys_spend(rpc->task, &keys->rate_ms, CHANGE_EVERY_MS, CHANGE_BURST);
+    struct db_scan *chats =
+        db_scan(rpc->task, query_attributes(keys->stream, slice_str(KEYS_CHAT), CHATS_PAGE));
+    int64_t cost_ms = 0;
+    for (struct item_view item; cost_ms < CHANGE_MS_MAX && db_next_item(chats, &item);)
+        cost_ms += CHANGE_MS_PER_CHAT;
+    if (chats->err != 0) return chats->err;
+    if (cost_ms < CHANGE_MS_MIN) cost_ms = CHANGE_MS_MIN;
+    uint32_t after_ms = keys_spend(rpc->task, &keys->rate_ms, cost_ms, CHANGE_ALLOWANCE_MS);
     if (after_ms == 0) return 0;
     return keys_refuse_rate(rpc, after_ms, "your encryption devices have changed too often");
 }

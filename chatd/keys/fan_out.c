@@ -143,23 +143,25 @@ static int share_encrypted_chat(struct task *task, struct slice a, struct slice 
 int target_reach(struct task *task, const struct target *target, enum purpose purpose,
                  enum reachability *reach)
 {
-    enum { IF_PRESENT, IF_NOT_BLOCKED };
+    enum { IF_NOT_ERASED, IF_ACTIVE, IF_NOT_BLOCKED, CHECKS };
     struct slice caller = target->rpc->user;
     /* A deactivated user may come back, and senders believe that they got what was sent. */
-    const struct txn_check checks[] = {
-        [IF_PRESENT] = {.kind = TXN_IF_ABSENT,
-                        .key = slice_str(purpose == PURPOSE_SEND ? USER_ERASED : USER_OFF)},
+    const struct txn_check checks[CHECKS] = {
+        [IF_NOT_ERASED] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_ERASED)},
+        [IF_ACTIVE] = {.kind = TXN_IF_ABSENT,
+                       .key = slice_str(purpose == PURPOSE_SEND ? USER_ERASED : USER_OFF)},
         [IF_NOT_BLOCKED] = {.kind = TXN_IF_ABSENT, .key = KEY(USER_BLOCK, caller)}};
     struct store_query query = {.kind = STORE_HEAD,
                                 .stream = KEY(USER_STREAM, target->user),
                                 .checks = checks,
-                                .checks_count = purpose == PURPOSE_QUERY ? 1 : 2};
+                                .checks_count = purpose == PURPOSE_QUERY ? IF_NOT_BLOCKED : CHECKS};
     int err = db_query(task, &query);
     if (err != 0 && err != ERR_NO_STREAM && err != ERR_REJECTED) return err;
-    bool gone = err == ERR_REJECTED && query.failed == IF_PRESENT;
-    bool blocked = err == ERR_REJECTED && query.failed == IF_NOT_BLOCKED;
-    bool allowed = gone || (target->visible && !blocked); /* An erased user is in no chat. */
+    unsigned failed = err == ERR_REJECTED ? query.failed : CHECKS;
+    bool blocked = failed == IF_NOT_BLOCKED;
+    /* An erased user is in no chat, so there is no telling who could see them. */
+    bool allowed = failed == IF_NOT_ERASED || (target->visible && !blocked);
     err = allowed ? 0 : share_encrypted_chat(task, caller, target->user, blocked, &allowed);
-    *reach = !allowed ? REACH_REFUSED : gone ? REACH_GONE : REACH_OPEN;
+    *reach = !allowed ? REACH_REFUSED : failed <= IF_ACTIVE ? REACH_GONE : REACH_OPEN;
     return err;
 }

@@ -20,7 +20,7 @@ enum {
     SHARE_BYTES_MAX = 64 * 1024 * 1024,
     /* The addressee's devices read in order, so a flood would delay everybody else's keys. */
     SEND_EVERY_MS = 200,
-    SEND_BURST = 600,
+    SEND_BURST_MS = 600 * SEND_EVERY_MS,
     PAGE_RECORDS = 1000,
 };
 
@@ -78,7 +78,7 @@ static int share_spend(struct task *task, const struct target *target, struct sh
                         (int)target->user.len, (const char *)target->user.data);
     /* Every room key goes to its sender too, whatever the chat. */
     if (slice_equal(target->user, target->rpc->user)) return 0;
-    uint32_t after_ms = keys_spend(task, &share->rate_ms, SEND_EVERY_MS, SEND_BURST);
+    uint32_t after_ms = keys_spend(task, &share->rate_ms, SEND_EVERY_MS, SEND_BURST_MS);
     if (after_ms == 0) return 0;
     return keys_refuse_rate(target->rpc, after_ms, "too many to-device messages to one user");
 }

@@ -102,7 +102,8 @@ static bool same_login(const struct key_login *a, const struct key_login *b)
            (a->kind == CREDENTIAL_TOKEN && slice_equal(a->dev, b->dev));
 }
 
-/* A stolen device has the user's secrets, so with its login it could simply enroll again. */
+/* A stolen device has the user's secrets, so with its login it could simply enroll again. The login
+ * ends even if other devices have it too, because its holder can arrange that. */
 static int end_login(struct device_use *use)
 {
     struct rpc *rpc = use->rpc;
@@ -112,8 +113,6 @@ static int end_login(struct device_use *use)
     const struct key_device *device = keys_find(keys, use->id);
     if (device == NULL || device->login.mark.len == 0 || same_login(&device->login, &use->login))
         return 0;
-    for (struct key_device *other = NULL; keys_next(keys, &other);)
-        if (other != device && same_login(&device->login, &other->login)) return 0;
 
     if (device->login.kind == CREDENTIAL_BROWSER) {
         err = browser_log_out(db_txn(rpc->task, rpc->user_stream),
@@ -175,7 +174,8 @@ static int op_keys_remove(struct rpc *rpc)
     int err = device_use_open(rpc, &use);
     if (err == 0) err = end_login(&use);
     if (err == 0) err = keys_retry(rpc->task, try_remove, &use);
-    if (err == 0) err = roster_fence(rpc->task, rpc->user);
+    /* This removes the other devices of that login, and finishes the fence. */
+    if (err == 0) err = key_logins_expire(rpc->task, rpc->worker, rpc->user);
     if (err == 0) err = trim_queue(rpc->task, rpc->user, use.keys);
     return err == ERR_NO_STREAM ? 0 : err;
 }
@@ -214,7 +214,7 @@ const struct op_row KEYS_UPLOAD_OPS[] = {
      .does = "Removes an encryption device or a retired dehydrated device. After the response, no "
              "chat accepts a message under a room key that was shared with a removed encryption "
              "device. The device is logged out too, unless it shares its login with this "
-             "connection or with another device. The request succeeds if there is no such device.",
+             "connection. The request succeeds if there is no such device.",
      .fields =
          FIELDS(REQUIRED("device", STRING, "the encryption device's id", .max = KEY_ID_BYTES_MAX)),
      .answers = NO_FIELDS,

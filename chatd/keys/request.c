@@ -77,14 +77,14 @@ void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max)
     buf_u64(hashes, hash);
 }
 
-uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t every_ms, int64_t burst)
+uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t cost_ms, int64_t burst_ms)
 {
-    int64_t now_ms = env_wall_ms(task->env), burst_ms = every_ms * burst;
+    int64_t now_ms = env_wall_ms(task->env);
     /* A time that far ahead was written by a front-end whose clock was wrong. */
     if (*full_ms < now_ms || *full_ms > now_ms + 2 * burst_ms) *full_ms = now_ms;
-    int64_t over_ms = *full_ms + every_ms - (now_ms + burst_ms);
+    int64_t over_ms = *full_ms + cost_ms - (now_ms + burst_ms);
     if (over_ms > 0) return (uint32_t)over_ms;
-    *full_ms += every_ms;
+    *full_ms += cost_ms;
     return 0;
 }
 

@@ -36,8 +36,9 @@ bool keys_hashes_contain(struct slice hashes, uint64_t hash);
 void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max);
 
 /* A rate limit whose state is stored with the data, so that it holds across front-ends. *full_ms is
- * when the bucket is full again. Returns 0, or how many milliseconds to wait. */
-uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t every_ms, int64_t burst);
+ * when the bucket, which holds burst_ms, is full again. Returns 0, or how many milliseconds to
+ * wait. */
+uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t cost_ms, int64_t burst_ms);
 MUST_CHECK int keys_refuse_rate(struct rpc *rpc, uint32_t after_ms, const char *why);
 
 /* Call attempt until it returns anything but ERR_REJECTED, with random pauses. The memory of a

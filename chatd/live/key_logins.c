@@ -7,6 +7,7 @@
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
 #include "chatd/live/session.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 
 enum { ATTEMPTS_MAX = 10 };
@@ -41,7 +42,9 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
     if (keys->version == 0) return ERR_NOT_FOUND;
     err = access_rows_get(task, db_name(task, USER_STREAM, sweep->user), &stored, NULL);
     if (err != 0 && err != ERR_NO_STREAM) return err;
-    buf_put(rows, stored.data, stored.len);
+    /* A deactivation can be undone, and would hide that a login has ended for good. */
+    for (struct item_view item; next_item(&stored, &item);)
+        if (!slice_is(item.key, USER_OFF)) item_encode(&item, rows);
     buf_put(rows, sweep->coming.data, sweep->coming.len);
     for (struct key_device *device = NULL; keys_next(keys, &device);) {
         if (device->dehydrated) continue;
@@ -69,9 +72,10 @@ int key_logins_sweep(struct task *task, struct worker *worker, struct slice user
     return run_sweep(task, (struct sweep){.worker = worker, .user = user});
 }
 
-void key_logins_expire(struct task *task, struct worker *worker, struct slice user)
+int key_logins_expire(struct task *task, struct worker *worker, struct slice user)
 {
-    (void)run_sweep(task, (struct sweep){.worker = worker, .user = user, .expired = true});
+    int err = run_sweep(task, (struct sweep){.worker = worker, .user = user, .expired = true});
+    return err == 0 ? 0 : ERR_UNKNOWN;
 }
 
 int key_logins_before(struct task *task, const struct session *caller, const struct txn *logout,

@@ -16,8 +16,9 @@ struct worker;
  * without keys this is one read. */
 MUST_CHECK int key_logins_sweep(struct task *task, struct worker *worker, struct slice user);
 /* The same after logins ended as a side effect, such as of a new password. Their devices count as
- * expired, so they keep their secrets. That request cannot be repeated, so errors are ignored. */
-void key_logins_expire(struct task *task, struct worker *worker, struct slice user);
+ * expired, so they keep their secrets. Part of the request has committed by then, so every error is
+ * ERR_UNKNOWN. */
+MUST_CHECK int key_logins_expire(struct task *task, struct worker *worker, struct slice user);
 
 /* For a request that may end its caller's own login. The connection closes right after that commit,
  * so the response cannot wait for a sweep. If logout, which is about to commit, ends the login of

@@ -1,9 +1,9 @@
 /* chatd/sso/oidc_session.c -- see oidc_session.h. Also POST /v1/oidc/logout, with which the
  * provider ends sessions (OpenID Connect Back-Channel Logout). */
 #include "chatd/sso/oidc_session.h"
-#include "chatd/live/key_logins.h"
 
 #include "chatd/accounts/browser_session.h"
+#include "chatd/live/key_logins.h"
 #include "chatd/sso/oidc_call.h"
 #include "log/base/bytes.h"
 #include "raft/part/keep.h"
@@ -55,10 +55,11 @@ static int log_out(struct oidc_call *call)
         person->subject[0] != '\0'
             ? login_find(task, oidc_login(call->settings->issuer, person->subject, name), &user)
             : session_user_find(task, slice_str(person->session), &user);
-    if (err == 0)
-        err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
-    if (err == 0) key_logins_expire(task, call->rpc->worker, user);
-    return err == ERR_NOT_FOUND ? 0 : err;
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
+    /* A repeated request finds no session, but its devices may be left. */
+    return err != 0 && err != ERR_NOT_FOUND ? err
+                                            : key_logins_expire(task, call->rpc->worker, user);
 }
 
 static int route_oidc_logout(struct rpc *rpc)

@@ -324,6 +324,36 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     "'master_key':'%s','keys':[{'c':'c/" \
     "%s','session':'%s','first_message_index':%d,'session_data':{}}]"
 
+/* Pretend that Alice's backup lacks one key to be full. */
+static void check_full_backup(void)
+{
+    struct buf owner = {0};
+    buf_slice(&owner, slice_str("M"));
+    buf_varint(&owner, 1000000 - 1);
+    put_attribute(&cluster, "kb/alice",
+                  (struct txn_set){.key = slice_str(KEY_BACKUP_OWNER), .value = buf_bytes(&owner)});
+    buf_free(&owner);
+    OK(&alice, "keys.backup", BACKUP, "M", "three", "s1", 5);
+    EXPECT("QUOTA", &alice, "keys.backup", BACKUP, "M", "three", "s2", 0);
+    OK(&alice, "keys.backup", BACKUP, "M", "three", "s1", 0); /* A better key takes no room. */
+    OK(&alice, "keys.restore", "'c':'c/three'");
+    IS("ok.keys", "[{'c':'c/three','session':'s1','first_message_index':0,'session_data':{}}]");
+}
+
+/* Every entry has the longest name and secret. */
+static void check_full_secret_storage(void)
+{
+#define SECRET "'master_key':'B','name':'%01536d'"
+    for (int i = 0; i < KEY_SECRETS_MAX; i++)
+        OK(&bob, "keys.secret", SECRET ",'secret':'%04096d'", i, i);
+    EXPECT("QUOTA", &bob, "keys.secret", SECRET ",'secret':'x'", KEY_SECRETS_MAX);
+    OK(&bob, "keys.secret", SECRET ",'secret':'%04096d'", KEY_SECRETS_MAX - 1, 0);
+    OK(&bob, "keys.secret", SECRET, 7);
+    OK(&bob, "keys.secret", SECRET ",'secret':'%04096d'", KEY_SECRETS_MAX, 0);
+    OK(&bob, "keys.mine", " ");
+    cr_expect_eq(json_object_size(at("ok.secrets")), KEY_SECRETS_MAX);
+}
+
 static void check_backup(void)
 {
     OK(&alice, "keys.backup", BACKUP, "M", "one", "s1", 5);
@@ -373,6 +403,8 @@ Test(keys, a_new_identity_replaces_all_of_the_old_one)
     OK(&alice, "keys.secret", "'name':'passkey/a','secret':'three','master_key':'M'");
     OK(&alice, "keys.secret", "'name':'recovery','master_key':'M'");
     check_backup();
+    check_full_backup();
+    check_full_secret_storage();
     check_signature();
 
     encrypted_group(&bob, "alice", chat);
@@ -421,14 +453,18 @@ static void zoe_logs_in(struct browser *browser, struct talker *zoe, const char 
     add_device(zoe, device);
 }
 
-static void make_login_old(struct talker *zoe, const char *user)
+/* device: its path in keys.mine. via: the session at the identity provider, or "". */
+static void make_login_old(struct talker *zoe, const char *user, const char *device,
+                           const char *via)
 {
     struct buf value = {0};
     char stream[USER_STREAM_BYTES + 1];
     snprintf(stream, sizeof(stream), USER_STREAM "%s", user);
     OK(zoe, "keys.mine", " ");
-    device_encode(&(struct device_value){.first_ms = 1, .last_ms = time(NULL) * 1000}, &value);
-    struct slice session = slice_str(json_string_value(at("ok.devices.0.session")));
+    const struct device_value login = {
+        .first_ms = 1, .last_ms = time(NULL) * 1000, .token = slice_str(via)};
+    device_encode(&login, &value);
+    struct slice session = slice_str(json_string_value(json_object_get(at(device), "session")));
     put_attribute(&cluster, stream,
                   (struct txn_set){.key = KEY(USER_BROWSER, session), .value = buf_bytes(&value)});
     buf_free(&value);
@@ -442,6 +478,61 @@ static void expect_removed(const char *user, const char *device, const char *cha
     json_t *devices = json_object_get(json_object_get(at("ok.users"), user), "devices");
     cr_expect_null(json_object_get(devices, device), "%s", device);
     cr_expect_not_null(json_object_get(devices, "A"));
+}
+
+static void check_expired_login(struct browser *browser, struct talker *zoe, const char *user)
+{
+    struct talker other;
+    zoe_logs_in(browser, &other, "SSO");
+    ws_close(&other.ws);
+    make_login_old(zoe, user, "ok.devices.1", "provider");
+    OK(zoe, "keys.mine", "'device':'SSO'");
+    IS("ok.counter", "null");
+    IS("ok.expired", "true");
+}
+
+/* A stolen device must not keep its login by using it for a second device. */
+static void check_shared_login(struct browser *browser, struct talker *zoe)
+{
+    struct talker thief;
+    add_device(zoe, "IDLE");
+    zoe_logs_in(browser, &thief, "STOLEN");
+    OK(&thief, "keys.mine", "'device':'IDLE'");
+    OK(zoe, "keys.remove", "'device':'STOLEN'");
+    cr_expect_eq(post_as(browser, browser->cookie, 1, "keys.mine", "{}"), 401);
+    ws_close(&thief.ws);
+    OK(zoe, "keys.mine", "'device':'IDLE'");
+    IS("ok.expired", "true");
+}
+
+/* The keys are unreadable for a while, so the other browsers' devices cannot be removed. */
+static void check_failed_removal(struct talker *zoe, const char *user)
+{
+    char stream[USER_STREAM_BYTES + 1];
+    struct txn_set damage = {.key = slice_str(KEYS_STATE "13"), .value = slice_str("?")};
+    snprintf(stream, sizeof(stream), KEYS_STREAM "%s", user);
+    put_attribute(&cluster, stream, damage);
+    await(zoe, begin(zoe, "me.password", "'old':'correct horse','new':'correct horse'"));
+    IS("err.t", "'UNKNOWN'");
+    put_attribute(&cluster, stream, (struct txn_set){.key = damage.key, .flags = TXN_SET_DROP});
+}
+
+/* The device must not get room keys again when the account is reactivated. */
+static void check_deactivated_logout(struct browser *browser, const char *user)
+{
+    struct talker other;
+    char command[96];
+    zoe_logs_in(browser, &other, "GONE");
+    snprintf(command, sizeof(command), "user deactivate %s", user);
+    parley(command);
+    ws_close(&other.ws);
+    cr_assert_eq(post_as(browser, browser->cookie, 1, "logout", ""), 200);
+    snprintf(command, sizeof(command), "user activate %s", user);
+    parley(command);
+    OK(&bob, "keys.query", "'users':{'%s':-1}", user);
+    json_t *devices = json_object_get(json_object_get(at("ok.users"), user), "devices");
+    cr_expect_null(json_object_get(devices, "GONE"));
+    cr_expect_not_null(json_object_get(devices, "Y"));
 }
 
 Test(keys, a_device_ends_with_its_login)
@@ -476,16 +567,20 @@ Test(keys, a_device_ends_with_its_login)
         OK(&zoe, "keys.mine", "'device':'%s'", id);
         IS("ok.expired", *device == '4' ? "true" : "null");
     }
+    check_expired_login(&browser, &zoe, user);
+    check_failed_removal(&zoe, user);
+    check_shared_login(&browser, &zoe);
     add_device(&phone, "P");
     cr_assert(roster_changed(&bob, chat));
     OK(&alice, "me.device.drop", "'dev':'d2'");
     expect_removed("alice", "P", chat);
 
-    make_login_old(&zoe, user);
+    make_login_old(&zoe, user, "ok.devices.0", "");
     long long ver = number("ok.ver");
     EXPECT("FIELD", &zoe, "keys.identity", IDENTITY, "A", ver, "N", "Y");
     EXPECT("DENIED", &zoe, "keys.identity", IDENTITY ",'old':'wrong horse'", "A", ver, "N", "Y");
     OK(&zoe, "keys.identity", IDENTITY ",'old':'correct horse'", "A", ver, "N", "Y");
+    check_deactivated_logout(&browser, user);
 
     /* A request that ends its own login is still answered, after the removal. */
     cr_assert_eq(post_as(&browser, cookie, 1, "me.device.drop", "{\"all\":true}"), 200);
@@ -520,6 +615,41 @@ static void check_device_limit(void)
     OK(&alice, "keys.query", "'users':{'alice':-1}");
     cr_expect_eq(json_object_size(at("ok.users.alice.devices.A.signatures.me")), 8);
     IS("ok.users.alice.devices.A.signatures.me.ed25519:D", "'own'");
+}
+
+/* A change rewrites the roster of every chat, so a user with 5,000 chats gets a fifth as many. */
+static void check_change_rate(void)
+{
+    enum { CHATS = 5000, BATCH = 1000 };
+    static char keys[BATCH][16];
+    static struct txn_set sets[BATCH];
+    for (int i = 0; i < CHATS; i++) {
+        snprintf(keys[i % BATCH], sizeof(keys[0]), KEYS_CHAT "c/%d", i);
+        sets[i % BATCH].key = slice_str(keys[i % BATCH]);
+        if (i % BATCH == BATCH - 1)
+            put_txn(
+                &cluster,
+                (struct txn){.stream = slice_str("k/carol"), .sets = sets, .sets_count = BATCH});
+    }
+    int changes = 0;
+    while (strcmp(await(&carol, begin(&carol, "keys.sign",
+                                      "'signed':{'carol':{'C':{'signatures':{'me':{'%d':'x'}}}}}",
+                                      changes)),
+                  "ok") == 0)
+        changes++;
+    IS("err.t", "'RATE'");
+    cr_expect(changes >= 15 && changes <= 25, "%d", changes);
+}
+
+/* Bob is erased. Alice's queue has one message from him, and then one from herself. */
+static void check_erased_sender(void)
+{
+    OK(&alice, "keys.receive", "'device':'A','from':0");
+    IS("ok.events", "[{'u':'alice','type':'t','content':{}}]");
+    struct buf rows = read_rows(
+        &cluster, query_attributes(slice_str("q/alice"), slice_str(KEY_QUEUE_SENDER "bob"), 1));
+    cr_expect_eq(rows.len, 0);
+    buf_free(&rows);
 }
 
 /* Each of these users has 8 KB of keys, so they do not fit into one answer. */
@@ -586,15 +716,20 @@ Test(keys, only_users_who_may_meet_reach_each_other)
     OK(&alice, "keys.query", "'users':{'bob':%lld}", ver);
     IS("ok.users.bob.off", "true");
     IS("ok.users.bob.devices", "{}");
+    OK(&carol, "keys.query", "'users':{'bob':-1}");
+    IS("ok.users.bob", "{'ver':0,'earlier':[],'devices':{}}");
     parley("user activate bob");
     ws_close(&bob.ws);
     connect_as(&bob, &cluster, "bob", "d1", 1);
     cr_expect_str_eq(devices_of(&bob), "A");
     cr_expect_geq(number("ok.activated"), number("ok.since"));
+    OK(&alice, "keys.send", SEND "{'alice':{'*':{}}}", "A", 1, 1);
     parley("user erase bob");
-    OK(&alice, "keys.send", SEND "{'bob':{'*':{}}}", "A", 1, 1);
+    check_erased_sender();
+    OK(&alice, "keys.send", SEND "{'bob':{'*':{}}}", "A", 2, 2);
     OK(&alice, "keys.query", "'users':{'bob':-1}");
     IS("ok.users.bob.earlier", "['B']");
     check_device_limit();
+    check_change_rate();
     check_query_pages();
 }
