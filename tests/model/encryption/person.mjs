@@ -9,12 +9,15 @@ const DEVICES_MAX = 3;
 
 /* Whether a user would simply try again. */
 export const canRetry = (error) =>
-    error instanceof Crashed || isTemporary(error) || error.reason === 'locked';
+    error instanceof Crashed ||
+    isTemporary(error) ||
+    error.reason === 'locked' ||
+    error.code === 401;
 
 export class Person {
     devices = [];
     recoveryKey = formatRecoveryKey();
-    /* When this person last began to replace their identity. */
+    /* When this person last finished replacing their identity. */
     resetAt = 0;
 
     constructor(run, name) {
@@ -99,7 +102,7 @@ export class Person {
 
     async resetIdentity(device, keepHistory) {
         const { history } = this.run;
-        this.resetAt = history.now();
+        const from = keepHistory ? history.now() : 0;
         this.recoveryKey = formatRecoveryKey();
         const options = { keepHistory, recovery: false };
         history.resetting.add(this.name);
@@ -108,13 +111,17 @@ export class Person {
         history.exceptions.push({
             name: keepHistory ? 'sent to a replaced identity' : 'all keys were lost',
             user: this.name,
-            from: keepHistory ? this.resetAt : 0,
+            from,
             to: history.now(),
-            reasons: ['earlier-identity'],
+            // The client tells these two apart by the servers' clocks.
+            reasons: this.run.clocksFailed
+                ? ['earlier-identity', 'missing-key']
+                : ['earlier-identity'],
         });
         // Until this has succeeded, the device has the only copy of the old room keys.
         await this.insist('sync', device, () => this.sync(device));
         await this.saveRecoveryKey(device);
+        this.resetAt = history.now();
     }
 
     /* A restore drops an identity that was replaced after the backup, with the key backup and the

@@ -31,6 +31,8 @@ export class Run {
     chats = [];
     /* From the start of each restored backup until everyone had an identity again: {from, to}. */
     restores = [];
+    clocksFailed = false;
+    over = false;
     history = new History(this);
 
     /* counts: a Map that is shared by all seeds. */
@@ -70,6 +72,7 @@ export class Run {
         this.dir = await mkdtemp(path.join(tmpdir(), 'parley-encryption-'));
         this.cluster = new Cluster(this.dir, (line) => {
             if (line.startsWith('+')) this.count('faults');
+            this.clocksFailed ||= line.startsWith('+ clock');
             this.trace('fault', line);
         });
         try {
