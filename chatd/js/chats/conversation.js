@@ -120,7 +120,10 @@ export class Conversation {
             if (this.phase !== 'opening') return;
             if (refusal.code === 404) {
                 this.phase = this.direct && this.fresh ? 'absent' : 'gone';
-                if (this.outbox.unsure) this.outbox.restored(0);
+                if (this.outbox.unsure) {
+                    this.outbox.restored(0);
+                    this.pump();
+                }
             } else {
                 this.phase = 'closed';
             }

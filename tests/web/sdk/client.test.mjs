@@ -176,3 +176,18 @@ test('an encryption policy that is pushed in the frame of the hello reply holds'
     await hello;
     assert.equal(client.encryption.policy, 'default');
 });
+
+test('a waiting message is refused if a restore has lost the membership', async () => {
+    await begin(3);
+    const one = client.open(CHAT);
+    await pass(500);
+    model.hello = () => ({ v: 1, epoch: 2 });
+    model.open = model.send = () => {
+        throw { code: 404, t: 'NOCHAT', n: 0 };
+    };
+    model.inbox = () => ({ iv: 'y', chats: [] });
+    client.session.wire.close();
+    one.send({ text: 'hello' }, 'key');
+    await pass(3000);
+    assert.deepEqual([one.outbox.items.length, one.outbox.refused.length], [0, 1]);
+});
