@@ -158,7 +158,7 @@ function deeds(client, one, { user, role }) {
             ask: t('Let {who} read the messages from before they joined? This cannot be undone.', {
                 who,
             }),
-            act: async () => (await client.encryption.load()).history.share(one.c, [user]),
+            act: () => client.encryption.shareHistory(one.c, [user]),
         },
         {
             label: t('Make admin'),
