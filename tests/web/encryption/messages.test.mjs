@@ -191,19 +191,26 @@ test('a key that the device lost comes from the dehydrated device, once for a wh
     assert.ok(count('keys.restore') <= 2 && count('keys.mine') === 1 && count('keys.backup') === 1);
 });
 
-test("the dehydrated device's queue is read by the page, or one by one if it has junk", async (t) => {
+test("the dehydrated device's queue is read by the page, unless a key comes twice", async (t) => {
+    const { receiveEvents } = sdk.RehydratedDevice.prototype;
     const { mock } = t.mock.method(sdk.RehydratedDevice.prototype, 'receiveEvents');
     const device = await bob.id();
-    const junk = { u: carol.user, type: 'm.room.encrypted', content: { ciphertext: '\ud800' } };
-    for (const extra of [[], [junk]]) {
+    const lose = (answer, fields) => fields.device === device && (answer.events = []);
+    const readLostKeys = async () => {
         const c = await alice.group(bob, carol);
         for (const sender of [alice, carol]) await sender.send(c, 'text');
-        const change = (answer, fields) =>
-            (answer.events = fields.device === device ? [] : [...extra, ...answer.events]);
-        const read = await lying(bob, 'keys.receive', change, () => bob.read(c));
+        const read = await lying(bob, 'keys.receive', lose, () => bob.read(c));
         assert.deepEqual(read, ['text', 'text']);
-        if (!extra.length) assert.equal(mock.callCount(), 1);
-    }
+    };
+    await readLostKeys();
+    assert.equal(mock.callCount(), 1);
+    // The engine never sends a key twice, so the library's answer is made up.
+    mock.mockImplementation(async function (json) {
+        const events = JSON.parse(json);
+        if (events.length === 1) return receiveEvents.call(this, json);
+        return events.map(() => ({ sessionId: 'the same' }));
+    });
+    await readLostKeys();
 });
 
 test('after a large page, keys are read from memory, and later keys still work', async (t) => {
