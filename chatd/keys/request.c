@@ -10,6 +10,7 @@ enum {
     ATTEMPTS_MAX = 10,
     PAUSE_MS = 2, /* It doubles with each attempt, so all pauses together are below 2 s. */
     VERSION_BITS = 52,
+    CLOCK_SKEW_MS = 30000,
 };
 
 int keys_precheck(struct rpc *rpc)
@@ -81,7 +82,7 @@ uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t cost_ms, int64_
 {
     int64_t now_ms = env_wall_ms(task->env);
     /* A time that far ahead was written by a front-end whose clock was wrong. */
-    if (*full_ms < now_ms || *full_ms > now_ms + 2 * burst_ms) *full_ms = now_ms;
+    if (*full_ms < now_ms || *full_ms > now_ms + burst_ms + CLOCK_SKEW_MS) *full_ms = now_ms;
     int64_t over_ms = *full_ms + cost_ms - (now_ms + burst_ms);
     if (over_ms > 0) return (uint32_t)over_ms;
     *full_ms += cost_ms;

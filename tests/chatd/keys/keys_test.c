@@ -290,10 +290,12 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     OK(&carol, "keys.receive", "'device':'A','from':0");
     IS("ok.events.0.content", "{'n':9}");
 
-    set_share(0, 200000);
-    EXPECT("RATE", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 6, 4);
+    set_share(0, 200000); /* Only a front-end whose clock is ahead writes this. */
+    OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 6, 9);
+    set_share(0, 145000);
+    EXPECT("RATE", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 7, 4);
     set_share(20000, 0);
-    EXPECT("QUOTA", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 6, 4);
+    EXPECT("QUOTA", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 7, 4);
     EXPECT("FIELD", &alice, "keys.remove", "'device':'X'");
     EXPECT("VER", &alice, "keys.upload",
            "'device':'Y','device_data':{},'device_keys':{'signatures':{'me':{'a':'1','b':'2'}}}");
@@ -301,7 +303,7 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     OK(&carol, "keys.send", SEND "{'alice':{'*':{'n':5}}}", "A", 2, 2);
     OK(&alice, "keys.mine", "'device':'A'");
     IS("ok.dehydrated.0.retired", "true");
-    IS("ok.dehydrated.0.records", "4");
+    IS("ok.dehydrated.0.records", "5");
     IS("ok.dehydrated.1.records", "1");
     OK(&bob, "keys.query", "'users':{'alice':-1}");
     IS("ok.users.alice.devices.X", "null");
@@ -314,7 +316,7 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     cr_expect_str_eq(devices_of(&alice), "AIDLE");
     expect_contents("A", 1, "[5]");
     EXPECT("NODEVICE", &alice, "keys.upload", "'device':'X','device_data':{}," SIGNED_DEVICE);
-    OK(&bob, "keys.send", SEND "{'alice':{'*':{'n':6}}}", "A", 6, 4);
+    OK(&bob, "keys.send", SEND "{'alice':{'*':{'n':6}}}", "A", 7, 4);
     expect_contents("Y", 0, "[5,6]");
 }
 
