@@ -183,7 +183,8 @@ export class Device {
             if (detail.what === 'status') this.id = detail.device ?? this.id;
             if (detail.what === 'verification') this.verifications.set(detail.id, detail);
             if (detail.replaced) this.run.note(this, 'notices a rollback or copy');
-            if (detail.state === 'failed') this.run.report('the engine failed', `${this}`);
+            const failed = detail.state === 'failed' && detail.reason !== 'closed'; // By logOut().
+            if (failed) this.run.report('the engine failed', `${this}`);
         });
     }
 }

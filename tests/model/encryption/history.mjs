@@ -118,6 +118,7 @@ export class History {
         for (const [at, { reason }] of results.entries()) {
             const ciphertext = this.ciphertextOf(events[at].b);
             if (reason === 'locked' || reason === 'offline') continue; // These are tried again.
+            if (reason === 'closed') continue; // The user is logging out.
             this.readings.push({ device: device.name, user: device.user, ciphertext, reason });
         }
     }
