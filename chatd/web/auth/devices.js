@@ -6,7 +6,7 @@ import { t } from '../i18n/i18n.js';
 import { busy, confirmDialog, sheet, toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
-import { lastUsed } from '../ui/time.js';
+import { dateAndTime, lastUsed } from '../ui/time.js';
 import { browserOf } from './user_agent.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -15,6 +15,7 @@ import { browserOf } from './user_agent.js';
  * @typedef {object} Place - where I am signed in
  * @property {string} id
  * @property {string} name - for people
+ * @property {number} [first] - when it logged in, which tells two browsers of one kind apart
  * @property {number} last
  * @property {boolean} on - it is connected
  * @property {boolean} here - it is this browser
@@ -72,11 +73,12 @@ export async function devicesDialog(client, show = sheet, onStolen) {
 
 /** @param {import('../../js/client.js').Client} client @returns {Promise<Place[]>} */
 async function browsers({ session }) {
-    /** @type {{sessions: {id: string, ua?: string, last: number, this?: boolean}[]}} */
+    /** @type {{sessions: {id: string, ua?: string, first: number, last: number, this?: boolean}[]}} */
     const { sessions } = await session.request('me.sessions', {});
-    return sessions.map(({ id, ua = '', last, this: here = false }) => ({
+    return sessions.map(({ id, ua = '', first, last, this: here = false }) => ({
         id,
         name: browserOf(ua) || t('Unknown browser'),
+        first,
         last,
         on: false, // Not told.
         here,
@@ -138,7 +140,7 @@ const deviceOfKey = (key) => key.slice(0, key.indexOf('/'));
  * @param {() => void} gone
  * @param {OnStolen} [stolen]
  */
-function line(client, { id, name, last, on, here, end, unlocked }, gone, stolen) {
+function line(client, { id, name, first, last, on, here, end, unlocked }, gone, stolen) {
     const drop = async () => {
         await end();
         root.remove();
@@ -162,8 +164,11 @@ function line(client, { id, name, last, on, here, end, unlocked }, gone, stolen)
             { title: id },
             h('span', { dir: 'auto' }, here ? t('This browser') : name),
             h('span.quiet-text', {}, seen),
+            first
+                ? h('span.quiet-text', {}, t('Logged in: {time}', { time: dateAndTime(first) }))
+                : null,
             unlocked === undefined ? null : h('span.quiet-text', {}, keys),
-            mayReport ? h('button.link.stolen', report, t('Report as stolen')) : null,
+            mayReport ? h('button.link.stolen', report, t('Report as lost or stolen')) : null,
         ),
         button,
     );

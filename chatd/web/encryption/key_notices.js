@@ -88,7 +88,7 @@ export class KeyNotices {
         if (this.state === 'locked') return t('Unlock encrypted chats');
         if (this.state === 'failed') return t('Encrypted chats are unavailable');
         const atRisk = this.state === 'ready' && !hasRecovery(this.client.encryption.status);
-        return atRisk ? t('Save your recovery key') : '';
+        return atRisk ? t('Save a recovery key, or you could lose your encrypted messages') : '';
     }
 
     requestView() {

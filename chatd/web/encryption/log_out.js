@@ -1,8 +1,10 @@
 /* log_out.js -- what logging out does to this device's encryption keys. */
 
 import { t } from '../i18n/i18n.js';
-import { confirmDialog } from '../ui/dialogs.js';
+import { sheet } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
 import { hasEncryptedChats, hasRecovery, usesEncryption } from './key_status.js';
+import { withScreens } from './keys.js';
 
 /** @import { Client } from '../../js/client.js' */
 
@@ -15,18 +17,46 @@ const tryCall = (client, method) =>
         new Promise((resolve) => setTimeout(resolve, WAIT_MS, null)),
     ]);
 
-/** Resolves to false if this is the only copy of the keys and the user wants to keep it. @param {Client} client */
+/**
+ * Warns that this is the last unlocked device, and offers a recovery key while one can still be made.
+ * @param {boolean} recoverable - whether the user has set up a recovery key or a passkey
+ * @returns {Promise<string>} 'leave', 'save', or '' if the user canceled
+ */
+function askOnLastDevice(recoverable) {
+    const text = recoverable
+        ? t(
+              'No other device can read your encrypted chats. To read them after you log out, you will need your recovery key or passkey. If you no longer have it, save a new key first.',
+          )
+        : t(
+              'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.',
+          );
+    /** @param {string} label @param {string} answer @param {string} [look] - the class */
+    const choice = (label, answer, look = '') =>
+        h('button', { type: 'button', class: look, onclick: () => dialog.close(answer) }, label);
+    const choices = recoverable
+        ? [choice(t('Log out'), 'leave', 'primary'), choice(t('Save a new recovery key'), 'save')]
+        : [
+              choice(t('Save your recovery key'), 'save', 'primary'),
+              choice(t('Log out anyway'), 'leave', 'final'),
+          ];
+    const buttons = h('div.buttons.stacked', {}, ...choices, choice(t('Cancel'), ''));
+    const dialog = sheet(t('Log out'), h('p', {}, text), buttons);
+    return new Promise((resolve) =>
+        dialog.addEventListener('close', () => resolve(dialog.returnValue)),
+    );
+}
+
+/** Resolves to false if no other device has the keys and the user wants to stay. @param {Client} client */
 async function mayDeleteKeys(client) {
     if (!hasEncryptedChats(client)) return true;
     const status = (await tryCall(client, 'status')) ?? client.encryption.status;
-    if (status.state === 'locked' || status.state === 'none' || hasRecovery(status)) return true;
+    if (status.state === 'locked' || status.state === 'none') return true;
     /** @type {{verified: boolean, current: boolean}[] | null} */
     const devices = await tryCall(client, 'devices');
     if (devices?.some(({ verified, current }) => verified && !current)) return true;
-    const warning = t(
-        'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.',
-    );
-    return confirmDialog(warning, t('Log out anyway'));
+    const answer = await askOnLastDevice(hasRecovery(status));
+    if (answer === 'save') return withScreens((screens) => screens.setUpRecovery(client));
+    return answer === 'leave';
 }
 
 /** @param {Client} client */

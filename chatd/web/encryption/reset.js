@@ -78,9 +78,9 @@ export const resetAfterLoss = (client) =>
 /** @param {Client} client @param {() => Promise<unknown>} logOut - ends the stolen device's login */
 export const resetAfterTheft = (client, logOut) =>
     reset(client, {
-        title: t('This device was stolen'),
+        title: t('Lost or stolen device'),
         text: t(
-            'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.',
+            'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.',
         ),
         keepHistory: true,
         first: logOut,

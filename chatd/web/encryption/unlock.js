@@ -1,6 +1,6 @@
 /* unlock.js -- giving this device the user's keys: by approval, a recovery key or a passkey. */
 
-import { deviceList, failureText, html, passkeysWork, t } from './kit.js';
+import { deviceList, failureText, hasRecovery, html, passkeysWork, t } from './kit.js';
 import { readPasskey } from './passkey_prf.js';
 import { recoveryKeyField } from './recovery.js';
 import { resetAfterLoss } from './reset.js';
@@ -105,8 +105,13 @@ class UnlockDialog extends Wizard {
             this.reset = resetAfterLoss(this.client);
             this.dialog.close();
         };
+        const needsDevice = ways.length > 0 && !hasRecovery(encryption.status);
+        const noKey = t(
+            'You have not saved a recovery key, so you need a device that can already read your encrypted chats.',
+        );
+        const giveUp = ways.length > 1 ? t('I cannot use any of these') : t('I no longer have it');
         this.show(html`
-            ${lead(text)}
+            ${lead(needsDevice ? noKey : text)}
             ${
                 reason === 'identity-replaced'
                     ? html`<p>${t('Your encryption was reset on another device.')}</p>`
@@ -116,7 +121,7 @@ class UnlockDialog extends Wizard {
                 ${ways.map(([, label, work], i) => button(label, work, i === 0 ? 'primary' : ''))}
                 ${ways.length === 0 ? button(t('Reset encryption'), startOver) : ''}
             </div>
-            ${ways.length > 0 ? button(t('I cannot use any of these'), startOver, 'link') : ''}
+            ${ways.length > 0 ? button(giveUp, startOver, 'link') : ''}
         `);
     }
 

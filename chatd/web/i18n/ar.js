@@ -188,9 +188,11 @@ export default {
     Emoji: 'رموز تعبيرية',
     'Enable desktop notifications': 'إشعاري بالرسائل الجديدة',
     'Encrypted chats are unavailable': 'المحادثات المشفّرة غير متاحة',
+    'Encrypted chats were not searched.': 'لم يشمل البحث المحادثات المشفّرة.',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'تعمل المحادثات المشفّرة على الصفحات الآمنة فقط. افتح Parley من عنوان يبدأ بـ https:// أو اطلبه من المسؤول.',
     'Encrypted from here on': 'مشفّرة من هنا فصاعدًا',
+    'Encrypted message': 'رسالة مشفّرة',
     'Encryption': 'التشفير',
     'Encryption could not start. Check your connection, then reload the page.':
         'تعذّر بدء التشفير. تحقّق من اتصالك ثم أعد تحميل الصفحة.',
@@ -260,10 +262,11 @@ export default {
     'Hide until the next message': 'إخفاء حتى الرسالة التالية',
     'I already have an account': 'لديّ حساب',
     'I cannot use any of these': 'لا أستطيع استخدام أي منها',
+    'I no longer have it': 'لم يعد لديّ',
     'Identity changed': 'تغيّرت الهوية',
     'identity changed': 'تغيّرت الهوية',
-    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
-        'إذا سجّلت الخروج الآن فقد لا تتمكن من قراءة رسائلك المشفّرة أبدًا. للاحتفاظ بها احفظ أولًا مفتاح استرداد من قسم التشفير في الإعدادات.',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
+        'إذا سجّلت الخروج الآن فقد لا تتمكن من قراءة رسائلك المشفّرة أبدًا. للاحتفاظ بها احفظ أولًا مفتاح استرداد.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'إذا فقدت أجهزتك فستحتاج إلى هذا المفتاح لقراءة رسائلك المشفّرة. احفظه في مكان آمن مثل مدير كلمات المرور. لا يستطيع أحد استرداده لك.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
@@ -336,10 +339,12 @@ export default {
     'Log out {name}': 'تسجيل الخروج من {name}',
     'Log out on all devices, including this one?': 'تسجيل الخروج من كل الأجهزة، وهذا أيضًا؟',
     'Logged in {how}': 'سجّل الدخول: {how}',
+    'Logged in: {time}': 'تسجيل الدخول: {time}',
     'Logged-in devices': 'أين سجّلت الدخول',
     'Logging out will delete your drafts and unsent messages.':
         'ما كتبته ولم ترسله سيُحذف عند تسجيل الخروج.',
     'Login and password': 'اسم الدخول وكلمة المرور',
+    'Lost or stolen device': 'جهاز مفقود أو مسروق',
     'Made {on} a guest': 'جعل {on} ضيفًا',
     'Made {on} a regular member': 'جعل {on} عضوًا كغيره',
     'Made {on} an administrator': 'جعل {on} مشرفًا',
@@ -515,6 +520,8 @@ export default {
     'No one else is here yet.': 'لا يوجد أحد آخر هنا بعد.',
     'No one named “{name}” was found.': 'لا أحد هنا اسمه «{name}».',
     'No open reports.': 'لا بلاغات مفتوحة.',
+    'No other device can read your encrypted chats. To read them after you log out, you will need your recovery key or passkey. If you no longer have it, save a new key first.':
+        'لا يوجد جهاز آخر يمكنه قراءة محادثاتك المشفّرة. لقراءتها بعد تسجيل الخروج ستحتاج إلى مفتاح الاسترداد أو مفتاح المرور. إذا لم يعد لديك فاحفظ مفتاحًا جديدًا أولًا.',
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'لا يوجد جهاز آخر مسجّل الدخول، وليس لديك مفتاح استرداد. إن كان لديك متصفح استخدمت فيه المحادثات المشفّرة فسجّل الدخول منه أولًا. وإلا فأعد ضبط التشفير لتبدأ من جديد.',
     'No passkey was used. Try again.': 'لم يُستخدم أي مفتاح مرور. حاول مرة أخرى.',
@@ -611,8 +618,8 @@ export default {
         'يتعذر تحميل Parley الآن. حاول مرة أخرى بعد دقيقة.',
     'Parley is open somewhere else': 'يعمل Parley الآن في مكان آخر',
     'Parley is out of date': 'نسخة Parley قديمة',
-    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
-        'سيسجّل Parley خروج الجهاز المسروق ويستبدل مفاتيحك كي لا يقرأ السارق الرسائل الجديدة. ستحتفظ بسجل رسائلك. غيّر كلمة مرورك أيضًا.',
+    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
+        'سيسجّل Parley خروج ذلك الجهاز ويستبدل مفاتيحك كي لا يقرأ أحد الرسائل الجديدة عليه. ستحتفظ بسجل رسائلك. غيّر كلمة مرورك أيضًا.',
     'Passkey {n}': 'مفتاح المرور {n}',
     Passkeys: 'مفاتيح المرور',
     Password: 'كلمة المرور',
@@ -676,7 +683,7 @@ export default {
     Reply: 'رد',
     'Reply in thread': 'الرد في سلسلة',
     Report: 'إبلاغ',
-    'Report as stolen': 'الإبلاغ عن سرقته',
+    'Report as lost or stolen': 'الإبلاغ عن فقدانه أو سرقته',
     'Report sent to the administrators.': 'يراها المسؤولون الآن.',
     'Report this message': 'الإبلاغ عن هذه الرسالة',
     'Reported messages': 'الرسائل المُبلَّغ عنها',
@@ -694,6 +701,9 @@ export default {
     'Revoked an invitation': 'أنهى دعوة',
     'Ringing…': 'يرنّ…',
     Save: 'حفظ',
+    'Save a new recovery key': 'حفظ مفتاح استرداد جديد',
+    'Save a recovery key, or you could lose your encrypted messages':
+        'احفظ مفتاح استرداد كي لا تفقد رسائلك المشفّرة',
     'Save and log in': 'حفظ وتسجيل الدخول',
     'Save your recovery key': 'احفظ مفتاح الاسترداد',
     'Saved.': 'تم الحفظ.',
@@ -857,7 +867,6 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'لا يستطيع هذا الجهاز قراءة محادثاتك المشفّرة بعد.',
     'This device has been blocked': 'استُبعد هذا الجهاز',
-    'This device was stolen': 'سُرق هذا الجهاز',
     'This invitation has expired or has already been used. Ask for a new link.':
         'استُخدمت هذه الدعوة في الأثناء أو انتهت. اطلب رابطًا جديدًا.',
     'This invitation is no longer valid': 'لم تعد هذه الدعوة صالحة',
@@ -1067,6 +1076,8 @@ export default {
     'You have been invited. What is your name?': 'أنت مدعو. ما اسمك؟',
     'You have been logged out': 'سُجّل خروجك هنا',
     'You have blocked this person.': 'لقد حظرت هذا الشخص.',
+    'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
+        'لم تحفظ مفتاح استرداد، لذا تحتاج إلى جهاز يمكنه بالفعل قراءة محادثاتك المشفّرة.',
     'You have read-only access to this chat.': 'يمكنك القراءة فقط هنا.',
     'You have verified {name}.': 'تحققت من {name}.',
     'You joined': 'انضممت',

@@ -193,9 +193,11 @@ export default {
     Emoji: 'Emoji',
     'Enable desktop notifications': 'Über neue Nachrichten benachrichtigen',
     'Encrypted chats are unavailable': 'Verschlüsselte Chats sind nicht verfügbar',
+    'Encrypted chats were not searched.': 'Verschlüsselte Chats wurden nicht durchsucht.',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'Verschlüsselte Chats funktionieren nur auf sicheren Seiten. Öffne Parley unter einer Adresse, die mit https:// beginnt, oder frag deine Administration danach.',
     'Encrypted from here on': 'Ab hier verschlüsselt',
+    'Encrypted message': 'Verschlüsselte Nachricht',
     'Encryption': 'Verschlüsselung',
     'Encryption could not start. Check your connection, then reload the page.':
         'Die Verschlüsselung konnte nicht starten. Prüfe deine Verbindung und lade die Seite neu.',
@@ -261,10 +263,11 @@ export default {
     'Hide until the next message': 'Bis zur nächsten Nachricht ausblenden',
     'I already have an account': 'Ich habe ein Konto',
     'I cannot use any of these': 'Ich kann nichts davon verwenden',
+    'I no longer have it': 'Ich habe keinen Zugriff mehr darauf',
     'Identity changed': 'Identität geändert',
     'identity changed': 'Identität geändert',
-    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
-        'Wenn du dich jetzt abmeldest, kannst du deine verschlüsselten Nachrichten vielleicht nie wieder lesen. Um sie zu behalten, speichere zuerst in den Einstellungen unter Verschlüsselung einen Wiederherstellungsschlüssel.',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
+        'Wenn du dich jetzt abmeldest, kannst du deine verschlüsselten Nachrichten vielleicht nie wieder lesen. Um sie zu behalten, speichere zuerst einen Wiederherstellungsschlüssel.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'Wenn du deine Geräte verlierst, brauchst du diesen Schlüssel, um deine verschlüsselten Nachrichten zu lesen. Bewahre ihn sicher auf, etwa in einem Passwortmanager. Niemand kann ihn für dich wiederherstellen.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
@@ -337,10 +340,12 @@ export default {
     'Log out {name}': '{name} abmelden',
     'Log out on all devices, including this one?': 'Auf allen Geräten abmelden, auch auf diesem?',
     'Logged in {how}': 'Hat sich angemeldet: {how}',
+    'Logged in: {time}': 'Angemeldet: {time}',
     'Logged-in devices': 'Wo du angemeldet bist',
     'Logging out will delete your drafts and unsent messages.':
         'Was du geschrieben, aber nicht gesendet hast, wird beim Abmelden gelöscht.',
     'Login and password': 'Anmeldename und Passwort',
+    'Lost or stolen device': 'Verlorenes oder gestohlenes Gerät',
     'Made {on} a guest': 'Hat {on} zum Gast gemacht',
     'Made {on} a regular member': 'Hat {on} wieder zum normalen Mitglied gemacht',
     'Made {on} an administrator': 'Hat {on} zum Administrator gemacht',
@@ -461,6 +466,8 @@ export default {
     'No one else is here yet.': 'Noch ist sonst niemand hier.',
     'No one named “{name}” was found.': 'Hier heißt niemand „{name}“.',
     'No open reports.': 'Nichts ist offen.',
+    'No other device can read your encrypted chats. To read them after you log out, you will need your recovery key or passkey. If you no longer have it, save a new key first.':
+        'Kein anderes Gerät kann deine verschlüsselten Chats lesen. Um sie nach dem Abmelden zu lesen, brauchst du deinen Wiederherstellungsschlüssel oder Passkey. Wenn du ihn nicht mehr hast, speichere zuerst einen neuen Schlüssel.',
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'Kein anderes Gerät ist angemeldet, und du hast keinen Wiederherstellungsschlüssel. Wenn du noch einen Browser hast, in dem du verschlüsselte Chats genutzt hast, melde dich zuerst dort an. Setze sonst die Verschlüsselung zurück, um neu anzufangen.',
     'No passkey was used. Try again.': 'Es wurde kein Passkey verwendet. Versuche es noch einmal.',
@@ -551,8 +558,8 @@ export default {
         'Parley kann gerade nicht geladen werden. Versuche es in einer Minute noch einmal.',
     'Parley is open somewhere else': 'Parley läuft woanders weiter',
     'Parley is out of date': 'Parley ist veraltet',
-    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
-        'Parley meldet das gestohlene Gerät ab und ersetzt deine Schlüssel, damit der Dieb keine neuen Nachrichten lesen kann. Dein Verlauf bleibt erhalten. Ändere auch dein Passwort.',
+    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
+        'Parley meldet das Gerät ab und ersetzt deine Schlüssel, damit niemand darauf neue Nachrichten lesen kann. Dein Verlauf bleibt erhalten. Ändere auch dein Passwort.',
     'Passkey {n}': 'Passkey {n}',
     Passkeys: 'Passkeys',
     Password: 'Passwort',
@@ -616,7 +623,7 @@ export default {
     Reply: 'Antworten',
     'Reply in thread': 'Im Thread antworten',
     Report: 'Melden',
-    'Report as stolen': 'Als gestohlen melden',
+    'Report as lost or stolen': 'Als verloren oder gestohlen melden',
     'Report sent to the administrators.': 'Die Administratoren sehen sie jetzt.',
     'Report this message': 'Diese Nachricht melden',
     'Reported messages': 'Gemeldete Nachrichten',
@@ -635,6 +642,9 @@ export default {
     'Revoked an invitation': 'Hat eine Einladung beendet',
     'Ringing…': 'Es klingelt…',
     Save: 'Speichern',
+    'Save a new recovery key': 'Neuen Wiederherstellungsschlüssel speichern',
+    'Save a recovery key, or you could lose your encrypted messages':
+        'Speichere einen Wiederherstellungsschlüssel, sonst kannst du verschlüsselte Nachrichten verlieren',
     'Save and log in': 'Speichern und anmelden',
     'Save your recovery key': 'Wiederherstellungsschlüssel speichern',
     'Saved.': 'Gespeichert.',
@@ -804,7 +814,6 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'Dieses Gerät kann deine verschlüsselten Chats noch nicht lesen.',
     'This device has been blocked': 'Dieses Gerät wurde ausgeschlossen',
-    'This device was stolen': 'Dieses Gerät wurde gestohlen',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Diese Einladung wurde inzwischen benutzt oder ist abgelaufen. Bitte um einen neuen Link.',
     'This invitation is no longer valid': 'Diese Einladung gilt nicht mehr',
@@ -1018,6 +1027,8 @@ export default {
     'You have been invited. What is your name?': 'Du bist eingeladen. Wie heißt du?',
     'You have been logged out': 'Du bist hier abgemeldet',
     'You have blocked this person.': 'Du hast diese Person blockiert.',
+    'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
+        'Du hast keinen Wiederherstellungsschlüssel gespeichert. Deshalb brauchst du ein Gerät, das deine verschlüsselten Chats bereits lesen kann.',
     'You have read-only access to this chat.': 'Du kannst hier nur lesen.',
     'You have verified {name}.': 'Du hast {name} verifiziert.',
     'You joined': 'Du bist beigetreten',

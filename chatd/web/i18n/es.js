@@ -195,9 +195,11 @@ export default {
     Emoji: 'Emoji',
     'Enable desktop notifications': 'Avisarme de los mensajes nuevos',
     'Encrypted chats are unavailable': 'Los chats cifrados no están disponibles',
+    'Encrypted chats were not searched.': 'No se ha buscado en los chats cifrados.',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'Los chats cifrados solo funcionan en páginas seguras. Abre Parley en una dirección que empiece por https://, o pídesela a tu administrador.',
     'Encrypted from here on': 'Cifrado a partir de aquí',
+    'Encrypted message': 'Mensaje cifrado',
     'Encryption': 'Cifrado',
     'Encryption could not start. Check your connection, then reload the page.':
         'No se pudo iniciar el cifrado. Comprueba tu conexión y recarga la página.',
@@ -263,10 +265,11 @@ export default {
     'Hide until the next message': 'Ocultar hasta el próximo mensaje',
     'I already have an account': 'Ya tengo una cuenta',
     'I cannot use any of these': 'No puedo usar ninguna de estas opciones',
+    'I no longer have it': 'Ya no tengo acceso',
     'Identity changed': 'La identidad ha cambiado',
     'identity changed': 'identidad cambiada',
-    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
-        'Si cierras sesión ahora, puede que nunca vuelvas a leer tus mensajes cifrados. Para conservarlos, guarda antes una clave de recuperación en los ajustes, en Cifrado.',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
+        'Si cierras sesión ahora, puede que nunca vuelvas a leer tus mensajes cifrados. Para conservarlos, guarda antes una clave de recuperación.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'Si pierdes tus dispositivos, necesitarás esta clave para leer tus mensajes cifrados. Guárdala en un lugar seguro, como un gestor de contraseñas. Nadie puede recuperarla por ti.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
@@ -340,10 +343,12 @@ export default {
     'Log out on all devices, including this one?':
         '¿Cerrar sesión en todos los dispositivos, también en este?',
     'Logged in {how}': 'Inició sesión: {how}',
+    'Logged in: {time}': 'Inicio de sesión: {time}',
     'Logged-in devices': 'Dónde has iniciado sesión',
     'Logging out will delete your drafts and unsent messages.':
         'Lo que escribiste y no enviaste se borrará al cerrar sesión.',
     'Login and password': 'Inicio de sesión y contraseña',
+    'Lost or stolen device': 'Dispositivo perdido o robado',
     'Made {on} a guest': 'Convirtió a {on} en invitado',
     'Made {on} a regular member': 'Convirtió a {on} en un miembro como los demás',
     'Made {on} an administrator': 'Nombró administrador a {on}',
@@ -467,6 +472,8 @@ export default {
     'No one else is here yet.': 'Todavía no hay nadie más.',
     'No one named “{name}” was found.': 'Aquí nadie se llama «{name}».',
     'No open reports.': 'No hay nada pendiente.',
+    'No other device can read your encrypted chats. To read them after you log out, you will need your recovery key or passkey. If you no longer have it, save a new key first.':
+        'Ningún otro dispositivo puede leer tus chats cifrados. Para leerlos después de cerrar sesión, necesitarás tu clave de recuperación o tu clave de acceso. Si ya no la tienes, guarda antes una clave nueva.',
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'No hay otro dispositivo con la sesión iniciada y no tienes clave de recuperación. Si aún tienes un navegador en el que usaste chats cifrados, inicia sesión allí primero. Si no, restablece el cifrado para empezar de nuevo.',
     'No passkey was used. Try again.': 'No se usó ninguna clave de acceso. Inténtalo de nuevo.',
@@ -554,8 +561,8 @@ export default {
         'Parley no se puede cargar ahora. Inténtalo de nuevo en un minuto.',
     'Parley is open somewhere else': 'Parley sigue en otro lugar',
     'Parley is out of date': 'Parley no está actualizado',
-    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
-        'Parley cerrará la sesión del dispositivo robado y reemplazará tus claves para que el ladrón no pueda leer mensajes nuevos. Conservarás tu historial. Cambia también tu contraseña.',
+    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
+        'Parley cerrará la sesión de ese dispositivo y reemplazará tus claves para que nadie pueda leer mensajes nuevos en él. Conservarás tu historial. Cambia también tu contraseña.',
     'Passkey {n}': 'Clave de acceso {n}',
     Passkeys: 'Claves de acceso',
     Password: 'Contraseña',
@@ -619,7 +626,7 @@ export default {
     Reply: 'Responder',
     'Reply in thread': 'Responder en un hilo',
     Report: 'Denunciar',
-    'Report as stolen': 'Marcar como robado',
+    'Report as lost or stolen': 'Marcar como perdido o robado',
     'Report sent to the administrators.': 'Los administradores ya lo ven.',
     'Report this message': 'Denunciar este mensaje',
     'Reported messages': 'Mensajes denunciados',
@@ -638,6 +645,9 @@ export default {
     'Revoked an invitation': 'Terminó una invitación',
     'Ringing…': 'Llamando…',
     Save: 'Guardar',
+    'Save a new recovery key': 'Guardar una nueva clave de recuperación',
+    'Save a recovery key, or you could lose your encrypted messages':
+        'Guarda una clave de recuperación o podrías perder tus mensajes cifrados',
     'Save and log in': 'Guardar e iniciar sesión',
     'Save your recovery key': 'Guarda tu clave de recuperación',
     'Saved.': 'Guardado.',
@@ -805,7 +815,6 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'Este dispositivo aún no puede leer tus chats cifrados.',
     'This device has been blocked': 'Este dispositivo fue excluido',
-    'This device was stolen': 'Me han robado este dispositivo',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Esta invitación ya se usó o caducó. Pide un enlace nuevo.',
     'This invitation is no longer valid': 'Esta invitación ya no sirve',
@@ -1017,6 +1026,8 @@ export default {
     'You have been invited. What is your name?': 'Te han invitado. ¿Cómo te llamas?',
     'You have been logged out': 'Tu sesión está cerrada aquí',
     'You have blocked this person.': 'Has bloqueado a esta persona.',
+    'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
+        'No has guardado una clave de recuperación, así que necesitas un dispositivo que ya pueda leer tus chats cifrados.',
     'You have read-only access to this chat.': 'Aquí solo puedes leer.',
     'You have verified {name}.': 'Has verificado a {name}.',
     'You joined': 'Te uniste',

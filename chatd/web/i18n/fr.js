@@ -198,9 +198,11 @@ export default {
     Emoji: 'Emoji',
     'Enable desktop notifications': 'M’avertir des nouveaux messages',
     'Encrypted chats are unavailable': 'Les discussions chiffrées sont indisponibles',
+    'Encrypted chats were not searched.': 'La recherche n’inclut pas les discussions chiffrées.',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         'Les discussions chiffrées ne fonctionnent que sur une page sécurisée. Ouvrez Parley à une adresse commençant par https://, ou demandez-en une à votre administrateur.',
     'Encrypted from here on': 'Chiffré à partir d’ici',
+    'Encrypted message': 'Message chiffré',
     'Encryption': 'Chiffrement',
     'Encryption could not start. Check your connection, then reload the page.':
         'Le chiffrement n’a pas pu démarrer. Vérifiez votre connexion, puis rechargez la page.',
@@ -266,10 +268,11 @@ export default {
     'Hide until the next message': 'Masquer jusqu’au prochain message',
     'I already have an account': 'J’ai un compte',
     'I cannot use any of these': 'Je ne peux utiliser aucune de ces options',
+    'I no longer have it': 'Je n’y ai plus accès',
     'Identity changed': 'L’identité a changé',
     'identity changed': 'identité modifiée',
-    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
-        'Si vous vous déconnectez maintenant, vous risquez de ne plus jamais pouvoir lire vos messages chiffrés. Pour les conserver, enregistrez d’abord une clé de récupération dans les réglages, sous Chiffrement.',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
+        'Si vous vous déconnectez maintenant, vous risquez de ne plus jamais pouvoir lire vos messages chiffrés. Pour les conserver, enregistrez d’abord une clé de récupération.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'Si vous perdez vos appareils, il vous faudra cette clé pour lire vos messages chiffrés. Gardez-la en lieu sûr, par exemple dans un gestionnaire de mots de passe. Personne ne pourra la retrouver pour vous.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
@@ -343,10 +346,12 @@ export default {
     'Log out on all devices, including this one?':
         'Se déconnecter de tous les appareils, celui-ci aussi\u202f?',
     'Logged in {how}': 'S’est connecté : {how}',
+    'Logged in: {time}': 'Connexion : {time}',
     'Logged-in devices': 'Où vous êtes connecté',
     'Logging out will delete your drafts and unsent messages.':
         'Ce que vous avez écrit sans l’envoyer sera supprimé à la déconnexion.',
     'Login and password': 'Identifiant et mot de passe',
+    'Lost or stolen device': 'Appareil perdu ou volé',
     'Made {on} a guest': 'A fait de {on} un invité',
     'Made {on} a regular member': 'A fait de {on} un membre comme les autres',
     'Made {on} an administrator': 'A nommé {on} administrateur',
@@ -472,6 +477,8 @@ export default {
     'No one else is here yet.': 'Personne d’autre n’est encore là.',
     'No one named \u201c{name}\u201d was found.': 'Personne ne s’appelle «\u00a0{name}\u00a0» ici.',
     'No open reports.': 'Rien à traiter.',
+    'No other device can read your encrypted chats. To read them after you log out, you will need your recovery key or passkey. If you no longer have it, save a new key first.':
+        'Aucun autre appareil ne peut lire vos discussions chiffrées. Pour les lire après la déconnexion, il vous faudra votre clé de récupération ou votre clé d’accès. Si vous ne l’avez plus, enregistrez d’abord une nouvelle clé.',
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'Aucun autre appareil n’est connecté et vous n’avez pas de clé de récupération. S’il vous reste un navigateur où vous avez utilisé les discussions chiffrées, connectez-vous-y d’abord. Sinon, réinitialisez le chiffrement pour repartir de zéro.',
     'No passkey was used. Try again.': 'Aucune clé d’accès n’a été utilisée. Réessayez.',
@@ -564,8 +571,8 @@ export default {
         'Parley ne peut pas être chargé pour le moment. Réessayez dans une minute.',
     'Parley is open somewhere else': 'Parley continue ailleurs',
     'Parley is out of date': 'Parley n’est pas à jour',
-    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
-        'Parley déconnectera l’appareil volé et remplacera vos clés, afin que le voleur ne puisse pas lire les nouveaux messages. Vous conservez votre historique. Changez aussi votre mot de passe.',
+    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
+        'Parley déconnectera cet appareil et remplacera vos clés, afin que personne ne puisse y lire les nouveaux messages. Vous conservez votre historique. Changez aussi votre mot de passe.',
     'Passkey {n}': 'Clé d’accès {n}',
     Passkeys: 'Clés d’accès',
     Password: 'Mot de passe',
@@ -629,7 +636,7 @@ export default {
     Reply: 'Répondre',
     'Reply in thread': 'Répondre dans un fil',
     Report: 'Signaler',
-    'Report as stolen': 'Signaler comme volé',
+    'Report as lost or stolen': 'Signaler comme perdu ou volé',
     'Report sent to the administrators.': 'Les administrateurs le voient maintenant.',
     'Report this message': 'Signaler ce message',
     'Reported messages': 'Messages signalés',
@@ -648,6 +655,9 @@ export default {
     'Revoked an invitation': 'A mis fin à une invitation',
     'Ringing…': 'Ça sonne…',
     Save: 'Enregistrer',
+    'Save a new recovery key': 'Enregistrer une nouvelle clé de récupération',
+    'Save a recovery key, or you could lose your encrypted messages':
+        'Enregistrez une clé de récupération pour ne pas perdre vos messages chiffrés',
     'Save and log in': 'Enregistrer et se connecter',
     'Save your recovery key': 'Enregistrez votre clé de récupération',
     'Saved.': 'Enregistré.',
@@ -817,7 +827,6 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'Cet appareil ne peut pas encore lire vos discussions chiffrées.',
     'This device has been blocked': 'Cet appareil a été exclu',
-    'This device was stolen': 'Cet appareil a été volé',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Cette invitation a servi entre-temps ou a expiré. Demandez un nouveau lien.',
     'This invitation is no longer valid': 'Cette invitation ne fonctionne plus',
@@ -1030,6 +1039,8 @@ export default {
         'Vous êtes invité. Comment vous appelez-vous\u202f?',
     'You have been logged out': 'Vous êtes déconnecté ici',
     'You have blocked this person.': 'Vous avez bloqué cette personne.',
+    'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
+        'Vous n’avez pas enregistré de clé de récupération. Il vous faut donc un appareil qui peut déjà lire vos discussions chiffrées.',
     'You have read-only access to this chat.': 'Vous pouvez seulement lire ici.',
     'You have verified {name}.': 'Vous avez vérifié {name}.',
     'You joined': 'Vous avez rejoint le groupe',

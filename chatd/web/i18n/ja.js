@@ -191,9 +191,11 @@ export default {
     Emoji: '絵文字',
     'Enable desktop notifications': '新しいメッセージを通知する',
     'Encrypted chats are unavailable': '暗号化チャットを利用できません',
+    'Encrypted chats were not searched.': '暗号化チャットは検索されていません。',
     'Encrypted chats work only on secure pages. Open Parley at an address that starts with https://, or ask your administrator for one.':
         '暗号化チャットは安全なページでのみ使えます。https:// で始まるアドレスでParleyを開くか、管理者に問い合わせてください。',
     'Encrypted from here on': 'ここから暗号化されています',
+    'Encrypted message': '暗号化されたメッセージ',
     'Encryption': '暗号化',
     'Encryption could not start. Check your connection, then reload the page.':
         '暗号化を開始できませんでした。接続を確認して、ページを再読み込みしてください。',
@@ -258,10 +260,11 @@ export default {
     'Hide until the next message': '次のメッセージまで非表示',
     'I already have an account': 'アカウントを持っています',
     'I cannot use any of these': 'どの方法も使えません',
+    'I no longer have it': 'もう手元にありません',
     'Identity changed': 'IDが変更されました',
     'identity changed': 'IDが変更済み',
-    'If you log out now, you may never be able to read your encrypted messages again. To keep them, first save a recovery key in Settings, under Encryption.':
-        '今ログアウトすると、暗号化されたメッセージを二度と読めなくなるおそれがあります。残すには、先に設定の「暗号化」で復元キーを保存してください。',
+    'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
+        '今ログアウトすると、暗号化されたメッセージを二度と読めなくなるおそれがあります。残すには、先に復元キーを保存してください。',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         '端末をなくした場合、暗号化されたメッセージを読むにはこのキーが必要です。パスワードマネージャーなど安全な場所に保管してください。なくしたキーは誰にも復元できません。',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
@@ -335,10 +338,12 @@ export default {
     'Log out on all devices, including this one?':
         'この端末を含むすべての端末からログアウトしますか?',
     'Logged in {how}': 'ログインしました: {how}',
+    'Logged in: {time}': 'ログイン: {time}',
     'Logged-in devices': 'ログイン中の端末',
     'Logging out will delete your drafts and unsent messages.':
         '書いたまま送信していない内容は、ログアウトすると削除されます。',
     'Login and password': 'ログイン名とパスワード',
+    'Lost or stolen device': '端末の紛失・盗難',
     'Made {on} a guest': '{on} をゲストにしました',
     'Made {on} a regular member': '{on} を一般メンバーにしました',
     'Made {on} an administrator': '{on} を管理者にしました',
@@ -451,6 +456,8 @@ export default {
     'No one else is here yet.': 'まだほかに誰もいません。',
     'No one named “{name}” was found.': '「{name}」という人はいません。',
     'No open reports.': '未対応のものはありません。',
+    'No other device can read your encrypted chats. To read them after you log out, you will need your recovery key or passkey. If you no longer have it, save a new key first.':
+        '暗号化チャットを読める端末はほかにありません。ログアウト後に読むには、復元キーまたはパスキーが必要です。手元にない場合は、先に新しいキーを保存してください。',
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'ほかにログイン中の端末がなく、復元キーもありません。暗号化チャットを使ったことのあるブラウザが残っていれば、先にそちらでログインしてください。なければ、暗号化をリセットしてやり直してください。',
     'No passkey was used. Try again.': 'パスキーは使われませんでした。もう一度お試しください。',
@@ -534,8 +541,8 @@ export default {
         '今はParleyを読み込めません。1分後にもう一度試してください。',
     'Parley is open somewhere else': 'Parleyは別の場所で使用中です',
     'Parley is out of date': 'Parleyが古くなっています',
-    'Parley will log out the stolen device and replace your keys, so that the thief cannot read new messages. You keep your message history. Change your password too.':
-        '盗まれた端末をログアウトさせて鍵を交換し、新しいメッセージを読まれないようにします。メッセージの履歴は残ります。パスワードも変更してください。',
+    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
+        'その端末をログアウトさせて鍵を交換し、新しいメッセージを読まれないようにします。メッセージの履歴は残ります。パスワードも変更してください。',
     'Passkey {n}': 'パスキー {n}',
     Passkeys: 'パスキー',
     Password: 'パスワード',
@@ -599,7 +606,7 @@ export default {
     Reply: '返信',
     'Reply in thread': 'スレッドで返信',
     Report: '報告',
-    'Report as stolen': '盗難として報告',
+    'Report as lost or stolen': '紛失・盗難として報告',
     'Report sent to the administrators.': '管理者に報告しました。',
     'Report this message': 'このメッセージを報告',
     'Reported messages': '報告されたメッセージ',
@@ -618,6 +625,9 @@ export default {
     'Revoked an invitation': '招待を終了しました',
     'Ringing…': '呼び出し中…',
     Save: '保存',
+    'Save a new recovery key': '新しい復元キーを保存',
+    'Save a recovery key, or you could lose your encrypted messages':
+        '暗号化されたメッセージを失わないよう、復元キーを保存してください',
     'Save and log in': '保存してログイン',
     'Save your recovery key': '復元キーを保存',
     'Saved.': '保存しました。',
@@ -785,7 +795,6 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'この端末ではまだ暗号化チャットを読めません。',
     'This device has been blocked': 'この端末は利用を停止されました',
-    'This device was stolen': 'この端末は盗まれました',
     'This invitation has expired or has already been used. Ask for a new link.':
         'この招待は使用済みか、期限切れです。新しいリンクをもらってください。',
     'This invitation is no longer valid': 'この招待はもう使えません',
@@ -995,6 +1004,8 @@ export default {
     'You have been invited. What is your name?': '招待されています。お名前は?',
     'You have been logged out': 'ログアウトしています',
     'You have blocked this person.': 'この人をブロックしています。',
+    'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
+        '復元キーを保存していないため、暗号化チャットをすでに読める端末が必要です。',
     'You have read-only access to this chat.': 'ここでは閲覧のみできます。',
     'You have verified {name}.': '{name}さんの本人確認が完了しました。',
     'You joined': '参加しました',

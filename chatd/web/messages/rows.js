@@ -355,7 +355,8 @@ function lineOf(ev, me, isDirect, nameOf) {
     if (k === 'pin') return by(t('You pinned a message'), t('{who} pinned a message'));
     if (k === 'told') return by(t('You replied in a thread'), t('{who} replied in a thread'));
     if (k === 'encrypt') return t('Encryption turned on');
-    if (b === undefined) return '\u2026';
+    const unreadable = ev.encryption?.reason || ev.encryption?.pending;
+    if (b === undefined) return unreadable ? t('Encrypted message') : '\u2026';
     const shared = sharedHistoryText(ev, me, nameOf);
     if (shared) return shared;
     if (k === 'react' && off)
@@ -364,7 +365,7 @@ function lineOf(ev, me, isDirect, nameOf) {
     if (k === 'call' && !re) return by(t('You called'), t('{who} called'));
     if (k === 'call') return callText(ev, b, { me, live: true }).text;
     if (k !== 'msg' && k !== 'edit') return systemText(ev, me, nameOf) ?? '';
-    const text = excerptOf(textOf(b, ev.media), 200);
+    const text = unreadable ? t('Encrypted message') : excerptOf(textOf(b, ev.media), 200);
     if (mine) return t('You: {text}', { text });
     return isDirect ? text : t('{who}: {text}', { who, text });
 }

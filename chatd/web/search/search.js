@@ -60,9 +60,10 @@ export class SearchView {
             t('Search tips'),
         );
         this.onDevice = new AbortController(); // Ends the search of encrypted chats.
+        this.withEncrypted = false; // Once chosen, it lasts until the search box is emptied.
         this.encrypted = h(
             'button.link',
-            { type: 'button', onclick: () => this.askDevice(encryptedChats(app.client)) },
+            { type: 'button', onclick: () => this.askEncrypted() },
             t('Search encrypted chats too'),
         );
         // The tips are about the server's search.
@@ -87,6 +88,7 @@ export class SearchView {
         this.onDevice.abort();
         this.wanted = wanted;
         clearTimeout(this.timer);
+        this.withEncrypted &&= wanted !== '';
         if (wanted === '') this.clear();
         else this.timer = setTimeout(() => this.ask(wanted), PAUSE_MS);
     }
@@ -97,6 +99,8 @@ export class SearchView {
         if (wanted === '') return false;
         clearTimeout(this.timer);
         await this.ask(wanted);
+        if (wanted === this.wanted && !this.any && !this.encrypted.hidden)
+            await this.askEncrypted();
         const first = wanted === this.wanted ? this.items.querySelector('button') : null;
         first?.click();
         return first !== null;
@@ -114,13 +118,22 @@ export class SearchView {
         }
         try {
             const page = await session.request('find', { q: begun(wanted), c, zone, next });
-            if (wanted === this.wanted) this.show(page, next !== undefined);
+            if (wanted !== this.wanted) return;
+            this.show(page, next !== undefined);
+            if (!this.withEncrypted || next !== undefined) return;
+            const firstHit = this.askEncrypted();
+            if (!this.any) await firstHit;
         } catch (/** @type {any} */ refusal) {
             if (wanted !== this.wanted) return;
             this.clear();
             // Nothing to look for yet, as in a quote that begins, is no mistake.
             if (refusal.t !== 'FIELD') this.tell(whyNot(refusal));
         }
+    }
+
+    askEncrypted() {
+        this.withEncrypted = true;
+        return this.askDevice(encryptedChats(this.app.client));
     }
 
     /**
@@ -175,9 +188,11 @@ export class SearchView {
         }
         const count = this.items.children.length;
         const found = tn('{n} message found', '{n} messages found', count);
-        this.tell(
+        const notes = [
             whole ? found : t('Some messages may be missing because indexing is not complete yet.'),
-        );
+        ];
+        if (!this.encrypted.hidden) notes.push(t('Encrypted chats were not searched.'));
+        this.tell(notes.join('\n'));
         if (older) lines[0]?.querySelector('button')?.focus();
         this.app.schedule();
     }

@@ -21,6 +21,7 @@ function formatter(options) {
 
 export const clockTime = formatter({ timeStyle: 'short' });
 export const exactTime = formatter({ dateStyle: 'full', timeStyle: 'medium' });
+export const dateAndTime = formatter({ dateStyle: 'medium', timeStyle: 'short' });
 const weekday = formatter({ weekday: 'short' });
 const weekdayLong = formatter({ weekday: 'long' });
 const dayAndMonth = formatter({ day: 'numeric', month: 'short' });

@@ -11,6 +11,7 @@ import { comeIn, has, Pages, say, writeTo } from '../lib/pages.mjs';
 
 const SOAKING = process.env.PARLEY_SEED !== undefined;
 const PASSWORD = 'correct horse battery';
+const REMINDER = 'Save a recovery key, or you could lose your encrypted messages';
 const SECRET = 'The launch is on Friday';
 
 let pages, laptop, phone, bob, alice, recoveryKey;
@@ -171,8 +172,16 @@ test('a user with an encrypted chat is reminded to save a recovery key', async (
     assert.ok((await post(laptop, 'chat.encrypt', { c })).seq > 0);
     await (SOAKING ? writeTo(bob, alice) : press(laptop, 'Notes to self'));
     await say(bob ?? laptop, SECRET);
+    await has(bob ?? laptop, SECRET);
+    await laptop.getByRole('img', { name: 'Sending' }).waitFor({ state: 'detached' });
 
-    await press(laptop, 'Save your recovery key');
+    // Logging out offers the key too, and closing that dialog keeps the user logged in.
+    await openSettings(laptop, 'Log out');
+    await press(dialog(laptop), 'Save your recovery key');
+    await shows(laptop, 'If you lose your devices');
+    await closeDialogs(laptop);
+
+    await press(laptop, REMINDER);
     await step(laptop, 'recovery-key', 'If you lose your devices');
     const downloading = laptop.waitForEvent('download');
     await press(dialog(laptop), 'Download');
@@ -182,9 +191,29 @@ test('a user with an encrypted chat is reminded to save a recovery key', async (
     await step(laptop, 'recovery-confirm', 'This is not the key that was shown');
     await enterKey(laptop, recoveryKey.toLowerCase());
     await shows(laptop, 'Your recovery key is ready');
-    await laptop
-        .getByRole('button', { name: 'Save your recovery key' })
-        .waitFor({ state: 'hidden' });
+    await laptop.getByRole('button', { name: REMINDER }).waitFor({ state: 'hidden' });
+
+    await openSettings(laptop, 'Log out');
+    await step(laptop, 'log-out-last', 'you will need your recovery key');
+    await press(dialog(laptop), 'Cancel');
+});
+
+test('a search says that it skipped encrypted chats, and includes them on request', async () => {
+    const box = laptop.getByLabel('Search chats');
+    const hit = (text) => laptop.locator('.found mark', { hasText: text }).waitFor();
+    await box.fill('launch');
+    await step(laptop, 'search-skipped', 'Encrypted chats were not searched');
+    await press(laptop, 'Search encrypted chats too');
+    await hit('launch');
+    await box.fill('friday');
+    await hit('Friday');
+    await box.fill('');
+    await laptop.locator('.list .found').waitFor({ state: 'hidden' });
+
+    await box.fill('launch');
+    await shows(laptop, 'Encrypted chats were not searched');
+    await box.press('Enter');
+    await laptop.locator('.list .found').waitFor({ state: 'hidden' }); // It opened the hit.
 });
 
 test('a new device is approved by emoji, with the keyboard, and reads the history', async () => {
@@ -207,8 +236,9 @@ test('a new device is approved by emoji, with the keyboard, and reads the histor
     await press(dialog(laptop), 'Done');
     await step(laptop, 'new-device', 'A new device (');
     await press(alert(laptop), 'Review devices');
-    await step(laptop, 'devices', 'Report as stolen');
+    await step(laptop, 'devices', 'Report as lost or stolen');
     assert.equal(await dialog(laptop).getByRole('listitem').count(), 2);
+    assert.equal(await dialog(laptop).getByText('Logged in: ').count(), 2);
     await closeDialogs(laptop);
 });
 
@@ -317,8 +347,8 @@ soak('two users verify each other', async () => {
 
 soak('after a theft the history stays, the thief is out, and the old key is useless', async () => {
     await openSettings(laptop, 'Devices');
-    await press(dialog(laptop), 'Report as stolen');
-    await step(laptop, 'stolen', 'so that the thief');
+    await press(dialog(laptop), 'Report as lost or stolen');
+    await step(laptop, 'stolen', 'will log out that device');
     await press(dialog(laptop), 'Reset encryption');
     await shows(phone, 'You have been logged out');
     await phone.context().close();

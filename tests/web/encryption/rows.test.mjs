@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 import { warningText } from '../../../chatd/web/encryption/chat_text.js';
 import { ChatTrust } from '../../../chatd/web/encryption/chat_trust.js';
-import { rowsOf } from '../../../chatd/web/messages/rows.js';
+import { previewOf, rowsOf } from '../../../chatd/web/messages/rows.js';
 
 const START = 'Encrypted from here on';
 
@@ -63,6 +63,11 @@ test("an edit's warning is shown with its message", () => {
     assert.match(after(doubtful), /^new: .* identity has changed/);
     assert.match(after({ encryption: { reason: 'missing-key' } }), /^old: An edit .* cannot be/);
     assert.equal(after({ encryption: { pending: true } }), 'old: undefined');
+});
+
+test('the chat list names a reaction that it cannot read', () => {
+    const reaction = { s: 5, k: 'react', u: 'bob', encryption: { reason: 'locked' } };
+    assert.equal(previewOf(reaction, 'alice', true), 'Encrypted message');
 });
 
 test('the list of members has everyone who gets room keys', () => {
