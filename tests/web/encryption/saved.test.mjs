@@ -9,6 +9,7 @@ import { before, test } from 'node:test';
 
 import { restoreAll } from '../../../chatd/js/encryption/engine/backup.js';
 import { readDehydrated } from '../../../chatd/js/encryption/engine/dehydrated.js';
+import { Device } from '../../../chatd/js/encryption/engine/device.js';
 import { validateSecrets } from '../../../chatd/js/encryption/engine/identity.js';
 import { userId } from '../../../chatd/js/encryption/engine/ids.js';
 import { loadLibrary, withScratchMachine } from '../../../chatd/js/encryption/engine/library.js';
@@ -33,8 +34,12 @@ test('there is a file for the current version of the library', () => {
 /* Returns the ids of the room keys that read() gives a new device, if the server answers `answer`. */
 function sessionsFrom(secrets, answer, read) {
     return withScratchMachine(userId(user), async (machine) => {
-        const stubs = { record: { dehydrated: {} }, host: { heartbeat() {} }, save() {} };
-        await read({ ...stubs, user, machine, secrets, request: async () => answer });
+        const device = new Device(
+            { user, request: async () => answer, heartbeat() {} },
+            { put() {} },
+        );
+        device.secrets = secrets;
+        await read(Object.defineProperty(device, 'machine', { value: machine }));
         return (await exportRoomKeys(machine)).map((key) => key.session_id).sort();
     });
 }
