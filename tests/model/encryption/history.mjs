@@ -1,8 +1,8 @@
 /* history.mjs -- what people wrote, which room keys went to which devices, and what was decrypted.
  * audit.mjs compares that with the chats' logs. All times are ticks of one logical clock. */
 import { Outbox } from '../../../chatd/js/chats/outbox.js';
-import { userOf } from '../../../chatd/js/encryption/engine/ids.js';
-import { sdk } from '../../../chatd/js/encryption/engine/library.js';
+import { userOf } from '../../../chatd/js/encryption/platform/ids.js';
+import { sdk } from '../../../chatd/js/encryption/platform/library.js';
 import { SECRET } from './leaks.mjs';
 
 /* The History that gets the observations of the patched methods below. */

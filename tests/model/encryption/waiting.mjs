@@ -1,7 +1,7 @@
 /* waiting.mjs -- waits that end. One that takes too long is a finding: something hangs. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { withTimeout } from '../../../chatd/js/encryption/engine/tasks.js';
+import { withTimeout } from '../../../chatd/js/encryption/platform/tasks.js';
 
 const PATIENCE_MS = 180_000;
 const POLL_MS = 20;

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { openDB } from '../../../chatd/js/node_modules/idb/build/index.js';
-import { classify } from '../../../chatd/js/encryption/engine/errors.js';
-import { Lock } from '../../../chatd/js/encryption/engine/lock.js';
+import { classify } from '../../../chatd/js/encryption/platform/errors.js';
+import { Lock } from '../../../chatd/js/encryption/platform/lock.js';
 import { Server } from '../../../chatd/js/encryption/engine/server.js';
 import { lying, webLocks, World } from './harness.mjs';
 

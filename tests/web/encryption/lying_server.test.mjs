@@ -7,8 +7,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { userId } from '../../../chatd/js/encryption/engine/ids.js';
-import { withScratchMachine } from '../../../chatd/js/encryption/engine/library.js';
+import { userId } from '../../../chatd/js/encryption/platform/ids.js';
+import { withScratchMachine } from '../../../chatd/js/encryption/platform/library.js';
 import { randomId } from '../../../chatd/js/node.js';
 import { expect, frames, LIMIT, shown, World } from './clients.mjs';
 import { Liar } from './liar.mjs';

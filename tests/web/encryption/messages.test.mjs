@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { sdk } from '../../../chatd/js/encryption/engine/library.js';
+import { sdk } from '../../../chatd/js/encryption/platform/library.js';
 import { connectionLost, lying, World } from './harness.mjs';
 
 let world, alice, bob, carol;

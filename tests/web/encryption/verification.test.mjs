@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { afterEach, before, mock, test } from 'node:test';
 
-import { matrixId } from '../../../chatd/js/encryption/engine/ids.js';
-import { loadLibrary, sdk } from '../../../chatd/js/encryption/engine/library.js';
+import { matrixId } from '../../../chatd/js/encryption/platform/ids.js';
+import { loadLibrary, sdk } from '../../../chatd/js/encryption/platform/library.js';
 import { Verification } from '../../../chatd/js/encryption/engine/verification.js';
 
 async function makeIdentity(user) {

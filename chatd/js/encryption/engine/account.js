@@ -4,14 +4,14 @@
 import { backUp, restoreAll } from './backup.js';
 import { readDehydrated } from './dehydrated.js';
 import { refresh } from './directory.js';
-import { EncryptionError, lockedError, throwUnlessRemote } from './errors.js';
+import { EncryptionError, lockedError, throwUnlessRemote } from '../platform/errors.js';
 import { adoptSecrets, pendingSecrets, publishIdentity, validateSecrets } from './identity.js';
 import { reconcile, signedDevices } from './reconcile.js';
 import { decryptEntry } from './secret_storage.js';
 import { catchUp, sync } from './sync.js';
 
 /** @import { Device } from './device.js' */
-/** @import { Bytes } from './primitives.js' */
+/** @import { Bytes } from '../platform/primitives.js' */
 
 /** Reconciles, and throws unless the server lists this device. @param {Device} device */
 export async function requireListed(device) {

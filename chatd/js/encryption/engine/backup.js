@@ -4,12 +4,12 @@
  * server can neither redirect the backup nor add to it. */
 
 import { bytesOf } from '../../base/ids.js';
-import { lockedError, throwUnlessBadInput } from './errors.js';
-import { chatOf } from './ids.js';
-import { sdk, using } from './library.js';
+import { lockedError, throwUnlessBadInput } from '../platform/errors.js';
+import { chatOf } from '../platform/ids.js';
+import { sdk, using } from '../platform/library.js';
 import { BACKUP_VERSION, importRoomKeys } from './room_keys.js';
 import { offlineError, REQUEST_BYTES_MAX } from './server.js';
-import { batches, inParallel } from './tasks.js';
+import { batches, inParallel } from '../platform/tasks.js';
 
 /** @import { Device } from './device.js' */
 

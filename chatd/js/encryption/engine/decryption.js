@@ -5,10 +5,10 @@
 
 import { isDirect, isUser } from '../../base/ids.js';
 import { hasChanged, refresh, storedIdentities } from './directory.js';
-import { throwUnlessBadInput, throwUnlessRemote } from './errors.js';
-import { matrixId, roomId } from './ids.js';
+import { throwUnlessBadInput, throwUnlessRemote } from '../platform/errors.js';
+import { matrixId, roomId } from '../platform/ids.js';
 import { findKeys } from './key_lookup.js';
-import { sdk, using } from './library.js';
+import { sdk, using } from '../platform/library.js';
 import { directMembers } from './membership.js';
 import { sessionSigner, sessionStatement } from './proofs.js';
 import { dropReplays } from './replays.js';

@@ -4,13 +4,13 @@
  * its queue again from the start. That covers being logged out, and whatever a real device loses. */
 
 import { backUp } from './backup.js';
-import { lockedError, throwUnlessBadInput } from './errors.js';
-import { userId } from './ids.js';
-import { sdk, using, withScratchMachine } from './library.js';
-import { derive, fromBase64 } from './primitives.js';
+import { lockedError, throwUnlessBadInput } from '../platform/errors.js';
+import { userId } from '../platform/ids.js';
+import { sdk, using, withScratchMachine } from '../platform/library.js';
+import { derive, fromBase64 } from '../platform/primitives.js';
 import { olmEvents, queuePages, toLibraryJson } from './queue.js';
 import { exportRoomKeys, importRoomKeys } from './room_keys.js';
-import { batches } from './tasks.js';
+import { batches } from '../platform/tasks.js';
 
 /** @import { Device, Secrets } from './device.js' */
 /** @typedef {{device: string, device_data: unknown, retired: boolean, created: number, records: number}} Dehydrated */

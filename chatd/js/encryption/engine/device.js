@@ -5,14 +5,14 @@
  * reports another identity, and they must outlive the store when the device is replaced. */
 
 import { randomId } from '../../base/ids.js';
-import { userId } from './ids.js';
+import { userId } from '../platform/ids.js';
 import { KeyCache } from './key_cache.js';
-import { sdk, using } from './library.js';
-import { fromBase64, randomBytes, toBase64 } from './primitives.js';
+import { sdk, using } from '../platform/library.js';
+import { fromBase64, randomBytes, toBase64 } from '../platform/primitives.js';
 import { exportRoomKeys, importRoomKeys } from './room_keys.js';
 import { Server } from './server.js';
 
-/** @import { Database } from './database.js' */
+/** @import { Database } from '../platform/database.js' */
 
 /**
  * @typedef {object} Secrets

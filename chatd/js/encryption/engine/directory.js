@@ -4,9 +4,9 @@
  * The pins are kept here and not in the library's store, so that they survive when this device is
  * replaced. */
 
-import { throwUnlessBadInput } from './errors.js';
-import { matrixId, publicKeyOf, userId } from './ids.js';
-import { sdk, using } from './library.js';
+import { throwUnlessBadInput } from '../platform/errors.js';
+import { matrixId, publicKeyOf, userId } from '../platform/ids.js';
+import { sdk, using } from '../platform/library.js';
 import { requestByUser } from './server.js';
 
 /** @import { Device } from './device.js' */

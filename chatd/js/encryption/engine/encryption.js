@@ -1,7 +1,7 @@
 /* encryption.js -- encrypts a message with its chat's room key. */
 
 import { bytesOf, cleanText, randomId } from '../../base/ids.js';
-import { EncryptionError } from './errors.js';
+import { EncryptionError } from '../platform/errors.js';
 import { encryptWithRoomKey, ensureShared } from './sharing.js';
 
 /** @import { Device } from './device.js' */

@@ -4,17 +4,23 @@
  * methods may be called concurrently, and it rejects only with an EncryptionError. */
 
 import * as account from './account.js';
-import { Database } from './database.js';
+import { Database } from '../platform/database.js';
 import { decryptEvents } from './decryption.js';
 import { Device, EMPTY_RECORD } from './device.js';
 import { acceptIdentity, hasChanged, refresh, storedIdentities } from './directory.js';
 import { encryptMessage } from './encryption.js';
-import { classify, EncryptionError, isOutdated, lockedError, throwUnlessRemote } from './errors.js';
+import {
+    classify,
+    EncryptionError,
+    isOutdated,
+    lockedError,
+    throwUnlessRemote,
+} from '../platform/errors.js';
 import { decryptFile, encryptFile } from './files.js';
 import { exportHistory, importHistory } from './history.js';
 import { markVerified } from './identity.js';
-import { loadLibrary, panicListeners } from './library.js';
-import { Lock } from './lock.js';
+import { loadLibrary, panicListeners } from '../platform/library.js';
+import { Lock } from '../platform/lock.js';
 import { acceptMembers, describeMembers, hasSeenChat, readRoster, signAdd } from './membership.js';
 import { sendMessages } from './outgoing.js';
 import { VERIFICATION_MESSAGE } from './queue.js';

@@ -1,7 +1,7 @@
 /* files.js -- encrypts files as the library's attachments: AES-256-CTR with a SHA-256 hash. */
 
-import { EncryptionError, throwUnlessBadInput } from './errors.js';
-import { sdk, using } from './library.js';
+import { EncryptionError, throwUnlessBadInput } from '../platform/errors.js';
+import { sdk, using } from '../platform/library.js';
 
 /** `info` has the key and the hash, and must only be sent encrypted. @param {ArrayBuffer | Uint8Array} bytes */
 export function encryptFile(bytes) {

@@ -3,9 +3,9 @@
 import { randomId } from '../../base/ids.js';
 import { createDehydrated, rehydrate } from './dehydrated.js';
 import { refresh, storedIdentities } from './directory.js';
-import { EncryptionError, throwUnlessBadInput } from './errors.js';
-import { publicKeyOf, userId } from './ids.js';
-import { sdk, using, withScratchMachine } from './library.js';
+import { EncryptionError, throwUnlessBadInput } from '../platform/errors.js';
+import { publicKeyOf, userId } from '../platform/ids.js';
+import { sdk, using, withScratchMachine } from '../platform/library.js';
 import { sendSignatures } from './outgoing.js';
 import { BACKUP_VERSION } from './room_keys.js';
 

@@ -5,9 +5,9 @@
  * not. It lacks the keys that came through the key queue since it was made, so only its successes
  * count. */
 
-import { throwUnlessBadInput } from './errors.js';
-import { roomId, userId } from './ids.js';
-import { sdk, using } from './library.js';
+import { throwUnlessBadInput } from '../platform/errors.js';
+import { roomId, userId } from '../platform/ids.js';
+import { sdk, using } from '../platform/library.js';
 import { exportRoomKeys, storeExported } from './room_keys.js';
 
 /** @import { Device } from './device.js' */

@@ -4,7 +4,7 @@
 import { backUp, restoreSessions } from './backup.js';
 import { readDehydrated } from './dehydrated.js';
 import { storedIdentities } from './directory.js';
-import { isOutdated, lockedError, throwUnlessRemote } from './errors.js';
+import { isOutdated, lockedError, throwUnlessRemote } from '../platform/errors.js';
 import { readRoster } from './membership.js';
 import { catchUp } from './sync.js';
 

@@ -5,7 +5,7 @@
 
 import { isDirect, isUser } from '../../base/ids.js';
 import { hasChanged, isBarred, pinFormerKey, refresh, storedIdentities } from './directory.js';
-import { EncryptionError, usersError } from './errors.js';
+import { EncryptionError, usersError } from '../platform/errors.js';
 import { addStatement, findSigner, keysOf, sign } from './proofs.js';
 import { offlineError } from './server.js';
 

@@ -2,10 +2,10 @@
 
 import { bytesOf, randomId } from '../../base/ids.js';
 import { refresh } from './directory.js';
-import { userId, userOf } from './ids.js';
-import { sdk } from './library.js';
+import { userId, userOf } from '../platform/ids.js';
+import { sdk } from '../platform/library.js';
 import { REQUEST_BYTES_MAX, requestByUser } from './server.js';
-import { batches, inParallel } from './tasks.js';
+import { batches, inParallel } from '../platform/tasks.js';
 
 /** @import { Device } from './device.js' */
 

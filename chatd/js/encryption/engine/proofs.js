@@ -1,9 +1,9 @@
 /* proofs.js -- statements that a user's master key signs: "this room key is mine", and "I added this
  * member". They are not JSON, so they cannot be confused with anything that the library signs. */
 
-import { lockedError } from './errors.js';
-import { matrixId } from './ids.js';
-import { isSigned } from './primitives.js';
+import { lockedError } from '../platform/errors.js';
+import { matrixId } from '../platform/ids.js';
+import { isSigned } from '../platform/primitives.js';
 
 /** @import { Device } from './device.js' */
 /** @import { Identity } from './directory.js' */

@@ -2,9 +2,9 @@
 
 import { isUser } from '../../base/ids.js';
 import { refresh } from './directory.js';
-import { throwUnlessBadInput } from './errors.js';
-import { matrixId } from './ids.js';
-import { sdk } from './library.js';
+import { throwUnlessBadInput } from '../platform/errors.js';
+import { matrixId } from '../platform/ids.js';
+import { sdk } from '../platform/library.js';
 import { OLM_MESSAGE, ONE_TIME_KEY, sendQueued } from './outgoing.js';
 import { offlineError } from './server.js';
 

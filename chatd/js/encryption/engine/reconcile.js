@@ -5,7 +5,7 @@
 
 import { randomId } from '../../base/ids.js';
 import { refresh } from './directory.js';
-import { isOutdated, lockedError } from './errors.js';
+import { isOutdated, lockedError } from '../platform/errors.js';
 import {
     adoptSecrets,
     hasPrivateKeys,
@@ -13,8 +13,8 @@ import {
     publishIdentity,
     signThisDevice,
 } from './identity.js';
-import { publicKeyOf, userId } from './ids.js';
-import { using } from './library.js';
+import { publicKeyOf, userId } from '../platform/ids.js';
+import { using } from '../platform/library.js';
 import { sendQueued } from './outgoing.js';
 import { reportKeyCounts } from './queue.js';
 import { offlineError } from './server.js';

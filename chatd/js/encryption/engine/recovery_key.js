@@ -2,8 +2,8 @@
  * Crockford's base32, as seven groups of four characters. */
 
 import { toHex } from '../../base/ids.js';
-import { EncryptionError } from './errors.js';
-import { randomBytes } from './primitives.js';
+import { EncryptionError } from '../platform/errors.js';
+import { randomBytes } from '../platform/primitives.js';
 
 const ALPHABET = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const KEY_BYTES = 16;

@@ -1,11 +1,11 @@
 /* room_keys.js -- moves room keys into and out of the library's store. */
 
-import { chatOf, roomId } from './ids.js';
-import { fromBase64, toBase64 } from './primitives.js';
-import { batches } from './tasks.js';
+import { chatOf, roomId } from '../platform/ids.js';
+import { fromBase64, toBase64 } from '../platform/primitives.js';
+import { batches } from '../platform/tasks.js';
 
 /** @import { Device } from './device.js' */
-/** @import { sdk } from './library.js' */
+/** @import { sdk } from '../platform/library.js' */
 
 /** The library's export format. @typedef {{room_id: string, session_id: string, session_key: string}} RoomKey */
 

@@ -1,11 +1,11 @@
 /* secret_storage.js -- the user's secrets on the server, encrypted once for the recovery key and
  * once for each passkey. Neither the recovery key nor a passkey's PRF output leaves the device. */
 
-import { EncryptionError, lockedError } from './errors.js';
-import { decryptJson, derive, encryptJson, importKey } from './primitives.js';
+import { EncryptionError, lockedError } from '../platform/errors.js';
+import { decryptJson, derive, encryptJson, importKey } from '../platform/primitives.js';
 
 /** @import { Device, Secrets } from './device.js' */
-/** @import { Bytes } from './primitives.js' */
+/** @import { Bytes } from '../platform/primitives.js' */
 
 export const RECOVERY = 'recovery';
 export const PASSKEY_PREFIX = 'passkey/';

@@ -2,8 +2,8 @@
  * the caller holds the lock. */
 
 import { bytesOf } from '../../base/ids.js';
-import { EncryptionError } from './errors.js';
-import { batches, withTimeout } from './tasks.js';
+import { EncryptionError } from '../platform/errors.js';
+import { batches, withTimeout } from '../platform/tasks.js';
 
 const TIMEOUT_MS = 20_000;
 const RETRY_FOR_MS = 15_000;

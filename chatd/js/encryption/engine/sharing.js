@@ -8,9 +8,9 @@
  * But a user who joined and left in between may have received it with the chat's history. */
 
 import { isBarred, refresh } from './directory.js';
-import { EncryptionError, usersError } from './errors.js';
-import { roomId, userId } from './ids.js';
-import { sdk } from './library.js';
+import { EncryptionError, usersError } from '../platform/errors.js';
+import { roomId, userId } from '../platform/ids.js';
+import { sdk } from '../platform/library.js';
 import { identityChangedError, loadMembers } from './membership.js';
 import {
     OLM_MESSAGE,

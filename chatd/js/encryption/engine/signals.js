@@ -4,7 +4,7 @@
 import { decryptEvents } from './decryption.js';
 import { isBarred } from './directory.js';
 import { encryptMessage } from './encryption.js';
-import { EncryptionError } from './errors.js';
+import { EncryptionError } from '../platform/errors.js';
 import { identityChangedError, loadMembers, readRoster } from './membership.js';
 import { forgetRoster } from './sharing.js';
 

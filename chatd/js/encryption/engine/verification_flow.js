@@ -1,7 +1,7 @@
 /* verification_flow.js -- one verification in which this tab takes part: its messages, its timeouts,
  * and what follows when it succeeds. */
 
-import { publicKeyOf } from './ids.js';
+import { publicKeyOf } from '../platform/ids.js';
 import { required, VerificationMachine } from './verification_machine.js';
 
 const TIMEOUT_MS = 10 * 60_000;

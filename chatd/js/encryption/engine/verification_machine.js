@@ -6,8 +6,8 @@
  * and the emoji or the QR code authenticate those keys and the master keys. */
 
 import { randomId } from '../../base/ids.js';
-import { matrixId } from './ids.js';
-import { sdk } from './library.js';
+import { matrixId } from '../platform/ids.js';
+import { sdk } from '../platform/library.js';
 
 /** @import * as Sdk from '@matrix-org/matrix-sdk-crypto-wasm' */
 
