@@ -80,7 +80,7 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
     return 0;
 }
 
-/* An application may have its own stream with such a name. Only a user with keys has a queue. */
+/* Only a user with keys has a queue. Any other stream is not ours. */
 static int refuse_key_queue(struct task *task, const char *name)
 {
     struct slice user;

@@ -237,7 +237,7 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 /* ---- A user's encryption keys (LEVEL_ENCRYPTION). Values: chatd/db/keys.h. ----
  * A <slot> is two digits. Unless a comment says otherwise, it is the slot of a device. */
 
-#define KEYS_STREAM "k/" /* <user> */
+#define KEYS_STREAM "e2ee/keys/" /* <user> */
 
 #define KEYS_DIRECTORY "a/"        /* The next five, for reading in one scan. */
 #define KEYS_DEVICE "a/d/"         /* <slot>: its public keys and their signatures, as JSON. */
@@ -267,14 +267,14 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 enum { KEYS_CHANGED = 1 };
 
 /* The key queue. Each record holds one request's to-device messages for the user's devices. */
-#define KEY_QUEUE_STREAM "q/" /* <user> */
+#define KEY_QUEUE_STREAM "e2ee/queue/" /* <user> */
 #define KEY_QUEUE_SENDER "s/" /* <user>: that sender's latest requests and share of the queue. */
 enum { KEY_QUEUE_MESSAGES = 1 };
 
 /* The key backup. It has its own stream, so that one transaction can forget all of it. */
-#define KEY_BACKUP_STREAM "kb/"  /* <user> */
-#define KEY_BACKUP_OWNER "owner" /* The master key that it belongs to, and its size. */
-#define KEY_BACKUP_SESSION "s/"  /* <chat> <session>: an encrypted room key. */
+#define KEY_BACKUP_STREAM "e2ee/backup/" /* <user> */
+#define KEY_BACKUP_OWNER "owner"         /* The master key that it belongs to, and its size. */
+#define KEY_BACKUP_SESSION "s/"          /* <chat> <session>: an encrypted room key. */
 
 /* ---- A login: one stream for each (chatd/accounts/login.h) ---- */
 

@@ -414,7 +414,7 @@ static void the_repair_job_finishes_a_fence(void)
     /* An add has put the chat on Carol's list. It can commit until the roster changes. */
     uint8_t as_of[8];
     put_u64(as_of, (uint64_t)known);
-    put_attribute(&cluster, "k/carol",
+    put_attribute(&cluster, "e2ee/keys/carol",
                   (struct txn_set){KEY(KEYS_CHAT, slice_str(chat)), {as_of, sizeof(as_of)}, 0});
     fence("carol");
     cr_assert(is_listed("carol"));
@@ -477,8 +477,8 @@ static void a_group_has_at_most_256_members(void)
     /* With the chat on both lists already, the two requests take the same steps at the same time.
      */
     const struct txn_set entry = {KEY(KEYS_CHAT, slice_str(chat)), {"\0\0\0\1\0\0\0\0", 8}, 0};
-    put_attribute(&cluster, "k/bob", entry);
-    put_attribute(&cluster, "k/erin", entry);
+    put_attribute(&cluster, "e2ee/keys/bob", entry);
+    put_attribute(&cluster, "e2ee/keys/erin", entry);
     start(&alice, "chat.add", "'users':['bob']}}\n{'i':7,'chat.add':{'c':'%s','users':['erin']",
           chat);
     bool first = strcmp(finish(&alice), "ok") == 0;
@@ -516,26 +516,28 @@ static void deactivation_and_erasure_are_fenced(void)
     PARLEY(0, "", "user activate bob");
     expect_new_roster(&known);
 
-    put_record("q/bob");
-    put_attribute(&cluster, "kb/bob", (struct txn_set){.key = slice_str(KEY_BACKUP_OWNER)});
-    PARLEY(2, "key queue", "retention q/bob --days 1");
+    put_record("e2ee/queue/bob");
+    put_attribute(&cluster, "e2ee/backup/bob",
+                  (struct txn_set){.key = slice_str(KEY_BACKUP_OWNER)});
+    PARLEY(2, "key queue", "retention e2ee/queue/bob --days 1");
     put_record("q/jobs"); /* An application's own stream. */
     PARLEY(0, "1 day", "retention q/jobs --days 1");
     PARLEY(0, "", "user erase bob");
     expect_new_roster(&known);
     use_chat(group);
     expect_new_roster(&in_group);
-    struct buf rows = read_rows(&cluster, query_attributes(slice_str("k/bob"), slice_str(""), 100));
+    struct buf rows =
+        read_rows(&cluster, query_attributes(slice_str("e2ee/keys/bob"), slice_str(""), 100));
     struct slice rest = buf_bytes(&rows);
     cr_assert_gt(find_item(rest, slice_str(KEYS_EARLIER)).value.len, 0);
     for (struct item_view item; next_item(&rest, &item);)
         cr_assert(slice_is(item.key, KEYS_EARLIER) || slice_is(item.key, KEYS_VERSION) ||
                   slice_is(item.key, TXN_TRIMMED));
     buf_free(&rows);
-    rows = read_rows(&cluster, query_attributes(slice_str("kb/bob"), slice_str(""), 1));
+    rows = read_rows(&cluster, query_attributes(slice_str("e2ee/backup/bob"), slice_str(""), 1));
     cr_assert_eq(rows.len, 0);
     buf_free(&rows);
-    rows = read_rows(&cluster, query_records(slice_str("q/bob"), 0, 1));
+    rows = read_rows(&cluster, query_records(slice_str("e2ee/queue/bob"), 0, 1));
     cr_assert_null(memmem(rows.data, rows.len, "room key", 8));
     buf_free(&rows);
 }
@@ -554,7 +556,7 @@ Test(encryption, the_roster_follows_members_and_devices)
 
 static void put_key(const char *user, const char *key, struct slice value)
 {
-    char stream[USER_STREAM_BYTES];
+    char stream[SCHEMA_NAME_BYTES];
     snprintf(stream, sizeof(stream), KEYS_STREAM "%s", user);
     put_attribute(&cluster, stream,
                   (struct txn_set){slice_str(key), value, value.len == 0 ? TXN_SET_DROP : 0});

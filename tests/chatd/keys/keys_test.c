@@ -137,7 +137,7 @@ static void set_idle(const char *id, int64_t idle_ms)
     struct scheduler scheduler = {0};
     struct task *task = task_create(&scheduler);
     struct user_keys keys = {0};
-    struct db_txn *txn = db_txn(task, slice_str("k/alice"));
+    struct db_txn *txn = db_txn(task, slice_str("e2ee/keys/alice"));
     struct buf rows =
         read_rows(&cluster, query_attributes(txn->txn.stream, slice_str(KEYS_DIRECTORY), 100));
     cr_assert_eq(keys_decode(buf_bytes(&rows), &keys), 0);
@@ -253,7 +253,7 @@ static void set_share(uint64_t records, int64_t ahead_ms)
     buf_varint(&share, records);
     buf_varint(&share, 0);
     buf_u64(&share, (uint64_t)(time(NULL) * 1000 + ahead_ms));
-    put_attribute(&cluster, "q/alice",
+    put_attribute(&cluster, "e2ee/queue/alice",
                   (struct txn_set){.key = KEY(KEY_QUEUE_SENDER, slice_str("bob")),
                                    .value = buf_bytes(&share)});
     buf_free(&share);
@@ -332,7 +332,7 @@ static void check_full_backup(void)
     struct buf owner = {0};
     buf_slice(&owner, slice_str("M"));
     buf_varint(&owner, 1000000 - 1);
-    put_attribute(&cluster, "kb/alice",
+    put_attribute(&cluster, "e2ee/backup/alice",
                   (struct txn_set){.key = slice_str(KEY_BACKUP_OWNER), .value = buf_bytes(&owner)});
     buf_free(&owner);
     OK(&alice, "keys.backup", BACKUP, "M", "three", "s1", 5);
@@ -510,7 +510,7 @@ static void check_shared_login(struct browser *browser, struct talker *zoe)
 /* The keys are unreadable for a while, so the other browsers' devices cannot be removed. */
 static void check_failed_removal(struct talker *zoe, const char *user)
 {
-    char stream[USER_STREAM_BYTES + 1];
+    char stream[SCHEMA_NAME_BYTES];
     struct txn_set damage = {.key = slice_str(KEYS_STATE "13"), .value = slice_str("?")};
     snprintf(stream, sizeof(stream), KEYS_STREAM "%s", user);
     put_attribute(&cluster, stream, damage);
@@ -629,9 +629,9 @@ static void check_change_rate(void)
         snprintf(keys[i % BATCH], sizeof(keys[0]), KEYS_CHAT "c/%d", i);
         sets[i % BATCH].key = slice_str(keys[i % BATCH]);
         if (i % BATCH == BATCH - 1)
-            put_txn(
-                &cluster,
-                (struct txn){.stream = slice_str("k/carol"), .sets = sets, .sets_count = BATCH});
+            put_txn(&cluster,
+                    (struct txn){
+                        .stream = slice_str("e2ee/keys/carol"), .sets = sets, .sets_count = BATCH});
     }
     int changes = 0;
     while (strcmp(await(&carol, begin(&carol, "keys.sign",
@@ -648,8 +648,8 @@ static void check_erased_sender(void)
 {
     OK(&alice, "keys.receive", "'device':'A','from':0");
     IS("ok.events", "[{'u':'alice','type':'t','content':{}}]");
-    struct buf rows = read_rows(
-        &cluster, query_attributes(slice_str("q/alice"), slice_str(KEY_QUEUE_SENDER "bob"), 1));
+    struct buf rows = read_rows(&cluster, query_attributes(slice_str("e2ee/queue/alice"),
+                                                           slice_str(KEY_QUEUE_SENDER "bob"), 1));
     cr_expect_eq(rows.len, 0);
     buf_free(&rows);
 }
@@ -666,8 +666,8 @@ static void check_query_pages(void)
         buf_slice(&identity, slice_str(key));
     buf_varint(&identity, 1);
     for (int i = 0; i < 256; i++) {
-        char stream[16];
-        snprintf(stream, sizeof(stream), "k/u%d", i);
+        char stream[32];
+        snprintf(stream, sizeof(stream), "e2ee/keys/u%d", i);
         if (i < USERS)
             put_attribute(
                 &cluster, stream,
