@@ -40,7 +40,7 @@ const ENDED_MAX = 20;
  * @property {number} heardAt - when the offer last came or went
  * @property {any} offer
  * @property {any} answer
- * @property {object[]} candidates - that came before it was taken
+ * @property {object[]} candidates - the caller's, kept on either side until the call is answered
  * @property {import('./peer.js').Peer | null} peer
  */
 
@@ -207,6 +207,7 @@ export class Calls {
         }
         if (answer?.to && answer.to !== attemptOf(call.offer)) return; // To an offer before.
         call.dev = dev;
+        for (const candidate of call.candidates.splice(0)) this.tell(call, 'ice', candidate);
         if (call.phase === 'ringing') this.enter(call, 'joining');
         try {
             await connectionOf(call).accept(answer);
@@ -253,7 +254,7 @@ export class Calls {
         }
         call.peer = this.media.peer(servers, stream, {
             candidate: (/** @type {object} */ candidate) =>
-                call.dev && this.tell(call, 'ice', candidate),
+                call.dev ? this.tell(call, 'ice', candidate) : call.candidates.push(candidate),
             state: (/** @type {string} */ state) => this.changed(call, state),
             picture: () => this.client.emit('call'),
             closed: () => setTimeout(() => this.left(call), BYE_MS),

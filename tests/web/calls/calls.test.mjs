@@ -46,6 +46,9 @@ class Peer {
     async accept({ sdp }) {
         if (sdp.includes(`:${this.attempt}\n`)) this.on.state('connected');
     }
+    add(candidate) {
+        (this.added ??= []).push(candidate);
+    }
     close() {
         this.closed = true;
     }
@@ -97,6 +100,16 @@ test('all devices ring; on one it is taken, the others stop; the chat knows how 
     assert.deepEqual([events.length, events[1].re, Math.round(events[1].b.ms / 1000)], [2, 1, 10]);
     await pass(6000);
     assert.deepEqual(phases(laptop, phone, tablet), [null, null, null]);
+});
+
+test('a candidate that the caller finds while it rings reaches the device that answers', async () => {
+    const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+    alice.start(C, 'bob', false);
+    await pass(2000);
+    alice.call.peer.on.candidate({ candidate: 'slow relay' });
+    bob.take(false);
+    await pass(100);
+    assert.deepEqual(bob.call.peer.added, [{ candidate: 'slow relay' }]);
 });
 
 test('of every three notes of a device two are lost: it is taken all the same', async () => {
