@@ -14,7 +14,9 @@ const { buildSync } = createRequire(path.join(CHATD, 'web/'))('esbuild');
 /* From the lowest up. The files directly in js/ and web/ are above their subfolders. */
 const LAYERS = ['js', 'web'].flatMap((top) => {
     const readme = readFileSync(path.join(CHATD, top, 'README.md'), 'utf8');
-    const folders = [...readme.matchAll(/^\| `([\w/]+)\/` \|/gm)].map(([, name]) => `${top}/${name}`);
+    const folders = [...readme.matchAll(/^\| `([\w/]+)\/` \|/gm)].map(
+        ([, name]) => `${top}/${name}`,
+    );
     return [...folders, top];
 });
 const layerOf = (file) => LAYERS.indexOf(path.dirname(file));
