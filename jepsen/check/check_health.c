@@ -11,6 +11,7 @@
 enum {
     SECONDS_MAX = 2 * 86400, /* Longer than any run; a file may hold any time. */
     PENDING_S_MAX = 60,      /* A send counts as being tried for this long at most. */
+    OUTAGE_S = 2,            /* A stall this long makes connections time out. */
     LOGS_MIN = 8,            /* Fewer logs may all be in one partition. */
 };
 
@@ -143,12 +144,24 @@ static void all_unready(struct view *view)
               "no front-end reported ready, although most logs accepted writes");
 }
 
+/* The harness also carries the cluster's packets, so a long stall of it is a network outage. */
+static int64_t last_outage_end(const struct history *h, int64_t calm_ns)
+{
+    for (size_t i = 0; i < h->clients.stalls_count; i++) {
+        const struct stall *stall = &h->clients.stalls[i];
+        if (stall->for_ns < OUTAGE_S * (uint64_t)SECOND || stall->for_ns > HISTORY_NS_MAX) continue;
+        int64_t end_ns = stall->time_ns + (int64_t)stall->for_ns;
+        if (end_ns > calm_ns) calm_ns = end_ns;
+    }
+    return calm_ns;
+}
+
 /* Once the last fault is long over, each source must report good health at least once. Patience
  * delays only the time from which complaints count, so that a busy machine has longer for it. */
 static void false_alarms(struct verdict *v)
 {
     const struct history *h = v->history;
-    int64_t calm_ns = calm_since(h);
+    int64_t calm_ns = calm_since(h), quiet_ns = last_outage_end(h, calm_ns);
     int64_t settle_ns = (int64_t)(v->limits.settle_s * v->limits.patience) * SECOND;
     enum { GOOD = 1, BAD_ONCE, TOLD };
     struct map state = {0};
@@ -160,7 +173,7 @@ static void false_alarms(struct verdict *v)
     for (size_t i = h->healths_count; i-- > 0;) {
         const struct health *sample = &h->healths[i];
         uint64_t key = map_pair(sample->source, sample->node), was = map_get(&state, key);
-        if (sample->time_ns - settle_ns < calm_ns || was == GOOD || was == TOLD) continue;
+        if (sample->time_ns - settle_ns < quiet_ns || was == GOOD || was == TOLD) continue;
         map_put(&state, key, was == 0 ? BAD_ONCE : TOLD);
         if (was == BAD_ONCE)
             found(v, CHECK_HEALTH, 0, sample->time_ns, NULL, 0,

@@ -117,6 +117,15 @@ STORY(complaints_must_end_after_the_last_fault, CHECK_HEALTH)
         sample(t, HEALTH_STATUS, "", s, s == 0 || (!lie && s == 12));
 }
 
+STORY(a_long_stall_of_the_harness_counts_as_a_fault, CHECK_HEALTH)
+{
+    fault(t, true, 0);
+    fault(t, false, 1000);
+    history_stall(t->h, &(struct stall){.time_ns = 5000 * MS, .for_ns = (lie ? 1000 : 3000) * MS});
+    for (int s = 0; s < 16; s++)
+        sample(t, HEALTH_STATUS, "", s, false);
+}
+
 STORY(with_patience_any_good_report_after_the_settling_time_counts, CHECK_HEALTH)
 {
     history_about(t->h, "limit patience", "3");
