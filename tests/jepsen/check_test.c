@@ -28,9 +28,11 @@ Test(check, a_true_history_holds)
         struct verdict *verdict = check_history(h);
         if (verdict_code(verdict) != 0) verdict_print(verdict, stderr);
         cr_expect_eq(verdict_code(verdict), 0, "seed %lu", seed);
-        for (int i = 0; i < CHECK_COUNT; i++)
+        for (int i = 0; i < CHECK_COUNT; i++) {
+            if (check_rows[i].guarantees == GUARANTEE(12)) continue; /* See check_keys_test.c. */
             cr_expect(verdict->checks[i].judged > 0 || i == CHECK_PROGRESS, "%s",
                       check_rows[i].name);
+        }
         verdict_free(verdict);
         cr_assert_eq(history_close(h), 0);
     }
