@@ -64,7 +64,10 @@ export class SharedHistory {
         if (imported.get(c) === device) return;
         const blob = await this.files.download(c, file);
         const bytes = new Uint8Array(await blob.arrayBuffer());
-        await encryption.call('importHistory', c, { u, envelope }, bytes);
+        await encryption.call('importHistory', c, { u, envelope }, bytes).catch((error) => {
+            if (error.reason !== 'history-limit') throw error;
+            encryption.notified('history-limit', { c }); // Another attempt would not get further.
+        });
         imported.set(c, device);
         encryption.notified('keys', { c });
     }

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { openDB } from '../../../chatd/js/node_modules/idb/build/index.js';
 import { sdk } from '../../../chatd/js/encryption/platform/library.js';
 import { connectionLost, lying, World } from './harness.mjs';
 
@@ -116,6 +117,28 @@ test('shared history reaches only its addressees, and does not depend on their d
     assert.equal(await phone.engine.importHistory(c, message, bytes), 1);
     assert.deepEqual(await phone.read(c), ['earlier', 'later']);
     assert.deepEqual(await dave.read(c), ['earlier', 'later'], 'through the key backup');
+});
+
+test('a device imports only so many shared keys, per chat and in all', async () => {
+    const [dave] = await world.people('dave');
+    const c = await alice.group();
+    await alice.send(c, 'earlier');
+    await alice.add(c, dave);
+    const { bytes, envelope } = await alice.engine.exportHistory(c, [dave.user]);
+    const db = await openDB(dave.options.storeName);
+    const importAfter = async (inChat, total) => {
+        await db.put('state', inChat, `imported ${c}`);
+        await db.put('state', total, 'imported');
+        return dave.engine.importHistory(c, { u: alice.user, envelope }, bytes);
+    };
+    await assert.rejects(importAfter(50_000, 50_000), { reason: 'history-limit' });
+    await assert.rejects(importAfter(0, 200_000), { reason: 'history-limit' });
+    assert.deepEqual(await dave.read(c), ['<before-join>']);
+    assert.equal(await importAfter(49_999, 199_999), 1);
+    const counts = [await db.get('state', `imported ${c}`), await db.get('state', 'imported')];
+    assert.deepEqual(counts, [50_000, 200_000]);
+    db.close();
+    assert.deepEqual(await dave.read(c), ['earlier']);
 });
 
 test('shared history opens nothing that is sent after the removal of its addressee', async () => {

@@ -11,6 +11,7 @@ import { encryptFields } from './encryption.js';
 import { EncryptionError, throwUnlessBadInput, throwUnlessRemote } from '../platform/errors.js';
 import { decryptFile, encryptFile } from './files.js';
 import { utf8 } from '../platform/primitives.js';
+import { batches } from '../platform/tasks.js';
 import { exportRoomKeys, importRoomKeys } from './room_keys.js';
 import { chooseRecipients, share } from './sharing.js';
 import { catchUp } from './sync.js';
@@ -18,6 +19,10 @@ import { catchUp } from './sync.js';
 /** @import { Device } from './device.js' */
 
 const KIND = 'history';
+// Imported keys go into the key backup, which holds 1,000,000. Other users must not be able to fill it.
+const CHAT_KEYS_MAX = 50_000;
+const TOTAL_KEYS_MAX = 200_000;
+const BATCH = 200; // The limits are checked between batches, since only new keys count.
 
 /** Returns null if there are no keys. @param {Device} device @param {string} c @param {string[]} users */
 export async function exportHistory(device, c, users) {
@@ -37,7 +42,7 @@ export async function exportHistory(device, c, users) {
 
 /**
  * Returns the number of new keys. Each message still needs its own sender's proof, so the member
- * who shares the keys cannot forge any.
+ * who shares the keys cannot forge any. At a limit, this keeps what it has imported and throws.
  * @param {Device} device
  * @param {string} c
  * @param {{u: string, envelope: unknown}} message
@@ -48,9 +53,15 @@ export async function importHistory(device, c, { u, envelope }, bytes) {
     if (reason)
         throw new EncryptionError(reason, `cannot decrypt the history from ${u} (${reason})`);
     const json = new TextDecoder().decode(await decryptFile(bytes, inner.b));
-    const count = await importKeys(device, c, json);
+    const { count, complete } = await importKeys(device, c, json);
     if (count) device.host.notify('keys', { c });
     await backUp(device).catch(throwUnlessRemote); // The next sync continues it.
+    if (!complete) {
+        throw new EncryptionError(
+            'history-limit',
+            `the history from ${u} was not imported in full: a device takes ${CHAT_KEYS_MAX} shared keys per chat, and ${TOTAL_KEYS_MAX} in all`,
+        );
+    }
     return count;
 }
 
@@ -58,9 +69,29 @@ export async function importHistory(device, c, { u, envelope }, bytes) {
 async function importKeys(device, c, json) {
     try {
         const keys = [...JSON.parse(json)].filter((key) => key.room_id === `!${c}`);
-        return await importRoomKeys(device, keys);
+        return await importWithinLimits(device, c, keys);
     } catch (error) {
         throwUnlessBadInput(error);
         throw new EncryptionError('malformed', 'the shared history is not a list of room keys');
     }
+}
+
+/** @param {Device} device @param {string} c @param {import('./room_keys.js').RoomKey[]} keys */
+async function importWithinLimits(device, c, keys) {
+    const { db } = device;
+    const inChat = (await db.get('state', `imported ${c}`)) ?? 0;
+    const total = (await db.get('state', 'imported')) ?? 0;
+    const allowed = Math.min(CHAT_KEYS_MAX - inChat, TOTAL_KEYS_MAX - total);
+    let count = 0;
+    for (const batch of batches(keys, BATCH)) {
+        if (count >= allowed) return { count, complete: false };
+        const added = await importRoomKeys(device, batch);
+        if (!added) continue;
+        count += added;
+        await db.putMany('state', [
+            [`imported ${c}`, inChat + count],
+            ['imported', total + count],
+        ]);
+    }
+    return { count, complete: true };
 }
