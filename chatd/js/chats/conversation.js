@@ -552,6 +552,11 @@ export class Conversation {
         const reply = await this.client.session.request('chat.get', { c: this.c });
         const { title = '', role = 'member', settings = {} } = reply;
         this.info = { title, role, settings };
+        // An admin has opened the history since this member joined.
+        if (settings.history === 'all' && reply.first < this.chat.first) {
+            this.chat.first = Math.max(1, reply.first);
+            if (this.chat.events.length < PAGE) this.older();
+        }
         this.outbox.floor(reply.n ?? 0);
         this.client.changed(this.c);
     }

@@ -1,7 +1,10 @@
 /* reactions.js -- wraps an emoji with the id of its message as the key (AES-KW).
  *
  * Equal emojis of one message give equal ciphertexts, so the server can still count them. All are
- * padded to the same length. Everyone who could read the message can read its reactions. */
+ * padded to the same length. Everyone who could read the message can read its reactions.
+ *
+ * A message from before encryption is no secret, and has no id. Its reactions stay plain, so that the
+ * server matches them with those from before: otherwise nobody could remove one of those. */
 
 import { encryptionError } from './keys.js';
 
@@ -11,22 +14,28 @@ const CARRIER = { name: 'HMAC', hash: 'SHA-256' }; // WebCrypto wraps only keys,
 /** @param {string} text */
 const fromBase64 = (text) => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 
-/** A message from before encryption is no secret, and has no id. @param {string} [id] - in hex */
-function keyOf(id = '00'.repeat(32)) {
+/** @param {unknown} emoji @returns {emoji is string} */
+function isEmoji(emoji) {
+    if (typeof emoji !== 'string' || emoji === '' || emoji.includes('\0')) return false;
+    return new TextEncoder().encode(emoji).length <= PADDED_BYTES;
+}
+
+/** @param {string} id - in hex */
+function keyOf(id) {
     const bytes = Uint8Array.from(id.match(/../g) ?? [], (byte) => parseInt(byte, 16));
     return crypto.subtle.importKey('raw', bytes, 'AES-KW', false, ['wrapKey', 'unwrapKey']);
 }
 
-/** Returns 96 characters of base64. @param {unknown} emoji @param {string | undefined} id */
+/** Returns 96 characters of base64, or the emoji if there is no id. @param {unknown} emoji @param {string | undefined} id */
 export async function wrapEmoji(emoji, id) {
-    const bytes = new TextEncoder().encode(typeof emoji === 'string' ? emoji : '');
-    if (bytes.length === 0 || bytes.length > PADDED_BYTES || bytes.includes(0))
+    if (!isEmoji(emoji))
         throw encryptionError(
             'malformed',
             `a reaction must have 1 to ${PADDED_BYTES} bytes of text`,
         );
+    if (id === undefined) return emoji;
     const padded = new Uint8Array(PADDED_BYTES);
-    padded.set(bytes);
+    padded.set(new TextEncoder().encode(emoji));
     const carrier = await crypto.subtle.importKey('raw', padded, CARRIER, true, ['sign']);
     const wrapped = await crypto.subtle.wrapKey('raw', carrier, await keyOf(id), 'AES-KW');
     return btoa(String.fromCharCode(...new Uint8Array(wrapped)));
@@ -38,6 +47,7 @@ export async function wrapEmoji(emoji, id) {
  * @param {string | undefined} id
  */
 export async function unwrapEmoji(wrapped, id) {
+    if (id === undefined) return isEmoji(wrapped) ? wrapped : undefined;
     if (typeof wrapped !== 'string' || !/^[A-Za-z0-9+/]{96}$/.test(wrapped)) return undefined;
     try {
         const [bytes, key] = [fromBase64(wrapped), await keyOf(id)];

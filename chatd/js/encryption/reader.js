@@ -169,7 +169,7 @@ export class Reader {
             if (shown) ev.encryption = { warning: shown };
             else if (older) delete ev.encryption;
         }
-        if (Array.isArray(r)) ev.r = await reactions(r, target.id, older);
+        if (Array.isArray(r)) ev.r = target.reason ? [] : await reactions(r, target.id);
     }
 }
 
@@ -190,16 +190,13 @@ async function reaction(b, { id, reason }) {
 /**
  * @param {any[]} counts - a folded message's `r`
  * @param {string | undefined} id
- * @param {boolean} older - the message is from before encryption, so it may have plain reactions too
  */
-async function reactions(counts, id, older) {
+async function reactions(counts, id) {
     /** @type {Map<string, [string, number, boolean]>} */
     const all = new Map();
     for (const [wrapped, count, mine] of counts.filter(Array.isArray)) {
-        const e =
-            (await unwrapEmoji(wrapped, id)) ??
-            (older && typeof wrapped === 'string' && wrapped.length < 96 ? wrapped : null);
-        if (e === null) continue;
+        const e = await unwrapEmoji(wrapped, id);
+        if (e === undefined) continue;
         const [, before = 0, mineBefore = false] = all.get(e) ?? [];
         all.set(e, [e, before + Number(count), mineBefore || Boolean(mine)]);
     }

@@ -79,6 +79,30 @@ test('edits, reactions, threads and mentions look like ordinary ones', LIMIT, as
     }
 });
 
+test('a reaction from before encryption can be removed', LIMIT, async () => {
+    const c = await alice.groups.make('r', 'Reactions', ['bob']);
+    alice.say(c, 'plain');
+    await expect(() => alice.texts(c), ['plain']);
+    const react = (on) => change(alice, c, 'react', 'plain', { e: '🎉', on });
+    react(true);
+    await expect(() => bob.texts(c), ['plain 🎉1']);
+    await alice.encryption.enable(c);
+    react(false);
+    await expect(() => bob.texts(c), ['plain']);
+    assert.deepEqual(await folded(bob, c), ['plain']);
+});
+
+test('a late joiner learns of earlier messages once the group shows them', LIMIT, async () => {
+    const c = await alice.groups.make('l', 'Late', [], { encrypt: true });
+    alice.say(c, 'secret early');
+    await expect(() => alice.texts(c), ['secret early']);
+    await alice.groups.add(c, 'bob');
+    await expect(() => bob.open(c).members?.length, 2);
+    assert.deepEqual(bob.texts(c), []);
+    await alice.session.request('chat.set', { c, settings: { history: 'all' } });
+    await expect(() => bob.texts(c), ['<before-join>']);
+});
+
 test('search and export read the current text', LIMIT, async () => {
     const search = async (query, signal, onHit = () => {}) => {
         const hits = [];
