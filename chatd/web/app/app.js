@@ -115,6 +115,8 @@ export class App {
         if (what === 'encryption') this.trust.told(detail);
         if (what === 'encryption' && detail.what === 'chat')
             this.thread.changed = this.replies.changed = true;
+        if (what === 'encryption' && detail.what === 'history-limit' && detail.c === this.active?.c)
+            toast(t('Too many earlier messages were shared with you, so some cannot be read.'));
         this.meet.told(what, detail);
         if (what === 'call') this.thread.changed = true;
         if (what === 'news') this.notify(detail);

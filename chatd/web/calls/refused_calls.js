@@ -15,6 +15,7 @@ export function tellRefused(client, { c, u, re }, reason) {
     if (reason === 'offline' || call === lastTold) return;
     lastTold = call;
     const who = client.people.name(u);
-    if (reason === 'locked') toast(t('{who} is calling. Unlock this device to answer.', { who }));
+    if (reason === 'locked')
+        toast(t('{who} is calling. Unlock encrypted chats to answer.', { who }));
     else toast(t('The call with {who} was blocked because it is not securely encrypted.', { who }));
 }

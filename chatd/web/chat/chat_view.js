@@ -3,7 +3,6 @@
 import { isDirect, peerOf } from '../../js/base/ids.js';
 import { callMenu } from '../calls/call_view.js';
 import { Composer, whyClosed } from '../composer/composer.js';
-import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
 import { MessagesView } from '../messages/message_list.js';
 import { rowsOf } from '../messages/rows.js';
@@ -79,7 +78,10 @@ export class ThreadView {
         const { app } = this;
         this.face = h('span.face');
         this.title = h('h1.bar-title', { dir: 'auto' });
-        this.lock = lockMark();
+        const label = t('Encryption details');
+        const onclick = () => app.toggleDetails();
+        const lock = { type: 'button', 'aria-label': label, title: label, hidden: true, onclick };
+        this.lock = h('button.round.title-lock', lock, h('span.lock-mark', {}, icon('lock')));
         this.sub = h('div.bar-sub');
         this.infoButton = iconButton('people', t('Members'), () => app.toggleDetails());
         this.aboutButton = iconButton('info', t('User profile'), () => app.toggleDetails());

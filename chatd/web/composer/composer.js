@@ -235,7 +235,9 @@ export class Composer {
         this.completion.update();
         this.grow();
         this.draw();
-        if (isVisible(this.area.value) && !this.edited) this.one?.typing();
+        const hasText = isVisible(this.area.value);
+        this.app.trust.typed(hasText);
+        if (hasText && !this.edited) this.one?.typing();
     }
 
     grow() {

@@ -6,7 +6,7 @@ import { html, nothing, render } from 'lit-html';
 import { t } from '../i18n/i18n.js';
 import { busy } from '../ui/dialogs.js';
 import { h, icon } from '../ui/dom.js';
-import { listNames, nameAndId } from '../users/names.js';
+import { listNames, nameAmong, nameAndId } from '../users/names.js';
 import { failureText, unlockDevice, verifyUser } from './keys.js';
 
 /** @import { Notice } from './chat_trust.js' */
@@ -49,12 +49,13 @@ export class ChatNotice {
 
     /** @param {Notice} notice */
     textOf({ kind, blocks, users }) {
-        const { client } = this.app;
-        const names = listNames(
-            users.map((user) => nameAndId(client, user)),
-            NAMED_MAX,
-        );
-        if (kind === 'locked') return t('Unlock this device to read and send encrypted messages.');
+        const { client, trust } = this.app;
+        const members = trust.members.map(({ u }) => u);
+        // A user whom the server added may have taken the name of someone outside this chat.
+        const nameOf = (/** @type {string} */ user) =>
+            kind === 'unaccepted' ? nameAndId(client, user) : nameAmong(client, user, members);
+        const names = listNames(users.map(nameOf), NAMED_MAX);
+        if (kind === 'locked') return t('Unlock encrypted chats to read and send messages here.');
         if (kind === 'failed') return failureText(client.encryption.status.reason);
         if (kind === 'progress') return t('Sharing your key with the members\u2026');
         if (kind === 'unaccepted')

@@ -24,7 +24,7 @@ export function rangeText(reason) {
         case 'deactivated':
             return t('Messages sent while your account was deactivated cannot be read.');
         case 'locked':
-            return t('Unlock this device to read these messages.');
+            return t('Unlock encrypted chats to read these messages.');
         case 'offline':
             return t('Connect to the server to decrypt these messages.');
         default: // The engine has failed.
@@ -73,7 +73,7 @@ export function warningText(warning) {
 export function notSentText(reason, names) {
     switch (reason) {
         case 'locked':
-            return t('Not sent: unlock this device first.');
+            return t('Not sent: unlock encrypted chats first.');
         case 'unaccepted':
             return t('Not sent: the server added {names} to this chat.', { names });
         case 'identity-changed':

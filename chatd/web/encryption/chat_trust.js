@@ -19,6 +19,7 @@
  */
 
 const RETRY_MS = 5000;
+const PAUSE_MS = 10_000; // After this long without a keystroke, typing counts as starting again.
 const PROGRESS_MEMBERS_MIN = 10; // Sharing a key with fewer is too quick to show.
 
 export class ChatTrust {
@@ -29,6 +30,8 @@ export class ChatTrust {
     /** What `members` was loaded for. It changes with each change of members. @type {unknown} */
     loadedFor;
     loading = false;
+    /** When the draft last changed, or -Infinity while it is empty. */
+    typedAt = -Infinity;
     /** How far the open chat's room key has been shared. @type {{done: number, total: number} | null} */
     progress = null;
 
@@ -42,6 +45,18 @@ export class ChatTrust {
         if (what === 'identity' || what === 'status') this.loadedFor = undefined;
         if (what === 'progress' && c === this.one?.c)
             this.progress = done < total && total >= PROGRESS_MEMBERS_MIN ? { done, total } : null;
+    }
+
+    /**
+     * Checks the members' keys again when the user starts typing, since no push announces a change.
+     * @param {boolean} hasText - whether the draft has any after this change
+     */
+    typed(hasText, now = performance.now()) {
+        const starts = hasText && now - this.typedAt > PAUSE_MS;
+        this.typedAt = hasText ? now : -Infinity;
+        if (!starts || !this.one || !this.app.client.encryption.isEncrypted(this.one.c)) return;
+        this.loadedFor = undefined;
+        this.app.schedule();
     }
 
     /** Call this before each draw. @param {Conversation | null} one - the open chat */

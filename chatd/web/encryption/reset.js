@@ -13,6 +13,7 @@ import { action, lead, Wizard } from './wizard.js';
  */
 async function reset(client, { title, text, keepHistory, first }) {
     const wizard = new Wizard(title);
+    const { recovery, passkeys = [] } = client.encryption.status;
     /** @param {Record<string, string>} fields */
     const submit = async ({ password }) => {
         await first?.();
@@ -44,9 +45,11 @@ async function reset(client, { title, text, keepHistory, first }) {
     const show = (needsPassword) =>
         wizard.show(html`
             ${lead(text)}
+            ${recovery ? html`<p>${t('Your current recovery key will stop working.')}</p>` : ''}
+            ${passkeys.length > 0 ? html`<p>${t('Your encryption passkeys will stop working.')}</p>` : ''}
             <p>
                 ${t(
-                    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.',
+                    'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.',
                 )}
             </p>
             <form class="fields" @submit=${action(submit)}>
@@ -69,9 +72,13 @@ async function reset(client, { title, text, keepHistory, first }) {
 export const resetAfterLoss = (client) =>
     reset(client, {
         title: t('Reset encryption'),
-        text: t(
-            'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.',
-        ),
+        text: client.encryption.status.recovery
+            ? t(
+                  'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.',
+              )
+            : t(
+                  'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.',
+              ),
         keepHistory: false,
     });
 
@@ -90,8 +97,12 @@ export const resetAfterTheft = (client, logOut) =>
 export const replaceKeys = (client) =>
     reset(client, {
         title: t('Reset encryption'),
-        text: t(
-            'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.',
-        ),
+        text: client.encryption.status.recovery
+            ? t(
+                  'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.',
+              )
+            : t(
+                  'Do this if someone else may have one of your devices. You will get new keys and keep your message history.',
+              ),
         keepHistory: true,
     });

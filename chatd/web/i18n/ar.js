@@ -169,10 +169,14 @@ export default {
     'Do not disturb until {time}': 'عدم الإزعاج حتى {time}',
     'do not disturb until {time}': 'عدم الإزعاج حتى {time}',
     'Do not disturb until tomorrow morning': 'عدم الإزعاج حتى صباح الغد',
+    'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
+        'افعل ذلك إذا كان أحد أجهزتك قد وصل إلى شخص آخر. ستحصل على مفاتيح جديدة وتحتفظ بسجل رسائلك.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
         'افعل ذلك إذا كان مفتاح الاسترداد أو أحد أجهزتك قد وصل إلى شخص آخر. ستحصل على مفاتيح جديدة وتحتفظ بسجل رسائلك.',
     'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'افعل ذلك فقط إذا فقدت كل أجهزتك ومفتاح الاسترداد. ستحصل على مفاتيح جديدة ولن تتمكن أبدًا من قراءة رسائلك المشفّرة السابقة.',
+    'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'افعل ذلك فقط إذا فقدت كل أجهزتك. ستحصل على مفاتيح جديدة ولن تتمكن أبدًا من قراءة رسائلك المشفّرة السابقة.',
     'Does the other device say “Code scanned”?': 'هل يعرض الجهاز الآخر «تم مسح الرمز»؟',
     'Done': 'تم',
     Download: 'تنزيل',
@@ -196,6 +200,7 @@ export default {
     'Encryption': 'التشفير',
     'Encryption could not start. Check your connection, then reload the page.':
         'تعذّر بدء التشفير. تحقّق من اتصالك ثم أعد تحميل الصفحة.',
+    'Encryption details': 'تفاصيل التشفير',
     'Encryption failed ({reason}). Reload the page and try again.':
         'فشل التشفير ({reason}). أعد تحميل الصفحة وحاول مجددًا.',
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
@@ -533,6 +538,7 @@ export default {
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'لم يُعدّ الجميع التشفير. اطلب منهم فتح Parley مرة واحدة، ثم حاول مجددًا.',
     'Not sent': 'لم تُرسل',
+    'Not sent: unlock encrypted chats first.': 'لم تُرسل: افتح المحادثات المشفّرة أولًا.',
     'Not sent: a file is too large.': 'لم تُرسل: أحد الملفات كبير جدًا.',
     'Not sent: an administrator has muted you until {time}.':
         'لم تُرسل: منعك أحد المسؤولين من الكتابة حتى {time}.',
@@ -549,7 +555,6 @@ export default {
     'Not sent: the server rejected the message.': 'لم تُرسل: رفضها الخادم.',
     'Not sent: this chat is now encrypted. Try again.':
         'لم تُرسل: أصبحت هذه المحادثة مشفّرة. حاول مجددًا.',
-    'Not sent: unlock this device first.': 'لم تُرسل: افتح قفل هذا الجهاز أولًا.',
     'Not sent: {why}.': 'لم تُرسل: {why}.',
     'Not sent: you are not a member of this chat.': 'لم تُرسل: لست عضوًا في هذه الدردشة.',
     'Not sent: you do not have permission to post here.': 'لم تُرسل: لا يمكنك الكتابة هنا.',
@@ -933,6 +938,8 @@ export default {
         many: 'محاولات كثيرة جدًا. حاول بعد {n} ثانية.',
         other: 'محاولات كثيرة جدًا. حاول بعد {n} ثانية.',
     },
+    'Too many earlier messages were shared with you, so some cannot be read.':
+        'تمت مشاركة عدد كبير جدًا من الرسائل السابقة معك، لذا تتعذّر قراءة بعضها.',
     'Too many messages are waiting to be sent. Try again once you are connected.':
         'رسائل كثيرة في الانتظار. انتظر عودة الاتصال.',
     'Too many people are logging in right now. Try again.':
@@ -959,9 +966,9 @@ export default {
     'Unlinked the single sign-on account {how}': 'ألغى ربط حساب الشركة {how}',
     'Unlock': 'فتح',
     'Unlock encrypted chats': 'فتح المحادثات المشفّرة',
-    'Unlock this device to read and send encrypted messages.':
-        'افتح قفل هذا الجهاز لقراءة الرسائل المشفّرة وإرسالها.',
-    'Unlock this device to read these messages.': 'افتح قفل هذا الجهاز لقراءة هذه الرسائل.',
+    'Unlock encrypted chats to read and send messages here.':
+        'افتح المحادثات المشفّرة لقراءة الرسائل وإرسالها هنا.',
+    'Unlock encrypted chats to read these messages.': 'افتح المحادثات المشفّرة لقراءة هذه الرسائل.',
     'Unlocks your encrypted chats on a new device.': 'يفتح محادثاتك المشفّرة على جهاز جديد.',
     Unmute: 'إلغاء الكتم',
     'Unmuted {on}': 'سمح لـ {on} بالكتابة مجددًا',
@@ -1020,7 +1027,8 @@ export default {
     '{who} invited you to “{group}”. What is your name?': '{who} يدعوك إلى «{group}». ما اسمك؟',
     '{who} invited you. What is your name?': '{who} يدعوك. ما اسمك؟',
     '{who} is calling. Press F6 to answer.': '{who} يتصل بك. اضغط F6 للرد.',
-    '{who} is calling. Unlock this device to answer.': 'مكالمة من {who}. افتح قفل هذا الجهاز للرد.',
+    '{who} is calling. Unlock encrypted chats to answer.':
+        'مكالمة من {who}. افتح المحادثات المشفّرة للرد.',
     '{who} joined': 'انضم {who}',
     '{who} joined the call.': 'انضم {who} إلى المكالمة.',
     '{who} left': 'غادر {who}',
@@ -1098,6 +1106,8 @@ export default {
     'You use encrypted chats on too many devices. Log out one of them first.':
         'تستخدم المحادثات المشفّرة على أجهزة كثيرة جدًا. سجّل الخروج من أحدها أولًا.',
     'You will be notified of new replies.': 'ستصلك أخبار ما يُكتب هنا.',
+    'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
+        'سيلزمك فتح المحادثات المشفّرة من جديد على أجهزتك الأخرى. سيرى من تراسلهم أن هويتك تغيّرت.',
     'You will no longer be notified of new replies.': 'لن تصلك أخبار سلسلة الردود هذه.',
     'You: {text}': 'أنت: {text}',
     'Your account already has a password. Close this dialog and open it again.':
@@ -1105,14 +1115,14 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'حسابك معطّل. اسأل من يدير هذا الخادم.',
     'Your current password is incorrect.': 'كلمة المرور القديمة غير صحيحة.',
+    'Your current recovery key will stop working.': 'سيتوقف مفتاح الاسترداد الحالي عن العمل.',
     'Your email address is confirmed.': 'تم تأكيد بريدك الإلكتروني.',
+    'Your encryption passkeys will stop working.': 'ستتوقف مفاتيح مرور التشفير عن العمل.',
     'Your encryption was reset on another device.': 'أُعيد ضبط التشفير من جهاز آخر.',
     'Your message will be sent in {time}.': 'ستُرسل رسالتك خلال {time}.',
     'Your name': 'اسمك',
     'Your new device can now read your encrypted chats.':
         'أصبح بإمكان جهازك الجديد قراءة محادثاتك المشفّرة.',
-    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
-        'سيتوقف مفتاح الاسترداد القديم ومفاتيح مرور التشفير عن العمل، وسيلزم فتح أجهزتك الأخرى من جديد. سيرى من تراسلهم أن هويتك تغيّرت.',
     'Your old recovery key will stop working.': 'سيتوقف مفتاح الاسترداد القديم عن العمل.',
     'Your organization has turned off encrypted chats.': 'أوقفت مؤسستك المحادثات المشفّرة.',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':

@@ -173,10 +173,14 @@ export default {
     'Do not disturb until {time}': 'Nicht stören bis {time}',
     'do not disturb until {time}': 'nicht stören bis {time}',
     'Do not disturb until tomorrow morning': 'Bis morgen früh nicht stören',
+    'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
+        'Tu das, wenn jemand anderes eines deiner Geräte haben könnte. Du bekommst neue Schlüssel und behältst deinen Verlauf.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
         'Tu das, wenn jemand anderes deinen Wiederherstellungsschlüssel oder eines deiner Geräte haben könnte. Du bekommst neue Schlüssel und behältst deinen Verlauf.',
     'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'Tu das nur, wenn du alle Geräte und deinen Wiederherstellungsschlüssel verloren hast. Du bekommst neue Schlüssel und kannst deine bisherigen verschlüsselten Nachrichten nie wieder lesen.',
+    'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'Tu das nur, wenn du alle Geräte verloren hast. Du bekommst neue Schlüssel und kannst deine bisherigen verschlüsselten Nachrichten nie wieder lesen.',
     'Does the other device say “Code scanned”?': 'Zeigt das andere Gerät „Code gescannt“ an?',
     'Done': 'Fertig',
     Download: 'Herunterladen',
@@ -201,6 +205,7 @@ export default {
     'Encryption': 'Verschlüsselung',
     'Encryption could not start. Check your connection, then reload the page.':
         'Die Verschlüsselung konnte nicht starten. Prüfe deine Verbindung und lade die Seite neu.',
+    'Encryption details': 'Details zur Verschlüsselung',
     'Encryption failed ({reason}). Reload the page and try again.':
         'Die Verschlüsselung ist fehlgeschlagen ({reason}). Lade die Seite neu und versuche es erneut.',
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
@@ -479,6 +484,8 @@ export default {
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Nicht alle haben die Verschlüsselung eingerichtet. Bitte sie, Parley einmal zu öffnen, und versuche es dann erneut.',
     'Not sent': 'Nicht gesendet',
+    'Not sent: unlock encrypted chats first.':
+        'Nicht gesendet: Entsperre zuerst verschlüsselte Chats.',
     'Not sent: a file is too large.': 'Nicht gesendet: Eine Datei ist zu groß.',
     'Not sent: an administrator has muted you until {time}.':
         'Nicht gesendet: Ein Administrator hat dich bis {time} stummgeschaltet.',
@@ -498,7 +505,6 @@ export default {
     'Not sent: the server rejected the message.': 'Nicht gesendet: Der Server hat sie abgelehnt.',
     'Not sent: this chat is now encrypted. Try again.':
         'Nicht gesendet: Dieser Chat ist jetzt verschlüsselt. Versuche es erneut.',
-    'Not sent: unlock this device first.': 'Nicht gesendet: Entsperre zuerst dieses Gerät.',
     'Not sent: {why}.': 'Nicht gesendet: {why}.',
     'Not sent: you are not a member of this chat.': 'Nicht gesendet: Du bist nicht in diesem Chat.',
     'Not sent: you do not have permission to post here.':
@@ -876,6 +882,8 @@ export default {
         one: 'Zu viele Versuche. Versuche es in {n} Sekunde noch einmal.',
         other: 'Zu viele Versuche. Versuche es in {n} Sekunden noch einmal.',
     },
+    'Too many earlier messages were shared with you, so some cannot be read.':
+        'Es wurden zu viele frühere Nachrichten mit dir geteilt, daher sind einige nicht lesbar.',
     'Too many messages are waiting to be sent. Try again once you are connected.':
         'Zu viele Nachrichten warten. Warte auf die Verbindung.',
     'Too many people are logging in right now. Try again.':
@@ -903,10 +911,10 @@ export default {
         'Hat die Verknüpfung mit dem Firmenkonto {how} gelöst',
     'Unlock': 'Entsperren',
     'Unlock encrypted chats': 'Verschlüsselte Chats entsperren',
-    'Unlock this device to read and send encrypted messages.':
-        'Entsperre dieses Gerät, um verschlüsselte Nachrichten zu lesen und zu senden.',
-    'Unlock this device to read these messages.':
-        'Entsperre dieses Gerät, um diese Nachrichten zu lesen.',
+    'Unlock encrypted chats to read and send messages here.':
+        'Entsperre verschlüsselte Chats, um hier Nachrichten zu lesen und zu senden.',
+    'Unlock encrypted chats to read these messages.':
+        'Entsperre verschlüsselte Chats, um diese Nachrichten zu lesen.',
     'Unlocks your encrypted chats on a new device.':
         'Entsperrt deine verschlüsselten Chats auf einem neuen Gerät.',
     Unmute: 'Stummschaltung aufheben',
@@ -967,8 +975,8 @@ export default {
         '{who} lädt dich zu „{group}“ ein. Wie heißt du?',
     '{who} invited you. What is your name?': '{who} lädt dich ein. Wie heißt du?',
     '{who} is calling. Press F6 to answer.': '{who} ruft dich an. Drücke F6, um anzunehmen.',
-    '{who} is calling. Unlock this device to answer.':
-        '{who} ruft an. Entsperre dieses Gerät, um anzunehmen.',
+    '{who} is calling. Unlock encrypted chats to answer.':
+        '{who} ruft an. Entsperre verschlüsselte Chats, um anzunehmen.',
     '{who} joined': '{who} ist beigetreten',
     '{who} joined the call.': '{who} ist jetzt im Anruf.',
     '{who} left': '{who} hat die Gruppe verlassen',
@@ -1050,6 +1058,8 @@ export default {
     'You use encrypted chats on too many devices. Log out one of them first.':
         'Du nutzt verschlüsselte Chats auf zu vielen Geräten. Melde zuerst eines davon ab.',
     'You will be notified of new replies.': 'Du erfährst, was hier geschrieben wird.',
+    'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
+        'Auf deinen anderen Geräten musst du verschlüsselte Chats erneut entsperren. Deine Kontakte sehen, dass sich deine Identität geändert hat.',
     'You will no longer be notified of new replies.': 'Du erfährst nichts mehr aus diesem Thread.',
     'You: {text}': 'Du: {text}',
     'Your account already has a password. Close this dialog and open it again.':
@@ -1057,15 +1067,17 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'Dein Konto ist deaktiviert. Frag, wer diesen Server betreibt.',
     'Your current password is incorrect.': 'Das alte Passwort stimmt nicht.',
+    'Your current recovery key will stop working.':
+        'Dein bisheriger Wiederherstellungsschlüssel wird ungültig.',
     'Your email address is confirmed.': 'Deine Mailadresse ist bestätigt.',
+    'Your encryption passkeys will stop working.':
+        'Deine Passkeys für die Verschlüsselung werden ungültig.',
     'Your encryption was reset on another device.':
         'Deine Verschlüsselung wurde auf einem anderen Gerät zurückgesetzt.',
     'Your message will be sent in {time}.': 'Deine Nachricht wird in {time} gesendet.',
     'Your name': 'Dein Name',
     'Your new device can now read your encrypted chats.':
         'Dein neues Gerät kann jetzt deine verschlüsselten Chats lesen.',
-    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
-        'Dein alter Wiederherstellungsschlüssel und deine Passkeys für die Verschlüsselung werden ungültig, und deine anderen Geräte müssen neu entsperrt werden. Deine Kontakte sehen, dass sich deine Identität geändert hat.',
     'Your old recovery key will stop working.':
         'Dein alter Wiederherstellungsschlüssel wird ungültig.',
     'Your organization has turned off encrypted chats.':

@@ -175,10 +175,14 @@ export default {
     'Do not disturb until {time}': 'No molestar hasta {time}',
     'do not disturb until {time}': 'no molestar hasta {time}',
     'Do not disturb until tomorrow morning': 'No molestar hasta mañana por la mañana',
+    'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
+        'Hazlo si otra persona puede tener uno de tus dispositivos. Tendrás claves nuevas y conservarás tu historial.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
         'Hazlo si otra persona puede tener tu clave de recuperación o uno de tus dispositivos. Tendrás claves nuevas y conservarás tu historial.',
     'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'Hazlo solo si has perdido todos tus dispositivos y tu clave de recuperación. Tendrás claves nuevas y nunca podrás volver a leer tus mensajes cifrados anteriores.',
+    'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'Hazlo solo si has perdido todos tus dispositivos. Tendrás claves nuevas y nunca podrás volver a leer tus mensajes cifrados anteriores.',
     'Does the other device say “Code scanned”?': '¿El otro dispositivo dice «Código escaneado»?',
     'Done': 'Listo',
     Download: 'Descargar',
@@ -203,6 +207,7 @@ export default {
     'Encryption': 'Cifrado',
     'Encryption could not start. Check your connection, then reload the page.':
         'No se pudo iniciar el cifrado. Comprueba tu conexión y recarga la página.',
+    'Encryption details': 'Detalles del cifrado',
     'Encryption failed ({reason}). Reload the page and try again.':
         'Error de cifrado ({reason}). Vuelve a cargar la página e inténtalo de nuevo.',
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
@@ -485,6 +490,7 @@ export default {
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'No todos han configurado el cifrado. Pide que abran Parley una vez y vuelve a intentarlo.',
     'Not sent': 'No enviado',
+    'Not sent: unlock encrypted chats first.': 'No enviado: desbloquea primero los chats cifrados.',
     'Not sent: a file is too large.': 'No enviado: un archivo es demasiado grande.',
     'Not sent: an administrator has muted you until {time}.':
         'No enviado: un administrador te ha silenciado hasta {time}.',
@@ -502,7 +508,6 @@ export default {
     'Not sent: the server rejected the message.': 'No enviado: el servidor lo rechazó.',
     'Not sent: this chat is now encrypted. Try again.':
         'No enviado: este chat ahora está cifrado. Vuelve a intentarlo.',
-    'Not sent: unlock this device first.': 'No enviado: desbloquea primero este dispositivo.',
     'Not sent: {why}.': 'No enviado: {why}.',
     'Not sent: you are not a member of this chat.': 'No enviado: no estás en este chat.',
     'Not sent: you do not have permission to post here.': 'No enviado: no puedes escribir aquí.',
@@ -876,6 +881,8 @@ export default {
         one: 'Demasiados intentos. Inténtalo de nuevo en {n} segundo.',
         other: 'Demasiados intentos. Inténtalo de nuevo en {n} segundos.',
     },
+    'Too many earlier messages were shared with you, so some cannot be read.':
+        'Se han compartido contigo demasiados mensajes anteriores, por lo que algunos no se pueden leer.',
     'Too many messages are waiting to be sent. Try again once you are connected.':
         'Hay demasiados mensajes en espera. Espera a que vuelva la conexión.',
     'Too many people are logging in right now. Try again.':
@@ -902,10 +909,10 @@ export default {
     'Unlinked the single sign-on account {how}': 'Desvinculó la cuenta de la empresa {how}',
     'Unlock': 'Desbloquear',
     'Unlock encrypted chats': 'Desbloquear los chats cifrados',
-    'Unlock this device to read and send encrypted messages.':
-        'Desbloquea este dispositivo para leer y enviar mensajes cifrados.',
-    'Unlock this device to read these messages.':
-        'Desbloquea este dispositivo para leer estos mensajes.',
+    'Unlock encrypted chats to read and send messages here.':
+        'Desbloquea los chats cifrados para leer y enviar mensajes aquí.',
+    'Unlock encrypted chats to read these messages.':
+        'Desbloquea los chats cifrados para leer estos mensajes.',
     'Unlocks your encrypted chats on a new device.':
         'Desbloquea tus chats cifrados en un dispositivo nuevo.',
     Unmute: 'Activar sonido',
@@ -966,8 +973,8 @@ export default {
         '{who} te invita a «{group}». ¿Cómo te llamas?',
     '{who} invited you. What is your name?': '{who} te invita. ¿Cómo te llamas?',
     '{who} is calling. Press F6 to answer.': '{who} te llama. Pulsa F6 para contestar.',
-    '{who} is calling. Unlock this device to answer.':
-        '{who} está llamando. Desbloquea este dispositivo para responder.',
+    '{who} is calling. Unlock encrypted chats to answer.':
+        '{who} está llamando. Desbloquea los chats cifrados para responder.',
     '{who} joined': '{who} se unió',
     '{who} joined the call.': '{who} se unió a la llamada.',
     '{who} left': '{who} salió del grupo',
@@ -1048,6 +1055,8 @@ export default {
     'You use encrypted chats on too many devices. Log out one of them first.':
         'Usas chats cifrados en demasiados dispositivos. Cierra antes la sesión en uno de ellos.',
     'You will be notified of new replies.': 'Recibirás avisos de lo que se diga aquí.',
+    'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
+        'Tendrás que volver a desbloquear los chats cifrados en tus otros dispositivos. Tus contactos verán que tu identidad ha cambiado.',
     'You will no longer be notified of new replies.': 'Ya no recibirás avisos de este hilo.',
     'You: {text}': 'Tú: {text}',
     'Your account already has a password. Close this dialog and open it again.':
@@ -1055,15 +1064,17 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'Tu cuenta está desactivada. Pregunta a quien administra este servidor.',
     'Your current password is incorrect.': 'La contraseña anterior no es correcta.',
+    'Your current recovery key will stop working.':
+        'Tu clave de recuperación actual dejará de funcionar.',
     'Your email address is confirmed.': 'Tu dirección de correo está confirmada.',
+    'Your encryption passkeys will stop working.':
+        'Tus claves de acceso de cifrado dejarán de funcionar.',
     'Your encryption was reset on another device.':
         'Tu cifrado se restableció en otro dispositivo.',
     'Your message will be sent in {time}.': 'Tu mensaje se enviará en {time}.',
     'Your name': 'Tu nombre',
     'Your new device can now read your encrypted chats.':
         'Tu nuevo dispositivo ya puede leer tus chats cifrados.',
-    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
-        'Tu clave de recuperación anterior y tus claves de acceso de cifrado dejarán de funcionar, y tendrás que volver a desbloquear tus otros dispositivos. Tus contactos verán que tu identidad ha cambiado.',
     'Your old recovery key will stop working.':
         'Tu clave de recuperación anterior dejará de funcionar.',
     'Your organization has turned off encrypted chats.':

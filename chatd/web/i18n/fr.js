@@ -177,10 +177,14 @@ export default {
     'Do not disturb until {time}': 'Ne pas déranger jusqu’à {time}',
     'do not disturb until {time}': 'ne pas déranger jusqu’à {time}',
     'Do not disturb until tomorrow morning': 'Ne pas déranger jusqu’à demain matin',
+    'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
+        'Faites ceci si quelqu’un d’autre a peut-être l’un de vos appareils. Vous aurez de nouvelles clés et conserverez votre historique.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
         'Faites ceci si quelqu’un d’autre a peut-être votre clé de récupération ou l’un de vos appareils. Vous aurez de nouvelles clés et conserverez votre historique.',
     'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'Ne faites ceci que si vous avez perdu tous vos appareils et votre clé de récupération. Vous aurez de nouvelles clés et ne pourrez plus jamais lire vos anciens messages chiffrés.',
+    'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'Ne faites ceci que si vous avez perdu tous vos appareils. Vous aurez de nouvelles clés et ne pourrez plus jamais lire vos anciens messages chiffrés.',
     'Does the other device say “Code scanned”?':
         'L’autre appareil affiche-t-il «\u00a0Code scanné\u00a0»\u00a0?',
     'Done': 'Terminé',
@@ -206,6 +210,7 @@ export default {
     'Encryption': 'Chiffrement',
     'Encryption could not start. Check your connection, then reload the page.':
         'Le chiffrement n’a pas pu démarrer. Vérifiez votre connexion, puis rechargez la page.',
+    'Encryption details': 'Détails du chiffrement',
     'Encryption failed ({reason}). Reload the page and try again.':
         'Le chiffrement a échoué ({reason}). Rechargez la page et réessayez.',
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
@@ -490,6 +495,8 @@ export default {
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Tout le monde n’a pas configuré le chiffrement. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
     'Not sent': 'Non envoyé',
+    'Not sent: unlock encrypted chats first.':
+        'Non envoyé\u00a0: déverrouillez d’abord les discussions chiffrées.',
     'Not sent: a file is too large.': 'Non envoyé : un fichier est trop volumineux.',
     'Not sent: an administrator has muted you until {time}.':
         'Non envoyé\u00a0: un administrateur vous a réduit au silence jusqu’à {time}.',
@@ -509,7 +516,6 @@ export default {
     'Not sent: the server rejected the message.': 'Non envoyé\u00a0: le serveur l’a refusé.',
     'Not sent: this chat is now encrypted. Try again.':
         'Non envoyé : cette discussion est désormais chiffrée. Réessayez.',
-    'Not sent: unlock this device first.': 'Non envoyé : déverrouillez d’abord cet appareil.',
     'Not sent: {why}.': 'Non envoyé\u00a0: {why}.',
     'Not sent: you are not a member of this chat.':
         'Non envoyé\u00a0: vous n’êtes pas dans cette discussion.',
@@ -889,6 +895,8 @@ export default {
         one: 'Trop d’essais. Réessayez dans {n} seconde.',
         other: 'Trop d’essais. Réessayez dans {n} secondes.',
     },
+    'Too many earlier messages were shared with you, so some cannot be read.':
+        'Trop d’anciens messages ont été partagés avec vous, certains sont donc illisibles.',
     'Too many messages are waiting to be sent. Try again once you are connected.':
         'Trop de messages en attente. Attendez la connexion.',
     'Too many people are logging in right now. Try again.':
@@ -915,10 +923,10 @@ export default {
     'Unlinked the single sign-on account {how}': 'A dissocié le compte d’entreprise {how}',
     'Unlock': 'Déverrouiller',
     'Unlock encrypted chats': 'Déverrouiller les discussions chiffrées',
-    'Unlock this device to read and send encrypted messages.':
-        'Déverrouillez cet appareil pour lire et envoyer des messages chiffrés.',
-    'Unlock this device to read these messages.':
-        'Déverrouillez cet appareil pour lire ces messages.',
+    'Unlock encrypted chats to read and send messages here.':
+        'Déverrouillez les discussions chiffrées pour lire et envoyer des messages ici.',
+    'Unlock encrypted chats to read these messages.':
+        'Déverrouillez les discussions chiffrées pour lire ces messages.',
     'Unlocks your encrypted chats on a new device.':
         'Déverrouille vos discussions chiffrées sur un nouvel appareil.',
     Unmute: 'Réactiver le son',
@@ -979,8 +987,8 @@ export default {
         '{who} vous invite dans «\u00a0{group}\u00a0». Comment vous appelez-vous\u202f?',
     '{who} invited you. What is your name?': '{who} vous invite. Comment vous appelez-vous\u202f?',
     '{who} is calling. Press F6 to answer.': '{who} vous appelle. Appuyez sur F6 pour répondre.',
-    '{who} is calling. Unlock this device to answer.':
-        '{who} vous appelle. Déverrouillez cet appareil pour répondre.',
+    '{who} is calling. Unlock encrypted chats to answer.':
+        '{who} vous appelle. Déverrouillez les discussions chiffrées pour répondre.',
     '{who} joined': '{who} a rejoint le groupe',
     '{who} joined the call.': '{who} a rejoint l’appel.',
     '{who} left': '{who} a quitté le groupe',
@@ -1062,6 +1070,8 @@ export default {
     'You use encrypted chats on too many devices. Log out one of them first.':
         'Vous utilisez les discussions chiffrées sur trop d’appareils. Déconnectez d’abord l’un d’eux.',
     'You will be notified of new replies.': 'Vous serez averti de ce qui se dit ici.',
+    'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
+        'Vous devrez de nouveau déverrouiller les discussions chiffrées sur vos autres appareils. Vos contacts verront que votre identité a changé.',
     'You will no longer be notified of new replies.': 'Vous ne serez plus averti pour ce fil.',
     'You: {text}': 'Vous\u00a0: {text}',
     'Your account already has a password. Close this dialog and open it again.':
@@ -1069,15 +1079,17 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'Votre compte est désactivé. Demandez à la personne qui gère ce serveur.',
     'Your current password is incorrect.': 'L’ancien mot de passe n’est pas correct.',
+    'Your current recovery key will stop working.':
+        'Votre clé de récupération actuelle ne fonctionnera plus.',
     'Your email address is confirmed.': 'Votre adresse e-mail est confirmée.',
+    'Your encryption passkeys will stop working.':
+        'Vos clés d’accès de chiffrement ne fonctionneront plus.',
     'Your encryption was reset on another device.':
         'Votre chiffrement a été réinitialisé sur un autre appareil.',
     'Your message will be sent in {time}.': 'Votre message sera envoyé dans {time}.',
     'Your name': 'Votre nom',
     'Your new device can now read your encrypted chats.':
         'Votre nouvel appareil peut désormais lire vos discussions chiffrées.',
-    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
-        'Votre ancienne clé de récupération et vos clés d’accès de chiffrement ne fonctionneront plus, et vos autres appareils devront être déverrouillés de nouveau. Vos contacts verront que votre identité a changé.',
     'Your old recovery key will stop working.':
         'Votre ancienne clé de récupération ne fonctionnera plus.',
     'Your organization has turned off encrypted chats.':

@@ -171,10 +171,14 @@ export default {
     'Do not disturb until {time}': '{time}までおやすみモード',
     'do not disturb until {time}': '{time}までおやすみモード',
     'Do not disturb until tomorrow morning': '明日の朝までおやすみモード',
+    'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
+        '端末が他人の手に渡ったおそれがある場合に実行してください。新しい鍵が作成され、メッセージの履歴は残ります。',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
         '復元キーや端末が他人の手に渡ったおそれがある場合に実行してください。新しい鍵が作成され、メッセージの履歴は残ります。',
     'Do this only if you have lost all your devices and your recovery key. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'すべての端末と復元キーをなくした場合にのみ実行してください。新しい鍵が作成され、これまでの暗号化されたメッセージは二度と読めなくなります。',
+    'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
+        'すべての端末をなくした場合にのみ実行してください。新しい鍵が作成され、これまでの暗号化されたメッセージは二度と読めなくなります。',
     'Does the other device say “Code scanned”?':
         'もう一方の端末に「スキャン完了」と表示されていますか？',
     'Done': '完了',
@@ -199,6 +203,7 @@ export default {
     'Encryption': '暗号化',
     'Encryption could not start. Check your connection, then reload the page.':
         '暗号化を開始できませんでした。接続を確認して、ページを再読み込みしてください。',
+    'Encryption details': '暗号化の詳細',
     'Encryption failed ({reason}). Reload the page and try again.':
         '暗号化に失敗しました（{reason}）。ページを再読み込みして、もう一度お試しください。',
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
@@ -469,6 +474,8 @@ export default {
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         '暗号化が未設定の人がいます。一度Parleyを開いてもらってから、もう一度お試しください。',
     'Not sent': '未送信',
+    'Not sent: unlock encrypted chats first.':
+        '未送信：先に暗号化チャットのロックを解除してください。',
     'Not sent: a file is too large.': '送信できません: ファイルが大きすぎます。',
     'Not sent: an administrator has muted you until {time}.':
         '未送信: 管理者により{time}まで書き込みが停止されています。',
@@ -485,7 +492,6 @@ export default {
     'Not sent: the server rejected the message.': '未送信: サーバーに拒否されました。',
     'Not sent: this chat is now encrypted. Try again.':
         '未送信：このチャットは暗号化されました。もう一度お試しください。',
-    'Not sent: unlock this device first.': '未送信：先にこのデバイスのロックを解除してください。',
     'Not sent: {why}.': '未送信: {why}。',
     'Not sent: you are not a member of this chat.': '未送信: このトークのメンバーではありません。',
     'Not sent: you do not have permission to post here.': '未送信: ここには書き込めません。',
@@ -853,6 +859,8 @@ export default {
     'Too many attempts. Try again in {n} seconds.': {
         other: '試行回数が多すぎます。{n}秒後にもう一度お試しください。',
     },
+    'Too many earlier messages were shared with you, so some cannot be read.':
+        '共有された過去のメッセージが多すぎるため、一部は読めません。',
     'Too many messages are waiting to be sent. Try again once you are connected.':
         '送信待ちのメッセージが多すぎます。接続をお待ちください。',
     'Too many people are logging in right now. Try again.':
@@ -879,10 +887,10 @@ export default {
     'Unlinked the single sign-on account {how}': '会社のアカウント {how} の連携を解除しました',
     'Unlock': 'ロック解除',
     'Unlock encrypted chats': '暗号化チャットのロックを解除',
-    'Unlock this device to read and send encrypted messages.':
-        '暗号化されたメッセージを送受信するには、このデバイスのロックを解除してください。',
-    'Unlock this device to read these messages.':
-        'これらのメッセージを読むには、このデバイスのロックを解除してください。',
+    'Unlock encrypted chats to read and send messages here.':
+        'ここでメッセージを送受信するには、暗号化チャットのロックを解除してください。',
+    'Unlock encrypted chats to read these messages.':
+        'これらのメッセージを読むには、暗号化チャットのロックを解除してください。',
     'Unlocks your encrypted chats on a new device.':
         '新しい端末で暗号化チャットのロックを解除します。',
     Unmute: 'ミュートを解除',
@@ -943,8 +951,8 @@ export default {
         '{who}さんから「{group}」に招待されています。お名前は?',
     '{who} invited you. What is your name?': '{who}さんから招待されています。お名前は?',
     '{who} is calling. Press F6 to answer.': '{who}さんから着信中です。F6キーで応答できます。',
-    '{who} is calling. Unlock this device to answer.':
-        '{who}さんから着信中です。応答するには、このデバイスのロックを解除してください。',
+    '{who} is calling. Unlock encrypted chats to answer.':
+        '{who}さんから着信中です。応答するには、暗号化チャットのロックを解除してください。',
     '{who} joined': '{who}が参加しました',
     '{who} joined the call.': '{who}が通話に参加しました。',
     '{who} left': '{who}が退出しました',
@@ -1026,6 +1034,8 @@ export default {
     'You use encrypted chats on too many devices. Log out one of them first.':
         '暗号化チャットを使っている端末が多すぎます。先にどれか1台をログアウトしてください。',
     'You will be notified of new replies.': 'このスレッドの新着が通知されます。',
+    'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
+        'ほかの端末では、暗号化チャットのロックをもう一度解除する必要があります。チャットの相手には、あなたのIDが変わったことが表示されます。',
     'You will no longer be notified of new replies.': 'このスレッドの新着は通知されません。',
     'You: {text}': 'あなた: {text}',
     'Your account already has a password. Close this dialog and open it again.':
@@ -1033,14 +1043,14 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'アカウントが無効になっています。サーバーの管理者に問い合わせてください。',
     'Your current password is incorrect.': '古いパスワードが正しくありません。',
+    'Your current recovery key will stop working.': '現在の復元キーは使えなくなります。',
     'Your email address is confirmed.': 'メールアドレスを確認しました。',
+    'Your encryption passkeys will stop working.': '暗号化用のパスキーは使えなくなります。',
     'Your encryption was reset on another device.': '別の端末で暗号化がリセットされました。',
     'Your message will be sent in {time}.': 'メッセージは{time}後に送信されます。',
     'Your name': 'お名前',
     'Your new device can now read your encrypted chats.':
         '新しい端末で暗号化チャットを読めるようになりました。',
-    'Your old recovery key and encryption passkeys will stop working, and your other devices must be unlocked again. People you chat with will see that your identity has changed.':
-        '以前の復元キーと暗号化用のパスキーは使えなくなり、ほかの端末は再度ロック解除が必要になります。チャットの相手には、あなたのIDが変わったことが表示されます。',
     'Your old recovery key will stop working.': '以前の復元キーは使えなくなります。',
     'Your organization has turned off encrypted chats.':
         '組織の設定で暗号化チャットは無効になっています。',

@@ -60,7 +60,7 @@ function tooOften(ms) {
 /** @param {string} reason - from the encryption engine */
 function encryptionErrorText(reason) {
     if (reason === 'offline') return t('You are not connected. Try again in a moment.');
-    if (reason === 'locked') return t('Unlock this device to read and send encrypted messages.');
+    if (reason === 'locked') return t('Unlock encrypted chats to read and send messages here.');
     if (reason === 'no-identity') return kinds().NOKEYS;
     if (['unaccepted', 'identity-changed'].includes(reason))
         return t('Review the warning in the encrypted chat first.');

@@ -22,3 +22,16 @@ export function nameAndId(client, user) {
     const name = client.people.name(user);
     return name === user ? user : `${name} (${user})`;
 }
+
+/**
+ * Returns the user's name, with the id only if one of `others` has the same name.
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} user
+ * @param {string[]} others - may include the user
+ */
+export function nameAmong(client, user, others) {
+    const folded = (/** @type {string} */ u) =>
+        client.people.name(u).normalize('NFKC').trim().toLowerCase();
+    const ambiguous = others.some((other) => other !== user && folded(other) === folded(user));
+    return ambiguous ? nameAndId(client, user) : client.people.name(user);
+}

@@ -236,6 +236,9 @@ test('the switch names who has no keys yet, and then turns encryption on', async
     assert.ok(await encryptionSwitch(alice).isChecked());
     await scene(alice, 'switch-on', 'Not verified');
     await press(alice.locator('aside.details:visible'), 'Close');
+    await press(bob, 'Encryption details');
+    assert.ok(await encryptionSwitch(bob).isDisabled());
+    await press(bob.locator('aside.details:visible'), 'Close');
 });
 
 test('when a tab is killed while it holds the lock, another sends both their messages', async () => {
@@ -444,8 +447,9 @@ soak('a late joiner sees one line, until a member shares the earlier messages', 
     carol = await visit('carol');
     await hasIdentity('carol');
     await add('carol');
-    await say(alice, `${MARKER} third`);
     await openChat(carol, group);
+    await shows(carol, 'Messages from before you joined'); // Before she has any key.
+    await say(alice, `${MARKER} third`);
     await has(carol, 'third');
     await scene(carol, 'late-joiner', 'Messages from before you joined');
     assert.equal(await carol.getByText('Messages from before you joined').count(), 1);
@@ -543,7 +547,7 @@ soak(
     async () => {
         const laptop = await visit('alice', {}, `${originOf(mirror)}/`);
         await openChat(laptop, DIRECT);
-        await scene(laptop, 'locked', 'Unlock this device to read these messages');
+        await scene(laptop, 'locked', 'Unlock encrypted chats to read these messages');
         assert.deepEqual(await texts(laptop), ['in the open']);
         await unlock(laptop, 'alice');
         await has(laptop, 'from the killed tab');
@@ -627,7 +631,7 @@ soak('a library that failed to download is fetched again with the next connectio
     await context.unrouteAll();
     await pages.cluster.killFront(1);
     await pages.cluster.startFront(1);
-    await notice(page).getByText('Unlock this device').waitFor();
+    await notice(page).getByText('Unlock encrypted chats').waitFor();
     await context.close();
 });
 
@@ -642,9 +646,11 @@ async function resetEncryption(page, user) {
 
 soak('a changed identity is a warning, and a barrier if it was verified', async () => {
     await resetEncryption(alice, 'alice');
-    await say(bob, `${MARKER} despite the warning`);
-    await has(alice, 'despite the warning');
+    const draft = bob.locator('.thread .composer textarea');
+    await draft.fill(`${MARKER} despite the warning`);
     await scene(bob, 'identity-changed', 'The identity of alice has changed. This happens');
+    await draft.press('Enter');
+    await has(alice, 'despite the warning');
 
     await press(notice(bob), 'Verify');
     await press(alice.locator('.key-alert'), 'Accept');
@@ -653,14 +659,32 @@ soak('a changed identity is a warning, and a barrier if it was verified', async 
     for (const page of [alice, bob]) await press(dialog(page), 'Done');
     await notice(bob).waitFor({ state: 'detached' });
 
+    await draft.fill(`${MARKER} after the barrier`); // So only sending can notice the reset.
     await resetEncryption(alice, 'alice');
-    await say(bob, `${MARKER} after the barrier`);
+    await draft.press('Enter');
     await shows(bob, 'Not sent: the identity of alice has changed');
     await scene(bob, 'identity-barrier', 'has changed since you verified it');
     await press(notice(bob), 'Accept');
     await notice(bob).waitFor({ state: 'detached' });
     await press(bob, 'Try again');
     await has(alice, 'after the barrier');
+});
+
+soak('opening a chat shows a changed identity', async () => {
+    await openChat(bob, group);
+    await resetEncryption(alice, 'alice');
+    await openChat(bob, DIRECT);
+    await notice(bob).getByText('The identity of alice has changed').waitFor();
+});
+
+soak('the reset dialog names a recovery key only if there is one', async () => {
+    for (const page of [alice, carol]) {
+        await press(page, 'Settings');
+        await press(dialog(page), 'Encryption');
+        await press(dialog(page), 'Reset encryption');
+        await shows(page, 'People you chat with will see');
+        assert.equal(/recovery key/.test(await dialog(page).textContent()), page === alice);
+    }
 });
 
 test('no plain text left a page, and no page broke its policy', () => {

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { warningText } from '../../../chatd/web/encryption/chat_text.js';
 import { ChatTrust } from '../../../chatd/web/encryption/chat_trust.js';
 import { previewOf, rowsOf } from '../../../chatd/web/messages/rows.js';
+import { nameAmong } from '../../../chatd/web/users/names.js';
 
 const START = 'Encrypted from here on';
 
@@ -74,4 +75,21 @@ test('the list of members has everyone who gets room keys', () => {
     const trust = Object.assign(new ChatTrust(), { members: [{ u: 'bob' }, { u: 'mallory' }] });
     const users = trust.withHidden([{ u: 'bob', role: 'owner' }]).map(({ u }) => u);
     assert.deepEqual(users, ['bob', 'mallory']);
+});
+
+test("members' keys are checked again when typing starts, but not on each keystroke", () => {
+    let checks = 0;
+    const app = { client: { encryption: { isEncrypted: () => true } }, schedule: () => checks++ };
+    const trust = Object.assign(new ChatTrust(app), { one: { c: 'g' }, loadedFor: 'old' });
+    const after = (hasText, now) => (trust.typed(hasText, now), checks);
+    assert.deepEqual([after(true, 0), after(true, 9000), after(true, 18000)], [1, 1, 1]);
+    assert.equal(trust.loadedFor, undefined);
+    assert.deepEqual([after(false, 18001), after(true, 18002), after(true, 60000)], [1, 2, 3]);
+});
+
+test('a member is named with their id only if another has the same name', () => {
+    const names = { u1: 'Bob', u2: 'Alice', u3: 'bob ' };
+    const client = { people: { name: (user) => names[user] } };
+    assert.equal(nameAmong(client, 'u1', ['u1', 'u2']), 'Bob');
+    assert.equal(nameAmong(client, 'u1', ['u1', 'u2', 'u3']), 'Bob (u1)');
 });
