@@ -28,15 +28,16 @@ export function player({ name, dur = 0, voice }, address) {
         oninput: () => (audio.currentTime = (place.value / 1000) * length()),
     });
     const play = iconButton('play', t('Play'), () => toggle(), 'accent');
-    const speed = h(
-        'button.link.player-speed',
-        { type: 'button', 'aria-label': t('Playback speed') },
-        '1\u00d7',
-    );
+    const speed = h('button.link.player-speed', { type: 'button' });
+    const showSpeed = () => {
+        speed.textContent = `${audio.playbackRate}\u00d7`;
+        speed.setAttribute('aria-label', `${t('Playback speed')} ${speed.textContent}`);
+    };
+    showSpeed();
     speed.addEventListener('click', () => {
         const next = SPEEDS[(SPEEDS.indexOf(audio.playbackRate) + 1) % SPEEDS.length];
         audio.playbackRate = audio.defaultPlaybackRate = next;
-        speed.textContent = `${next}\u00d7`;
+        showSpeed();
     });
     const toggle = async () => {
         if (!audio.paused) {
