@@ -16,8 +16,8 @@ struct server {
     struct rig *rig;
     struct env_uv *uv;
     uint32_t faults; /* As fault_choose returns them. */
-    uint64_t seed;   /* Of the next schedule. */
-    int err;         /* Of the current command. */
+    uint64_t seed;   /* The next schedule's seed. */
+    int err;         /* The current command's error. */
     char why[RIG_WHY_BYTES];
 };
 

@@ -23,7 +23,7 @@
 enum revocation_kind {
     REVOKED_MESSAGES = 1, /* Of a chat. */
     REVOKED_MEMBER,       /* Of a user in a group. */
-    REVOKED_ACCESS,       /* Of a user's own stream or keys, or the invitations. */
+    REVOKED_ACCESS,       /* In a user's own stream or keys, or in the invitations. */
     REVOKED_KINDS_END
 };
 

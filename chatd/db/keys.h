@@ -35,7 +35,7 @@ struct key_login {
 
 struct key_device {
     unsigned slot;
-    uint64_t version;  /* Of its KEYS_STATE. */
+    uint64_t version;  /* The version of its KEYS_STATE. */
     struct slice json; /* KEYS_DEVICE. The rest is KEYS_STATE. */
     struct slice id, name;
     bool dehydrated, retired;
@@ -58,7 +58,7 @@ struct key_identity {
 struct user_keys {
     struct slice stream;
     struct stream_head head;
-    uint64_t version;     /* Of KEYS_VERSION; 0: the user has never had keys. */
+    uint64_t version;     /* KEYS_VERSION's version; 0 if the user has never had keys. */
     int64_t rate_ms;      /* The value of KEYS_VERSION: the state of the rate limit on changes. */
     int64_t activated_ms; /* Also in that value: when the account was last turned off or on. */
     struct key_identity identity;

@@ -28,7 +28,7 @@ enum {
 
 struct share {
     uint64_t version;
-    seq_t first; /* Of the queue when counting began. */
+    seq_t first; /* The queue's first seq when counting began. */
     uint64_t records, bytes;
     int64_t rate_ms;
     struct slice requests; /* Hashes. */

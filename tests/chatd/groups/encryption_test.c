@@ -14,7 +14,7 @@
 #include "log/base/bytes.h"
 #include "tests/chatd/lib/browser.h"
 
-enum { ROUNDS = 24 }; /* Of a race. */
+enum { ROUNDS = 24 }; /* How often each race is run. */
 
 static struct cluster cluster = {.search = true};
 static struct talker alice, bob, carol; /* Dave has no identity. */

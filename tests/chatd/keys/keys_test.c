@@ -17,7 +17,7 @@ enum { DAY_MS = 24 * 3600 * 1000, LINE_BYTES = 16 * 1024 };
 
 static struct cluster cluster;                 /* Each test runs in its own process. */
 static struct talker alice, phone, bob, carol; /* phone is Alice's, on the other front-end. */
-static json_t *reply;                          /* Of the last request. */
+static json_t *reply;                          /* The answer to the last request. */
 static int asked = 100;
 
 static void set_up(void)

@@ -18,10 +18,10 @@ const NAMES = ['alice', 'bob', 'carol', 'dave', 'erin'];
 const OFFLINE_USER = 'frank'; // He is only in the plain chat, and gets its push notifications.
 const ROUND_SECONDS = 30;
 const SCRIPT_FAULT_SECONDS = 12;
-const STEPS_MIN = 15; // Of each person in a round.
+const STEPS_MIN = 15; // Each person takes at least this many steps in a round.
 const PAUSE_MS = 300;
 const RESTORE_CHANCE = 0.3;
-const EXAMPLES_MAX = 3; // Of each finding.
+const EXAMPLES_MAX = 3; // Examples printed for each finding.
 
 export class Run {
     /* Examples, by the rule that they break. */

@@ -34,7 +34,7 @@ afterEach(() => {
     tamper = (content) => content;
 });
 
-/* Of the tabs of one device, the last one opened reads the queue. */
+/* The device's most recently opened tab reads the queue. */
 function openTab(user, device, secrets, directory = { alice, bob }) {
     const tab = {
         user,
