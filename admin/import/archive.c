@@ -14,7 +14,7 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-enum { DEPTH_MAX = 100 }; /* Of folders. */
+enum { DEPTH_MAX = 100 }; /* The deepest nesting of folders. */
 
 int archive_fail(const struct archive *archive, const char *path, const char *why)
 {

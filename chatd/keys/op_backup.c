@@ -80,7 +80,7 @@ struct batch {
     size_t count;
 };
 
-/* Of two keys for one session, the one that starts earlier can decrypt more. */
+/* If a session has two keys, the one that starts earlier can decrypt more. */
 static bool batch_add(struct batch *batch, const struct value *item)
 {
     struct slice chat = value_string(value_member(item, "c"));

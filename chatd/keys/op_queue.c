@@ -14,7 +14,7 @@
 enum {
     TYPE_BYTES_MAX = 128,
     ADDRESSES_MAX = 32, /* Devices of one user in one request; some may have been removed. */
-    REQUESTS_MAX = 128, /* Of one sender, that are recognized when they are repeated. */
+    REQUESTS_MAX = 128, /* This many requests of each sender are deduplicated. */
     /* What one sender may add between two trims. A record usually serves 100 messages. */
     SHARE_RECORDS_MAX = 20000,
     SHARE_BYTES_MAX = 64 * 1024 * 1024,
