@@ -47,7 +47,10 @@
     X(36, ERR_TLS_ONLY, "only TLS connections are accepted: set cluster-cert and cluster-ca")   \
     X(37, ERR_CERT, "a certificate was rejected: check its role, and cluster-ca on both sides") \
     X(38, ERR_CERT_TIME, "a certificate has expired or is not yet valid, or a clock is wrong")  \
-    X(39, ERR_ROLE, "the certificate's role does not allow this operation")
+    X(39, ERR_ROLE, "the certificate's role does not allow this operation")                     \
+    X(40, ERR_DATA_KEY, "encrypted with a key that the data-key file does not contain")         \
+    X(41, ERR_COLD, "the object store that holds old history is unavailable; try again")        \
+    X(42, ERR_COLD_LOST, "an object that holds old history is missing or damaged")
 
 enum {
 #define X(number, name, text) name = -(number),

@@ -36,7 +36,9 @@ enum {
     LEVEL_REPLY_DELS = 7,    /* The deletion of a reply names its thread. */
     LEVEL_NORMALIZED = 7,    /* Normalized directory keys and logins (chatd/db/directory.h). */
     LEVEL_ENCRYPTION = 7,    /* End-to-end encrypted chats and their keys (chatd/keys/). */
-    LEVEL_MAX = 7,           /* Of this build. */
+    LEVEL_DATA_KEYS = 8,     /* Runs and the write-ahead log may be encrypted. */
+    LEVEL_COLD = 8,          /* Old records may be stored in a bucket. */
+    LEVEL_MAX = 8,           /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

@@ -49,7 +49,13 @@
     X(slow_disk_stalled, "a disk that is only slow counts as one that hangs")               \
     X(handover_unapplied, "leadership goes to a replica that has not applied its log")      \
     X(map_saved_on_loop, "a new cluster map is synced on the event loop")                   \
-    X(folder_unchecked, "a node starts with another node's data directory")
+    X(folder_unchecked, "a node starts with another node's data directory")                 \
+    X(salt_reused, "two encrypted files get the same salt")                                 \
+    X(delta_plain, "a delta is written without encryption")                                 \
+    X(wrong_key_damage, "a run under an unknown key is treated as damaged")                 \
+    X(cold_erase_lost, "a record that is erased during its upload stays readable")          \
+    X(cold_key_kept, "the old key of a rewritten piece stays in the runs")                  \
+    X(cold_unverified, "an uploaded object is used without reading it back")
 
 /* Of front-ends and `parley`, which the simulator has none of: `parley-jepsen selftest` plants
  * them. */
