@@ -27,6 +27,8 @@ export class Chat {
     /* Start at the present: everything from head + 1 is pushed; some of it may be held already,
      * when it came in one frame with the answer that tells the head. */
     begin({ head, first = 1 }) {
+        // In an empty chat, such events were applied instead of held.
+        for (const ev of this.events) if (ev.s > head) this.hold(ev);
         this.events = [];
         this.lo = head + 1;
         this.last = head;

@@ -111,14 +111,18 @@ export class Conversation {
         if (!session.online || this.phase === 'opening' || this.phase === 'open') return;
         this.phase = 'opening';
         this.client.changed(this.c);
-        const { head = 0 } = this.client.inbox.rows.get(this.c) ?? {};
-        if (head - this.chat.last > HIST_LIMIT) this.fresh = true;
+        const listed = this.client.inbox.rows.get(this.c);
+        if ((listed?.head ?? 0) - this.chat.last > HIST_LIMIT) this.fresh = true;
         try {
             const from = this.fresh ? -1 : this.chat.last;
             this.opened(await session.request('open', { c: this.c, from, what: FOLLOWED }));
         } catch (refusal) {
             if (this.phase !== 'opening') return;
-            if (refusal.code === 404) {
+            if (refusal.code === 404 && !listed && this.client.inbox.rows.has(this.c)) {
+                // The chat was created, or this user joined it, while the request was under way.
+                this.phase = 'closed';
+                this.open();
+            } else if (refusal.code === 404) {
                 this.phase = this.direct && this.fresh ? 'absent' : 'gone';
                 if (this.outbox.unsure) {
                     this.outbox.restored(0);

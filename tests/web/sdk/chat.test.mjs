@@ -80,6 +80,13 @@ test('what was pushed before the answer that tells the head is not lost', () => 
     );
 });
 
+test('the first event of an empty chat is kept if it is pushed before that answer', () => {
+    const chat = new Chat('c/1');
+    chat.push(ev(1));
+    chat.begin({ head: 0, first: 1 });
+    assert.deepEqual([seqs(chat), chat.last], [[1], 1]);
+});
+
 test('seqs that may not be seen count as covered', () => {
     const chat = opened(10);
     chat.fill(1, [ev(8), ev(9), ev(10)], 11);

@@ -48,6 +48,19 @@ test('a chat with 470 unread events is shown', async () => {
     assert.equal(one.chat.events.length, 520);
 });
 
+test('a chat that appears in the inbox just before a stale 404 is opened again', async () => {
+    await begin(3);
+    client.inbox.rows.delete(CHAT);
+    model.open = (link) => {
+        delete model.open;
+        link.say({ inbox: { chats: [{ c: CHAT, head: 4 }] } });
+        throw { code: 404, t: 'NOCHAT' };
+    };
+    const one = client.open(CHAT);
+    await pass(500);
+    assert.deepEqual([one.phase, one.chat.events.length], ['open', 3]);
+});
+
 test('a mark that was lost with its connection is told again', async () => {
     const reads = [];
     model.mark = (link, { read = 0 }) => {
