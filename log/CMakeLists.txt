@@ -10,6 +10,9 @@ add_library(parley_log STATIC
   base/mutant.c
   base/pack.c
   base/sha.c
+  crypt/cipher.c
+  crypt/data_file.c
+  crypt/data_keys.c
   env/diag.c
   env/env_uv.c
   env/env_uv_brief.c

@@ -5,6 +5,7 @@ add_library(parley_raft STATIC
   program/command_options.c
   program/commands.c
   program/typo.c
+  program/data_key_file.c
   program/device.c
   program/logging.c
   program/ops.c

@@ -53,7 +53,7 @@ static int node_open(struct restoring *restoring, const char *name)
         if (is_same_folder(dir, restoring->nodes[i].dir))
             return cli_fail(EXIT_USAGE, "%s is listed twice", name);
     struct offline *node = &restoring->nodes[restoring->nodes_count];
-    if (offline_open(restoring->link.env, dir, node, why, sizeof(why)) != 0)
+    if (offline_open(restoring->link.env, dir, NULL, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     restoring->nodes_count++;
     return 0;

@@ -249,7 +249,7 @@ static int folder_dump(struct dump *dump, struct env *env, const char *dir)
 {
     char why[WHY_BYTES];
     struct offline offline;
-    int rv = EXIT_FINE, err = offline_open(env, dir, &offline, why, sizeof(why));
+    int rv = EXIT_FINE, err = offline_open(env, dir, NULL, &offline, why, sizeof(why));
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", why);
     unsigned count = offline.identity.parts_count;
     for (unsigned i = 0; i < count && err != ERR_CANCELED; i++) {
@@ -271,7 +271,7 @@ static int overwritten_print(void *arg, const struct overwritten_entry *entry)
 
 static int file_dump(struct dump *dump, struct env *env, const char *path)
 {
-    int err = overwritten_read(env, path, overwritten_print, dump);
+    int err = overwritten_read(env, path, NULL, overwritten_print, dump);
     if (err == 0 || err == ERR_CANCELED) return EXIT_FINE;
     return cli_fail(EXIT_FAILED, "%s: %s (expected a data directory, or the `%s` file in one)",
                     path, err_text(err), OVERWRITTEN_FILE);

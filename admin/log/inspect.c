@@ -78,7 +78,7 @@ static int inspect(struct cli *cli, int (*look)(struct offline *node))
     int rv = cli_absolute(cli->words[0], dir);
     if (rv == 0) rv = cli_start_loop(cli);
     if (rv != 0) return rv;
-    if (offline_open(cli->link->env, dir, &node, why, sizeof(why)) != 0)
+    if (offline_open(cli->link->env, dir, NULL, &node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     rv = look(&node);
     offline_close(&node);

@@ -139,7 +139,7 @@ static void bytes_search(struct search *search, struct slice file)
 
 static void mapped_search(struct search *search, const char *path, struct slice file)
 {
-    int err = contents_unpack(search->env, path, file, content_take, search);
+    int err = contents_unpack(search->env, path, file, NULL, content_take, search);
     if (err != 0) failed_tell(search, path, err_text(err));
     if (slice_starts(file, "parlseal"))
         failed_tell(search, path, "it is part of a backup, and data is never erased from backups");

@@ -40,9 +40,10 @@ static int rows_unpack(struct run *run, const struct taker *taker)
     return err;
 }
 
-int contents_unpack(struct env *env, const char *path, struct slice file, contents_cb *each,
-                    void *arg)
+int contents_unpack(struct env *env, const char *path, struct slice file,
+                    const struct data_keys *keys, contents_cb *each, void *arg)
 {
+    (void)keys;
     struct taker taker = {each, arg};
     struct reader head = reader_of(file);
     if (wal_entries(file, entry_unpack, &taker)) return 0;

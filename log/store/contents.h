@@ -5,15 +5,23 @@
 #ifndef LOG_STORE_CONTENTS_H_
 #define LOG_STORE_CONTENTS_H_
 
-#include "log/env/env.h"
+#include "log/crypt/cipher.h"
 
 /* The key or the value of a row, or a transaction, and the stream that it is of; both borrowed
  * until return. */
 typedef void contents_cb(void *arg, struct slice stream, struct slice bytes);
 
 /* file: all bytes of the file at path. Nothing is told of a file that has nothing packed.
- * ERR_CORRUPT, ERR_VERSION, ERR_IO: it is a run that cannot be read whole. */
+ * ERR_CORRUPT, ERR_VERSION, ERR_IO: it is a run that cannot be read whole. ERR_DATA_KEY: keys
+ * lacks the file's key. */
 MUST_CHECK int contents_unpack(struct env *env, const char *path, struct slice file,
-                               contents_cb *each, void *arg);
+                               const struct data_keys *keys, contents_cb *each, void *arg);
+
+/* Append the decrypted bytes of any file of a node to out. A plain file is copied. An encrypted run
+ * becomes the plain run, and a log file keeps its layout. Torn and damaged parts are decrypted as
+ * far as possible. ERR_DATA_KEY: keys lacks the file's key. */
+MUST_CHECK int contents_decrypt(const struct data_keys *keys, struct slice file, struct buf *out);
+/* Whether the file is encrypted and has an intact header. If so, *out has its key id and salt. */
+bool contents_key_header(struct slice file, struct key_header *out);
 
 #endif /* LOG_STORE_CONTENTS_H_ */

@@ -14,6 +14,7 @@
 #ifndef LOG_STORE_STORE_H_
 #define LOG_STORE_STORE_H_
 
+#include "log/crypt/data_keys.h"
 #include "log/env/env.h"
 #include "log/stream/record.h"
 
@@ -49,9 +50,13 @@ struct store_config {
         *level;    /* The cluster's, which may rise (log/base/level.h). Borrowed; may be NULL. */
     unsigned pace; /* Rows that one call of store_apply may read or write; 0: as many as
                       take some milliseconds. Tests take few. */
+    /* Borrowed; may be NULL. The caller may change the ring on the loop, provided that it keeps
+     * every key that store_key_usage counts. Compaction then rewrites runs under other keys. */
+    const struct data_keys *keys;
 };
 
-/* why: names the file, the offset and what is wrong on ERR_CORRUPT and ERR_FOREIGN. */
+/* why: names the file, the offset and what is wrong on ERR_CORRUPT and ERR_FOREIGN.
+ * ERR_DATA_KEY: a run needs a key that the ring lacks, and nothing was changed. */
 MUST_CHECK int store_open(struct env *env, const struct store_config *config, struct store **out,
                           char *why, size_t why_bytes);
 /* Waits for work under way; nothing is written (the WAL has it). No callback runs any more; so not
@@ -345,6 +350,8 @@ struct store_stats {
     bool no_room;       /* Runs wait for room on the disk to be merged, or to lose such payloads. */
 };
 void store_stats(const struct store *store, struct store_stats *out);
+/* Add the store's files to usage, including those that are being written or await removal. */
+void store_key_usage(const struct store *store, struct key_usage *usage);
 /* Those that merges are to make fewer: all but the runs of bulk streams (log/base/bulk.h). */
 unsigned store_runs_count(const struct store *store);
 

@@ -19,6 +19,7 @@
 #define LOG_WAL_WAL_H_
 
 #include "log/base/histogram.h"
+#include "log/crypt/data_keys.h"
 #include "log/env/env.h"
 
 struct wal; /* Opaque. Made by wal_open, ended by wal_close. */
@@ -44,6 +45,10 @@ struct wal_config {
     uint64_t owner;       /* Names cluster and incarnation; a file of another owner: ERR_FOREIGN. */
     unsigned parts_count; /* 1 .. PARTITIONS_MAX. */
     uint64_t file_bytes;  /* WAL_FILE_BYTES in the product; tests take less. At least 64 KiB. */
+    /* Both are borrowed and may be NULL. The caller may raise the level and change the ring on the
+     * loop, provided that it keeps every key that wal_key_usage counts. */
+    const struct data_keys *keys;
+    const unsigned *level;
 };
 
 struct wal_handlers {
@@ -62,8 +67,8 @@ struct wal_handlers {
 /* Recover what is there, open a new file (an old one is never appended to), and only then return:
  * all that was replayed is durable. ERR_CORRUPT: damage; `why` (of why_bytes) then names file,
  * offset and what is wrong. ERR_FOREIGN, ERR_VERSION, ERR_INVAL (made for another number of
- * partitions), ERR_NO_SPACE, ERR_IO likewise. After an error nothing is lost or changed.
- * handlers: copied. */
+ * partitions), ERR_DATA_KEY, ERR_NO_SPACE, ERR_IO likewise. After an error nothing is lost or
+ * changed. handlers: copied. */
 MUST_CHECK int wal_open(struct env *env, const struct wal_config *config,
                         const struct wal_handlers *handlers, struct wal **out, char *why,
                         size_t why_bytes);
@@ -79,6 +84,11 @@ struct wal_look {
 MUST_CHECK int wal_look(struct env *env, const struct wal_config *config,
                         const struct wal_handlers *handlers, struct wal_look *out, char *why,
                         size_t why_bytes);
+
+/* Return ERR_DATA_KEY, with a message in why, if a file of the log in dir needs a key that the ring
+ * lacks. Nothing is written. Damage is left to wal_open; errors that may pass are returned. */
+MUST_CHECK int wal_check_keys(struct env *env, const char *dir, const struct data_keys *keys,
+                              char *why, size_t why_bytes);
 
 /* Append to the batch that gathers; its number. record and its data are copied. A batch that
  * would not fit into a small file (WAL_SMALL_BYTES) is closed and another one gathers; order is
@@ -105,6 +115,12 @@ void wal_forget(struct wal *wal, part_t part);
 /* Go on in another file, so that this one can be deleted once it is released, however little comes
  * after it. False: none is ready, as on a full disk. */
 bool wal_turn(struct wal *wal);
+
+/* Start a new file if the current one is not under the key for new files. Returns true while any
+ * file is under another key: the caller should then release what pins the oldest file. */
+bool wal_rekey(struct wal *wal);
+/* Add the log's files to usage, including one that is being deleted. */
+void wal_key_usage(const struct wal *wal, struct key_usage *usage);
 
 /* Bytes of files that are still needed, and the partition that pins the oldest of them (true when
  * there is one): what should checkpoint next when live comes near WAL_LIVE_BYTES_MAX. */

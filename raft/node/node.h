@@ -66,7 +66,8 @@ struct node_config {
     uint64_t wal_file_bytes;         /* WAL_FILE_BYTES in the product. */
     const struct cert_watch *cert;   /* Borrowed; told to operators. NULL: no certificate. */
     const char *encrypted; /* device_encrypted of dir; told to operators. NULL: unknown. */
-    const char *version;   /* Of the program. NULL in simulations, which must not depend on it. */
+    const struct data_keys *data_keys; /* Copied; may be NULL. Encrypts the node's files. */
+    const char *version; /* Of the program. NULL in simulations, which must not depend on it. */
     /* Another incarnation took this node's place, or it was removed from the cluster: it is of no
      * use any more, why says so in a line. Called once; the caller ends the node, now or later. */
     void (*replaced)(void *arg, const char *why);
@@ -76,6 +77,13 @@ struct node_config {
 /* config: copied. diag: borrowed. */
 MUST_CHECK int node_create(struct env *env, const struct node_config *config, struct diag *diag,
                            struct node **out, char *why, size_t why_bytes);
+/* Replace the key ring; keys is copied and may be NULL. The node then rewrites its files in the
+ * background. ERR_DATA_KEY: keys lacks a key that is still in use. After an error, nothing has
+ * changed and why has a message. */
+MUST_CHECK int node_set_data_keys(struct node *node, const struct data_keys *keys, char *why,
+                                  size_t why_bytes);
+/* The bytes that the node's files have under each key, and without one. */
+void node_key_usage(const struct node *node, struct key_usage *out);
 /* Hand over leaderships, end all requests, close everything, free node; then stopped(arg), once. */
 void node_stop(struct node *node, void (*stopped)(void *arg), void *arg);
 /* For the simulator's crash: frees memory; env is dead already. */
@@ -100,8 +108,9 @@ struct node_view {
     const struct store_budget *budget;
     bool low; /* The disk is nearly full. */
     struct env *env;
-    bool restoring;     /* It has part of a restore's data, and no cluster yet. */
-    uint64_t backup_ms; /* Unix time of the last verified backup; 0: none is known here. */
+    bool restoring;          /* It has part of a restore's data, and no cluster yet. */
+    const struct node *node; /* For node_key_usage. */
+    uint64_t backup_ms;      /* Unix time of the last verified backup; 0: none is known here. */
 };
 void node_view(struct node *node, struct node_view *out);
 

@@ -60,10 +60,12 @@ static int folder_check(struct env *env, const char *dir, char *why, size_t why_
     return err;
 }
 
-int offline_open(struct env *env, const char *dir, struct offline *out, char *why, size_t why_bytes)
+int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
+                 struct offline *out, char *why, size_t why_bytes)
 {
     char path[PATH_BYTES];
     *out = (struct offline){.env = env};
+    if (keys != NULL) out->keys = *keys;
     int len = snprintf(out->dir, sizeof(out->dir), "%s", dir);
     CHECK(len > 0 && (size_t)len < sizeof(out->dir));
     int err = folder_check(env, dir, why, why_bytes);

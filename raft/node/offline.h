@@ -16,15 +16,16 @@ struct offline {
     struct env *env;
     char dir[1024];
     struct env_file *lock;
+    struct data_keys keys;
     struct identity identity;
     struct wal_look wal;
     struct offline_log *logs; /* Private: of each partition, its entries behind the manifest. */
 };
 
 /* Identity and write-ahead log are read, the log to its end. dir: absolute. On an error there is
- * nothing to close. */
-MUST_CHECK int offline_open(struct env *env, const char *dir, struct offline *out, char *why,
-                            size_t why_bytes);
+ * nothing to close. keys is copied and may be NULL. ERR_DATA_KEY: it lacks the key of some file. */
+MUST_CHECK int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
+                            struct offline *out, char *why, size_t why_bytes);
 /* A partition: one of identity.parts_count. verify: as store_look. */
 MUST_CHECK int offline_part(struct offline *offline, unsigned part, bool verify,
                             struct store_look *out, char *why, size_t why_bytes);

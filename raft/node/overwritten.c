@@ -77,9 +77,10 @@ static int file_read(struct env *env, const char *path, struct reading *reading)
     return err == ERR_TOO_BIG || (err == 0 && reading->bytes != at) ? ERR_CORRUPT : err;
 }
 
-int overwritten_read(struct env *env, const char *path,
+int overwritten_read(struct env *env, const char *path, const struct data_keys *keys,
                      int (*each)(void *arg, const struct overwritten_entry *entry), void *arg)
 {
+    (void)keys;
     return file_read(env, path, &(struct reading){.each = each, .arg = arg});
 }
 

@@ -12,6 +12,7 @@
 #ifndef RAFT_NODE_OVERWRITTEN_H_
 #define RAFT_NODE_OVERWRITTEN_H_
 
+#include "log/crypt/data_keys.h"
 #include "log/env/diag.h"
 #include "log/env/env.h"
 
@@ -51,7 +52,7 @@ bool overwritten_reports(const struct overwritten *overwritten, uint64_t *entrie
 /* Give each entry of such a file to `each`, borrowed until it returns; anything but 0 ends the walk
  * and is returned. ERR_CORRUPT: it is another file, or damaged after the entries that were given.
  */
-MUST_CHECK int overwritten_read(struct env *env, const char *path,
+MUST_CHECK int overwritten_read(struct env *env, const char *path, const struct data_keys *keys,
                                 int (*each)(void *arg, const struct overwritten_entry *entry),
                                 void *arg);
 

@@ -102,7 +102,8 @@ static void unpack_file(struct env *env, struct slice file, size_t cut_bytes)
     if (cut_bytes >= file.len) return;
     file.len -= cut_bytes;
     void *exact = memcpy(mem_alloc(file.len), file.data, file.len);
-    (void)!contents_unpack(env, "/data/none", (struct slice){exact, file.len}, on_content, &sum);
+    (void)!contents_unpack(env, "/data/none", (struct slice){exact, file.len}, NULL, on_content,
+                           &sum);
     free(exact);
 }
 

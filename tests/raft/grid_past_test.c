@@ -494,7 +494,7 @@ static unsigned saved_count(void)
 {
     unsigned count = 0;
     struct env *env = sim_node_env(grid.nodes[0].sim);
-    cr_assert_eq(overwritten_read(env, "/data/" OVERWRITTEN_FILE, txns_count_up, &count), 0);
+    cr_assert_eq(overwritten_read(env, "/data/" OVERWRITTEN_FILE, NULL, txns_count_up, &count), 0);
     return count;
 }
 

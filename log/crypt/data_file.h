@@ -1,0 +1,68 @@
+/* log/crypt/data_file.h -- a file that is written once from front to back and read at any offset,
+ * either plain or encrypted.
+ *
+ * An encrypted file is a sealed file of version 2: a key header, followed by pieces that are
+ * encrypted separately. All offsets and lengths in this interface refer to the content.
+ *
+ * Owns:   the open file. Borrows: env.
+ * Thread: every call blocks. A reader or writer is used by one thread at a time.
+ * Errors: those of env's files; ERR_CORRUPT; ERR_VERSION; ERR_DATA_KEY. After a write error, the
+ *         writer can only be closed.
+ * Format: log/FORMAT.md, "Encryption at rest". */
+#ifndef LOG_CRYPT_DATA_FILE_H_
+#define LOG_CRYPT_DATA_FILE_H_
+
+#include "log/crypt/cipher.h"
+
+enum { DATA_PIECE_BYTES = 4096 }; /* The content of every piece but the last. */
+
+/* The size on disk of a file with this much content. */
+uint64_t data_file_size(key_id_t id, uint64_t content_bytes);
+
+/* ---- writing ---- */
+
+struct data_writer; /* Opaque. */
+
+/* Create the file, or empty an existing one. key is copied, and is a fresh one from
+ * file_key_create, or NULL for a plain file. */
+MUST_CHECK int data_writer_open(struct env *env, const char *path, const struct file_key *key,
+                                struct data_writer **out);
+/* Append bytes, which are copied. An incomplete piece stays in memory until data_writer_finish. */
+MUST_CHECK int data_writer_put(struct data_writer *writer, struct slice bytes);
+/* Sync what has been written, to limit the amount of dirty data. */
+MUST_CHECK int data_writer_sync(struct data_writer *writer);
+/* Write the last piece and sync the file. Nothing can be appended afterwards. */
+MUST_CHECK int data_writer_finish(struct data_writer *writer);
+void data_writer_close(struct data_writer *writer); /* Keeps the file. Accepts NULL. */
+
+/* ---- reading ---- */
+
+/* Read the start of a file and derive its key, which is all zeros for a plain file. After
+ * ERR_DATA_KEY, out->id says which key the ring lacks. ERR_CORRUPT: the key header is damaged. */
+MUST_CHECK int data_file_key(struct env *env, const char *path, const struct data_keys *keys,
+                             struct file_key *out);
+/* Return ERR_DATA_KEY, with a message in why, if the file needs a key that the ring lacks. A
+ * missing or damaged file is not an error here. Errors that may pass (err_passes) are returned. */
+MUST_CHECK int data_file_check_key(struct env *env, const char *path, const struct data_keys *keys,
+                                   char *why, size_t why_bytes);
+
+struct data_reader; /* Opaque. */
+
+/* key is the file's key and is copied. With `direct`, reads bypass the page cache; for a plain file
+ * they must then be aligned as for ENV_DIRECT, and for an encrypted one a read at offset 0 also
+ * verifies the key header. */
+MUST_CHECK int data_reader_open(struct env *env, const char *path, const struct file_key *key,
+                                bool direct, struct data_reader **out);
+/* The current length of the content. ERR_CORRUPT: no encrypted file can have this size. */
+MUST_CHECK int data_reader_size(struct data_reader *reader, uint64_t *bytes);
+/* *got is less than bytes only at the end of the content. ERR_CORRUPT: a piece is not authentic. */
+MUST_CHECK int data_reader_read(struct data_reader *reader, void *out, size_t bytes,
+                                uint64_t offset, size_t *got);
+void data_reader_close(struct data_reader *reader);   /* Accepts NULL. */
+void data_reader_abandon(struct data_reader *reader); /* Frees only memory, after env is gone. */
+
+/* Append the content of an encrypted file that is in memory to out, including pieces that are not
+ * authentic. This is for searches, which must see everything. Errors as for file_key_open. */
+MUST_CHECK int data_file_decrypt(const struct data_keys *keys, struct slice file, struct buf *out);
+
+#endif /* LOG_CRYPT_DATA_FILE_H_ */

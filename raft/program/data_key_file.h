@@ -1,0 +1,14 @@
+/* raft/program/data_key_file.h -- reads the file that the data-key option names.
+ *
+ * Thread: any; blocks on the file. */
+#ifndef RAFT_PROGRAM_DATA_KEY_FILE_H_
+#define RAFT_PROGRAM_DATA_KEY_FILE_H_
+
+#include "log/crypt/data_keys.h"
+
+/* Read and parse the key file. If path is NULL or empty, *out becomes an empty ring. ERR_INVAL: why
+ * names the file and says what is wrong with it. */
+MUST_CHECK int data_key_file_read(const char *path, struct data_keys *out, char *why,
+                                  size_t why_bytes);
+
+#endif /* RAFT_PROGRAM_DATA_KEY_FILE_H_ */
