@@ -13,6 +13,7 @@ add_library(parley_log STATIC
   crypt/cipher.c
   crypt/data_file.c
   crypt/data_keys.c
+  cold/object.c
   env/diag.c
   env/env_uv.c
   env/env_uv_brief.c
@@ -27,6 +28,7 @@ add_library(parley_log STATIC
   env/timer_heap.c
   env/turn.c
   stream/entry.c
+  stream/piece.c
   stream/record.c
   stream/row.c
   stream/txn.c

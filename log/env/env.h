@@ -68,7 +68,7 @@ enum env_class {
 /* How many works of a class run at the same time, in every implementation. */
 static inline unsigned env_class_workers(enum env_class class)
 {
-    static const unsigned char workers[ENV_CLASSES] = {4, 2, 2, 1, 4};
+    static const unsigned char workers[ENV_CLASSES] = {4, 2, 2, 1, 12};
     return workers[class];
 }
 

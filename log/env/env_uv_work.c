@@ -18,7 +18,7 @@
 
 enum {
     LANE_NAME_BYTES_MAX = 15, /* The kernel's limit for a thread's name. */
-    THREADS_MAX = 4,
+    THREADS_MAX = 12,
     /* With brief work that takes longer on average, what else the loop has to do would wait more
      * than a hand-over costs. A single one counts for BRIEF_US_MAX at most: hiccups pass. */
     BRIEF_US = 500,

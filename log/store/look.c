@@ -77,6 +77,7 @@ static int row_give(const struct row *row, struct stream_head *head, const struc
     enum row_class class;
     struct item_view item;
     struct record_view record;
+    struct cold_piece piece;
     bool wanted = true;
     if (!row_key_split(row->key, &stream, &class, &rest)) return ERR_CORRUPT;
     if (class == ROW_HEAD) {
@@ -86,9 +87,12 @@ static int row_give(const struct row *row, struct stream_head *head, const struc
         if (query_item_of(row, &item) != 0) return ERR_CORRUPT;
         if (item.cursor || (!item.dropped && item.version > head->forgotten))
             wanted = rows->item(rows->arg, stream, &item);
-    } else if (class == ROW_RECORD && row_key_seq(row->key) >= head->first) {
+    } else if (class == ROW_RECORD && row_key_seq(row->key) >= cold_first_hot(head)) {
         if (!record_row_get(row_key_seq(row->key), row->value, &record)) return ERR_CORRUPT;
         wanted = rows->record(rows->arg, stream, &record);
+    } else if (class == ROW_PIECE && rows->piece != NULL) {
+        if (!cold_piece_get(row->value, &piece)) return ERR_CORRUPT;
+        if (cold_piece_live(head, piece.last)) wanted = rows->piece(rows->arg, stream, &piece);
     }
     return wanted ? 0 : ERR_CANCELED;
 }

@@ -7,6 +7,7 @@
 #define LOG_STORE_LOOK_H_
 
 #include "log/store/store.h"
+#include "log/stream/piece.h"
 
 struct store_look {
     uint64_t owner;
@@ -29,6 +30,9 @@ struct store_rows {
     bool (*item)(void *arg, struct slice stream, const struct item_view *item);
     bool (*record)(void *arg, struct slice stream, const struct record_view *record);
     void *arg;
+    /* Cold records are not given to `record`. Their pieces come after the stream's other records.
+     * May be NULL. */
+    bool (*piece)(void *arg, struct slice stream, const struct cold_piece *piece);
 };
 /* Stream by stream as the manifest has them; of `only` alone, unless it is empty. ERR_CANCELED: no
  * more were wanted. */

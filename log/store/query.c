@@ -298,6 +298,7 @@ static bool query_sound(const struct store_query *query)
 
 unsigned store_query_level(const struct store_query *query)
 {
+    if (query->kind == STORE_PIECES) return LEVEL_COLD;
     if (query->kind >= STORE_ABOUT) return LEVEL_LISTS;
     if (query->kind == STORE_RECORDS && query->prefix.len != 0) return LEVEL_LISTS;
     for (unsigned i = 0; i < query->checks_count; i++)

@@ -479,6 +479,7 @@ int query_answer(struct reading *reading, struct store_query *ask)
             return query_listed(reading, ask);
         case STORE_PICKED:
             return query_picked(reading, ask);
+        case STORE_PIECES:
         case STORE_HEAD:
         case STORE_PRODUCER:
         case STORE_QUERY_KINDS_END:

@@ -229,3 +229,9 @@ void store_stats(const struct store *store, struct store_stats *out)
     for (unsigned i = 0; i < store->view->tables_count; i++)
         out->frozen_bytes += memtable_bytes(store->view->tables[i].table);
 }
+
+bool store_wants_checkpoint(const struct store *store)
+{
+    (void)store;
+    return false;
+}

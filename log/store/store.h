@@ -19,12 +19,14 @@
 #include "log/stream/record.h"
 
 struct store;
+struct cold_bucket; /* log/cold/bucket.h */
 
 /* The memory of all stores of a node: counted together, so that the largest checkpoints first. */
 struct store_budget {
-    size_t limit_bytes;        /* Of memtables, cached rows, indexes and blocks. */
-    _Atomic size_t used_bytes; /* Private to log/, as the rest: workers load blocks. */
-    struct cache *blocks;      /* Of all stores that are open (log/store/cache.h). */
+    size_t limit_bytes;         /* Of memtables, cached rows, indexes and blocks. */
+    _Atomic size_t used_bytes;  /* Private to log/, as the rest: workers load blocks. */
+    struct cache *blocks;       /* Of all stores that are open (log/store/cache.h). */
+    struct cold_loader *loader; /* Reads the bucket for all of them (log/cold/loader.h). */
     unsigned stores_count;
 };
 
@@ -50,6 +52,7 @@ struct store_config {
         *level;    /* The cluster's, which may rise (log/base/level.h). Borrowed; may be NULL. */
     unsigned pace; /* Rows that one call of store_apply may read or write; 0: as many as
                       take some milliseconds. Tests take few. */
+    struct cold_bucket *bucket; /* Borrowed. If it is NULL, reads of cold records fail. */
     /* Borrowed; may be NULL. The caller may change the ring on the loop, provided that it keeps
      * every key that store_key_usage counts. Compaction then rewrites runs under other keys. */
     const struct data_keys *keys;
@@ -150,6 +153,11 @@ enum store_query_kind {
     STORE_LISTED, /* The list of record `to`: items with seq set, from place `from` on, the first is
                      1; or backwards from it, 0: from the last. number: how many it has. */
     STORE_PICKED, /* The records `picks`; those that are not there (any more) are left out. */
+
+    /* From LEVEL_COLD on. */
+    STORE_PIECES, /* The pieces from the one with record `from` on (0: all), as cold_piece_encode
+                     gives them, with their keys. If `to` is 1, only those that are due. number:
+                     head.cold. It never needs the bucket. */
     STORE_QUERY_KINDS_END
 };
 enum {
@@ -173,6 +181,12 @@ struct store_query {
      * to version `to`, slices of what `after` looks like, in any order. When `to` is its version,
      * nothing else is looked at: in a large group that saves the time of passing all members. */
     struct slice changed;
+    /* Never wait for the bucket. STORE_RECORDS and STORE_RECORDS_AT stop before a cold record as at
+     * a limit; if the first record is cold, they fail with ERR_COLD, and number is head.cold.
+     * STORE_PICKED returns a placeholder for each cold record, with only its seq and the flags
+     * RECORD_COLD, RECORD_ERASED, RECORD_COUNTED and RECORD_DEPENDENT. No other kind of query, and
+     * no check, ever needs the bucket. */
+    bool hot_only;
 
     /* Answers. */
     struct stream_head head; /* At the read point, also when the query failed a check. */
@@ -182,7 +196,8 @@ struct store_query {
     uint32_t rows_count;
     bool more; /* A limit stopped it. */
     /* ERR_NO_STREAM, ERR_REJECTED, ERR_CORRUPT, ERR_RESET (records from below first asked for;
-     * `from` 0 is the first there is. Or changes since a version below what the stream forgot). */
+     * `from` 0 is the first there is. Or changes since a version below what the stream forgot).
+     * ERR_COLD or ERR_COLD_LOST, within COLD_DEADLINE_MS, if the bucket does not deliver. */
     void (*done)(struct store_query *query, int err);
 };
 /* done runs once, on the loop, after this call has returned (at the end of this turn when memory
@@ -208,6 +223,8 @@ struct store_changed {
     index_t since;
     struct slice after;   /* Copied. Empty: from the first. */
     uint32_t limit_count; /* At most this many; not 0. */
+    bool whole;           /* Return each head as a slice for head_row_get, with its cold fields.
+                             Moving records then counts as a change. */
     struct buf out;       /* Slice, stream_head_encode. Caller frees. */
     uint32_t count;
     bool more;       /* There are others behind the last one. */
@@ -250,6 +267,9 @@ size_t store_dirty_bytes(const struct store *store); /* Memtable bytes not yet i
 MUST_CHECK int store_compact(struct store *store, uint64_t room_bytes);
 /* The same, but it starts only plain merges, and leaves erasure that is due for later. */
 MUST_CHECK int store_merge(struct store *store, uint64_t room_bytes);
+/* Whether so many records have moved to the bucket that a checkpoint should be written soon: their
+ * local rows are removed only after it. */
+bool store_wants_checkpoint(const struct store *store);
 enum store_compaction {
     STORE_IDLE,        /* Nothing is under way; a plain merge may be due. */
     STORE_ERASURE_DUE, /* Nothing is under way; erased payloads should be removed. */
@@ -346,8 +366,10 @@ struct store_stats {
     uint64_t rows_fetched, damage_count, checkpoints_count, compactions_count;
     uint64_t compacted_bytes; /* Of the runs that compactions wrote. */
     uint64_t erased_ms; /* For so long, at most, a payload has been erased and may be in a run. */
-    bool compacting;    /* A compaction is under way. */
-    bool no_room;       /* Runs wait for room on the disk to be merged, or to lose such payloads. */
+    uint64_t cold_requests_count, cold_read_bytes; /* Reads of the bucket for queries. */
+    uint64_t cold_failed_count, cold_lost_count;   /* Queries with ERR_COLD and ERR_COLD_LOST. */
+    bool compacting;                               /* A compaction is under way. */
+    bool no_room; /* Runs wait for room on the disk to be merged, or to lose such payloads. */
 };
 void store_stats(const struct store *store, struct store_stats *out);
 /* Add the store's files to usage, including those that are being written or await removal. */

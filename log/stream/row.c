@@ -5,6 +5,8 @@
  * front, and dropping the oldest moves the base. */
 #include "log/stream/row.h"
 
+#include "log/stream/piece.h"
+
 /* ---- keys ---- */
 
 void row_key_make(struct row_key *key, struct slice stream, enum row_class class, struct slice rest)
@@ -38,6 +40,13 @@ void row_key_record(struct row_key *key, struct slice stream, seq_t seq)
     uint8_t rest[8];
     put_big(rest, seq);
     row_key_make(key, stream, ROW_RECORD, (struct slice){rest, sizeof(rest)});
+}
+
+void row_key_piece(struct row_key *key, struct slice stream, seq_t seq)
+{
+    uint8_t rest[8];
+    put_big(rest, cold_piece_last(seq));
+    row_key_make(key, stream, ROW_PIECE, (struct slice){rest, sizeof(rest)});
 }
 
 static void key_about(struct row_key *key, struct slice stream, enum row_class class, seq_t ref,
@@ -78,7 +87,7 @@ bool row_key_split(struct slice key, struct slice *stream, enum row_class *class
     *class = number;
     *rest = (struct slice){at + 2 + len, key.len - 2 - len};
     if (number == ROW_HEAD) return rest->len == 0;
-    if (number == ROW_RECORD) return rest->len == 8;
+    if (number == ROW_RECORD || number == ROW_PIECE) return rest->len == 8;
     if (number == ROW_XREF || number == ROW_LIST) return rest->len == 16;
     return rest->len >= 1 && rest->len <= KEY_BYTES_MAX;
 }
@@ -100,6 +109,14 @@ seq_t row_key_ref(struct slice key)
     return class == ROW_XREF || class == ROW_LIST ? get_big(rest.data) : 0;
 }
 
+seq_t row_key_piece_last(struct slice key)
+{
+    struct slice stream, rest;
+    enum row_class class;
+    return row_key_split(key, &stream, &class, &rest) && class == ROW_PIECE ? get_big(rest.data)
+                                                                            : 0;
+}
+
 bool slice_begins(struct slice bytes, struct slice prefix)
 {
     COST(1);
@@ -117,7 +134,10 @@ static struct slice reader_rest(struct reader *r)
 void head_row_put(struct buf *out, const struct stream_head *head)
 {
     stream_head_encode(head, out);
-    if (head->forgotten > 0) buf_varint(out, head->forgotten);
+    if (head->forgotten > 0 || head->cold_ever) buf_varint(out, head->forgotten);
+    if (!head->cold_ever) return;
+    buf_varint(out, head->cold);
+    buf_varint(out, head->cold_due);
 }
 
 bool head_row_get(struct slice value, struct stream_head *out)
@@ -126,7 +146,11 @@ bool head_row_get(struct slice value, struct stream_head *out)
     stream_head_decode(&r, out);
     if (reader_done(&r)) return true;
     out->forgotten = read_varint(&r);
-    return reader_done(&r) && out->forgotten > 0;
+    if (reader_done(&r)) return out->forgotten > 0;
+    out->cold_ever = true;
+    out->cold = read_varint(&r);
+    out->cold_due = read_varint(&r);
+    return reader_done(&r);
 }
 
 bool attribute_row_forgotten(struct slice value, uint64_t forgotten)
@@ -319,7 +343,7 @@ bool row_head_loses(const struct row *row, struct stream_head *out)
 {
     const uint8_t *key = row->key.data;
     return key[1 + key[0]] == ROW_HEAD && head_row_get(row->value, out) &&
-           (out->first > 1 || out->forgotten > 0);
+           (out->first > 1 || out->forgotten > 0 || out->cold_ever);
 }
 
 int64_t row_erased_ms(const struct row *row)
@@ -328,8 +352,12 @@ int64_t row_erased_ms(const struct row *row)
     enum row_class class;
     struct record_view record;
     struct stream_head head;
+    struct cold_piece piece;
     if (row_head_loses(row, &head)) return INT64_MIN;
-    if (!row_key_split(row->key, &stream, &class, &rest) || class != ROW_RECORD) return INT64_MAX;
+    if (!row_key_split(row->key, &stream, &class, &rest)) return INT64_MAX;
+    if (class == ROW_PIECE && cold_piece_get(row->value, &piece) && piece.wiped != 0)
+        return INT64_MIN;
+    if (class != ROW_RECORD) return INT64_MAX;
     if (row->value.len == 0 || (*(const uint8_t *)row->value.data & RECORD_ERASED) == 0)
         return INT64_MAX;
     return record_row_get(row_key_seq(row->key), row->value, &record) ? record.time_ms : INT64_MAX;

@@ -23,8 +23,9 @@ enum row_class {
     ROW_PRODUCER,
     ROW_TAG,
     ROW_RECORD,
-    ROW_XREF, /* (ref, seq): the record seq depends on the record ref; (ref, 0): ref's list. */
-    ROW_LIST, /* (ref, place), from 1: which record has this place in ref's list. */
+    ROW_XREF,  /* (ref, seq): the record seq depends on the record ref; (ref, 0): ref's list. */
+    ROW_LIST,  /* (ref, place), from 1: which record has this place in ref's list. */
+    ROW_PIECE, /* The seq of a piece's last record (log/stream/piece.h). */
     ROW_CLASSES_END
 };
 
@@ -61,6 +62,8 @@ void row_key_make(struct row_key *key, struct slice stream, enum row_class class
 void row_key_record(struct row_key *key, struct slice stream, seq_t seq);
 void row_key_xref(struct row_key *key, struct slice stream, seq_t ref, seq_t seq);
 void row_key_list(struct row_key *key, struct slice stream, seq_t ref, uint64_t place);
+/* The key of the piece that contains record seq. */
+void row_key_piece(struct row_key *key, struct slice stream, seq_t seq);
 /* A key behind all rows of the stream. */
 void row_key_behind(struct row_key *key, struct slice stream);
 /* Take a key apart; false when it is none. stream and rest borrow from key. */
@@ -68,7 +71,8 @@ bool row_key_split(struct slice key, struct slice *stream, enum row_class *class
                    struct slice *rest);
 /* Of a ROW_RECORD key its seq, of a ROW_XREF key the seq of the later record; 0 for others. */
 seq_t row_key_seq(struct slice key);
-seq_t row_key_ref(struct slice key); /* Of a ROW_XREF or ROW_LIST key; 0 for others. */
+seq_t row_key_ref(struct slice key);        /* Of a ROW_XREF or ROW_LIST key; 0 for others. */
+seq_t row_key_piece_last(struct slice key); /* The seq in a ROW_PIECE key; 0 for others. */
 /* Whether it is a key of a bulk stream (log/base/bulk.h). */
 static inline bool row_key_bulk(struct slice key)
 {
@@ -80,7 +84,7 @@ bool slice_begins(struct slice bytes, struct slice prefix);
 
 /* ---- values ---- */
 
-/* As stream_head_encode, then `forgotten` unless it is 0. */
+/* As stream_head_encode, then the fields that only the store knows, unless they are 0. */
 void head_row_put(struct buf *out, const struct stream_head *head);
 bool head_row_get(struct slice value, struct stream_head *out);
 
@@ -136,11 +140,11 @@ void record_row_digest(struct sha *sha, const struct record_view *record, uint8_
 void record_row_put(struct buf *out, const struct record_view *record);
 bool record_row_get(seq_t seq, struct slice value, struct record_view *out);
 
-/* Whether row is the head of a stream that lost records to retention, or forgot attributes; *out
- * then has it. */
+/* Whether row is the head of a stream that lost records to retention, forgot attributes, or has had
+ * cold records; *out then has it. */
 bool row_head_loses(const struct row *row, struct stream_head *out);
 /* When the record of an erased ROW_RECORD row was written, in the partition's ms; INT64_MIN: row is
- * such a head; INT64_MAX: it is anything else. */
+ * such a head, or a piece whose earlier keys must be destroyed; INT64_MAX: it is anything else. */
 int64_t row_erased_ms(const struct row *row);
 
 /* One used number of a producer. */

@@ -11,16 +11,18 @@
 
 #include "log/base/level.h"
 #include "log/base/pack.h"
+#include "log/stream/piece.h"
 
-/* Beside TXN_ANY_CONTENT in the first byte: `trim` follows n, then `forget`; some sets have
- * TXN_SET_KEEP, some checks are TXN_IF_DIFFERS, some records RECORD_LISTED. So it tells who can
- * read the rest. */
+/* Beside TXN_ANY_CONTENT in the first byte: `trim` follows n, then `forget`, then the cold part;
+ * some sets have TXN_SET_KEEP, some checks are TXN_IF_DIFFERS, some records RECORD_LISTED. So it
+ * tells who can read the rest. */
 enum {
     TXN_TRIMS = 2,
     TXN_KEEPS = 4,
     TXN_DIFFERS = 8,
     TXN_LISTS = 16,
     TXN_FORGETS = 32,
+    TXN_MOVES = 64,
     TXN_PARTS = TXN_KEEPS | TXN_DIFFERS | TXN_LISTS,
 };
 
@@ -76,10 +78,34 @@ static uint64_t parts_count(const struct txn *txn)
            txn->records_count;
 }
 
+/* Whether these are consecutive records of one piece, in descending order. */
+static bool recall_valid(struct slice records)
+{
+    struct reader r = reader_of(records);
+    struct record_view record;
+    cold_record_decode(&r, &record);
+    while (!r.failed && reader_left(&r) > 0) {
+        seq_t above = record.seq;
+        cold_record_decode(&r, &record);
+        if (above == cold_piece_first(above) || record.seq != above - 1) return false;
+    }
+    return !r.failed;
+}
+
+static int cold_limits(const struct txn *txn)
+{
+    struct cold_piece piece;
+    if (txn->cold_kind == TXN_COLD_NONE) return txn->cold.len == 0 ? 0 : ERR_INVAL;
+    if (parts_count(txn) != 0 || txn->n != 0 || txn->trim != 0 || txn->forget != 0)
+        return ERR_INVAL;
+    if (txn->cold_kind == TXN_COLD_PIECE) return cold_piece_get(txn->cold, &piece) ? 0 : ERR_INVAL;
+    return txn->cold_kind == TXN_COLD_RECALL && recall_valid(txn->cold) ? 0 : ERR_INVAL;
+}
+
 static int txn_limits(const struct txn *txn)
 {
     uint64_t parts = parts_count(txn);
-    int err = 0;
+    int err = cold_limits(txn);
     if (txn->stream.len == 0 || (txn->flags & ~TXN_ANY_CONTENT)) return ERR_INVAL;
     if (txn->stream.len > STREAM_NAME_BYTES_MAX) return ERR_TOO_BIG;
     if (txn->producer.len > PRODUCER_BYTES_MAX || parts > TXN_PARTS_MAX) return ERR_TOO_BIG;
@@ -174,12 +200,17 @@ int txn_encode(const struct txn *txn, struct buf *out)
     if (err != 0) return err;
 
     int numbers = (txn->trim != 0 ? TXN_TRIMS : 0) | (txn->forget != 0 ? TXN_FORGETS : 0);
+    if (txn->cold_kind != TXN_COLD_NONE) numbers |= TXN_MOVES;
     buf_u8(out, (uint8_t)(txn->flags | numbers | parts_flags(txn)));
     buf_slice(out, txn->stream);
     buf_slice(out, txn->producer);
     if (txn->producer.len != 0) buf_varint(out, txn->n);
     if (txn->trim != 0) buf_varint(out, txn->trim);
     if (txn->forget != 0) buf_varint(out, txn->forget);
+    if (txn->cold_kind != TXN_COLD_NONE) {
+        buf_varint(out, txn->cold_kind);
+        buf_slice(out, txn->cold);
+    }
     buf_varint(out, txn->checks_count);
     buf_varint(out, txn->sets_count);
     buf_varint(out, txn->advances_count);
@@ -271,6 +302,11 @@ static void numbers_decode(struct reader *r, struct txn *txn)
 {
     txn->trim = flagged_decode(r, txn, TXN_TRIMS);
     txn->forget = flagged_decode(r, txn, TXN_FORGETS);
+    uint64_t kind = flagged_decode(r, txn, TXN_MOVES);
+    if (kind == TXN_COLD_NONE) return;
+    if (kind >= TXN_COLD_KINDS_END) r->failed = true;
+    txn->cold_kind = kind == TXN_COLD_PIECE ? TXN_COLD_PIECE : TXN_COLD_RECALL;
+    txn->cold = part_slice(r);
 }
 
 /* The counts, compared with their limits and with what the bytes left can hold. */
@@ -394,12 +430,19 @@ uint64_t txn_peek_rows(struct slice bytes)
     if (part_slice(&r).len != 0) (void)read_varint(&r);
     numbers_decode(&r, &txn);
     if (counts_decode(&r, &txn, &tags_count) != 0) return 0;
+    if (txn.cold_kind != TXN_COLD_NONE) return 2 + COLD_PIECE_RECORDS;
     return 2 + parts_count(&txn) + txn.erases_count * (uint64_t)(TXN_ERASE_ROWS - 1) + tags_count;
+}
+
+bool txn_peek_cold(struct slice bytes)
+{
+    return bytes.len > 0 && (*(const uint8_t *)bytes.data & TXN_MOVES) != 0;
 }
 
 unsigned txn_peek_level(struct slice bytes)
 {
     uint8_t flags = bytes.len > 0 ? *(const uint8_t *)bytes.data : 0;
+    if (flags & TXN_MOVES) return LEVEL_COLD;
     if (flags & TXN_FORGETS) return LEVEL_FORGET;
     if (flags & TXN_LISTS) return LEVEL_LISTS;
     if (flags & TXN_DIFFERS) return LEVEL_DIFFERS;

@@ -27,6 +27,11 @@ struct stream_head {
     int64_t time_ms;    /* Of the last record, or of the first change; below LEVEL_SALTS of the last
                            change. */
     uint64_t forgotten; /* Attributes up to this version are gone. Within a store alone. */
+
+    /* Cold history (log/stream/piece.h). These are not part of stream_head_encode either. */
+    seq_t cold;       /* The records from `first` up to this one are in the bucket; 0: none is. */
+    index_t cold_due; /* The last entry that left one of its pieces due; 0: none ever did. */
+    bool cold_ever;   /* It has had a piece at some time. */
 };
 
 enum txn_check_kind {
@@ -84,6 +89,7 @@ enum {
     RECORD_LISTED = 16,   /* It gets the next place in the list of the record that ref names: any
                              number of them, counted, and read in pages. Not with RECORD_DEPENDENT.
                              From LEVEL_LISTS on. */
+    RECORD_COLD = 32,     /* Never stored: a placeholder in the answer to a hot_only query. */
 };
 struct txn_record {
     uint16_t kind; /* The application's. */
@@ -95,8 +101,20 @@ struct txn_record {
 };
 
 /* The attribute that tells what stood before the first record once some were trimmed: its seq and
- * ordinal, u64 each, and its chain. Written by the state machine; no one else should. */
+ * ordinal, u64 each, and its chain, unless that record was in the bucket. Written by the state
+ * machine; no one else should. */
 #define TXN_TRIMMED "keep_before"
+
+/* A transaction that moves records, from LEVEL_COLD on. It has no producer and no other parts, and
+ * changes neither the stream's version nor the index and time in its head. It is ERR_REJECTED if it
+ * no longer fits the stream's state. Only a partition's leader may create one. */
+enum txn_cold_kind {
+    TXN_COLD_NONE,
+    TXN_COLD_PIECE,  /* Sets the next piece, or replaces one. The bytes: cold_piece_encode. */
+    TXN_COLD_RECALL, /* Brings records of one piece back to local disks. The bytes: record_encode
+                        of each, from head.cold downward. */
+    TXN_COLD_KINDS_END
+};
 
 enum {
     TXN_ANY_CONTENT = 1, /* Seen before under this n: DUPLICATE whatever the content was then. */
@@ -113,6 +131,8 @@ struct txn {
      * set anew before: subscribers are told nothing, and those from before that version get
      * ERR_RESET. Above the stream's version before it counts as that. From LEVEL_FORGET on. */
     uint64_t forget;
+    enum txn_cold_kind cold_kind;
+    struct slice cold;
     const struct txn_check *checks;
     const struct txn_set *sets;
     const struct txn_advance *advances;
@@ -142,6 +162,9 @@ MUST_CHECK int txn_peek_stream(struct slice bytes, struct slice *stream);
  * takes along what depends on the record: it counts for TXN_ERASE_ROWS. */
 enum { TXN_ERASE_ROWS = 16 };
 uint64_t txn_peek_rows(struct slice bytes);
+
+/* Whether bytes, a transaction, moves records to or from the bucket. */
+bool txn_peek_cold(struct slice bytes);
 
 /* The lowest level at which bytes, a transaction, may be proposed (log/base/level.h). */
 unsigned txn_peek_level(struct slice bytes);

@@ -234,8 +234,7 @@ static struct slice some_numbers(struct play *p, unsigned use, unsigned count, u
 
 static void draw_query(struct play *p, struct store_query *q, struct txn_check *check)
 {
-    *q =
-        (struct store_query){.kind = 1 + (enum store_query_kind)draw(p, STORE_QUERY_KINDS_END - 1)};
+    *q = (struct store_query){.kind = 1 + (enum store_query_kind)draw(p, STORE_PICKED)};
     q->stream = stream_name(p);
     const struct model_stream *s = model_stream(&p->model, q->stream);
     uint64_t last = s == NULL ? 0 : s->head.last;
