@@ -39,8 +39,7 @@ endforeach()
 target_link_libraries(parley_chat PUBLIC
   parley_chat_client
   parley_emoji
-  parley_raft
-  PkgConfig::CURL
+  parley_s3
   PkgConfig::ICU
   PkgConfig::MHD
   PkgConfig::LWS

@@ -119,6 +119,24 @@ target_link_libraries(parley_raft PUBLIC
   PkgConfig::SSL
   m)
 
+# A project that includes this one gets only the library above, which does not need libcurl.
+if(NOT PROJECT_IS_TOP_LEVEL)
+  return()
+endif()
+
+# Outgoing HTTP requests and S3, for logd and chatd.
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET GLOBAL libcurl)
+add_library(parley_s3 STATIC
+  http/authorities.c
+  http/network.c
+  http/outbound_proxy.c
+  http/url.c
+  s3/bucket.c
+  s3/credentials.c)
+target_link_libraries(parley_s3 PUBLIC
+  parley_raft
+  PkgConfig::CURL)
+
 # The version and commit of a program (program/version.h).
 set(version ${PROJECT_BINARY_DIR}/version)
 add_custom_command(OUTPUT ${version}.c
@@ -135,5 +153,5 @@ target_link_libraries(parley_version PRIVATE
 add_executable(logd
   logd.c)
 target_link_libraries(logd PRIVATE
-  parley_raft
+  parley_s3
   parley_version)

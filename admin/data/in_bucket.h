@@ -7,8 +7,8 @@
 
 #include "admin/cli/cli.h"
 #include "chatd/files/file.h"
-#include "chatd/net/outbound_proxy.h"
-#include "chatd/s3/bucket.h"
+#include "raft/http/outbound_proxy.h"
+#include "raft/s3/bucket.h"
 
 struct in_bucket {
     struct cli_link *link;

@@ -7,8 +7,8 @@
 #include "chatd/config/values.h"
 #include "chatd/net/fetch.h"
 #include "chatd/net/transport.h"
-#include "chatd/net/url.h"
 #include "log/base/bytes.h"
+#include "raft/http/url.h"
 #include "raft/program/small_file.h"
 
 enum {

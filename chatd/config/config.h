@@ -9,11 +9,11 @@
 #include "chatd/config/config_limits.h"
 #include "chatd/config/config_notices.h"
 #include "chatd/config/values.h"
-#include "chatd/net/outbound_proxy.h"
 #include "chatd/net/reach.h"
-#include "chatd/s3/bucket.h"
+#include "raft/http/outbound_proxy.h"
 #include "raft/program/logging.h"
 #include "raft/program/options.h"
+#include "raft/s3/bucket.h"
 #include "raft/tls/tls_keys.h"
 
 enum {

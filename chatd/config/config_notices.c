@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "chatd/config/values.h"
-#include "chatd/net/url.h"
 #include "chatd/proto/jwt.h"
+#include "raft/http/url.h"
 
 int config_mail_from(struct front_mail *mail, const char *value, const char **why)
 {

@@ -3,13 +3,13 @@
 #include "chatd/db/db.h"
 #include "chatd/doctor/report.h"
 #include "chatd/net/oauth.h"
-#include "chatd/net/url.h"
 #include "chatd/notify/apns.h"
 #include "chatd/notify/browser.h"
 #include "chatd/notify/fcm.h"
 #include "chatd/notify/fcm_access.h"
 #include "chatd/notify/webpush.h"
 #include "chatd/proto/json.h"
+#include "raft/http/url.h"
 
 enum { CLUSTER_MS = 3000 };
 

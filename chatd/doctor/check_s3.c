@@ -6,9 +6,9 @@
 
 #include "chatd/doctor/probe.h"
 #include "chatd/doctor/report.h"
-#include "chatd/net/url.h"
 #include "chatd/s3/bucket_request.h"
 #include "log/base/bytes.h"
+#include "raft/http/url.h"
 
 enum { SKEW_S_MAX = 5 * 60 }; /* Requests fail at 15 minutes; a clock this far off is drifting. */
 

@@ -5,10 +5,10 @@
 #include <poll.h>
 #include <stdio.h>
 
-#include "chatd/net/authorities.h"
-#include "chatd/net/outbound_proxy.h"
-#include "chatd/net/url.h"
 #include "log/base/bytes.h"
+#include "raft/http/authorities.h"
+#include "raft/http/outbound_proxy.h"
+#include "raft/http/url.h"
 
 enum {
     TIMEOUT_MS = 8000, /* A reverse proxy may first wait for a front-end that is down. */

@@ -11,10 +11,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/net/authorities.h"
-#include "chatd/net/url.h"
 #include "chatd/proto/base64.h"
 #include "log/base/bytes.h"
+#include "raft/http/authorities.h"
+#include "raft/http/url.h"
 
 enum {
     SESSION_S = 3600, /* Longer than all stages together, so libcurl's own timeouts never apply. */

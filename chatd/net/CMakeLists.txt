@@ -1,11 +1,9 @@
 target_sources(parley_chat PRIVATE
-  authorities.c
   fetch.c
   http_chunks.c
   http_head.c
   https.c
   oauth.c
-  outbound_proxy.c
   outgoing.c
   outgoing_asker.c
   plain.c
@@ -26,5 +24,4 @@ target_sources(parley_chat PRIVATE
   transport_tls.c
   transport_tunnel.c
   transport_ws.c
-  url.c
   webroot.c)

@@ -5,10 +5,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/net/authorities.h"
-#include "chatd/net/outbound_proxy.h"
-#include "chatd/net/url.h"
 #include "log/base/bytes.h"
+#include "raft/http/authorities.h"
+#include "raft/http/outbound_proxy.h"
+#include "raft/http/url.h"
 
 enum { CONNECT_MS = 3000 };
 

@@ -10,7 +10,7 @@
 #include <utlist.h>
 
 #include "chatd/net/outgoing_impl.h"
-#include "chatd/net/url.h"
+#include "raft/http/url.h"
 
 struct host {
     UT_hash_handle hh; /* By name. */

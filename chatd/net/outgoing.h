@@ -3,7 +3,7 @@
  * By https, and by http where the operator's networks are (chatd/net/reach.h). An address is
  * judged when it is connected to, whatever its name said before. No redirect is followed, no proxy
  * of the environment is used, and nothing is kept of an answer but what is told here. A request
- * goes through the proxy of its reach, under the same rules. chatd/net/authorities.h says which
+ * goes through the proxy of its reach, under the same rules. raft/http/authorities.h says which
  * certificates are trusted.
  * Many requests are under way together, those to one host over one connection where it speaks
  * HTTP/2. Hosts take turns: one that hangs delays its own requests alone.

@@ -15,11 +15,11 @@
 #include <stdlib.h>
 #include <utlist.h>
 
-#include "chatd/net/authorities.h"
-#include "chatd/net/outbound_proxy.h"
 #include "chatd/net/outgoing_impl.h"
-#include "chatd/net/url.h"
 #include "log/base/bytes.h"
+#include "raft/http/authorities.h"
+#include "raft/http/outbound_proxy.h"
+#include "raft/http/url.h"
 
 enum {
     WAIT_MS = 1000, /* libcurl wakes earlier when something happens. */

@@ -5,13 +5,13 @@
 #include <stdlib.h>
 #include <utlist.h>
 
-#include "chatd/net/url.h"
 #include "chatd/notify/browser.h"
 #include "chatd/notify/fcm.h"
 #include "chatd/notify/subscribers.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
+#include "raft/http/url.h"
 
 enum {
     TURN_ATTEMPTS = 16, /* Attempts per turn of the loop: encrypting one takes about 0.2 ms. */

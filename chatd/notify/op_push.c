@@ -4,10 +4,10 @@
 
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
-#include "chatd/net/url.h"
 #include "chatd/notify/preferences.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
+#include "raft/http/url.h"
 
 enum {
     ATTEMPTS_MAX = 5, /* One fails only if another device writes at the same moment. */

@@ -7,7 +7,7 @@
 #include <uthash.h>
 #include <utlist.h>
 
-#include "chatd/net/url.h"
+#include "raft/http/url.h"
 
 struct service {
     UT_hash_handle hh;

@@ -4,11 +4,11 @@
  * only leaves a part out of the answer and gives no reason, so that users cannot probe the network
  * with it. The picture is passed on unchanged. Tests: preview_test. */
 #include "chatd/net/outgoing.h"
-#include "chatd/net/url.h"
 #include "chatd/previews/page.h"
 #include "chatd/proto/base64.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
+#include "raft/http/url.h"
 
 enum {
     LINKS_MAX = 32,           /* Previews that a worker makes at a time. */

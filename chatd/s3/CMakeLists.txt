@@ -1,4 +1,2 @@
 target_sources(parley_chat PRIVATE
-  bucket.c
-  bucket_request.c
-  credentials.c)
+  bucket_request.c)

@@ -6,8 +6,8 @@
 #define CHATD_S3_BUCKET_REQUEST_H_
 
 #include "chatd/net/outgoing.h"
-#include "chatd/s3/bucket.h"
 #include "log/env/diag.h"
+#include "raft/s3/bucket.h"
 
 /* How one thread reaches the bucket. All pointers are borrowed. */
 struct s3 {

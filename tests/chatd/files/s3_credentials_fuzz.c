@@ -1,6 +1,6 @@
 /* tests/chatd/files/s3_credentials_fuzz.c -- any bytes as a file of S3 credentials: no crash, and
  * a key that is accepted has an id and a secret, and no white space. */
-#include "chatd/s3/credentials.h"
+#include "raft/s3/credentials.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 

@@ -3,7 +3,7 @@
  *
  * Method: tinyproxy, whose log shows what it was asked for, and a server on 127.0.0.1 that answers
  * HTTP and HTTPS on one port. */
-#include "chatd/net/outbound_proxy.h"
+#include "raft/http/outbound_proxy.h"
 
 #include <criterion/criterion.h>
 #include <fcntl.h>

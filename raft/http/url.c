@@ -1,5 +1,5 @@
-/* chatd/net/url.c -- see url.h. Calls libcurl. */
-#include "chatd/net/url.h"
+/* raft/http/url.c -- see url.h. Calls libcurl. */
+#include "raft/http/url.h"
 
 #include <curl/curl.h>
 #include <stdlib.h>

@@ -1,14 +1,14 @@
-/* chatd/net/outbound_proxy.c -- see outbound_proxy.h. Calls libcurl. */
-#include "chatd/net/outbound_proxy.h"
+/* raft/http/outbound_proxy.c -- see outbound_proxy.h. Calls libcurl. */
+#include "raft/http/outbound_proxy.h"
 
 #include <curl/curl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "chatd/net/reach.h"
-#include "chatd/net/url.h"
 #include "log/base/bytes.h"
+#include "raft/http/network.h"
+#include "raft/http/url.h"
 #include "raft/program/small_file.h"
 
 enum { LOGIN_BYTES_MAX = 1024 };

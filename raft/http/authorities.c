@@ -1,8 +1,8 @@
-/* chatd/net/authorities.c -- see authorities.h. Calls libcurl and OpenSSL.
+/* raft/http/authorities.c -- see authorities.h. Calls libcurl and OpenSSL.
  *
  * libcurl has a cache of its own, but only per multi handle, and only without the folder of
  * certificates that Debian's build also reads. */
-#include "chatd/net/authorities.h"
+#include "raft/http/authorities.h"
 
 #include <curl/curl.h>
 #include <openssl/err.h>

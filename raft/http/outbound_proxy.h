@@ -1,10 +1,10 @@
-/* chatd/net/outbound_proxy.h -- the HTTP proxy through which outgoing requests leave.
+/* raft/http/outbound_proxy.h -- the HTTP proxy through which outgoing requests leave.
  *
- * This file has its settings. outgoing_asker.c applies the egress rules to what goes through it.
+ * This file has its settings. chatd applies its egress rules in chatd/net/outgoing_asker.c.
  * Thread: any; a proxy never changes once it is set. Tests: outbound_proxy_test, front_config_test.
  */
-#ifndef CHATD_NET_OUTBOUND_PROXY_H_
-#define CHATD_NET_OUTBOUND_PROXY_H_
+#ifndef RAFT_HTTP_OUTBOUND_PROXY_H_
+#define RAFT_HTTP_OUTBOUND_PROXY_H_
 
 #include "log/base/codec.h"
 
@@ -38,4 +38,4 @@ void outbound_proxy_use(const struct outbound_proxy *proxy, void *curl);
 bool outbound_proxy_failed(const struct outbound_proxy *proxy, void *curl, int code, char *why,
                            size_t why_bytes);
 
-#endif /* CHATD_NET_OUTBOUND_PROXY_H_ */
+#endif /* RAFT_HTTP_OUTBOUND_PROXY_H_ */

@@ -1,5 +1,5 @@
-/* chatd/s3/bucket.c -- see bucket.h. Calls OpenSSL. */
-#include "chatd/s3/bucket.h"
+/* raft/s3/bucket.c -- see bucket.h. Calls OpenSSL. */
+#include "raft/s3/bucket.h"
 
 #include <ctype.h>
 #include <openssl/hmac.h>
@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "chatd/net/url.h"
 #include "log/base/bytes.h"
 #include "log/base/sha.h"
+#include "raft/http/url.h"
 
 #define UNRESERVED "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~"
 #define ALGORITHM "AWS4-HMAC-SHA256"

@@ -1,8 +1,8 @@
-/* chatd/net/url.h -- where an address leads that an operator or another server names.
+/* raft/http/url.h -- where an address leads that an operator or another server names.
  *
  * Thread: any; no state. Format: RFC 3986, as libcurl reads it. */
-#ifndef CHATD_NET_URL_H_
-#define CHATD_NET_URL_H_
+#ifndef RAFT_HTTP_URL_H_
+#define RAFT_HTTP_URL_H_
 
 #include "log/base/codec.h"
 
@@ -21,4 +21,4 @@ bool url_host(const char *url, const char *scheme, char host[URL_HOST_BYTES]);
 /* url, text with an end mark or empty, becomes where `to` leads from there. False: nowhere. */
 MUST_CHECK bool url_follow(struct buf *url, struct slice to);
 
-#endif /* CHATD_NET_URL_H_ */
+#endif /* RAFT_HTTP_URL_H_ */

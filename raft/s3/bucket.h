@@ -1,13 +1,13 @@
-/* chatd/s3/bucket.h -- a bucket of an S3-compatible store, and signed links into it.
+/* raft/s3/bucket.h -- a bucket of an S3-compatible store, and signed links into it.
  *
  * A link lets whoever has it make one kind of request for one object, for a time. Our own requests
  * use such links, too.
  * Thread: any; a bucket never changes once it is set.
  * Format: AWS Signature Version 4, in the query. Tests: s3_test. */
-#ifndef CHATD_S3_BUCKET_H_
-#define CHATD_S3_BUCKET_H_
+#ifndef RAFT_S3_BUCKET_H_
+#define RAFT_S3_BUCKET_H_
 
-#include "chatd/s3/credentials.h"
+#include "raft/s3/credentials.h"
 
 struct outbound_proxy;
 
@@ -53,4 +53,4 @@ bool bucket_guards(const struct bucket *bucket);
 /* Append the link, and an end mark behind out->len. */
 void bucket_link(const struct bucket *bucket, const struct bucket_link *link, struct buf *out);
 
-#endif /* CHATD_S3_BUCKET_H_ */
+#endif /* RAFT_S3_BUCKET_H_ */

@@ -1,12 +1,12 @@
-/* chatd/s3/credentials.h -- the access key for a bucket, which may be temporary.
+/* raft/s3/credentials.h -- the access key for a bucket, which may be temporary.
  *
  * Credentials from a file follow that file, so that another program can rotate them. If it becomes
  * unreadable or invalid, as it may be while it is written, the last good ones stay in use.
  * Thread: any. credentials_get reads the file if it has changed. Tests: s3_test.
  * Format: KEY-ID:SECRET, optionally with a session token on a second line. Or NAME=VALUE lines, as
  *         in an AWS credentials file or a file of environment variables. */
-#ifndef CHATD_S3_CREDENTIALS_H_
-#define CHATD_S3_CREDENTIALS_H_
+#ifndef RAFT_S3_CREDENTIALS_H_
+#define RAFT_S3_CREDENTIALS_H_
 
 #include "log/base/codec.h"
 
@@ -34,4 +34,4 @@ void credentials_destroy(struct credentials *credentials); /* NULL is fine. */
 /* A copy of the current key, for the caller to free. */
 struct access_key credentials_get(struct credentials *credentials);
 
-#endif /* CHATD_S3_CREDENTIALS_H_ */
+#endif /* RAFT_S3_CREDENTIALS_H_ */

@@ -1,5 +1,5 @@
-/* chatd/s3/credentials.c -- see credentials.h. */
-#include "chatd/s3/credentials.h"
+/* raft/s3/credentials.c -- see credentials.h. */
+#include "raft/s3/credentials.h"
 
 #include <pthread.h>
 #include <stdlib.h>
