@@ -6,6 +6,7 @@ add_library(parley_sim STATIC
   net.c
   net_conn.c
   sim_env.c
+  storage/bucket.c
   world.c)
 target_link_libraries(parley_sim PUBLIC
   parley_log)

@@ -43,6 +43,7 @@ static void node_boot(void *arg, struct env *env)
                                  .peer = grid_address(node, GRID_PEER_PORT),
                                  .memory_bytes = node->grid->memory_bytes,
                                  .wal_file_bytes = wal_file_bytes(node->grid->memory_bytes),
+                                 .data_keys = &node->keys,
                                  .replaced = node_replaced,
                                  .arg = node};
     if (node->zone != 0) snprintf(config.zone, sizeof(config.zone), "z%u", node->zone);
@@ -159,18 +160,23 @@ void grid_wipe(struct grid *grid, unsigned members_count)
     world_run_for(grid->world, SECOND_US / 10); /* They start. */
 }
 
-static void machines_start(struct grid *grid, unsigned level, uint64_t seed, unsigned nodes_count,
-                           size_t memory_bytes)
+void grid_set_up_with(struct grid *grid, const struct grid_options *options)
 {
-    *grid = (struct grid){.world = world_create(seed),
+    unsigned nodes_count = options->nodes_count;
+    *grid = (struct grid){.world = world_create(options->seed),
                           .nodes_count = nodes_count,
-                          .memory_bytes = memory_bytes,
-                          .level = level,
+                          .memory_bytes = options->memory_bytes,
+                          .has_bucket = options->has_bucket,
+                          .level = options->level,
                           .loud = getenv("GRID_LOUD") != NULL};
+    sim_bucket_init(&grid->bucket, grid->world, options->seed);
+    world_observe_writes(grid->world, options->written, options->written_arg);
     struct env_address addresses[GRID_NODES_MAX];
     for (unsigned i = 0; i < nodes_count; i++) {
         struct grid_node *node = &grid->nodes[i];
         *node = (struct grid_node){.grid = grid, .number = i + 1};
+        node->spare = i >= nodes_count - options->spare_count;
+        if (options->keys != NULL) node->keys = options->keys[i];
         snprintf(node->name, sizeof(node->name), "n%u", i + 1);
         node->sim = sim_node_create(grid->world, node->name, &program, node);
         sim_node_forbid_blocking(node->sim, node_is_serving);
@@ -181,6 +187,7 @@ static void machines_start(struct grid *grid, unsigned level, uint64_t seed, uns
     grid->env = sim_node_env(grid->client_sim);
     struct client_config config = {.nodes = addresses, .nodes_count = nodes_count};
     CHECK(client_create(grid->env, &config, &grid->client) == 0);
+    grid_form(grid);
 }
 
 void grid_set_up(struct grid *grid, uint64_t seed, unsigned nodes_count, size_t memory_bytes)
@@ -191,17 +198,20 @@ void grid_set_up(struct grid *grid, uint64_t seed, unsigned nodes_count, size_t 
 void grid_set_up_at(struct grid *grid, unsigned level, uint64_t seed, unsigned nodes_count,
                     size_t memory_bytes)
 {
-    machines_start(grid, level, seed, nodes_count, memory_bytes);
-    grid_form(grid);
+    grid_set_up_with(grid, &(struct grid_options){.level = level,
+                                                  .seed = seed,
+                                                  .nodes_count = nodes_count,
+                                                  .memory_bytes = memory_bytes});
 }
 
 void grid_set_up_spare(struct grid *grid, unsigned level, uint64_t seed, unsigned members_count,
                        size_t memory_bytes)
 {
-    machines_start(grid, level, seed, GRID_NODES_MAX, memory_bytes);
-    for (unsigned i = members_count; i < GRID_NODES_MAX; i++)
-        grid->nodes[i].spare = true;
-    grid_form(grid);
+    grid_set_up_with(grid, &(struct grid_options){.level = level,
+                                                  .seed = seed,
+                                                  .nodes_count = GRID_NODES_MAX,
+                                                  .spare_count = GRID_NODES_MAX - members_count,
+                                                  .memory_bytes = memory_bytes});
 }
 
 static void set_true(void *arg)
@@ -221,6 +231,7 @@ void grid_tear_down(struct grid *grid)
     CHECK(world_run_until(grid->world, is_true, &closed, SECOND_US));
     CHECK(world_run_until(grid->world, none_closing, grid, SECOND_US));
     world_destroy(grid->world);
+    sim_bucket_close(&grid->bucket);
 }
 
 void grid_crash(struct grid *grid, unsigned node, enum sim_crash how)
@@ -349,6 +360,7 @@ void grid_copy_start(struct grid *grid, unsigned node)
     disk_swap(sim_node_disk(grid->copy.sim), disk);
     disk_destroy(disk);
     grid->copy.number = node + 1;
+    grid->copy.keys = grid->nodes[node].keys;
     sim_node_start(grid->copy.sim);
 }
 

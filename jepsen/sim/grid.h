@@ -9,6 +9,7 @@
 #define JEPSEN_SIM_GRID_H_
 
 #include "jepsen/sim/net.h"
+#include "jepsen/sim/storage/bucket.h"
 #include "raft/client/resize.h"
 #include "raft/node/node.h"
 
@@ -41,6 +42,7 @@ struct grid_node {
     bool stopping;        /* By grid_stop. */
     unsigned disks_count; /* How often grid_put_back gave it another disk. */
     struct env_timer exit;
+    struct data_keys keys; /* Its key file, which it reads when it starts. */
 };
 
 /* Nodes or replicas that are being changed: grid_resize.c's. */
@@ -64,6 +66,8 @@ struct grid {
     struct sim_node *client_sim;
     struct env *env; /* The client's. */
     struct client *client;
+    struct sim_bucket bucket;
+    bool has_bucket; /* Nodes that start from now on are configured with the bucket. */
     unsigned level; /* Of the map that the cluster is formed with. */
     bool raising;   /* raise is open. */
     struct client_txn raise;
@@ -91,6 +95,20 @@ void grid_set_up_at(struct grid *grid, unsigned level, uint64_t seed, unsigned n
  * disks. */
 void grid_set_up_spare(struct grid *grid, unsigned level, uint64_t seed, unsigned members_count,
                        size_t memory_bytes);
+
+struct grid_options {
+    unsigned level;
+    uint64_t seed;
+    unsigned nodes_count;
+    unsigned spare_count; /* This many of them, the last ones, are spare. */
+    size_t memory_bytes;
+    bool has_bucket;
+    const struct data_keys *keys; /* One ring for each node, or NULL. Copied. */
+    world_write_cb *written;      /* For world_observe_writes; may be NULL. */
+    void *written_arg;
+};
+/* The general form of the three functions above. */
+void grid_set_up_with(struct grid *grid, const struct grid_options *options);
 void grid_tear_down(struct grid *grid);
 /* The cluster is gone: all machines run on empty disks, those beyond members_count are spare, and
  * the grid has another client. Nothing is under way. */

@@ -11,6 +11,7 @@
 enum {
     WORKER_WAKE_US = 5, /* From submit to the work's start: that and as much again at most. */
     WORK_US = 2,        /* Work takes that long besides its disk calls. */
+    CANCEL_US = 100000, /* How often work that waits for a server checks whether it is canceled. */
 };
 
 /* One worker busy with one work: first about to start it, then about to be done. */
@@ -21,6 +22,8 @@ struct job {
     struct env_work *work;
     struct job *next, **link; /* lane->jobs. */
     bool started;
+    uint64_t done_us;
+    const _Atomic bool *canceled; /* See world_worker_waits. */
 };
 
 /* ---- clock, chance, timers, tasks ---- */
@@ -101,17 +104,41 @@ static void job_told(struct ready *ready)
     work->done(work); /* Last: it may free the work, and destroy the lane. */
 }
 
+void world_worker_waits(struct world *world, uint64_t us, const _Atomic bool *canceled)
+{
+    for (unsigned i = 0; i < world->nodes_count; i++) {
+        struct sim_node *node = world->nodes[i];
+        blocking_note(node, "a request to a remote server");
+        if (node->job == NULL) continue;
+        node->disk->at_us += us;
+        node->job->canceled = canceled;
+    }
+}
+
+static bool job_is_canceled(const struct job *job)
+{
+    return job->canceled != NULL && *job->canceled;
+}
+
+static void job_wait(struct job *job)
+{
+    struct world *world = job->lane->node->world;
+    bool polls = job->canceled != NULL && job->done_us > world->now_us + CANCEL_US;
+    timer_heap_start(&world->events, &job->event, polls ? world->now_us + CANCEL_US : job->done_us);
+}
+
 static void job_run(struct job *job)
 {
     struct sim_node *node = job->lane->node;
-    struct world *world = node->world;
     job->started = true;
     struct cost before = cost_now();
     sim_node_enter(node, true);
+    node->job = job;
     job->work->work(job->work);
+    node->job = NULL;
     sim_cost_note(&node->costs.work, before);
-    uint64_t done_us = node->disk->at_us + WORK_US + splitmix_below(&node->chance, WORK_US);
-    if (!sim_node_dying(node)) timer_heap_start(&world->events, &job->event, done_us);
+    job->done_us = node->disk->at_us + WORK_US + splitmix_below(&node->chance, WORK_US);
+    if (!sim_node_dying(node)) job_wait(job);
     sim_node_leave(node); /* Last: with the node dies the job. */
 }
 
@@ -127,6 +154,10 @@ static void job_fired(struct env_timer *event)
     world_trace(world, job->started ? TRACE_DONE : TRACE_WORK, node->number, 0);
     if (!job->started) {
         job_run(job);
+        return;
+    }
+    if (world->now_us < job->done_us && !job_is_canceled(job)) {
+        job_wait(job);
         return;
     }
     job->lane->workers_busy--;
@@ -177,6 +208,7 @@ static void ready_forget(struct sim_node *node, const struct ready *ready);
 static void wait_for(struct sim_node *node, const struct job *job)
 {
     uint64_t done_us = job->event.due_us;
+    if (done_us < job->done_us && !job_is_canceled(job)) done_us = job->done_us;
     blocking_note(node, "a wait for a worker");
     if (done_us > node->busy_until_us) node->busy_until_us = done_us;
     if (done_us > node->disk->at_us) node->disk->at_us = done_us;
@@ -302,9 +334,18 @@ static int env_sim_file_read(struct env *env, struct env_file *file, void *out, 
     return disk_file_read(disk_blocking(env, "env_file_read"), file, out, bytes, offset, got);
 }
 
+void world_observe_writes(struct world *world, world_write_cb *written, void *arg)
+{
+    world->written = written;
+    world->written_arg = arg;
+}
+
 static int env_sim_file_write(struct env *env, struct env_file *file, const void *data,
                               size_t bytes, uint64_t offset)
 {
+    struct sim_node *node = sim_node_of(env);
+    if (node->world->written != NULL && !node->life.frozen)
+        node->world->written(node->world->written_arg, node, offset, (struct slice){data, bytes});
     return disk_file_write(disk_blocking(env, "env_file_write"), file, data, bytes, offset);
 }
 
@@ -438,4 +479,5 @@ void sim_env_died(struct sim_node *node)
         lane_drop(&node->classes[class]);
     timer_heap_free(&node->timers); /* The timers' memory is the dead node's: not touched. */
     node->turn = (struct turn){0};
+    node->job = NULL; /* It may have aborted inside its work. */
 }

@@ -102,6 +102,7 @@ struct sim_node {
 
     struct env_lane *lanes;
     struct env_lane classes[ENV_CLASSES];
+    struct job *job; /* The one whose work function is running, or NULL. */
 
     struct sim_net net;
 };
@@ -119,6 +120,8 @@ struct world {
     struct link links[SIM_NODES_MAX][SIM_NODES_MAX]; /* From, to. */
     struct wire *wires;
     uint16_t port_next; /* Of those who connect. */
+    world_write_cb *written;
+    void *written_arg;
 };
 
 static inline struct sim_node *sim_node_of(struct env *env)

@@ -52,6 +52,16 @@ uint64_t world_events(const struct world *world); /* Events so far. */
 /* Call run(arg) after delay_us, outside all nodes: where schedules crash, cut and heal. */
 void world_at(struct world *world, uint64_t delay_us, void (*run)(void *arg), void *arg);
 
+/* The work that is running waits this long for a remote server. If canceled is not NULL, the work
+ * ends within 100 ms after it becomes true; it is borrowed until the work is done or forgotten.
+ * Outside a worker, no time passes. */
+void world_worker_waits(struct world *world, uint64_t us, const _Atomic bool *canceled);
+
+/* Call written(arg, ...) before each write to a file of any node; bytes is borrowed until it
+ * returns. NULL stops the calls. */
+typedef void world_write_cb(void *arg, struct sim_node *node, uint64_t offset, struct slice bytes);
+void world_observe_writes(struct world *world, world_write_cb *written, void *arg);
+
 unsigned world_nodes_count(const struct world *world);
 struct sim_node *world_node(struct world *world, unsigned number); /* In the order of creation. */
 
