@@ -14,6 +14,7 @@ add_library(parley_log STATIC
   crypt/data_file.c
   crypt/data_keys.c
   cold/object.c
+  crypt/key_ledger.c
   env/diag.c
   env/env_uv.c
   env/env_uv_brief.c

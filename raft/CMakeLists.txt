@@ -87,6 +87,7 @@ add_library(parley_raft STATIC
   serve/tails.c
   serve/tails_point.c
   node/balance.c
+  node/folder_keys.c
   node/install.c
   node/install_fetch.c
   node/install_lend.c
@@ -97,6 +98,7 @@ add_library(parley_raft STATIC
   node/node.c
   node/node_disk.c
   node/node_form.c
+  node/node_keys.c
   node/node_map.c
   node/node_member.c
   node/node_past.c

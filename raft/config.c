@@ -100,6 +100,11 @@ static int set_cluster_tls(void *arg, const char *value, const char **why)
     return tls_set_mode(&((struct config *)arg)->tls.mode, value, why);
 }
 
+static int set_data_key(void *arg, const char *value, const char **why)
+{
+    return tls_set_path(((struct config *)arg)->data_key, value, why);
+}
+
 static int set_memory(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
@@ -160,6 +165,10 @@ static const struct option rows[] = {
     {"ops", "HOST:PORT", "serve /metrics, /healthz and /readyz on this address (default: off)",
      set_ops},
     TLS_OPTIONS(set_cluster_cert, set_cluster_ca, set_cluster_tls),
+    {"data-key", "FILE",
+     "encrypt the data directory with the first key in FILE, and decrypt it with any of them; "
+     "keep FILE on another disk (default: no encryption)",
+     set_data_key},
     {"memory", "BYTES",
      "limit the memory for Raft logs, write buffers and caches; at least 32 MiB "
      "(default: 268435456)",

@@ -16,6 +16,7 @@ struct config {
     struct env_address client, peer, ops; /* ops.port 0: none. */
     char zone[ZONE_BYTES];
     struct tls_settings tls;
+    char data_key[512]; /* The key file for encryption at rest; empty if there is none. */
     uint64_t memory_bytes;
     struct logging logging;
     bool check, help, version;

@@ -12,8 +12,10 @@
 
 #include "log/env/env_uv.h"
 #include "raft/config.h"
+#include "raft/node/folder_keys.h"
 #include "raft/node/node.h"
 #include "raft/node/status.h"
+#include "raft/program/data_key_file.h"
 #include "raft/program/device.h"
 #include "raft/program/report.h"
 #include "raft/program/start.h"
@@ -32,6 +34,7 @@ struct daemon {
     struct tls_keys *keys; /* NULL, as tls: nothing is encrypted. */
     struct tls *tls;
     struct cert_watch cert;
+    struct data_keys data_keys; /* As last read; the node has its own copy. */
     struct node *node;
     struct report *report; /* NULL: none asked for. */
     bool stopping;
@@ -86,6 +89,12 @@ static void daemon_reload(void *arg)
     struct config config;
     int rv = config_read(daemon->argc, daemon->argv, &config, daemon->why);
     if (rv == 0)
+        rv = data_key_file_read(config.data_key, &daemon->data_keys, daemon->why,
+                                sizeof(daemon->why));
+    if (rv == 0)
+        rv = node_check_data_keys(daemon->node, &daemon->data_keys, daemon->why,
+                                  sizeof(daemon->why));
+    if (rv == 0)
         rv = tls_keys_renew(daemon->keys, &config.tls, env_wall_ms(env_uv_env(daemon->uv)),
                             daemon->why);
     if (rv != 0) {
@@ -93,6 +102,7 @@ static void daemon_reload(void *arg)
                    daemon->why);
         return;
     }
+    node_use_data_keys(daemon->node, &daemon->data_keys);
     const char *fixed = config_fixed(&daemon->config, &config);
     if (fixed != NULL)
         diag_warn(&daemon->diag, "logd", "changing this option requires a restart option=%s",
@@ -112,6 +122,7 @@ static int daemon_start_node(struct daemon *daemon)
         .memory_bytes = daemon->config.memory_bytes,
         .wal_file_bytes = WAL_FILE_BYTES,
         .cert = &daemon->cert,
+        .data_keys = &daemon->data_keys,
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
         .version = parley_version,
         .replaced = daemon_replaced,
@@ -155,7 +166,9 @@ static int daemon_read_keys(struct daemon *daemon)
     const struct config *config = &daemon->config;
     int rv = tls_keys_open(&config->tls, CERT_NODE, (unsigned)config->node,
                            env_wall_ms(env_uv_env(daemon->uv)), &daemon->keys, daemon->why);
-    return rv == 0 ? 0 : ERR_INVAL;
+    if (rv != 0) return ERR_INVAL;
+    return data_key_file_read(config->data_key, &daemon->data_keys, daemon->why,
+                              sizeof(daemon->why));
 }
 
 /* Likewise. */
@@ -197,13 +210,16 @@ static int daemon_run(struct daemon *daemon)
  */
 static int daemon_check(struct daemon *daemon)
 {
-    struct identity identity;
+    struct identity identity = {0};
     if (env_uv_create(NULL, &daemon->uv) != 0) return fail("cannot create the event loop");
     int err = daemon_read_keys(daemon);
     if (err == 0 && access(daemon->config.dir, F_OK) == 0) /* Else it will be made. */
         err =
             identity_load(env_uv_env(daemon->uv), daemon->config.dir, (uint8_t)daemon->config.node,
                           &identity, daemon->why, sizeof(daemon->why));
+    if (err == 0 && identity.cluster != 0)
+        err = folder_keys_check(env_uv_env(daemon->uv), daemon->config.dir, &daemon->data_keys,
+                                daemon->why, sizeof(daemon->why));
     env_uv_destroy(daemon->uv);
     tls_keys_close(daemon->keys);
     return err == 0 || err == ERR_NOT_FOUND ? 0 : start_failed("logd", err, daemon->why);

@@ -52,7 +52,7 @@
     X(folder_unchecked, "a node starts with another node's data directory")                 \
     X(salt_reused, "two encrypted files get the same salt")                                 \
     X(delta_plain, "a delta is written without encryption")                                 \
-    X(wrong_key_damage, "a run under an unknown key is treated as damaged")                 \
+    X(wrong_key_damage, "a file under an unknown key is treated as damaged")                \
     X(cold_erase_lost, "a record that is erased during its upload stays readable")          \
     X(cold_key_kept, "the old key of a rewritten piece stays in the runs")                  \
     X(cold_unverified, "an uploaded object is used without reading it back")

@@ -82,7 +82,7 @@ int file_key_open(const struct data_keys *keys, struct slice header, struct file
     if (err != 0) return err;
     *out = (struct file_key){.id = fields.id};
     const struct data_key *key = data_keys_find(keys, fields.id);
-    if (key == NULL) return ERR_DATA_KEY;
+    if (key == NULL) return MUTANT(wrong_key_damage) ? ERR_CORRUPT : ERR_DATA_KEY;
     memcpy(out->header, header.data, KEY_HEADER_BYTES);
     key_derive(key, out);
     /* An id has only 32 bits, so a different key may have the same one. */

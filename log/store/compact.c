@@ -177,6 +177,22 @@ static int choose_mixed(const struct view *view, uint64_t room_bytes, struct cho
     return err;
 }
 
+/* The smallest run that is not under the key for new files. Answers as above. A damaged run is left
+ * to the repair, which writes it under that key. */
+static int choose_stale(const struct store *store, uint64_t room_bytes, struct choice *choice)
+{
+    key_id_t wanted_id = data_keys_writing(store->keys, store->level);
+    uint64_t least = UINT64_MAX;
+    for (unsigned i = 0; i < store->view->runs_count; i++) {
+        const struct run *run = store->view->runs[i];
+        if (run_key(run)->id == wanted_id || run_is_damaged(run) || run_file_bytes(run) >= least)
+            continue;
+        least = run_file_bytes(run);
+        *choice = (struct choice){1, {i}};
+    }
+    return least == UINT64_MAX ? ERR_NOT_FOUND : least > room_bytes ? ERR_NO_SPACE : 0;
+}
+
 /* ---- life ---- */
 
 /* Of the rows' sources. */
@@ -508,10 +524,15 @@ static int begin_erased(struct store *store, uint64_t room_bytes)
 static int begin_similar(struct store *store, uint64_t room_bytes)
 {
     struct choice choice;
-    if (store->merging.settled) return ERR_NOT_FOUND;
-    int err = choose_similar(store->view, room_bytes, &choice);
-    if (err == ERR_NOT_FOUND) err = choose_mixed(store->view, room_bytes, &choice);
-    store->merging.settled = err == ERR_NOT_FOUND;
+    int err = ERR_NOT_FOUND;
+    if (!store->merging.settled) {
+        err = choose_similar(store->view, room_bytes, &choice);
+        if (err == ERR_NOT_FOUND) err = choose_mixed(store->view, room_bytes, &choice);
+        store->merging.settled = err == ERR_NOT_FOUND;
+    }
+    /* The key can change while the runs stay the same, so `settled` does not cover this. */
+    int stale = err != 0 ? choose_stale(store, room_bytes, &choice) : ERR_NOT_FOUND;
+    if (stale != ERR_NOT_FOUND) err = stale;
     if (err != 0) return err;
     store->merging.compaction = compaction_create(store, &choice, false);
     return 0;
@@ -556,6 +577,7 @@ static bool begin_is_news(struct store *store, uint64_t room_bytes, bool may_era
 static int compact(struct store *store, uint64_t room_bytes, bool may_erase)
 {
     erased_upgrade(store);
+    remover_retry(&store->folder.remover);
     if (begin_is_news(store, room_bytes, may_erase)) return ERR_NO_SPACE;
     struct compaction *compaction = store->merging.compaction;
     if (compaction != NULL && !compaction->busy) {

@@ -40,24 +40,65 @@ static int rows_unpack(struct run *run, const struct taker *taker)
     return err;
 }
 
-int contents_unpack(struct env *env, const char *path, struct slice file,
-                    const struct data_keys *keys, contents_cb *each, void *arg)
+/* start and bytes: the beginning and the length of the file's decrypted content. */
+static int run_unpack(struct env *env, const char *path, const struct file_key *key,
+                      struct slice start, uint64_t bytes, const struct taker *taker)
 {
-    (void)keys;
-    struct taker taker = {each, arg};
-    struct reader head = reader_of(file);
-    if (wal_entries(file, entry_unpack, &taker)) return 0;
+    struct reader head = reader_of(start);
     if (!slice_equal(read_bytes(&head, 8), slice_str("parlyrun"))) return 0;
     (void)read_u64(&head); /* The version. */
+    uint64_t id = read_u64(&head);
     struct store_budget budget = {.limit_bytes = CACHE_BYTES};
     struct cache *cache = cache_join(&budget);
     _Atomic uint64_t damage = 0;
     struct run *run;
-    int err = run_open(env, cache, path, read_u64(&head), file.len, &damage, &run);
+    int err = run_open(env, cache, path, key, id, bytes, &damage, &run);
     if (err == 0) {
-        err = rows_unpack(run, &taker);
+        err = rows_unpack(run, taker);
         run_unref(run);
     }
     cache_leave(cache);
     return err;
+}
+
+/* Runs can be huge, so only the first piece is decrypted in memory. */
+static int sealed_unpack(struct env *env, const char *path, const struct file_key *key,
+                         const struct taker *taker)
+{
+    struct data_reader *reader;
+    uint8_t start[RUN_HEAD_BYTES];
+    uint64_t bytes = 0;
+    size_t got = 0;
+    int err = data_reader_open(env, path, key, false, &reader);
+    if (err != 0) return err;
+    err = data_reader_size(reader, &bytes);
+    if (err == 0) err = data_reader_read(reader, start, sizeof(start), 0, &got);
+    data_reader_close(reader);
+    return err != 0 ? err : run_unpack(env, path, key, (struct slice){start, got}, bytes, taker);
+}
+
+int contents_unpack(struct env *env, const char *path, struct slice file,
+                    const struct data_keys *keys, contents_cb *each, void *arg)
+{
+    struct taker taker = {each, arg};
+    struct file_key key;
+    int err = wal_entries(file, keys, entry_unpack, &taker);
+    if (err != ERR_NOT_FOUND) return err;
+    err = file_key_open(keys, file, &key);
+    if (err == ERR_NOT_FOUND) return run_unpack(env, path, NULL, file, file.len, &taker);
+    return err != 0 ? err : sealed_unpack(env, path, &key, &taker);
+}
+
+int contents_decrypt(const struct data_keys *keys, struct slice file, struct buf *out)
+{
+    int err = wal_decrypt(file, keys, out);
+    if (err == ERR_NOT_FOUND) err = data_file_decrypt(keys, file, out);
+    if (err == 0 || err == ERR_DATA_KEY) return err;
+    buf_put(out, file.data, file.len); /* It is plain, or no key can open it any more. */
+    return 0;
+}
+
+bool contents_key_header(struct slice file, struct key_header *out)
+{
+    return key_header_decode(wal_key_header(file), out) == 0 || key_header_decode(file, out) == 0;
 }

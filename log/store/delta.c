@@ -17,11 +17,10 @@ enum {
 };
 
 struct store_delta {
-    struct env *env;
-    struct remover *remover; /* The store's. */
-    struct env_file *file;
+    struct folder *folder; /* The store's. */
+    struct data_reader *file;
     char *path;
-    uint64_t bytes;
+    uint64_t number, bytes;
     struct manifest manifest; /* Its facts alone. */
 };
 
@@ -34,6 +33,7 @@ struct delta_job {
     struct run_writer *writer;
     index_t from;
     uint64_t id, bytes_max;
+    struct file_key key;
     struct store_delta *delta; /* Being made. */
     const bool *unwanted;
     void (*done)(void *arg, int err, struct store_delta *delta);
@@ -52,7 +52,7 @@ static bool run_reaches(const struct run *run, index_t from)
 
 static int file_begin(struct delta_job *job)
 {
-    int err = run_writer_open(job->env, job->delta->path, job->id, &job->writer);
+    int err = run_writer_open(job->env, job->delta->path, &job->key, job->id, &job->writer);
     if (err == 0) merge_seek(&job->merge, (struct slice){NULL, 0});
     return err;
 }
@@ -76,7 +76,7 @@ static int file_end(struct delta_job *job)
     struct store_delta *delta = job->delta;
     int err = run_writer_finish(job->writer, job->from, delta->manifest.facts.index,
                                 delta->manifest.facts.time_ms, &delta->bytes);
-    return err != 0 ? err : env_file_open(job->env, delta->path, ENV_READ, &delta->file);
+    return err != 0 ? err : data_reader_open(job->env, delta->path, &job->key, false, &delta->file);
 }
 
 static void delta_run(struct job *base)
@@ -99,6 +99,7 @@ static void delta_done(struct job *base)
         return;
     }
     if (job->unfinished) job->err = ERR_CANCELED;
+    key_ledger_resize(&delta->folder->ledger, delta->number, delta->bytes);
     if (job->err == 0) job->delta = NULL; /* The caller's now. */
     job->done(job->arg, job->err, job->err == 0 ? delta : NULL);
 }
@@ -137,18 +138,20 @@ int store_delta_make(struct store *store, index_t from, uint64_t bytes_max, cons
     char path[STORE_PATH_BYTES_MAX];
     if (store->installing) return ERR_BUSY;
     if (from > store->folder.manifest.facts.index) return ERR_INVAL;
-    int len = snprintf(path, sizeof(path), "%s/delta-%016llx.tmp", store->folder.path,
-                       (unsigned long long)folder_number(store));
-    CHECK(len > 0 && (size_t)len < sizeof(path));
     struct delta_job *job = mem_zero(sizeof(*job));
+    uint64_t number = folder_add(store, &job->key);
+    if (MUTANT(delta_plain)) job->key = (struct file_key){0};
+    int len = snprintf(path, sizeof(path), "%s/delta-%016llx.tmp", store->folder.path,
+                       (unsigned long long)number);
+    CHECK(len > 0 && (size_t)len < sizeof(path));
     job->env = store->env;
     job->from = from;
     job->bytes_max = bytes_max;
     job->unwanted = unwanted;
     job->id = env_random(store->env);
     job->delta = mem_zero(sizeof(*job->delta));
-    job->delta->env = store->env;
-    job->delta->remover = &store->folder.remover;
+    job->delta->folder = &store->folder;
+    job->delta->number = number;
     job->delta->path = mem_string(slice_str(path));
     manifest_set_facts(&job->delta->manifest, &store->folder.manifest.facts);
     job->done = done;
@@ -179,13 +182,13 @@ const struct store_facts *store_delta_facts(const struct store_delta *delta)
 int store_delta_read(struct store_delta *delta, uint64_t offset, void *out, size_t bytes,
                      size_t *got)
 {
-    return env_file_read(delta->env, delta->file, out, bytes, offset, got);
+    return data_reader_read(delta->file, out, bytes, offset, got);
 }
 
 void store_delta_release(struct store_delta *delta)
 {
-    if (delta->file != NULL) env_file_close(delta->env, delta->file);
-    remove_file(delta->remover, delta->path);
+    data_reader_close(delta->file);
+    remove_file(&delta->folder->remover, delta->path);
     manifest_free(&delta->manifest);
     free(delta->path);
     free(delta);

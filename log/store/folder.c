@@ -29,7 +29,7 @@ static void name_note(void *arg, const char *name)
 static bool is_numbered(const char *name, const char *front, const char *end, uint64_t *number)
 {
     static const char digits[] = "0123456789abcdef";
-    size_t len = strlen(front), digits_count = strspn(name + len, digits);
+    size_t len = strlen(front), digits_count = strlen(name) < len ? 0 : strspn(name + len, digits);
     if (strlen(name) != len + 16 + strlen(end) || strncmp(name, front, len) != 0) return false;
     if (digits_count != 16 || strcmp(name + len + 16, end) != 0) return false;
     *number = strtoull(name + len, NULL, 16);
@@ -48,22 +48,44 @@ static void file_tidy(struct store *store, const char *name)
     if (!is_numbered(name, "", ".run", &number) && !is_numbered(name, "delta-", ".tmp", &number))
         return;
     if (number + 1 > folder->run_next) folder->run_next = number + 1; /* Not made while it goes. */
+    struct file_key key;
+    if (data_file_key(store->env, path, store->keys, &key) == 0)
+        key_ledger_add(&folder->ledger, number, key.id);
     remove_file(&folder->remover, path);
 }
 
-/* Delete what the manifest does not name. ERR_CORRUPT: there are runs and no manifest. */
-static int files_tidy(struct store *store, bool fresh)
+static void file_removed(struct remover *remover, const char *path)
 {
-    struct folder *folder = &store->folder;
+    struct folder *folder = CONTAINER_OF(remover, struct folder, remover);
+    const char *name = strrchr(path, '/') + 1;
+    uint64_t number = 0;
+    if (is_numbered(name, "", ".run", &number) || is_numbered(name, "delta-", ".tmp", &number))
+        key_ledger_remove(&folder->ledger, number);
+}
+
+int folder_tidy(struct store *store)
+{
     struct names names = {0};
-    uint64_t number;
-    int err = env_dir_list(store->env, folder->path, name_note, &names);
+    int err = env_dir_list(store->env, store->folder.path, name_note, &names);
     for (unsigned i = 0; i < names.count && err == 0; i++)
-        if (fresh && is_numbered(names.list[i], "", ".run", &number)) err = ERR_CORRUPT;
-    for (unsigned i = 0; i < names.count && err == 0; i++)
-        if (!manifest_names(&folder->manifest, names.list[i])) file_tidy(store, names.list[i]);
+        if (!manifest_names(&store->folder.manifest, names.list[i]))
+            file_tidy(store, names.list[i]);
     free(names.list);
     return err;
+}
+
+static void run_note(void *arg, const char *name)
+{
+    uint64_t number;
+    if (is_numbered(name, "", ".run", &number)) *(bool *)arg = true;
+}
+
+/* ERR_CORRUPT: a folder without a manifest has runs. */
+static int fresh_check(const struct store *store)
+{
+    bool has_runs = false;
+    int err = env_dir_list(store->env, store->folder.path, run_note, &has_runs);
+    return err == 0 && has_runs ? ERR_CORRUPT : err;
 }
 
 /* The folder itself must outlive a power cut: its name lies in the one above. */
@@ -82,6 +104,7 @@ static int parent_sync(const struct store *store)
 int folder_open(struct store *store, const struct store_config *config, const char **what)
 {
     struct folder *folder = &store->folder;
+    folder->remover.removed = file_removed;
     *what = "manifest";
     int err = manifest_read(store->env, folder->path, &folder->manifest);
     bool fresh = err == ERR_NOT_FOUND;
@@ -96,16 +119,17 @@ int folder_open(struct store *store, const struct store_config *config, const ch
         return ERR_FOREIGN;
     *what = fresh ? "manifest (missing, but run files exist)" : "directory";
     /* Who renamed it may have died before that was durable, and log and runs go for it now. */
-    if (!fresh) err = env_dir_sync(store->env, folder->path);
-    if (err == 0) err = files_tidy(store, fresh);
+    err = fresh ? fresh_check(store) : env_dir_sync(store->env, folder->path);
     if (folder->run_next < folder->manifest.run_next) folder->run_next = folder->manifest.run_next;
     if (err == 0 && fresh) err = parent_sync(store);
     if (err == 0 && fresh) err = manifest_write(store->env, folder->path, &folder->manifest);
     return err;
 }
 
-uint64_t folder_number(struct store *store)
+uint64_t folder_add(struct store *store, struct file_key *key)
 {
+    file_key_create(store->env, store->keys, store->level, key);
+    key_ledger_add(&store->folder.ledger, store->folder.run_next, key->id);
     return store->folder.run_next++;
 }
 
@@ -122,4 +146,6 @@ void folder_written(struct store *store, const struct manifest *manifest)
     CHECK(manifest->run_next <= store->folder.run_next); /* No number is given twice. */
     manifest_free(&store->folder.manifest);
     manifest_copy(&store->folder.manifest, manifest);
+    for (unsigned i = 0; i < manifest->runs_count; i++)
+        key_ledger_resize(&store->folder.ledger, manifest->runs[i].number, manifest->runs[i].bytes);
 }

@@ -18,11 +18,13 @@ struct store_install {
     struct manifest manifest; /* Its facts alone: the sender's. */
     index_t from;
     struct manifest_run named; /* How the manifest will name the file. */
-    struct env_file *file;     /* Opened by the first job that writes. */
-    struct buf pending;        /* Came, and is not written. */
-    uint64_t synced;           /* Of the file. */
-    size_t writing_bytes;      /* Of the job under way. */
-    struct run *run;           /* Once it is checked. */
+    struct file_key key;
+    struct data_writer *file;     /* Opened by the first job that writes. */
+    uint8_t head[RUN_HEAD_BYTES]; /* The first bytes of the run. */
+    struct buf pending;           /* Came, and is not written. */
+    uint64_t synced;              /* Of the file. */
+    size_t writing_bytes;         /* Of the job under way. */
+    struct run *run;              /* Once it is checked. */
     bool busy, canceled, finishing;
     int err;
     void (*done)(void *arg, int err); /* Of finish, then of commit. */
@@ -57,8 +59,7 @@ static void install_path(const struct store_install *install, char out[STORE_PAT
 static void install_free(struct store_install *install)
 {
     char path[STORE_PATH_BYTES_MAX];
-    struct env *env = install->store->env;
-    if (install->file != NULL) env_file_close(env, install->file);
+    data_writer_close(install->file);
     if (install->run != NULL) {
         run_unref(install->run);
     } else {
@@ -79,8 +80,8 @@ int store_install_begin(struct store *store, const struct store_facts *facts, in
     install->store = store;
     install->from = from;
     manifest_set_facts(&install->manifest, facts);
-    install->named =
-        (struct manifest_run){.number = folder_number(store), .from = from, .to = facts->index};
+    install->named = (struct manifest_run){
+        .number = folder_add(store, &install->key), .from = from, .to = facts->index};
     *out = install;
     return 0;
 }
@@ -92,30 +93,32 @@ const struct store_facts *store_install_facts(const struct store_install *instal
 
 /* ---- writing: worker ---- */
 
-/* What was written and not synced is synced, when it is much or the last. */
-static int file_sync(struct store_install *install, bool last)
+/* Append to the file, and sync it when much is unsynced. */
+static int file_append(struct store_install *install, const uint8_t *data, size_t bytes)
 {
-    if (!last && install->named.bytes - install->synced < SYNC_BYTES) return 0;
+    for (uint64_t at = install->named.bytes, i = 0; at < RUN_HEAD_BYTES && i < bytes; at++, i++)
+        install->head[at] = data[i];
+    int err = data_writer_put(install->file, (struct slice){data, bytes});
+    if (err != 0) return err;
+    install->named.bytes += bytes;
+    if (install->named.bytes - install->synced < SYNC_BYTES) return 0;
     install->synced = install->named.bytes;
-    return env_file_sync(install->store->env, install->file);
+    return data_writer_sync(install->file);
 }
 
 static int bytes_write(struct write_job *job)
 {
     struct store_install *install = job->install;
-    struct env *env = install->store->env;
     char path[STORE_PATH_BYTES_MAX];
     int err = 0;
     install_path(install, path);
     if (install->file == NULL)
-        err = env_file_open(env, path, ENV_READ | ENV_WRITE | ENV_CREATE, &install->file);
+        err = data_writer_open(install->store->env, path, &install->key, &install->file);
     for (size_t at = 0, now; at < job->bytes.len && err == 0; at += now) {
         now = job->bytes.len - at < SYNC_BYTES ? job->bytes.len - at : SYNC_BYTES;
-        err = env_file_write(env, install->file, job->bytes.data + at, now, install->named.bytes);
-        if (err == 0) install->named.bytes += now;
-        if (err == 0) err = file_sync(install, false);
+        err = file_append(install, job->bytes.data + at, now);
     }
-    return err == 0 && job->last ? file_sync(install, true) : err;
+    return err == 0 && job->last ? data_writer_finish(install->file) : err;
 }
 
 /* Whether the file is the run that was promised, by its head and its end. */
@@ -123,14 +126,12 @@ static int file_open(struct store_install *install)
 {
     struct store *store = install->store;
     char path[STORE_PATH_BYTES_MAX];
-    uint8_t head[RUN_HEAD_BYTES];
-    size_t got = 0;
     install_path(install, path);
-    int err = env_file_read(store->env, install->file, head, sizeof(head), 0, &got);
-    if (err == 0) err = got == sizeof(head) ? run_head_get(head, &install->named.id) : ERR_CORRUPT;
+    if (install->named.bytes < RUN_HEAD_BYTES) return ERR_CORRUPT;
+    int err = run_head_get(install->head, &install->named.id);
     if (err == 0)
-        err = run_open(store->env, store->blocks, path, install->named.id, install->named.bytes,
-                       &store->damage_count, &install->run);
+        err = run_open(store->env, store->blocks, path, &install->key, install->named.id,
+                       install->named.bytes, &store->damage_count, &install->run);
     if (err != 0) return err;
     const struct run_footer *footer = run_facts(install->run);
     run_doom(install->run, &store->folder.remover); /* Until it is committed. */
@@ -172,6 +173,7 @@ static void write_done(struct job *base)
     struct write_job *job = CONTAINER_OF(base, struct write_job, job);
     struct store_install *install = job->install;
     if (install->canceled) return; /* The release frees it. */
+    key_ledger_resize(&install->store->folder.ledger, install->named.number, install->named.bytes);
     if (job->answer > 0) {
         job_again(&job->job);
         return;

@@ -10,33 +10,50 @@
 
 enum { CACHE_BYTES = 16 * 1024 * 1024 }; /* Blocks are read once: hardly any is kept. */
 
-static int run_look(struct env *env, struct cache *cache, const char *dir,
-                    const struct manifest_run *named, struct store_look *look, char *why,
-                    size_t why_bytes)
+/* What is needed to open the runs of one folder. */
+struct source {
+    struct env *env;
+    const char *dir;
+    const struct data_keys *keys;
+    struct cache *cache;
+    _Atomic uint64_t damage;
+};
+
+/* verify: also read and check the whole run. */
+static int listed_open(struct source *source, const struct manifest_run *named, bool verify,
+                       struct run **out, char *why, size_t why_bytes)
 {
     char path[STORE_PATH_BYTES_MAX];
-    _Atomic uint64_t damage = 0;
-    struct run *run;
-    run_path(path, dir, named->number);
-    int err = run_open(env, cache, path, named->id, named->bytes, &damage, &run);
-    if (err == 0) {
-        err = run_verify(run);
-        look->rows_count += run_facts(run)->rows_count;
-        run_unref(run);
+    struct file_key key;
+    run_path(path, source->dir, named->number);
+    int err = data_file_key(source->env, path, source->keys, &key);
+    if (err == ERR_DATA_KEY) return data_keys_missing(source->keys, key.id, path, why, why_bytes);
+    if (err == ERR_NOT_FOUND) err = ERR_CORRUPT;
+    if (err == 0)
+        err = run_open(source->env, source->cache, path, &key, named->id, named->bytes,
+                       &source->damage, out);
+    if (err == 0 && verify) {
+        err = run_verify(*out);
+        if (err != 0) run_unref(*out);
     }
     if (err != 0) snprintf(why, why_bytes, "%s: %s", path, err_text(err));
     return err;
 }
 
-static int runs_look(struct env *env, const char *dir, const struct manifest *manifest,
+static int runs_look(struct source *source, const struct manifest *manifest,
                      struct store_look *look, char *why, size_t why_bytes)
 {
     struct store_budget budget = {.limit_bytes = CACHE_BYTES};
-    struct cache *cache = cache_join(&budget);
     int err = 0;
-    for (unsigned i = 0; i < manifest->runs_count && err == 0; i++)
-        err = run_look(env, cache, dir, &manifest->runs[i], look, why, why_bytes);
-    cache_leave(cache);
+    source->cache = cache_join(&budget);
+    for (unsigned i = 0; i < manifest->runs_count; i++) {
+        struct run *run;
+        err = listed_open(source, &manifest->runs[i], true, &run, why, why_bytes);
+        if (err != 0) break;
+        look->rows_count += run_facts(run)->rows_count;
+        run_unref(run);
+    }
+    cache_leave(source->cache);
     return err;
 }
 
@@ -48,8 +65,23 @@ static int manifest_look(struct env *env, const char *dir, struct manifest *out,
     return err;
 }
 
-int store_look(struct env *env, const char *dir, bool verify, struct store_look *out, char *why,
-               size_t why_bytes)
+int store_check_keys(struct env *env, const char *dir, const struct data_keys *keys, char *why,
+                     size_t why_bytes)
+{
+    char path[STORE_PATH_BYTES_MAX];
+    struct manifest manifest;
+    int err = manifest_look(env, dir, &manifest, why, why_bytes);
+    if (err != 0) return err_passes(err) ? err : 0;
+    for (unsigned i = 0; i < manifest.runs_count && err == 0; i++) {
+        run_path(path, dir, manifest.runs[i].number);
+        err = data_file_check_key(env, path, keys, why, why_bytes);
+    }
+    manifest_free(&manifest);
+    return err;
+}
+
+int store_look(struct env *env, const char *dir, const struct data_keys *keys, bool verify,
+               struct store_look *out, char *why, size_t why_bytes)
 {
     struct manifest manifest;
     int err = manifest_look(env, dir, &manifest, why, why_bytes);
@@ -62,7 +94,8 @@ int store_look(struct env *env, const char *dir, bool verify, struct store_look 
                               .runs_count = manifest.runs_count};
     for (unsigned i = 0; i < manifest.runs_count; i++)
         look.runs_bytes += manifest.runs[i].bytes;
-    if (verify) err = runs_look(env, dir, &manifest, &look, why, why_bytes);
+    struct source source = {.env = env, .dir = dir, .keys = keys};
+    if (verify) err = runs_look(&source, &manifest, &look, why, why_bytes);
     manifest_free(&manifest);
     if (err == 0) *out = look;
     return err;
@@ -121,33 +154,28 @@ static int rows_give(struct run *const runs[], unsigned count, struct slice only
     return err;
 }
 
-int store_look_rows(struct env *env, const char *dir, struct slice only,
-                    const struct store_rows *rows, char *why, size_t why_bytes)
+int store_look_rows(struct env *env, const char *dir, const struct data_keys *keys,
+                    struct slice only, const struct store_rows *rows, char *why, size_t why_bytes)
 {
-    char path[STORE_PATH_BYTES_MAX];
     struct store_budget budget = {.limit_bytes = CACHE_BYTES};
     struct manifest manifest;
-    _Atomic uint64_t damage = 0;
     unsigned count = 0;
     int err = manifest_look(env, dir, &manifest, why, why_bytes);
     if (err != 0) return err;
-    struct cache *cache = cache_join(&budget);
+    struct source source = {.env = env, .dir = dir, .keys = keys, .cache = cache_join(&budget)};
     struct run **runs = mem_zero((manifest.runs_count + 1) * sizeof(runs[0]));
     while (count < manifest.runs_count && err == 0) {
-        const struct manifest_run *named = &manifest.runs[count];
-        run_path(path, dir, named->number);
-        err = run_open(env, cache, path, named->id, named->bytes, &damage, &runs[count]);
+        err = listed_open(&source, &manifest.runs[count], false, &runs[count], why, why_bytes);
         count += err == 0;
     }
     if (err == 0) {
-        snprintf(path, sizeof(path), "%s", dir);
         err = rows_give(runs, count, only, rows);
+        if (err != 0) snprintf(why, why_bytes, "%s: %s", dir, err_text(err));
     }
-    if (err != 0) snprintf(why, why_bytes, "%s: %s", path, err_text(err));
     while (count > 0)
         run_unref(runs[--count]);
     free(runs);
-    cache_leave(cache);
+    cache_leave(source.cache);
     manifest_free(&manifest);
     return err;
 }

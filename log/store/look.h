@@ -1,8 +1,8 @@
 /* log/store/look.h -- a store's folder, read while nobody has the store open.
  *
  * Thread: blocks; any. Nothing is written.
- * Errors: ERR_NOT_FOUND: no manifest is there; ERR_CORRUPT, ERR_VERSION, ERR_IO. why names the file
- *         and what is wrong with it. */
+ * Errors: ERR_NOT_FOUND: no manifest is there; ERR_CORRUPT, ERR_VERSION, ERR_DATA_KEY, ERR_IO. why
+ *         names the file and what is wrong with it. keys may be NULL. */
 #ifndef LOG_STORE_LOOK_H_
 #define LOG_STORE_LOOK_H_
 
@@ -21,8 +21,13 @@ struct store_look {
 };
 
 /* verify: read every run, and check all of it; otherwise the manifest is read. */
-MUST_CHECK int store_look(struct env *env, const char *dir, bool verify, struct store_look *out,
-                          char *why, size_t why_bytes);
+MUST_CHECK int store_look(struct env *env, const char *dir, const struct data_keys *keys,
+                          bool verify, struct store_look *out, char *why, size_t why_bytes);
+
+/* Return ERR_DATA_KEY if a run of the manifest needs a key that the ring lacks. Missing and damaged
+ * files are not errors here. Errors that may pass (err_passes) are returned. */
+MUST_CHECK int store_check_keys(struct env *env, const char *dir, const struct data_keys *keys,
+                                char *why, size_t why_bytes);
 
 /* Each is given what a query would be, borrowed until it returns; false: no more are wanted. */
 struct store_rows {
@@ -36,7 +41,8 @@ struct store_rows {
 };
 /* Stream by stream as the manifest has them; of `only` alone, unless it is empty. ERR_CANCELED: no
  * more were wanted. */
-MUST_CHECK int store_look_rows(struct env *env, const char *dir, struct slice only,
-                               const struct store_rows *rows, char *why, size_t why_bytes);
+MUST_CHECK int store_look_rows(struct env *env, const char *dir, const struct data_keys *keys,
+                               struct slice only, const struct store_rows *rows, char *why,
+                               size_t why_bytes);
 
 #endif /* LOG_STORE_LOOK_H_ */

@@ -6,11 +6,15 @@
 /* Cut off in one step: some 20 ms of the file system. */
 #define STEP_BYTES ((uint64_t)64 << 20)
 
+enum { RETRY_MS = 10 * 1000 };
+
 struct remove_job {
     struct job job;
+    struct remover *remover;
     struct env *env;
     char *path;
     bool shorter; /* And still there. */
+    int err;
 };
 
 /* ---- worker ---- */
@@ -31,7 +35,7 @@ static void remove_run(struct job *base)
 {
     struct remove_job *job = CONTAINER_OF(base, struct remove_job, job);
     job->shorter = file_shorten(job->env, job->path);
-    if (!job->shorter) (void)!env_unlink(job->env, job->path); /* Or at the next start. */
+    if (!job->shorter) job->err = env_unlink(job->env, job->path);
 }
 
 /* ---- loop ---- */
@@ -39,7 +43,15 @@ static void remove_run(struct job *base)
 static void remove_done(struct job *base)
 {
     struct remove_job *job = CONTAINER_OF(base, struct remove_job, job);
-    if (job->shorter) job_again(&job->job);
+    struct remover *remover = job->remover;
+    if (job->shorter) {
+        job_again(&job->job);
+    } else if (job->err != 0 && job->err != ERR_NOT_FOUND) {
+        buf_put(&remover->failed, job->path, strlen(job->path) + 1);
+        remover->retry_ms = env_now_ms(remover->env) + RETRY_MS;
+    } else if (remover->removed != NULL) {
+        remover->removed(remover, job->path);
+    }
 }
 
 static void remove_release(struct job *base)
@@ -60,19 +72,31 @@ void remove_file(struct remover *remover, const char *path)
 {
     if (remover->env == NULL) return;
     struct remove_job *job = mem_zero(sizeof(*job));
+    job->remover = remover;
     job->env = remover->env;
     job->path = mem_string(slice_str(path));
     job_start(remover->env, &remover->jobs, &remove_kind, &job->job);
+}
+
+void remover_retry(struct remover *remover)
+{
+    if (remover->failed.len == 0 || env_now_ms(remover->env) < remover->retry_ms) return;
+    const char *paths = (const char *)remover->failed.data;
+    for (size_t at = 0; at < remover->failed.len; at += strlen(paths + at) + 1)
+        remove_file(remover, paths + at);
+    buf_free(&remover->failed);
 }
 
 void remover_close(struct remover *remover)
 {
     if (remover->env != NULL) jobs_close(remover->env, &remover->jobs);
     remover->env = NULL;
+    buf_free(&remover->failed);
 }
 
 void remover_abandon(struct remover *remover)
 {
     remover->env = NULL;
     jobs_abandon(&remover->jobs);
+    buf_free(&remover->failed);
 }

@@ -12,6 +12,7 @@
 #ifndef LOG_STORE_RUN_H_
 #define LOG_STORE_RUN_H_
 
+#include "log/crypt/data_file.h"
 #include "log/store/cache.h"
 #include "log/store/remover.h"
 #include "log/store/run_block.h"
@@ -20,9 +21,10 @@
 
 struct run_writer; /* Opaque. */
 
-/* Makes the file anew. id: names the run for ever, never given twice. */
-MUST_CHECK int run_writer_open(struct env *env, const char *path, uint64_t id,
-                               struct run_writer **out);
+/* Makes the file anew. id: names the run for ever, never given twice. key: as for
+ * data_writer_open. */
+MUST_CHECK int run_writer_open(struct env *env, const char *path, const struct file_key *key,
+                               uint64_t id, struct run_writer **out);
 /* row: copied; its key is larger than the one before. */
 MUST_CHECK int run_writer_add(struct run_writer *writer, const struct row *row);
 /* Write index, filter and footer, and sync the file; it holds commit indexes (from, to]. time_ms:
@@ -38,11 +40,12 @@ void run_writer_close(struct run_writer *writer); /* The file stays; NULL is fin
 
 struct run; /* Opaque; one reference by run_open. */
 
-/* Blocks: reads head, tail and footer. path: copied. bytes: the file's length as the manifest says,
- * another is ERR_CORRUPT. id: likewise. damage: counts blocks found damaged, atomically; borrowed.
- */
-MUST_CHECK int run_open(struct env *env, struct cache *cache, const char *path, uint64_t id,
-                        uint64_t bytes, _Atomic uint64_t *damage, struct run **out);
+/* Blocks: reads head, tail and footer. path: copied. key: the file's (see data_file_key), copied;
+ * NULL for a plain file. bytes: the run's length as the manifest says, another is ERR_CORRUPT. id:
+ * likewise. damage: counts blocks found damaged, atomically; borrowed. */
+MUST_CHECK int run_open(struct env *env, struct cache *cache, const char *path,
+                        const struct file_key *key, uint64_t id, uint64_t bytes,
+                        _Atomic uint64_t *damage, struct run **out);
 /* In the place of one that cannot be opened, so that others can be read: all reading of it answers
  * ERR_CORRUPT, until it is replaced. from, to: as its manifest says. */
 struct run *run_lost(struct env *env, struct cache *cache, const char *path, uint64_t id,
@@ -56,7 +59,8 @@ void run_doom(struct run *run, struct remover *remover);
 void run_blame(struct run *run);
 bool run_is_damaged(const struct run *run);
 const struct run_footer *run_facts(const struct run *run); /* top: empty. */
-uint64_t run_file_bytes(const struct run *run);
+uint64_t run_file_bytes(const struct run *run);            /* Without the overhead of encryption. */
+const struct file_key *run_key(const struct run *run);     /* Borrowed from run. */
 /* The highest commit index of its rows, or a higher one. */
 index_t run_newest(const struct run *run);
 

@@ -12,7 +12,7 @@ struct run_files {
     unsigned count;
     struct open_file {
         const struct run *run;
-        struct env_file *file;
+        struct data_reader *file;
     } open[RUN_FILES_MAX];
 };
 
@@ -30,17 +30,17 @@ void run_files_destroy(struct run_files *files)
     free(files);
 }
 
-static struct env_file *remove_at(struct run_files *files, unsigned i)
+static struct data_reader *remove_at(struct run_files *files, unsigned i)
 {
-    struct env_file *file = files->open[i].file;
+    struct data_reader *file = files->open[i].file;
     files->count--;
     memmove(files->open + i, files->open + i + 1, (files->count - i) * sizeof(files->open[0]));
     return file;
 }
 
-struct env_file *run_files_take(struct run_files *files, const struct run *run)
+struct data_reader *run_files_take(struct run_files *files, const struct run *run)
 {
-    struct env_file *file = NULL;
+    struct data_reader *file = NULL;
     pthread_mutex_lock(&files->lock);
     for (unsigned i = files->count; i-- > 0 && file == NULL;)
         if (files->open[i].run == run) file = remove_at(files, i);
@@ -48,25 +48,25 @@ struct env_file *run_files_take(struct run_files *files, const struct run *run)
     return file;
 }
 
-void run_files_put(struct run_files *files, struct env *env, const struct run *run,
-                   struct env_file *file)
+void run_files_put(struct run_files *files, const struct run *run, struct data_reader *file)
 {
-    struct env_file *oldest = NULL;
+    struct data_reader *oldest = NULL;
     pthread_mutex_lock(&files->lock);
     if (files->count == RUN_FILES_MAX) oldest = remove_at(files, 0);
     files->open[files->count++] = (struct open_file){run, file};
     pthread_mutex_unlock(&files->lock);
-    if (oldest != NULL) env_file_close(env, oldest);
+    data_reader_close(oldest);
 }
 
-void run_files_drop(struct run_files *files, struct env *env, const struct run *run)
+void run_files_drop(struct run_files *files, const struct run *run)
 {
-    struct env_file *file;
+    struct data_reader *file;
     while ((file = run_files_take(files, run)) != NULL)
-        env_file_close(env, file);
+        data_reader_close(file);
 }
 
 void run_files_abandon(struct run_files *files)
 {
-    files->count = 0;
+    while (files->count > 0)
+        data_reader_abandon(files->open[--files->count].file);
 }

@@ -10,7 +10,7 @@
 #ifndef LOG_STORE_RUN_FILES_H_
 #define LOG_STORE_RUN_FILES_H_
 
-#include "log/env/env.h"
+#include "log/crypt/data_file.h"
 
 struct run;
 struct run_files; /* Opaque. */
@@ -19,11 +19,10 @@ struct run_files *run_files_create(void);
 void run_files_destroy(struct run_files *files); /* Every run was dropped. */
 
 /* An open file of run, which the caller puts back or closes. NULL: open it. */
-struct env_file *run_files_take(struct run_files *files, const struct run *run);
+struct data_reader *run_files_take(struct run_files *files, const struct run *run);
 /* file: taken. May close the one that was not read for longest. */
-void run_files_put(struct run_files *files, struct env *env, const struct run *run,
-                   struct env_file *file);
-void run_files_drop(struct run_files *files, struct env *env, const struct run *run); /* Close. */
+void run_files_put(struct run_files *files, const struct run *run, struct data_reader *file);
+void run_files_drop(struct run_files *files, const struct run *run); /* Close. */
 /* For the simulator's crash, which has closed all files: forget them. */
 void run_files_abandon(struct run_files *files);
 

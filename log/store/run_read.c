@@ -17,6 +17,7 @@ struct run {
     struct env *env;
     struct cache *cache;
     char *path;
+    struct file_key key;
     _Atomic uint64_t *damage;
     uint64_t bytes;
     struct run_footer footer; /* top: empty; its rows are in `top`. */
@@ -47,16 +48,16 @@ static int damaged(struct run *run, int err)
 }
 
 /* ERR_CORRUPT when the file is gone, or has another length than it should. */
-static int file_open(struct run *run, struct env_file **out)
+static int file_open(struct run *run, struct data_reader **out)
 {
     uint64_t bytes = 0;
-    struct env_file *file = run_files_take(cache_files(run->cache), run);
-    int err = file != NULL ? 0 : env_file_open(run->env, run->path, ENV_READ, &file);
+    struct data_reader *file = run_files_take(cache_files(run->cache), run);
+    int err = file != NULL ? 0 : data_reader_open(run->env, run->path, &run->key, false, &file);
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_CORRUPT : err;
-    err = env_file_size(run->env, file, &bytes);
+    err = data_reader_size(file, &bytes);
     if (err == 0 && bytes != run->bytes) err = ERR_CORRUPT;
     if (err != 0)
-        env_file_close(run->env, file);
+        data_reader_close(file);
     else
         *out = file;
     return err;
@@ -65,12 +66,12 @@ static int file_open(struct run *run, struct env_file **out)
 /* Read exactly bytes. */
 static int file_read(struct run *run, void *out, size_t bytes, uint64_t offset)
 {
-    struct env_file *file;
+    struct data_reader *file;
     size_t got = 0;
     int err = file_open(run, &file);
     if (err != 0) return err;
-    err = env_file_read(run->env, file, out, bytes, offset, &got);
-    run_files_put(cache_files(run->cache), run->env, run, file);
+    err = data_reader_read(file, out, bytes, offset, &got);
+    run_files_put(cache_files(run->cache), run, file);
     if (err != 0) return err;
     return got == bytes ? 0 : ERR_CORRUPT;
 }
@@ -173,7 +174,7 @@ static int footer_read(struct run *run)
 static void run_free(struct run *run)
 {
     /* Before it is removed: otherwise closing it frees its blocks, which takes long. */
-    run_files_drop(cache_files(run->cache), run->env, run);
+    run_files_drop(cache_files(run->cache), run);
     if (run->remover != NULL) remove_file(run->remover, run->path);
     buf_free(&run->top);
     free(run->path);
@@ -194,10 +195,11 @@ static struct run *run_new(struct env *env, struct cache *cache, const char *pat
     return run;
 }
 
-int run_open(struct env *env, struct cache *cache, const char *path, uint64_t id, uint64_t bytes,
-             _Atomic uint64_t *damage, struct run **out)
+int run_open(struct env *env, struct cache *cache, const char *path, const struct file_key *key,
+             uint64_t id, uint64_t bytes, _Atomic uint64_t *damage, struct run **out)
 {
     struct run *run = run_new(env, cache, path, id, bytes, damage);
+    if (key != NULL) run->key = *key;
     int err = footer_read(run);
     if (err != 0) {
         (void)damaged(run, err);
@@ -246,6 +248,11 @@ const struct run_footer *run_facts(const struct run *run)
 uint64_t run_file_bytes(const struct run *run)
 {
     return run->bytes;
+}
+
+const struct file_key *run_key(const struct run *run)
+{
+    return &run->key;
 }
 
 index_t run_newest(const struct run *run)

@@ -16,8 +16,7 @@ enum {
 };
 
 struct run_writer {
-    struct env *env;
-    struct env_file *file;
+    struct data_writer *file;
     uint64_t id;
     uint64_t offset; /* Where `out` begins in the file. */
     uint64_t synced; /* Up to here. */
@@ -37,33 +36,27 @@ static uint64_t writer_at(const struct run_writer *writer)
 static int file_sync(struct run_writer *writer)
 {
     writer->synced = writer->offset;
-    return env_file_sync(writer->env, writer->file);
+    return data_writer_sync(writer->file);
 }
 
 static int writer_flush(struct run_writer *writer, size_t leave_below)
 {
     if (writer->out.len < leave_below || writer->out.len == 0) return 0;
-    int err = env_file_write(writer->env, writer->file, writer->out.data, writer->out.len,
-                             writer->offset);
+    int err = data_writer_put(writer->file, buf_bytes(&writer->out));
     if (err != 0) return err;
     writer->offset += writer->out.len;
     writer->out.len = 0;
     return writer->offset - writer->synced < SYNC_BYTES ? 0 : file_sync(writer);
 }
 
-int run_writer_open(struct env *env, const char *path, uint64_t id, struct run_writer **out)
+int run_writer_open(struct env *env, const char *path, const struct file_key *key, uint64_t id,
+                    struct run_writer **out)
 {
-    struct env_file *file;
+    struct data_writer *file;
     uint8_t head[RUN_HEAD_BYTES];
-    int err = env_file_open(env, path, ENV_WRITE | ENV_CREATE, &file);
+    int err = data_writer_open(env, path, key, &file);
     if (err != 0) return err;
-    err = env_file_truncate(env, file, 0);
-    if (err != 0) {
-        env_file_close(env, file);
-        return err;
-    }
     struct run_writer *writer = mem_zero(sizeof(*writer));
-    writer->env = env;
     writer->file = file;
     writer->id = id;
     writer->erased_ms = INT64_MAX;
@@ -191,7 +184,8 @@ int run_writer_finish(struct run_writer *writer, index_t from, index_t to, int64
     footer.top = buf_bytes(&writer->top.bytes);
     if (footer.top.len > RUN_FOOTER_BYTES_MAX / 2) return ERR_TOO_BIG;
     footer_write(writer, &footer);
-    err = run_writer_sync(writer);
+    err = writer_flush(writer, 0);
+    if (err == 0) err = data_writer_finish(writer->file);
     if (err == 0) *file_bytes = writer->offset;
     return err;
 }
@@ -210,7 +204,7 @@ int run_writer_sync(struct run_writer *writer)
 void run_writer_close(struct run_writer *writer)
 {
     if (writer == NULL) return;
-    env_file_close(writer->env, writer->file);
+    data_writer_close(writer->file);
     buf_free(&writer->out);
     buf_free(&writer->rows.bytes);
     buf_free(&writer->index.bytes);

@@ -38,15 +38,14 @@ struct piece {
 static int piece_read(struct scrub_job *job, size_t bytes_max, struct piece *piece)
 {
     char path[STORE_PATH_BYTES_MAX];
-    struct env *env = job->store->env;
-    struct env_file *file;
+    struct data_reader *file;
     run_path(path, job->store->folder.path, job->number);
-    int err = env_file_open(env, path, ENV_READ | ENV_DIRECT, &file);
+    int err = data_reader_open(job->store->env, path, run_key(job->run), true, &file);
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_CORRUPT : err;
     piece->at = job->offset / ENV_DIRECT_BYTES * ENV_DIRECT_BYTES;
     piece->data = mem_aligned(ENV_DIRECT_BYTES, bytes_max);
-    err = env_file_read(env, file, piece->data, bytes_max, piece->at, &piece->bytes);
-    env_file_close(env, file);
+    err = data_reader_read(file, piece->data, bytes_max, piece->at, &piece->bytes);
+    data_reader_close(file);
     return err;
 }
 

@@ -6,9 +6,13 @@
 void split_open(struct split *split, struct store *store, index_t from, index_t to)
 {
     *split = (struct split){.store = store};
-    for (unsigned i = 0; i < SPLIT_RUNS; i++)
-        split->runs[i].named = (struct manifest_run){
-            .number = folder_number(store), .id = env_random(store->env), .from = from, .to = to};
+    for (unsigned i = 0; i < SPLIT_RUNS; i++) {
+        struct split_run *run = &split->runs[i];
+        run->named = (struct manifest_run){.number = folder_add(store, &run->key),
+                                           .id = env_random(store->env),
+                                           .from = from,
+                                           .to = to};
+    }
 }
 
 static void path_of(const struct split *split, unsigned i, char out[STORE_PATH_BYTES_MAX])
@@ -24,7 +28,7 @@ int split_add(struct split *split, const struct row *row)
     int err = 0;
     if (run->writer == NULL) {
         path_of(split, i, path);
-        err = run_writer_open(split->store->env, path, run->named.id, &run->writer);
+        err = run_writer_open(split->store->env, path, &run->key, run->named.id, &run->writer);
     }
     return err != 0 ? err : run_writer_add(run->writer, row);
 }
@@ -46,7 +50,7 @@ static int run_end(struct split *split, unsigned i, int64_t time_ms)
         run_writer_finish(run->writer, run->named.from, run->named.to, time_ms, &run->named.bytes);
     path_of(split, i, path);
     if (err == 0)
-        err = run_open(store->env, store->blocks, path, run->named.id, run->named.bytes,
+        err = run_open(store->env, store->blocks, path, &run->key, run->named.id, run->named.bytes,
                        &store->damage_count, &run->run);
     if (err != 0) return err;
     run_doom(run->run, &store->folder.remover); /* Until it is kept. */
@@ -95,6 +99,8 @@ void split_close(struct split *split)
     for (unsigned i = 0; i < SPLIT_RUNS; i++) {
         struct split_run *run = &split->runs[i];
         if (run->run != NULL) run_unref(run->run);
+        if (run->run == NULL && run->writer == NULL && split->store != NULL)
+            key_ledger_remove(&split->store->folder.ledger, run->named.number);
         if (run->writer == NULL) continue;
         run_writer_close(run->writer);
         path_of(split, i, path);

@@ -15,6 +15,7 @@ enum { SPLIT_RUNS = 2 };
 
 struct split_run {
     struct manifest_run named; /* How a manifest names it. */
+    struct file_key key;
     struct run_writer *writer; /* NULL: no row came for it yet, or it is whole. */
     struct run *run;           /* Once it is whole. */
 };

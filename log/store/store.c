@@ -73,29 +73,65 @@ void store_tables_trim(struct store *store)
 
 /* ---- opening ---- */
 
-static int runs_open(struct store *store, char *what, size_t what_bytes)
+/* Open a run of the manifest, and enter it in the ledger. */
+static int listed_open(struct store *store, const struct manifest_run *run, struct run **out,
+                       char *why, size_t why_bytes)
+{
+    char path[STORE_PATH_BYTES_MAX];
+    struct file_key key;
+    run_path(path, store->folder.path, run->number);
+    int err = data_file_key(store->env, path, store->keys, &key);
+    if (err == ERR_DATA_KEY) return data_keys_missing(store->keys, key.id, path, why, why_bytes);
+    if (err == 0) {
+        key_ledger_add(&store->folder.ledger, run->number, key.id);
+        key_ledger_resize(&store->folder.ledger, run->number, run->bytes);
+        err = run_open(store->env, store->blocks, path, &key, run->id, run->bytes,
+                       &store->damage_count, out);
+    } else if (err == ERR_CORRUPT || err == ERR_NOT_FOUND) {
+        store->damage_count++;
+        err = ERR_CORRUPT;
+    }
+    if (err == ERR_CORRUPT) { /* Other rows are whole, and these are whole elsewhere. */
+        *out = run_lost(store->env, store->blocks, path, run->id, run->bytes, run->from, run->to,
+                        &store->damage_count);
+        return 0;
+    }
+    if (err != 0)
+        snprintf(why, why_bytes, "%s: run %016llx: %s", store->folder.path,
+                 (unsigned long long)run->number, err_text(err));
+    return err;
+}
+
+static int runs_open(struct store *store, char *why, size_t why_bytes)
 {
     struct run **runs = mem_alloc((store->folder.manifest.runs_count + 1) * sizeof(struct run *));
     unsigned opened = 0;
     int err = 0;
     for (unsigned i = 0; i < store->folder.manifest.runs_count && err == 0; i++) {
-        const struct manifest_run *run = &store->folder.manifest.runs[i];
-        char path[STORE_PATH_BYTES_MAX];
-        run_path(path, store->folder.path, run->number);
-        err = run_open(store->env, store->blocks, path, run->id, run->bytes, &store->damage_count,
-                       &runs[i]);
-        if (err == ERR_CORRUPT) { /* Other rows are whole, and these are whole elsewhere. */
-            runs[i] = run_lost(store->env, store->blocks, path, run->id, run->bytes, run->from,
-                               run->to, &store->damage_count);
-            err = 0;
-        }
+        err = listed_open(store, &store->folder.manifest.runs[i], &runs[i], why, why_bytes);
         if (err == 0) opened++;
-        if (err != 0) snprintf(what, what_bytes, "run %016llx", (unsigned long long)run->number);
     }
     if (err == 0) store->view = view_create(NULL, 0, runs, opened);
     for (unsigned i = 0; i < opened; i++)
         run_unref(runs[i]);
     free(runs);
+    return err;
+}
+
+/* Nothing is deleted before all runs are open, so a missing key leaves the folder as it was. */
+static int files_open(struct store *store, const struct store_config *config, char *why,
+                      size_t why_bytes)
+{
+    const char *what = "folder";
+    int err = env_dir_make(store->env, store->folder.path);
+    if (err == 0) err = folder_open(store, config, &what);
+    if (err == 0) {
+        err = runs_open(store, why, why_bytes);
+        if (err != 0) return err;
+        what = "directory";
+        err = folder_tidy(store);
+    }
+    if (err != 0) snprintf(why, why_bytes, "%s: %s: %s", store->folder.path, what, err_text(err));
     return err;
 }
 
@@ -119,6 +155,7 @@ static void store_free(struct store *store)
     buf_free(&store->applier.scratch);
     buf_free(&store->applier.header);
     buf_free(&store->applier.value);
+    key_ledger_free(&store->folder.ledger);
     free(store->folder.path);
     free(store);
 }
@@ -126,14 +163,13 @@ static void store_free(struct store *store)
 int store_open(struct env *env, const struct store_config *config, struct store **out, char *why,
                size_t why_bytes)
 {
-    const char *what = "folder";
-    char run[32];
     struct store *store = mem_zero(sizeof(*store));
     CHECK(strlen(config->dir) < STORE_PATH_BYTES_MAX - 64);
     store->env = env;
     store->folder.path = mem_string(slice_str(config->dir));
     store->budget = config->budget;
     store->level = config->level;
+    store->keys = config->keys;
     store->pace = config->pace != 0 ? config->pace : STORE_PACE;
     store->blocks = cache_join(config->budget);
     store->rows = rowcache_create(config->budget, config->budget->limit_bytes / ROWS_SHARE);
@@ -141,14 +177,8 @@ int store_open(struct env *env, const struct store_config *config, struct store 
     sha_init(&store->applier.sha);
     answers_init(store);
     remover_open(&store->folder.remover, env);
-    int err = env_dir_make(env, store->folder.path);
-    if (err == 0) err = folder_open(store, config, &what);
-    if (err == 0) {
-        what = run;
-        err = runs_open(store, run, sizeof(run));
-    }
+    int err = files_open(store, config, why, why_bytes);
     if (err != 0) {
-        snprintf(why, why_bytes, "%s: %s: %s", store->folder.path, what, err_text(err));
         remover_close(&store->folder.remover);
         store_free(store);
         return err;
@@ -198,6 +228,11 @@ size_t store_dirty_bytes(const struct store *store)
     for (unsigned i = 0; i < store->view->tables_count; i++)
         if (!store->view->tables[i].written) bytes += memtable_bytes(store->view->tables[i].table);
     return bytes;
+}
+
+void store_key_usage(const struct store *store, struct key_usage *usage)
+{
+    key_ledger_usage(&store->folder.ledger, usage);
 }
 
 unsigned store_runs_count(const struct store *store)

@@ -8,6 +8,7 @@
 
 #include "log/base/level.h"
 #include "log/base/sha.h"
+#include "log/crypt/key_ledger.h"
 #include "log/env/job.h"
 #include "log/store/manifest.h"
 #include "log/store/recent.h"
@@ -38,6 +39,7 @@ struct folder {
     uint64_t run_next;        /* At least the manifest's: files under way have numbers too. */
     bool writing;             /* A worker writes the next manifest: one at a time. */
     struct remover remover;   /* Of files that no manifest names any more. */
+    struct key_ledger ledger; /* The keys of all runs and deltas, by number. */
 };
 
 /* fetch.c: entries whose rows are made ready. */
@@ -96,8 +98,9 @@ struct erasing {
 struct store {
     struct env *env;
     struct store_budget *budget;
-    const unsigned *level; /* Read on the loop: level_of. */
-    unsigned pace;         /* What one call may do: of store_work. */
+    const unsigned *level;        /* Read on the loop: level_of. */
+    const struct data_keys *keys; /* Read on the loop. */
+    unsigned pace;                /* What one call may do: of store_work. */
     struct cache *blocks;
     struct rowcache *rows;
     struct memtable *active; /* Grows. */
@@ -160,11 +163,13 @@ struct dependents {
 /* NULL: no step that is ready needs them. */
 struct dependents *fetch_dependents(const struct fetch_job *job, struct slice stream, seq_t ref);
 
-/* folder.c: read the manifest, or write the first one, and delete what it does not name. what: said
- * with an error. */
+/* folder.c: read the manifest, or write the first one. what: said with an error. */
 MUST_CHECK int folder_open(struct store *store, const struct store_config *config,
                            const char **what);
-uint64_t folder_number(struct store *store); /* For a new file. */
+/* Delete the files that the manifest does not name. */
+MUST_CHECK int folder_tidy(struct store *store);
+/* The number and the key for a new file. It is in the ledger until the remover has deleted it. */
+uint64_t folder_add(struct store *store, struct file_key *key);
 /* A worker writes another manifest; then it is there, or NULL: the old one holds. */
 void folder_write(struct store *store);
 void folder_written(struct store *store, const struct manifest *manifest);

@@ -44,6 +44,7 @@ struct writing {
     struct env_file *finished; /* Owned: the file before, to be closed; NULL: none. */
     struct buf head;           /* Of a file that begins with this batch; empty otherwise. */
     struct wal_pages pages;
+    struct cipher *cipher;   /* Owned: the file's. NULL if it is plain. */
     struct wal_batch *batch; /* Owned; NULL: none is under way. */
     wal_number_t number;     /* The file's. */
     uint64_t offset, salt;
@@ -74,8 +75,10 @@ struct dropping {
     struct env *env;
     const char *dir; /* Borrowed from struct wal. */
     wal_number_t number;
+    struct key_bytes usage; /* What the file counts for until it is durably gone. */
     int err;
     bool running;
+    bool waits; /* With running: the retry timer submits it again. */
 };
 
 struct wal {
@@ -83,6 +86,8 @@ struct wal {
     struct wal_handlers handlers;
     char *dir; /* Owned. */
     uint64_t owner, salt;
+    const struct data_keys *keys; /* Borrowed, like the level. */
+    const unsigned *level;
     struct wal_state state;
 
     struct wal_queue queue;
@@ -202,6 +207,8 @@ static void make_done(struct env_work *work)
 static void retry_fired(struct env_timer *timer)
 {
     struct wal *wal = CONTAINER_OF(timer, struct wal, retry_timer);
+    if (wal->dropping.waits) env_work_submit(wal->env, wal->files_lane, &wal->dropping.work);
+    wal->dropping.waits = false;
     if (wal->making.state == AHEAD_NONE) make_submit(wal);
     if (wal->making.state == AHEAD_READY && wal->low)
         space_tell(wal, wal_files_room(wal->env, wal->dir, wal->making.whole_bytes) != 0);
@@ -221,13 +228,18 @@ static void file_switch(struct wal *wal, batch_t first)
         .prev_last = first - 1,
         .parts_count = wal->state.parts_count,
     };
+    struct file_key key;
+    file_key_create(wal->env, wal->keys, wal->level, &key);
+    wal_head_set_key(&head, &key);
+    cipher_destroy(wal->writing.cipher);
+    wal->writing.cipher = cipher_create(&key);
     wal_head_encode(&head, wal->state.seats, &wal->writing.head);
     wal->writing.finished = wal->file;
     wal->file = wal->making.file;
     wal->file_bytes = wal->making.bytes;
     wal->number = wal->making.number;
     wal->end = wal->writing.head.len;
-    wal_state_begin_file(&wal->state, wal->number, wal->end);
+    wal_state_begin_file(&wal->state, wal->number, key.id, wal->end);
     wal->making.state = AHEAD_NONE;
     wal->turns = false;
     make_submit(wal);
@@ -246,10 +258,12 @@ static void trim(struct wal *wal)
 {
     if (!wal->trim_due || wal->dropping.running || wal->closing) return;
     if (wal->durable < wal->trim_after) return;
+    struct key_bytes usage = {wal->state.files[0].key_id, wal->state.files[0].bytes};
     wal_number_t number = wal_state_drop_oldest(&wal->state);
     wal->trim_due = number != 0;
     if (number == 0) return;
     wal->dropping.number = number;
+    wal->dropping.usage = usage;
     wal->dropping.running = true;
     env_work_submit(wal->env, wal->files_lane, &wal->dropping.work);
 }
@@ -257,6 +271,12 @@ static void trim(struct wal *wal)
 static void drop_done(struct env_work *work)
 {
     struct wal *wal = CONTAINER_OF(work, struct wal, dropping.work);
+    /* A crash could bring the file back, so its key must be kept until the deletion is durable. */
+    if (wal->dropping.err == ERR_FILES && wal->keys != NULL && wal->keys->count > 0) {
+        wal->dropping.waits = true;
+        env_timer_start(wal->env, &wal->retry_timer, RETRY_MS);
+        return;
+    }
     if (wal->dropping.err != ERR_FILES) /* Then it is gone, for good with the next file's name. */
         stop_unless_ok(wal, wal->dropping.err, wal->dropping.number, "cannot delete the file");
     wal->dropping.running = false;
@@ -271,6 +291,8 @@ static void write_work(struct env_work *work)
     struct writing *writing = CONTAINER_OF(work, struct writing, work);
     struct buf *head = &writing->head, *bytes = &writing->batch->bytes;
     int err = 0;
+    if (writing->cipher != NULL)
+        wal_batch_encrypt(buf_bytes(bytes), writing->batch->number, writing->cipher);
     wal_batch_seal(buf_bytes(bytes), writing->number, writing->batch->number, writing->salt);
     if (head->len > 0) {
         err = wal_pages_write(&writing->pages, writing->env, writing->file, buf_bytes(head), 0);
@@ -303,11 +325,20 @@ static void batch_note(struct wal *wal, const struct wal_batch *batch)
     }
 }
 
+/* Whether the last file is under another key than the one for new files. */
+static bool key_is_stale(struct wal *wal)
+{
+    return wal_state_last_file(&wal->state)->key_id != data_keys_writing(wal->keys, wal->level);
+}
+
 /* Is there room for a batch? Begins the next file when it takes that. */
 static bool file_ready(struct wal *wal, const struct wal_batch *batch)
 {
-    bool fits = wal->file != NULL && !wal->turns && wal->file_bytes - wal->end >= batch->bytes.len;
-    if (fits) return true;
+    size_t bytes = batch->bytes.len + (wal->writing.cipher != NULL ? CIPHER_TRAILER_BYTES : 0u);
+    bool fits = wal->file != NULL && !wal->turns && wal->file_bytes - wal->end >= bytes;
+    /* A new key never makes a batch wait, and never uses up the last room on the disk. */
+    bool rekeys = wal->making.state == AHEAD_READY && !wal->low && key_is_stale(wal);
+    if (fits && !rekeys) return true;
     if (wal->making.state != AHEAD_READY) return false;
     file_switch(wal, batch->number);
     return true;
@@ -319,6 +350,8 @@ static void write_begin(struct wal *wal, struct wal_batch *batch)
     struct writing *writing = &wal->writing;
     CHECK(writing->batch == NULL);
     CHECK(wal->end % WAL_ALIGN == 0);
+    batch_note(wal, batch);
+    if (writing->cipher != NULL) (void)buf_grow(&batch->bytes, CIPHER_TRAILER_BYTES);
     CHECK(wal->end + batch->bytes.len <= wal->file_bytes);
     writing->file = wal->file;
     writing->batch = batch;
@@ -328,7 +361,6 @@ static void write_begin(struct wal *wal, struct wal_batch *batch)
     wal->waits = false;
     wal->end += batch->bytes.len;
     wal_state_last_file(&wal->state)->bytes = wal->end;
-    batch_note(wal, batch);
 }
 
 /* The batch under way is durable. */
@@ -473,6 +505,24 @@ bool wal_turn(struct wal *wal)
     return true;
 }
 
+bool wal_rekey(struct wal *wal)
+{
+    key_id_t id = data_keys_writing(wal->keys, wal->level);
+    if (key_is_stale(wal) && !wal->turns) (void)wal_turn(wal);
+    if (key_is_stale(wal)) return false;
+    for (size_t i = 0; i < wal->state.files_count; i++)
+        if (wal->state.files[i].key_id != id) return true;
+    return false;
+}
+
+void wal_key_usage(const struct wal *wal, struct key_usage *usage)
+{
+    for (size_t i = 0; i < wal->state.files_count; i++)
+        key_usage_add(usage, wal->state.files[i].key_id, wal->state.files[i].bytes);
+    if (wal->dropping.running)
+        key_usage_add(usage, wal->dropping.usage.id, wal->dropping.usage.bytes);
+}
+
 uint64_t wal_live_bytes(const struct wal *wal)
 {
     return wal_state_bytes(&wal->state);
@@ -497,11 +547,16 @@ static struct wal *wal_create(struct env *env, const struct wal_config *config,
                               const struct wal_recovered *found)
 {
     struct wal *wal = mem_zero(sizeof *wal);
-    size_t room = (size_t)small_bytes(config->file_bytes) - wal_head_bytes(config->parts_count);
+    bool may_encrypt = config->keys != NULL; /* Even an empty ring can get a key later. */
+    size_t room = (size_t)small_bytes(config->file_bytes) -
+                  wal_head_bytes(config->parts_count, may_encrypt) -
+                  (may_encrypt ? CIPHER_TRAILER_BYTES : 0u);
     wal->env = env;
     wal->handlers = *handlers;
     wal->dir = mem_string(slice_str(config->dir));
     wal->owner = config->owner;
+    wal->keys = config->keys;
+    wal->level = config->level;
     wal->salt = found->salt;
     wal->state = *state;
     wal->durable = found->last;
@@ -578,6 +633,7 @@ void wal_close(struct wal *wal)
     wal_queue_free(&wal->queue);
     buf_free(&wal->writing.head);
     wal_pages_free(&wal->writing.pages);
+    cipher_destroy(wal->writing.cipher);
     wal_state_close(&wal->state);
     free(wal->dir);
     free(wal);

@@ -116,8 +116,8 @@ void wal_forget(struct wal *wal, part_t part);
  * after it. False: none is ready, as on a full disk. */
 bool wal_turn(struct wal *wal);
 
-/* Start a new file if the current one is not under the key for new files. Returns true while any
- * file is under another key: the caller should then release what pins the oldest file. */
+/* Start a new file if the current one is not under the key for new files. Returns true if that
+ * is done but older files are under another key: the caller should then release the oldest file. */
 bool wal_rekey(struct wal *wal);
 /* Add the log's files to usage, including one that is being deleted. */
 void wal_key_usage(const struct wal *wal, struct key_usage *usage);

@@ -23,7 +23,7 @@ enum {
     HEAD_PREV_LAST = 64,
     HEAD_FLAGS = 72,
     HEAD_PARTS = 76,
-    HEAD_SEATS = 80,
+    HEAD_KEY = 80, /* Only in an encrypted file. The seats follow. */
     HEAD_ALIGN = 4096,
     SEAT_BYTES = 16,
 
@@ -44,26 +44,34 @@ enum {
 #define FILE_MAGIC UINT64_C(0x4c4157594c524150) /* "PARLYWAL" on the disk. */
 #define BATCH_MAGIC_VALUE UINT32_C(0x62574c50)  /* "PLWb" on the disk. */
 
-static_assert(HEAD_SEATS + SEAT_BYTES * PARTITIONS_MAX <= WAL_HEAD_BYTES_MAX, "heads fit");
+static_assert(CIPHER_TRAILER_BYTES % WAL_ALIGN == 0, "encryption keeps batches aligned");
+static_assert(HEAD_KEY + KEY_HEADER_BYTES + SEAT_BYTES * PARTITIONS_MAX <= WAL_HEAD_BYTES_MAX,
+              "heads fit");
 static_assert(BATCH_BODY_HASH + 8 == WAL_BATCH_HEAD_BYTES, "the body follows the head");
 static_assert(WAL_BATCH_HEAD_BYTES % WAL_ALIGN == 0, "an empty batch needs no padding");
 static_assert(WAL_BATCH_BYTES_MAX % WAL_ALIGN == 0, "padding never exceeds the limit");
 
-size_t wal_head_bytes(unsigned parts_count)
+size_t wal_head_bytes(unsigned parts_count, bool encrypted)
 {
     CHECK(parts_count >= 1);
     CHECK(parts_count <= PARTITIONS_MAX);
-    size_t bytes = HEAD_SEATS + (size_t)SEAT_BYTES * parts_count;
+    size_t bytes =
+        HEAD_KEY + (encrypted ? KEY_HEADER_BYTES : 0u) + (size_t)SEAT_BYTES * parts_count;
     return (bytes + HEAD_ALIGN - 1) / HEAD_ALIGN * HEAD_ALIGN;
+}
+
+size_t wal_head_size(const struct wal_head *head)
+{
+    return wal_head_bytes(head->parts_count, head->key_header.len > 0);
 }
 
 void wal_head_encode(const struct wal_head *head, const struct wal_seat *seats, struct buf *out)
 {
-    size_t bytes = wal_head_bytes(head->parts_count);
+    size_t bytes = wal_head_size(head), key_bytes = head->key_header.len;
     uint8_t *at = buf_grow(out, bytes);
     memset(at, 0, bytes);
     put_u64(at + HEAD_MAGIC, FILE_MAGIC);
-    put_u32(at + HEAD_VERSION, WAL_VERSION);
+    put_u32(at + HEAD_VERSION, key_bytes > 0 ? WAL_VERSION_ENCRYPTED : WAL_VERSION);
     put_u32(at + HEAD_BYTES, (uint32_t)bytes);
     put_u64(at + HEAD_OWNER, head->owner);
     put_u64(at + HEAD_SALT, head->salt);
@@ -74,8 +82,9 @@ void wal_head_encode(const struct wal_head *head, const struct wal_seat *seats, 
     uint32_t flags = (head->recovered ? FLAG_RECOVERED : 0) | (head->copied ? FLAG_COPIED : 0);
     put_u32(at + HEAD_FLAGS, flags);
     put_u32(at + HEAD_PARTS, head->parts_count);
+    if (key_bytes > 0) memcpy(at + HEAD_KEY, head->key_header.data, key_bytes);
     for (unsigned part = 0; part < head->parts_count; part++) {
-        uint8_t *seat = at + HEAD_SEATS + (size_t)SEAT_BYTES * part;
+        uint8_t *seat = at + HEAD_KEY + key_bytes + (size_t)SEAT_BYTES * part;
         put_u64(seat, seats[part].term);
         put_u64(seat + 8, seats[part].vote);
     }
@@ -90,11 +99,13 @@ int wal_head_decode(struct slice bytes, struct wal_head *out)
     if (head_bytes < HEAD_ALIGN || head_bytes > bytes.len) return ERR_CORRUPT;
     uint64_t check = hash64((struct slice){at + 8, head_bytes - 8});
     if (get_u64(at + HEAD_CHECK) != check) return ERR_CORRUPT;
-    if (get_u32(at + HEAD_VERSION) != WAL_VERSION) return ERR_VERSION;
+    uint32_t version = get_u32(at + HEAD_VERSION);
+    if (version != WAL_VERSION && version != WAL_VERSION_ENCRYPTED) return ERR_VERSION;
+    size_t key_bytes = version == WAL_VERSION_ENCRYPTED ? KEY_HEADER_BYTES : 0;
 
     unsigned parts_count = get_u32(at + HEAD_PARTS);
     if (parts_count < 1 || parts_count > PARTITIONS_MAX) return ERR_CORRUPT;
-    if (head_bytes != wal_head_bytes(parts_count)) return ERR_CORRUPT;
+    if (head_bytes != wal_head_bytes(parts_count, key_bytes > 0)) return ERR_CORRUPT;
     uint32_t flags = get_u32(at + HEAD_FLAGS);
     *out = (struct wal_head){
         .owner = get_u64(at + HEAD_OWNER),
@@ -106,7 +117,8 @@ int wal_head_decode(struct slice bytes, struct wal_head *out)
         .recovered = (flags & FLAG_RECOVERED) != 0,
         .copied = (flags & FLAG_COPIED) != 0,
         .parts_count = parts_count,
-        .seats = at + HEAD_SEATS,
+        .seats = at + HEAD_KEY + key_bytes,
+        .key_header = {at + HEAD_KEY, key_bytes},
     };
     return 0;
 }
@@ -116,6 +128,18 @@ struct wal_seat wal_head_seat(const struct wal_head *head, part_t part)
     CHECK(part < head->parts_count);
     const uint8_t *at = head->seats + (size_t)SEAT_BYTES * part;
     return (struct wal_seat){get_u64(at), get_u64(at + 8)};
+}
+
+void wal_head_set_key(struct wal_head *head, const struct file_key *key)
+{
+    head->key_header = (struct slice){key->header, key->id == KEY_ID_PLAIN ? 0 : KEY_HEADER_BYTES};
+}
+
+int wal_head_key(const struct wal_head *head, const struct data_keys *keys, struct file_key *out)
+{
+    *out = (struct file_key){0};
+    int err = head->key_header.len == 0 ? 0 : file_key_open(keys, head->key_header, out);
+    return err == ERR_NOT_FOUND ? ERR_CORRUPT : err;
 }
 
 void wal_batch_begin(struct buf *out)
@@ -149,6 +173,14 @@ void wal_batch_end(struct buf *out)
     static const uint8_t zeroes[WAL_ALIGN];
     CHECK(out->len >= WAL_BATCH_HEAD_BYTES);
     buf_put(out, zeroes, (WAL_ALIGN - out->len % WAL_ALIGN) % WAL_ALIGN);
+}
+
+void wal_batch_encrypt(struct slice batch, batch_t name, struct cipher *cipher)
+{
+    CHECK(batch.len >= WAL_BATCH_HEAD_BYTES + CIPHER_TRAILER_BYTES);
+    uint8_t *body = (uint8_t *)(uintptr_t)batch.data + WAL_BATCH_HEAD_BYTES;
+    size_t bytes = batch.len - WAL_BATCH_HEAD_BYTES - CIPHER_TRAILER_BYTES;
+    cipher_seal(cipher, name, (struct slice){body, bytes}, body);
 }
 
 void wal_batch_seal(struct slice batch, wal_number_t number, batch_t name, uint64_t salt)
@@ -188,6 +220,16 @@ bool wal_batch_body_holds(const struct wal_batch_head *head, struct slice body, 
 {
     CHECK(body.len == head->bytes - WAL_BATCH_HEAD_BYTES);
     return hash64_seed(body, salt) == head->body_hash || MUTANT(wal_unchecked);
+}
+
+bool wal_body_open(struct cipher *cipher, batch_t name, struct slice *body, struct buf *scratch)
+{
+    if (cipher == NULL) return true;
+    if (body->len < CIPHER_TRAILER_BYTES) return false;
+    scratch->len = 0;
+    bool authentic = cipher_open(cipher, name, *body, buf_grow(scratch, body->len));
+    *body = (struct slice){scratch->data, body->len - CIPHER_TRAILER_BYTES};
+    return authentic;
 }
 
 /* Padding is fewer zeroes than WAL_ALIGN, up to the end. */

@@ -8,12 +8,14 @@
 #ifndef LOG_WAL_WAL_FORMAT_H_
 #define LOG_WAL_WAL_FORMAT_H_
 
+#include "log/crypt/cipher.h"
 #include "log/wal/wal.h"
 
 typedef uint64_t wal_number_t; /* A file's number, from 1; 0 is none. */
 
 enum {
     WAL_VERSION = 1,
+    WAL_VERSION_ENCRYPTED = 2,
     WAL_ALIGN = 8,              /* Batches begin at multiples of this. */
     WAL_BATCH_HEAD_BYTES = 40,  /* Also the smallest batch: an empty one. */
     WAL_HEAD_BYTES_MAX = 8192,  /* A file's head with PARTITIONS_MAX seats. */
@@ -40,11 +42,13 @@ struct wal_head {
     bool copied;          /* With recovered: one batch follows, copied from behind prev_end. */
     unsigned parts_count; /* 1 .. PARTITIONS_MAX. */
     const uint8_t *seats; /* Encoded seats: borrowed from the bytes decoded. */
+    struct slice key_header; /* Borrowed. Empty unless the file is encrypted. */
 };
 
 /* Bytes of a head, also where the first batch begins: a multiple of 4 KiB, so that no batch ever
  * shares a page with it. */
-size_t wal_head_bytes(unsigned parts_count);
+size_t wal_head_bytes(unsigned parts_count, bool encrypted);
+size_t wal_head_size(const struct wal_head *head); /* The same for this head. */
 
 /* Append the head to out; head->seats is not read, seats (parts_count of them) is. */
 void wal_head_encode(const struct wal_head *head, const struct wal_seat *seats, struct buf *out);
@@ -53,6 +57,11 @@ void wal_head_encode(const struct wal_head *head, const struct wal_seat *seats, 
  * ERR_CORRUPT: no valid head; ERR_VERSION: a valid one of another version. */
 MUST_CHECK int wal_head_decode(struct slice bytes, struct wal_head *out);
 struct wal_seat wal_head_seat(const struct wal_head *head, part_t part);
+/* Make head that of a file with this key, which it borrows. */
+void wal_head_set_key(struct wal_head *head, const struct file_key *key);
+/* The key of the file; all zeros if it is plain. Errors as for file_key_open. */
+MUST_CHECK int wal_head_key(const struct wal_head *head, const struct data_keys *keys,
+                            struct file_key *out);
 
 /* The head of a batch. */
 struct wal_batch_head {
@@ -68,6 +77,9 @@ void wal_batch_begin(struct buf *out);
 void wal_record_encode(const struct wal_record *record, struct buf *out);
 /* Pad the body to WAL_ALIGN. */
 void wal_batch_end(struct buf *out);
+/* Encrypt the body of a padded batch in place. Its last CIPHER_TRAILER_BYTES are room for the
+ * trailer. */
+void wal_batch_encrypt(struct slice batch, batch_t name, struct cipher *cipher);
 /* Fill in the head of a padded batch: it can be written now, to that file alone. */
 void wal_batch_seal(struct slice batch, wal_number_t number, batch_t name, uint64_t salt);
 
@@ -75,6 +87,11 @@ void wal_batch_seal(struct slice batch, wal_number_t number, batch_t name, uint6
 bool wal_batch_head_decode(const uint8_t *at, uint64_t salt, struct wal_batch_head *out);
 /* True when body, the bytes behind the head, is what the head was made for. */
 bool wal_batch_body_holds(const struct wal_batch_head *head, struct slice body, uint64_t salt);
+
+/* Decrypt *body into scratch, and point *body at the result. Does nothing if cipher is NULL.
+ * Returns false if the body is not authentic. */
+MUST_CHECK bool wal_body_open(struct cipher *cipher, batch_t name, struct slice *body,
+                              struct buf *scratch);
 
 /* Take the next record from a body; its data is borrowed from there. *end is set instead when
  * none is left. ERR_CORRUPT: not a record. */

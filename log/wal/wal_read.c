@@ -20,6 +20,8 @@ void wal_file_close(struct wal_file *file)
 {
     env_file_close(file->env, file->file);
     free(file->window);
+    cipher_destroy(file->cipher);
+    buf_free(&file->plain);
 }
 
 /* Move the window so that it begins at offset and holds these bytes. */

@@ -37,6 +37,7 @@ struct image {
     uint64_t size;
     bool used; /* It has a valid head. */
     struct wal_head head;
+    struct file_key key;
     uint8_t head_bytes[WAL_HEAD_BYTES_MAX];
 };
 
@@ -98,6 +99,14 @@ static int batch_at(struct recovery *rec, struct wal_file *file, uint64_t offset
     return err == 0 ? 0 : fail_io(rec, err, file->path);
 }
 
+/* Decrypt the body of a batch whose checksum is right. */
+static int body_open(struct recovery *rec, struct wal_file *file, uint64_t offset, batch_t batch,
+                     struct slice *body)
+{
+    if (wal_body_open(file->cipher, batch, body, &file->plain)) return 0;
+    return damage(rec, file, offset, "a batch fails authentication");
+}
+
 /* ---- which files there are ---- */
 
 static void found_name(void *arg, const char *name)
@@ -139,6 +148,7 @@ static int head_check(struct recovery *rec, const struct image *image, const cha
     return 0;
 }
 
+/* Read the head of a file, and derive its key. */
 static int image_read(struct recovery *rec, struct image *image)
 {
     struct wal_file file;
@@ -154,7 +164,15 @@ static int image_read(struct recovery *rec, struct image *image)
     err = wal_head_decode((struct slice){image->head_bytes, bytes}, &image->head);
     if (err == ERR_VERSION) return fail(rec, err, file.path, "unsupported format version");
     image->used = err == 0;
-    return image->used ? head_check(rec, image, file.path) : 0;
+    if (!image->used) return 0;
+    /* wal_check_keys knows neither the owner nor the number of partitions. */
+    err = rec->state != NULL ? head_check(rec, image, file.path) : 0;
+    if (err != 0) return err;
+    err = wal_head_key(&image->head, rec->config->keys, &image->key);
+    if (err == ERR_DATA_KEY)
+        return data_keys_missing(rec->config->keys, image->key.id, file.path, rec->why,
+                                 rec->why_bytes);
+    return err == 0 ? 0 : fail(rec, err, file.path, "offset 0: the key header is invalid");
 }
 
 /* The valid heads are a chain from the first file on, without a gap. */
@@ -213,7 +231,7 @@ static int end_walk(struct recovery *rec, struct wal_file *file, const struct wa
     struct wal_batch_head batch;
     enum wal_found found;
     struct slice body;
-    uint64_t offset = wal_head_bytes(rec->config->parts_count);
+    uint64_t offset = wal_head_size(head);
     batch_t last = head->prev_last;
     rec->end = offset;
     rec->end_last = last;
@@ -239,7 +257,7 @@ static int end_recovered(struct recovery *rec, struct wal_file *file, const stru
     struct wal_batch_head batch;
     enum wal_found found;
     struct slice body;
-    rec->end = wal_head_bytes(rec->config->parts_count);
+    rec->end = wal_head_size(head);
     rec->end_last = head->prev_last;
     if (!head->copied) return 0;
     int err = batch_at(rec, file, rec->end, file->size, &found, &batch, &body);
@@ -274,7 +292,7 @@ static int end_before(struct recovery *rec)
     wal_path(path, rec->config->dir, image[0].number);
     if (rec->used_count == 1)
         return fail(rec, ERR_CORRUPT, path, "offset %zu: the first batch is damaged",
-                    wal_head_bytes(rec->config->parts_count));
+                    wal_head_size(&image->head));
     wal_path(path, rec->config->dir, image[-1].number);
     rec->used_count--;
     int err = end_of(rec, &image[-1]);
@@ -297,7 +315,7 @@ static int end_find(struct recovery *rec)
     for (size_t i = rec->used_count; i < rec->images_count && err == 0; i++) {
         const struct image *image = &rec->images[i];
         /* A torn first batch behind a valid head is no proof of itself. */
-        size_t from = image->used ? wal_head_bytes(rec->config->parts_count) + WAL_ALIGN : 0;
+        size_t from = image->used ? wal_head_size(&image->head) + WAL_ALIGN : 0;
         err = open_file(rec, image->number, &file);
         if (err != 0) break;
         err = refuse_proof(rec, &file, from, rec->end_last + (rec->copy_bytes > 0));
@@ -340,20 +358,21 @@ static void replay_seats(struct recovery *rec, const struct wal_head *head)
     }
 }
 
-/* Replay the batches of a file up to `end`; the last one is number `last`. */
-static int replay_batches(struct recovery *rec, struct wal_file *file, uint64_t end, batch_t last)
+/* Replay the batches of a file from `offset` up to `end`; the last one is number `last`. */
+static int replay_batches(struct recovery *rec, struct wal_file *file, uint64_t offset,
+                          uint64_t end, batch_t last)
 {
     struct wal_batch_head batch;
     enum wal_found found;
     struct slice body;
-    uint64_t offset = wal_head_bytes(rec->config->parts_count);
     while (offset < end) {
         int err = batch_at(rec, file, offset, end, &found, &batch, &body);
         if (err != 0) return err;
         if (found != WAL_FOUND_BATCH) return damage(rec, file, offset, "a batch is damaged");
         if (batch.batch != rec->last + 1 || batch.number != file->number)
             return damage(rec, file, offset, "the batch has the wrong batch number or file number");
-        err = replay_batch(rec, file, offset, batch.batch, body);
+        err = body_open(rec, file, offset, batch.batch, &body);
+        if (err == 0) err = replay_batch(rec, file, offset, batch.batch, body);
         if (err != 0) return err;
         rec->last = batch.batch;
         offset += batch.bytes;
@@ -363,17 +382,18 @@ static int replay_batches(struct recovery *rec, struct wal_file *file, uint64_t 
 }
 
 /* Replay terms and votes of a file's head, then its batches. */
-static int replay_file(struct recovery *rec, const struct wal_head *head, uint64_t end,
-                       batch_t last)
+static int replay_file(struct recovery *rec, const struct wal_head *head,
+                       const struct file_key *key, uint64_t end, batch_t last)
 {
     struct wal_file file;
     int err = open_file(rec, head->number, &file);
     if (err != 0) return err;
-    wal_state_begin_file(rec->state, head->number, end);
+    file.cipher = cipher_create(key);
+    wal_state_begin_file(rec->state, head->number, key->id, end);
     wal_state_last_file(rec->state)->settled = true;
     rec->last = head->prev_last;
     replay_seats(rec, head);
-    err = replay_batches(rec, &file, end, last);
+    err = replay_batches(rec, &file, wal_head_size(head), end, last);
     wal_file_close(&file);
     return err;
 }
@@ -385,29 +405,41 @@ static int replay_all(struct recovery *rec)
         const struct image *image = &rec->images[i];
         bool last = i + 1 == rec->used_count;
         uint64_t end = last ? rec->end : image[1].head.prev_end;
-        err = replay_file(rec, &image->head, end, last ? rec->end_last : image[1].head.prev_last);
+        err = replay_file(rec, &image->head, &image->key, end,
+                          last ? rec->end_last : image[1].head.prev_last);
     }
     return err;
 }
 
 /* ---- the new file ---- */
 
-/* Append the batch at the end of the last file to out, as a batch of file `number`. */
-static int copy_batch(struct recovery *rec, wal_number_t number, struct buf *out)
+/* Append the batch at the end of the last file to out, as a batch of file `number`, which has
+ * this key. */
+static int copy_batch(struct recovery *rec, wal_number_t number, const struct file_key *key,
+                      struct buf *out)
 {
     struct wal_file file;
     struct wal_batch_head batch;
     enum wal_found found;
     struct slice body;
-    int err = open_file(rec, rec->images[rec->used_count - 1].number, &file);
+    const struct image *image = &rec->images[rec->used_count - 1];
+    int err = open_file(rec, image->number, &file);
     if (err != 0) return err;
+    file.cipher = cipher_create(&image->key);
     err = batch_at(rec, &file, rec->end, file.size, &found, &batch, &body);
     if (err == 0 && (found != WAL_FOUND_BATCH || batch.bytes != rec->copy_bytes))
         err = damage(rec, &file, rec->end, "repeated reads return different data");
+    if (err == 0) err = body_open(rec, &file, rec->end, batch.batch, &body);
     if (err == 0) {
         struct buf copy = {0};
+        struct cipher *cipher = cipher_create(key);
         wal_batch_begin(&copy);
         buf_put(&copy, body.data, body.len);
+        if (cipher != NULL) {
+            (void)buf_grow(&copy, CIPHER_TRAILER_BYTES);
+            wal_batch_encrypt(buf_bytes(&copy), batch.batch, cipher);
+        }
+        cipher_destroy(cipher);
         wal_batch_seal(buf_bytes(&copy), number, batch.batch, rec->salt);
         buf_put(out, copy.data, copy.len);
         buf_free(&copy);
@@ -450,15 +482,18 @@ static int recovered_make(struct recovery *rec)
         .copied = rec->copy_bytes > 0,
         .parts_count = rec->config->parts_count,
     };
+    struct file_key key;
+    file_key_create(rec->env, rec->config->keys, rec->config->level, &key);
+    wal_head_set_key(&head, &key);
     wal_head_encode(&head, rec->state->seats, &bytes);
-    int err = head.copied ? copy_batch(rec, head.number, &bytes) : 0;
+    int err = head.copied ? copy_batch(rec, head.number, &key, &bytes) : 0;
     if (err != 0) goto out;
     wal_path(path, rec->config->dir, head.number);
     err = file_make(rec, path, buf_bytes(&bytes));
     if (err != 0) goto out;
     err = wal_head_decode(buf_bytes(&bytes), &head);
     CHECK(err == 0);
-    err = replay_file(rec, &head, bytes.len, head.prev_last + head.copied);
+    err = replay_file(rec, &head, &key, bytes.len, head.prev_last + head.copied);
     rec->end = bytes.len;
 out:
     buf_free(&bytes);
@@ -572,6 +607,16 @@ int wal_recover(struct env *env, const struct wal_config *config,
     CHECK(rec.end == last->bytes);
     *out = (struct wal_recovered){rec.salt, rec.last, last->number, rec.end};
     return 0;
+}
+
+int wal_check_keys(struct env *env, const char *dir, const struct data_keys *keys, char *why,
+                   size_t why_bytes)
+{
+    const struct wal_config config = {.dir = dir, .keys = keys};
+    struct recovery rec = {.env = env, .config = &config, .why = why, .why_bytes = why_bytes};
+    int err = images_find(&rec);
+    free(rec.images);
+    return err == ERR_DATA_KEY || err_passes(err) ? err : 0;
 }
 
 int wal_look(struct env *env, const struct wal_config *config, const struct wal_handlers *handlers,

@@ -26,7 +26,8 @@ void wal_state_close(struct wal_state *state)
     *state = (struct wal_state){0};
 }
 
-void wal_state_begin_file(struct wal_state *state, wal_number_t number, uint64_t bytes)
+void wal_state_begin_file(struct wal_state *state, wal_number_t number, key_id_t key_id,
+                          uint64_t bytes)
 {
     if (state->files_count > 0) CHECK(wal_state_last_file(state)->number + 1 == number);
     if (state->files_count == state->files_capacity) {
@@ -35,6 +36,7 @@ void wal_state_begin_file(struct wal_state *state, wal_number_t number, uint64_t
     }
     state->files[state->files_count++] = (struct wal_held){
         .number = number,
+        .key_id = key_id,
         .bytes = bytes,
         .highest = mem_zero(state->parts_count * sizeof(index_t)),
     };

@@ -13,6 +13,7 @@
 
 struct wal_held {
     wal_number_t number;
+    key_id_t key_id;
     uint64_t bytes;   /* Head and batches. */
     index_t *highest; /* Owned; per partition the highest entry that counts, 0 when none. */
     bool settled;     /* Its head is on the disk for good: the file before may go. */
@@ -31,7 +32,8 @@ void wal_state_init(struct wal_state *state, unsigned parts_count);
 void wal_state_close(struct wal_state *state);
 
 /* A new last file begins, which has `bytes` (its head) so far. */
-void wal_state_begin_file(struct wal_state *state, wal_number_t number, uint64_t bytes);
+void wal_state_begin_file(struct wal_state *state, wal_number_t number, key_id_t key_id,
+                          uint64_t bytes);
 struct wal_held *wal_state_last_file(struct wal_state *state); /* There must be one. */
 
 /* A record was written to the last file. */

@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "raft/node/folder_keys.h"
 #include "raft/node/node_impl.h"
 #include "raft/node/status.h"
 
@@ -105,6 +106,7 @@ static void node_free(struct node *node)
     past_free(node);
     buf_free(&node->map.query.rows);
     if (node->lock != NULL) env_file_close(node->env, node->lock);
+    data_keys_wipe(&node->keys);
     free(node->dir);
     free(node);
 }
@@ -149,6 +151,7 @@ static int folder_take(struct node *node, char *why, size_t why_bytes)
     err = identity_load(node->env, node->dir, node->config.node, &node->identity, why, why_bytes);
     if (err == ERR_NOT_FOUND) return peer_probe(node, why, why_bytes);
     if (err == 0 && map_is_past(node, why, why_bytes)) return ERR_FOREIGN;
+    if (err == 0) err = folder_keys_check(node->env, node->dir, &node->keys, why, why_bytes);
     if (err == 0) err = past_load(node, why, why_bytes);
     if (err == 0 && past_is(node)) {
         /* It was not replaced yet; or it crashed meanwhile, and goes on. */
@@ -174,6 +177,8 @@ int node_create(struct env *env, const struct node_config *config, struct diag *
                           .map = {.folder = env_random(env) | 1}, /* 0 is none. */
                           .started_ms = env_now_ms(env)};
     node->config.dir = node->dir;
+    if (config->data_keys != NULL) node->keys = *config->data_keys;
+    node->config.data_keys = &node->keys;
     env_timer_init(&node->tick, node_tick);
     node_disk_begin(node);
     int err = folder_take(node, why, why_bytes);
@@ -231,6 +236,7 @@ void node_view(struct node *node, struct node_view *out)
     bool member = node->state >= NODE_FORMING && node->member.parts != NULL;
     bool alone = node->state == NODE_ALONE;
     *out = (struct node_view){.serve = node->serve,
+                              .node = node,
                               .config = &node->config,
                               .folder = alone ? node->map.folder : 0,
                               .past = node->past.seen == NULL ? 0 : seen_condemned(node->past.seen),

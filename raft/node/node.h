@@ -82,6 +82,10 @@ MUST_CHECK int node_create(struct env *env, const struct node_config *config, st
  * changed and why has a message. */
 MUST_CHECK int node_set_data_keys(struct node *node, const struct data_keys *keys, char *why,
                                   size_t why_bytes);
+/* The same in two steps within one turn, for a reload that can still fail for another reason. */
+MUST_CHECK int node_check_data_keys(const struct node *node, const struct data_keys *keys,
+                                    char *why, size_t why_bytes);
+void node_use_data_keys(struct node *node, const struct data_keys *keys);
 /* The bytes that the node's files have under each key, and without one. */
 void node_key_usage(const struct node *node, struct key_usage *out);
 /* Hand over leaderships, end all requests, close everything, free node; then stopped(arg), once. */

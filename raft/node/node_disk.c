@@ -45,7 +45,7 @@ static struct part *checkpoint_due(struct node *node)
 {
     part_t pin;
     bool long_log = wal_live_bytes(node->member.wal) > node->config.wal_file_bytes;
-    if (long_log && wal_oldest_pin(node->member.wal, &pin) &&
+    if ((long_log || node->disk.rekeying) && wal_oldest_pin(node->member.wal, &pin) &&
         checkpoint_may(node, node->member.parts[pin]))
         return node->member.parts[pin];
     struct part *largest = NULL, *longest = NULL;
@@ -303,6 +303,7 @@ static void press_tick(struct node *node)
 void node_disk_tick(struct node *node)
 {
     compact_tick(node); /* First: checkpoints may need the manifest all the time. */
+    node->disk.rekeying = wal_rekey(node->member.wal);
     checkpoints_tick(node);
     scrub_tick(node);
     repair_tick(node);

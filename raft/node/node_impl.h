@@ -197,6 +197,7 @@ struct node_disk {
     bool scarce;          /* What is left is for messages: no files are taken, */
     uint64_t scarce_ms;   /* as was found at this time. */
     bool long_log;        /* The WAL is longer than checkpoints can follow. */
+    bool rekeying;        /* The WAL has files under an old key, which checkpoints release. */
     bool pressed;         /* For that or another reason, writes wait. */
 };
 
@@ -221,7 +222,8 @@ struct node {
     struct env *env;
     struct diag *diag;
     struct node_config config;
-    char *dir; /* Owned; config.dir points to it. */
+    char *dir;             /* Owned; config.dir points to it. */
+    struct data_keys keys; /* config.data_keys points to it. node_keys.c replaces it. */
     struct env_file *lock;
     enum node_state state;
     struct identity identity;

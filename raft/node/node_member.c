@@ -23,6 +23,7 @@ static int parts_open(struct node *node, char *why, size_t why_bytes)
                       .part = (part_t)i,
                       .owner = identity->cluster,
                       .budget = &node->budget,
+                      .keys = &node->keys,
                       .level = &identity->level},
             .self = place_self(node, i),
             .election_ms = NODE_ELECTION_MS,
@@ -54,6 +55,8 @@ static int log_open(struct node *node, char *why, size_t why_bytes)
     struct wal_config config = {.dir = dir,
                                 .owner = node->identity.cluster ^ node->member.raft_id,
                                 .parts_count = node->identity.parts_count,
+                                .keys = &node->keys,
+                                .level = &node->identity.level,
                                 .file_bytes = node->config.wal_file_bytes};
     struct wal_handlers handlers = node_wal_handlers(node);
     int err = wal_open(node->env, &config, &handlers, &node->member.wal, why, why_bytes);

@@ -19,7 +19,8 @@ enum { PATH_BYTES = 4096, AGAIN_MS = 1000 };
 int past_load(struct node *node, char *why, size_t why_bytes)
 {
     if (node->past.overwritten == NULL)
-        node->past.overwritten = overwritten_open(node->env, node->dir, node->diag);
+        node->past.overwritten =
+            overwritten_open(node->env, node->dir, &node->keys, &node->identity.level, node->diag);
     int err = seen_open(node->env, node->dir, node->diag, &node->past.seen);
     if (err != 0) snprintf(why, why_bytes, "%s/peers: %s", node->dir, err_text(err));
     return err;

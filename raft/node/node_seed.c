@@ -72,6 +72,7 @@ static int part_begin(struct node *node, const struct seed *seed)
                                   .part = seed->part,
                                   .owner = seed->cluster,
                                   .budget = &node->budget,
+                                  .keys = &node->keys,
                                   .level = &seeding->level};
     err = store_open(node->env, &config, &seeding->store, why, sizeof(why));
     if (err != 0) diag_error(node->diag, "node", "cannot restore the backup: %s", why);

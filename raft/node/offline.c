@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "log/stream/entry.h"
+#include "raft/node/folder_keys.h"
 #include "raft/part/part_boot.h"
 
 enum { PATH_BYTES = 1200 };
@@ -78,13 +79,15 @@ int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
         return err;
     }
     err = identity_load(env, dir, 0, &out->identity, why, why_bytes);
+    if (err == 0) err = folder_keys_check(env, dir, keys, why, why_bytes);
     if (err == 0) {
         const struct identity *identity = &out->identity;
         snprintf(path, sizeof(path), "%s/wal", dir);
         struct wal_config config = {
             .dir = path,
             .owner = identity->cluster ^ identity_raft_id(identity->incarnation, identity->node),
-            .parts_count = identity->parts_count};
+            .parts_count = identity->parts_count,
+            .keys = &out->keys};
         const struct wal_handlers handlers = {.replayed = replayed, .arg = out};
         logs_open(out);
         err = wal_look(env, &config, &handlers, &out->wal, why, why_bytes);
@@ -98,7 +101,7 @@ int offline_part(struct offline *offline, unsigned part, bool verify, struct sto
 {
     char path[PATH_BYTES];
     part_path(offline, part, path);
-    int err = store_look(offline->env, path, verify, out, why, why_bytes);
+    int err = store_look(offline->env, path, &offline->keys, verify, out, why, why_bytes);
     if (err != 0 || out->owner == offline->identity.cluster) return err;
     snprintf(why, why_bytes, "%s: %s", path, err_text(ERR_FOREIGN));
     return ERR_FOREIGN;
@@ -109,7 +112,7 @@ int offline_rows(struct offline *offline, unsigned part, struct slice only,
 {
     char path[PATH_BYTES];
     part_path(offline, part, path);
-    return store_look_rows(offline->env, path, only, rows, why, why_bytes);
+    return store_look_rows(offline->env, path, &offline->keys, only, rows, why, why_bytes);
 }
 
 int offline_entries(struct offline *offline, unsigned part,
@@ -220,5 +223,6 @@ void offline_close(struct offline *offline)
     for (unsigned i = 0; offline->logs != NULL && i < offline->identity.parts_count; i++)
         boot_free(offline->logs[i].boot);
     free(offline->logs);
+    data_keys_wipe(&offline->keys);
     env_file_close(offline->env, offline->lock);
 }

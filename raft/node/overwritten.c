@@ -1,13 +1,15 @@
 /* raft/node/overwritten.c -- see overwritten.h.
  *
- * One job at a time appends what has gathered. A job with nothing to append only opens the file,
- * which is how its removal is noticed. A write that a crash tore is overwritten by the next one. */
+ * One job at a time replaces the file with a copy that also has what has gathered, because an
+ * encrypted file cannot be appended to. The same job moves the file to a new key. A job with
+ * nothing to write only opens the file, which is how its removal is noticed. */
 #include "raft/node/overwritten.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
+#include "log/crypt/data_file.h"
 #include "log/env/job.h"
 #include "raft/wire/frame.h"
 
@@ -19,6 +21,11 @@ struct overwritten {
     struct env *env;
     struct diag *diag;
     char dir[PATH_BYTES], path[PATH_BYTES + sizeof(OVERWRITTEN_FILE)];
+    char new_path[PATH_BYTES + sizeof(OVERWRITTEN_FILE ".new")];
+    const struct data_keys *keys;
+    const unsigned *level;
+    key_id_t key_id;            /* The file's. */
+    struct key_usage replacing; /* Files that may be on disk besides, until a write is durable. */
     bool reporting;
     uint64_t file_bytes, file_count; /* What is whole in the file; no bytes: there is none yet. */
     struct buf pending;              /* Frames that are not in the file yet, */
@@ -31,12 +38,23 @@ struct overwritten {
     struct job_list jobs;
 };
 
+static void entry_put(struct buf *out, const struct overwritten_entry *entry)
+{
+    size_t at = frame_begin(out, FRAME_ENTRY);
+    buf_u16(out, entry->part);
+    buf_u64(out, entry->index);
+    buf_u64(out, entry->term);
+    buf_put(out, entry->data.data, entry->data.len);
+    frame_end(out, at);
+}
+
 /* ---- reading ---- */
 
 struct reading {
     int (*each)(void *arg, const struct overwritten_entry *entry); /* May be NULL. */
     void *arg;
     uint64_t bytes, count; /* They cover only complete entries. */
+    key_id_t key_id;
 };
 
 static int frame_read(void *arg, uint8_t kind, struct slice body)
@@ -53,35 +71,41 @@ static int frame_read(void *arg, uint8_t kind, struct slice body)
     return reading->each == NULL ? 0 : reading->each(reading->arg, &entry);
 }
 
-static int file_read(struct env *env, const char *path, struct reading *reading)
+static int file_read(struct env *env, const char *path, const struct data_keys *keys,
+                     struct reading *reading)
 {
-    struct env_file *file;
+    struct data_reader *file;
     struct frame_parser parser = {0};
-    uint8_t piece[64 * 1024];
+    uint8_t
+        piece[DATA_PIECE_BYTES]; /* One at a time, so that damage hides as little as possible. */
     uint64_t at = sizeof(head);
     size_t got = 0;
-    int err = env_file_open(env, path, ENV_READ, &file);
+    struct file_key key;
+    int err = data_file_key(env, path, keys, &key);
+    if (err == 0) {
+        reading->key_id = key.id;
+        err = data_reader_open(env, path, &key, false, &file);
+    }
     if (err != 0) return err;
-    err = env_file_read(env, file, piece, sizeof(head), 0, &got);
+    err = data_reader_read(file, piece, sizeof(head), 0, &got);
     if (err == 0 && (got < sizeof(head) || memcmp(piece, head, sizeof(head)) != 0))
         err = ERR_CORRUPT;
     if (err == 0) reading->bytes = sizeof(head);
     for (; err == 0 && got > 0; at += got) {
-        err = env_file_read(env, file, piece, sizeof(piece), at, &got);
+        err = data_reader_read(file, piece, sizeof(piece) - at % sizeof(piece), at, &got);
         if (err == 0)
             err = frame_feed(&parser, (struct slice){piece, got}, FRAME_BYTES_MAX, frame_read,
                              reading);
     }
     frame_parser_free(&parser);
-    env_file_close(env, file);
+    data_reader_close(file);
     return err == ERR_TOO_BIG || (err == 0 && reading->bytes != at) ? ERR_CORRUPT : err;
 }
 
 int overwritten_read(struct env *env, const char *path, const struct data_keys *keys,
                      int (*each)(void *arg, const struct overwritten_entry *entry), void *arg)
 {
-    (void)keys;
-    return file_read(env, path, &(struct reading){.each = each, .arg = arg});
+    return file_read(env, path, keys, &(struct reading){.each = each, .arg = arg});
 }
 
 /* ---- writing ---- */
@@ -89,28 +113,56 @@ int overwritten_read(struct env *env, const char *path, const struct data_keys *
 struct append {
     struct job job;
     struct overwritten *owner; /* The worker reads only its env and paths. */
-    uint64_t offset, count;
+    bool exists, writes;
     struct buf frames;
+    uint64_t count;                  /* Of frames. */
+    struct data_keys keys;           /* For the old file. */
+    struct file_key key;             /* For the new one, */
+    uint64_t file_bytes, file_count; /* and what it has. */
     int err;
 };
+
+static int entry_copy(void *arg, const struct overwritten_entry *entry)
+{
+    struct buf frame = {0};
+    entry_put(&frame, entry);
+    int err = data_writer_put(arg, buf_bytes(&frame));
+    buf_free(&frame);
+    return err;
+}
+
+/* Write the new file: the intact entries of the old one, and then the new frames. */
+static int copy_write(struct append *append)
+{
+    const struct overwritten *o = append->owner;
+    struct data_writer *file;
+    int err = data_writer_open(o->env, o->new_path, &append->key, &file);
+    if (err != 0) return err;
+    struct reading old = {.each = entry_copy, .arg = file};
+    err = data_writer_put(file, (struct slice){head, sizeof(head)});
+    if (err == 0) err = file_read(o->env, o->path, &append->keys, &old);
+    if (err == ERR_NOT_FOUND && !append->exists) err = 0;
+    if (err == 0 || err == ERR_CORRUPT) err = data_writer_put(file, buf_bytes(&append->frames));
+    if (err == 0) err = data_writer_finish(file);
+    data_writer_close(file);
+    append->file_bytes = (old.bytes > 0 ? old.bytes : sizeof(head)) + append->frames.len;
+    append->file_count = old.count + append->count;
+    return err;
+}
 
 static void append_run(struct job *job) /* On a worker. */
 {
     struct append *append = CONTAINER_OF(job, struct append, job);
-    struct env *env = append->owner->env;
+    const struct overwritten *o = append->owner;
     struct env_file *file;
-    bool first = append->offset == 0;
-    int err = env_file_open(env, append->owner->path, ENV_WRITE | (first ? ENV_CREATE : 0), &file);
-    append->err = err;
-    if (err != 0) return;
-    if (first) err = env_file_write(env, file, head, sizeof(head), 0);
-    if (err == 0 && append->frames.len > 0)
-        err = env_file_write(env, file, append->frames.data, append->frames.len,
-                             first ? sizeof(head) : append->offset);
-    if (err == 0 && (first || append->frames.len > 0)) err = env_file_sync(env, file);
-    if (err == 0 && first) err = env_dir_sync(env, append->owner->dir);
-    env_file_close(env, file);
-    append->err = err;
+    if (!append->writes) {
+        append->err = env_file_open(o->env, o->path, ENV_READ, &file);
+        if (append->err == 0) env_file_close(o->env, file);
+        return;
+    }
+    append->err = copy_write(append);
+    if (append->err == 0) append->err = env_replace(o->env, o->dir, o->new_path, o->path);
+    if (append->err != 0) (void)!env_unlink(o->env, o->new_path);
 }
 
 static void pending_drop(struct overwritten *o, size_t bytes, uint64_t count)
@@ -125,8 +177,10 @@ static void append_done(struct job *job)
 {
     const struct append *append = CONTAINER_OF(job, struct append, job);
     struct overwritten *o = append->owner;
-    bool removed = append->err == ERR_NOT_FOUND && append->offset > 0;
+    bool removed = append->err == ERR_NOT_FOUND && append->exists;
     bool failing = append->err != 0 && !removed;
+    bool renamed = append->writes && (append->err == 0 || append->err == ERR_UNKNOWN);
+    if (!failing) o->replacing = (struct key_usage){0};
     if (failing && !o->failing)
         diag_error(o->diag, "node", "cannot write %s, retrying: %s", o->path,
                    err_text(append->err));
@@ -135,16 +189,20 @@ static void append_done(struct job *job)
         diag_info(o->diag, "node", "%s was removed; possible loss is no longer reported", o->path);
         o->reporting = o->overflowed = false;
         o->file_bytes = o->file_count = o->warned_until_ms = 0;
-    } else if (!failing) {
-        o->file_bytes = (append->offset == 0 ? sizeof(head) : append->offset) + append->frames.len;
-        o->file_count += append->count;
+    } else if (renamed) {
+        if (failing && append->exists) key_usage_add(&o->replacing, o->key_id, o->file_bytes);
+        o->key_id = append->key.id;
+        o->file_bytes = append->file_bytes;
+        o->file_count = append->file_count;
         pending_drop(o, append->frames.len, append->count);
     }
 }
 
 static void append_release(struct job *job)
 {
-    buf_free(&CONTAINER_OF(job, struct append, job)->frames);
+    struct append *append = CONTAINER_OF(job, struct append, job);
+    buf_free(&append->frames);
+    data_keys_wipe(&append->keys);
 }
 
 static const struct job_kind append_kind = {append_run, append_done, append_release,
@@ -159,11 +217,20 @@ void overwritten_tick(struct overwritten *o)
             pending_drop(o, o->pending.len, o->pending_count);
         return;
     }
-    bool news = !o->failing && (o->pending.len > 0 || o->file_bytes == 0);
+    bool writes = o->pending.len > 0 || o->file_bytes == 0 || o->replacing.count > 0 ||
+                  o->key_id != data_keys_writing(o->keys, o->level);
+    bool news = writes && !o->failing;
     if (o->jobs.first != NULL || (!news && now_ms < o->check_ms)) return;
     struct append *append = mem_zero(sizeof(*append));
     append->owner = o;
-    append->offset = o->file_bytes;
+    append->exists = o->file_bytes > 0;
+    append->writes = writes;
+    if (writes) {
+        if (o->keys != NULL) append->keys = *o->keys;
+        file_key_create(o->env, o->keys, o->level, &append->key);
+        if (key_usage_of(&o->replacing, append->key.id) == 0)
+            key_usage_add(&o->replacing, append->key.id, o->file_bytes + sizeof(head));
+    }
     append->count = o->pending_count;
     buf_keep(&append->frames, buf_bytes(&o->pending));
     o->check_ms = now_ms + OVERWRITTEN_CHECK_MS;
@@ -183,12 +250,7 @@ void overwritten_add(struct overwritten *o, const struct overwritten_entry *entr
         return;
     }
     if (o->pending.len == 0) o->pending_ms = env_now_ms(o->env);
-    size_t at = frame_begin(&o->pending, FRAME_ENTRY);
-    buf_u16(&o->pending, entry->part);
-    buf_u64(&o->pending, entry->index);
-    buf_u64(&o->pending, entry->term);
-    buf_put(&o->pending, entry->data.data, entry->data.len);
-    frame_end(&o->pending, at);
+    entry_put(&o->pending, entry);
     o->pending_count++;
 }
 
@@ -214,9 +276,18 @@ bool overwritten_reports(const struct overwritten *o, uint64_t *entries_count)
     return o->reporting;
 }
 
+void overwritten_key_usage(const struct overwritten *o, struct key_usage *usage)
+{
+    if (o->file_bytes > 0)
+        key_usage_add(usage, o->key_id, data_file_size(o->key_id, o->file_bytes));
+    for (unsigned i = 0; i < o->replacing.count; i++)
+        key_usage_add(usage, o->replacing.of[i].id, o->replacing.of[i].bytes);
+}
+
 /* ---- life ---- */
 
-struct overwritten *overwritten_open(struct env *env, const char *dir, struct diag *diag)
+struct overwritten *overwritten_open(struct env *env, const char *dir, const struct data_keys *keys,
+                                     const unsigned *level, struct diag *diag)
 {
     struct overwritten *o = mem_zero(sizeof(*o));
     struct reading reading = {0};
@@ -224,7 +295,12 @@ struct overwritten *overwritten_open(struct env *env, const char *dir, struct di
     o->diag = diag;
     snprintf(o->dir, sizeof(o->dir), "%s", dir);
     snprintf(o->path, sizeof(o->path), "%s/" OVERWRITTEN_FILE, dir);
-    o->reporting = file_read(env, o->path, &reading) != ERR_NOT_FOUND;
+    snprintf(o->new_path, sizeof(o->new_path), "%s/" OVERWRITTEN_FILE ".new", dir);
+    (void)!env_unlink(env, o->new_path); /* A crash may have left it. */
+    o->keys = keys;
+    o->level = level;
+    o->reporting = file_read(env, o->path, keys, &reading) != ERR_NOT_FOUND;
+    o->key_id = reading.key_id;
     o->file_bytes = reading.bytes;
     o->file_count = reading.count;
     if (o->reporting) diag_error(diag, "node", "acknowledged writes may be lost: see %s", o->path);

@@ -34,11 +34,14 @@ struct overwritten_entry {
     struct slice data; /* As in log/stream/entry.h. */
 };
 
-/* dir: the node's folder; copied. */
-struct overwritten *overwritten_open(struct env *env, const char *dir, struct diag *diag);
+/* dir: the node's folder; copied. keys and level: as in struct wal_config. */
+struct overwritten *overwritten_open(struct env *env, const char *dir, const struct data_keys *keys,
+                                     const unsigned *level, struct diag *diag);
 void overwritten_close(struct overwritten *overwritten);   /* Waits for a write under way. */
 void overwritten_abandon(struct overwritten *overwritten); /* env is gone; close follows. */
 void overwritten_tick(struct overwritten *overwritten);
+/* Add the file to usage, and its replacement if one is being written. */
+void overwritten_key_usage(const struct overwritten *overwritten, struct key_usage *usage);
 
 /* This entry leaves the log; copied. */
 void overwritten_add(struct overwritten *overwritten, const struct overwritten_entry *entry);
@@ -51,7 +54,7 @@ bool overwritten_reports(const struct overwritten *overwritten, uint64_t *entrie
 
 /* Give each entry of such a file to `each`, borrowed until it returns; anything but 0 ends the walk
  * and is returned. ERR_CORRUPT: it is another file, or damaged after the entries that were given.
- */
+ * ERR_DATA_KEY: keys, which may be NULL, lacks the file's key. */
 MUST_CHECK int overwritten_read(struct env *env, const char *path, const struct data_keys *keys,
                                 int (*each)(void *arg, const struct overwritten_entry *entry),
                                 void *arg);

@@ -257,6 +257,36 @@ static json_t *map_json(const struct identity *identity)
     return map;
 }
 
+static json_t *key_id_json(key_id_t id)
+{
+    return id == KEY_ID_PLAIN ? json_null() : json_sprintf("%08x", id);
+}
+
+bool status_encrypts(const struct node_view *view)
+{
+    const unsigned *level = view->identity == NULL ? NULL : &view->identity->level;
+    return data_keys_writing(view->config->data_keys, level) != KEY_ID_PLAIN;
+}
+
+static json_t *data_keys_json(const struct node_view *view)
+{
+    const struct data_keys *keys = view->config->data_keys;
+    struct key_usage usage;
+    node_key_usage(view->node, &usage);
+    json_t *object = json_object(), *list = json_array();
+    for (unsigned i = 0; i < keys->count; i++) {
+        json_t *key = json_object();
+        set(key, "id", key_id_json(keys->keys[i].id));
+        set(key, "bytes", number(key_usage_of(&usage, keys->keys[i].id)));
+        json_array_append_new(list, key);
+    }
+    set(object, "current", key_id_json(keys->current));
+    set(object, "active", json_boolean(status_encrypts(view)));
+    set(object, "plain_bytes", number(key_usage_of(&usage, KEY_ID_PLAIN)));
+    set(object, "keys", list);
+    return object;
+}
+
 static void member_json(const struct node_view *view, json_t *object)
 {
     set(object, "cluster", hex(view->identity->cluster));
@@ -309,6 +339,7 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "disk_free_bytes", err == 0 ? number(disk_free_bytes) : json_null());
     const char *encrypted = view->config->encrypted;
     set(object, "encrypted", json_string(encrypted == NULL ? "unknown" : encrypted));
+    set(object, "data_keys", data_keys_json(view));
     set(object, "memory", memory);
     uint64_t cert_s;
     if (view->config->cert != NULL && cert_watch_left(view->config->cert, &cert_s))

@@ -61,5 +61,7 @@ bool status_healthy(const struct node_view *view);
 
 /* Append the same in Prometheus' text format; names begin with parley_logd_. */
 void status_metrics(const struct node_view *view, struct buf *out);
+/* Whether new files are encrypted. That takes a data key and LEVEL_DATA_KEYS. */
+bool status_encrypts(const struct node_view *view);
 
 #endif /* RAFT_NODE_STATUS_H_ */

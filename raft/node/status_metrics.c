@@ -210,6 +210,31 @@ static void wal_metrics(const struct wal *wal, struct buf *out)
                   "Duration of write-ahead log writes, including fdatasync.", &stats.syncs);
 }
 
+static void data_keys_metrics(const struct node_view *view, struct buf *out)
+{
+    const struct data_keys *keys = view->config->data_keys;
+    struct key_usage usage;
+    uint64_t stale_bytes = 0;
+    char labels[32];
+    node_key_usage(view->node, &usage);
+    metric(out, "parley_logd_data_key_active", "gauge", "1 if new files are encrypted at rest.",
+           status_encrypts(view));
+    ops_metric(out, "parley_logd_data_key_bytes", "gauge",
+               "Size of the data files under each data key; the key `none` counts plain files.");
+    ops_value(out, "parley_logd_data_key_bytes", "key=\"none\"",
+              key_usage_of(&usage, KEY_ID_PLAIN));
+    for (unsigned i = 0; i < keys->count; i++) {
+        snprintf(labels, sizeof(labels), "key=\"%08x\"", keys->keys[i].id);
+        ops_value(out, "parley_logd_data_key_bytes", labels,
+                  key_usage_of(&usage, keys->keys[i].id));
+    }
+    for (unsigned i = 0; i < usage.count; i++)
+        if (usage.of[i].id != keys->current) stale_bytes += usage.of[i].bytes;
+    metric(out, "parley_logd_data_key_stale_bytes", "gauge",
+           "Size of the data files that have yet to be rewritten with the first data key.",
+           stale_bytes);
+}
+
 void status_metrics(const struct node_view *view, struct buf *out)
 {
     struct serve_stats serve;
@@ -252,6 +277,7 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_requests_open", "gauge", "Requests in progress.", serve.requests_open);
     if (view->config->cert != NULL)
         cert_watch_metric(view->config->cert, "parley_logd_certificate_seconds", out);
+    data_keys_metrics(view, out);
     if (view->identity == NULL) return;
     struct links_stats links = {0};
     if (view->links != NULL) links_stats(view->links, &links);

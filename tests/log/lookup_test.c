@@ -42,7 +42,7 @@ static void run_make(unsigned run)
     char path[32], value[32];
     uint64_t bytes;
     snprintf(path, sizeof(path), "/data/%u.run", run);
-    cr_assert_eq(run_writer_open(env, path, 42 + run, &writer), 0);
+    cr_assert_eq(run_writer_open(env, path, NULL, 42 + run, &writer), 0);
     for (unsigned i = 0; i < STREAMS * RECORDS; i++) {
         if (!has_row(run, i)) continue;
         key_make(&key, i);
@@ -52,7 +52,7 @@ static void run_make(unsigned run)
     }
     cr_assert_eq(run_writer_finish(writer, 0, 100, 5, &bytes), 0);
     run_writer_close(writer);
-    cr_assert_eq(run_open(env, cache, path, 42 + run, bytes, &damage, &runs[run]), 0);
+    cr_assert_eq(run_open(env, cache, path, NULL, 42 + run, bytes, &damage, &runs[run]), 0);
 }
 
 static void set_up(void)

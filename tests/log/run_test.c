@@ -49,7 +49,7 @@ static void run_make(unsigned rows)
     struct row_key key;
     struct row row;
     char value[64];
-    cr_assert_eq(run_writer_open(env, path, 42, &writer), 0);
+    cr_assert_eq(run_writer_open(env, path, NULL, 42, &writer), 0);
     for (unsigned i = 0; i < rows; i++) {
         row_make(i, &key, value, &row);
         cr_assert_eq(run_writer_add(writer, &row), 0);
@@ -91,7 +91,7 @@ Test(run, gives_back_every_row_in_order_and_by_key)
     char value[64];
     int err;
     run_make(ROWS);
-    cr_assert_eq(run_open(env, cache, path, 42, bytes, &damage, &run), 0);
+    cr_assert_eq(run_open(env, cache, path, NULL, 42, bytes, &damage, &run), 0);
     cr_expect_eq(rows_read(run, &err), ROWS);
     cr_expect_eq(err, 0);
     cr_expect_eq(run_verify(run), 0);
@@ -172,7 +172,7 @@ Test(run, rows_since_an_index_are_found_without_reading_the_rest)
     struct row_key key;
     struct row row;
     char value[64];
-    cr_assert_eq(run_writer_open(env, path, 42, &writer), 0);
+    cr_assert_eq(run_writer_open(env, path, NULL, 42, &writer), 0);
     uint64_t block_at = 0;
     for (unsigned i = 0; i < ROWS; i++) {
         row_make(i, &key, value, &row);
@@ -185,7 +185,7 @@ Test(run, rows_since_an_index_are_found_without_reading_the_rest)
     for (uint64_t at = 1000; at < bytes / 2; at += 1000) /* Behind it come index and filter. */
         if (at < block_at - 1000 || at > block_at + RUN_ROWS_BYTES)
             cr_assert_eq(disk_flip(disk, path, at, 1), 0);
-    cr_assert_eq(run_open(env, cache, path, 42, bytes, &damage, &run), 0);
+    cr_assert_eq(run_open(env, cache, path, NULL, 42, bytes, &damage, &run), 0);
     cr_expect_eq(run_newest(run), 5000);
     run_iter_open_since(&iter, run, (struct slice){NULL, 0}, false, 4999);
     cr_assert(iter.valid, "%s", err_text(iter.err));
@@ -205,7 +205,7 @@ Test(run, an_empty_one_is_sound)
     struct run *run;
     int err;
     run_make(0);
-    cr_assert_eq(run_open(env, cache, path, 42, bytes, &damage, &run), 0);
+    cr_assert_eq(run_open(env, cache, path, NULL, 42, bytes, &damage, &run), 0);
     cr_expect_eq(rows_read(run, &err), 0);
     cr_expect_eq(run_verify(run), 0);
     cr_expect_eq(run_may_have(run, (struct run_stream){1, RUN_OTHERS}, true), RUN_ABSENT);
@@ -218,7 +218,7 @@ Test(run, the_filter_knows_its_streams_and_few_others)
     unsigned wrong = 0;
     char stream[16];
     run_make(60000);
-    cr_assert_eq(run_open(env, cache, path, 42, bytes, &damage, &run), 0);
+    cr_assert_eq(run_open(env, cache, path, NULL, 42, bytes, &damage, &run), 0);
     cr_expect_eq(run_may_have(run, (struct run_stream){1, RUN_OTHERS}, false), ERR_BUSY,
                  "its block is not in memory");
     for (unsigned i = 0; i < 6000; i++) {
@@ -236,7 +236,7 @@ Test(run, the_filter_knows_its_streams_and_few_others)
 static bool damage_is_found(unsigned rows)
 {
     struct run *run;
-    int err = run_open(env, cache, path, 42, bytes, &damage, &run);
+    int err = run_open(env, cache, path, NULL, 42, bytes, &damage, &run);
     if (err != 0) return err == ERR_CORRUPT || err == ERR_VERSION;
     unsigned read = rows_read(run, &err);
     bool found = err == ERR_CORRUPT;
@@ -266,11 +266,11 @@ Test(run, a_shorter_file_or_another_run_is_damage)
 {
     struct run *run;
     run_make(100);
-    cr_expect_eq(run_open(env, cache, path, 43, bytes, &damage, &run), ERR_CORRUPT);
-    cr_expect_eq(run_open(env, cache, path, 42, bytes + 1, &damage, &run), ERR_CORRUPT);
+    cr_expect_eq(run_open(env, cache, path, NULL, 43, bytes, &damage, &run), ERR_CORRUPT);
+    cr_expect_eq(run_open(env, cache, path, NULL, 42, bytes + 1, &damage, &run), ERR_CORRUPT);
     cr_assert_eq(disk_cut_file(disk, path, bytes - 1), 0);
-    cr_expect_eq(run_open(env, cache, path, 42, bytes, &damage, &run), ERR_CORRUPT);
-    cr_expect_eq(run_open(env, cache, "/data/none", 42, bytes, &damage, &run), ERR_CORRUPT);
+    cr_expect_eq(run_open(env, cache, path, NULL, 42, bytes, &damage, &run), ERR_CORRUPT);
+    cr_expect_eq(run_open(env, cache, "/data/none", NULL, 42, bytes, &damage, &run), ERR_CORRUPT);
 }
 
 static const struct env_ops *real_ops;
@@ -302,7 +302,7 @@ Test(run, the_files_read_last_stay_open)
     ops.file_close = file_close_counted;
     env->ops = &ops;
     for (unsigned i = 0; i < RUNS; i++)
-        cr_assert_eq(run_open(env, cache, path, 42, bytes, &damage, &runs[i]), 0);
+        cr_assert_eq(run_open(env, cache, path, NULL, 42, bytes, &damage, &runs[i]), 0);
     cr_expect_eq(opened, RUNS);
     cr_expect_eq(open_most, RUN_FILES_MAX + 1, "%u", open_most);
     cr_expect_eq(rows_read(runs[RUNS - 1], &err), ROWS);
@@ -318,7 +318,7 @@ Test(run, a_file_that_is_cut_while_it_is_open_is_damage)
     struct run *run;
     int err;
     run_make(100);
-    cr_assert_eq(run_open(env, cache, path, 42, bytes, &damage, &run), 0);
+    cr_assert_eq(run_open(env, cache, path, NULL, 42, bytes, &damage, &run), 0);
     cr_assert_eq(disk_cut_file(disk, path, bytes - 1), 0);
     cr_expect_eq(rows_read(run, &err), 0);
     cr_expect_eq(err, ERR_CORRUPT);

@@ -181,7 +181,7 @@ static void run_make(struct buf *out)
     struct run_writer *writer;
     uint64_t bytes;
     char name[16];
-    cr_assert_eq(run_writer_open(env, "/data/run", 42, &writer), 0);
+    cr_assert_eq(run_writer_open(env, "/data/run", NULL, 42, &writer), 0);
     for (unsigned i = 0; i < ROWS; i++) {
         struct row_key key_of;
         int len = snprintf(name, sizeof(name), "c/%05u", i);

@@ -328,7 +328,7 @@ Test(wal_state, entries_after_a_forget_pin_their_file_though_their_indexes_were_
     struct wal_state state;
     part_t pin;
     wal_state_init(&state, 1);
-    wal_state_begin_file(&state, 1, 1);
+    wal_state_begin_file(&state, 1, KEY_ID_PLAIN, 1);
     wal_state_note(&state, &(struct wal_record){.kind = WAL_ENTRY, .index = 9});
     wal_state_release(&state, 0, 9);
     wal_state_forget(&state, 0);

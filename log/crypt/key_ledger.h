@@ -1,0 +1,24 @@
+/* log/crypt/key_ledger.h -- records the key of each numbered file in a folder, from before the file
+ * is created until it has been deleted. A key that no entry names can be removed safely.
+ *
+ * Owns:   its entries. Thread: the loop's. */
+#ifndef LOG_CRYPT_KEY_LEDGER_H_
+#define LOG_CRYPT_KEY_LEDGER_H_
+
+#include "log/crypt/data_keys.h"
+
+/* All zeros is an empty ledger. The fields are private. */
+struct key_ledger {
+    struct ledger_entry *entries;
+    unsigned count, capacity;
+};
+
+void key_ledger_add(struct key_ledger *ledger, uint64_t number, key_id_t id);
+/* Record the length of a file's content. This and the next ignore a number without an entry. */
+void key_ledger_resize(struct key_ledger *ledger, uint64_t number, uint64_t content_bytes);
+void key_ledger_remove(struct key_ledger *ledger, uint64_t number);
+/* Add all files to usage. A file of unknown length counts too, with a few bytes. */
+void key_ledger_usage(const struct key_ledger *ledger, struct key_usage *usage);
+void key_ledger_free(struct key_ledger *ledger);
+
+#endif /* LOG_CRYPT_KEY_LEDGER_H_ */

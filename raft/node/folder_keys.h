@@ -1,0 +1,16 @@
+/* raft/node/folder_keys.h -- checks that a key ring opens every file in a node's data directory.
+ *
+ * Thread: any; blocks. Nothing is written. */
+#ifndef RAFT_NODE_FOLDER_KEYS_H_
+#define RAFT_NODE_FOLDER_KEYS_H_
+
+#include "log/crypt/data_keys.h"
+#include "log/env/env.h"
+
+/* Check the write-ahead log, the runs of all partitions and `overwritten`. keys may be NULL.
+ * ERR_DATA_KEY: why names a file and the key that it needs. Errors that may pass (err_passes) are
+ * returned too. Missing and damaged files are left to the code that opens them. */
+MUST_CHECK int folder_keys_check(struct env *env, const char *dir, const struct data_keys *keys,
+                                 char *why, size_t why_bytes);
+
+#endif /* RAFT_NODE_FOLDER_KEYS_H_ */
