@@ -10,10 +10,12 @@ add_library(parley_log STATIC
   base/mutant.c
   base/pack.c
   base/sha.c
+  cold/loader.c
+  cold/object.c
+  cold/read.c
   crypt/cipher.c
   crypt/data_file.c
   crypt/data_keys.c
-  cold/object.c
   crypt/key_ledger.c
   env/diag.c
   env/env_uv.c

@@ -18,6 +18,7 @@
 #include "log/base/pack.h"
 #include "log/store/steps.h"
 #include "log/store/store_impl.h"
+#include "log/stream/piece.h"
 
 /* One transaction being applied. */
 struct change {
@@ -92,18 +93,56 @@ static void head_load(struct change *c)
     CHECK(head_row_get(row.value, &c->head) && c->head.version > 0);
 }
 
-static void head_store(struct change *c)
+static void head_put(struct change *c)
 {
     struct row_key key;
+    row_key_make(&key, c->txn->stream, ROW_HEAD, (struct slice){NULL, 0});
+    head_row_put(value_begin(c), &c->head);
+    CHECK(c->store->applier.value.len <= HEAD_BYTES_MAX);
+    put(c, &key);
+}
+
+static void head_store(struct change *c)
+{
     c->head.version = c->version;
     c->head.index = c->index;
     /* Entries of version 1 count every change. */
     if (c->seed == NULL || c->txn->records_count > 0 || c->head.time_ms == 0)
         c->head.time_ms = c->time_ms;
-    row_key_make(&key, c->txn->stream, ROW_HEAD, (struct slice){NULL, 0});
-    head_row_put(value_begin(c), &c->head);
-    CHECK(c->store->applier.value.len <= HEAD_BYTES_MAX);
+    head_put(c);
+}
+
+/* The piece of the cold record seq. */
+static void piece_load(struct change *c, seq_t seq, struct cold_piece *out)
+{
+    struct row_key key;
+    struct row row;
+    row_key_piece(&key, c->txn->stream, seq);
+    CHECK(get(c, &key, &row) && cold_piece_get(row.value, out));
+}
+
+/* A piece is due if its key opens an erased payload. One that is partly recalled is due as well,
+ * because erasing its local records does not update its row. */
+static void piece_store(struct change *c, struct cold_piece *piece)
+{
+    struct row_key key;
+    if ((piece->erased & ~piece->wiped) != 0 || piece->last > c->head.cold) {
+        if (piece->due_ms == 0) piece->due_ms = c->time_ms > 0 ? c->time_ms : 1;
+        c->head.cold_due = c->index;
+    }
+    cold_piece_encode(piece, value_begin(c));
+    row_key_piece(&key, c->txn->stream, piece->last);
     put(c, &key);
+}
+
+/* Mark records as erased in the piece of the cold record seq. */
+static void piece_erase(struct change *c, seq_t seq, uint64_t bits)
+{
+    struct cold_piece piece;
+    piece_load(c, seq, &piece);
+    if ((bits & ~piece.erased) == 0) return;
+    piece.erased |= bits;
+    piece_store(c, &piece);
 }
 
 /* False when it is not there, dropped or forgotten: replicas lose such rows at different times. */
@@ -122,12 +161,19 @@ static bool attribute_present(struct change *c, struct slice key)
 }
 
 /* False for one that retention took, whether its row is still here or not: replicas drop rows at
- * different times. */
+ * different times. For the same reason, a cold record has only its flags and ordinal. */
 static bool record_load(struct change *c, seq_t seq, struct record_view *out)
 {
     struct row_key key;
     struct row row;
     if (seq < c->head.first) return false;
+    if (cold_has(&c->head, seq)) {
+        struct cold_piece piece;
+        piece_load(c, seq, &piece);
+        *out = (struct record_view){
+            .seq = seq, .flags = cold_flags(&piece, seq), .ordinal = cold_ordinal(&piece, seq)};
+        return true;
+    }
     row_key_record(&key, c->txn->stream, seq);
     if (!get(c, &key, &row)) return false;
     CHECK(record_row_get(seq, row.value, out));
@@ -140,14 +186,15 @@ static bool record_load(struct change *c, seq_t seq, struct record_view *out)
 /* ---- the producer's numbers: exactly once ---- */
 
 /* Whether a record has the same content as the one written then: 1, 0, or ERR_BUSY when memory does
- * not tell. What was erased tells nothing: its payload counts as the same. */
+ * not tell. What was erased tells nothing: its payload counts as the same. So does a record
+ * that is trimmed or cold. */
 static int record_repeats(struct change *c, const struct txn_record *record, seq_t then)
 {
     struct row_key key;
     struct row row;
     struct record_view old, now;
     uint8_t digest[SHA_BYTES];
-    if (then < c->head.first) return 1;
+    if (then < cold_first_hot(&c->head)) return 1;
     row_key_record(&key, c->txn->stream, then);
     c->work += 1 + record->payload.len / 256;
     int found = reading_get(&c->reading, row_key_bytes(&key), &row);
@@ -434,17 +481,16 @@ static void payload_erase(struct change *c, seq_t seq)
     uint8_t digest[SHA_BYTES];
     if (!record_load(c, seq, &record)) return;
     if (record.flags & RECORD_ERASED) return;
-    if (record.digest.len == 0) {
-        c->work += record.payload.len / 256;
-        record_row_digest(&c->store->applier.sha, &record, digest);
-        record.digest = (struct slice){digest, sizeof(digest)};
-        record.payload = (struct slice){NULL, 0};
+    c->changed = true;
+    if (record.flags & RECORD_COLD) {
+        piece_erase(c, seq, cold_bit(seq));
+        return;
     }
-    record.flags |= RECORD_ERASED;
+    c->work += record.payload.len / 256;
+    record_row_erase(&c->store->applier.sha, &record, digest);
     record_row_put(value_begin(c), &record);
     row_key_record(&key, c->txn->stream, seq);
     put(c, &key);
-    c->changed = true;
 }
 
 /* False: so much depends on it that the rest waits for another call. */
@@ -582,7 +628,7 @@ static void record_do(struct change *c, const struct txn_record *record)
 }
 
 /* Reads hide what is below the first record from now on. The chain goes on from the one before it,
- * which is therefore kept, as an attribute. */
+ * which is therefore kept, as an attribute, unless only the bucket has it. */
 static void trim_do(struct change *c)
 {
     struct row_key key;
@@ -597,10 +643,14 @@ static void trim_do(struct change *c)
     struct attribute_row row = {.version = c->version, .value = {stamp, sizeof(stamp)}};
     struct buf *value = value_begin(c);
     attribute_row_put(value, &row);
-    buf_put(value, before.chain, sizeof(before.chain));
+    if ((before.flags & RECORD_COLD) == 0) buf_put(value, before.chain, sizeof(before.chain));
     row_key_make(&key, c->txn->stream, ROW_ATTRIBUTE, slice_str(TXN_TRIMMED));
     put(c, &key);
     c->head.first = first;
+    if (first > c->head.cold)
+        c->head.cold = 0;
+    else if (first != cold_piece_first(first))
+        piece_erase(c, first, cold_bit(first) - 1);
     c->changed = true;
 }
 
@@ -611,6 +661,95 @@ static void forget_do(struct change *c)
     if (version <= c->head.forgotten) return;
     c->head.forgotten = version;
     c->changed = true;
+}
+
+/* ---- moving records to the bucket and back ---- */
+
+/* Whether a piece is of this stream as it is now, and find out which of its records are erased:
+ * some may have been since it was read. A payload may be missing from the object only if it is
+ * erased. */
+static bool piece_fits(struct change *c, struct cold_piece *piece)
+{
+    struct record_view record = {0};
+    struct cold_piece old = {0};
+    seq_t first = cold_piece_first(piece->last);
+    if (piece->last < c->head.first || piece->last > cold_movable(&c->head)) return false;
+    if (first > cold_first_hot(&c->head)) return false;
+    if (cold_piece_live(&c->head, piece->last)) piece_load(c, first, &old);
+    piece->erased = 0;
+    for (seq_t seq = first; seq <= piece->last; seq++) {
+        bool kept = record_load(c, seq, &record);
+        uint8_t differs = record.flags ^ cold_flags(piece, seq);
+        if (kept && (differs & (RECORD_COUNTED | RECORD_DEPENDENT)) != 0) return false;
+        if (!kept || (record.flags & RECORD_ERASED)) piece->erased |= cold_bit(seq);
+    }
+    if (MUTANT(cold_erase_lost)) piece->erased = piece->wiped | old.erased;
+    return record.ordinal == piece->ordinal && (piece->wiped & ~piece->erased) == 0 &&
+           (old.wiped & ~piece->wiped) == 0;
+}
+
+static bool piece_set(struct change *c)
+{
+    struct cold_piece piece;
+    CHECK(cold_piece_get(c->txn->cold, &piece)); /* txn_decode has checked it. */
+    if (!piece_fits(c, &piece)) return false;
+    if (piece.last > c->head.cold) {
+        c->head.cold = piece.last;
+        erased_moved(c->store, c->index, piece.plain_bytes);
+    }
+    c->head.cold_ever = true;
+    piece.due_ms = 0;
+    piece_store(c, &piece);
+    return true;
+}
+
+/* Whether these are the last cold records, and none has lost its payload without being erased. */
+static bool recall_fits(struct change *c, struct cold_piece *piece)
+{
+    struct reader r = reader_of(c->txn->cold);
+    struct record_view record;
+    for (seq_t seq = c->head.cold; reader_left(&r) > 0; seq--) {
+        record_decode(&r, &record);
+        if (record.seq != seq) return false;
+        if (seq == c->head.cold) piece_load(c, seq, piece);
+        if ((record.flags & RECORD_ERASED) && (piece->erased & cold_bit(seq)) == 0) return false;
+    }
+    return true;
+}
+
+/* Each row is written again, so it is newer than any head that let a compaction drop the old one.
+ */
+static bool recall_do(struct change *c)
+{
+    struct reader r = reader_of(c->txn->cold);
+    struct cold_piece piece = {0};
+    if (!recall_fits(c, &piece)) return false;
+    while (reader_left(&r) > 0 && c->head.cold >= c->head.first) {
+        struct record_view record;
+        struct row_key key;
+        uint8_t digest[SHA_BYTES];
+        record_decode(&r, &record);
+        c->work += record.payload.len / 256;
+        if (piece.erased & cold_bit(record.seq))
+            record_row_erase(&c->store->applier.sha, &record, digest);
+        record_row_put(value_begin(c), &record);
+        row_key_record(&key, c->txn->stream, record.seq);
+        put(c, &key);
+        c->head.cold--;
+    }
+    if (c->head.cold < c->head.first) c->head.cold = 0;
+    c->head.cold_due = c->index;
+    if (cold_piece_live(&c->head, piece.last)) piece_store(c, &piece);
+    return true;
+}
+
+/* Readers see no difference, so the head keeps its version, index and time. */
+static void cold_do(struct change *c)
+{
+    if (c->txn->cold_kind == TXN_COLD_PIECE ? piece_set(c) : recall_do(c))
+        head_put(c);
+    else
+        c->outcome.status = ERR_REJECTED;
 }
 
 /* ---- steps ---- */
@@ -649,6 +788,7 @@ static void txn_end(struct change *c)
     }
     trim_do(c);
     forget_do(c);
+    if (c->txn->cold_kind != TXN_COLD_NONE) cold_do(c);
     if (c->changed) head_store(c);
     c->outcome.version = c->head.version;
     c->outcome.ordinal = c->head.ordinal;

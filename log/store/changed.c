@@ -40,6 +40,14 @@ static void key_begin(struct row_key *key, struct slice after)
         row_key_behind(key, after);
 }
 
+/* Moving records writes the head's row, but is no change unless the caller wants whole heads. */
+static bool head_changed(const struct store_changed *changed, const struct row *row)
+{
+    struct stream_head head;
+    if (row->index <= changed->since) return false;
+    return changed->whole || !head_row_get(row->value, &head) || head.index > changed->since;
+}
+
 /* ---- on the loop ---- */
 
 /* The heads of all that changed, when memory has them. */
@@ -48,7 +56,7 @@ static bool copy_recent(struct store *store, struct changed_job *job)
     struct recent_walk walk;
     struct slice stream;
     struct reading reading = store_reading(store);
-    bool found = recent_knows(&store->recent, job->changed->since);
+    bool found = !job->changed->whole && recent_knows(&store->recent, job->changed->since);
     recent_open(&store->recent, job->changed->since, &walk);
     while (found && recent_next(&walk, &stream)) {
         struct row_key key;
@@ -73,7 +81,7 @@ static void copy_heads(const struct memtable *active, struct changed_job *job)
         struct slice stream, rest;
         enum row_class class;
         CHECK(row_key_split(row.key, &stream, &class, &rest));
-        bool changed = class == ROW_HEAD && row.index > job->changed->since;
+        bool changed = class == ROW_HEAD && head_changed(job->changed, &row);
         job->copy_full = looks++ == LOOKS_MAX || (changed && limit-- == 0);
         if (job->copy_full) return;
         if (changed) (void)memtable_put(job->copy, &row, NULL);
@@ -101,7 +109,7 @@ static bool stream_give(struct changed_job *job, const struct row *row, struct s
                         enum row_class class)
 {
     struct stream_head head;
-    if (class != ROW_HEAD || row->index <= job->changed->since) return true;
+    if (class != ROW_HEAD || !head_changed(job->changed, row)) return true;
     if (beyond_copy(job, stream) || job->count == job->limit) {
         job->more = true;
         return false;
@@ -111,7 +119,10 @@ static bool stream_give(struct changed_job *job, const struct row *row, struct s
         return false;
     }
     buf_slice(&job->out, stream);
-    stream_head_encode(&head, &job->out);
+    if (job->changed->whole)
+        buf_slice(&job->out, row->value);
+    else
+        stream_head_encode(&head, &job->out);
     job->count++;
     return true;
 }

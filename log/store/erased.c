@@ -7,21 +7,27 @@
  * is written again by itself without the rows that newer runs replace (log/store/compact.c). What
  * retention took from a stream is found in the same way, by its head; and so are the attributes
  * that it forgot.
- * Overlap: a repaired run reaches further than the run that it replaced, and an installed run may
- * start inside an older one. A payload can therefore be in several runs, also in one whose position
- * and recorded time say that it ended before the record was written.
- * Time: entries have the time of a majority's clocks, which never goes back, so it may be ahead of
- * ours for long after those were wrong. Then the time since the last search counts. */
+ * Cold history: the head also leads to the local rows of cold records, and to the rows of pieces
+ * that were trimmed or recalled. The key of a piece that was rewritten counts as an erased payload.
+ * When many records have moved, the search does not wait half a day, so that the disk shrinks at
+ * once. Overlap: a repaired run reaches further than the run that it replaced, and an installed run
+ * may start inside an older one. A payload can therefore be in several runs, also in one whose
+ * position and recorded time say that it ended before the record was written. Time: entries have
+ * the time of a majority's clocks, which never goes back, so it may be ahead of ours for long after
+ * those were wrong. Then the time since the last search counts. */
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "log/store/store_impl.h"
+#include "log/stream/piece.h"
 
 enum {
     ERASED_MS_MAX = 12 * 3600 * 1000, /* Half of what is promised; the log keeps them as well. */
     URGENT_MS = 18 * 3600 * 1000,     /* From this age on, erasure no longer yields to merges. */
     AHEAD_MS_MAX = 3600 * 1000,       /* Clocks may differ so much without anything being wrong. */
+    MOVED_SHARE = 8,       /* An early search may rewrite all runs, so it must free this share. */
+    MOVED_QUIET_MS = 5000, /* It waits until no more records have moved for this long. */
 };
 
 struct erased_search {
@@ -29,6 +35,7 @@ struct erased_search {
     struct merge merge; /* Of the rows written since the last search, where an older run is. */
     int64_t *times_ms;  /* For each run: no record in it was written later. */
     bool *holds;        /* Whether a run of the view has such a payload. */
+    bool rekeyed;       /* The current stream may have had a piece under several keys. */
 };
 
 /* The time of a run's last entry when that of the next newer run is `newer_ms`. */
@@ -73,8 +80,34 @@ uint64_t erased_age_ms(const struct store *store)
                                    : ERASED_MS_MAX;
 }
 
+void erased_moved(struct store *store, index_t index, size_t bytes)
+{
+    store->erasing.moved_bytes += bytes;
+    store->erasing.moved_index = index;
+    store->erasing.moved_ms = env_now_ms(store->env);
+}
+
+static bool moved_enough(const struct store *store)
+{
+    const struct erasing *erasing = &store->erasing;
+    uint64_t runs_bytes = 0;
+    if (erasing->moved_bytes == 0 || store->view->runs_count == 0) return false;
+    if (env_now_ms(store->env) < erasing->moved_ms + MOVED_QUIET_MS) return false;
+    for (unsigned i = 0; i < store->view->runs_count; i++)
+        if (run_holds(store->view->runs[i]) != RUN_BULK)
+            runs_bytes += run_file_bytes(store->view->runs[i]);
+    return erasing->moved_bytes >= runs_bytes / MOVED_SHARE;
+}
+
+bool store_wants_checkpoint(const struct store *store)
+{
+    return store->folder.manifest.facts.index < store->erasing.moved_index && moved_enough(store);
+}
+
 bool erased_due(const struct store *store)
 {
+    if (store->folder.manifest.facts.index >= store->erasing.moved_index && moved_enough(store))
+        return true;
     return erased_age_ms(store) >= ERASED_MS_MAX && !MUTANT(erased_stays);
 }
 
@@ -104,6 +137,8 @@ void erased_upgrade(struct store *store)
 
 void erased_searches(struct store *store, struct erased_mark up_to)
 {
+    if (store->folder.manifest.facts.index >= store->erasing.moved_index)
+        store->erasing.moved_bytes = 0;
     store->erasing.searched_up_to = up_to;
     store->erasing.searched_up_to.exact = store->erasing.known.exact;
 }
@@ -204,20 +239,75 @@ static int payload_find(struct erased_search *search, struct slice key, int64_t 
     return 0;
 }
 
+/* Whether the run has a row of this stream from `from` on and before `end`: 0 or 1. */
+static int run_look_between(struct run *run, struct slice stream, const struct row_key *from,
+                            const struct row_key *end)
+{
+    struct run_iter iter;
+    int answer = run_may_have(run, run_stream_of(stream), true);
+    if (answer != RUN_MAYBE) return answer;
+    run_iter_open(&iter, run, row_key_bytes(from), false);
+    bool found = iter.valid && slice_compare(iter.row.key, row_key_bytes(end)) < 0;
+    int err = iter.err;
+    run_iter_close(&iter);
+    return err != 0 ? err : found;
+}
+
 /* Whether the run has a record of this stream below `first`: 0 or 1. */
 static int run_look_below(struct run *run, struct slice stream, seq_t first)
 {
     struct row_key from, end;
-    struct run_iter iter;
-    int answer = run_may_have(run, run_stream_of(stream), true);
-    if (answer != RUN_MAYBE) return answer;
     row_key_record(&from, stream, 0);
     row_key_record(&end, stream, first);
-    run_iter_open(&iter, run, row_key_bytes(&from), false);
-    bool found = iter.valid && slice_compare(iter.row.key, row_key_bytes(&end)) < 0;
+    return first > 1 ? run_look_between(run, stream, &from, &end) : 0;
+}
+
+/* Whether the run has a piece that was trimmed or recalled: 0 or 1. */
+static int run_look_pieces(struct run *run, struct slice stream, const struct stream_head *head)
+{
+    struct row_key from, end;
+    row_key_piece(&from, stream, 0);
+    row_key_piece(&end, stream, head->first);
+    int answer = head->first > 1 ? run_look_between(run, stream, &from, &end) : 0;
+    if (answer != 0 || (head->cold != 0 && head->cold_due == 0)) return answer;
+    row_key_piece(&from, stream, cold_piece_last(head->cold) + 1);
+    row_key_behind(&end, stream);
+    return run_look_between(run, stream, &from, &end);
+}
+
+/* Whether the run has the piece of `row` under another key: 0 or 1. */
+static int run_look_key(struct run *run, const struct row *row, const struct cold_piece *piece)
+{
+    struct slice stream, rest;
+    enum row_class class;
+    struct run_iter iter;
+    struct cold_piece old;
+    CHECK(row_key_split(row->key, &stream, &class, &rest));
+    int answer = run_may_have(run, run_stream_of(stream), true);
+    if (answer != RUN_MAYBE) return answer;
+    run_iter_open(&iter, run, row->key, false);
+    bool found = iter.valid && slice_equal(iter.row.key, row->key) &&
+                 cold_piece_get(iter.row.value, &old) &&
+                 memcmp(old.key, piece->key, sizeof(old.key)) != 0;
     int err = iter.err;
     run_iter_close(&iter);
     return err != 0 ? err : found;
+}
+
+/* Mark every run with an earlier key of the piece in `row`, if that may open an erased payload. */
+static int keys_find(struct erased_search *search, const struct row *row, size_t *bytes)
+{
+    struct cold_piece piece;
+    if (!cold_piece_get(row->value, &piece)) return ERR_CORRUPT;
+    if (piece.wiped == 0 || MUTANT(cold_key_kept)) return 0;
+    for (unsigned i = 1; i < search->view->runs_count; i++) {
+        if (search->holds[i]) continue;
+        *bytes += RUN_ROWS_BYTES;
+        int answer = run_look_key(search->view->runs[i], row, &piece);
+        if (answer < 0) return answer;
+        search->holds[i] = answer != 0;
+    }
+    return 0;
 }
 
 /* Whether the run has an attribute that the stream forgot: 0 or 1. */
@@ -252,7 +342,8 @@ static int lost_find(struct erased_search *search, struct slice key, const struc
         struct run *run = search->view->runs[i];
         if (search->holds[i]) continue;
         *bytes += RUN_ROWS_BYTES;
-        int answer = head->first > 1 ? run_look_below(run, stream, head->first) : 0;
+        int answer = run_look_below(run, stream, cold_first_hot(head));
+        if (answer == 0 && head->cold_ever) answer = run_look_pieces(run, stream, head);
         if (answer == 0 && head->forgotten > 0)
             answer = run_look_forgotten(run, stream, head->forgotten, bytes);
         if (answer < 0) return answer;
@@ -271,8 +362,11 @@ int erased_search_step(struct erased_search *search, size_t bytes_max, bool *ove
     for (; err == 0 && merge->valid && bytes < bytes_max; merge_next(merge)) {
         int64_t written_ms = row_erased_ms(&merge->row);
         bytes += merge->row.key.len + merge->row.value.len;
+        if (search->rekeyed && row_key_piece_last(merge->row.key) != 0)
+            err = keys_find(search, &merge->row, &bytes);
         if (written_ms == INT64_MAX) continue;
         if (row_head_loses(&merge->row, &head)) {
+            search->rekeyed = head.cold_due != 0;
             err = lost_find(search, merge->row.key, &head, &bytes);
             continue;
         }

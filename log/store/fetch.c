@@ -12,7 +12,9 @@
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "log/store/lookup.h"
+#include "log/store/query.h"
 #include "log/store/store_impl.h"
+#include "log/stream/piece.h"
 
 /* The records that are DEPENDENT on another one: asked for by erasing that one, or adding to
  * them. */
@@ -23,6 +25,7 @@ struct fetch_range {
     struct place at; /* The first step that needs it. */
     bool in_runs;    /* Runs may have some. */
     bool rows;       /* The records themselves are wanted as well, to erase them. */
+    seq_t cold;      /* So are their pieces, up to this record. */
     uint16_t key_len;
     uint8_t key[]; /* ROW_XREF (ref, 0). */
 };
@@ -176,6 +179,8 @@ struct naming {
     int in_runs;     /* RUN_ABSENT, RUN_MAYBE (or not known), -1: not asked yet. */
     struct place at; /* The step. */
     bool judged;     /* That was in an earlier piece, whose rows may be gone. */
+    bool cold_known;
+    seq_t cold, piece; /* As cold_up_to returns it; the end of the cold piece named last. */
 };
 
 static bool maybe_in_runs(struct naming *naming)
@@ -218,12 +223,50 @@ static void name_row(struct naming *naming, enum row_class class, struct slice r
     (void)name_key(naming, &key, &row);
 }
 
+/* No record after this one has a piece so far. Pieces that earlier entries have yet to set need not
+ * be named, because their rows will be in a table. */
+static seq_t cold_up_to(struct naming *naming)
+{
+    struct stream_head head;
+    if (naming->cold_known) return naming->cold;
+    bool known = query_head(naming->reading, naming->stream, &head) == 0;
+    naming->cold_known = true;
+    naming->cold = known ? cold_piece_last(head.cold) : UINT64_MAX;
+    return naming->cold;
+}
+
+static void name_piece(struct naming *naming, seq_t seq)
+{
+    struct row_key key;
+    struct row row;
+    if (seq > cold_up_to(naming) || cold_piece_last(seq) == naming->piece) return;
+    naming->piece = cold_piece_last(seq);
+    row_key_piece(&key, naming->stream, seq);
+    (void)name_key(naming, &key, &row);
+}
+
 static void name_record(struct naming *naming, seq_t seq)
 {
     struct row_key key;
     struct row row;
     row_key_record(&key, naming->stream, seq);
     (void)name_key(naming, &key, &row);
+    name_piece(naming, seq);
+}
+
+static void name_cold(struct naming *naming, const struct txn *txn)
+{
+    struct reader r = reader_of(txn->cold);
+    struct cold_piece piece;
+    struct record_view record;
+    if (txn->cold_kind == TXN_COLD_RECALL) {
+        record_decode(&r, &record);
+        name_piece(naming, record.seq);
+        return;
+    }
+    cold_piece_decode(&r, &piece);
+    for (seq_t seq = cold_piece_first(piece.last); seq <= piece.last; seq++)
+        name_record(naming, seq);
 }
 
 /* How many are in the list of ref. */
@@ -249,6 +292,7 @@ static bool name_dependents(struct naming *naming, seq_t ref, bool rows)
         range->at = naming->at;
     }
     range->rows = rows;
+    if (rows) range->cold = cold_up_to(naming);
     range->in_runs = maybe_in_runs(naming);
     if (range->in_runs) naming->job->reads_ranges = true;
     return true;
@@ -359,6 +403,7 @@ static void name_step(struct naming *naming, const struct txn *txn, struct step 
             break;
         case STEP_END:
             if (txn->trim > 1) name_record(naming, txn->trim - 1);
+            if (txn->cold_kind != TXN_COLD_NONE) name_cold(naming, txn);
             break;
         case STEP_JUDGE_ERASE:
         case STEP_KINDS:
@@ -532,6 +577,7 @@ static int range_read(struct fetch_job *job, struct sweep *sweep, struct fetch_r
     enum row_class class;
     struct xref_row xref;
     bool asked = !range->rows; /* Whether the record is erased already. */
+    seq_t piece = 0;           /* The end of the cold piece that was wanted last. */
     memcpy(from.bytes, range->key, range->key_len);
     int err = sweep_seek(sweep, &from);
     if (err != 0) return err;
@@ -544,7 +590,12 @@ static int range_read(struct fetch_job *job, struct sweep *sweep, struct fetch_r
         asked = true;
         buf_u64(&range->found.seqs, row_key_seq(merge->row.key));
         if (!range->rows) continue;
-        row_key_record(&key, stream, row_key_seq(merge->row.key));
+        seq_t seq = row_key_seq(merge->row.key);
+        row_key_record(&key, stream, seq);
+        row_miss(job, &key);
+        if (seq > range->cold || seq <= piece) continue;
+        piece = cold_piece_last(seq);
+        row_key_piece(&key, stream, seq);
         row_miss(job, &key);
     }
     return merge->err;

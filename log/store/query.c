@@ -5,12 +5,15 @@
  * long to look for, the memtable is frozen instead, and the view has all of it.
  * While an entry is applied in part, memory shows half of it: whoever asks then waits for its end.
  * A search by time that needs runs goes in two steps: a worker finds the seq, which no later change
- * moves once there is one, and the query is then asked anew from there, at its own read point. */
+ * moves once there is one, and the query is then asked anew from there, at its own read point.
+ * A worker that lacks cold pieces stops. The query keeps its view while they are loaded, and then
+ * runs again. */
 #include <limits.h>
 #include <stdlib.h>
 
 #include "log/base/cost.h"
 #include "log/base/level.h"
+#include "log/cold/read.h"
 #include "log/store/query.h"
 #include "log/store/store_impl.h"
 #include "log/stream/times.h"
@@ -22,6 +25,7 @@ struct answer {
     struct store_heads *heads;
     struct store_changed *changed;
     struct store_query ask; /* What is asked for query: itself, or another step. */
+    uint64_t deadline_ms;   /* For the bucket; 0 in the first step. */
     int err;
 };
 
@@ -111,15 +115,18 @@ struct query_job {
     struct store_query ask; /* As the worker sees it; its rows are its own. */
     bool search;            /* The first step of a search by time: */
     seq_t unseen, found;
+    struct cold_set cold;
+    struct cold_wait wait;
     int err;
 };
 
 static void query_run(struct job *base)
 {
     struct query_job *job = CONTAINER_OF(base, struct query_job, job);
-    struct reading reading = {.active = job->copy, .view = job->view, .wait = true};
+    struct reading reading = {
+        .active = job->copy, .view = job->view, .wait = true, .cold = &job->cold};
     if (job->search)
-        job->err = query_search(&reading, &job->ask, &job->ask.head, job->unseen, &job->found);
+        job->err = query_search(&reading, &job->ask, job->unseen, &job->found);
     else
         job->err = query_answer(&reading, &job->ask);
     reading_end(&reading);
@@ -138,7 +145,7 @@ static void query_give(struct store_query *query, struct store_query *ask)
 }
 
 static void query_ask(struct store *store, struct store_query *query, struct store_query *ask,
-                      bool told_later);
+                      bool told_later, uint64_t deadline_ms);
 
 /* None was of that time yet, and what came since may still be earlier: the first that is not, or
  * the one to come. False: memory does not tell. */
@@ -162,17 +169,23 @@ static bool found_later(struct store *store, const struct store_query *ask, seq_
     return told;
 }
 
+static void query_wait(struct query_job *job);
+
 static void query_done(struct job *base)
 {
     struct query_job *job = CONTAINER_OF(base, struct query_job, job);
     struct store_query *query = job->query;
+    if (job->err == ERR_COLD && job->cold.lacking) {
+        query_wait(job);
+        return;
+    }
     if (job->search && job->err == 0) {
         bool none = job->found > job->ask.head.last;
         if (!none || found_later(job->store, &job->ask, &job->found)) {
             job->ask.kind = STORE_RECORDS;
             job->ask.from = job->found;
         }
-        query_ask(job->store, query, &job->ask, false);
+        query_ask(job->store, query, &job->ask, false, job->wait.deadline_ms);
         return;
     }
     query_give(query, &job->ask);
@@ -182,12 +195,45 @@ static void query_done(struct job *base)
 static void query_release(struct job *base)
 {
     struct query_job *job = CONTAINER_OF(base, struct query_job, job);
+    if (job->view == NULL) return; /* query_wait took it over. */
+    cold_set_close(&job->cold);
     buf_free(&job->ask.rows);
     view_unref(job->view);
     memtable_unref(job->copy);
 }
 
 static const struct job_kind query_kind = {query_run, query_done, query_release, ENV_CLASS_READ};
+
+static void query_loaded(struct cold_wait *wait, int err)
+{
+    struct query_job *job = CONTAINER_OF(wait, struct query_job, wait);
+    struct store_query *query = job->query;
+    if (err == 0) {
+        job_start(job->store->env, &job->store->jobs, &query_kind, &job->job);
+        return;
+    }
+    if (err != ERR_CLOSED) {
+        job->ask.rows.len = job->ask.rows_count = 0;
+        query_give(query, &job->ask);
+    }
+    query_release(&job->job);
+    free(job);
+    if (err != ERR_CLOSED) query->done(query, err);
+}
+
+/* A job is freed when its done returns, so a copy of it waits for the bucket. */
+static void query_wait(struct query_job *job)
+{
+    struct query_job *next = mem_copy(job, sizeof(*job));
+    job->view = NULL;
+    next->job = (struct job){0};
+    next->wait = (struct cold_wait){.stream = next->ask.stream,
+                                    .set = &next->cold,
+                                    .deadline_ms = job->wait.deadline_ms,
+                                    .done = query_loaded};
+    int err = cold_load(&next->store->cold, &next->wait);
+    if (err != 0) query_loaded(&next->wait, err);
+}
 
 /* *unseen: the first record in the growing memtable whose time is at least from; 0: none. False:
  * that is more than `pace` rows away. */
@@ -220,15 +266,20 @@ static bool unseen_from(const struct memtable *active, const struct store_query 
  * its rows. */
 static bool active_copy(const struct store *store, struct query_job *job, unsigned pace)
 {
-    if (job->search) return unseen_from(store->active, &job->ask, pace, &job->unseen);
+    if (job->search)
+        return unseen_from(store->active, &job->ask, pace, &job->unseen) &&
+               cold_copy(store->active, &job->ask, &job->ask.head, pace, job->copy);
     return query_copy(store->active, &job->ask, pace, job->copy);
 }
 
 /* Answer on a worker. ask: copied. */
 static void query_send(struct store *store, struct store_query *query,
-                       const struct store_query *ask)
+                       const struct store_query *ask, uint64_t deadline_ms)
 {
     struct query_job *job = mem_zero(sizeof(*job));
+    job->cold.cache = store->blocks;
+    job->wait.deadline_ms =
+        deadline_ms != 0 ? deadline_ms : env_now_ms(store->env) + COLD_DEADLINE_MS;
     job->store = store;
     job->query = query;
     job->ask = *ask;
@@ -248,16 +299,16 @@ static void query_send(struct store *store, struct store_query *query,
 
 /* Answer from memory, or send to a worker. told_later: at the end of the turn; else now. */
 static void query_ask(struct store *store, struct store_query *query, struct store_query *ask,
-                      bool told_later)
+                      bool told_later, uint64_t deadline_ms)
 {
-    struct answer question = {.query = query, .ask = *ask};
+    struct answer question = {.query = query, .ask = *ask, .deadline_ms = deadline_ms};
     question.ask.rows = (struct buf){0};
     if (hold(store, &question)) return;
     struct reading reading = store_reading(store);
     int err = query_answer(&reading, ask);
     reading_end(&reading);
     if (err == ERR_BUSY) {
-        query_send(store, query, ask);
+        query_send(store, query, ask, deadline_ms);
         return;
     }
     if (query != ask) query_give(query, ask);
@@ -309,7 +360,7 @@ unsigned store_query_level(const struct store_query *query)
 void store_query(struct store *store, struct store_query *query)
 {
     if (query_sound(query))
-        query_ask(store, query, query, true);
+        query_ask(store, query, query, true, 0);
     else
         answer_later(store, query, NULL, ERR_INVAL);
 }
@@ -500,7 +551,7 @@ void answers_release(struct store *store)
     while (held != NULL) {
         struct answer *next = held->next;
         if (held->query != NULL)
-            query_ask(store, held->query, &held->ask, true);
+            query_ask(store, held->query, &held->ask, true, held->deadline_ms);
         else if (held->heads != NULL)
             store_heads(store, held->heads);
         else

@@ -14,8 +14,8 @@ MUST_CHECK int query_answer(struct reading *reading, struct store_query *ask);
 /* STORE_RECORDS_AT: the first seq whose time is at least ask->from, the last + 1 when there is
  * none. Records that the reading misses lie in a memtable it cannot see: those from `unseen` on are
  * of that time or later, those before are earlier; unseen 0: all are earlier. */
-MUST_CHECK int query_search(struct reading *reading, const struct store_query *ask,
-                            const struct stream_head *head, seq_t unseen, seq_t *out);
+MUST_CHECK int query_search(struct reading *reading, const struct store_query *ask, seq_t unseen,
+                            seq_t *out);
 
 /* Of the stream; 0 or an error. version 0 when it is absent. */
 MUST_CHECK int query_head(struct reading *reading, struct slice stream, struct stream_head *out);
@@ -46,6 +46,7 @@ MUST_CHECK int query_listed(struct reading *reading, struct store_query *ask);
 MUST_CHECK int query_picked(struct reading *reading, struct store_query *ask);
 /* As query_copy, for these three. */
 MUST_CHECK bool query_about_copy(const struct memtable *active, const struct store_query *ask,
-                                 unsigned pace, struct memtable *copy);
+                                 const struct stream_head *head, unsigned pace,
+                                 struct memtable *copy);
 
 #endif /* LOG_STORE_QUERY_H_ */

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "log/base/cost.h"
+#include "log/cold/read.h"
 #include "log/store/lookup.h"
 #include "log/store/query.h"
 
@@ -186,6 +187,16 @@ int query_listed(struct reading *reading, struct store_query *ask)
 
 /* ---- chosen records ---- */
 
+static int hot_picked(struct finder *finder, struct slice stream, seq_t seq,
+                      struct record_view *out)
+{
+    struct row_key key;
+    struct row row;
+    row_key_record(&key, stream, seq);
+    int err = finder_row(finder, &key, &row);
+    return err == 0 && !record_row_get(seq, row.value, out) ? ERR_CORRUPT : err;
+}
+
 int query_picked(struct reading *reading, struct store_query *ask)
 {
     const uint8_t *at = ask->picks.data;
@@ -194,15 +205,14 @@ int query_picked(struct reading *reading, struct store_query *ask)
     int err = 0;
     finder_begin(&finder, reading);
     for (size_t i = 0; i < ask->picks.len && err == 0; i += sizeof(seq_t)) {
-        struct row_key key;
-        struct row row;
+        struct cold_cursor cursor;
         struct record_view record;
         seq_t seq = get_u64(at + i);
         if (seq < ask->head.first || seq > ask->head.last) continue;
         if (!query_fits(ask, 0)) break;
-        row_key_record(&key, ask->stream, seq);
-        err = finder_row(&finder, &key, &row);
-        if (err == 0 && !record_row_get(seq, row.value, &record)) err = ERR_CORRUPT;
+        err = cold_has(&ask->head, seq)
+                  ? cold_picked(&cursor, reading, ask, i / sizeof(seq_t), &record)
+                  : hot_picked(&finder, ask->stream, seq, &record);
         if (err != 0) break;
         bytes.len = 0;
         record_encode(&record, &bytes);
@@ -262,12 +272,13 @@ static bool list_copy(const struct memtable *active, const struct store_query *a
 
 /* Nothing is read behind the record with which the table's rows alone reach limit_bytes. */
 static void picks_copy(const struct memtable *active, const struct store_query *ask,
-                       struct memtable *copy)
+                       const struct stream_head *head, struct memtable *copy)
 {
     const uint8_t *at = ask->picks.data;
     size_t bytes = 0;
     if (ask->picks.len == 0) return;
     seq_t first = query_first_in(active, ask->stream, get_u64(at));
+    if (first < cold_first_hot(head)) first = cold_first_hot(head);
     for (size_t i = 0; i < ask->picks.len && bytes <= ask->limit_bytes; i += sizeof(seq_t)) {
         struct row_key key;
         struct row row;
@@ -279,11 +290,11 @@ static void picks_copy(const struct memtable *active, const struct store_query *
     }
 }
 
-bool query_about_copy(const struct memtable *active, const struct store_query *ask, unsigned pace,
-                      struct memtable *copy)
+bool query_about_copy(const struct memtable *active, const struct store_query *ask,
+                      const struct stream_head *head, unsigned pace, struct memtable *copy)
 {
     if (ask->kind == STORE_ABOUT) return about_copy(active, ask, pace, copy);
     if (ask->kind == STORE_LISTED) return list_copy(active, ask, pace, copy);
-    if (ask->kind == STORE_PICKED) picks_copy(active, ask, copy);
+    if (ask->kind == STORE_PICKED) picks_copy(active, ask, head, copy);
     return true;
 }

@@ -8,6 +8,8 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "log/cold/read.h"
+
 enum {
     PIECE_RECORDS = 32,
     COPY_BYTES_MAX = 1024 * 1024, /* Some 0.1 ms of the loop. */
@@ -72,14 +74,34 @@ static bool left_out(const struct store_query *ask, uint16_t kind)
 }
 
 /* One that is left out has no bytes. */
+static void piece_put(struct piece *piece, const struct store_query *ask,
+                      const struct record_view *record)
+{
+    if (!left_out(ask, record->kind)) record_encode(record, &piece->bytes);
+    piece->ends[piece->count++] = piece->bytes.len;
+}
+
 static int piece_add(struct piece *piece, const struct store_query *ask, seq_t seq,
                      struct slice value)
 {
     struct record_view record;
     if (!record_row_get(seq, value, &record)) return ERR_CORRUPT;
-    if (!left_out(ask, record.kind)) record_encode(&record, &piece->bytes);
-    piece->ends[piece->count++] = piece->bytes.len;
+    piece_put(piece, ask, &record);
     return 0;
+}
+
+/* From one piece in the bucket. until: as in cold_cursor_open. */
+static int piece_from_cold(struct reading *reading, const struct store_query *ask, seq_t lo,
+                           seq_t hi, seq_t until, struct piece *piece)
+{
+    struct cold_cursor cursor;
+    struct record_view record;
+    int err = cold_cursor_open(&cursor, reading, ask, lo, until);
+    for (seq_t seq = lo; seq <= hi && err == 0; seq++) {
+        err = cold_cursor_get(&cursor, seq, &record);
+        if (err == 0) piece_put(piece, ask, &record);
+    }
+    return err;
 }
 
 /* From memory, one by one. */
@@ -128,6 +150,15 @@ static unsigned piece_give(struct store_query *ask, const struct piece *piece)
     return piece->count;
 }
 
+/* How many records from seq on, in the query's direction, are stored in the same place. */
+static seq_t stored_together(const struct store_query *ask, seq_t seq)
+{
+    const struct stream_head *head = &ask->head;
+    if (!cold_has(head, seq)) return ask->backwards ? seq - head->cold : UINT64_MAX;
+    if (ask->backwards) return seq - cold_piece_first(seq) + 1;
+    return (cold_piece_last(seq) < head->cold ? cold_piece_last(seq) : head->cold) - seq + 1;
+}
+
 /* The records lo .. hi, from the end that comes first. merge: NULL for memory alone. */
 static int records_give(struct reading *reading, struct merge *merge, struct store_query *ask,
                         seq_t lo, seq_t hi)
@@ -137,12 +168,17 @@ static int records_give(struct reading *reading, struct merge *merge, struct sto
     struct piece piece = {0};
     while (lo <= hi && room && err == 0) {
         seq_t count = hi - lo + 1;
-        if (count > PIECE_RECORDS) count = PIECE_RECORDS;
         if (count > ask->limit_count - ask->rows_count) count = ask->limit_count - ask->rows_count;
+        seq_t until = ask->backwards ? hi - count + 1 : lo + count - 1;
+        seq_t together = stored_together(ask, ask->backwards ? hi : lo);
+        if (count > together) count = together;
+        if (count > PIECE_RECORDS) count = PIECE_RECORDS;
         seq_t from = ask->backwards ? hi - count + 1 : lo;
         piece.count = 0;
         piece.bytes.len = 0;
-        if (merge == NULL)
+        if (cold_has(&ask->head, from))
+            err = piece_from_cold(reading, ask, from, from + count - 1, until, &piece);
+        else if (merge == NULL)
             err = piece_get(reading, ask, from, from + count - 1, &piece);
         else
             err = piece_sweep(merge, ask, from, from + count - 1, &piece);
@@ -185,6 +221,11 @@ static int answer_records(struct reading *reading, struct store_query *ask)
         if (ask->from > lo) lo = ask->from;
     }
     if (lo > hi) return 0;
+    if (ask->hot_only && cold_has(head, lo)) {
+        if (!ask->backwards || cold_has(head, hi)) return ERR_COLD;
+        lo = head->cold + 1;
+        ask->more = true;
+    }
     range_cut(ask, &lo, &hi);
     if (!reading->wait) return records_give(reading, NULL, ask, lo, hi);
     struct merge merge;
@@ -196,27 +237,30 @@ static int answer_records(struct reading *reading, struct store_query *ask)
 }
 
 /* Is record seq of this time or later? 1, 0 or an error. */
-static int record_late(struct reading *reading, struct slice stream, seq_t seq, int64_t time_ms,
+static int record_late(struct reading *reading, const struct store_query *ask, seq_t seq,
                        seq_t unseen)
 {
     struct row_key key;
     struct row row;
     struct record_view record;
-    row_key_record(&key, stream, seq);
+    if (cold_has(&ask->head, seq)) return cold_late(reading, ask, seq);
+    row_key_record(&key, ask->stream, seq);
     int found = reading_get(reading, row_key_bytes(&key), &row);
     if (found < 0) return found;
     if (found == 0) return unseen != 0 && seq >= unseen;
     if (!record_row_get(seq, row.value, &record)) return ERR_CORRUPT;
-    return record.time_ms >= time_ms;
+    return record.time_ms >= (int64_t)ask->from;
 }
 
-int query_search(struct reading *reading, const struct store_query *ask,
-                 const struct stream_head *head, seq_t unseen, seq_t *out)
+int query_search(struct reading *reading, const struct store_query *ask, seq_t unseen, seq_t *out)
 {
+    const struct stream_head *head = &ask->head;
     seq_t lo = head->first, hi = head->last + 1; /* The answer is in lo .. hi. */
     while (lo < hi) {
         seq_t middle = lo + (hi - lo) / 2;
-        int late = record_late(reading, ask->stream, middle, (int64_t)ask->from, unseen);
+        /* Rule out all local records first: they may make the bucket unnecessary. */
+        if (cold_has(head, middle) && hi > head->cold + 1) middle = head->cold + 1;
+        int late = record_late(reading, ask, middle, unseen);
         if (late < 0) return late;
         if (late)
             hi = middle;
@@ -230,7 +274,7 @@ int query_search(struct reading *reading, const struct store_query *ask,
 static int answer_records_at(struct reading *reading, struct store_query *ask)
 {
     struct store_query found = *ask;
-    int err = query_search(reading, ask, &ask->head, 0, &found.from);
+    int err = query_search(reading, ask, 0, &found.from);
     if (err != 0) return err;
     err = answer_records(reading, &found);
     ask->rows = found.rows;
@@ -449,7 +493,7 @@ static int checks_answer(struct reading *reading, struct store_query *ask)
     return 0;
 }
 
-int query_answer(struct reading *reading, struct store_query *ask)
+static int answer(struct reading *reading, struct store_query *ask)
 {
     ask->head = (struct stream_head){0};
     ask->failed = 0;
@@ -480,11 +524,21 @@ int query_answer(struct reading *reading, struct store_query *ask)
         case STORE_PICKED:
             return query_picked(reading, ask);
         case STORE_PIECES:
+            return cold_pieces(reading, ask);
         case STORE_HEAD:
         case STORE_PRODUCER:
         case STORE_QUERY_KINDS_END:
             break;
     }
+    return 0;
+}
+
+int query_answer(struct reading *reading, struct store_query *ask)
+{
+    int err = answer(reading, ask);
+    if (err == ERR_COLD) ask->number = ask->head.cold;
+    if (err != ERR_TOO_BIG) return err;
+    ask->more = true; /* It holds as many cold pieces as it may. */
     return 0;
 }
 
@@ -534,6 +588,8 @@ static bool copy_records(const struct memtable *active, const struct store_query
         lo = hi > ask->limit_count ? hi - ask->limit_count + 1 : 1;
     }
     seq_t first = query_first_in(active, ask->stream, lo);
+    unsigned beyond = 0;
+    if (first < cold_first_hot(head)) first = cold_first_hot(head);
     for (uint32_t i = 0; i < ask->limit_count && lo + i <= hi; i++) {
         struct row_key key;
         seq_t seq = ask->backwards ? hi - i : lo + i;
@@ -542,7 +598,7 @@ static bool copy_records(const struct memtable *active, const struct store_query
         row_key_record(&key, ask->stream, seq);
         copy_key(active, &key, copy, &bytes);
         if (ask->prefix.len != 0 && bytes > COPY_BYTES_MAX && !all) return false;
-        if (ask->prefix.len == 0 && bytes > ask->limit_bytes && (i + 1) % PIECE_RECORDS == 0) break;
+        if (ask->prefix.len == 0 && bytes > ask->limit_bytes && ++beyond == PIECE_RECORDS) break;
     }
     return true;
 }
@@ -632,6 +688,7 @@ bool query_copy(const struct memtable *active, const struct store_query *ask, un
         copy_row(active, ask->stream, ROW_PRODUCER, ask->prefix, copy);
     struct stream_head head = copied_head(copy, ask->stream);
     if (head.version == 0) return true;
+    if (!cold_copy(active, ask, &head, pace, copy)) return false;
     if (ask->kind == STORE_RECORDS) return copy_records(active, ask, &head, pace == UINT_MAX, copy);
     if (changed_known(ask, head.version)) {
         copy_marks(active, ask, copy);
@@ -639,6 +696,6 @@ bool query_copy(const struct memtable *active, const struct store_query *ask, un
     }
     bool scans =
         ask->kind == STORE_ATTRIBUTES || ask->kind == STORE_CURSORS || ask->kind == STORE_CHANGES;
-    if (ask->kind >= STORE_ABOUT) return query_about_copy(active, ask, pace, copy);
+    if (ask->kind >= STORE_ABOUT) return query_about_copy(active, ask, &head, pace, copy);
     return !scans || copy_items(active, ask, pace, copy);
 }

@@ -176,9 +176,11 @@ int store_open(struct env *env, const struct store_config *config, struct store 
     store_active_renew(store);
     sha_init(&store->applier.sha);
     answers_init(store);
+    cold_source_open(&store->cold, env, config);
     remover_open(&store->folder.remover, env);
     int err = files_open(store, config, why, why_bytes);
     if (err != 0) {
+        cold_source_close(&store->cold, false);
         remover_close(&store->folder.remover);
         store_free(store);
         return err;
@@ -192,6 +194,7 @@ int store_open(struct env *env, const struct store_config *config, struct store 
 
 void store_close(struct store *store)
 {
+    cold_source_close(&store->cold, false);
     jobs_close(store->env, &store->jobs);
     remover_close(&store->folder.remover);
     store_free(store);
@@ -201,6 +204,7 @@ void store_abandon(struct store *store)
 {
     remover_abandon(&store->folder.remover);
     run_files_abandon(cache_files(store->blocks));
+    cold_source_close(&store->cold, true);
     jobs_abandon(&store->jobs);
     store_free(store);
 }
@@ -254,6 +258,10 @@ void store_stats(const struct store *store, struct store_stats *out)
         .compactions_count = store->merging.count,
         .compacted_bytes = store->merging.bytes,
         .erased_ms = erased_age_ms(store),
+        .cold_requests_count = store->cold.requests_count,
+        .cold_read_bytes = store->cold.read_bytes,
+        .cold_failed_count = store->cold.failed_count,
+        .cold_lost_count = store->cold.lost_count,
         .compacting = store->merging.compaction != NULL,
         .no_room = store->merging.no_room,
     };
@@ -263,10 +271,4 @@ void store_stats(const struct store *store, struct store_stats *out)
     }
     for (unsigned i = 0; i < store->view->tables_count; i++)
         out->frozen_bytes += memtable_bytes(store->view->tables[i].table);
-}
-
-bool store_wants_checkpoint(const struct store *store)
-{
-    (void)store;
-    return false;
 }

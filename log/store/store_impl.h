@@ -8,6 +8,7 @@
 
 #include "log/base/level.h"
 #include "log/base/sha.h"
+#include "log/cold/loader.h"
 #include "log/crypt/key_ledger.h"
 #include "log/env/job.h"
 #include "log/store/manifest.h"
@@ -92,6 +93,9 @@ struct erasing {
     struct erased_mark searched_up_to; /* Holds once all holders are written again. */
     uint64_t searched_ms;              /* When that was done last, */
     bool searched;                     /* if it was since the start. */
+    uint64_t moved_bytes;              /* Records that moved to the bucket since then; */
+    index_t moved_index;               /* the last entry that moved some, */
+    uint64_t moved_ms;                 /* and when it was applied. */
 };
 
 /* Each part is written by the file that is named with it, and what stands here by store.c. */
@@ -123,6 +127,7 @@ struct store {
     struct merging merging;
     struct erasing erasing;
     struct scrub scrub;
+    struct cold_source cold;
 };
 
 /* What the loop reads with; reading_end ends it. */
@@ -204,6 +209,8 @@ void erased_upgrade(struct store *store);
 /* A search begins: what it finds will be all up to there. */
 void erased_searches(struct store *store, struct erased_mark up_to);
 void erased_gone(struct store *store); /* All that the last search found was dealt with. */
+/* Entry `index` moved records to the bucket. After many of them, the next search comes early. */
+void erased_moved(struct store *store, index_t index, size_t bytes);
 /* Rows come from a node that had applied as far as facts: they may bring back payloads of what was
  * erased later. */
 void erased_returns(struct store *store, const struct store_facts *facts);

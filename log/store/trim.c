@@ -1,7 +1,10 @@
 /* log/store/trim.c -- see trim.h. A stream's head is its first row, so a walk meets it before what
  * it decides about. A row that is dropped may uncover an older one of its key in an older run: that
- * is below `first`, or forgotten, as well. */
+ * is below `first`, or forgotten, as well. If a record is recalled or a piece is set again, its row
+ * is written again, after any head that drops it. */
 #include "log/store/trim.h"
+
+#include "log/stream/piece.h"
 
 static bool tag_passed(struct slice value, seq_t first)
 {
@@ -17,8 +20,7 @@ bool trim_drops(struct trim_walk *walk, const struct row *row)
     if (row_head_loses(row, &head)) {
         walk->front.len = row->key.len - 1;
         memcpy(walk->front.bytes, row->key.data, walk->front.len);
-        walk->first = head.first;
-        walk->forgotten = head.forgotten;
+        walk->head = head;
         return false;
     }
     if (walk->front.len == 0) return false;
@@ -27,8 +29,9 @@ bool trim_drops(struct trim_walk *walk, const struct row *row)
         return false;
     }
     if (!row_key_split(row->key, &stream, &class, &rest)) return false;
-    if (class == ROW_ATTRIBUTE) return attribute_row_forgotten(row->value, walk->forgotten);
-    if (class == ROW_RECORD) return row_key_seq(row->key) < walk->first;
-    if (class == ROW_XREF || class == ROW_LIST) return row_key_ref(row->key) < walk->first;
-    return class == ROW_TAG && tag_passed(row->value, walk->first);
+    if (class == ROW_ATTRIBUTE) return attribute_row_forgotten(row->value, walk->head.forgotten);
+    if (class == ROW_RECORD) return row_key_seq(row->key) < cold_first_hot(&walk->head);
+    if (class == ROW_PIECE) return !cold_piece_live(&walk->head, row_key_piece_last(row->key));
+    if (class == ROW_XREF || class == ROW_LIST) return row_key_ref(row->key) < walk->head.first;
+    return class == ROW_TAG && tag_passed(row->value, walk->head.first);
 }

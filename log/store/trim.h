@@ -1,5 +1,5 @@
-/* log/store/trim.h -- which rows a stream no longer needs, since its first record moved on, or
- * since it forgot attributes.
+/* log/store/trim.h -- which rows a stream no longer needs, since its first record moved on, since
+ * it forgot attributes, or since records moved to the bucket or back.
  *
  * Reads hide them as soon as that is applied. The rows go when a file is written
  * that has the stream's head as well: a checkpoint, a merge, a delta.
@@ -14,11 +14,11 @@
 /* A walk over rows in key order; all zeroes at its beginning. */
 struct trim_walk {
     struct row_key front; /* Length and name of the stream whose head told of losses; or empty. */
-    seq_t first;
-    uint64_t forgotten;
+    struct stream_head head;
 };
 /* To be shown every row of the walk. True: it is a record below its stream's first one, or about
- * one, or a tag that only such records have; or an attribute that is forgotten. */
+ * one, or a tag that only such records have; or an attribute that is forgotten; or a cold record,
+ * or a piece without one. */
 bool trim_drops(struct trim_walk *walk, const struct row *row);
 
 #endif /* LOG_STORE_TRIM_H_ */

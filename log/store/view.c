@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "log/base/pack.h"
+#include "log/cold/read.h"
 
 struct view *view_create(const struct view_table *tables, unsigned tables_count,
                          struct run *const *runs, unsigned runs_count)
@@ -170,6 +171,13 @@ static int not_erased(struct reading *reading, struct slice stream, seq_t seq)
     return (record.flags & RECORD_ERASED) == 0 ? 1 : 0;
 }
 
+static int cold_not_erased(struct reading *reading, struct slice stream, seq_t seq)
+{
+    struct cold_piece piece;
+    int err = cold_row(reading, stream, seq, &piece);
+    return err != 0 ? err : (piece.erased & cold_bit(seq)) == 0;
+}
+
 int reading_check(struct reading *reading, struct slice stream, const struct stream_head *head,
                   const struct txn_check *check, uint64_t *version)
 {
@@ -196,6 +204,8 @@ int reading_check(struct reading *reading, struct slice stream, const struct str
             return head->last == check->number;
         case TXN_IF_NOT_ERASED:
             if (check->number < head->first || check->number > head->last) return 0;
+            if (cold_has(head, check->number))
+                return cold_not_erased(reading, stream, check->number);
             return not_erased(reading, stream, check->number);
         case TXN_IF_KINDS_END:
             break;

@@ -1,6 +1,20 @@
 /* log/stream/piece.c -- see piece.h. */
 #include "log/stream/piece.h"
 
+uint8_t cold_flags(const struct cold_piece *piece, seq_t seq)
+{
+    uint64_t bit = cold_bit(seq);
+    return (uint8_t)(RECORD_COLD | (piece->counted & bit ? RECORD_COUNTED : 0) |
+                     (piece->dependent & bit ? RECORD_DEPENDENT : 0) |
+                     (piece->erased & bit ? RECORD_ERASED : 0));
+}
+
+uint64_t cold_ordinal(const struct cold_piece *piece, seq_t seq)
+{
+    uint64_t later = ~(cold_bit(seq) | (cold_bit(seq) - 1));
+    return piece->ordinal - (uint64_t)__builtin_popcountll(piece->counted & later);
+}
+
 void cold_piece_encode(const struct cold_piece *piece, struct buf *out)
 {
     buf_varint(out, piece->last / COLD_PIECE_RECORDS);

@@ -57,6 +57,11 @@ static inline uint64_t cold_bit(seq_t seq)
     return (uint64_t)1 << (seq - 1) % COLD_PIECE_RECORDS;
 }
 
+/* What the row says of the flags of record seq, with RECORD_COLD. */
+uint8_t cold_flags(const struct cold_piece *piece, seq_t seq);
+/* The stream's ordinal after record seq, which must not have been trimmed when it moved. */
+uint64_t cold_ordinal(const struct cold_piece *piece, seq_t seq);
+
 /* Whether record seq of the stream is stored in the bucket. */
 static inline bool cold_has(const struct stream_head *head, seq_t seq)
 {

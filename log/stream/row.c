@@ -303,6 +303,16 @@ void record_row_digest(struct sha *sha, const struct record_view *record, uint8_
     sha_end(sha, out);
 }
 
+void record_row_erase(struct sha *sha, struct record_view *record, uint8_t digest[SHA_BYTES])
+{
+    if (record->digest.len == 0) {
+        record_row_digest(sha, record, digest);
+        record->digest = (struct slice){digest, SHA_BYTES};
+    }
+    record->payload = record->salt = (struct slice){NULL, 0};
+    record->flags |= RECORD_ERASED;
+}
+
 void record_row_put(struct buf *out, const struct record_view *record)
 {
     bool erased = (record->flags & RECORD_ERASED) != 0;
@@ -352,12 +362,8 @@ int64_t row_erased_ms(const struct row *row)
     enum row_class class;
     struct record_view record;
     struct stream_head head;
-    struct cold_piece piece;
     if (row_head_loses(row, &head)) return INT64_MIN;
-    if (!row_key_split(row->key, &stream, &class, &rest)) return INT64_MAX;
-    if (class == ROW_PIECE && cold_piece_get(row->value, &piece) && piece.wiped != 0)
-        return INT64_MIN;
-    if (class != ROW_RECORD) return INT64_MAX;
+    if (!row_key_split(row->key, &stream, &class, &rest) || class != ROW_RECORD) return INT64_MAX;
     if (row->value.len == 0 || (*(const uint8_t *)row->value.data & RECORD_ERASED) == 0)
         return INT64_MAX;
     return record_row_get(row_key_seq(row->key), row->value, &record) ? record.time_ms : INT64_MAX;

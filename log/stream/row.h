@@ -136,6 +136,9 @@ void record_row_header(struct buf *out, const struct record_view *record);
 /* What it covers of salt and payload: their SHA-256, or when both were erased record->digest. So
  * the chain can be checked for ever, and without the salt nobody can confirm what he guesses. */
 void record_row_digest(struct sha *sha, const struct record_view *record, uint8_t out[SHA_BYTES]);
+/* Replace the salt and payload with their digest, which is stored in `digest`, unless the record
+ * has one already. */
+void record_row_erase(struct sha *sha, struct record_view *record, uint8_t digest[SHA_BYTES]);
 /* record->chain is set; an erased one has its digest instead of salt and payload. */
 void record_row_put(struct buf *out, const struct record_view *record);
 bool record_row_get(seq_t seq, struct slice value, struct record_view *out);
@@ -144,7 +147,7 @@ bool record_row_get(seq_t seq, struct slice value, struct record_view *out);
  * cold records; *out then has it. */
 bool row_head_loses(const struct row *row, struct stream_head *out);
 /* When the record of an erased ROW_RECORD row was written, in the partition's ms; INT64_MIN: row is
- * such a head, or a piece whose earlier keys must be destroyed; INT64_MAX: it is anything else. */
+ * such a head; INT64_MAX: it is anything else. */
 int64_t row_erased_ms(const struct row *row);
 
 /* One used number of a producer. */

@@ -30,7 +30,7 @@ struct stream_head {
 
     /* Cold history (log/stream/piece.h). These are not part of stream_head_encode either. */
     seq_t cold;       /* The records from `first` up to this one are in the bucket; 0: none is. */
-    index_t cold_due; /* The last entry that left one of its pieces due; 0: none ever did. */
+    index_t cold_due; /* The last entry that recalled records or left a piece due; or 0. */
     bool cold_ever;   /* It has had a piece at some time. */
 };
 
