@@ -4,6 +4,7 @@
  * valid when a format changes. */
 #include <stdio.h>
 
+#include "log/cold/object.h"
 #include "log/store/backup.h"
 #include "log/store/manifest.h"
 #include "log/store/run_block.h"
@@ -85,6 +86,37 @@ static void emit_txns(void)
         entry_free(&entry);
         buf_free(&txn);
     }
+}
+
+/* The last two records of a piece, its row, its object's name, and transactions with them. */
+static void emit_cold(void)
+{
+    struct cold_object object = {0};
+    struct cold_piece piece;
+    struct record_view record = RECORD;
+    struct buf part = {0};
+    char name[COLD_NAME_TEXT_BYTES];
+    for (record.seq = COLD_PIECE_RECORDS - 1; record.seq <= COLD_PIECE_RECORDS; record.seq++)
+        record_encode(&record, &out);
+    struct reader records = reader_of(buf_bytes(&out));
+    CHECK(cold_object_add(&object, STREAM, &records, &piece) == 0);
+    emit("cold", NO_SELECTOR);
+    cold_piece_encode(&piece, &out);
+    emit("cold", NO_SELECTOR);
+    cold_name_text(&piece.object, name);
+    buf_put(&out, name, strlen(name));
+    emit("cold", NO_SELECTOR);
+    for (enum txn_cold_kind kind = TXN_COLD_PIECE; kind <= TXN_COLD_RECALL; kind++, part.len = 0) {
+        if (kind == TXN_COLD_PIECE)
+            cold_piece_encode(&piece, &part);
+        else
+            record_encode(&RECORD, &part);
+        struct txn txn = {.stream = STREAM, .cold_kind = kind, .cold = buf_bytes(&part)};
+        CHECK(txn_encode(&txn, &out) == 0);
+        emit("txn", NO_SELECTOR);
+    }
+    cold_object_close(&object);
+    buf_free(&part);
 }
 
 /* store_fuzz adds the magic number and the checksum itself, so that mutations stay valid. */
@@ -260,6 +292,7 @@ static void emit_gate(void)
 int main(void)
 {
     emit_txns();
+    emit_cold();
     emit_store();
     emit_requests();
     emit_replies();

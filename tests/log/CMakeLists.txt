@@ -79,6 +79,7 @@ parley_fuzz(wal_fuzz parley_sim 3000
 parley_test(env_uv_chaos_test parley_log
   env_uv_chaos_test.c)
 parley_test(store_model_test parley_sim
+  cold_rig.c
   model.c
   store_model_test.c
   store_rig.c)
@@ -100,5 +101,12 @@ parley_test(store_crash_test parley_sim
 parley_test(store_uv_test parley_test_lib
   store_uv_test.c)
 parley_test(erasure_test parley_sim
+  cold_rig.c
   erasure_test.c
   store_rig.c)
+parley_test(cold_test parley_sim
+  cold_rig.c
+  cold_test.c
+  store_rig.c)
+parley_fuzz(cold_fuzz parley_log 30000
+  cold_fuzz.c)

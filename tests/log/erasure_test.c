@@ -2,16 +2,18 @@
  *
  * Method: two replicas apply the same entries and write checkpoints at different times. Records
  * carry random bytes that nothing compresses. In the end a day passes, and the simulated disks are
- * searched: erased and expired payloads must be gone, and all others must be found. */
+ * searched: erased and expired payloads must be gone, and all others must be found. A payload in
+ * the bucket counts as found if the disk has a key that opens it in any object ever written. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
 #include "jepsen/sim/splitmix.h"
+#include "jepsen/sim/storage/bucket.h"
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/store/manifest.h"
 #include "tests/lib/soak.h"
-#include "tests/log/store_rig.h"
+#include "tests/log/cold_rig.h"
 
 enum { HOUR_MS = 3600 * 1000, SECRET_BYTES = 32, SECRETS_MAX = 256, REPLICAS = 2 };
 
@@ -28,6 +30,9 @@ static struct secret {
 } secrets[SECRETS_MAX];
 static unsigned secrets_count;
 static seq_t lasts[ARRAY_COUNT(STREAMS)];
+static struct sim_bucket bucket;
+static struct buf moves;    /* Cold transactions that are prepared. */
+static struct buf proposed; /* All that were proposed: they have every key there ever was. */
 
 static void begin(uint64_t seed)
 {
@@ -39,8 +44,21 @@ static void begin(uint64_t seed)
     rig_open(peer, world, "n2", 8 << 20);
 }
 
+static void begin_cold(uint64_t seed)
+{
+    begin(seed);
+    sim_bucket_init(&bucket, world, seed);
+    for (unsigned i = 0; i < REPLICAS; i++) {
+        rigs[i].bucket = &bucket.bucket;
+        rig_crash(&rigs[i], SIM_KILL);
+    }
+}
+
 static void end(void)
 {
+    if (ours->bucket != NULL) sim_bucket_close(&bucket);
+    buf_free(&moves);
+    buf_free(&proposed);
     rig_close(ours);
     rig_close(peer);
     world_destroy(world);
@@ -90,6 +108,34 @@ static void expire(const struct secret *last)
     for (struct secret *secret = secrets; secret <= last; secret++)
         secret->erased |= secret->stream == last->stream;
     apply(&(struct txn){.stream = slice_str(STREAMS[last->stream]), .trim = last->seq + 1});
+}
+
+/* Append records without secrets, so that earlier ones can move to the bucket. */
+static void pad(unsigned stream, unsigned count)
+{
+    static const struct txn_record records[COLD_PIECE_RECORDS + COLD_HOT_RECORDS];
+    lasts[stream] += count;
+    apply(&(struct txn){
+        .stream = slice_str(STREAMS[stream]), .records = records, .records_count = count});
+}
+
+static void moves_commit(void)
+{
+    int64_t now_ms = env_wall_ms(ours->env);
+    cr_assert_eq(cold_rig_apply(ours, buf_bytes(&moves), now_ms),
+                 cold_rig_apply(peer, buf_bytes(&moves), now_ms));
+    cr_assert_eq(store_facts(ours->store)->history, store_facts(peer->store)->history);
+    buf_put(&proposed, moves.data, moves.len);
+    moves.len = 0;
+}
+
+/* What a leader does every hour. */
+static void rewrite_due_pieces(void)
+{
+    moves_commit();
+    for (unsigned i = 0; i < ARRAY_COUNT(STREAMS); i++)
+        cold_rig_rewrite(peer, slice_str(STREAMS[i]), &moves);
+    moves_commit();
 }
 
 /* ---- what happens to stores ---- */
@@ -193,16 +239,39 @@ static void finish_erasure(struct rig *rig)
     sim_node_wall_shift(rig->node, -24 * HOUR_MS);
 }
 
+/* Append all records in the bucket that a key on the rig's disk opens. */
+static void bucket_open(struct rig *rig, struct buf *records)
+{
+    for (struct reader r = reader_of(buf_bytes(&proposed)); reader_left(&r) > 0;) {
+        struct txn txn;
+        struct cold_piece piece;
+        cr_assert_eq(txn_decode(read_slice(&r, TXN_BYTES_MAX), &txn), 0);
+        if (txn.cold_kind == TXN_COLD_PIECE && cold_piece_get(txn.cold, &piece) &&
+            disk_holds(sim_node_disk(rig->node), (struct slice){piece.key + 4, 24})) {
+            const struct buf *object = &sim_bucket_find(&bucket, &piece.object)->bytes;
+            struct slice sealed = {object->data + piece.offset, piece.bytes};
+            cr_assert_eq(cold_piece_open(txn.stream, &piece, sealed, records), 0);
+        }
+        txn_free(&txn);
+    }
+}
+
 static unsigned erased_left(struct rig *rig)
 {
     unsigned count = 0;
+    struct buf cold = {0};
+    if (rig->bucket != NULL) rewrite_due_pieces();
     finish_erasure(rig);
+    bucket_open(rig, &cold);
     for (unsigned i = 0; i < secrets_count; i++) {
         bool found =
             disk_holds(sim_node_disk(rig->node), (struct slice){secrets[i].bytes, SECRET_BYTES});
+        found |=
+            cold.len > 0 && memmem(cold.data, cold.len, secrets[i].bytes, SECRET_BYTES) != NULL;
         cr_assert(found || secrets[i].erased, "record %u is lost", i);
         count += found && secrets[i].erased;
     }
+    buf_free(&cold);
     return count;
 }
 
@@ -288,6 +357,41 @@ Test(erasure, an_upgrade_removes_what_an_earlier_build_missed)
     cr_expect_eq(left_after_upgrade("erased_mark_kept"), 1);
 }
 
+/* ---- cold history ---- */
+
+enum cold_ending { COLD_ERASED, COLD_EXPIRED, COLD_RECALLED, COLD_MOVED_AGAIN, COLD_ENDINGS };
+
+/* A piece's key is in an older run when one of its records is deleted. */
+static unsigned left_in_bucket(enum cold_ending ending, const char *mutant)
+{
+    struct slice stream = slice_str(STREAMS[0]);
+    begin_cold(1);
+    mutant_plant(mutant);
+    struct secret *secret = append(0);
+    append(0);
+    pad(0, COLD_PIECE_RECORDS + COLD_HOT_RECORDS);
+    cr_assert_eq(cold_rig_move(peer, stream, 1, &moves), 1);
+    moves_commit();
+    checkpoint(ours);
+    if (ending >= COLD_RECALLED) cold_rig_recall(peer, stream, COLD_PIECE_RECORDS, &moves);
+    moves_commit();
+    if (ending == COLD_EXPIRED)
+        expire(secret);
+    else
+        erase(secret);
+    if (ending == COLD_MOVED_AGAIN) cr_assert_eq(cold_rig_move(peer, stream, 1, &moves), 1);
+    unsigned count = erased_left(ours);
+    end();
+    return count;
+}
+
+Test(erasure, the_key_that_opens_an_erased_cold_record_is_destroyed)
+{
+    for (enum cold_ending ending = 0; ending < COLD_ENDINGS; ending++)
+        cr_expect_eq(left_in_bucket(ending, NULL), 0, "ending %d", ending);
+    cr_expect_eq(left_in_bucket(COLD_ERASED, "cold_key_kept"), 1);
+}
+
 /* ---- all combinations ---- */
 
 static unsigned below(uint64_t limit)
@@ -358,6 +462,36 @@ Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
         }
         records_change();
         cr_expect_eq(erased_left(ours) + erased_left(peer), 0, "sequence %u", sequence);
+        end();
+    }
+}
+
+/* The transactions of one round are committed in the next, after further erasures and events. */
+static void cold_round(void)
+{
+    unsigned stream = below(2);
+    struct slice name = slice_str(STREAMS[stream]);
+    records_change();
+    pad(stream, 1 + below(COLD_PIECE_RECORDS + COLD_HOT_RECORDS));
+    moves_commit();
+    if (below(2) == 0) happen((enum event)below(EVENTS));
+    if (below(4) == 0)
+        cold_rig_recall(ours, name, 1 + below(2 * COLD_PIECE_RECORDS), &moves);
+    else if (below(4) == 0)
+        cold_rig_rewrite(ours, name, &moves);
+    else
+        cold_rig_move(ours, name, 3, &moves);
+}
+
+Test(erasure, no_history_of_moves_and_recalls_leaves_a_payload_or_its_key_behind)
+{
+    uint64_t seed = soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1;
+    for (unsigned i = 0; i < (soaking() ? 1000 : 25); i++) {
+        begin_cold(seed + i);
+        for (unsigned round = 0; round < 20; round++)
+            cold_round();
+        cr_expect_eq(erased_left(ours) + erased_left(peer), 0, "seed %llu",
+                     (unsigned long long)(seed + i));
         end();
     }
 }

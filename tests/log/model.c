@@ -350,7 +350,7 @@ static bool do_trim(struct model_stream *s, seq_t first, uint64_t version)
     struct model_item *item = item_make(s, false, slice_str(TXN_TRIMMED));
     buf_u64(&value, before->seq);
     buf_u64(&value, before->ordinal);
-    buf_put(&value, before->chain, SHA_BYTES);
+    if (before->seq > s->head.cold) buf_put(&value, before->chain, SHA_BYTES);
     slice_free(item->view.value);
     item->view.value = copy_of(buf_bytes(&value));
     item->view.version = version;
@@ -411,7 +411,7 @@ static bool repeats(struct model_stream *s, const struct txn *txn, const struct 
     for (unsigned i = 0; i < count; i++) {
         const struct record_view *old = record(s, then->first + i);
         const struct txn_record *now = &txn->records[i];
-        if (old == NULL) continue; /* Trimmed. */
+        if (old == NULL || old->seq <= s->head.cold) continue; /* Trimmed, or in the bucket. */
         if (old->kind != now->kind || old->ref != now->ref) return false;
         if ((old->flags & RECORD_LISTED) != (now->flags & RECORD_LISTED)) return false;
         if (old->flags & RECORD_ERASED) continue;

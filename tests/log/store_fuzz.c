@@ -36,8 +36,13 @@ static void try_values(struct slice value)
     struct record_view record;
     struct producer_row producer;
     struct producer_outcome outcome = {.content = 1, .first = 5, .last = 6, .version = 7};
+    struct stream_head head;
     struct buf out = {0};
     uint64_t last_n;
+    if (head_row_get(value, &head)) {
+        head_row_put(&out, &head);
+        CHECK(slice_equal(buf_bytes(&out), value));
+    }
     if (attribute_row_get(value, &attribute)) attribute_row_put(&out, &attribute);
     if (cursor_row_get(value, &cursor)) cursor_row_put(&out, &cursor);
     if (xref_row_get(value, &xref)) xref_row_put(&out, &xref);

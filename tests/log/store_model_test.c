@@ -3,17 +3,21 @@
  *
  * Method: few names and keys, so that everything meets everything; small blocks of chance decide
  * what comes next. What the store says of each transaction and each query must be what the model
- * says, byte for byte, and its history after a crash what it was before. */
+ * says, byte for byte, and its history after a crash what it was before.
+ * Most seeds also move records to a bucket and back, or change data keys. The model knows neither,
+ * except for head.cold: trimming and deduplication must do without the records up to there. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "jepsen/sim/splitmix.h"
+#include "jepsen/sim/storage/bucket.h"
 #include "log/base/limits.h"
+#include "tests/log/cold_rig.h"
 #include "tests/log/model.h"
 #include "tests/log/store_rig.h"
 
-enum { STEPS = 400, SEEDS = 12, PARTS_MAX = 4 };
+enum { STEPS = 400, SEEDS = 12, PARTS_MAX = 4, BURST_RECORDS = 60 };
 
 struct play {
     uint64_t chance;
@@ -29,7 +33,13 @@ struct play {
     struct buf last_txn; /* That was drawn. */
     int64_t time_ms;
     bool checkpointing;
+    bool cold;
+    struct sim_bucket bucket;
+    struct buf moves; /* Cold transactions that are prepared, and wait for an entry. */
 };
+
+/* How often each kind of cold transaction was committed, and rejected, in all seeds. */
+static unsigned moves_counts[TXN_COLD_KINDS_END][2];
 
 static uint64_t draw(struct play *p, uint64_t below)
 {
@@ -49,10 +59,17 @@ static struct slice name(struct play *p, const char *kind, uint64_t count)
     return slice_str(at);
 }
 
-/* Half of them are bulk streams (log/base/bulk.h), whose rows lie in runs of their own. */
+/* One of the streams that grow long enough to have cold pieces. */
+static struct slice long_stream_name(struct play *p)
+{
+    return name(p, "s", 2);
+}
+
+/* A third of them are bulk streams (log/base/bulk.h), whose rows lie in runs of their own. */
 static struct slice stream_name(struct play *p)
 {
-    return name(p, draw(p, 2) ? "f/" : "s", 3);
+    if (draw(p, 2)) return long_stream_name(p);
+    return name(p, draw(p, 3) ? "f/" : "s", 3);
 }
 
 /* ---- transactions ---- */
@@ -156,13 +173,36 @@ static void draw_txn(struct play *p, struct parts *t)
         t->erases[i] = some_seq(p, s);
     draw_records(p, t, s);
     draw_number(p, t, s);
-    if (draw(p, 12) == 0) t->txn.trim = some_seq(p, s);
+    if (draw(p, 12) == 0) t->txn.trim = s == NULL ? 1 : s->head.first + draw(p, 12);
+    if (draw(p, 100) == 0) t->txn.trim = some_seq(p, s);
     if (draw(p, 16) == 0) t->txn.forget = draw(p, s == NULL ? 2 : s->head.version + 3);
+}
+
+static void burst_add(struct play *p, struct entry *entry)
+{
+    struct txn_record records[BURST_RECORDS];
+    struct txn txn = {.stream = long_stream_name(p), .records = records};
+    struct buf bytes = {0};
+    for (; txn.records_count < BURST_RECORDS; txn.records_count++)
+        records[txn.records_count] = (struct txn_record){.kind = (uint16_t)draw(p, 9),
+                                                         .flags = (uint8_t)draw(p, 2),
+                                                         .payload = {noise + draw(p, 999), 9}};
+    CHECK(txn_encode(&txn, &bytes) == 0);
+    entry_add(entry, buf_bytes(&bytes));
+    buf_free(&bytes);
+}
+
+static void moves_add(struct play *p, struct entry *entry)
+{
+    for (struct reader r = reader_of(buf_bytes(&p->moves)); reader_left(&r) > 0;)
+        entry_add(entry, read_slice(&r, TXN_BYTES_MAX));
+    if (draw(p, 8) != 0) p->moves.len = 0; /* Otherwise they come again later. */
 }
 
 static void draw_entry(struct play *p, struct buf *out)
 {
     struct entry entry = {0};
+    if (draw(p, 20) == 0) burst_add(p, &entry);
     for (uint64_t count = 1 + draw(p, 4); count > 0; count--) {
         struct parts parts;
         if (p->last_txn.len == 0 || draw(p, 6) != 0) { /* Otherwise a client sends it again. */
@@ -171,6 +211,7 @@ static void draw_entry(struct play *p, struct buf *out)
             CHECK(txn_encode(&parts.txn, &p->last_txn) == 0);
         }
         entry_add(&entry, buf_bytes(&p->last_txn));
+        if (count == 2 && p->moves.len > 0) moves_add(p, &entry);
     }
     p->time_ms += (int64_t)draw(p, 5) - 1; /* Now and then it would go back. */
     index_t index = p->rig.entries_count + 1;
@@ -183,6 +224,15 @@ static void draw_entry(struct play *p, struct buf *out)
 
 /* ---- comparing ---- */
 
+/* Whether or not a move is committed, it changes nothing that a client can see. */
+static void move_applied(struct play *p, const struct applied_txn *told)
+{
+    struct model_stream *s = model_stream(&p->model, told->txn->stream);
+    cr_assert(!told->changed && told->head->version == s->head.version);
+    s->head.cold = told->head->cold;
+    moves_counts[told->txn->cold_kind][told->outcome->status != 0]++;
+}
+
 static void applied(void *arg, const struct applied_txn *told)
 {
     struct play *p = arg;
@@ -191,6 +241,10 @@ static void applied(void *arg, const struct applied_txn *told)
     index_t index = p->rig.applying;
     p->model.seed = p->seeded[index] ? p->seeds[index] : NULL;
     if (told->place == 0) p->model.salts_count = 0;
+    if (told->txn->cold_kind != TXN_COLD_NONE) {
+        move_applied(p, told);
+        return;
+    }
     struct outcome outcome =
         model_txn(&p->model, told->txn, p->rig.applying, p->times[p->rig.applying]);
     outcome_encode(&outcome, &want);
@@ -238,7 +292,7 @@ static void draw_query(struct play *p, struct store_query *q, struct txn_check *
     q->stream = stream_name(p);
     const struct model_stream *s = model_stream(&p->model, q->stream);
     uint64_t last = s == NULL ? 0 : s->head.last;
-    q->limit_count = 1 + (uint32_t)draw(p, 50);
+    q->limit_count = 1 + (uint32_t)draw(p, draw(p, 4) ? 50 : 300);
     q->limit_bytes = (uint32_t)draw(p, draw(p, 2) ? 400 : 100000);
     q->from = draw(p, last + 2);
     if (draw(p, 3) == 0) q->to = 1 + draw(p, last + 2);
@@ -276,6 +330,7 @@ static void ask(struct play *p, struct rig *rig)
     cr_assert_eq(err, want_err, "kind %d: err %d want %d", q.kind, err, want_err);
     cr_assert_eq(q.head.version, want.head.version);
     cr_assert_eq(q.head.first, want.head.first);
+    cr_assert(q.head.index == want.head.index && q.head.time_ms == want.head.time_ms);
     cr_assert_eq(memcmp(q.head.chain, want.head.chain, 32), 0);
     cr_assert_eq(q.number, want.number);
     if (err == ERR_REJECTED) cr_assert_eq(q.failed, want.failed);
@@ -386,9 +441,23 @@ static void carry(struct play *p)
         ask(p, &p->other);
 }
 
+/* The transactions are applied some entries later, so they race with erasure and retention. */
+static void prepare_moves(struct play *p)
+{
+    struct slice stream = long_stream_name(p);
+    uint64_t what = draw(p, 10);
+    if (what < 6)
+        cold_rig_move(&p->rig, stream, 1 + (unsigned)draw(p, 3), &p->moves);
+    else if (what < 8)
+        cold_rig_rewrite(&p->rig, stream, &p->moves);
+    else
+        cold_rig_recall(&p->rig, stream, 1 + (unsigned)draw(p, 100), &p->moves);
+}
+
 static void step(struct play *p)
 {
     uint64_t what = draw(p, 100);
+    if (p->cold && p->moves.len < 100000 && draw(p, 8) == 0) prepare_moves(p);
     if (draw(p, 10) == 0) compact(&p->rig);
     if (what < 50) {
         struct buf entry = {0};
@@ -426,24 +495,29 @@ static void play(uint64_t seed)
     rig_open(&p->other, p->world, "n2", budget);
     model_init(&p->model);
     p->raised = draw(p, 2) ? 0 : draw(p, 200);
-    if (draw(p, 2)) { /* Entries are applied in many small steps. */
-        p->rig.pace = 1 + (unsigned)draw(p, 30);
-        rig_crash(&p->rig, SIM_KILL);
-    }
+    if (draw(p, 2)) p->rig.pace = 1 + (unsigned)draw(p, 30); /* Apply in many small steps. */
+    p->cold = seed % 3 != 0;
+    sim_bucket_init(&p->bucket, p->world, seed);
+    p->rig.bucket = p->other.bucket = &p->bucket.bucket;
+    rig_crash(&p->rig, SIM_KILL);
+    rig_crash(&p->other, SIM_KILL);
     p->rig.applied = applied;
     p->rig.arg = p;
     for (int i = 0; i < STEPS; i++)
         step(p);
     struct store_stats stats;
     store_stats(p->rig.store, &stats);
-    fprintf(stderr, "seed %llu: %llu entries, %llu runs, %llu rows fetched\n",
+    fprintf(stderr, "seed %llu: %llu entries, %llu runs, %llu rows fetched, %llu bucket reads\n",
             (unsigned long long)seed, (unsigned long long)p->modelled,
-            (unsigned long long)stats.runs_count, (unsigned long long)stats.rows_fetched);
+            (unsigned long long)stats.runs_count, (unsigned long long)stats.rows_fetched,
+            (unsigned long long)p->bucket.counts.gets);
     rig_close(&p->rig);
     rig_close(&p->other);
     world_destroy(p->world);
     model_free(&p->model);
     buf_free(&p->last_txn);
+    buf_free(&p->moves);
+    sim_bucket_close(&p->bucket);
     free(p);
 }
 
@@ -460,4 +534,6 @@ Test(store_model, the_store_says_what_the_model_says)
         play(chosen);
         if (text != NULL) return;
     }
+    for (unsigned kind = TXN_COLD_PIECE; kind <= TXN_COLD_RECALL; kind++)
+        cr_expect(moves_counts[kind][0] > 0 && moves_counts[kind][1] > 0, "kind %u", kind);
 }

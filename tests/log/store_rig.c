@@ -15,6 +15,7 @@ static void rig_boot(void *arg, struct env *env)
                                   .owner = rig->owner,
                                   .budget = rig->shares != NULL ? rig->shares : &rig->budget,
                                   .level = rig->level,
+                                  .bucket = rig->bucket,
                                   .pace = rig->pace};
     rig->env = env;
     rig->open_err = store_open(env, &config, &rig->store, rig->why, sizeof(rig->why));

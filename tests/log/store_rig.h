@@ -22,12 +22,13 @@ struct rig {
     unsigned entries_count;
     applied_cb applied; /* Called for what is applied, also again. May be NULL. */
     void *arg;
-    index_t applying;        /* The entry that `applied` is called for. */
-    struct rig_ahead *ahead; /* Fetched and not applied, in order. */
-    const unsigned *level;   /* Given to store_open, from the next start on; NULL: the newest. */
-    bool unsalted;           /* rig_txn writes entries as below LEVEL_SALTS. */
-    unsigned pace;           /* Given to store_open, from the next start on. */
-    uint64_t longest_steps;  /* The most that one call for applying took of the loop (cost.h). */
+    index_t applying;           /* The entry that `applied` is called for. */
+    struct rig_ahead *ahead;    /* Fetched and not applied, in order. */
+    const unsigned *level;      /* Given to store_open, from the next start on; NULL: the newest. */
+    bool unsalted;              /* rig_txn writes entries as below LEVEL_SALTS. */
+    struct cold_bucket *bucket; /* Given to store_open, from the next start on; may be NULL. */
+    unsigned pace;              /* Given to store_open, from the next start on. */
+    uint64_t longest_steps;     /* The most that one call for applying took of the loop (cost.h). */
     void (*paused)(struct rig *rig); /* Called when an entry is applied in part. May be NULL. */
     unsigned pauses_count;           /* How often store_apply said that it goes on. */
     char why[256];
