@@ -54,6 +54,9 @@ add_library(parley_sim_trial STATIC
   load_write.c
   plan.c
   repair.c
+  storage/cold.c
+  storage/keys.c
+  storage/scene.c
   trace.c
   trial.c
   watch.c)
@@ -61,6 +64,9 @@ target_link_libraries(parley_sim_trial PUBLIC
   parley_check
   parley_sim_grid
   parley_status_probe)
+# The checks of keys and nonces observe every call of these two functions.
+target_link_options(parley_sim_trial INTERFACE
+  LINKER:--wrap=cipher_seal,--wrap=cold_object_add,-u,__wrap_cipher_seal,-u,__wrap_cold_object_add)
 
 add_executable(parley-sim
   parley_sim.c

@@ -34,6 +34,7 @@ struct act {
     bool alone;              /* FAULT_scarce: all was well when it began. */
     bool harmed;             /* FAULT_damage: it did damage. FAULT_copy, _swap: it began. */
     struct disk *was;        /* FAULT_past: what the disk held then; owned. */
+    struct data_keys keys;   /* And its key file. */
     struct seen_place place; /* And how far its log was, at most. */
     unsigned resizes_count;  /* How often nodes had been added or removed by then. */
     bool known;              /* All others saw it go on from there. */
@@ -44,6 +45,7 @@ struct faults {
     struct grid *grid;
     struct trace *trace;
     struct history *history;
+    struct sim_keys *keys;
     bool over;
     unsigned on_count;
     bool deaf; /* Some leader is. */
@@ -244,6 +246,32 @@ static void damage_begin(struct act *f)
 static void damage_end(struct act *f)
 {
     if (f->harmed && f->faults->damaged[f->plan->node]) replace(f->faults, f->plan->node);
+}
+
+static void wrongkey_strikes(void *arg)
+{
+    struct act *f = arg;
+    struct faults *faults = f->faults;
+    unsigned node = f->plan->node;
+    if (!f->on || is_lost(faults, node) || faults->swapped || faults->eio[node]) return;
+    if (faults->grid->nodes[node].spare) return;
+    f->harmed = true;
+    faults->held[node]++;
+    node_down(f, node, f->plan->dice & 2 ? SIM_KILL : SIM_POWER);
+    sim_keys_start_wrong(faults->keys, node, f->plan->dice);
+}
+
+/* Half of them strike during a rotation, when only some files need the missing key. */
+static void wrongkey_begin(struct act *f)
+{
+    if (f->plan->dice & 1) sim_keys_rotate(f->faults->keys, f->plan->node);
+    world_at(f->faults->grid->world, (f->plan->dice >> 8) % (f->plan->for_us + 1), wrongkey_strikes,
+             f);
+}
+
+static void wrongkey_end(struct act *f)
+{
+    if (f->harmed) down_end(f);
 }
 
 static void transfer_begin(struct act *f)
@@ -647,6 +675,7 @@ static void past_begin(struct act *f)
     f->resizes_count = f->faults->grid->resizing.count;
     f->place = (struct seen_place){.id = view.raft_id, .batch = wal_next(view.wal)};
     f->was = disk_clone(sim_node_disk(at->sim));
+    f->keys = at->keys;
     world_at(f->faults->grid->world, f->plan->for_us - WROTE_US, past_known, f);
 }
 
@@ -668,6 +697,7 @@ static void past_end(struct act *f)
     note(faults, faults->grid->nodes[node].name, "gets its old disk back");
     heap_leave(faults, node);
     grid_put_back(faults->grid, node, was);
+    faults->grid->nodes[node].keys = f->keys;
     room_set(faults, node);
     faults->past[node] = true;
 }
@@ -852,6 +882,7 @@ static const struct {
     [FAULT_slowcpu] = {slowcpu_begin, slowcpu_end},
     [FAULT_gray] = {gray_begin, NULL},
     [FAULT_place] = {place_begin, NULL},
+    [FAULT_wrongkey] = {wrongkey_begin, wrongkey_end},
 };
 
 static void act_tell(const struct act *f, bool begins)
@@ -928,6 +959,11 @@ struct faults *faults_begin(struct grid *grid, const struct plan *plan, const ui
     grid_copy_make(grid);
     world_at(grid->world, KEEP_US, keep, faults);
     return faults;
+}
+
+void faults_use_keys(struct faults *faults, struct sim_keys *keys)
+{
+    faults->keys = keys;
 }
 
 void faults_end(struct faults *faults)

@@ -7,7 +7,7 @@
 #include "jepsen/sim/load_impl.h"
 #include "log/base/pack.h"
 
-enum { CHANCE_LOAD = 0x10ad };
+enum { CHANCE_LOAD = 0x10ad, MARKER_AT = 24 };
 
 int64_t load_now_ns(const struct load *load)
 {
@@ -51,6 +51,16 @@ void load_judge_err(int err, struct op *op)
     }
 }
 
+bool load_cold_failed(struct load *load, int err)
+{
+    const struct grid *grid = load->grid;
+    if (err != ERR_COLD && err != ERR_COLD_LOST) return false;
+    load->counts.cold_failures++;
+    if (!grid->has_bucket || (err == ERR_COLD_LOST && grid->bucket.counts.altered_gets == 0))
+        load_say_wrong(load, "a read failed without a cause: %s", err_text(err));
+    return true;
+}
+
 /* The key, then bytes that follow from it; few records are large. */
 size_t load_payload(const struct load *load, uint64_t key, uint8_t *out)
 {
@@ -61,6 +71,8 @@ size_t load_payload(const struct load *load, uint64_t key, uint8_t *out)
     put_u64(out, key);
     for (size_t i = sizeof(uint64_t); i < len; i++)
         out[i] = (uint8_t)splitmix_next(&mix); /* Nothing packs it: it can be found on a disk. */
+    if (len >= MARKER_AT + LOAD_MARKER_BYTES)
+        memcpy(out + MARKER_AT, LOAD_MARKER, LOAD_MARKER_BYTES);
     return len;
 }
 
@@ -182,8 +194,8 @@ struct load *load_create(struct grid *grid, uint64_t seed, struct history *histo
     load->trims = splitmix_below(&load->chance, 2) == 0;
     load_clients_open(load);
     for (unsigned i = 0; i < load->streams_count; i++) {
-        snprintf(load->streams[i].name, sizeof(load->streams[i].name), i % 2 == 0 ? "s/%u" : "f/%u",
-                 i + 1);
+        snprintf(load->streams[i].name, sizeof(load->streams[i].name), "%c/" LOAD_MARKER "%u",
+                 i % 2 == 0 ? 's' : 'f', (uint8_t)(i + 1));
         load->streams[i].log = history_word(history, load->streams[i].name);
         load->streams[i].part = partition_of(slice_str(load->streams[i].name), GRID_PARTS);
     }

@@ -26,6 +26,11 @@
 #include "jepsen/sim/grid.h"
 #include "jepsen/sim/trace.h"
 
+/* Every stream name and most payloads contain this text, so that files can be searched for it. */
+#define LOAD_MARKER "private-"
+enum { LOAD_MARKER_BYTES = sizeof(LOAD_MARKER) - 1 };
+
+struct map;
 struct load; /* Opaque. Made by load_create, freed by load_destroy. */
 
 struct load_counts {
@@ -39,6 +44,8 @@ struct load_counts {
     uint64_t gone;      /* Times a subscriber was told that a device went. */
     uint64_t signals;   /* That subscribers got. */
     uint64_t takeovers; /* Times a worker got hold of its feed. */
+    uint64_t cold_reads, cold_erasures; /* Of records that were in the bucket when last listed. */
+    uint64_t cold_failures;             /* Reads that failed because of the bucket. */
 };
 
 /* The clients begin at once; how many there are and what they do comes from the seed. */
@@ -48,7 +55,8 @@ struct load *load_create(struct grid *grid, uint64_t seed, struct history *histo
 void load_calm(struct load *load);
 /* Begin nothing new; what is open is finished. */
 void load_stop(struct load *load);
-/* Then: erase the newest record of some streams. load_quiet tells when that is done. */
+/* Then: erase the newest record of some streams, or with a bucket an older one. load_quiet tells
+ * when that is done. */
 void load_erase_newest(struct load *load);
 /* Then: ask for each operation alone, and say what is wrong when one costs more than it is worth.
  */
@@ -60,9 +68,9 @@ void load_leave(struct load *load); /* Subscribers leave. */
 /* After that, every stream is read, from the cluster and from each replica, into the
  * history. The world runs meanwhile. False: one could not be read. */
 bool load_read_back(struct load *load);
-/* After it: whether the payload of a record that was erased lies on a disk of the cluster;
- * why names one. */
-bool load_erased_lies(const struct load *load, char *why, size_t bytes);
+/* After it: add 8 random bytes of each payload that was erased or has expired to needles. It adds
+ * none if wrong clocks have postponed their removal. */
+void load_erased_needles(const struct load *load, struct map *needles);
 /* The first thing that was wrong; NULL: none. Call it often: it looks at who knows what. */
 const char *load_wrong(struct load *load);
 const struct load_counts *load_counts(const struct load *load);

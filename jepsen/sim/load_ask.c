@@ -166,13 +166,27 @@ static void erase_done(struct client_txn *req, int err, const struct outcome *ou
     if (err == 0 && outcome->status != 0)
         load_say_wrong(asker->load, "an erasure in %s failed: %s", asker->stream->name,
                        err_text(outcome->status));
+    seq_t seq = asker->op.erase.seq;
+    if (err == 0 && seq <= asker->stream->cold && seq >= asker->stream->trimmed)
+        asker->load->counts.cold_erasures++;
     op_end(asker, err);
+}
+
+/* With a bucket, most erasures hit older records: cold ones, and those that are being moved. */
+static seq_t erase_choose(struct asker *asker)
+{
+    const struct load_stream *stream = asker->stream;
+    if (!asker->load->grid->has_bucket || stream->sent == 0) return stream->sent;
+    if (splitmix_below(&asker->chance, 4) == 0) return stream->sent;
+    unsigned kept = stream->older_count < LOAD_SENT_MAX ? stream->older_count : LOAD_SENT_MAX;
+    uint64_t back = splitmix_below(&asker->chance, 1 + splitmix_below(&asker->chance, kept));
+    return stream->older[(stream->older_count - 1 - back) % LOAD_SENT_MAX];
 }
 
 /* Not those that tell who joined and left: the history needs them. */
 static void erase_ask(struct asker *asker)
 {
-    seq_t seq = asker->stream->sent;
+    seq_t seq = erase_choose(asker);
     if (seq == 0) {
         asker_rest(asker);
         return;
@@ -244,6 +258,8 @@ static void records_note(struct asker *asker)
             load_say_wrong(asker->load, "a page of %s has seq %llu at position %u",
                            asker->stream->name, (unsigned long long)record.seq, i);
     }
+    if (query->rows_count > 0 && hist->first <= asker->stream->cold)
+        asker->load->counts.cold_reads++;
     hist->entries = entries;
     hist->entries_count = query->rows_count;
     hist->head = query->head.last;
@@ -258,6 +274,9 @@ static void query_done(struct client_query *req, int err)
     if (err == ERR_RESET && req->query.from >= asker->stream->trimmed)
         load_say_wrong(asker->load, "seq %llu of %s was wrongly reported as trimmed",
                        (unsigned long long)req->query.from, asker->stream->name);
+    if (load_cold_failed(asker->load, err) && req->query.kind != STORE_RECORDS)
+        load_say_wrong(asker->load, "a read of %s without records needed the bucket",
+                       asker->stream->name);
     if (err == 0) asker->load->counts.reads++;
     if (err == 0) load_saw(asker->stream, req->query.head.last);
     if (err == 0 && op->f == OP_HIST) {

@@ -1,7 +1,5 @@
 /* jepsen/sim/load_end.c -- after a run: every stream as the cluster gives it, and as it lies on
  * each replica. */
-#include <stdlib.h>
-
 #include "jepsen/check/map.h"
 #include "jepsen/sim/load_impl.h"
 #include "log/base/pack.h"
@@ -141,14 +139,6 @@ bool load_read_back(struct load *load)
 
 /* ---- what was erased ---- */
 
-/* A search of files for all erased and expired payloads at once. */
-struct search {
-    struct env *env;
-    const char *dir;
-    struct map needles;
-    char found[128]; /* The path of a file that has one; "": none does. */
-};
-
 /* Whether retention or an acknowledged erasure has removed this record. */
 static bool is_removed(const struct load *load, const struct map *erasures, name_t log, seq_t seq)
 {
@@ -157,7 +147,7 @@ static bool is_removed(const struct load *load, const struct map *erasures, name
     return map_get(erasures, map_pair(log, seq)) != 0;
 }
 
-static void needles_collect(const struct load *load, struct search *search)
+static void needles_collect(const struct load *load, struct map *needles)
 {
     const struct op *ops = load->history->ops, *end = ops + load->history->ops_count;
     uint8_t payload[LOAD_PAYLOAD_MAX];
@@ -170,41 +160,10 @@ static void needles_collect(const struct load *load, struct search *search)
         for (unsigned i = 0; i < op->send.entries_count; i++) {
             if (!is_removed(load, &erasures, op->log, op->send.seq + i)) continue;
             if (load_payload(load, op->send.entries[i].key, payload) < NEEDLE_END) continue;
-            map_put(&search->needles, get_u64(payload + NEEDLE_AT), 1);
+            map_put(needles, get_u64(payload + NEEDLE_AT), 1);
         }
     }
     map_free(&erasures);
-}
-
-static bool has_needle(const struct search *search, const uint8_t *bytes, size_t len)
-{
-    for (size_t at = 0; at + sizeof(uint64_t) <= len; at++) {
-        uint64_t word = get_u64(bytes + at);
-        if (word != 0 && map_get(&search->needles, word) != 0) return true;
-    }
-    return false;
-}
-
-static void file_search(void *arg, const char *name)
-{
-    struct search *search = arg;
-    const char *dir = search->dir;
-    char path[sizeof(search->found)];
-    struct env_file *file;
-    uint64_t bytes;
-    size_t got;
-    snprintf(path, sizeof(path), "%s/%s", dir, name);
-    search->dir = path;
-    bool folder = env_dir_list(search->env, path, file_search, search) == 0;
-    search->dir = dir;
-    if (folder) return;
-    CHECK(env_file_open(search->env, path, ENV_READ, &file) == 0);
-    CHECK(env_file_size(search->env, file, &bytes) == 0);
-    uint8_t *data = mem_alloc(bytes + 1);
-    CHECK(env_file_read(search->env, file, data, bytes, 0, &got) == 0);
-    if (has_needle(search, data, got)) memcpy(search->found, path, sizeof(path));
-    free(data);
-    env_file_close(search->env, file);
 }
 
 /* Whether wrong clocks have left entries with a time that is to come. What was erased then goes
@@ -221,24 +180,7 @@ static bool time_is_ahead(const struct load *load)
     return false;
 }
 
-bool load_erased_lies(const struct load *load, char *why, size_t bytes)
+void load_erased_needles(const struct load *load, struct map *needles)
 {
-    if (time_is_ahead(load)) return false;
-    struct search *search = mem_zero(sizeof(*search));
-    bool found = false;
-    needles_collect(load, search);
-    for (unsigned i = 0; i < load->grid->nodes_count && search->needles.count > 0 && !found; i++) {
-        const struct grid_node *node = &load->grid->nodes[i];
-        if (node->spare) continue;
-        search->env = sim_node_env(node->sim);
-        search->dir = "";
-        file_search(search, "data");
-        found = search->found[0] != '\0';
-        if (found)
-            snprintf(why, bytes, "a payload that was erased two days ago is still in %s on %s",
-                     search->found, node->name);
-    }
-    map_free(&search->needles);
-    free(search);
-    return found;
+    if (!time_is_ahead(load)) needles_collect(load, needles);
 }

@@ -28,6 +28,7 @@ enum {
     LOAD_TOGETHER_MAX = 3, /* Records of one transaction. */
     LOAD_USERS = 2,        /* Of each stream: members now and then. */
     LOAD_PAYLOAD_MAX = 12000,
+    LOAD_SENT_MAX = 256,
 };
 
 /* What the application calls its records. */
@@ -53,8 +54,11 @@ struct load_client {
 struct load_stream {
     char name[16];
     name_t log;
-    seq_t acked;   /* The largest seq that anybody was told of. */
-    seq_t sent;    /* Of some record that a writer sent. */
+    seq_t acked;                /* The largest seq that anybody was told of. */
+    seq_t sent;                 /* Of some record that a writer sent. */
+    seq_t older[LOAD_SENT_MAX]; /* The previous values of `sent`, in a ring. */
+    unsigned older_count;
+    seq_t cold;    /* Records up to it were in the bucket when its pieces were last listed. */
     seq_t dealt;   /* Workers dealt with all up to it. */
     seq_t trimmed; /* Records before it may be gone; 0: none are. */
     seq_t first;   /* Its first record when it was read back. */
@@ -159,6 +163,7 @@ struct follower {
     struct op op;
     bool answered; /* The op is. */
     bool behind;   /* What comes next for it was trimmed. */
+    bool ended;    /* The bucket returned something else in place of its next record. */
     uint64_t opened_us;
     struct sight sights[LOAD_DEVICES_MAX]; /* Of the tail that is open. */
     struct env_timer again, tell;
@@ -196,6 +201,8 @@ void load_say_wrong(struct load *load, const char *format, ...); /* The first co
 void load_look_at_leaders(struct load *load);
 /* What an error says of a request: OP_FAIL or OP_INFO into outcome, and why. */
 void load_judge_err(int err, struct op *op);
+/* Whether a read failed because of the bucket. It is wrong if the bucket gave no cause. */
+bool load_cold_failed(struct load *load, int err);
 /* The content of the record with that key, at most LOAD_PAYLOAD_MAX bytes; its length. */
 size_t load_payload(const struct load *load, uint64_t key, uint8_t *out);
 /* What a record is to a history. */

@@ -93,6 +93,11 @@ static void on_ended(void *arg, int err)
         env_timer_start_us(f->load->env, &f->again, 1);
         return;
     }
+    if (err == ERR_COLD_LOST && load_cold_failed(f->load, err)) { /* An answer was altered. */
+        f->ended = true;
+        env_timer_start_us(f->load->env, &f->again, AGAIN_US);
+        return;
+    }
     load_say_wrong(f->load, "a subscription to %s at seq %llu, version %llu was rejected: %s",
                    f->stream->name, (unsigned long long)f->got.seq,
                    (unsigned long long)f->got.version, err_text(err));
@@ -154,10 +159,11 @@ static void tail_close(struct follower *f)
 static void again_fired(struct env_timer *timer)
 {
     struct follower *f = CONTAINER_OF(timer, struct follower, again);
-    if (f->load->stopping && f->tail != NULL && !f->behind) return; /* Stays until all is told. */
+    if (f->load->stopping && f->tail != NULL && !f->behind && !f->ended)
+        return; /* Stays until all is told. */
     tail_close(f);
     if (f->behind) f->position.seq = f->stream->trimmed - 1;
-    f->behind = false;
+    f->behind = f->ended = false;
     tail_open(f);
 }
 

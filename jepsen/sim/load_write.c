@@ -59,7 +59,10 @@ static bool outcome_note(struct attempt *a, const struct outcome *outcome)
         op->send.ordinal = outcome->duplicate ? 0 : (uint32_t)outcome->ordinal;
         load->counts.acks++;
         load_saw(w->stream, op->send.seq);
-        if (op->send.seq != 0 && splitmix_below(&w->chance, 4) == 0) w->stream->sent = op->send.seq;
+        if (op->send.seq != 0 && splitmix_below(&w->chance, 4) == 0) {
+            w->stream->sent = op->send.seq;
+            w->stream->older[w->stream->older_count++ % LOAD_SENT_MAX] = op->send.seq;
+        }
         return true;
     }
     if (outcome->status == ERR_REJECTED && w->user[0] != '\0') {

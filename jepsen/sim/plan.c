@@ -6,6 +6,7 @@
 enum {
     CHANCE_SWARM = 0x5a,
     CHANCE_FAULT = 0xfa,
+    CHANCE_STORAGE = 0x57,
     GAP_MAX_US = 700000,
     LAST_MAX_US = 3000000,
     DEAF_US = 2000000,     /* Longer than clients wait before they look for another leader. */
@@ -33,6 +34,19 @@ static uint64_t swarm(uint64_t seed, uint64_t kinds)
     return some != 0 ? some : kinds;
 }
 
+/* Returns the kinds that remain to be drawn from. */
+static uint64_t storage_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
+{
+    const uint64_t keys = UINT64_C(1) << FAULT_keys, wrong = UINT64_C(1) << FAULT_wrongkey;
+    const uint64_t cold = UINT64_C(1) << FAULT_cold;
+    struct splitmix chance = splitmix_stream(seed, CHANCE_STORAGE, 0);
+    bool all = kinds == FAULTS_ALL;
+    plan->keys = all ? splitmix_below(&chance, 4) > 0 : (kinds & (keys | wrong)) != 0;
+    plan->cold = !all && (kinds & cold) != 0;
+    if (getenv("NOCOLD")) plan->cold = false;  // TMP
+    return kinds & ~(keys | cold | (plan->keys ? 0 : wrong));
+}
+
 static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
 {
     const uint64_t resizing = kinds & (UINT64_C(1) << FAULT_add | UINT64_C(1) << FAULT_remove |
@@ -43,6 +57,7 @@ static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
     plan->firewall = kinds == FAULTS_ALL ? seed % 5 == 4 : (kinds >> FAULT_firewall & 1) != 0;
     plan->outage = kinds == FAULTS_ALL ? seed % 10 == 2 : (kinds >> FAULT_outage & 1) != 0;
     plan->repair = kinds == FAULTS_ALL ? seed % 10 == 8 : (kinds >> FAULT_repair & 1) != 0;
+    kinds = storage_choose(plan, seed, kinds);
     kinds &= ~(resizing | UINT64_C(1) << FAULT_restore | UINT64_C(1) << FAULT_gray);
     kinds &= ~(UINT64_C(1) << FAULT_firewall | UINT64_C(1) << FAULT_outage |
                UINT64_C(1) << FAULT_repair);

@@ -141,6 +141,28 @@ static void trial_print(const struct trial *t, uint64_t seed)
            t->counts.signals, t->counts.gone, t->counts.takeovers, t->hash);
 }
 
+static void storage_add(struct storage_counts *sum, const struct storage_counts *counts)
+{
+#define X(name, text) sum->name += counts->name;
+    KEY_COUNTS(X)
+    COLD_COUNTS(X)
+#undef X
+}
+
+static void storage_print(const struct storage_counts *counts)
+{
+#define X(name, text) printf("%12" PRIu64 " %s\n", counts->name, text);
+    if (counts->key_runs > 0) {
+        printf("encryption at rest:\n");
+        KEY_COUNTS(X)
+    }
+    if (counts->cold_runs > 0) {
+        printf("cold history:\n");
+        COLD_COUNTS(X)
+    }
+#undef X
+}
+
 /* ---- shrinking ---- */
 
 static bool fails(struct runner *r, const struct trial_options *o)
@@ -199,6 +221,7 @@ int runner_run(const struct runner_options *options)
 {
     struct runner r;
     struct trial_options o;
+    struct storage_counts storage = {0};
     int worst = RUNNER_HELD;
     uint64_t seeds = 0, violated = 0, virtual_us = 0;
     if (options->mutant != NULL) mutant_plant(options->mutant);
@@ -211,11 +234,13 @@ int runner_run(const struct runner_options *options)
         int code = code_of(r.trial->end);
         if (code > worst) worst = code;
         virtual_us += r.trial->load_us;
+        storage_add(&storage, &r.trial->storage);
         if (code == RUNNER_VIOLATED) violated++;
         if (code == RUNNER_VIOLATED && options->shrink) shrink(&r, &o);
         if (code == RUNNER_VIOLATED) violation_print(&r, &o, options->mutant);
         if (options->seeds == 1 || code == RUNNER_TOO_LITTLE) trial_print(r.trial, o.seed);
     }
+    storage_print(&storage);
     printf("%" PRIu64 " runs, %" PRIu64
            " violated; %.0f virtual seconds, %.0f per minute of one "
            "core\n",

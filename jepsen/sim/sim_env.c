@@ -344,8 +344,10 @@ static int env_sim_file_write(struct env *env, struct env_file *file, const void
                               size_t bytes, uint64_t offset)
 {
     struct sim_node *node = sim_node_of(env);
-    if (node->world->written != NULL && !node->life.frozen)
-        node->world->written(node->world->written_arg, node, offset, (struct slice){data, bytes});
+    struct world *world = node->world;
+    if (world->written != NULL && !node->life.frozen)
+        world->written(world->written_arg,
+                       &(struct sim_write){node, file->inode->identity, offset, {data, bytes}});
     return disk_file_write(disk_blocking(env, "env_file_write"), file, data, bytes, offset);
 }
 

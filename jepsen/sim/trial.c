@@ -10,6 +10,7 @@
 #include <stdarg.h>
 
 #include "jepsen/check/check.h"
+#include "jepsen/check/map.h"
 #include "jepsen/sim/faults.h"
 #include "jepsen/sim/firewall.h"
 #include "jepsen/sim/grid_backup.h"
@@ -17,6 +18,7 @@
 #include "jepsen/sim/liveness.h"
 #include "jepsen/sim/repair.h"
 #include "jepsen/sim/splitmix.h"
+#include "jepsen/sim/storage/cold.h"
 #include "jepsen/sim/watch.h"
 #include "log/base/level.h"
 
@@ -34,6 +36,8 @@ enum {
     CHANCE_REPAIR = 0x4e,
     REPAIR_US = 3 * GRID_NODES_MAX * NODE_REPAIR_MS * MS, /* Each peer is asked three times. */
     OUTAGE_US = 8 * SECOND_US, /* Longer than status may take to notice. */
+    HANG_US = 5 * SECOND_US,   /* Of the bucket: longer than a read waits for it. */
+    HANG_EVERY = 3,            /* Seeds, of which one has that phase. */
     BACKUP_US = 1500 * MS,     /* Between two. */
     /* One turn of a node's loop, and one piece of work, at most: some 20 ms, and memory beside what
      * the budget counts. */
@@ -60,6 +64,9 @@ struct running {
     struct faults *faults;
     struct load *load;
     struct watch *watch;
+    struct scene scene;
+    struct sim_keys *keys; /* NULL: the run does not use encryption at rest. */
+    struct sim_cold *cold; /* NULL: it does not use cold history. */
     struct sim_health health;
     bool judging;               /* Health is no longer sampled. */
     struct liveness *liveness;  /* NULL: the run has no such phase, or not yet. */
@@ -173,6 +180,17 @@ static void backup_go_on(struct running *run)
     run->backup_us = now_us + BACKUP_US;
 }
 
+static void look_at_storage(struct running *run)
+{
+    const struct load_counts *counts = load_counts(run->load);
+    if (run->keys != NULL) sim_keys_step(run->keys);
+    if (run->cold != NULL) sim_cold_step(run->cold);
+    if (run->scene.violation[0] != '\0') end_with(run, TRIAL_VIOLATED, "%s", run->scene.violation);
+    run->trial->storage.cold_reads = counts->cold_reads;
+    run->trial->storage.cold_erasures = counts->cold_erasures;
+    run->trial->storage.failed_reads = counts->cold_failures;
+}
+
 static void look(struct running *run)
 {
     char why[256];
@@ -182,6 +200,7 @@ static void look(struct running *run)
     if (watch_sees(run->watch, is_damaged, run, why, sizeof(why)))
         end_with(run, TRIAL_VIOLATED, "%s", why);
     look_at_costs(run);
+    look_at_storage(run);
     if (!run->judging) health_sample(&run->health, &run->grid, run->load, run->history);
     const char *wrong = load_wrong(run->load);
     if (wrong == NULL) wrong = faults_wrong(run->faults);
@@ -205,6 +224,11 @@ static void line_heard(void *arg, const struct grid_node *node, struct slice lin
     struct running *run = arg;
     trace_put(&run->trial->trace, world_now_us(run->grid.world), node->name, "%.*s", (int)line.len,
               (const char *)line.data);
+    struct slice installed = slice_str("snapshot installed");
+    if (memmem(line.data, line.len, installed.data, installed.len) == NULL) return;
+    if (run->keys != NULL && sim_keys_cover(run->keys, node->number - 1))
+        run->trial->storage.encrypted_installs++;
+    if (run->cold != NULL && sim_cold_any(run->cold)) run->trial->storage.cold_installs++;
 }
 
 /* ---- phases ---- */
@@ -228,26 +252,34 @@ static void set_up(struct running *run)
     /* Work that began on a slow disk ends slowly, up to two syncs after the fault. */
     if (run->plan.gray || run->plan.kinds >> FAULT_slowdisk & 1)
         history_about(run->history, "limit linger_s", "4");
+    struct grid_options grid = {.level = level,
+                                .seed = o->seed,
+                                .nodes_count = o->nodes_count,
+                                .memory_bytes = memory_bytes(&run->plan, o->seed),
+                                .has_bucket = run->plan.cold};
+    run->scene = (struct scene){
+        .grid = &run->grid, .trace = &run->trial->trace, .counts = &run->trial->storage};
+    if (run->plan.keys) run->keys = sim_keys_create(&run->scene, &grid);
     if (run->plan.resizes) {
         unsigned members_count = splitmix_below(&chance, 3) == 0 ? 1 : o->nodes_count;
         run->raise_us /= 4; /* Nodes come and go only afterwards. */
         if (o->seed % 3 == 0) members_count = GRID_NODES_MAX - o->seed / 3 % 2;
-        grid_set_up_spare(&run->grid, level, o->seed, members_count,
-                          memory_bytes(&run->plan, o->seed));
-        for (unsigned i = 0; i < GRID_NODES_MAX; i++)
-            run->grid.nodes[i].zone = (unsigned)splitmix_below(&chance, 4);
-    } else {
-        grid_set_up_at(&run->grid, level, o->seed, o->nodes_count,
-                       memory_bytes(&run->plan, o->seed));
+        grid.nodes_count = GRID_NODES_MAX;
+        grid.spare_count = GRID_NODES_MAX - members_count;
     }
+    grid_set_up_with(&run->grid, &grid);
+    for (unsigned i = 0; i < GRID_NODES_MAX && run->plan.resizes; i++)
+        run->grid.nodes[i].zone = (unsigned)splitmix_below(&chance, 4);
     run->raise_us += world_now_us(run->grid.world);
     run->grid.heard = line_heard;
     run->grid.heard_arg = run;
     run->watch = watch_create(&run->grid);
     run->load = load_create(&run->grid, o->seed, run->history, &run->trial->trace);
+    if (run->plan.cold) run->cold = sim_cold_create(&run->scene, run->load, o->seed);
     if (run->plan.restores) run->backup = grid_backup_create(&run->grid);
     run->trial->planned_count = run->plan.count;
     run->faults = faults_begin(&run->grid, &run->plan, o->skip, &run->trial->trace, run->history);
+    faults_use_keys(run->faults, run->keys);
     aborts_catch();
 }
 
@@ -323,6 +355,22 @@ static void gray_failures(struct running *run)
     }
 }
 
+/* With no other fault, writes must be acknowledged in every second. */
+static void bucket_outage(struct running *run)
+{
+    if (!recover(run)) return;
+    sim_cold_hang(run->cold, HANG_US);
+    run->trial->storage.outages++;
+    for (uint64_t us = 0; us < HANG_US && run->trial->end == TRIAL_OPEN; us += SECOND_US) {
+        struct load_counts before = run->trial->counts;
+        pass_looking(run, SECOND_US);
+        run->trial->storage.outage_acks += run->trial->counts.acks - before.acks;
+        if (run->trial->counts.acks == before.acks)
+            end_with(run, TRIAL_VIOLATED,
+                     "no write was acknowledged for 1 s while the bucket hung");
+    }
+}
+
 static void await_quiet(struct running *run)
 {
     char why[256];
@@ -339,10 +387,33 @@ static void calm_down(struct running *run)
 {
     faults_end(run->faults);
     load_calm(run->load);
+    run->scene.calm = true;
     trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "all faults ended");
     if (run->plan.repair) repair_checkpoint(&run->grid);
     pass_looking(run, AFTER_US);
     load_stop(run->load);
+    await_quiet(run);
+}
+
+/* Rotations and the last rule must come to an end. What is erased afterwards is left to the sweep
+ * that runs by itself. */
+static void storage_finish(struct running *run)
+{
+    bool clocks_right =
+        (run->plan.kinds & (UINT64_C(1) << FAULT_clock | UINT64_C(1) << FAULT_future)) == 0;
+    char why[256];
+    if (run->cold != NULL) sim_cold_finish(run->cold);
+    for (uint64_t us = 0; run->trial->end == TRIAL_OPEN; us += LOOK_US) {
+        if ((run->keys == NULL || sim_keys_settled(run->keys, why, sizeof(why))) &&
+            (run->cold == NULL || sim_cold_finished(run->cold, clocks_right, why, sizeof(why))))
+            break;
+        if (us >= 2 * CALM_US)
+            end_with(run, TRIAL_VIOLATED, "%s, %u s after all faults ended", why,
+                     2 * CALM_US / SECOND_US);
+        pass_looking(run, LOOK_US);
+    }
+    if (run->cold == NULL || run->trial->end != TRIAL_OPEN) return;
+    load_erase_newest(run->load);
     await_quiet(run);
 }
 
@@ -395,6 +466,7 @@ static void restore(struct running *run)
     trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "restored into %u nodes",
               count);
     load_leave(run->load);
+    if (run->cold != NULL && sim_cold_any(run->cold)) run->trial->storage.cold_restores++;
     if (!grid_backup_restore(run->backup, count, splitmix_next(&chance)))
         end_with(run, TRIAL_VIOLATED, "a node cannot restore the backup");
     grid_backup_free(run->backup);
@@ -449,15 +521,38 @@ static void judge(struct running *run)
 static void days_pass(struct running *run)
 {
     enum { DAYS = 2, DAY_MS = 24 * 3600 * 1000 };
-    char why[256];
-    run->trial->load_us = run->trial->now_us;
     for (int day = 0; day < DAYS; day++) {
         for (unsigned i = 0; i < run->grid.nodes_count; i++)
             sim_node_wall_shift(run->grid.nodes[i].sim, DAY_MS);
         pass_looking(run, LENT_US / DAYS);
     }
-    if (run->trial->end == TRIAL_OPEN && load_erased_lies(run->load, why, sizeof(why)))
-        end_with(run, TRIAL_VIOLATED, "%s", why);
+}
+
+/* Erasing a cold record takes several steps, each of which waits for some hours. */
+static void hours_pass(struct running *run)
+{
+    enum { HOURS = 24, HOUR_MS = 3600 * 1000 };
+    for (int hour = 0; hour < HOURS; hour++) {
+        for (unsigned i = 0; i < run->grid.nodes_count; i++)
+            sim_node_slept(run->grid.nodes[i].sim, HOUR_MS);
+        pass_looking(run, LENT_US / HOURS);
+    }
+}
+
+static void erasure_check(struct running *run)
+{
+    struct map needles = {0};
+    char where[160];
+    run->trial->load_us = run->trial->now_us;
+    (run->cold != NULL ? hours_pass : days_pass)(run);
+    if (run->trial->end != TRIAL_OPEN) return;
+    load_erased_needles(run->load, &needles);
+    if (scene_disks_hold(&run->scene, &needles, where, sizeof(where)))
+        end_with(run, TRIAL_VIOLATED, "a payload that was erased over a day ago is still in %s",
+                 where);
+    if (run->cold != NULL) sim_cold_check_erased(run->cold, &needles);
+    if (run->scene.violation[0] != '\0') end_with(run, TRIAL_VIOLATED, "%s", run->scene.violation);
+    map_free(&needles);
 }
 
 static void tear_down(struct running *run)
@@ -468,6 +563,8 @@ static void tear_down(struct running *run)
     run->trial->now_us = world_now_us(run->grid.world);
     grid_tear_down(&run->grid);
     faults_free(run->faults);
+    sim_keys_free(run->keys);
+    sim_cold_free(run->cold);
     liveness_free(run->liveness);
     CHECK(history_close(run->history) == 0);
 }
@@ -478,14 +575,17 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     *trial = (struct trial){.trace = {.out = options->out}};
     set_up(&run);
     pass_looking(&run, options->faults_us);
+    if (trial->end == TRIAL_OPEN && run.plan.cold && options->seed % HANG_EVERY == 0)
+        bucket_outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.firewall) firewall(&run);
     if (trial->end == TRIAL_OPEN && run.plan.outage && !run.plan.gray) outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.gray) gray_failures(&run);
     if (trial->end == TRIAL_OPEN) calm_down(&run);
+    if (trial->end == TRIAL_OPEN) storage_finish(&run);
     if (trial->end == TRIAL_OPEN && run.plan.repair) repair_runs(&run);
     if (trial->end == TRIAL_OPEN) await_healthy(&run);
     if (trial->end == TRIAL_OPEN) judge(&run);
-    if (trial->end == TRIAL_OPEN) days_pass(&run);
+    if (trial->end == TRIAL_OPEN) erasure_check(&run);
     if (trial->end == TRIAL_VIOLATED) return;
     tear_down(&run);
     if (trial->end == TRIAL_OPEN) trial->end = TRIAL_HELD;

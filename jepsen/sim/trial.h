@@ -3,7 +3,7 @@
  * Everything in it follows from the options. Faults come for a while, under load; then all heals,
  * and within bounds of virtual time every partition must lead and commit, every client must have
  * its answer, and what was told must be what the cluster holds. Two days later, by the clocks on
- * the wall, no disk has anything of what was erased.
+ * the wall, or one day later with cold history, no disk has anything of what was erased.
  *
  * Clusters of even seeds are made at the first level (log/base/level.h), which is raised on the
  * way.
@@ -14,6 +14,7 @@
 
 #include "jepsen/sim/load.h"
 #include "jepsen/sim/plan.h"
+#include "jepsen/sim/storage/counts.h"
 
 struct trial_options {
     uint64_t seed;
@@ -40,6 +41,7 @@ struct trial {
     uint64_t hash;    /* Of every event: the same run, the same hash. */
     unsigned planned_count, faults_count, leaders_count;
     struct load_counts counts;
+    struct storage_counts storage;
     struct trace trace;
 };
 

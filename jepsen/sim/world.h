@@ -57,9 +57,15 @@ void world_at(struct world *world, uint64_t delay_us, void (*run)(void *arg), vo
  * Outside a worker, no time passes. */
 void world_worker_waits(struct world *world, uint64_t us, const _Atomic bool *canceled);
 
-/* Call written(arg, ...) before each write to a file of any node; bytes is borrowed until it
+struct sim_write {
+    struct sim_node *node;
+    uint64_t file; /* Its env_file_identity. */
+    uint64_t offset;
+    struct slice bytes;
+};
+/* Call written(arg, write) before each write to a file of any node; write is borrowed until it
  * returns. NULL stops the calls. */
-typedef void world_write_cb(void *arg, struct sim_node *node, uint64_t offset, struct slice bytes);
+typedef void world_write_cb(void *arg, const struct sim_write *write);
 void world_observe_writes(struct world *world, world_write_cb *written, void *arg);
 
 unsigned world_nodes_count(const struct world *world);

@@ -21,6 +21,11 @@
 
 #define KEEP_RULE "keep_rule/"
 
+/* A rule for cold history, stored like KEEP_RULE. Its value is the age in ms at which records move
+ * to the bucket, 0 to move nothing more, or KEEP_HOT_RECALL to bring all records back. */
+#define KEEP_HOT "keep_hot/"
+#define KEEP_HOT_RECALL "recall"
+
 /* What such an attribute says; 0: it is no number, and counts as absent. */
 static inline uint64_t keep_number(struct slice value)
 {

@@ -34,6 +34,8 @@ static int answer(struct sim_bucket *bucket, const struct cold_request *request,
     bool lost = !is_down(bucket) && happens(bucket, faults->lost_percent);
     if (faults->refuses) result = ERR_CONNECT;
     if (lost) result = ERR_CLOSED;
+    if (faults->hangs && faults->hang_max_us != 0 && faults->hang_max_us < timeout_us)
+        timeout_us = faults->hang_max_us;
     if (faults->hangs || us > timeout_us) {
         us = timeout_us;
         result = ERR_TIMEOUT;

@@ -18,6 +18,7 @@ struct sim_bucket_faults {
     uint64_t delay_us;            /* Each request takes up to this much longer, and may time out. */
     bool refuses;                 /* Requests fail at once. */
     bool hangs;                   /* Requests time out, and have no effect. */
+    uint64_t hang_max_us;         /* If not 0, a request that hangs fails after this long. */
     unsigned lost_percent;        /* These requests take effect, but their answer never arrives. */
     unsigned altered_put_percent; /* These objects are stored with a flipped bit, or cut short. */
     unsigned altered_get_percent; /* These answers are altered in the same way. */
