@@ -49,6 +49,7 @@ add_library(parley_raft STATIC
   client/client_backup.c
   client/client_call.c
   client/client_claim.c
+  client/client_cold.c
   client/client_conn.c
   client/client_feed.c
   client/client_hold.c
@@ -79,6 +80,11 @@ add_library(parley_raft STATIC
   part/part_propose.c
   part/part_read.c
   part/part_stop.c
+  cold/monitor.c
+  cold/mover.c
+  cold/mover_commit.c
+  cold/mover_peers.c
+  cold/mover_scan.c
   serve/rights.c
   serve/serve.c
   serve/serve_relay.c
@@ -96,6 +102,7 @@ add_library(parley_raft STATIC
   node/links_out.c
   node/links_send.c
   node/node.c
+  node/node_cold.c
   node/node_disk.c
   node/node_form.c
   node/node_keys.c
@@ -134,7 +141,8 @@ add_library(parley_s3 STATIC
   http/outbound_proxy.c
   http/url.c
   s3/bucket.c
-  s3/credentials.c)
+  s3/credentials.c
+  s3/s3_store.c)
 target_link_libraries(parley_s3 PUBLIC
   parley_raft
   PkgConfig::CURL)

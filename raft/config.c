@@ -105,6 +105,20 @@ static int set_data_key(void *arg, const char *value, const char **why)
     return tls_set_path(((struct config *)arg)->data_key, value, why);
 }
 
+/* s3_store_open validates these values. */
+#define COLD_SETTER(field)                                                      \
+    static int set_cold_##field(void *arg, const char *value, const char **why) \
+    {                                                                           \
+        int rv = tls_set_path(((struct config *)arg)->cold.field, value, why);  \
+        *why = "the value must be 1 to 511 bytes long";                         \
+        return rv;                                                              \
+    }
+COLD_SETTER(url)
+COLD_SETTER(region)
+COLD_SETTER(login)
+COLD_SETTER(proxy)
+COLD_SETTER(proxy_login)
+
 static int set_memory(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
@@ -169,6 +183,20 @@ static const struct option rows[] = {
      "encrypt the data directory with the first key in FILE, and decrypt it with any of them; "
      "keep FILE on another disk (default: no encryption)",
      set_data_key},
+    {"cold-bucket", "URL",
+     "store old history in this S3 bucket, which must be the same on all nodes: "
+     "https://HOST/BUCKET (default: none)",
+     set_cold_url},
+    {"cold-bucket-region", "NAME", "sign S3 requests for this region (default: us-east-1)",
+     set_cold_region},
+    {"cold-bucket-login", "FILE",
+     "read KEY-ID:SECRET and an optional session token from FILE, and again when it changes "
+     "(default: the AWS environment variables)",
+     set_cold_login},
+    {"outbound-proxy", "URL",
+     "send S3 requests through this HTTP proxy: http://HOST:PORT (default: none)", set_cold_proxy},
+    {"outbound-proxy-login", "FILE", "read USER:PASSWORD for the outbound proxy from FILE",
+     set_cold_proxy_login},
     {"memory", "BYTES",
      "limit the memory for Raft logs, write buffers and caches; at least 32 MiB "
      "(default: 268435456)",
@@ -221,6 +249,11 @@ const char *config_fixed(const struct config *old, const struct config *new)
     if (!same_address(&old->peer, &new->peer)) return "peer";
     if (strcmp(old->zone, new->zone) != 0) return "zone";
     if (!same_address(&old->ops, &new->ops)) return "ops";
+    if (strcmp(old->cold.url, new->cold.url) != 0) return "cold-bucket";
+    if (strcmp(old->cold.region, new->cold.region) != 0) return "cold-bucket-region";
+    if (strcmp(old->cold.login, new->cold.login) != 0) return "cold-bucket-login";
+    if (strcmp(old->cold.proxy, new->cold.proxy) != 0) return "outbound-proxy";
+    if (strcmp(old->cold.proxy_login, new->cold.proxy_login) != 0) return "outbound-proxy-login";
     if (old->tls.mode != new->tls.mode) return "cluster-tls";
     if (old->logging.json != new->logging.json) return "log-format";
     return old->memory_bytes != new->memory_bytes ? "memory" : NULL;

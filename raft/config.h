@@ -7,6 +7,7 @@
 
 #include "raft/program/logging.h"
 #include "raft/program/options.h"
+#include "raft/s3/s3_store.h"
 #include "raft/tls/tls_keys.h"
 #include "raft/wire/placement.h"
 
@@ -17,6 +18,7 @@ struct config {
     char zone[ZONE_BYTES];
     struct tls_settings tls;
     char data_key[512]; /* The key file for encryption at rest; empty if there is none. */
+    struct s3_settings cold;
     uint64_t memory_bytes;
     struct logging logging;
     bool check, help, version;

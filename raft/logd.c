@@ -35,6 +35,7 @@ struct daemon {
     struct tls *tls;
     struct cert_watch cert;
     struct data_keys data_keys; /* As last read; the node has its own copy. */
+    struct cold_bucket *bucket; /* NULL if none is configured. */
     struct node *node;
     struct report *report; /* NULL: none asked for. */
     bool stopping;
@@ -123,6 +124,7 @@ static int daemon_start_node(struct daemon *daemon)
         .wal_file_bytes = WAL_FILE_BYTES,
         .cert = &daemon->cert,
         .data_keys = &daemon->data_keys,
+        .cold_bucket = daemon->bucket,
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
         .version = parley_version,
         .replaced = daemon_replaced,
@@ -188,6 +190,12 @@ static int daemon_start(struct daemon *daemon)
     return err;
 }
 
+static int daemon_open_bucket(struct daemon *daemon)
+{
+    return s3_store_open(env_uv_env(daemon->uv), &daemon->config.cold, &daemon->bucket,
+                         daemon->why);
+}
+
 static int daemon_run(struct daemon *daemon)
 {
     raise_files_limit();
@@ -196,12 +204,14 @@ static int daemon_run(struct daemon *daemon)
     (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.client);
     (void)start_warn_hidden(&daemon->diag, "peer", &daemon->config.peer);
     int err = daemon_read_keys(daemon);
+    if (err == 0) err = daemon_open_bucket(daemon);
     if (err == 0) err = daemon_start(daemon);
     if (err == 0) env_uv_run(daemon->uv);
     int rv = err == 0 ? daemon->exit_code : start_failed("logd", err, daemon->why);
     cert_watch_stop(&daemon->cert);
     env_uv_destroy(daemon->uv);
     tls_destroy(daemon->tls);
+    s3_store_close(daemon->bucket);
     tls_keys_close(daemon->keys);
     return rv;
 }
@@ -213,6 +223,7 @@ static int daemon_check(struct daemon *daemon)
     struct identity identity = {0};
     if (env_uv_create(NULL, &daemon->uv) != 0) return fail("cannot create the event loop");
     int err = daemon_read_keys(daemon);
+    if (err == 0) err = daemon_open_bucket(daemon);
     if (err == 0 && access(daemon->config.dir, F_OK) == 0) /* Else it will be made. */
         err =
             identity_load(env_uv_env(daemon->uv), daemon->config.dir, (uint8_t)daemon->config.node,
@@ -221,6 +232,7 @@ static int daemon_check(struct daemon *daemon)
         err = folder_keys_check(env_uv_env(daemon->uv), daemon->config.dir, &daemon->data_keys,
                                 daemon->why, sizeof(daemon->why));
     env_uv_destroy(daemon->uv);
+    s3_store_close(daemon->bucket);
     tls_keys_close(daemon->keys);
     return err == 0 || err == ERR_NOT_FOUND ? 0 : start_failed("logd", err, daemon->why);
 }

@@ -37,15 +37,17 @@ static void node_boot(void *arg, struct env *env)
 {
     struct grid_node *node = arg;
     diag_init(&node->diag, DIAG_DEBUG, NULL, line_print, node);
-    struct node_config config = {.dir = "/data",
-                                 .node = (uint8_t)node->number,
-                                 .client = grid_address(node, GRID_CLIENT_PORT),
-                                 .peer = grid_address(node, GRID_PEER_PORT),
-                                 .memory_bytes = node->grid->memory_bytes,
-                                 .wal_file_bytes = wal_file_bytes(node->grid->memory_bytes),
-                                 .data_keys = &node->keys,
-                                 .replaced = node_replaced,
-                                 .arg = node};
+    struct node_config config = {
+        .dir = "/data",
+        .node = (uint8_t)node->number,
+        .client = grid_address(node, GRID_CLIENT_PORT),
+        .peer = grid_address(node, GRID_PEER_PORT),
+        .memory_bytes = node->grid->memory_bytes,
+        .wal_file_bytes = wal_file_bytes(node->grid->memory_bytes),
+        .data_keys = &node->keys,
+        .cold_bucket = node->grid->has_bucket ? &node->grid->bucket.bucket : NULL,
+        .replaced = node_replaced,
+        .arg = node};
     if (node->zone != 0) snprintf(config.zone, sizeof(config.zone), "z%u", node->zone);
     node->boots_count++;
     int err = node_create(env, &config, &node->diag, &node->node, node->why, sizeof(node->why));

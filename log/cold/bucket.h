@@ -11,6 +11,7 @@
 enum {
     COLD_REQUESTS_MAX = 8,   /* Concurrent reads of all stores that share a budget. */
     COLD_DEADLINE_MS = 3500, /* For one query, including the time that it waits for a worker. */
+    COLD_WHY_BYTES = 320,
 };
 
 /* Everything is borrowed until the call returns. */
@@ -19,6 +20,7 @@ struct cold_request {
     uint64_t timeout_ms;
     const _Atomic bool *canceled; /* May be NULL. Once it is true, the call must return within some
                                      100 ms: a store that closes waits for it. */
+    char *why; /* May be NULL. A call that fails may write the cause here, in COLD_WHY_BYTES. */
 };
 
 /* Implementations embed this struct. */
@@ -29,6 +31,9 @@ struct cold_bucket {
      * ends before. After an error, out may have any content. */
     int (*get)(struct cold_bucket *bucket, const struct cold_request *request, uint64_t offset,
                size_t bytes, struct buf *out);
+    /* May be NULL. The store calls it on the loop when a piece is missing or fails its check. */
+    void (*lost)(struct cold_bucket *bucket, struct slice stream, const struct cold_piece *piece);
+    const char *url, *region; /* For operators; may be NULL. */
 };
 
 #endif /* LOG_COLD_BUCKET_H_ */

@@ -124,7 +124,8 @@ static void load_run(struct job *job)
     struct cold_bucket *bucket = load->bucket;
     struct cold_slot *slots = load->set.slots;
     const struct cold_piece *first = &slots[0].piece, *last = &slots[load->set.count - 1].piece;
-    struct cold_request request = {first->object, load->timeout_ms, &load->canceled};
+    struct cold_request request = {
+        .object = first->object, .timeout_ms = load->timeout_ms, .canceled = &load->canceled};
     struct buf range = {0};
     if (load->canceled || !load_needed(load)) return;
     load->requested = true;
@@ -232,12 +233,24 @@ static void blocks_hand_over(struct cold_load *load, struct cold_set *set)
     }
 }
 
+/* The first piece that is needed and was not loaded is the one that failed. */
+static void lost_report(const struct cold_load *load)
+{
+    for (unsigned i = 0; i < load->set.count && load->bucket->lost != NULL; i++) {
+        const struct cold_slot *slot = &load->set.slots[i];
+        if (slot->block != NULL || slot->ahead) continue;
+        load->bucket->lost(load->bucket, buf_bytes(&load->stream), &slot->piece);
+        return;
+    }
+}
+
 static void load_done(struct job *job)
 {
     struct cold_load *load = CONTAINER_OF(job, struct cold_load, job);
     struct cold_loader *loader = load->loader;
     struct cold_wait *wait = load->wait;
     *running_find(loader, load) = NULL;
+    if (load->err == ERR_COLD_LOST) lost_report(load);
     if (load->requested && load->err != ERR_COLD) loader->stalled = false;
     if (load->err == ERR_COLD && wait != NULL && env_now_ms(wait->source->env) >= wait->deadline_ms)
         loader->stalled = true;

@@ -76,6 +76,8 @@ struct client_query {
     struct store_query query; /* Inputs as in log/store/store.h, copied; answers there when done.
                                  The caller frees query.rows. query.done is not used. */
     uint32_t deadline_ms;
+    /* ERR_COLD and ERR_COLD_LOST are not retried. Queries that wait for the bucket delay no other
+     * request. */
     void (*done)(struct client_query *req, int err);
     void *impl; /* Private. */
 };
@@ -138,7 +140,8 @@ struct tail_handlers {
     void (*session)(void *arg, struct slice key, struct slice payload, bool present);
     void (*session_reset)(void *arg);
     /* The tail ended by itself: ERR_RESET (position too old: query, then open again), ERR_ROLE
-     * (this certificate may not). Close it still. */
+     * (this certificate may not), ERR_COLD_LOST (its next record is lost in the bucket). Close it
+     * still. While the bucket is only unavailable, a tail waits, as it does for a leader. */
     void (*ended)(void *arg, int err);
 };
 /* stream: copied. handlers: borrowed until close; any may be NULL. sessions: want session events.

@@ -128,6 +128,7 @@ static void charge_rows(const struct call *call, uint64_t count, struct slice ro
 void answer_query(struct call *call, const struct wire_query_done *m)
 {
     if (read_again(call, &m->end)) return;
+    if (m->end.err == ERR_COLD && cold_call_retry(call)) return;
     struct store_query *query = &((struct client_query *)call->owner)->query;
     query->head = m->head;
     query->failed = m->failed;
@@ -174,6 +175,7 @@ static int expired_err(const struct call *call)
 {
     bool sent = call->state == CALL_SENT;
     if (call->kind == CALL_TXN && (sent || call->answers.maybe)) return ERR_UNKNOWN;
+    if (call->cold == COLD_WAITING) return ERR_COLD;
     if (sent) return ERR_TIMEOUT;
     if (call->kind == CALL_ASK) return call->node->err != 0 ? call->node->err : ERR_CONNECT;
     if (call->answers.refused != 0) return call->answers.refused;

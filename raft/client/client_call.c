@@ -149,7 +149,7 @@ static void call_free(struct call *call)
 
 /* ---- begin and send ---- */
 
-static void call_end_later(struct call *call, int err, uint32_t after_ms)
+void call_end_later(struct call *call, int err, uint32_t after_ms)
 {
     struct client_calls *calls = &call->client->calls;
     CHECK(err != 0);
@@ -224,6 +224,7 @@ void call_finish(struct call *call, int err, const struct outcome *outcome, uint
         meter_charge(client, payer,
                      (struct client_usage){.read_bytes = -(int64_t)call->answer_bytes});
     call_free(call);
+    cold_call_finished(call, err);
     void *before = meter_switch(client, payer);
     if (kind == CALL_TXN) {
         struct client_txn *req = owner;

@@ -51,7 +51,13 @@ struct node_calls {
 };
 
 /* Of a client. */
+struct cold_calls {
+    struct call_list waiting;
+    size_t admitted_bytes; /* The cost of those that left `waiting` and have not finished. */
+};
+
 struct client_calls {
+    struct cold_calls cold;
     struct call **all; /* By slot. */
     uint32_t count, capacity;
     struct call *free;      /* By next. */
@@ -113,6 +119,7 @@ struct call {
     struct route *route; /* client_route.c's. Not for CALL_ASK. NULL before the map is known. */
     struct call_lane lane;
     struct call_answers answers;
+    enum { COLD_NEVER, COLD_UNTRIED, COLD_WAITING, COLD_ADMITTED } cold; /* See client_cold.c. */
 };
 
 /* A new call. The caller encodes its body; then call_admit. */
@@ -129,6 +136,8 @@ void call_wait(struct call *call, struct call_list *list);
  * error. after_ms: with ERR_BUSY. text: of CALL_ASK. All borrowed until return. */
 void call_finish(struct call *call, int err, const struct outcome *outcome, uint32_t after_ms,
                  struct slice text);
+/* The same without an answer, in a later turn. */
+void call_end_later(struct call *call, int err, uint32_t after_ms);
 /* Of an answer's id: the call that was sent under it on this node and is open; or NULL. */
 struct call *call_of(struct client_node *node, uint64_t id);
 void calls_init(struct client *client);
@@ -145,6 +154,11 @@ void lane_used(struct call *call); /* The call's n has its outcome now. */
  * have closed already? */
 bool lane_closes_gap(const struct call *call, uint64_t last_n);
 void lanes_free(struct client *client);
+
+/* client_cold.c */
+/* A query got ERR_COLD. True if that was only because of no_wait: it will be sent again. */
+bool cold_call_retry(struct call *call);
+void cold_call_finished(struct call *call, int err); /* For every call, once it is free. */
 
 /* client_answer.c */
 void answer_txn(struct call *call, const struct wire_txn_done *m);

@@ -387,7 +387,7 @@ int client_tails_take_ended(struct client_node *node, struct slice body)
         node->client->tails->refused_until_ms = env_now_ms(node->client->env) + REFUSED_MS;
     tail->node = NULL;
     tail->id = 0;
-    if (m.err != ERR_RESET && m.err != ERR_ROLE) {
+    if (m.err != ERR_RESET && m.err != ERR_ROLE && m.err != ERR_COLD_LOST) {
         struct route *route = &node->client->routes.all[tail->part];
         if (!queued) list_append(&part->resting, &tail->link);
         open_again(node->client);

@@ -16,6 +16,7 @@
 
 #include "log/env/diag.h"
 #include "log/wal/wal.h"
+#include "raft/cold/mover.h"
 #include "raft/node/install.h"
 #include "raft/node/links.h"
 #include "raft/node/seen.h"
@@ -68,6 +69,7 @@ struct node_config {
     const char *encrypted; /* device_encrypted of dir; told to operators. NULL: unknown. */
     const struct data_keys *data_keys; /* Copied; may be NULL. Encrypts the node's files. */
     const char *version; /* Of the program. NULL in simulations, which must not depend on it. */
+    struct cold_bucket *cold_bucket; /* Borrowed; NULL if none is configured. */
     /* Another incarnation took this node's place, or it was removed from the cluster: it is of no
      * use any more, why says so in a line. Called once; the caller ends the node, now or later. */
     void (*replaced)(void *arg, const char *why);
@@ -94,6 +96,12 @@ void node_stop(struct node *node, void (*stopped)(void *arg), void *arg);
 void node_abandon(struct node *node);
 
 /* ---- what others may see of it; borrowed, NULL or 0 while the node belongs to no cluster ---- */
+struct cold_status {
+    const char *error; /* Why cold history cannot be read or moved; NULL if it can. */
+    uint64_t failing_ms;
+    const struct cold_health *health;
+    struct mover_stats mover;
+};
 struct node_view {
     const struct identity *identity;
     uint64_t raft_id;
@@ -115,6 +123,7 @@ struct node_view {
     bool restoring;          /* It has part of a restore's data, and no cluster yet. */
     const struct node *node; /* For node_key_usage. */
     uint64_t backup_ms;      /* Unix time of the last verified backup; 0: none is known here. */
+    struct cold_status cold;
 };
 void node_view(struct node *node, struct node_view *out);
 

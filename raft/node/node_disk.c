@@ -61,7 +61,7 @@ static struct part *checkpoint_due(struct node *node)
         bool old = stats.checkpoint_ms < node->disk.hour_ms;
         /* One that failed keeps the node from taking writes, so nothing else makes it due. */
         bool failed = stats.checkpoint_err != 0;
-        if (old || failed) return part;
+        if (old || failed || store_wants_checkpoint(part_store(part))) return part;
         if (stats.uncovered_bytes > longest_bytes) {
             longest = part;
             longest_bytes = stats.uncovered_bytes;

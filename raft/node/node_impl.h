@@ -24,6 +24,7 @@ enum node_item {
     NODE_ITEM_PING,     /* This and the next: see raft/node/timing.h. */
     NODE_ITEM_PONG,
     NODE_ITEM_VOTED, /* u8 node that took part although it had forgotten. From LEVEL_COPIES on. */
+    NODE_ITEM_COLD,  /* For mover_receive. From LEVEL_COLD on. */
 };
 
 enum node_state {
@@ -47,6 +48,8 @@ struct member {
     struct part **parts; /* identity.parts_count of them. */
     struct confirm *confirm;
     struct install *install;
+    struct cold_monitor *monitor;
+    struct mover *mover;
     struct links *links;    /* From RUNNING on. */
     int replay_err;         /* What part_replayed said first, */
     part_t replay_part;     /* and of which partition. */
@@ -63,6 +66,12 @@ void member_close(struct node *node); /* Begin to close what is connected to oth
 bool member_closed(const struct node *node);
 void member_shut(struct node *node);    /* and then the rest. */
 void member_abandon(struct node *node); /* env is gone; member_shut follows. */
+
+/* ---- node_cold.c: cold history ---- */
+
+void node_cold_open(struct node *node); /* The partitions are open. */
+void node_cold_tick(struct node *node);
+struct cold_status node_cold_status(const struct node *node);
 
 /* ---- node_form.c: coming to take part in a cluster ---- */
 

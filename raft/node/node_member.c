@@ -23,6 +23,7 @@ static int parts_open(struct node *node, char *why, size_t why_bytes)
                       .part = (part_t)i,
                       .owner = identity->cluster,
                       .budget = &node->budget,
+                      .bucket = monitor_bucket(node->member.monitor),
                       .keys = &node->keys,
                       .level = &identity->level},
             .self = place_self(node, i),
@@ -146,9 +147,11 @@ int member_open(struct node *node, char *why, size_t why_bytes)
     node->member.confirm = confirm_create(node->env, node->identity.parts_count, &confirm_host);
     node->member.install =
         install_create(node->env, node->identity.parts_count, node->diag, &install_host);
+    node->member.monitor = monitor_create(node->env, node->diag, node->config.cold_bucket);
     int err = 0;
     if (node->past.seen == NULL) err = past_load(node, why, why_bytes);
     if (err == 0) err = parts_open(node, why, why_bytes);
+    if (err == 0) node_cold_open(node);
     if (err == 0) err = log_open(node, why, why_bytes);
     if (err == 0) err = parts_start(node, why, why_bytes);
     if (err == 0 && node->identity.formed) err = member_connect(node, why, why_bytes);
@@ -167,6 +170,8 @@ void member_shut(struct node *node)
     if (member->links != NULL) links_abandon(member->links);
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++)
         if (member->parts[i] != NULL) part_close(member->parts[i]);
+    if (member->mover != NULL) mover_destroy(member->mover);
+    if (member->monitor != NULL) monitor_destroy(member->monitor);
     if (member->wal != NULL) wal_close(member->wal);
     if (member->confirm != NULL) confirm_destroy(member->confirm);
     if (member->install != NULL) install_abandon(member->install);
@@ -180,6 +185,8 @@ void member_abandon(struct node *node)
     map_abandon(node);
     if (member->links != NULL) links_abandon(member->links);
     if (member->install != NULL) install_abandon(member->install);
+    if (member->mover != NULL) mover_abandon(member->mover);
+    if (member->monitor != NULL) monitor_abandon(member->monitor);
     member->links = NULL;
     member->install = NULL;
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++) {

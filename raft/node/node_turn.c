@@ -252,6 +252,8 @@ static int item_receive(struct node *node, uint64_t from, uint8_t kind, struct s
             return place_receive(node, bytes);
         case NODE_ITEM_VOTED:
             return past_receive(node, bytes);
+        case NODE_ITEM_COLD:
+            return mover_receive(node->member.mover, identity_node_of(from), bytes);
         case NODE_ITEM_PING:
             return timing_ping_received(node, from, bytes);
         case NODE_ITEM_PONG:
@@ -388,6 +390,7 @@ void node_tick(struct env_timer *timer)
         seen_tick(node->past.seen);
         overwritten_tick(node->past.overwritten);
         node_disk_tick(node);
+        node_cold_tick(node);
         balance_tick(node);
         map_tick(node);
         place_tick(node);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "log/base/level.h"
+#include "log/cold/object.h"
 
 static json_t *number(uint64_t value)
 {
@@ -287,6 +288,35 @@ static json_t *data_keys_json(const struct node_view *view)
     return object;
 }
 
+/* An S3 server may put any bytes into its error message. */
+static json_t *text_or_null(const char *text)
+{
+    json_t *string = text == NULL ? json_null() : json_string(text);
+    return string != NULL ? string : json_string("(invalid UTF-8)");
+}
+
+static json_t *cold_json(const struct node_view *view)
+{
+    const struct cold_status *cold = &view->cold;
+    const struct cold_bucket *bucket = view->config->cold_bucket;
+    char lost[COLD_NAME_TEXT_BYTES];
+    cold_name_text(&cold->health->lost_object, lost);
+    json_t *object = json_object();
+    set(object, "bucket", text_or_null(bucket == NULL ? NULL : bucket->url));
+    set(object, "region", text_or_null(bucket == NULL ? NULL : bucket->region));
+    set(object, "error", text_or_null(cold->error));
+    set(object, "failing_ms", number(cold->failing_ms));
+    set(object, "lost", number(cold->health->lost_count));
+    set(object, "lost_object", text_or_null(cold->health->lost_count == 0 ? NULL : lost));
+    set(object, "overdue_ms", number(cold->mover.overdue_ms));
+    set(object, "sweeping", json_boolean(cold->mover.sweeping));
+    set(object, "moved_bytes", number(cold->mover.moved_bytes));
+    set(object, "recalled_bytes", number(cold->mover.recalled_bytes));
+    set(object, "requests", number(cold->health->requests_count));
+    set(object, "failures", number(cold->health->failures_count));
+    return object;
+}
+
 static void member_json(const struct node_view *view, json_t *object)
 {
     set(object, "cluster", hex(view->identity->cluster));
@@ -305,6 +335,7 @@ static void member_json(const struct node_view *view, json_t *object)
     set(object, "wal", wal_json(view->wal));
     set(object, "times", times_json(view));
     set(object, "links", links_json(view->links));
+    set(object, "cold", cold_json(view));
     set(object, "clients", clients_json(view->serve));
 }
 

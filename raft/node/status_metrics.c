@@ -235,6 +235,26 @@ static void data_keys_metrics(const struct node_view *view, struct buf *out)
            stale_bytes);
 }
 
+static void cold_metrics(const struct cold_status *cold, struct buf *out)
+{
+    metric(out, "parley_logd_cold_failing_ms", "gauge",
+           "How long cold history has been impossible to read or move; `parley status` shows the "
+           "cause.",
+           cold->failing_ms);
+    metric(out, "parley_logd_cold_lost", "gauge",
+           "Pieces of cold history that reads found missing or damaged, up to 64.",
+           cold->health->lost_count);
+    metric(out, "parley_logd_cold_overdue_ms", "gauge",
+           "Age of the oldest erasure that could not be completed in cold history.",
+           cold->mover.overdue_ms);
+    metric(out, "parley_logd_cold_moved_bytes_total", "counter",
+           "Bytes of history that this node has stored in the bucket.", cold->mover.moved_bytes);
+    metric(out, "parley_logd_cold_requests_total", "counter", "Requests to the bucket.",
+           cold->health->requests_count);
+    metric(out, "parley_logd_cold_failures_total", "counter", "Requests to the bucket that failed.",
+           cold->health->failures_count);
+}
+
 void status_metrics(const struct node_view *view, struct buf *out)
 {
     struct serve_stats serve;
@@ -289,6 +309,7 @@ void status_metrics(const struct node_view *view, struct buf *out)
            "Unix time of the last verified backup. The value is 0 if no backup was verified, or if "
            "this node has no replica of partition 0.",
            view->backup_ms / 1000);
+    cold_metrics(&view->cold, out);
     wal_metrics(view->wal, out);
     times_metrics(view, out);
     parts_metrics(view, out);

@@ -373,6 +373,11 @@ index_t part_applied(const struct part *part)
     return store_facts(part->store)->index;
 }
 
+int64_t part_time_ms(const struct part *part)
+{
+    return clock_now(part);
+}
+
 void part_stats(const struct part *part, struct part_stats *out)
 {
     *out = (struct part_stats){0};

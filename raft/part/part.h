@@ -100,6 +100,14 @@ bool part_leads(const struct part *part); /* Leader, with an applied entry of it
 uint8_t part_leader_node(const struct part *part); /* Node number, or 0 when unknown. */
 term_t part_term(const struct part *part);
 index_t part_applied(const struct part *part);
+int64_t part_time_ms(const struct part *part); /* The time that an entry would carry now. */
+
+/* The stream in which this replica last saw a KEEP_HOT rule (raft/part/keep.h). */
+struct part_cold_rules {
+    struct slice stream; /* Borrowed until the next turn; empty if it has seen none. */
+    uint64_t version;    /* Increases whenever a rule changes. */
+};
+struct part_cold_rules part_cold_rules(const struct part *part);
 
 /* ---- for the node that carries it: raft/node/node.c and its helpers alone ---- */
 

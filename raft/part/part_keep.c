@@ -21,22 +21,25 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
+#include "log/stream/piece.h"
 #include "raft/part/keep.h"
 #include "raft/part/part_impl.h"
 
 enum {
-    SLOTS = 256,            /* Streams with a policy whose changes are noticed at once. */
-    AGAIN_MS = 5 * 1000,    /* Between two looks at one that changes all the time. */
-    WALK_MS = 8 * 1000,     /* Between two steps of the walk, */
-    WALK_STREAMS = 64,      /* each over so many streams: a million take two hours. */
-    PASS_MS = 60 * 1000,    /* Between the beginnings of two walks. */
-    SWEEP_MS = 3600 * 1000, /* Between the beginnings of two sweeps. */
-    PIECES = 16,            /* Of KEEP_BYTES. */
-    PIECES_MAX = 64,        /* The policy may have been another one before. */
-    PAGE_RECORDS = 4096,    /* Counted at once, */
-    PAGE_BYTES = 1 << 20,   /* a few ms of a worker. */
+    SLOTS = 256,                 /* Streams with a policy whose changes are noticed at once. */
+    AGAIN_MS = 5 * 1000,         /* Between two looks at one that changes all the time. */
+    WALK_MS = 8 * 1000,          /* Between two steps of the walk, */
+    WALK_STREAMS = 64,           /* each over so many streams: a million take two hours. */
+    PASS_MS = 60 * 1000,         /* Between the beginnings of two walks. */
+    SWEEP_MS = 3600 * 1000,      /* Between the beginnings of two sweeps. */
+    BUCKET_PAUSE_MS = 60 * 1000, /* After the bucket failed. */
+    PIECES = 16,                 /* Of KEEP_BYTES. */
+    PIECES_MAX = 64,             /* The policy may have been another one before. */
+    PAGE_RECORDS = 4096,         /* Counted at once, */
+    PAGE_BYTES = 1 << 20,        /* a few ms of a worker. */
     COUNT_BYTES =
         16 << 20, /* Before the count is written, at the latest: then they are read again. */
 };
@@ -60,6 +63,8 @@ struct look {
     uint64_t rule_ms;                   /* Of the sweep's look; else 0. */
     bool outdated;                      /* Rules have changed since it began. */
     seq_t trim;
+    uint64_t cutoff_ms; /* Older records are trimmed. */
+    bool may_wait;      /* Its queries may wait for the bucket. */
     struct piece pieces[PIECES_MAX];
     unsigned pieces_count;
     uint64_t counted_bytes; /* Since KEEP_SIZES was written. */
@@ -82,8 +87,11 @@ struct part_keep {
     struct reader found; /* Of walk.streams: those not looked at yet. */
     uint64_t walk_ms, pass_ms;
     bool walking, looking;
-    int64_t now_ms;     /* For retention, */
-    uint64_t passed_ms; /* when this was env_passed_ms. */
+    int64_t now_ms;        /* For retention, */
+    uint64_t passed_ms;    /* when this was env_passed_ms. */
+    struct buf cold_rules; /* The stream that has the KEEP_HOT rules. */
+    uint64_t cold_rules_version;
+    uint64_t hot_only_until_ms; /* The bucket failed, so looks do not wait for it until then. */
     struct sweep sweep;
     struct look look;
     struct store_query query;
@@ -124,6 +132,18 @@ static void sweep_end(struct part_keep *keep)
     keep->look.outdated = true;
 }
 
+static void cold_rules_note(struct part_keep *keep, struct slice stream)
+{
+    buf_keep(&keep->cold_rules, stream);
+    keep->cold_rules_version++;
+}
+
+struct part_cold_rules part_cold_rules(const struct part *part)
+{
+    return (struct part_cold_rules){buf_bytes(&part->keep->cold_rules),
+                                    part->keep->cold_rules_version};
+}
+
 void keep_applied(struct part_keep *keep, const struct applied_txn *applied)
 {
     const struct txn *txn = applied->txn;
@@ -135,6 +155,7 @@ void keep_applied(struct part_keep *keep, const struct applied_txn *applied)
     for (unsigned i = 0; i < txn->sets_count; i++) {
         bool rule = begins(txn->sets[i].key, slice_str(KEEP_RULE));
         if (rule) sweep_end(keep);
+        if (slice_starts(txn->sets[i].key, KEEP_HOT)) cold_rules_note(keep, txn->stream);
         if (rule || slice_equal(txn->sets[i].key, slice_str(KEEP_MS)) ||
             slice_equal(txn->sets[i].key, slice_str(KEEP_BYTES)))
             slot_take(keep, txn->stream)->changed = true;
@@ -166,10 +187,24 @@ static void look_ask(struct part_keep *keep, enum store_query_kind kind, uint64_
                                        .from = from,
                                        .limit_count = limit,
                                        .limit_bytes = PAGE_BYTES,
+                                       .hot_only = !keep->look.may_wait,
                                        .rows = rows,
                                        .done = done};
     if (kind == STORE_ATTRIBUTES) keep->query.prefix = slice_str(KEEP_PREFIX);
     store_query(keep->part->store, &keep->query);
+}
+
+static void look_allow_wait(struct part_keep *keep)
+{
+    keep->look.may_wait = env_now_ms(keep->part->env) >= keep->hot_only_until_ms;
+}
+
+/* Whether a query needed the bucket in vain. The look then goes on with what it knows. */
+static bool bucket_failed(struct part_keep *keep, int err)
+{
+    if (err == ERR_COLD && keep->look.may_wait)
+        keep->hot_only_until_ms = env_now_ms(keep->part->env) + BUCKET_PAUSE_MS;
+    return err == ERR_COLD || err == ERR_COLD_LOST;
 }
 
 static void txn_done(struct part_txn *txn, int err, const struct outcome *outcome,
@@ -257,6 +292,10 @@ static void count_done(struct store_query *query, int err)
 {
     struct part_keep *keep = CONTAINER_OF(query, struct part_keep, query);
     struct reader r = reader_of(buf_bytes(&query->rows));
+    if (bucket_failed(keep, err)) {
+        if (!look_over(keep, 0)) look_judge(keep);
+        return;
+    }
     if (look_over(keep, err)) return;
     while (reader_left(&r) > 0) {
         struct record_view record;
@@ -280,23 +319,61 @@ static void count_ask(struct part_keep *keep)
     seq_t counted = look->pieces_count == 0 ? 0 : look->pieces[look->pieces_count - 1].last;
     if (counted + 1 < look->trim) counted = look->trim - 1;
     if (counted < keep->query.head.first) counted = 0;
+    look_allow_wait(keep);
     look_ask(keep, STORE_RECORDS, counted == 0 ? 0 : counted + 1, PAGE_RECORDS, count_done);
 }
 
 /* ---- age ---- */
 
-static void age_done(struct store_query *query, int err)
+static void age_known(struct part_keep *keep)
 {
-    struct part_keep *keep = CONTAINER_OF(query, struct part_keep, query);
-    struct reader r = reader_of(buf_bytes(&query->rows));
-    struct record_view record = {.seq = query->head.last + 1};
-    if (look_over(keep, err)) return;
-    if (query->rows_count > 0) record_decode(&r, &record);
-    if (keep->look.trim < record.seq) keep->look.trim = record.seq;
     if (keep->look.bytes != 0)
         count_ask(keep);
     else
         look_judge(keep);
+}
+
+static void age_done(struct store_query *query, int err)
+{
+    struct part_keep *keep = CONTAINER_OF(query, struct part_keep, query);
+    struct reader r = reader_of(buf_bytes(&query->rows));
+    struct record_view record = {.seq = err == 0 ? query->head.last + 1 : 0};
+    if (look_over(keep, bucket_failed(keep, err) ? 0 : err)) return;
+    if (err == 0 && query->rows_count > 0) record_decode(&r, &record);
+    if (keep->look.trim < record.seq) keep->look.trim = record.seq;
+    age_known(keep);
+}
+
+/* Cold pieces that have expired as a whole are trimmed without the bucket. It is needed only if the
+ * cutoff falls inside a piece. */
+static void cold_age_done(struct store_query *query, int err)
+{
+    struct part_keep *keep = CONTAINER_OF(query, struct part_keep, query);
+    struct look *look = &keep->look;
+    struct cold_piece piece = {0};
+    if (look_over(keep, err)) return;
+    for (struct reader r = reader_of(buf_bytes(&query->rows)); reader_left(&r) > 0;) {
+        cold_piece_decode(&r, &piece);
+        if (r.failed || piece.last_ms >= (int64_t)look->cutoff_ms) break;
+        if (look->trim <= piece.last) look->trim = piece.last + 1;
+    }
+    if (query->more && piece.last_ms < (int64_t)look->cutoff_ms) {
+        look_ask(keep, STORE_PIECES, piece.last + 1, PAGE_RECORDS, cold_age_done);
+    } else if (piece.first_ms < (int64_t)look->cutoff_ms) {
+        look_allow_wait(keep);
+        look_ask(keep, STORE_RECORDS_AT, look->cutoff_ms, 1, age_done);
+    } else {
+        age_known(keep);
+    }
+}
+
+static void age_ask(struct part_keep *keep, uint64_t cutoff_ms)
+{
+    keep->look.cutoff_ms = cutoff_ms;
+    if (cold_has(&keep->query.head, keep->query.head.cold))
+        look_ask(keep, STORE_PIECES, 0, 1, cold_age_done); /* Mostly, the first one decides. */
+    else
+        look_ask(keep, STORE_RECORDS_AT, cutoff_ms, 1, age_done);
 }
 
 /* Clocks that are wrong for some seconds may move the time of entries by years, and shall not take
@@ -388,6 +465,8 @@ static void policy_done(struct store_query *query, int err)
             pieces_read(look, item.value);
         } else if (slice_equal(item.key, slice_str(KEEP_TIMES))) {
             times = item.value;
+        } else if (slice_starts(item.key, KEEP_HOT) && keep->cold_rules.len == 0) {
+            cold_rules_note(keep, buf_bytes(&look->stream));
         }
     }
     if (look->ms_version == 0) look->ms = look->rule_ms;
@@ -396,7 +475,7 @@ static void policy_done(struct store_query *query, int err)
     bool ages = look->ms != 0 && look->ms < (uint64_t)now_ms;
     if (ages) look->trim = keep_time_first(times, (uint64_t)now_ms - look->ms);
     if (ages)
-        look_ask(keep, STORE_RECORDS_AT, (uint64_t)now_ms - look->ms, 1, age_done);
+        age_ask(keep, (uint64_t)now_ms - look->ms);
     else if (look->bytes != 0)
         count_ask(keep);
     else
@@ -508,6 +587,7 @@ void keep_free(struct part_keep *keep)
         buf_free(&keep->slots[i].stream);
     buf_free(&keep->walk.after);
     buf_free(&keep->walk.streams);
+    buf_free(&keep->cold_rules);
     buf_free(&keep->sweep.rules);
     buf_free(&keep->sweep.page.out);
     buf_free(&keep->look.stream);

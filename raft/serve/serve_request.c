@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "log/base/pack.h"
+#include "log/stream/piece.h"
 #include "raft/serve/serve_impl.h"
 #include "raft/wire/links_msg.h"
 
@@ -28,6 +29,7 @@ struct query_request {
     struct part_read read;
     struct txn_check checks[WIRE_CHECKS_MAX];
     struct buf bytes; /* The frame's body, which the query's slices borrow from. */
+    bool no_wait;     /* As in struct wire_query. The store runs it as hot_only. */
 };
 struct heads_request {
     struct request base;
@@ -218,6 +220,7 @@ int serve_take_txn(struct serve_conn *c, struct slice body)
     if (err != 0) return serve_refuse(c, err, "invalid transaction");
     struct part *part = part_of(serve, txn.stream);
     err = request_barred(c, WIRE_TXN, txn.stream, part);
+    if (txn.cold_kind != TXN_COLD_NONE) err = ERR_PERM; /* Only the leader may move records. */
     txn_free(&txn);
     serve->stats.txns_count++;
     if (err != 0) {
@@ -243,9 +246,26 @@ static void query_release(struct request *base)
     free(request);
 }
 
+/* Whether a hot_only query that succeeded may have left out cold records. */
+static bool omits_cold(const struct store_query *query)
+{
+    const struct stream_head *head = &query->head;
+    if (query->kind == STORE_PICKED)
+        for (struct reader r = reader_of(query->picks); reader_left(&r) > 0 && !r.failed;)
+            if (cold_has(head, read_u64(&r))) return true;
+    if (query->kind != STORE_RECORDS || !query->backwards || !query->more) return false;
+    seq_t newest = query->from == 0 || query->from > head->last ? head->last : query->from;
+    if (query->to != 0 && query->to < newest) newest = query->to;
+    return cold_has(head, head->cold) && newest < head->cold + query->limit_count;
+}
+
 static void query_done(struct part_read *read, int err)
 {
     struct query_request *request = CONTAINER_OF(read, struct query_request, read);
+    if (err == 0 && request->no_wait && omits_cold(&read->query)) {
+        err = ERR_COLD;
+        read->query.rows.len = read->query.rows_count = 0;
+    }
     if (request_unlink(&request->base))
         answer_query(request->base.conn, end_of(&request->base, err, 0), &read->query);
     query_release(&request->base);
@@ -267,6 +287,8 @@ static struct query_request *query_make(struct slice body, uint64_t *id, int *er
     struct store_query *query = &request->read.query;
     *query = m.query;
     query->checks = request->checks;
+    request->no_wait = m.no_wait && !query->hot_only;
+    query->hot_only |= m.no_wait;
     if (query->limit_count > WIRE_ROWS_COUNT_MAX) query->limit_count = WIRE_ROWS_COUNT_MAX;
     if (query->limit_bytes > WIRE_ROWS_BYTES_MAX) query->limit_bytes = WIRE_ROWS_BYTES_MAX;
     request->read.done = query_done;
@@ -283,6 +305,9 @@ int serve_take_query(struct serve_conn *c, struct slice body)
     const struct slice stream = request->read.query.stream;
     struct part *part = part_of(c->serve, stream);
     err = request_barred(c, WIRE_QUERY, stream, part);
+    /* Pieces contain the keys to objects that outlive an erasure, so they are like a backup. */
+    if (request->read.query.kind == STORE_PIECES && !rights_allow(c->role, WIRE_ROWS, no_stream))
+        err = ERR_ROLE;
     if (err != 0) {
         query_release(&request->base);
         answer_query(c, end_barred(c, id, err), NULL);

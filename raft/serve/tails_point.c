@@ -180,7 +180,8 @@ static int read_tell(struct point_read *read, struct point *to, struct buf *out)
     if (!point->heads && !point->paging) {
         if (point->seq > head->last || point->version > head->version) return ERR_RESET;
         if (!tell_records(&read->records, &to->seq, out)) return ERR_CORRUPT;
-        to->more = read->records.more;
+        /* Records that waited for the bucket were read at a later state than the items. */
+        to->more = read->records.more || head->version != read->items.head.version;
         if (to->more) return 0;
         if (to->seq != head->last) return ERR_CORRUPT;
     }
@@ -222,7 +223,7 @@ static bool point_merge(struct point *point)
 static int read_settle(struct point_read *read)
 {
     if (read->err == ERR_NO_STREAM) {
-        read->records.head = (struct stream_head){.first = 1};
+        read->records.head = read->items.head = (struct stream_head){.first = 1};
         return 0;
     }
     return read->err;

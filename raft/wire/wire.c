@@ -6,7 +6,10 @@ enum {
     HOST_BYTES_MAX = sizeof(((struct env_address *)0)->host) - 1,
     AFTER_BYTES_MAX = KEY_BYTES_MAX + 1, /* STORE_CHANGES has a byte in front. */
     PICKS_BYTES_MAX = QUERY_PICKS_MAX * sizeof(seq_t),
-    QUERY_BACKWARDS = 1,
+    QUERY_BACKWARDS = 1, /* Nodes ignore the flags that they do not know. */
+    QUERY_HOT_ONLY = 2,
+    QUERY_NO_WAIT = 4,
+    QUERY_FLAGS_OFFSET = 9,
 };
 
 /* What every decode returns: all was read, and no read failed. */
@@ -257,7 +260,9 @@ int wire_query_encode(const struct wire_query *m, struct buf *out)
     if (err != 0) return err;
     buf_u64(out, m->id);
     buf_u8(out, (uint8_t)query->kind);
-    buf_u8(out, query->backwards ? QUERY_BACKWARDS : 0);
+    buf_u8(out,
+           (uint8_t)((query->backwards ? QUERY_BACKWARDS : 0) |
+                     (query->hot_only ? QUERY_HOT_ONLY : 0) | (m->no_wait ? QUERY_NO_WAIT : 0)));
     buf_slice(out, query->stream);
     buf_varint(out, query->from);
     buf_varint(out, query->to);
@@ -272,13 +277,22 @@ int wire_query_encode(const struct wire_query *m, struct buf *out)
     return 0;
 }
 
+void wire_query_allow_wait(struct buf *body)
+{
+    CHECK(body->len > QUERY_FLAGS_OFFSET);
+    body->data[QUERY_FLAGS_OFFSET] &= (uint8_t)~QUERY_NO_WAIT;
+}
+
 int wire_query_decode(struct slice body, struct wire_query *m)
 {
     struct reader r = reader_of(body);
     struct store_query *query = &m->query;
     m->id = read_u64(&r);
     *query = (struct store_query){.kind = (enum store_query_kind)read_u8(&r)};
-    query->backwards = (read_u8(&r) & QUERY_BACKWARDS) != 0;
+    uint8_t flags = read_u8(&r);
+    query->backwards = (flags & QUERY_BACKWARDS) != 0;
+    query->hot_only = (flags & QUERY_HOT_ONLY) != 0;
+    m->no_wait = (flags & QUERY_NO_WAIT) != 0;
     query->stream = read_slice(&r, STREAM_NAME_BYTES_MAX);
     query->from = read_varint(&r);
     query->to = read_varint(&r);

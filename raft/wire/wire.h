@@ -153,11 +153,13 @@ struct wire_query {
     uint64_t id;
     struct store_query query; /* The inputs; checks point into checks below after decoding. */
     struct txn_check checks[WIRE_CHECKS_MAX];
+    bool no_wait; /* If the whole answer may need the bucket, fail with ERR_COLD at once. */
 };
 /* Reads m->query.checks wherever they are. ERR_INVAL, ERR_TOO_BIG: an input breaks a limit; out is
  * untouched then. */
 MUST_CHECK int wire_query_encode(const struct wire_query *m, struct buf *out);
 MUST_CHECK int wire_query_decode(struct slice body, struct wire_query *m);
+void wire_query_allow_wait(struct buf *body); /* Clear no_wait in an encoded query. */
 
 /* The answer to a query: number and rows as log/store/query.h says. */
 struct wire_query_done {

@@ -1,0 +1,170 @@
+/* raft/cold/mover_impl.h -- the state that the files of the mover share; see mover.h.
+ *
+ * mover.c schedules rounds, mover_scan.c collects a round's records, mover_commit.c uploads and
+ * commits them, and mover_peers.c asks other nodes whether they can read the object. A round always
+ * has exactly one step outstanding, and every step's callback starts with round_interrupted. */
+#ifndef RAFT_COLD_MOVER_IMPL_H_
+#define RAFT_COLD_MOVER_IMPL_H_
+
+#include "log/base/bytes.h"
+#include "log/cold/object.h"
+#include "log/env/job.h"
+#include "raft/cold/mover.h"
+
+enum pass_kind { PASS_ERASE, PASS_MOVE, PASS_KINDS };
+
+/* A position in the walk over a partition's streams. */
+struct cursor {
+    uint8_t stream[STREAM_NAME_BYTES_MAX];
+    size_t stream_len; /* 0 before the first stream. */
+    seq_t next;        /* The record to continue with; 0 once the stream is finished. */
+};
+
+struct pass {
+    bool active;
+    bool failed;     /* Its last round could not write; mover.error says why. */
+    bool incomplete; /* It skipped something, so it will soon be repeated. */
+    unsigned repeats_count;
+    uint64_t not_before_ms;
+    int64_t began_wall_ms;
+    struct cursor cursor;
+    index_t index;          /* The applied index when its walk began; 0 until then. */
+    int64_t skipped_due_ms; /* The oldest due_ms of the pieces that it skipped, or 0. */
+};
+
+struct partition {
+    struct part *part;
+    term_t term; /* In which this node leads; 0 if it does not. */
+    struct pass passes[PASS_KINDS];
+    uint64_t rules_version;
+    struct buf rules_stream; /* Empty if it is not known. */
+    struct buf rules;        /* The rows of STORE_ATTRIBUTES. */
+    uint64_t interval_ms;    /* Between two move passes. */
+    index_t erased_up_to;    /* Every piece that became due up to this entry has been rewritten. */
+    int64_t due_ms;          /* The oldest due_ms of the pieces that could not be, or 0. */
+};
+
+/* ---- mover.c ---- */
+
+struct round {
+    struct partition *partition; /* NULL between rounds. */
+    struct pass *pass;
+    enum pass_kind kind;
+    _Atomic bool canceled;
+    uint64_t began_ms;
+    struct cursor cursor; /* The pass continues from here if the round succeeds. */
+    bool reached_end;
+    bool read_failed; /* The bucket did not deliver, so the next round waits. */
+    int64_t due_ms;   /* The oldest due_ms of the pieces in the object, or 0. */
+    struct cold_object object;
+    struct buf txns; /* For each: a slice, a varint with the bytes that it moves, a u8 cold_kind. */
+};
+
+/* True if the round was canceled, or leadership or the rules changed. It has then ended. */
+MUST_CHECK bool round_interrupted(struct mover *mover);
+void round_succeed(struct mover *mover);
+/* Set the error that status reports. round_fail also ends the round, which is tried again later. */
+void round_report(struct mover *mover, const char *format, ...) PRINTF_LIKE(2, 3);
+void round_fail(struct mover *mover, uint64_t backoff_ms_max);
+/* Something stays undone in this pass. due_ms: that of the piece concerned, or 0. */
+void round_skip(struct mover *mover, int64_t due_ms);
+/* Continue with `step` after a pause, unless the round has been interrupted by then. */
+void round_pause(struct mover *mover, uint64_t pause_ms, void (*step)(struct mover *mover));
+
+enum {
+    BACKOFF_MS_MAX = 15 * 1000,
+    BACKOFF_ORPHAN_MS_MAX = 5 * 60 * 1000, /* If every attempt leaves an object behind. */
+};
+
+static inline int64_t due_min(int64_t a_ms, int64_t b_ms)
+{
+    return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
+}
+
+/* ---- mover_scan.c ---- */
+
+struct scan {
+    struct store_find find;
+    bool searched; /* The partition has been searched for rules in this round. */
+    struct store_changed page;
+    struct reader streams; /* What is left of the page. */
+    struct store_query query;
+    struct stream_head head; /* Of the cursor's stream. */
+    seq_t end;               /* The last record to move or rewrite. */
+    int64_t cutoff_ms;       /* Older records move. */
+    int64_t due_ms;          /* Of the piece that is being rewritten. */
+};
+
+void scan_begin(struct mover *mover);
+void scan_close(struct scan *scan);
+
+/* ---- mover_commit.c ---- */
+
+enum { BATCH_TXNS_MAX = 32 }; /* Applying them takes every replica's loop a few milliseconds. */
+
+struct proposal {
+    struct part_txn txn;
+    struct mover *mover;
+    size_t offset;            /* In round.txns. */
+    uint64_t bytes, *counter; /* What it moves, and where that is counted. */
+    int err;
+};
+
+struct commit {
+    size_t verified_bytes;
+    struct buf readback;
+    int err;
+    char why[COLD_WHY_BYTES];
+    uint64_t uploaded_ms, asked_ms, batch_us;
+    size_t offset; /* The next transaction in round.txns. */
+    struct proposal batch[BATCH_TXNS_MAX];
+    unsigned batch_count, open_count;
+};
+
+void commit_begin(struct mover *mover);
+
+/* ---- mover_peers.c ---- */
+
+struct peers {
+    /* The answers about this node's object, by node number. */
+    enum { PEER_SILENT, PEER_FOUND, PEER_NOT_FOUND, PEER_FAILED } answers[IDENTITY_NODE_MAX + 1];
+    /* The questions of other nodes, at most one from each, oldest first. */
+    struct peer_question {
+        uint8_t node;
+        struct cold_name object;
+    } questions[NODES_MAX];
+    unsigned questions_count;
+    struct job_list lookup;
+};
+
+void peers_ask(struct mover *mover); /* Ask those that have not found the round's object yet. */
+/* Whether a majority of the nodes has found it. If not, append what the others said to why. */
+bool peers_agree(const struct mover *mover, struct buf *why);
+void peers_tick(struct mover *mover);
+
+struct mover {
+    struct mover_config config;
+    struct partition *partitions;
+    unsigned partitions_count;
+    unsigned turn; /* Counts through the passes of all partitions. */
+    _Atomic bool stopped;
+    unsigned failures_count;
+    uint64_t backoff_until_ms;
+    bool bucket_failing;
+    char error[2 * COLD_WHY_BYTES];
+    uint64_t failing_since_ms;
+    uint64_t moved_bytes, recalled_bytes;
+    struct env_timer pause;
+    void (*after_pause)(struct mover *mover);
+    struct job_list job;
+    struct round round;
+    struct scan scan;
+    struct commit commit;
+    struct peers peers;
+};
+
+/* Call `work` on a worker, and then `done` on the loop unless the round has been interrupted. */
+void round_work(struct mover *mover, void (*work)(struct mover *mover),
+                void (*done)(struct mover *mover));
+
+#endif /* RAFT_COLD_MOVER_IMPL_H_ */
