@@ -110,3 +110,10 @@ parley_test(cold_test parley_sim
   store_rig.c)
 parley_fuzz(cold_fuzz parley_log 30000
   cold_fuzz.c)
+parley_test(data_keys_test parley_sim
+  data_keys_test.c)
+parley_fuzz(data_keys_fuzz parley_log 5000
+  data_keys_fuzz.c)
+parley_test(store_keys_test parley_sim
+  store_keys_test.c
+  store_rig.c)

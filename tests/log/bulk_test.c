@@ -126,10 +126,10 @@ Test(bulk, an_erased_file_leaves_the_disk_and_is_not_copied_for_it)
     file_erase();
     cr_assert_eq(rig_checkpoint(&rig), 0);
     uint64_t before = stats_of(&rig).compacted_bytes;
-    cr_expect(disk_holds(sim_node_disk(rig.node), (struct slice){noise + 500, 64}));
+    cr_expect(rig_holds(&rig, (struct slice){noise + 500, 64}));
     sim_node_wall_shift(rig.node, 13 * HOUR_MS);
     compact(&rig);
-    cr_expect_not(disk_holds(sim_node_disk(rig.node), (struct slice){noise + 500, 64}));
+    cr_expect_not(rig_holds(&rig, (struct slice){noise + 500, 64}));
     cr_expect_lt(stats_of(&rig).compacted_bytes - before, 1 << 20);
     cr_expect_lt(stats_of(&rig).runs_bytes, 1 << 20);
     expect_records(&rig, "c/1", 100, RUNS + 1);

@@ -160,7 +160,7 @@ Test(compact, what_gathered_is_merged_at_little_cost)
 
 static bool on_disk(void)
 {
-    return disk_holds(sim_node_disk(rig.node), (struct slice){noise + 500, 64});
+    return rig_holds(&rig, (struct slice){noise + 500, 64});
 }
 
 static uint64_t erased_ms(void)

@@ -13,6 +13,7 @@
 #include "log/base/mutant.h"
 #include "log/store/manifest.h"
 #include "tests/lib/soak.h"
+#include "tests/lib/test_keys.h"
 #include "tests/log/cold_rig.h"
 
 enum { HOUR_MS = 3600 * 1000, SECRET_BYTES = 32, SECRETS_MAX = 256, REPLICAS = 2 };
@@ -264,8 +265,7 @@ static unsigned erased_left(struct rig *rig)
     finish_erasure(rig);
     bucket_open(rig, &cold);
     for (unsigned i = 0; i < secrets_count; i++) {
-        bool found =
-            disk_holds(sim_node_disk(rig->node), (struct slice){secrets[i].bytes, SECRET_BYTES});
+        bool found = rig_holds(rig, (struct slice){secrets[i].bytes, SECRET_BYTES});
         found |=
             cold.len > 0 && memmem(cold.data, cold.len, secrets[i].bytes, SECRET_BYTES) != NULL;
         cr_assert(found || secrets[i].erased, "record %u is lost", i);
@@ -446,7 +446,7 @@ static void happen(enum event event)
 }
 
 /* Each sequence of three events, with random writes and erasures around them. A soak run takes
- * every sequence of four. */
+ * every sequence of four. In a quarter of them, our data key changes before each event. */
 Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
 {
     unsigned length = soaking() ? 4 : 3, sequences = 1;
@@ -457,6 +457,7 @@ Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
         begin(seed + sequence);
         records_change();
         for (unsigned i = 0, rest = sequence; i < length; i++, rest /= EVENTS) {
+            if (sequence % 4 == 1) ours->keys = test_keys(i % 2 == 0 ? "ab" : "ba");
             records_change();
             happen((enum event)(rest % EVENTS));
         }

@@ -118,7 +118,7 @@ static void forms_make(struct form forms[FORMS])
 
 static bool on_disk(const void *bytes, size_t len)
 {
-    return disk_holds(sim_node_disk(rig.node), (struct slice){bytes, len});
+    return rig_holds(&rig, (struct slice){bytes, len});
 }
 
 /* A record that says it, written, merged, erased; and half a day later. */

@@ -299,13 +299,13 @@ Test(scrub, a_payload_that_returns_with_a_repair_goes_again)
     struct disk *disk = sim_node_disk(rig.node);
     struct slice payload = {secret, sizeof(secret)};
     compact();
-    cr_assert_not(disk_holds(disk, payload));
+    cr_assert_not(rig_holds(&rig, payload));
     cr_assert_eq(disk_flip(disk, "/data/store/0000000000000005.run", 60, 1), 0);
     cr_assert_eq(scrub(), 1);
     store_install_repair(rows_fetch(0), told, &repaired);
     rig_wait(&rig, &repaired.done);
     cr_assert_eq(repaired.err, 0);
-    cr_expect(disk_holds(disk, payload));
+    cr_expect(rig_holds(&rig, payload));
     compact();
-    cr_expect_not(disk_holds(disk, payload));
+    cr_expect_not(rig_holds(&rig, payload));
 }

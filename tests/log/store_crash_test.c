@@ -2,10 +2,12 @@
  *
  * Method: a scene is played again and again, with the power failing before the first, the second,
  * the third ... change of the disk. Whatever is left, the store opens, and with the entries that
- * the log still has it becomes what it was: the same history, the same records. */
+ * the log still has it becomes what it was: the same history, the same records. Some seeds use data
+ * keys. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
+#include "tests/lib/test_keys.h"
 #include "tests/log/store_rig.h"
 
 static struct world *world;
@@ -17,6 +19,8 @@ static void set_up(void)
     world = world_create(seed);
     rig_open(&rig, world, "n1", 8 << 20);
     rig_open(&source, world, "n2", 8 << 20);
+    if (seed % 2 == 0) rig.keys = test_keys("a");
+    if (seed % 3 == 0) source.keys = test_keys("b");
 }
 static void tear_down(void)
 {
@@ -127,7 +131,7 @@ Test(store_crash, a_manifest_that_a_start_found_outlives_a_power_cut)
     struct asked asked = {0};
     for (uint64_t us = 1; !asked.done; us += 20) {
         tear_down();
-        seed = us;
+        seed = 1 + us / 20;
         set_up();
         append(&rig, 6);
         cr_assert_eq(rig_checkpoint(&rig), 0);
@@ -232,6 +236,7 @@ Test(store_crash, a_full_disk_fails_the_checkpoint_and_it_goes_on_when_there_is_
 
 Test(store_crash, a_write_or_sync_that_fails_fails_the_checkpoint_alone)
 {
+    rig.keys = test_keys("a");
     append(&rig, 6);
     disk_fail_writes(sim_node_disk(rig.node), 1);
     cr_expect_eq(rig_checkpoint(&rig), ERR_IO);

@@ -1,9 +1,11 @@
 /* tests/log/store_rig.c -- see store_rig.h. */
 #include "tests/log/store_rig.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "jepsen/sim/splitmix.h"
+#include "log/store/contents.h"
 
 enum { WAIT_US = 60 * 1000 * 1000 };
 
@@ -16,6 +18,7 @@ static void rig_boot(void *arg, struct env *env)
                                   .budget = rig->shares != NULL ? rig->shares : &rig->budget,
                                   .level = rig->level,
                                   .bucket = rig->bucket,
+                                  .keys = &rig->keys,
                                   .pace = rig->pace};
     rig->env = env;
     rig->open_err = store_open(env, &config, &rig->store, rig->why, sizeof(rig->why));
@@ -358,4 +361,39 @@ int rig_seed(struct rig *to, struct rig *from_rig, index_t from)
 int rig_repair(struct rig *to, struct rig *from_rig, index_t from)
 {
     return delta_take(to, from_rig, from, true);
+}
+
+struct search {
+    struct rig *rig;
+    struct slice bytes;
+    bool found;
+};
+
+static void file_search(void *arg, const char *name)
+{
+    struct search *search = arg;
+    struct env *env = search->rig->env;
+    struct env_file *file;
+    struct buf stored = {0}, plain = {0};
+    char path[256];
+    uint64_t bytes;
+    snprintf(path, sizeof(path), "/data/store/%s", name);
+    CHECK(env_file_open(env, path, ENV_READ, &file) == 0);
+    CHECK(env_file_size(env, file, &bytes) == 0);
+    CHECK(env_file_read(env, file, buf_grow(&stored, bytes + 1), bytes, 0, &stored.len) == 0);
+    env_file_close(env, file);
+    CHECK(contents_decrypt(&search->rig->keys, buf_bytes(&stored), &plain) == 0);
+    if (plain.len > 0 &&
+        memmem(plain.data, plain.len, search->bytes.data, search->bytes.len) != NULL)
+        search->found = true;
+    buf_free(&stored);
+    buf_free(&plain);
+}
+
+bool rig_holds(struct rig *rig, struct slice bytes)
+{
+    struct search search = {rig, bytes, disk_holds(sim_node_disk(rig->node), bytes)};
+    if (!search.found && rig->keys.count > 0)
+        CHECK(env_dir_list(rig->env, "/data/store", file_search, &search) == 0);
+    return search.found;
 }

@@ -25,6 +25,7 @@ struct rig {
     index_t applying;           /* The entry that `applied` is called for. */
     struct rig_ahead *ahead;    /* Fetched and not applied, in order. */
     const unsigned *level;      /* Given to store_open, from the next start on; NULL: the newest. */
+    struct data_keys keys;      /* The store borrows it, so a change takes effect at once. */
     bool unsalted;              /* rig_txn writes entries as below LEVEL_SALTS. */
     struct cold_bucket *bucket; /* Given to store_open, from the next start on; may be NULL. */
     unsigned pace;              /* Given to store_open, from the next start on. */
@@ -65,6 +66,9 @@ int rig_checkpoint(struct rig *rig);
 int rig_seed(struct rig *to, struct rig *from_rig, index_t from);
 /* Replace the damaged run that begins at index `from` with a delta from from_rig. */
 int rig_repair(struct rig *to, struct rig *from_rig, index_t from);
+
+/* Whether these bytes are in some file of the store, after decrypting it with rig->keys. */
+bool rig_holds(struct rig *rig, struct slice bytes);
 
 /* Run the world until *flag. */
 void rig_wait(struct rig *rig, const bool *flag);

@@ -58,7 +58,7 @@ static void append_runs(void)
 
 static bool on_disk(const struct rig *of, seq_t seq)
 {
-    return disk_holds(sim_node_disk(of->node), (struct slice){noise[seq] + 500, 64});
+    return rig_holds(of, (struct slice){noise[seq] + 500, 64});
 }
 
 static void compact(void)

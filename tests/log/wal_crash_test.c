@@ -46,6 +46,7 @@ Test(wal_crash, a_new_file_may_be_torn_anywhere)
     for (unsigned m = 0; m < ARRAY_COUNT(masks); m++)
         for (uint64_t cut = 1; cut <= 16; cut++) {
             scene_begin(&scene, 2);
+            if ((m + cut) % 2 == 0) scene_rotate(&scene);
             rig_vote(scene.rig, 1);
             scene_append(&scene, 9, 6000);
             scene_run_us(&scene, 10 * 1000);
@@ -63,20 +64,25 @@ Test(wal_crash, a_new_file_may_be_torn_anywhere)
 }
 
 /* Recovery itself is cut before each of its changes, and then again before each. Once all pending
- * sectors and names are lost, once none is, twice as the seed says. */
+ * sectors and names are lost, once none is, twice as the seed says. In half of the cases the key
+ * changes with every start, so the copied batch is decrypted and encrypted again. */
 enum { RECOVERY_CHANGES = 13 }; /* It makes no more. */
 static void cut_recovery(uint64_t first, uint64_t second, unsigned how)
 {
+    bool keyed = (first + second + how) % 2 == 0;
     scene_begin(&scene, 100 + how);
+    if (keyed) scene_rotate(&scene);
     scene_append(&scene, 12, 6000);
     rig_entry(scene.rig, 0, 2000);
     rig_entry(scene.rig, 1, 2000);
     scene_run_us(&scene, 60); /* The batch is written, perhaps; its sync is not done. */
     if (how < 2) scene_keep(&scene, how == 0 ? 0 : UINT64_MAX);
     scene_crash(&scene, how % 2 == 0 ? SIM_KILL : SIM_POWER);
+    if (keyed) scene_rotate(&scene);
     scene_cut_before(&scene, first);
     scene_boot(&scene);
     if (sim_node_up(scene.node)) scene_crash(&scene, SIM_POWER);
+    if (keyed) scene_rotate(&scene);
     scene_cut_before(&scene, second);
     scene_boot(&scene);
     if (sim_node_up(scene.node)) scene_crash(&scene, SIM_POWER);
@@ -235,6 +241,9 @@ static void random_op(struct world *world)
         (void)wal_next(rig->wal);
     } else if (dice < 93) {
         (void)wal_turn(rig->wal);
+    } else if (dice < 94 && scene.rotations_count > 0) {
+        scene_rotate(&scene);
+        (void)wal_rekey(rig->wal);
     } else {
         static const uint64_t waits_us[] = {10, 100, 300, 1000, 30 * 1000};
         world_run_for(world, waits_us[world_random(world) % ARRAY_COUNT(waits_us)]);
@@ -258,6 +267,7 @@ static void random_life(uint64_t seed)
     scene_begin(&scene, seed);
     struct world *world = scene.world;
     for (unsigned life = 0; life < 8; life++) {
+        if (seed % 2 == 0) scene_rotate(&scene);
         uint64_t ops_count = world_random(world) % 120;
         if (world_random(world) % 2 == 0) scene_cut_before(&scene, 1 + world_random(world) % 200);
         for (uint64_t op = 0; op < ops_count && sim_node_up(scene.node); op++)

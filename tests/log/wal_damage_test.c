@@ -7,6 +7,8 @@
 #include <signal.h>
 
 #include "log/base/limits.h"
+#include "log/store/contents.h"
+#include "tests/lib/test_keys.h"
 #include "tests/log/wal_scene.h"
 
 static struct scene scene;
@@ -16,12 +18,14 @@ TestSuite(wal_damage, .timeout = 300); /* They take seconds; the machine may be 
 /* ---- damage ---- */
 
 /* Batches 1 and 2 are in file 2, a copy of 2 in file 3, which recovery made; 3, 4 and the empty 5,
- * which follows when nothing happens any more, are in file 4. */
+ * which follows when nothing happens any more, are in file 4. If `keyed`, files 3 and 4 are
+ * encrypted. */
 static uint64_t offsets[SCENE_BATCHES_MAX + 1]; /* Of file 4. */
-static void small_log(void)
+static void small_log(bool keyed)
 {
     scene_begin(&scene, 5);
     scene_append(&scene, 2, 90);
+    if (keyed) scene_rotate(&scene);
     scene_crash_and_boot(&scene, SIM_KILL);
     scene_append(&scene, 2, 90);
     scene_run_us(&scene, 100 * 1000);
@@ -45,7 +49,7 @@ static void flip_and_expect_damage(wal_number_t number, uint64_t end)
 Test(wal_damage, a_flipped_bit_before_the_last_batch_is_always_found)
 {
     uint64_t second[SCENE_BATCHES_MAX + 1], third[SCENE_BATCHES_MAX + 1];
-    small_log();
+    small_log(true);
     CHECK(scene_batches(&scene, 2, second) == 2);
     CHECK(scene_batches(&scene, 3, third) == 1);
     flip_and_expect_damage(2, second[1]);
@@ -74,11 +78,9 @@ Test(wal_damage, a_flipped_bit_in_a_copied_batch_is_always_found)
 /* In the last batch it cannot be told from a torn write: the batch is cut, the others stay. */
 Test(wal_damage, a_flipped_bit_in_the_last_batch_cuts_it)
 {
-    small_log();
-    scene_end(&scene);
-    for (uint64_t at = offsets[2]; at < offsets[3]; at++) {
-        small_log();
-        scene_file_flip(&scene, 4, at, (uint8_t)(1 << at % 8));
+    for (uint64_t at = 0; at < WAL_BATCH_HEAD_BYTES + CIPHER_TRAILER_BYTES; at++) {
+        small_log(at % 2 == 0 || at >= WAL_BATCH_HEAD_BYTES);
+        scene_file_flip(&scene, 4, offsets[2] + at, (uint8_t)(1 << at % 8));
         cr_assert_eq(scene_boot_damaged(&scene), 0, "%s", scene.rig->why);
         cr_assert(rig_found_prefix(scene.rig, 4));
         scene_end(&scene);
@@ -91,7 +93,7 @@ Test(wal_damage, the_last_file_may_be_cut_at_every_byte)
     char path[WAL_PATH_BYTES];
     wal_path(path, SCENE_DIR, 4);
     for (uint64_t bytes = 0; bytes <= offsets[3]; bytes += bytes < SCENE_HEAD_BYTES - 8 ? 8 : 1) {
-        small_log();
+        small_log(bytes % 3 == 0);
         CHECK(disk_cut_file(scene.disk, path, bytes) == 0);
         cr_assert_eq(scene_boot_damaged(&scene), 0, "%s", scene.rig->why);
         index_t last = bytes >= offsets[2] ? 4 : bytes >= offsets[1] ? 3 : 2;
@@ -107,7 +109,9 @@ Test(wal_damage, a_lost_sector_is_always_found)
     uint8_t sector[DISK_SECTOR_BYTES];
     uint64_t batches[SCENE_BATCHES_MAX + 1];
     scene_begin(&scene, 6);
-    scene_append(&scene, 14, 6000);
+    scene_append(&scene, 9, 6000);
+    scene_rotate(&scene); /* File 3 is encrypted. */
+    scene_append(&scene, 5, 6000);
     scene_run_us(&scene, 100 * 1000);
     scene_crash(&scene, SIM_KILL);
     for (wal_number_t number = 2; number <= 3; number++) {
@@ -198,16 +202,51 @@ Test(wal_damage, a_file_in_the_place_of_another_is_refused)
 Test(wal_damage, the_image_of_a_batch_proves_nothing)
 {
     struct buf image = {0};
-    small_log();
+    small_log(false);
     wal_batch_begin(&image);
     for (uint64_t salt = 0; salt < 3; salt++) {
         wal_batch_seal(buf_bytes(&image), 4, 1000, salt);
         scene_file_put(&scene, 4, offsets[3] + 512, image.data, image.len);
         cr_expect_eq(scene_boot_damaged(&scene), 0, "%s", scene.rig->why);
         scene_end(&scene);
-        small_log();
+        small_log(false);
     }
     buf_free(&image);
+    scene_end(&scene);
+}
+
+/* ---- encryption ---- */
+
+Test(wal_damage, a_missing_key_is_no_damage_and_changes_nothing)
+{
+    small_log(true);
+    uint64_t before = disk_hash(scene.disk);
+    scene.keys = test_keys("b");
+    cr_expect_eq(scene_boot_damaged(&scene), ERR_DATA_KEY);
+    cr_expect_not_null(strstr(scene.rig->why, "0000000003.wal"), "%s", scene.rig->why);
+    cr_expect_not_null(strstr(scene.rig->why, TEST_KEYS_PATH));
+    cr_expect_eq(disk_hash(scene.disk), before);
+    scene_end(&scene);
+}
+
+/* File 3 was written by recovery, and file 4 by appends. An entry of the rig repeats one byte. */
+Test(wal_damage, each_encrypted_file_has_its_own_salt_and_only_its_key_reveals_it)
+{
+    static uint8_t bytes[SCENE_FILE_BYTES];
+    struct key_header headers[2];
+    uint8_t entry[32];
+    small_log(true);
+    for (unsigned i = 0; i < 2; i++) {
+        struct slice file = {bytes, scene_file_get(&scene, 3 + i, 0, bytes, sizeof bytes)};
+        struct buf plain = {0};
+        memset(entry, 3 + (int)i, sizeof entry);
+        cr_assert(contents_key_header(file, &headers[i]));
+        cr_assert_eq(contents_decrypt(&scene.keys, file, &plain), 0);
+        cr_expect_null(memmem(file.data, file.len, entry, sizeof entry));
+        cr_expect_not_null(memmem(plain.data, plain.len, entry, sizeof entry));
+        buf_free(&plain);
+    }
+    cr_expect_arr_neq(headers[0].salt, headers[1].salt, KEY_SALT_BYTES);
     scene_end(&scene);
 }
 
@@ -279,6 +318,7 @@ Test(wal_damage, a_full_disk_takes_votes_also_after_a_start)
 {
     struct wal_stats stats;
     scene_begin(&scene, 19);
+    scene_rotate(&scene);
     scene_append(&scene, 2, 100);
     scene_crash(&scene, SIM_POWER);
     scene.rig->config.file_bytes = 4 * WAL_SMALL_BYTES;
@@ -286,6 +326,10 @@ Test(wal_damage, a_full_disk_takes_votes_also_after_a_start)
     scene_boot(&scene);
     for (unsigned i = 0; i < 5; i++) {
         rig_vote(scene.rig, 1);
+        scene_wait_durable(&scene);
+        scene_rotate(&scene); /* A new key must not wait for a new file here. */
+        (void)wal_rekey(scene.rig->wal);
+        rig_entry(scene.rig, 0, 100);
         scene_wait_durable(&scene);
         cr_assert(scene.rig->low);
         scene_crash_and_boot(&scene, i % 2 == 0 ? SIM_KILL : SIM_POWER);

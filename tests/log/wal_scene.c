@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "tests/lib/test_keys.h"
+
 static bool power_gone(void *arg)
 {
     const struct scene *scene = arg;
@@ -34,10 +36,17 @@ void scene_begin(struct scene *scene, uint64_t seed)
     scene->node = sim_node_create(scene->world, "a", &program, scene);
     scene->disk = sim_node_disk(scene->node);
     rig_init(scene->rig, sim_node_env(scene->node), SCENE_DIR, SCENE_FILE_BYTES);
+    scene->rig->config.keys = &scene->keys;
     scene->rig->void_now = power_gone;
     scene->rig->void_arg = scene;
     scene_boot(scene);
     CHECK(scene->rig->err == 0);
+}
+
+void scene_rotate(struct scene *scene)
+{
+    static const char *const rings[] = {"ab", "ba", "-ab"};
+    scene->keys = test_keys(rings[scene->rotations_count++ % ARRAY_COUNT(rings)]);
 }
 
 void scene_end(struct scene *scene)

@@ -22,11 +22,16 @@ struct scene {
     struct sim_node *node;
     struct disk *disk;
     struct rig *rig;
+    struct data_keys keys;
+    unsigned rotations_count;
     uint64_t cut_at; /* With as many changes of the disk the power is gone. */
     uint64_t mask;   /* Which pending sectors survive, from bit 0. */
 };
 
 void scene_begin(struct scene *scene, uint64_t seed); /* The node is up, its log open. */
+/* Change the key for new files: to a first key, a second one, none, and so on. All keys stay in the
+ * ring. */
+void scene_rotate(struct scene *scene);
 void scene_end(struct scene *scene);
 
 /* Start the node; it is down again at once when the power is cut during that. */

@@ -77,6 +77,9 @@ parley_test(grid_full_test parley_sim_grid
 parley_test(grid_repair_test parley_sim_grid
   grid_repair_test.c
   grid_rig.c)
+parley_test(grid_data_key_test parley_sim_grid
+  grid_data_key_test.c
+  grid_rig.c)
 parley_test(grid_level_test parley_sim_grid
   grid_level_test.c
   grid_rig.c)

@@ -12,6 +12,7 @@
 #include "raft/node/overwritten.h"
 #include "raft/node/seen.h"
 #include "raft/node/status.h"
+#include "tests/lib/test_keys.h"
 #include "tests/raft/grid_rig.h"
 
 enum { MS = 1000, LATE = 2 }; /* The node that comes back from the past, from 0. */
@@ -494,7 +495,9 @@ static unsigned saved_count(void)
 {
     unsigned count = 0;
     struct env *env = sim_node_env(grid.nodes[0].sim);
-    cr_assert_eq(overwritten_read(env, "/data/" OVERWRITTEN_FILE, NULL, txns_count_up, &count), 0);
+    cr_assert_eq(overwritten_read(env, "/data/" OVERWRITTEN_FILE, &grid.nodes[0].keys,
+                                  txns_count_up, &count),
+                 0);
     return count;
 }
 
@@ -531,6 +534,24 @@ Test(grid_past, overwritten_entries_are_saved_and_reported_until_the_file_is_rem
 Test(grid_past, entries_are_saved_when_another_node_finds_out)
 {
     cr_expect_geq(saved_after_snapshot(true), LOST);
+}
+
+Test(grid_past, saved_entries_follow_the_data_key)
+{
+    struct grid_node *node = &grid.nodes[0];
+    struct key_usage usage;
+    unsigned count = saved_after_snapshot(false);
+    cr_assert(disk_holds(disk_of(0), slice_str("parlyovw")));
+    for (int i = 0; i < 2; i++) {
+        node->keys = test_keys(i == 0 ? "a" : "ba");
+        cr_assert_eq(node_set_data_keys(node->node, &node->keys, node->why, sizeof(node->why)), 0);
+        world_run_for(grid.world, 3 * SECOND_US);
+        cr_expect_not(disk_holds(disk_of(0), slice_str("parlyovw")));
+    }
+    node_key_usage(node->node, &usage);
+    cr_expect_eq(key_usage_of(&usage, test_key_id('a')), 0);
+    node->keys = test_keys("b");
+    cr_expect_eq(saved_count(), count);
 }
 
 Test(grid_past, entries_that_are_in_a_checkpoint_stay_there_and_the_loss_is_reported)

@@ -1,0 +1,187 @@
+/* tests/raft/grid_data_key_test.c -- whole nodes that encrypt their files, and change their keys.
+ */
+#include <criterion/criterion.h>
+#include <stdio.h>
+
+#include "log/base/level.h"
+#include "raft/node/status.h"
+#include "tests/lib/test_keys.h"
+#include "tests/raft/grid_rig.h"
+
+static char why[1024];
+
+static void begin(unsigned level, const char *letters)
+{
+    const struct data_keys keys[] = {test_keys(letters), test_keys(letters), test_keys(letters)};
+    grid_set_up_with(
+        &grid,
+        &(struct grid_options){
+            .level = level, .seed = 1, .nodes_count = 3, .memory_bytes = MEMORY, .keys = keys});
+    writer_start("secret-name", 40);
+    writer_wait();
+    settle();
+}
+
+static void tear_down(void)
+{
+    grid_tear_down(&grid);
+}
+TestSuite(grid_data_key, .fini = tear_down, .timeout = 120);
+
+static struct disk *disk(void)
+{
+    return sim_node_disk(grid.nodes[0].sim);
+}
+
+static bool reveals(void)
+{
+    return disk_holds(disk(), slice_str("secret-name"));
+}
+
+/* letter: of a key, or '-' for plain files. */
+static uint64_t bytes_under(char letter)
+{
+    struct key_usage usage;
+    node_key_usage(grid.nodes[0].node, &usage);
+    return key_usage_of(&usage, test_key_id(letter));
+}
+
+static bool is_unused(void *letter)
+{
+    return bytes_under(*(const char *)letter) == 0;
+}
+
+static void wait_until_unused(char letter)
+{
+    cr_assert(world_run_until(grid.world, is_unused, &letter, 10 * SECOND_US), "%c", letter);
+}
+
+static int reload(const char *letters)
+{
+    struct data_keys keys = test_keys(letters);
+    int err = node_set_data_keys(grid.nodes[0].node, &keys, why, sizeof(why));
+    if (err == 0) grid.nodes[0].keys = keys;
+    return err;
+}
+
+static void restart(const char *letters)
+{
+    if (sim_node_up(grid.nodes[0].sim)) grid_crash(&grid, 0, SIM_POWER);
+    grid.nodes[0].keys = test_keys(letters);
+    grid_start(&grid, 0);
+    world_run_for(grid.world, SECOND_US / 10);
+}
+
+static bool status_has(const char *text)
+{
+    struct node_view view;
+    struct buf out = {0};
+    node_view(grid.nodes[0].node, &view);
+    status_json(&view, &out);
+    status_metrics(&view, &out);
+    bool has = memmem(out.data, out.len, text, strlen(text)) != NULL;
+    buf_free(&out);
+    return has;
+}
+
+Test(grid_data_key, an_idle_node_encrypts_its_files_and_a_busy_one_rotates_its_key)
+{
+    char unused[64];
+    begin(LEVEL_MAX, "");
+    cr_assert(reveals());
+    cr_assert_eq(reload("a"), 0);
+    cr_expect_not(status_has("parley_logd_data_key_stale_bytes 0"));
+    wait_until_unused('-');
+    cr_expect_not(reveals());
+    writer.until += 300;
+    writer_send();
+    cr_assert_eq(reload("ba"), 0);
+    wait_until_unused('a');
+    snprintf(unused, sizeof(unused), "{\"id\":\"%08x\",\"bytes\":0}", test_key_id('a'));
+    cr_expect(status_has(unused));
+    cr_expect(status_has("\"active\":true,\"plain_bytes\":0"));
+    cr_expect(status_has("parley_logd_data_key_stale_bytes 0"));
+    cr_assert_eq(reload("b"), 0);
+    writer_wait();
+    cr_expect_eq(writer.errors_count, 0);
+    restart("b");
+    settle();
+}
+
+Test(grid_data_key, a_reload_without_a_key_in_use_is_refused)
+{
+    begin(LEVEL_MAX, "a");
+    cr_expect_not(reveals());
+    cr_expect_eq(bytes_under('-'), 0);
+    cr_expect_eq(reload("b"), ERR_DATA_KEY);
+    cr_expect_not_null(strstr(why, TEST_KEYS_PATH), "%s", why);
+    cr_expect_eq(reload(""), ERR_DATA_KEY);
+    cr_expect_not_null(strstr(why, "`none`"), "%s", why);
+    world_run_for(grid.world, SECOND_US);
+    cr_expect_eq(bytes_under('b') + bytes_under('-'), 0);
+    cr_assert_eq(reload("-a"), 0);
+    wait_until_unused('a');
+    cr_expect_eq(reload(""), 0);
+    restart("");
+    settle();
+}
+
+Test(grid_data_key, nothing_is_encrypted_until_the_level_is_raised)
+{
+    begin(LEVEL_DATA_KEYS - 1, "a");
+    cr_expect(status_has("\"active\":false"));
+    restart("");
+    cr_assert_not_null(grid.nodes[0].node, "%s", grid.nodes[0].why);
+    cr_assert_eq(reload("a"), 0);
+    for (int i = 0; i < 100 && !grid_raised(&grid); i++)
+        world_run_for(grid.world, SECOND_US / 10);
+    wait_until_unused('-');
+    cr_expect_not(reveals());
+}
+
+static bool log_is_rotated(void *arg)
+{
+    struct node_view view;
+    struct key_usage usage = {0};
+    (void)arg;
+    node_view(grid.nodes[0].node, &view);
+    wal_key_usage(view.wal, &usage);
+    return key_usage_of(&usage, test_key_id('a')) == 0;
+}
+
+static void expect_refused(const char *letters, const char *file)
+{
+    uint64_t before = disk_hash(disk());
+    restart(letters);
+    cr_assert_null(grid.nodes[0].node);
+    cr_expect_not_null(strstr(grid.nodes[0].why, file), "%s", grid.nodes[0].why);
+    cr_expect_not_null(strstr(grid.nodes[0].why, TEST_KEYS_PATH));
+    cr_expect_null(strstr(grid.nodes[0].why, "replace"), "no advice to empty the directory");
+    if (sim_node_up(grid.nodes[0].sim)) grid_crash(&grid, 0, SIM_KILL);
+    cr_expect_eq(disk_hash(disk()), before);
+}
+
+/* The node dies in the middle of a rotation, when the log needs one key and the runs another. An
+ * earlier partition has a leftover file, which a start would delete. */
+Test(grid_data_key, a_start_without_either_key_changes_nothing)
+{
+    struct env_file *file;
+    begin(LEVEL_MAX, "a");
+    for (part_t part = 0; part < GRID_PARTS; part++)
+        part_checkpoint(grid_part(&grid, 0, part));
+    world_run_for(grid.world, SECOND_US);
+    cr_assert_eq(reload("ba"), 0);
+    cr_assert(world_run_until(grid.world, log_is_rotated, NULL, 10 * SECOND_US));
+    cr_assert_gt(bytes_under('a'), 0);
+    cr_assert_gt(part_of_writer(), 0);
+    grid_crash(&grid, 0, SIM_KILL);
+    struct env *env = sim_node_env(grid.nodes[0].sim);
+    cr_assert_eq(env_file_open(env, "/data/part-000/manifest.new", ENV_WRITE | ENV_CREATE, &file),
+                 0);
+    env_file_close(env, file);
+    expect_refused("a", ".wal");
+    expect_refused("b", ".run");
+    restart("ba");
+    settle();
+    wait_until_unused('a');
+}
