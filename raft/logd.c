@@ -88,6 +88,7 @@ static void daemon_reload(void *arg)
 {
     struct daemon *daemon = arg;
     struct config config;
+    if (daemon->stopping) return; /* The node may be gone already. */
     int rv = config_read(daemon->argc, daemon->argv, &config, daemon->why);
     if (rv == 0)
         rv = data_key_file_read(config.data_key, &daemon->data_keys, daemon->why,

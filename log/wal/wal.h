@@ -14,7 +14,7 @@
  * Errors: ERR_*; a write or fdatasync that fails once stops the process (CHECK), for nobody can
  *         say afterwards what is on the disk. Disk full is known before: files are made ahead.
  * Units:  batch_t counts batches of this node from 1, over all files, never reused.
- * Format: log/FORMAT.md, version 1. */
+ * Format: log/FORMAT.md, version 1; version 2 for files that are encrypted. */
 #ifndef LOG_WAL_WAL_H_
 #define LOG_WAL_WAL_H_
 

@@ -250,6 +250,44 @@ Test(wal_damage, each_encrypted_file_has_its_own_salt_and_only_its_key_reveals_i
     scene_end(&scene);
 }
 
+static int dir_sync_fails(struct env *env, const char *path)
+{
+    (void)env;
+    (void)path;
+    return ERR_FILES;
+}
+
+static uint64_t plain_bytes(void)
+{
+    struct key_usage usage = {0};
+    wal_key_usage(scene.rig->wal, &usage);
+    return key_usage_of(&usage, KEY_ID_PLAIN);
+}
+
+/* Until the folder is synced, a power cut can bring a deleted file back. */
+Test(wal_damage, a_file_counts_until_its_deletion_is_durable)
+{
+    scene_begin(&scene, 20);
+    scene_append(&scene, 2, 100);
+    scene_run_us(&scene, 100 * 1000);
+    scene_rotate(&scene);
+    cr_expect_not(wal_rekey(scene.rig->wal), "the new file comes first");
+    scene_run_us(&scene, 100 * 1000);
+    cr_expect(wal_rekey(scene.rig->wal));
+    const struct env_ops *real_ops = scene.rig->env->ops;
+    struct env_ops ops = *real_ops;
+    ops.dir_sync = dir_sync_fails;
+    scene.rig->env->ops = &ops;
+    rig_release(scene.rig, 0, 2);
+    scene_run_us(&scene, 3 * 1000 * 1000);
+    cr_expect_gt(plain_bytes(), 0);
+    scene.rig->env->ops = real_ops;
+    scene_run_us(&scene, 2 * 1000 * 1000);
+    cr_expect_eq(plain_bytes(), 0);
+    cr_expect_not(wal_rekey(scene.rig->wal));
+    scene_end(&scene);
+}
+
 /* ---- faults ---- */
 
 static bool space_low(void *arg)

@@ -17,6 +17,7 @@
 enum { PARTS = 2, FILES_MAX = 3, FILE_BYTES = 64 * 1024 };
 
 static const uint64_t owner = 7, salt = 0x1234567890abcdef;
+#include "tests/lib/test_keys.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -29,9 +30,13 @@ enum {
     ODD_LAST = 8,   /* another last batch, */
     ODD_PREV = 16,  /* another file, */
     ODD_OWNER = 32, /* another owner. */
+    ODD_ENCRYPTED = 64,
 };
 
-static void put_batch(struct reader *r, struct buf *out, wal_number_t number, batch_t *last)
+static struct data_keys keys;
+
+static void put_batch(struct reader *r, struct buf *out, wal_number_t number, batch_t *last,
+                      struct cipher *cipher)
 {
     struct buf batch = {0};
     uint8_t odd = read_u8(r);
@@ -49,14 +54,18 @@ static void put_batch(struct reader *r, struct buf *out, wal_number_t number, ba
     }
     wal_batch_end(&batch);
     *last += (odd & 6) == 6 ? odd >> 3 : 1;
+    if (cipher != NULL && (odd & 0x41) != 0x41) {
+        (void)buf_grow(&batch, CIPHER_TRAILER_BYTES);
+        wal_batch_encrypt(buf_bytes(&batch), *last, cipher);
+    }
     wal_batch_seal(buf_bytes(&batch), number + ((odd & 0x38) == 0x38), *last, salt);
     buf_put(out, batch.data, batch.len);
     buf_free(&batch);
 }
 
 /* One file, which goes on behind the end of the one before. */
-static void put_file(struct reader *r, struct buf *out, wal_number_t number, uint64_t *end,
-                     batch_t *last)
+static void put_file(struct env *env, struct reader *r, struct buf *out, wal_number_t number,
+                     uint64_t *end, batch_t *last)
 {
     static const struct wal_seat seats[PARTS] = {{3, 1}, {0, 0}};
     uint8_t odd = read_u8(r);
@@ -71,9 +80,14 @@ static void put_file(struct reader *r, struct buf *out, wal_number_t number, uin
         .copied = (odd & ODD_COPIED) != 0,
         .parts_count = PARTS,
     };
+    struct file_key key;
+    file_key_create(env, odd & ODD_ENCRYPTED ? &keys : NULL, NULL, &key);
+    wal_head_set_key(&head, &key);
     wal_head_encode(&head, seats, out);
+    struct cipher *cipher = cipher_create(&key);
     for (unsigned batches = read_u8(r) % 6; batches > 0; batches--)
-        put_batch(r, out, number, last);
+        put_batch(r, out, number, last, cipher);
+    cipher_destroy(cipher);
     *end = out->len;
     if (head.recovered) return;
     enum { TAIL_BYTES = 1024 }; /* Of what was made ahead; more would only take time. */
@@ -102,7 +116,7 @@ static void unpack_file(struct env *env, struct slice file, size_t cut_bytes)
     if (cut_bytes >= file.len) return;
     file.len -= cut_bytes;
     void *exact = memcpy(mem_alloc(file.len), file.data, file.len);
-    (void)!contents_unpack(env, "/data/none", (struct slice){exact, file.len}, NULL, on_content,
+    (void)!contents_unpack(env, "/data/none", (struct slice){exact, file.len}, &keys, on_content,
                            &sum);
     free(exact);
 }
@@ -115,7 +129,7 @@ static void write_files(struct env *env, struct reader r)
     unsigned count = read_u8(&r) % (FILES_MAX + 1);
     CHECK(env_dir_make(env, "/data/wal") == 0);
     for (unsigned i = 0; i < count; i++)
-        put_file(&r, &files[i], i + 1, &end, &last);
+        put_file(env, &r, &files[i], i + 1, &end, &last);
     while (reader_left(&r) >= 4) {
         struct buf *file = &files[read_u8(&r) % FILES_MAX];
         size_t offset = read_u16(&r);
@@ -164,8 +178,11 @@ static void on_space(void *arg, bool low)
 static int recover(struct env *env, struct seen *seen)
 {
     char why[256] = "";
-    struct wal_config config = {
-        .dir = "/data/wal", .owner = owner, .parts_count = PARTS, .file_bytes = FILE_BYTES};
+    struct wal_config config = {.dir = "/data/wal",
+                                .owner = owner,
+                                .parts_count = PARTS,
+                                .file_bytes = FILE_BYTES,
+                                .keys = &keys};
     *seen = (struct seen){0};
     struct wal_handlers handlers = {on_replayed, on_durable, on_space, seen};
     int err = wal_open(env, &config, &handlers, &seen->wal, why, sizeof why);
@@ -180,6 +197,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct world *world = world_create(1);
     struct sim_node *node = sim_node_create(world, "a", NULL, NULL);
     struct env *env = sim_node_env(node);
+    if (keys.count == 0) keys = test_keys("a");
     write_files(env, reader_of((struct slice){data, size}));
     int err = recover(env, &first);
     CHECK(recover(env, &second) == err);

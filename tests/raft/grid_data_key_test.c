@@ -17,7 +17,7 @@ static void begin(unsigned level, const char *letters)
         &grid,
         &(struct grid_options){
             .level = level, .seed = 1, .nodes_count = 3, .memory_bytes = MEMORY, .keys = keys});
-    writer_start("secret-name", 40);
+    writer_start("secret-names", 40);
     writer_wait();
     settle();
 }
