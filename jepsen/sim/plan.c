@@ -43,7 +43,6 @@ static uint64_t storage_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
     bool all = kinds == FAULTS_ALL;
     plan->keys = all ? splitmix_below(&chance, 4) > 0 : (kinds & (keys | wrong)) != 0;
     plan->cold = !all && (kinds & cold) != 0;
-    if (getenv("NOCOLD")) plan->cold = false;  // TMP
     return kinds & ~(keys | cold | (plan->keys ? 0 : wrong));
 }
 
