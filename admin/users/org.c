@@ -93,7 +93,14 @@ static int run_encrypt(struct cli *cli)
          {ENCRYPTION_DEFAULT,
           "new direct chats and small private groups are end-to-end encrypted"}},
         LEVEL_ENCRYPTION};
-    return show_or_set(cli, &ENCRYPTION);
+    int rv = show_or_set(cli, &ENCRYPTION);
+    if (rv == 0 && cli->words[0] != NULL && strcmp(cli->words[0], ENCRYPTION_OFF) != 0)
+        output_note(
+            "The web client now connects only to the hosts that its front-end lists. In "
+            "each chatd.ini, list every other front-end as `other-frontend` (unless a load "
+            "balancer serves them all), and make `s3` name the host that serves the "
+            "bucket without a redirect.\n");
+    return rv;
 }
 
 const struct command COMMAND_ORG_PEOPLE = {
@@ -134,7 +141,9 @@ const struct command COMMAND_ORG_ENCRYPT = {
         "private groups of up to 50 members. With `off`, the setting of an upgraded cluster, "
         "nobody "
         "can turn it on. Chats that are encrypted always stay encrypted. Webhooks, slash commands "
-        "and clients that do not support encryption cannot write in them.",
+        "and clients that do not support encryption cannot write in them. While encryption is "
+        "allowed, and once a chat is encrypted, the web client connects only to its own front-end "
+        "and to the hosts in that front-end's `other-frontend` and `s3` settings.",
     .example = "parley org encrypt allowed",
     .shared = CLI_CLUSTER,
     .run = run_encrypt,

@@ -30,6 +30,16 @@ int encryption_turn_off(struct task *task)
     return err == ERR_REJECTED ? 0 : err;
 }
 
+int encryption_record_use(struct task *task)
+{
+    struct item_view used;
+    int err = db_get(task, slice_str(ORG_STREAM), slice_str(ORG_ENCRYPTED), &used);
+    if (err != 0 || used.version != 0) return err;
+    struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
+    db_set(txn, slice_str(ORG_ENCRYPTED), slice_str(""));
+    return db_commit(txn);
+}
+
 /* ---- in the chat ---- */
 
 int roster_read(struct task *task, struct slice chat, struct roster *roster)

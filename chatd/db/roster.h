@@ -24,6 +24,9 @@ MUST_CHECK int encryption_allowed(struct task *task, bool *allowed);
 /* Turn it off, unless a policy is set. No policy means that it is allowed, so this must precede
  * whatever brings the data of an older cluster to LEVEL_ENCRYPTION. */
 MUST_CHECK int encryption_turn_off(struct task *task);
+/* Record that a chat is about to be encrypted. Front-ends then keep the strict Content Security
+ * Policy, even if encryption is turned off later. */
+MUST_CHECK int encryption_record_use(struct task *task);
 
 /* ---- in the chat ---- */
 

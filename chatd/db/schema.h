@@ -374,6 +374,7 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same thr
 #define ENCRYPTION_OFF "off"         /* no chat can be newly encrypted, */
 #define ENCRYPTION_ALLOWED "allowed" /* users can turn it on in each chat, */
 #define ENCRYPTION_DEFAULT "default" /* or clients turn it on in new chats. */
+#define ORG_ENCRYPTED "encrypted"    /* Empty. Set before the first chat is encrypted. */
 #define ORG_TRACE "trace"            /* Whom `parley trace` follows: u64 until when, slice user. */
 
 #define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */

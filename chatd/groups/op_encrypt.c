@@ -112,6 +112,7 @@ static int op_chat_encrypt(struct rpc *rpc)
     struct slice chat = arg_text(rpc->args, "c");
     struct encryption encryption = {0};
     int err = encryption_allowed(rpc->task, &encryption.allowed);
+    if (err == 0 && encryption.allowed) err = encryption_record_use(rpc->task);
     if (err == 0 && rpc_session(rpc) != NULL && chat_parse(chat, NULL, NULL) == CHAT_DIRECT)
         err = create_direct(rpc, chat, encryption.allowed);
     if (err != 0) return err;

@@ -1,6 +1,7 @@
 /* chatd/live/org.c -- see org.h. Calls the log client. */
 #include "chatd/live/org.h"
 
+#include "chatd/net/transport_csp.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"
 
@@ -26,6 +27,7 @@ static void org_item(void *arg, const struct item_view *item)
                           : slice_equal(item->value, slice_str(ENCRYPTION_DEFAULT))
                               ? ENCRYPTION_DEFAULT
                               : ENCRYPTION_ALLOWED;
+    if (slice_equal(item->key, slice_str(ORG_ENCRYPTED))) org->encrypted = true;
     if (slice_equal(item->key, slice_str(ORG_NOTICES)))
         org->notices = slice_equal(item->value, slice_str(NOTICES_NONE))   ? NOTICES_BARE
                        : slice_equal(item->value, slice_str(NOTICES_NAME)) ? NOTICES_NAMED
@@ -49,12 +51,23 @@ static void announce_encryption(struct worker *worker)
     worker->org.announce(worker, policy);
 }
 
+/* A stored policy counts even if this worker has not heard of the cluster's new level yet. */
+static bool pages_may_hold_keys(const struct worker *worker)
+{
+    const struct org *org = &worker->org;
+    const char *policy = org->encryption != NULL ? org->encryption : org_encryption(worker);
+    return org->encrypted || (policy != NULL && strcmp(policy, ENCRYPTION_OFF) != 0);
+}
+
 static void org_head(void *arg, const struct stream_head *head)
 {
     struct org *org = arg;
+    struct worker *worker = CONTAINER_OF(org, struct worker, org);
     (void)head;
     org->known = true;
-    announce_encryption(CONTAINER_OF(org, struct worker, org));
+    transport_csp_scope(worker->transport,
+                        pages_may_hold_keys(worker) ? CSP_LISTED_HOSTS : CSP_ANY_HOST);
+    announce_encryption(worker);
 }
 
 /* What was set before comes next, and ends with the head; if nothing was, that never comes. */

@@ -23,6 +23,7 @@ struct org {
     enum org_notices notices;
     const char *encryption; /* One of the ENCRYPTION_ values. NULL: it is not set. */
     const char *announced;  /* The policy that sessions were last told. NULL: none yet. */
+    bool encrypted;         /* Some chat has been encrypted. */
     void (*announce)(struct worker *worker, const char *policy);
     int64_t trace_ms; /* Until then this user is traced; 0: nobody. */
     char traced[ID_BYTES_MAX];

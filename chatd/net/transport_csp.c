@@ -1,17 +1,17 @@
 /* chatd/net/transport_csp.c -- see transport_csp.h.
  *
- * A page may run only this origin's scripts, and connect only to the other front-ends and the
- * bucket. Only the encryption library's workers, which have policies of their own, may compile
- * WebAssembly. The directives that do not depend on the settings are in chatd/web/page.html, so
- * that they also hold when another server serves the client. */
+ * A page may run only this origin's scripts. If it may hold encryption keys, it can connect only to
+ * the other front-ends and the bucket. Only the encryption library's workers, which have policies
+ * of their own, may compile WebAssembly. The directives that do not depend on the settings are in
+ * chatd/web/page.html, so that they also hold when another server serves the client. */
 #include "chatd/net/transport_csp.h"
 
 #include "chatd/net/http_impl.h"
 #include "log/base/bytes.h"
 
-/* A web folder without the encryption library is an older client or the operator's own, which may
- * depend on other hosts. */
-static const char OTHER_CLIENT[] =
+/* The policy of version 0.2. It also applies to a web folder without the encryption library, which
+ * is an older client or the operator's own. */
+static const char ANY_HOST[] =
     "default-src 'self'; connect-src 'self' ws: wss: http: https:; "
     "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:";
 
@@ -48,13 +48,19 @@ void transport_csp_allow(struct transport *t, const char *const *fronts, size_t 
     if (bucket != NULL) put_source(bucket, out);
 }
 
+void transport_csp_scope(struct transport *t, enum csp_scope scope)
+{
+    t->csp_scope = scope;
+}
+
 bool csp_choose(struct conn *conn, const struct webfile *file)
 {
     struct slice *csp = &conn->http->csp;
     if (webroot_find(conn->t->files, "/encryption_sw.js") == NULL) {
-        *csp = slice_str(OTHER_CLIENT);
+        *csp = slice_str(ANY_HOST);
     } else if (slice_starts_nocase(slice_str(file->type), "text/html")) {
-        *csp = buf_bytes(&conn->t->csp);
+        *csp = conn->t->csp_scope == CSP_ANY_HOST ? slice_str(ANY_HOST) : buf_bytes(&conn->t->csp);
+        if (conn->t->csp_scope == CSP_UNDECIDED) conn->http->cache = "no-store";
         return true;
     } else if (slice_starts_nocase(slice_str(file->path), "/encryption_")) {
         *csp = slice_str(LIBRARY);

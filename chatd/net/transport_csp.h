@@ -6,8 +6,18 @@
 
 #include "chatd/net/transport.h"
 
-/* From now on the web client may also connect to the front-ends at these WebSocket URLs, and to
- * the bucket at this origin (NULL: there is none). All are copied. */
+/* Which hosts a page may connect to. */
+enum csp_scope {
+    CSP_UNDECIDED, /* The listed hosts. `no-store` tells the client not to keep such a page. */
+    CSP_LISTED_HOSTS,
+    CSP_ANY_HOST,
+};
+
+/* Applies to the pages that are served from now on. The initial scope is CSP_UNDECIDED. */
+void transport_csp_scope(struct transport *t, enum csp_scope scope);
+
+/* List the front-ends at these WebSocket URLs, and the bucket at this origin (NULL: there is none).
+ * All are copied. */
 void transport_csp_allow(struct transport *t, const char *const *fronts, size_t fronts_count,
                          const char *bucket);
 

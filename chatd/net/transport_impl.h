@@ -21,6 +21,7 @@
 
 #include "chatd/net/reach.h"
 #include "chatd/net/transport.h"
+#include "chatd/net/transport_csp.h"
 
 struct http;
 struct lws_context;
@@ -202,7 +203,8 @@ struct transport {
         size_t count;
     } origins;
     struct buf frames; /* Who may show /frame.html: origins, a blank before each. */
-    struct buf csp;    /* The Content Security Policy of the web client's pages. */
+    struct buf csp;    /* The Content Security Policy that names the listed hosts. */
+    enum csp_scope csp_scope;
     struct {
         struct network all[TRANSPORT_PROXIES_MAX];
         size_t count;

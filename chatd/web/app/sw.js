@@ -56,8 +56,11 @@ async function answer(request, path) {
 /* The page's Content Security Policy follows the server's settings, so a reload fetches it again. */
 async function refreshPage() {
     const cache = await caches.open(NAME);
-    const request = new Request(FILES[0], { signal: AbortSignal.timeout(REFRESH_MS) });
-    await cache.add(request);
+    const reply = await fetch(FILES[0], { signal: AbortSignal.timeout(REFRESH_MS) });
+    // A front-end that does not know the encryption policy yet says `no-store`.
+    if (!reply.ok || reply.headers.get('cache-control') === 'no-store')
+        throw new Error('the front-end has no page to keep');
+    await cache.put(FILES[0], reply);
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(keep()));

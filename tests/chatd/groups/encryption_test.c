@@ -212,6 +212,7 @@ static void the_policy_applies_only_to_turning_it_on(void)
     EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{},'roster':%lld", roster());
     PARLEY(0, "new direct chats", "org encrypt default");
+    PARLEY(0, "other-frontend", "org encrypt default");
 }
 
 /* A front-end answers hello even if it reaches no node. It must not guess the policy. */

@@ -119,6 +119,21 @@ static void job_allow_hosts(struct fixture *fixture)
     transport_csp_allow(fixture->t, fronts, ARRAY_COUNT(fronts), "http://s3.example:9000");
 }
 
+static enum csp_scope scope;
+
+static void job_set_scope(struct fixture *fixture)
+{
+    transport_csp_scope(fixture->t, scope);
+}
+
+static void get_page_in(enum csp_scope wanted)
+{
+    scope = wanted;
+    fixture_run(&f, job_set_scope);
+    cr_assert_eq(
+        send_raw("GET /page-AAAAAAAA.html HTTP/1.1\r\nHost: x\r\nIf-None-Match: *\r\n\r\n"), 200);
+}
+
 static void serve_encryption_client(void)
 {
     put_file("encryption_sw.js", "");
@@ -134,13 +149,24 @@ static void serve_encryption_client(void)
 Test(transport_http, the_web_client_connects_only_to_other_front_ends_and_the_bucket)
 {
     serve_encryption_client();
-    cr_assert_eq(
-        send_raw("GET /page-AAAAAAAA.html HTTP/1.1\r\nHost: x\r\nIf-None-Match: *\r\n\r\n"), 200);
+    get_page_in(CSP_LISTED_HOSTS);
     cr_expect(answered("cache-control: no-cache\r\n"));
     cr_expect(
         answered("; connect-src 'self' wss://b.example:8443 ws: wss: http://s3.example:9000;"));
     cr_expect(answered("; media-src 'self' blob: http://s3.example:9000;"));
     cr_expect_not(answered("wasm-unsafe-eval"));
+}
+
+Test(transport_http, the_web_client_connects_anywhere_only_once_that_is_decided)
+{
+    serve_encryption_client();
+    cr_assert_eq(get("/page-AAAAAAAA.html"), 200);
+    cr_expect(answered("cache-control: no-store\r\n"));
+    cr_expect(answered("; connect-src 'self' wss://b.example:8443 "));
+    get_page_in(CSP_ANY_HOST);
+    cr_expect(answered("cache-control: no-cache\r\n"));
+    cr_expect(answered("; connect-src 'self' ws: wss: http: https:;"));
+    cr_expect(answered("; media-src 'self' http: https: blob:;"));
 }
 
 Test(transport_http, only_the_encryption_workers_may_compile_webassembly)

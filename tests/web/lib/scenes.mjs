@@ -117,6 +117,7 @@ const withKeys = (then) => async (page, stage) => {
     const { cluster } = stage.pages;
     await cluster.parley('org', 'encrypt', 'allowed');
     const token = (await cluster.parley('token', `keys${++stage.usersWithKeys}`)).trim();
+    await page.goto('about:blank'); // A page from before the change would reload itself.
     await page.goto(`${stage.home}#token=${token}`);
     await inSettings('Encryption')(page);
     await page.getByText('This device can read').waitFor();

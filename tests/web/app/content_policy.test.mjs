@@ -1,0 +1,128 @@
+/* content_policy.test.mjs -- a page may connect to any host until encryption is allowed.
+ *
+ * Method: a page with a service worker requests the second front-end, which the first does not list. */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+
+import { World } from '../encryption/harness.mjs';
+import { Pages, until } from '../lib/pages.mjs';
+
+let pages, cluster, page;
+
+before(async () => {
+    pages = await Pages.open();
+    ({ cluster } = pages);
+    page = await pages.visit(1, 'alice', { serviceWorkers: 'allow' });
+    await page.evaluate(() => navigator.serviceWorker.ready);
+    await reload();
+});
+
+after(() => pages?.close());
+
+async function reload() {
+    await page.reload();
+    await page.locator('.dot.online').waitFor();
+}
+
+/* The other front-end is listed by its IP address, if at all. */
+const reachesUnlisted = () =>
+    page.evaluate(
+        (url) =>
+            fetch(url, { mode: 'no-cors' }).then(
+                () => true,
+                () => false,
+            ),
+        `${cluster.page(2)}healthz`,
+    );
+
+const isStrict = (reply) =>
+    !/connect-src[^;]* http: /.test(reply.headers.get('content-security-policy'));
+const servesStrict = (strict) =>
+    until(
+        'the front-end has the policy',
+        async () => isStrict(await fetch(cluster.url(1))) === strict,
+    );
+
+/* Runs an action, and waits until the page has reloaded itself. */
+async function reloadsAfter(action) {
+    await Promise.all([page.waitForEvent('load'), action()]);
+    await page.locator('.dot.online').waitFor();
+}
+
+test('where encryption has always been off, the page reaches any host', async () => {
+    assert.equal(await reachesUnlisted(), true);
+});
+
+test('a front-end that does not know the policy is strict, but replaces no cached page', async () => {
+    await cluster.signalNodes('SIGSTOP');
+    await cluster.killFront(1);
+    const starting = cluster.startFront(1);
+    try {
+        await until(
+            'it serves pages',
+            async () => (await fetch(cluster.url(1)).catch(() => null))?.ok,
+        );
+        assert.ok(isStrict(await fetch(cluster.url(1))));
+        await page.reload();
+        assert.equal(await reachesUnlisted(), true);
+    } finally {
+        await cluster.signalNodes('SIGCONT');
+        await starting;
+    }
+    await servesStrict(false);
+    await page.locator('.dot.online').waitFor();
+});
+
+test('allowing encryption reloads an open page, once it is idle', async () => {
+    await page.getByRole('button', { name: 'New chat' }).click();
+    await cluster.parley('org', 'encrypt', 'allowed');
+    await page.getByText('settings have changed').waitFor();
+    await reloadsAfter(() => page.keyboard.press('Escape'));
+    assert.equal(await reachesUnlisted(), false);
+});
+
+test('turning it off again before any chat is encrypted restores the old policy', async () => {
+    await cluster.parley('org', 'encrypt', 'off');
+    await servesStrict(false);
+    await reload();
+    assert.equal(await reachesUnlisted(), true);
+});
+
+test('a page that was cached before encryption was allowed replaces itself', async () => {
+    await page.goto(`${cluster.url(1)}healthz`);
+    await cluster.parley('org', 'encrypt', 'allowed');
+    await servesStrict(true);
+    await page.evaluate(() => sessionStorage.clear());
+    let loads = 0;
+    page.on('load', () => loads++);
+    await page.goto(await cluster.link(1, 'alice'));
+    await until('the page has reloaded', () => loads === 2);
+    assert.equal(await reachesUnlisted(), false);
+});
+
+test('a strict page reloads when a bucket is added', async () => {
+    const login = path.join(cluster.dir, 's3.login');
+    await writeFile(login, 'key:secret\n');
+    // No file is transferred, so the bucket need not exist.
+    const bucket = ['--files', 's3', '--s3', `${cluster.url(2)}chat`, '--s3-login', login];
+    await page.locator('.dot.online').waitFor();
+    await page.evaluate(() => sessionStorage.clear());
+    await cluster.killFront(1);
+    await reloadsAfter(() => cluster.startFront(1, ...bucket));
+});
+
+test('once a chat is encrypted, the policy stays strict', async (t) => {
+    const world = Object.assign(new World(), { cluster });
+    t.after(() => Promise.all(world.devices.map((device) => device.close())));
+    const [bob, carol] = await world.people('bob', 'carol');
+    await bob.direct(carol);
+    await cluster.parley('org', 'encrypt', 'off');
+    await cluster.killFront(1);
+    await cluster.startFront(1);
+    await until('the front-end has decided', async () => {
+        const reply = await fetch(cluster.url(1));
+        return reply.headers.get('cache-control') === 'no-cache' && isStrict(reply);
+    });
+});
