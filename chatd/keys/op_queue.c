@@ -2,7 +2,8 @@
  *
  * The transaction that appends a record also rewrites the sender's KEY_QUEUE_SENDER. That makes it
  * happen once for each key, and gives each sender a share of their own, so that no sender can use
- * up another's. Tests: keys_test. */
+ * up another's. A user whose queue has no room for a sender is skipped and named in the reply, so
+ * that a member who never returns cannot stop a chat. Tests: keys_test. */
 #include "chatd/keys/device.h"
 #include "chatd/keys/fan_out.h"
 #include "chatd/keys/one_time.h"
@@ -66,16 +67,38 @@ static struct slice share_encode(struct task *task, const struct share *share, u
     return buf_bytes(out);
 }
 
-static int share_spend(struct task *task, const struct target *target, struct share *share,
-                       size_t bytes)
+static bool share_exceeds(const struct share *share, uint64_t factor)
 {
-    share->records++;
-    share->bytes += bytes;
-    if (share->records > SHARE_RECORDS_MAX || share->bytes > SHARE_BYTES_MAX)
+    return share->records > factor * SHARE_RECORDS_MAX || share->bytes > factor * SHARE_BYTES_MAX;
+}
+
+/* A returning user publishes a new dehydrated device first, and the queue is trimmed later. Room
+ * keys for the new device must not be skipped in between, so the share is twice as large then. */
+static int share_is_full(struct task *task, struct slice user, const struct share *share,
+                         bool *full)
+{
+    struct user_keys *keys;
+    *full = share_exceeds(share, 1);
+    if (!*full || share_exceeds(share, 2)) return 0;
+    int err = keys_read(task, user, &keys);
+    for (struct key_device *device = NULL; err == 0 && keys_next(keys, &device);)
+        if (device->dehydrated && device_queue_start(task, device, share->first) > share->first)
+            *full = false;
+    return err;
+}
+
+/* The sender's own queue is never skipped, since they could not read their own messages. */
+static int skip_user(const struct target *target)
+{
+    if (slice_equal(target->user, target->rpc->user))
         return rpc_fail(target->rpc, FAULT_QUOTA,
-                        "too many of your keys are waiting for %.*s: try again after they have "
-                        "been online",
-                        (int)target->user.len, (const char *)target->user.data);
+                        "your key queue is full: replace your dehydrated device");
+    out_string(target->answer, target->user);
+    return 0;
+}
+
+static int share_spend(struct task *task, const struct target *target, struct share *share)
+{
     /* Every room key goes to its sender too, whatever the chat. */
     if (slice_equal(target->user, target->rpc->user)) return 0;
     uint32_t after_ms = keys_spend(task, &share->rate_ms, SEND_EVERY_MS, SEND_BURST_MS);
@@ -117,7 +140,12 @@ static int try_append(struct task *task, void *arg)
         if (err != 0 || directory.version == 0) return err;
     }
     struct slice payload = payload_encode(task, target);
-    err = share_spend(task, target, &share, payload.len);
+    bool full;
+    share.records++;
+    share.bytes += payload.len;
+    err = share_is_full(task, target->user, &share, &full);
+    if (err == 0 && full) return skip_user(target);
+    if (err == 0) err = share_spend(task, target, &share);
     if (err != 0) return err;
     db_if_version(txn, name, share.version);
     db_set(txn, name, share_encode(task, &share, request));
@@ -164,7 +192,14 @@ static int op_keys_send(struct rpc *rpc)
     if (err == 0) err = device_use(&use);
     if (err != 0) return err;
     if (use.device == NULL || use.device->dehydrated) return device_refuse_unknown(rpc, use.id);
-    return fan_out_run(rpc, &users, send_to_user);
+    err = fan_out_run(rpc, &users, send_to_user);
+    if (err != 0) return err;
+    out_key(rpc->reply, "full");
+    out_array(rpc->reply);
+    for (size_t i = 0; i < users.count; i++)
+        if (users.targets[i].answer->len > 0) out_string(rpc->reply, users.targets[i].user);
+    out_array_end(rpc->reply);
+    return 0;
 }
 
 /* ---- keys.receive ---- */
@@ -246,8 +281,9 @@ const struct op_row KEYS_QUEUE_OPS[] = {
      .precheck = keys_precheck,
      .pool = POOL_KEYS,
      .does = "Appends to-device messages to the [key queues](ENCRYPTION.md#key-queues) of up to "
-             "256 users, once for each user and `key`. It responds when all queues have them. "
-             "After an error, some may have them. It fails with 403 for a user whom the caller "
+             "256 users, once for each user and `key`. It responds when all queues have them, "
+             "except those that are full. After an error, some may have them. It fails with 403 "
+             "for a user whom the caller "
              "[may not reach](ENCRYPTION.md#who-can-reach-whom).",
      .fields = FIELDS(
          REQUIRED("key", STRING, "an idempotency key", .max = KEYS_REQUEST_KEY_BYTES_MAX),
@@ -256,11 +292,13 @@ const struct op_row KEYS_QUEUE_OPS[] = {
          REQUIRED("type", STRING, "the type of the messages", .max = TYPE_BYTES_MAX),
          REQUIRED("messages", OBJECT, "by user, and then by device id or `*` for all: the content",
                   .max = KEYS_BATCH_BYTES_MAX)),
-     .answers = NO_FIELDS,
+     .answers = FIELDS(ALWAYS("full", "string[]",
+                              "the users who got nothing, because their queue has reached the "
+                              "[limit](ENCRYPTION.md#limits) for this sender")),
      .example = "{\"key\":\"7dec11d0\",\"device\":\"LAPTOP\",\"counter\":2,"
                 "\"type\":\"m.room.encrypted\","
                 "\n \"messages\":{\"alice\":{\"*\":{\"ciphertext\":\"AwogGJJz\"}}}}",
-     .answer = "{}"},
+     .answer = "{\"full\":[]}"},
 
     {.name = "keys.receive",
      .run = op_keys_receive,

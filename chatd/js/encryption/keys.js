@@ -16,6 +16,7 @@ import { Refusal } from '../connection/wire.js';
  * @property {string} [device]
  * @property {boolean} [recovery] - whether the user has a recovery key
  * @property {string[]} [passkeys]
+ * @property {boolean} [backupFull] - the key backup takes no more keys
  *
  * @typedef {object} EngineOptions
  * @property {string} user

@@ -40,12 +40,16 @@ async function removePasskey({ encryption }, id) {
 
 /** @param {Client} client */
 function unlockedView(client) {
-    const { recovery, passkeys = [] } = client.encryption.status;
+    const { recovery, passkeys = [], backupFull } = client.encryption.status;
+    const fullText = t(
+        'Your key backup is full. A new device may not be able to read your newer messages, so stay logged in on this one.',
+    );
     // These open dialogs, which give the focus back only to a button that is not disabled.
     const newKey = () => void setUpRecovery(client);
     const reset = () => void replaceKeys(client);
     return html`
         <p>${t('This device can read your encrypted chats.')}</p>
+        ${backupFull ? html`<p role="alert">${fullText}</p>` : ''}
         <ul class="members">
             ${row(
                 t('Recovery key'),

@@ -872,6 +872,8 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'لا يستطيع هذا الجهاز قراءة محادثاتك المشفّرة بعد.',
     'This device has been blocked': 'استُبعد هذا الجهاز',
+    'This group does not show new members the messages from before they joined.':
+        'لا تعرض هذه المجموعة للأعضاء الجدد الرسائل السابقة لانضمامهم.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'استُخدمت هذه الدعوة في الأثناء أو انتهت. اطلب رابطًا جديدًا.',
     'This invitation is no longer valid': 'لم تعد هذه الدعوة صالحة',
@@ -1119,6 +1121,8 @@ export default {
     'Your email address is confirmed.': 'تم تأكيد بريدك الإلكتروني.',
     'Your encryption passkeys will stop working.': 'ستتوقف مفاتيح مرور التشفير عن العمل.',
     'Your encryption was reset on another device.': 'أُعيد ضبط التشفير من جهاز آخر.',
+    'Your key backup is full. A new device may not be able to read your newer messages, so stay logged in on this one.':
+        'النسخة الاحتياطية لمفاتيحك ممتلئة. قد لا يتمكن جهاز جديد من قراءة رسائلك الأحدث، لذا ابقَ مسجّل الدخول على هذا الجهاز.',
     'Your message will be sent in {time}.': 'ستُرسل رسالتك خلال {time}.',
     'Your name': 'اسمك',
     'Your new device can now read your encrypted chats.':

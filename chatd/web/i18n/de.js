@@ -820,6 +820,8 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'Dieses Gerät kann deine verschlüsselten Chats noch nicht lesen.',
     'This device has been blocked': 'Dieses Gerät wurde ausgeschlossen',
+    'This group does not show new members the messages from before they joined.':
+        'Diese Gruppe zeigt neuen Mitgliedern keine Nachrichten von vor ihrem Beitritt.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Diese Einladung wurde inzwischen benutzt oder ist abgelaufen. Bitte um einen neuen Link.',
     'This invitation is no longer valid': 'Diese Einladung gilt nicht mehr',
@@ -1074,6 +1076,8 @@ export default {
         'Deine Passkeys für die Verschlüsselung werden ungültig.',
     'Your encryption was reset on another device.':
         'Deine Verschlüsselung wurde auf einem anderen Gerät zurückgesetzt.',
+    'Your key backup is full. A new device may not be able to read your newer messages, so stay logged in on this one.':
+        'Deine Schlüsselsicherung ist voll. Ein neues Gerät kann deine neueren Nachrichten vielleicht nicht lesen. Bleib deshalb auf diesem angemeldet.',
     'Your message will be sent in {time}.': 'Deine Nachricht wird in {time} gesendet.',
     'Your name': 'Dein Name',
     'Your new device can now read your encrypted chats.':

@@ -820,6 +820,8 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'Este dispositivo aún no puede leer tus chats cifrados.',
     'This device has been blocked': 'Este dispositivo fue excluido',
+    'This group does not show new members the messages from before they joined.':
+        'Este grupo no muestra a los nuevos miembros los mensajes anteriores a su llegada.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Esta invitación ya se usó o caducó. Pide un enlace nuevo.',
     'This invitation is no longer valid': 'Esta invitación ya no sirve',
@@ -1071,6 +1073,8 @@ export default {
         'Tus claves de acceso de cifrado dejarán de funcionar.',
     'Your encryption was reset on another device.':
         'Tu cifrado se restableció en otro dispositivo.',
+    'Your key backup is full. A new device may not be able to read your newer messages, so stay logged in on this one.':
+        'Tu copia de seguridad de claves está llena. Puede que un dispositivo nuevo no pueda leer tus mensajes más recientes, así que mantén la sesión iniciada en este.',
     'Your message will be sent in {time}.': 'Tu mensaje se enviará en {time}.',
     'Your name': 'Tu nombre',
     'Your new device can now read your encrypted chats.':

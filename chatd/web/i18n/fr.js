@@ -833,6 +833,8 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'Cet appareil ne peut pas encore lire vos discussions chiffrées.',
     'This device has been blocked': 'Cet appareil a été exclu',
+    'This group does not show new members the messages from before they joined.':
+        'Ce groupe ne montre pas aux nouveaux membres les messages antérieurs à leur arrivée.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Cette invitation a servi entre-temps ou a expiré. Demandez un nouveau lien.',
     'This invitation is no longer valid': 'Cette invitation ne fonctionne plus',
@@ -1086,6 +1088,8 @@ export default {
         'Vos clés d’accès de chiffrement ne fonctionneront plus.',
     'Your encryption was reset on another device.':
         'Votre chiffrement a été réinitialisé sur un autre appareil.',
+    'Your key backup is full. A new device may not be able to read your newer messages, so stay logged in on this one.':
+        'Votre sauvegarde de clés est pleine. Un nouvel appareil risque de ne pas pouvoir lire vos messages récents. Restez donc connecté sur celui-ci.',
     'Your message will be sent in {time}.': 'Votre message sera envoyé dans {time}.',
     'Your name': 'Votre nom',
     'Your new device can now read your encrypted chats.':

@@ -801,6 +801,8 @@ export default {
     'This device cannot read your encrypted chats yet.':
         'この端末ではまだ暗号化チャットを読めません。',
     'This device has been blocked': 'この端末は利用を停止されました',
+    'This group does not show new members the messages from before they joined.':
+        'このグループでは、新しいメンバーに参加前のメッセージは表示されません。',
     'This invitation has expired or has already been used. Ask for a new link.':
         'この招待は使用済みか、期限切れです。新しいリンクをもらってください。',
     'This invitation is no longer valid': 'この招待はもう使えません',
@@ -1047,6 +1049,8 @@ export default {
     'Your email address is confirmed.': 'メールアドレスを確認しました。',
     'Your encryption passkeys will stop working.': '暗号化用のパスキーは使えなくなります。',
     'Your encryption was reset on another device.': '別の端末で暗号化がリセットされました。',
+    'Your key backup is full. A new device may not be able to read your newer messages, so stay logged in on this one.':
+        '鍵のバックアップがいっぱいです。新しいデバイスでは最近のメッセージを読めない可能性があるため、このデバイスではログインしたままにしてください。',
     'Your message will be sent in {time}.': 'メッセージは{time}後に送信されます。',
     'Your name': 'お名前',
     'Your new device can now read your encrypted chats.':

@@ -295,7 +295,10 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     set_share(0, 145000);
     EXPECT("RATE", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 7, 4);
     set_share(20000, 0);
-    EXPECT("QUOTA", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 7, 4);
+    OK(&bob, "keys.send", SEND "{'alice':{'*':{'n':0}},'carol':{'A':{'n':10}}}", "A", 7, 4);
+    IS("ok.full", "['alice']");
+    OK(&carol, "keys.receive", "'device':'A','from':0");
+    IS("ok.events.1.content", "{'n':10}");
     EXPECT("FIELD", &alice, "keys.remove", "'device':'X'");
     EXPECT("VER", &alice, "keys.upload",
            "'device':'Y','device_data':{},'device_keys':{'signatures':{'me':{'a':'1','b':'2'}}}");
@@ -309,6 +312,12 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     IS("ok.users.alice.devices.X", "null");
     expect_contents("X", 0, "[2,3,5]");
     expect_contents("Y", 0, "[5]");
+    set_share(40000, 0); /* Until the trim, the limit is twice as high. */
+    OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 8, 5);
+    IS("ok.full", "['alice']");
+    set_share(39999, 0);
+    OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 8, 5);
+    IS("ok.full", "[]");
 
     set_idle("OLD", 8LL * DAY_MS);
     set_idle("IDLE", 2LL * DAY_MS);
@@ -316,7 +325,7 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     cr_expect_str_eq(devices_of(&alice), "AIDLE");
     expect_contents("A", 1, "[5]");
     EXPECT("NODEVICE", &alice, "keys.upload", "'device':'X','device_data':{}," SIGNED_DEVICE);
-    OK(&bob, "keys.send", SEND "{'alice':{'*':{'n':6}}}", "A", 7, 4);
+    OK(&bob, "keys.send", SEND "{'alice':{'*':{'n':6}}}", "A", 9, 6);
     expect_contents("Y", 0, "[5,6]");
 }
 

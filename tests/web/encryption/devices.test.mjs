@@ -3,6 +3,7 @@
  * Method: real engines against a real cluster. Alice only writes, and each test has its own reader. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { connectionLost, lying, World } from './harness.mjs';
 
@@ -274,4 +275,33 @@ test('a deactivated member gets no key, and does not stop the others', async () 
     world.tokens.delete(bob.user);
     await bob.connect();
     assert.deepEqual(await bob.read(c), ['first', 'bye', '<deactivated>', 'third']);
+});
+
+/* Filling a queue takes three minutes, because of the rate limit. */
+test('a member whose key queue is full is skipped until they return', async () => {
+    const [alice, bob, carol] = await world.people('alice', 'bob', 'carol');
+    const c = await alice.group(bob, carol);
+    await alice.send(c, 'before');
+    const filler = await alice.another();
+    const fields = { device: await filler.id(), type: 'filler' };
+    const messages = { [bob.user]: { nobody: { text: 'x'.repeat(48_000) } } };
+    for (let counter = 1000, full = []; !full.length; counter++) {
+        const request = { ...fields, counter, key: `${counter}`, messages };
+        await filler.request('keys.send', request).then(
+            (reply) => (full = reply.full),
+            (error) => (error.t === 'RATE' ? sleep(error.after_ms) : Promise.reject(error)),
+        );
+        // Smaller records use up the rest.
+        if (full.length && messages[bob.user].nobody.text.length > 1000) {
+            messages[bob.user].nobody.text = 'x'.repeat(1000);
+            full = [];
+        }
+    }
+    await alice.send(c, 'skipped');
+    await carol.send(c, 'from another sender');
+    await bob.engine.replaceDehydratedDevice();
+    await alice.send(c, 'after');
+    const all = ['before', 'skipped', 'from another sender', 'after'];
+    assert.deepEqual(await carol.read(c), all);
+    assert.deepEqual(await (await bob.another()).read(c), all.with(1, '<missing-key>'));
 });

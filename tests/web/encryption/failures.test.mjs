@@ -6,6 +6,7 @@ import { after, before, test } from 'node:test';
 import { openDB } from '../../../chatd/js/node_modules/idb/build/index.js';
 import { classify } from '../../../chatd/js/encryption/platform/errors.js';
 import { Lock } from '../../../chatd/js/encryption/platform/lock.js';
+import { isReplacementDue } from '../../../chatd/js/encryption/engine/dehydrated.js';
 import { Server } from '../../../chatd/js/encryption/engine/server.js';
 import { lying, webLocks, World } from './harness.mjs';
 
@@ -129,6 +130,39 @@ test("the library's error for an exceeded quota in Chromium means a full disk", 
     const aborted = `${store} Expected the Transaction to be committed, but it was aborted.`;
     assert.equal(classify(new Error(aborted)).reason, 'storage-full');
     assert.equal(classify(new Error(`${store} for another reason`)).reason, 'storage-blocked');
+});
+
+test('a full key backup is reported, and does not stop a device from getting new keys', async () => {
+    const [carol] = await world.people('carol');
+    const chat = await bob.direct(carol);
+    const dehydrated = async () => (await carol.request('keys.mine', {})).dehydrated;
+    const [old] = await dehydrated();
+    carol.intercept = (op, fields, forward) =>
+        op === 'keys.backup' ? Promise.reject({ code: 429, t: 'QUOTA' }) : forward();
+    await bob.send(chat, 'first');
+    await carol.engine.sync();
+    assert.equal((await carol.engine.status()).backupFull, true);
+    await carol.engine.replaceDehydratedDevice();
+    const [current, ...retired] = await dehydrated();
+    assert.deepEqual([current.device === old.device, retired], [false, []]);
+    await bob.send(chat, 'second');
+    assert.deepEqual(await carol.read(chat), ['first', 'second']);
+    assert.equal(carol.requests.filter(({ op }) => op === 'keys.backup').length, 1);
+
+    delete carol.intercept;
+    await carol.engine.resetIdentity({ recovery: false }); // That starts an empty backup.
+    assert.equal((await carol.engine.status()).backupFull, undefined);
+    assert.equal((await carol.request('keys.restore', {})).keys.length, 2);
+});
+
+test('a user with many devices replaces the dehydrated one before the queue can fill', () => {
+    const isDue = (devices, records) =>
+        isReplacementDue({
+            now: 0,
+            devices: Array(devices),
+            dehydrated: [{ created: 0, records }],
+        });
+    assert.deepEqual([isDue(2, 4999), isDue(1, 5000), isDue(10, 1400)], [false, true, true]);
 });
 
 test('a request that is never answered ends as offline, and the next does not wait', async (t) => {

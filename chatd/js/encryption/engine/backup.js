@@ -15,6 +15,7 @@ import { batches, inParallel } from '../platform/tasks.js';
 
 const PARALLEL_LOOKUPS = 8;
 const PAGES_MAX = 100_000;
+const RETRY_FULL_MS = 3600_000; // Refused uploads count against the user's daily quota too.
 
 /** @param {Device} device */
 function backupKeyOf({ secrets }) {
@@ -22,8 +23,33 @@ function backupKeyOf({ secrets }) {
     return sdk.BackupDecryptionKey.fromBase64(secrets.bundle.backup.key);
 }
 
-/** Uploads every room key that the backup does not have yet. @param {Device} device */
+/** Whether the current identity's backup has refused keys. @param {Device['record']} record */
+export const isBackupFull = ({ backupFull, signedBy }) =>
+    backupFull !== undefined && backupFull.masterKey === signedBy;
+
+/**
+ * Uploads every room key that the backup does not have yet. A full backup is not an error, because
+ * the dehydrated device must still be replaced, or the user would stop getting new keys.
+ * @param {Device} device
+ */
 export async function backUp(device) {
+    const { backupFull, signedBy: masterKey } = device.record;
+    if (
+        isBackupFull(device.record) &&
+        Math.abs(Date.now() - Number(backupFull?.at)) < RETRY_FULL_MS
+    )
+        return;
+    try {
+        await uploadKeys(device);
+        if (backupFull) await device.save({ backupFull: undefined });
+    } catch (/** @type {any} */ error) {
+        if (error.t !== 'QUOTA') throw error;
+        await device.save({ backupFull: { masterKey, at: Date.now() } });
+    }
+}
+
+/** @param {Device} device */
+async function uploadKeys(device) {
     const { machine, secrets } = device;
     const publicKey = await using(
         backupKeyOf(device),

@@ -17,6 +17,7 @@ import { batches } from '../platform/tasks.js';
 
 const AGE_MAX_MS = 90 * 24 * 3600_000;
 const RECORDS_MAX = 5000;
+const MESSAGES_MAX = 15_000; // Of 2.2 KB each, that is half of what one sender may put into a queue.
 
 /** @param {Secrets['bundle']} bundle */
 async function keyOf(bundle) {
@@ -120,10 +121,15 @@ export async function readDehydrated(device, all) {
     await device.save({ dehydrated: Object.fromEntries(read) });
 }
 
-/** Whether the user needs a new dehydrated device. @param {{dehydrated: Dehydrated[], now: number}} mine */
-export function isReplacementDue({ dehydrated, now }) {
+/**
+ * Whether the user needs a new dehydrated device. That must happen well before the queue is full,
+ * and a record has a message for each device.
+ * @param {{dehydrated: Dehydrated[], devices: unknown[], now: number}} mine
+ */
+export function isReplacementDue({ dehydrated, devices, now }) {
     const current = dehydrated.find(({ retired }) => !retired);
-    return !current || current.records >= RECORDS_MAX || now - current.created > AGE_MAX_MS;
+    const recordsMax = Math.min(RECORDS_MAX, MESSAGES_MAX / (devices.length + 1));
+    return !current || current.records >= recordsMax || now - current.created > AGE_MAX_MS;
 }
 
 /** Publishes a new dehydrated device, which retires the current one. @param {Device} device */
@@ -137,7 +143,7 @@ export async function publishDehydrated(device) {
 }
 
 /**
- * Removes retired devices, once the backup has all of their keys. The server calls a device retired
+ * Removes retired devices, once the backup has their keys or is full. The server calls a device retired
  * only when no chat accepts a message whose key went to it instead of its successor.
  * @param {Device} device
  * @param {Dehydrated[]} all

@@ -35,6 +35,7 @@ import { Server } from './server.js';
  * @property {string} [signedBy] - the master key under which the server acknowledged its signature
  * @property {number} position - in the key queue
  * @property {Record<string, number>} dehydrated - how far each dehydrated device's queue was read
+ * @property {{masterKey?: string, at: number}} [backupFull] - the key backup has refused keys
  * @property {string} [generation] - changes whenever all users' keys must be fetched again
  * @property {unknown} [ver] - of the user's own keys, when `siblings` was computed
  * @property {string[]} [siblings] - the user's signed devices

@@ -4,6 +4,7 @@
  * methods may be called concurrently, and it rejects only with an EncryptionError. */
 
 import * as account from './account.js';
+import { isBackupFull } from './backup.js';
 import { Database } from '../platform/database.js';
 import { decryptEvents } from './decryption.js';
 import { Device, EMPTY_RECORD } from './device.js';
@@ -127,6 +128,7 @@ export class Engine {
             device: record.id,
             recovery: record.entries.includes(RECOVERY),
             passkeys: passkeys.map((name) => name.slice(PASSKEY_PREFIX.length)),
+            ...(isBackupFull(record) && { backupFull: true }),
         };
     }
 
@@ -439,5 +441,6 @@ function rethrowNamed(error) {
 /** @param {Device} device @param {string} user @param {unknown} content */
 async function sendVerification(device, user, content) {
     if (!device.reconciled) await account.requireListed(device);
-    await sendMessages(device, VERIFICATION_MESSAGE, [[user, { '*': content }]]);
+    const full = await sendMessages(device, VERIFICATION_MESSAGE, [[user, { '*': content }]]);
+    if (full.length) throw new EncryptionError('refused', `the key queue of ${user} is full`);
 }

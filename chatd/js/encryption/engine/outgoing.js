@@ -68,7 +68,8 @@ export async function startOlmSessions(device, users) {
 }
 
 /**
- * Appends messages to their addressees' key queues, and resolves when all are stored.
+ * Appends messages to their addressees' key queues, and resolves when all are stored. Returns the
+ * users whom the server skipped because their queue is full. A chat goes on without them.
  * @param {Device} device
  * @param {string} type
  * @param {[string, Record<string, unknown>][]} messages - by user, then by device or "*"
@@ -78,14 +79,20 @@ export async function sendMessages(device, type, messages, onSent) {
     const counter = await device.nextCounter();
     const fields = { key: randomId(), device: device.record.id, counter, type };
     await device.persist();
+    /** @type {string[]} */
+    const full = [];
     await inParallel(
         batches(messages, REQUEST_BYTES_MAX, bytesOf),
         PARALLEL_SENDS,
         async (batch) => {
-            await device.request('keys.send', { ...fields, messages: Object.fromEntries(batch) });
-            onSent?.(batch.map(([user]) => user));
+            const request = { ...fields, messages: Object.fromEntries(batch) };
+            const reply = await device.request('keys.send', request);
+            const users = batch.map(([user]) => user);
+            full.push(...users.filter((user) => reply.full?.includes?.(user)));
+            onSent?.(users);
         },
     );
+    return full;
 }
 
 /** Leaves out notices that a key was withheld, since nothing reads them. @param {sdk.ToDeviceRequest} request */

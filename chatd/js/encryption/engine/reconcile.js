@@ -167,7 +167,7 @@ async function enterEpoch(device, epoch) {
     if (device.hasMachine) await device.machine.disableBackup();
     await device.db.clear(['outbound', 'reached', 'seen']);
     const forgotten = { position: 0, dehydrated: {}, signedBy: undefined, generation: randomId() };
-    await device.save({ epoch, ...forgotten });
+    await device.save({ epoch, backupFull: undefined, ...forgotten });
 }
 
 /**
