@@ -1,8 +1,13 @@
-/* files.js -- encrypts, decrypts and transfers whole files. The server learns only their size. */
+/* files.js -- encrypts, decrypts and transfers whole files. The server learns only their size.
+ *
+ * The library needs several times an attachment's size in memory, and never gives it back. So a large
+ * file is a series of attachments, whose keys and hashes the message lists in order. */
 
 import { Refusal } from '../connection/wire.js';
+import { encryptionError } from './keys.js';
 
-export const FILE_BYTES_MAX = 100_000_000; // A file is encrypted in memory.
+export const FILE_BYTES_MAX = 100_000_000; // A file is downloaded whole before it is shown.
+export const PART_BYTES = 20_000_000; // Part of the format. Each part adds 250 bytes to the message.
 
 const TUS = { 'Tus-Resumable': '1.0.0' };
 
@@ -12,23 +17,34 @@ async function refusalOf(reply) {
     return new Refusal({ msg: `the server answered ${reply.status}`, ...err, code: reply.status });
 }
 
-/** Reads a response, but not more than the sender announced. @param {Response} reply @param {number} most */
-async function read(reply, most) {
+/**
+ * Yields a response in parts of PART_BYTES, of which there is at least one.
+ * @param {Response} reply
+ * @param {number} most - the size that the sender announced
+ */
+async function* partsOf(reply, most) {
     const reader = /** @type {ReadableStream} */ (reply.body).getReader();
-    const parts = [];
-    for (let size = 0; ;) {
-        const { done, value } = await reader.read();
-        if (done) return new Blob(parts);
-        parts.push(value);
-        size += value.length;
-        if (size > most) {
-            await reader.cancel();
-            throw new Refusal({
-                code: 413,
-                t: 'BIG',
-                msg: `the file is larger than ${most} bytes`,
-            });
+    let part = new Uint8Array(Math.min(most, PART_BYTES));
+    let [size, filled] = [0, 0];
+    try {
+        for (let read; !(read = await reader.read()).done;) {
+            if (size + read.value.length > most) {
+                const msg = `the file is larger than ${most} bytes`;
+                throw new Refusal({ code: 413, t: 'BIG', msg });
+            }
+            for (let rest = read.value; rest.length > 0;) {
+                if (filled === PART_BYTES) {
+                    yield part;
+                    [part, filled] = [new Uint8Array(Math.min(most - size, PART_BYTES)), 0];
+                }
+                const count = Math.min(rest.length, PART_BYTES - filled);
+                part.set(rest.subarray(0, count), filled);
+                [rest, filled, size] = [rest.subarray(count), filled + count, size + count];
+            }
         }
+        yield part.subarray(0, filled);
+    } finally {
+        reader.cancel().catch(() => {}); // A stream that has failed needs no cancelling.
     }
 }
 
@@ -46,9 +62,15 @@ export class Files {
                 t: 'BIG',
                 msg: 'an encrypted file may have at most 100 MB',
             });
-        const plain = new Uint8Array(await blob.arrayBuffer());
-        const { bytes, info } = await this.keys.call('encryptFile', plain);
-        return { blob: new Blob([bytes]), encryption: info };
+        const blobs = [];
+        const parts = [];
+        for (let at = 0; at === 0 || at < blob.size; at += PART_BYTES) {
+            const plain = new Uint8Array(await blob.slice(at, at + PART_BYTES).arrayBuffer());
+            const { bytes, info } = await this.keys.call('encryptFile', plain);
+            blobs.push(new Blob([bytes]));
+            parts.push(info);
+        }
+        return { blob: new Blob(blobs), encryption: parts.length === 1 ? parts[0] : { parts } };
     }
 
     /** @param {string} path @param {RequestInit} [init] */
@@ -74,9 +96,15 @@ export class Files {
             `${encodeURIComponent(String(id))}?c=${encodeURIComponent(c)}`,
         );
         if (!encryption || this.keys.from(c) === 0) return reply.blob();
-        const blob = await read(reply, Math.min(Number(size) || 0, FILE_BYTES_MAX));
-        const bytes = new Uint8Array(await blob.arrayBuffer());
-        return new Blob([await this.keys.call('decryptFile', bytes, encryption)]);
+        const infos = Array.isArray(encryption.parts) ? encryption.parts : [encryption];
+        const most = Math.min(Math.max(Math.trunc(Number(size)) || 0, 0), FILE_BYTES_MAX);
+        /** @type {Blob[]} */
+        const blobs = [];
+        for await (const bytes of partsOf(reply, most))
+            blobs.push(new Blob([await this.keys.call('decryptFile', bytes, infos[blobs.length])]));
+        if (blobs.length < infos.length)
+            throw encryptionError('malformed', 'the file is truncated');
+        return new Blob(blobs);
     }
 
     /**

@@ -7,7 +7,7 @@ function fieldsOf(error) {
 }
 
 /**
- * Returns the buffers to move instead of copying them. A file can have 100 MB, and neither side uses
+ * Returns the buffers to move instead of copying them. A part of a file has 20 MB, and neither side uses
  * its bytes after passing them on.
  * @param {string} method
  * @param {any} value - its first argument, or its result
