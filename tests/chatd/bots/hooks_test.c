@@ -2,10 +2,12 @@
  *
  * Method: one node, two front-ends, people with a WebSocket, and requests written by hand. */
 #include <criterion/criterion.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/db.h"
 #include "chatd/proto/secret.h"
 #include "tests/chatd/lib/browser.h"
 #include "tests/chatd/lib/receiver.h"
@@ -353,6 +355,44 @@ Test(hooks, what_happens_in_a_group_is_posted_in_order_until_it_is_taken)
     json_decref(tree);
     free(first);
     free(again);
+    json_decref(hook);
+    receiver_close(&receiver);
+}
+
+static bool has_outgoing_webhooks(void)
+{
+    struct buf rows =
+        read_rows(&cluster, query_attributes(slice_str(HOOKS_STREAM), slice_str(HOOKS_TARGET), 1));
+    bool any = rows.len > 0;
+    buf_free(&rows);
+    return any;
+}
+
+/* A group with a webhook can be encrypted only if someone has given its bot an identity. */
+Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
+{
+    struct receiver receiver;
+    char args[256];
+    let_reach();
+    receiver_open(&receiver);
+    snprintf(args, sizeof(args), "hook add Archive --to http://127.0.0.1:%u/in --chat",
+             receiver.port);
+    json_t *hook = parley(args, group);
+    say_in_group(1, "plain");
+    free(take_signed(&receiver, text_of(hook, "secret"), "msg", "plain"));
+    receiver_answer(&receiver, 204, "");
+    cr_assert(has_outgoing_webhooks());
+
+    put_identity(&cluster, "alice");
+    put_identity(&cluster, text_of(hook, "user"));
+    say(&alice, "{\"i\":4,\"chat.encrypt\":{\"c\":\"%s\"}}", group);
+    expect_ok(&alice, 4);
+    struct pollfd request = {.fd = receiver.listener, .events = POLLIN};
+    for (int tries = 0; has_outgoing_webhooks(); tries++) {
+        cr_assert_lt(tries, 1000, "the webhook is still there");
+        cr_assert_eq(poll(&request, 1, 50), 0, "an event was posted");
+    }
+    cr_assert_eq(poll(&request, 1, 0), 0, "an event was posted");
     json_decref(hook);
     receiver_close(&receiver);
 }
