@@ -411,11 +411,12 @@ export class Client {
         if (one.phase === 'open' && one.chat.last > recv) this.mark(c, { recv: one.chat.last });
     }
 
-    /* Marks conversation c as read up to sequence number s. */
-    read(c, s) {
+    /* Marks conversation c as read up to sequence number s. With badgeOnly, the server is not told. */
+    read(c, s, { badgeOnly = false } = {}) {
         const one = this.conversations.get(c);
         if (!one || one.phase !== 'open' || !this.session.online) return;
-        if (s > one.mine.read && s > (this.marking.get(c)?.read ?? 0)) this.mark(c, { read: s });
+        if (!badgeOnly && s > one.mine.read && s > (this.marking.get(c)?.read ?? 0))
+            this.mark(c, { read: s });
         if (s >= one.chat.head && (this.inbox.rows.get(c)?.unread ?? 0) > 0) {
             this.inbox.read(c, s);
             this.emit('inbox');

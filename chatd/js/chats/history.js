@@ -57,7 +57,7 @@ export class Past {
         const all = joined ? [...older, ...chat.events] : older;
         /** @param {number} s @param {string[]} others */
         const ticks = (s, others) => chat.ticks(s, others);
-        const read = { events: all, lo: this.from, ticks };
+        const read = { events: all, lo: this.from, first: chat.first, ticks };
         return { chat: read, outbox, others: () => one.others(), direct, apart: !joined };
     }
 

@@ -99,7 +99,7 @@ export class Encryption {
      * Searches a chat on this device, newest first, each thread with its root. Resolves when all of it has been read, or
      * the signal is aborted.
      * @param {string} c
-     * @param {string} query - words and "phrases"; a leading minus excludes one
+     * @param {string} query - words, "phrases", `from:` and `has:`; a leading minus excludes one
      * @param {(event: any) => void} onHit - gets a folded event
      * @param {AbortSignal} [signal]
      */

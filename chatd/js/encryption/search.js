@@ -13,6 +13,7 @@ const TRIES_MAX = 5;
 const PAUSE_MS = 500;
 const BLOCKING = new Set(['locked', 'offline', 'unavailable']);
 const MARKUP = /[*_~`]/g;
+const LINK = /https?:\/\/|\bwww\.\S/i;
 
 /** Returns a decrypted page. @param {Client} client @param {{c: string, th?: number, from?: number}} place */
 async function pageOf({ session, encryption }, place) {
@@ -75,27 +76,65 @@ const fileNames = ({ media }) =>
 /** @param {string} text */
 const normalized = (text) => plain(text).replace(MARKUP, '').replace(/\s+/g, ' ').trim();
 
-/** Returns a test for a message's text, or null if the query asks for nothing. @param {string} query */
-export function matcher(query) {
+/** The values of `has:`. @type {Map<string, (ev: any) => boolean>} */
+const CONTENTS = new Map([
+    ['link', (ev) => LINK.test(textOf(ev))],
+    ['file', (ev) => fileNames(ev).length > 0],
+    [
+        'image',
+        ({ media }) => Array.isArray(media) && media.some((file) => /^image\//i.test(file?.mime)),
+    ],
+]);
+
+/**
+ * Splits a query into words, phrases and filters. An unknown filter is a word.
+ * @param {string} query
+ * @returns {{wanted: boolean, filter?: string, text: string}[]}
+ */
+function termsOf(query) {
     const parts = query
         .replace(/[\u201c\u201d\u201e]/g, '"')
-        .matchAll(/(-(?!-))?(?:"([^"]*)"?|(\S+))/g);
-    const terms = [...parts]
-        .map(([, minus, phrase, word]) => ({ wanted: !minus, text: normalized(phrase ?? word) }))
-        .filter(({ text }) => text !== '');
-    if (!terms.some(({ wanted }) => wanted)) return null;
-    return (/** @type {string} */ text) => {
-        const said = normalized(text);
-        return terms.every((term) => said.includes(term.text) === term.wanted);
-    };
+        .matchAll(/(-(?!-))?(?:(from|has):)?(?:"([^"]*)"?|(\S+))/gi);
+    const terms = [...parts].map(([, minus, name, phrase, word]) => {
+        const [wanted, filter] = [!minus, name?.toLowerCase()];
+        if (filter === 'from') return { wanted, filter, text: plain(phrase ?? word).trim() };
+        const text = normalized(phrase ?? word);
+        const isUnknown = filter === 'has' && !CONTENTS.has(text);
+        return isUnknown ? { wanted, text: `has:${text}` } : { wanted, filter, text };
+    });
+    return terms.filter(({ text }) => text !== '');
+}
+
+/** Whether `from:` names this user, by id or by the start of a word of their name. @param {Client} client @param {string} u @param {string} name */
+async function isNamed({ me, people }, u, name) {
+    if (name === 'me') return u === me;
+    const wanted = name.replace(/^@/, '');
+    if (plain(String(u)) === wanted) return true;
+    await people.load([u]);
+    return ` ${plain(people.name(u))}`.includes(` ${wanted}`);
+}
+
+/** Several `from:` filters mean any of those users. @param {Client} client @param {ReturnType<typeof termsOf>} terms @param {any} ev */
+async function matches(client, terms, ev) {
+    const said = normalized([textOf(ev), ...fileNames(ev)].join(' '));
+    const has = (/** @type {typeof terms[0]} */ { filter, text }) =>
+        filter ? CONTENTS.get(text)?.(ev) : said.includes(text);
+    if (terms.some((term) => term.filter !== 'from' && has(term) !== term.wanted)) return false;
+    const senders = terms.filter(({ filter }) => filter === 'from');
+    const named = [];
+    for (const term of senders) if (await isNamed(client, ev.u, term.text)) named.push(term);
+    if (named.some(({ wanted }) => !wanted)) return false;
+    return named.length > 0 || !senders.some(({ wanted }) => wanted);
 }
 
 /** @param {Client} client @param {string} c @param {string} query @param {(ev: any) => void} onHit @param {AbortSignal} [signal] */
 export async function search(client, c, query, onHit, signal) {
-    const matches = matcher(query);
-    if (!matches) return;
-    for await (const ev of messagesOf(client, c, signal))
-        if (!ev.encryption?.reason && matches([textOf(ev), ...fileNames(ev)].join(' '))) onHit(ev);
+    const terms = termsOf(query);
+    if (!terms.some(({ wanted, filter }) => wanted || filter)) return;
+    for await (const ev of messagesOf(client, c, signal)) {
+        if (ev.encryption?.reason || ev.b?.type === 'history') continue;
+        if ((await matches(client, terms, ev)) && !signal?.aborted) onHit(ev);
+    }
 }
 
 /** @param {string} text */

@@ -222,8 +222,9 @@ export class App {
 
     readWhatIsSeen() {
         if (this.active) this.active.reading = !this.thread.atEnd;
-        if (this.active && isLookedAt() && this.thread.settled && this.trust.readable)
-            this.client.read(this.active.c, this.thread.seen);
+        // A locked device sends no read receipt, so the messages stay unread on the user's other devices.
+        if (this.active && isLookedAt() && this.thread.settled)
+            this.client.read(this.active.c, this.thread.seen, { badgeOnly: !this.trust.readable });
     }
 
     /* Open chat c, with a place in the history. */

@@ -47,6 +47,10 @@ export async function unlockDevice({ client }) {
     return withScreens((screens) => screens.unlock(client));
 }
 
+/** Whether ensureRecovery() has nothing to ask. @param {Client} client */
+export const isRecoverable = ({ encryption: { status } }) =>
+    status.state === 'ready' && hasRecovery(status);
+
 /** Resolves to whether this device is unlocked and the user can recover their keys. @param {{client: Client}} app */
 export async function ensureRecovery({ client }) {
     if (!(await unlockDevice({ client }))) return false;

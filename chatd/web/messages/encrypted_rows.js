@@ -1,13 +1,14 @@
 /* encrypted_rows.js -- the rows that only an encrypted chat has. Pure.
  *
- * They are of kind 'encryption', with a `text`. One that stands for unreadable messages has their `count`. */
+ * They are of kind 'encryption', with a `text`. One that stands for unreadable messages has their
+ * `count`, and the seq of the last one as `to`. */
 
 import { rangeText } from '../encryption/chat_text.js';
 import { t } from '../i18n/i18n.js';
 import { listNames } from '../users/names.js';
 
 export class EncryptedRows {
-    /** The row for the unreadable messages since the last readable one. @type {{text: string, count: number} | null} */
+    /** The row for the unreadable messages since the last readable one. @type {{text: string, count: number, to: number} | null} */
     range = null;
     /** Whether an event from before the chat was encrypted has come, and the line after it has not. */
     plain = false;
@@ -21,6 +22,20 @@ export class EncryptedRows {
         this.from = from;
     }
 
+    /**
+     * Says why a group starts with the event that added this user, if it hides its history from them.
+     * @param {{events: any[], first?: number}} chat - first: the first seq that the user can read
+     * @param {string} me
+     */
+    begin({ events: [ev], first }, me) {
+        const addsMe = ev?.k === 'join' && ev.b?.users?.includes(me);
+        if (!addsMe || ev.s !== first || this.from === 0 || this.from > ev.s) return;
+        const text = t(
+            'This group does not show new members the messages from before they joined.',
+        );
+        this.rows.push({ key: 'hidden', kind: 'encryption', text, ts: ev.ts, s: ev.s });
+    }
+
     /** Takes each event in order. Returns true if it needs no other row. @param {any} ev */
     take({ s, ts, k, b, encryption }) {
         if (s < this.from) this.plain = true;
@@ -32,10 +47,11 @@ export class EncryptedRows {
             return false;
         }
         if (this.range?.text !== text) {
-            const row = { key: `e:${s}`, kind: 'encryption', text, ts, s, count: 0 };
+            const row = { key: `e:${s}`, kind: 'encryption', text, ts, s, count: 0, to: s };
             this.rows.push((this.range = row));
         }
         this.range.count++;
+        this.range.to = s;
         return true;
     }
 

@@ -359,6 +359,7 @@ export class MessagesView {
     get seen() {
         const { root, shown } = this;
         const below = this.rowAt(root.scrollTop + root.clientHeight);
-        return shown.slice(0, below).findLast(({ s }) => s !== undefined)?.s ?? 0;
+        const row = shown.slice(0, below).findLast(({ s }) => s !== undefined);
+        return row?.to ?? row?.s ?? 0;
     }
 }

@@ -46,6 +46,7 @@ export function rowsOf(one, options) {
     const ends = endsOf(one.chat.events);
     const folded = foldOf([...one.chat.events, ...own.map((item) => ({ ...item, u: me }))], me);
     const encrypted = new EncryptedRows(rows, options.encryptedFrom ?? 0);
+    encrypted.begin(one.chat, me);
     for (const ev of one.chat.events) {
         if (encrypted.take(ev)) continue;
         if (ev.k === 'msg' && ev.th !== th && ev.th !== undefined) {

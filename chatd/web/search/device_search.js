@@ -8,6 +8,8 @@ import { plain } from '../../js/base/words.js';
 const DEVICE_HITS_MAX = 200;
 const BEFORE_MAX = 40; // Characters shown before the first match.
 const EXCERPT_MAX = 300;
+const FILTERS =
+    /(?<!\S)-?(?:from:(?:["\u201c\u201e][^"\u201c\u201d]*|\S+)|has:(?:link|file|image)\b)/gi;
 
 /** The user's encrypted chats, the most recent first. @param {Client} client @returns {string[]} */
 export const encryptedChats = ({ inbox, encryption }) =>
@@ -22,7 +24,9 @@ export const encryptedChats = ({ inbox, encryption }) =>
  * @param {string} query
  */
 function highlighted(text, query) {
-    const wanted = plain(query).match(/(?<!(?:^|\s)-)(?<![\p{L}\p{N}])[\p{L}\p{N}]+/gu) ?? [];
+    const wanted =
+        plain(query.replace(FILTERS, '')).match(/(?<!(?:^|\s)-)(?<![\p{L}\p{N}])[\p{L}\p{N}]+/gu) ??
+        [];
     const words = [...text.matchAll(/[\p{L}\p{M}\p{N}]+/gu)];
     const found = words.filter(([word]) => wanted.some((one) => plain(word).includes(one)));
     const start = Math.max(0, (found[0]?.index ?? 0) - BEFORE_MAX);

@@ -1,9 +1,9 @@
 /* new_chat.js -- the dialog that starts a direct chat or creates a group. */
 
 import { checkMembers, mayEncrypt } from '../encryption/chat_switch.js';
-import { ensureRecovery } from '../encryption/keys.js';
+import { ensureRecovery, isRecoverable } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
-import { busy, dialogHead, openDialog } from '../ui/dialogs.js';
+import { busy, dialogHead, inPlaceOf, openDialog } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { limited, TITLE_BYTES_MAX } from '../ui/length_limit.js';
@@ -46,7 +46,8 @@ export function newChatDialog(client, go) {
     /** Resolves to false if the user gives up. @param {string[]} users */
     const prepare = async (users) => {
         await checkMembers(client, users);
-        return ensureRecovery({ client });
+        if (!dialog.open) return false; // The user has closed it meanwhile.
+        return isRecoverable(client) || inPlaceOf(dialog, () => ensureRecovery({ client }));
     };
     const button = h('button.primary', { type: 'submit' }, t('Start chat'));
     /** @param {boolean} group */

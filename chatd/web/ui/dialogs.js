@@ -50,6 +50,25 @@ export function openDialog(dialog, closed = () => {}) {
     return dialog;
 }
 
+/**
+ * Takes a dialog off the screen while other dialogs are shown, and brings it back as it was.
+ * @template Result
+ * @param {HTMLDialogElement} dialog - from openDialog(), without a `closed` callback
+ * @param {() => Promise<Result>} work
+ */
+export async function inPlaceOf(dialog, work) {
+    await new Promise((resolve) => {
+        dialog.addEventListener('close', resolve, { once: true });
+        dialog.close();
+    });
+    try {
+        return await work();
+    } finally {
+        document.body.append(dialog);
+        dialog.showModal();
+    }
+}
+
 /** Returns the title bar of a dialog. @param {string} title @param {() => void} close */
 export function dialogHead(title, close) {
     return h('div.dialog-head', {}, h('h2', {}, title), iconButton('close', t('Close'), close));

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { file, randomId } from '../../../chatd/js/node.js';
+import { rowsOf } from '../../../chatd/web/messages/rows.js';
 import { expect, frames, LIMIT, shown, World } from './clients.mjs';
 
 const DIRECT = 'd/alice/bob';
@@ -99,8 +100,15 @@ test('a late joiner learns of earlier messages once the group shows them', LIMIT
     await alice.groups.add(c, 'bob');
     await expect(() => bob.open(c).members?.length, 2);
     assert.deepEqual(bob.texts(c), []);
+    const hints = (client) =>
+        rowsOf(client.open(c).past.view, {
+            me: client.me,
+            encryptedFrom: client.encryption.encryptedFrom(c),
+        }).filter(({ text }) => /does not show new members/.test(text)).length;
+    await expect(() => [alice, bob].map(hints), [0, 1]);
     await alice.session.request('chat.set', { c, settings: { history: 'all' } });
     await expect(() => bob.texts(c), ['<before-join>']);
+    assert.equal(hints(bob), 0);
 });
 
 test('search and export read the current text', LIMIT, async () => {
@@ -117,6 +125,13 @@ test('search and export read the current text', LIMIT, async () => {
     assert.deepEqual(await search('CAFE*'), ['secret Café']);
     assert.deepEqual(await search('secret -"t caf"'), ['secret reply', 'secret before']);
     assert.deepEqual(await search('Encrypted'), []);
+    assert.deepEqual(await search('secret From:ALICE'), ['secret Café', 'secret before']);
+    assert.deepEqual(await search('secret from:me from:"nobody else"'), ['secret reply']);
+    assert.deepEqual(await search('secret -from:alice'), ['secret reply']);
+    assert.deepEqual(await search('has:file'), ['two']);
+    assert.deepEqual(await search('from:bob -has:file -secret'), ['three', 'one']);
+    for (const none of ['has:image', 'has:link', 'has:secret', 'from:lice'])
+        assert.deepEqual(await search(none), [], none);
     const stop = new AbortController();
     assert.deepEqual(await search('secret', stop.signal, () => stop.abort()), ['secret reply']);
     const text = await (await bob.encryption.exportChat(group)).text();
@@ -157,6 +172,9 @@ test(
         );
         const photo = await attachment(bob, group, 'secret photo');
         assert.deepEqual([photo.type, photo.content], ['image/png', 'secret pixels']);
+        const images = [];
+        await bob.encryption.search(group, 'has:image', (ev) => images.push(ev.b.text));
+        assert.deepEqual(images, ['secret photo']);
         const { headers } = world.site.person('bob');
         const stored = await fetch(world.site.origin() + bob.addresses.at(group, photo.id), {
             headers,
@@ -194,6 +212,11 @@ test('a new device is locked, and shows everything once it is unlocked', LIMIT, 
     const recoveryKey = await bob.encryption.call('createRecoveryKey');
     const phone = await world.tab('bob');
     await expect(() => phone.texts(DIRECT), ['<locked>']);
+    await expect(() => phone.texts(group).at(-1), '<locked>');
+    assert.ok(phone.inbox.rows.get(group).unread > 0);
+    phone.read(group, phone.open(group).chat.head, { badgeOnly: true });
+    assert.equal(phone.inbox.rows.get(group).unread, 0);
+    assert.equal(phone.marking.get(group)?.read, undefined, 'no read receipt');
     phone.say(DIRECT, 'secret early');
     const { outbox } = phone.conversation(DIRECT);
     await expect(

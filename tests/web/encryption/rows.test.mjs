@@ -37,6 +37,7 @@ test('messages from before the first key are one line, whatever happened between
     const texts = shown(first, { s: 5, k: 'leave', b: {} }, second, reply, readable(8, 'hello'));
     assert.match(texts[0], /before you joined/);
     assert.deepEqual(texts.slice(1), ['bob left', 'hello']);
+    assert.equal(rowsFor(first, second)[0].to, 6, 'seeing the line reads all of them');
 });
 
 test('every reason is named', () => {
