@@ -266,8 +266,9 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     add_device(&alice, "IDLE");
     add_device(&bob, "A");
     add_device(&carol, "A");
+    begin(&alice, "keys.receive", "'device':'A','from':0");
+    json_decref(hear(&alice, "keys")); /* The first push says nothing, and may precede the reply. */
     expect_contents("A", 0, "[]");
-    json_decref(hear(&alice, "keys")); /* The first push says nothing. */
     for (int i = 0; i < 4; i++)
         begin(&bob, "keys.send", SEND "{'alice':{'A':{'n':1},'*':{'n':2}},'nobody':{'*':{}}}", "A",
               1, 1);
