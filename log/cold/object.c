@@ -125,8 +125,11 @@ static int records_scan(struct reader *r, struct cold_piece *piece)
         if (r->failed || (next != 0 && record.seq != next)) return ERR_INVAL;
         uint64_t bit = cold_bit(record.seq);
         if (next == 0) /* Any earlier records of the piece were trimmed. */
-            *piece = (struct cold_piece){
-                .last = cold_piece_last(record.seq), .first_ms = record.time_ms, .wiped = bit - 1};
+            *piece =
+                (struct cold_piece){.last = cold_piece_last(record.seq),
+                                    .omitted = (uint8_t)(record.seq - cold_piece_first(record.seq)),
+                                    .first_ms = record.time_ms,
+                                    .wiped = bit - 1};
         if (record.flags & RECORD_COUNTED) piece->counted |= bit;
         if (record.flags & RECORD_DEPENDENT) piece->dependent |= bit;
         if (record.flags & RECORD_ERASED) piece->wiped |= bit;
@@ -170,7 +173,7 @@ static bool records_match(struct slice records, const struct cold_piece *piece)
     struct reader r = reader_of(records);
     struct cold_piece found;
     return records_scan(&r, &found) == 0 && reader_done(&r) && found.last == piece->last &&
-           found.wiped == piece->wiped;
+           found.omitted == piece->omitted && found.wiped == piece->wiped;
 }
 
 int cold_piece_open(struct slice stream, const struct cold_piece *piece, struct slice sealed,

@@ -3,12 +3,11 @@
  * An object is a sequence of pieces of any streams, and never changes. Each piece is packed, and
  * encrypted under its own key, which is stored only in its row.
  *
- * To move records: read them with STORE_RECORDS from cold_first_hot on, call cold_object_add for
- * each piece, upload the object, read it back, and then propose one TXN_COLD_PIECE transaction for
- * each piece, in order. A piece that is due is written again in the same way, from its first record
- * that has not been trimmed.
- * To recall records: read them with STORE_RECORDS backwards from head.cold, and propose
- * TXN_COLD_RECALL transactions (cold_recall_next), in order.
+ * To move records: read them with STORE_RECORDS from the piece of cold_first_hot on
+ * (cold_read_from), call cold_object_add for each piece, upload the object, read it back, and then
+ * propose one TXN_COLD_PIECE transaction for each piece, in order. A piece that is due is written
+ * again in the same way. To recall records: read them with STORE_RECORDS backwards from head.cold,
+ * and propose TXN_COLD_RECALL transactions (cold_recall_next), in order.
  *
  * Thread: any, except where noted.
  * Format: log/FORMAT.md, "Cold history". */

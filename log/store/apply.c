@@ -675,6 +675,7 @@ static bool piece_fits(struct change *c, struct cold_piece *piece)
     seq_t first = cold_piece_first(piece->last);
     if (piece->last < c->head.first || piece->last > cold_movable(&c->head)) return false;
     if (first > cold_first_hot(&c->head)) return false;
+    if (first + piece->omitted > cold_read_from(&c->head, first)) return false;
     if (cold_piece_live(&c->head, piece->last)) piece_load(c, first, &old);
     piece->erased = 0;
     for (seq_t seq = first; seq <= piece->last; seq++) {

@@ -23,6 +23,7 @@ void cold_piece_encode(const struct cold_piece *piece, struct buf *out)
     buf_varint(out, piece->offset);
     buf_varint(out, piece->bytes);
     buf_varint(out, piece->plain_bytes);
+    buf_varint(out, piece->omitted);
     buf_put(out, piece->key, sizeof(piece->key));
     buf_u64(out, (uint64_t)piece->first_ms);
     buf_u64(out, (uint64_t)piece->last_ms);
@@ -49,6 +50,7 @@ void cold_piece_decode(struct reader *r, struct cold_piece *out)
     out->offset = (uint32_t)read_bounded(r, INT32_MAX);
     out->bytes = (uint32_t)read_bounded(r, COLD_PIECE_BYTES_MAX);
     out->plain_bytes = (uint32_t)read_bounded(r, COLD_PIECE_BYTES_MAX);
+    out->omitted = (uint8_t)read_bounded(r, COLD_PIECE_RECORDS - 1);
     read_array(r, out->key, sizeof(out->key));
     out->first_ms = (int64_t)read_u64(r);
     out->last_ms = (int64_t)read_u64(r);

@@ -30,6 +30,7 @@ struct cold_piece {
     struct cold_name object;
     uint32_t offset, bytes; /* Its range in the object. */
     uint32_t plain_bytes;   /* The size of its records once they are unpacked. */
+    uint8_t omitted; /* Its first records that are not in the object, because they were trimmed. */
     uint8_t key[COLD_KEY_BYTES];
     int64_t first_ms, last_ms; /* The times of the first and last record in the object. */
     uint64_t ordinal;          /* The stream's ordinal after the last record. */
@@ -76,6 +77,11 @@ static inline bool cold_piece_live(const struct stream_head *head, seq_t last)
 static inline seq_t cold_first_hot(const struct stream_head *head)
 {
     return head->cold >= head->first ? head->cold + 1 : head->first;
+}
+/* Where to start reading to write the piece of record seq. */
+static inline seq_t cold_read_from(const struct stream_head *head, seq_t seq)
+{
+    return cold_piece_first(seq) > head->first ? cold_piece_first(seq) : head->first;
 }
 /* The last record that may move now; 0 if none may. */
 static inline seq_t cold_movable(const struct stream_head *head)

@@ -24,7 +24,7 @@ unsigned cold_rig_upload(struct rig *rig, struct slice stream, seq_t from, unsig
     struct stream_head head = cold_rig_head(rig, stream);
     struct store_query query = {.kind = STORE_RECORDS,
                                 .stream = stream,
-                                .from = cold_piece_first(from),
+                                .from = cold_read_from(&head, from),
                                 .to = cold_movable(&head),
                                 .limit_count = count * COLD_PIECE_RECORDS,
                                 .limit_bytes = UINT32_MAX};
@@ -32,7 +32,6 @@ unsigned cold_rig_upload(struct rig *rig, struct slice stream, seq_t from, unsig
     struct cold_piece piece;
     struct buf bytes = {0};
     unsigned added = 0;
-    if (query.from < head.first) query.from = head.first;
     if (query.to == 0 || rig_query(rig, &query) != 0) query.rows.len = 0;
     struct reader records = reader_of(buf_bytes(&query.rows));
     cold_object_init(&object, rig->env, rig->owner);

@@ -374,13 +374,31 @@ Test(cold, stale_and_premature_pieces_are_rejected)
     cr_expect_eq(commit(), 0);
     cr_expect_eq(cold_rig_apply(&rig, buf_bytes(&stale), now_ms), 1, "it has the erased payload");
     cr_assert_eq(cold_rig_recall(&rig, STREAM, 10, &txns), 1);
-    move(0);
-    buf_free(&stale);
+    cr_expect_eq(commit(), 0);
+    stale.len = 0;
     cr_assert_eq(cold_rig_recall(&rig, STREAM, 10, &stale), 1);
     move(2);
     cr_expect_eq(cold_rig_apply(&rig, buf_bytes(&stale), now_ms), 1, "they are not the last ones");
     expect_chain();
     buf_free(&stale);
+}
+
+Test(cold, a_piece_may_omit_only_trimmed_records)
+{
+    struct cold_object object;
+    struct cold_piece piece;
+    append(PIECE + COLD_HOT_RECORDS, 40);
+    erase(1);
+    cr_assert_eq(ask(page(2, PIECE)), 0);
+    struct reader records = reader_of(buf_bytes(&query.rows));
+    cold_object_init(&object, rig.env, 1);
+    cr_assert_eq(cold_object_add(&object, STREAM, &records, &piece), 0);
+    cold_object_close(&object);
+    cold_piece_encode(&piece, &txns);
+    struct txn txn = {.stream = STREAM, .cold_kind = TXN_COLD_PIECE, .cold = buf_bytes(&txns)};
+    cr_expect_eq(rig_txn(&rig, &txn, now_ms).status, ERR_REJECTED);
+    cr_assert_eq(rig_txn(&rig, &(struct txn){.stream = STREAM, .trim = 2}, now_ms).status, 0);
+    cr_expect_eq(rig_txn(&rig, &txn, now_ms).status, 0);
 }
 
 Test(cold, a_large_piece_is_recalled_in_steps_while_records_are_erased)
