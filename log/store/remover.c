@@ -31,11 +31,22 @@ static bool file_shorten(struct env *env, const char *path)
     return shorter;
 }
 
+/* Without the sync, a power cut could bring back a file whose key has been deleted meanwhile. */
+static int file_unlink(struct env *env, const char *path)
+{
+    int err = env_unlink(env, path);
+    if (err != 0 && err != ERR_NOT_FOUND) return err;
+    char *dir = mem_string((struct slice){path, (size_t)(strrchr(path, '/') - path)});
+    err = env_dir_sync(env, dir);
+    free(dir);
+    return err;
+}
+
 static void remove_run(struct job *base)
 {
     struct remove_job *job = CONTAINER_OF(base, struct remove_job, job);
     job->shorter = file_shorten(job->env, job->path);
-    if (!job->shorter) job->err = env_unlink(job->env, job->path);
+    if (!job->shorter) job->err = file_unlink(job->env, job->path);
 }
 
 /* ---- loop ---- */

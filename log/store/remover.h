@@ -16,7 +16,8 @@
 struct remover { /* All zeroes: closed. */
     struct env *env;
     struct job_list jobs;
-    /* Called when a file is gone; path is borrowed. May be NULL. Set it after remover_open. */
+    /* Called when a file is durably gone; path is borrowed. May be NULL. Set it after remover_open.
+     */
     void (*removed)(struct remover *remover, const char *path);
     struct buf failed; /* Private: paths that could not be deleted, each with its NUL. */
     uint64_t retry_ms; /* Private. */

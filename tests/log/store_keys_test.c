@@ -189,6 +189,20 @@ Test(store_keys, a_key_is_in_use_until_its_last_file_is_deleted)
     cr_expect_eq(bytes_under('a'), 0);
 }
 
+Test(store_keys, a_power_cut_brings_back_no_file_that_is_no_longer_counted)
+{
+    for (int i = 0; i < 8; i++) {
+        rig.keys = test_keys("-a");
+        fill(&rig);
+        rig.keys = test_keys("a");
+        compact(UINT64_MAX);
+        cr_assert_eq(bytes_under('-'), 0);
+        sim_node_crash(rig.node, SIM_POWER);
+        cr_assert_not(reveals(&rig));
+        rig_start(&rig);
+    }
+}
+
 Test(store_keys, a_missing_key_is_named_and_changes_nothing)
 {
     struct data_writer *leftover;

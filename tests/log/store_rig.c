@@ -364,7 +364,7 @@ int rig_repair(struct rig *to, struct rig *from_rig, index_t from)
 }
 
 struct search {
-    struct rig *rig;
+    const struct rig *rig;
     struct slice bytes;
     bool found;
 };
@@ -390,7 +390,7 @@ static void file_search(void *arg, const char *name)
     buf_free(&plain);
 }
 
-bool rig_holds(struct rig *rig, struct slice bytes)
+bool rig_holds(const struct rig *rig, struct slice bytes)
 {
     struct search search = {rig, bytes, disk_holds(sim_node_disk(rig->node), bytes)};
     if (!search.found && rig->keys.count > 0)

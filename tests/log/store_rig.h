@@ -68,7 +68,7 @@ int rig_seed(struct rig *to, struct rig *from_rig, index_t from);
 int rig_repair(struct rig *to, struct rig *from_rig, index_t from);
 
 /* Whether these bytes are in some file of the store, after decrypting it with rig->keys. */
-bool rig_holds(struct rig *rig, struct slice bytes);
+bool rig_holds(const struct rig *rig, struct slice bytes);
 
 /* Run the world until *flag. */
 void rig_wait(struct rig *rig, const bool *flag);
