@@ -207,6 +207,23 @@ Test(cold, writes_and_recent_history_never_ask_the_bucket)
     cr_expect_eq(bucket.counts.gets, 0);
 }
 
+Test(cold, erasing_a_record_erases_its_dependents_in_other_pieces)
+{
+    struct txn_record reaction = {.flags = RECORD_DEPENDENT, .ref = 7, .payload = {"+", 1}};
+    struct txn txn = {.stream = STREAM, .records = &reaction, .records_count = 1};
+    append(PIECE, 40);
+    seq_t seq = rig_txn(&rig, &txn, now_ms).first;
+    make_cold(1);
+    move(1);
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    rig_crash(&rig, SIM_POWER);
+    erase(7);
+    cr_expect_eq(bucket.counts.gets, 0);
+    cr_expect(record_at(seq).flags & RECORD_ERASED);
+    cr_expect_eq(cold_rig_rewrite(&rig, STREAM, &txns), 2);
+    expect_chain();
+}
+
 Test(cold, a_hot_only_query_ends_at_the_cold_records)
 {
     uint8_t picks[16];
@@ -248,20 +265,20 @@ static void crowd_done(struct store_query *one, int err)
 static void crowd_start(void)
 {
     bucket.faults.hangs = true;
+    failed_count = 0;
     for (unsigned i = 0; i < CROWD; i++) {
         crowd[i] = page(i * PIECE + 1, 1);
         crowd[i].done = crowd_done;
         store_query(rig.store, &crowd[i]);
     }
     world_run_for(world, SECOND_US);
-    cr_assert_eq(failed_count, 0);
 }
 
 Test(cold, the_deadline_also_covers_queries_that_wait_for_their_turn)
 {
     make_cold(CROWD);
     crowd_start();
-    cr_expect_eq(bucket.counts.gets, COLD_REQUESTS_MAX);
+    cr_expect(failed_count == 0 && bucket.counts.gets == COLD_REQUESTS_MAX);
     uint64_t before_ms = env_now_ms(rig.env);
     (void)record_at(CROWD * PIECE + 1);
     cr_expect_lt(env_now_ms(rig.env) - before_ms, 100, "a hot read does not wait");
@@ -270,6 +287,21 @@ Test(cold, the_deadline_also_covers_queries_that_wait_for_their_turn)
     bucket.faults.hangs = false;
     world_run_for(world, SECOND_US);
     (void)record_at(1);
+}
+
+Test(cold, queries_do_not_queue_behind_a_bucket_that_is_known_to_hang)
+{
+    make_cold(CROWD + 1);
+    bucket.faults.hangs = true;
+    cr_assert_eq(ask(page(1, 1)), ERR_COLD);
+    world_run_for(world, SECOND_US);
+    crowd_start();
+    cr_expect_eq(failed_count, CROWD - COLD_REQUESTS_MAX);
+    bucket.faults.hangs = false;
+    world_run_for(world, 5 * SECOND_US);
+    (void)record_at(CROWD * PIECE + PIECE);
+    crowd_start();
+    cr_expect_eq(failed_count, 0, "the bucket has answered since");
 }
 
 Test(cold, a_crash_or_a_close_drops_the_queries_that_wait)

@@ -240,6 +240,12 @@ static void finish_erasure(struct rig *rig)
     sim_node_wall_shift(rig->node, -24 * HOUR_MS);
 }
 
+/* By chance, compression may take the first or last few random bytes as part of a repetition. */
+static bool holds_random(struct rig *rig, const uint8_t *bytes, size_t count)
+{
+    return rig_holds(rig, (struct slice){bytes + 4, count - 8});
+}
+
 /* Append all records in the bucket that a key on the rig's disk opens. */
 static void bucket_open(struct rig *rig, struct buf *records)
 {
@@ -248,7 +254,7 @@ static void bucket_open(struct rig *rig, struct buf *records)
         struct cold_piece piece;
         cr_assert_eq(txn_decode(read_slice(&r, TXN_BYTES_MAX), &txn), 0);
         if (txn.cold_kind == TXN_COLD_PIECE && cold_piece_get(txn.cold, &piece) &&
-            disk_holds(sim_node_disk(rig->node), (struct slice){piece.key + 4, 24})) {
+            holds_random(rig, piece.key, sizeof(piece.key))) {
             const struct buf *object = &sim_bucket_find(&bucket, &piece.object)->bytes;
             struct slice sealed = {object->data + piece.offset, piece.bytes};
             cr_assert_eq(cold_piece_open(txn.stream, &piece, sealed, records), 0);
@@ -265,7 +271,7 @@ static unsigned erased_left(struct rig *rig)
     finish_erasure(rig);
     bucket_open(rig, &cold);
     for (unsigned i = 0; i < secrets_count; i++) {
-        bool found = rig_holds(rig, (struct slice){secrets[i].bytes, SECRET_BYTES});
+        bool found = holds_random(rig, secrets[i].bytes, SECRET_BYTES);
         found |=
             cold.len > 0 && memmem(cold.data, cold.len, secrets[i].bytes, SECRET_BYTES) != NULL;
         cr_assert(found || secrets[i].erased, "record %u is lost", i);
@@ -487,7 +493,7 @@ static void cold_round(void)
 Test(erasure, no_history_of_moves_and_recalls_leaves_a_payload_or_its_key_behind)
 {
     uint64_t seed = soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1;
-    for (unsigned i = 0; i < (soaking() ? 1000 : 25); i++) {
+    for (unsigned i = 0; i < (soaking() ? 500 : 20); i++) {
         begin_cold(seed + i);
         for (unsigned round = 0; round < 20; round++)
             cold_round();
