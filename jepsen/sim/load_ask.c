@@ -223,6 +223,7 @@ static void trim_ask(struct asker *asker)
 {
     struct load_stream *stream = asker->stream;
     seq_t kept = splitmix_below(&asker->chance, KEPT_MAX);
+    if (asker->load->grid->has_bucket) kept += KEPT_MAX; /* Records must last until they move. */
     struct txn txn = {.trim = stream->acked > kept ? stream->acked - kept : 0};
     if (!asker->load->trims || txn.trim == 0) {
         asker_rest(asker);

@@ -42,7 +42,7 @@ static uint64_t storage_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
     struct splitmix chance = splitmix_stream(seed, CHANCE_STORAGE, 0);
     bool all = kinds == FAULTS_ALL;
     plan->keys = all ? splitmix_below(&chance, 4) > 0 : (kinds & (keys | wrong)) != 0;
-    plan->cold = !all && (kinds & cold) != 0;
+    plan->cold = all ? splitmix_below(&chance, 4) > 0 : (kinds & cold) != 0;
     return kinds & ~(keys | cold | (plan->keys ? 0 : wrong));
 }
 

@@ -48,6 +48,10 @@ soak(sim_firewall "./parley-sim --seed $seed --seeds 20 --faults firewall,outage
 soak(sim_erasure "./parley-sim --seed $seed --seeds 20 --faults repair,restore,place,add,remove,replace \
   --seconds 3 && for bug in erased_stays erased_first_only; do \
   ./parley-sim --selftest --mutant $bug --faults repair --seconds 1; done" parley-sim)
+soak(selftest_storage "for bug in salt_reused delta_plain wrong_key_damage; do \
+  ./parley-sim --selftest --mutant $bug --faults keys,wrongkey,replace; done && \
+  for bug in cold_erase_lost cold_key_kept cold_unverified; do \
+  ./parley-sim --selftest --mutant $bug --faults cold; done" parley-sim)
 soak(harness_gray "${PROJECT_SOURCE_DIR}/build/parley-jepsen run --faults slowkill,crawl --minutes 6 \
   --rate 100 --seed $seed --out jepsen-gray && rm -r jepsen-gray" release build:parley-jepsen)
 soak(availability "${tests}/jepsen/availability_test 10 $seed" release build:parley-jepsen)

@@ -1,6 +1,7 @@
 /* jepsen/sim/storage/bucket.c -- see bucket.h. */
 #include "jepsen/sim/storage/bucket.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { CHANCE_BUCKET = 0xb3, LATENCY_MIN_US = 1000, LATENCY_SPREAD_US = 4000 };
@@ -40,6 +41,8 @@ static int answer(struct sim_bucket *bucket, const struct cold_request *request,
         us = timeout_us;
         result = ERR_TIMEOUT;
     }
+    if (result != 0 && request->why != NULL)
+        snprintf(request->why, COLD_WHY_BYTES, "%s", err_text(result));
     bucket->counts.lost += lost;
     bucket->counts.failed += result != 0;
     if (bucket->world != NULL) world_worker_waits(bucket->world, us, request->canceled);

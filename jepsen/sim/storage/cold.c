@@ -121,6 +121,11 @@ static void piece_verify(const struct piece_list *l, const struct cold_piece *pi
     buf_free(&records);
 }
 
+static bool has_cold(const struct piece_list *l)
+{
+    return l->head.cold != 0 && l->head.cold >= l->head.first;
+}
+
 static void listing_note(struct piece_list *l, const struct store_query *query)
 {
     struct storage_counts *counts = l->cold->scene->counts;
@@ -244,7 +249,7 @@ bool sim_cold_finished(const struct sim_cold *cold, bool clocks_right, char *why
         const struct piece_list *l = &cold->listings[i];
         seq_t hot = cold_first_hot(&l->head), movable = cold_movable(&l->head);
         if (l->listed_us < cold->finish_us) return false;
-        if (recall ? hot == l->head.first : !clocks_right || movable == 0 || hot > movable)
+        if (recall ? !has_cold(l) : !clocks_right || movable == 0 || hot > movable)
             continue;
         snprintf(why, bytes, "the rule is %s, but %s is hot from seq %" PRIu64 " to %" PRIu64,
                  cold->value, l->name, (uint64_t)hot, (uint64_t)l->head.last);
@@ -256,9 +261,7 @@ bool sim_cold_finished(const struct sim_cold *cold, bool clocks_right, char *why
 bool sim_cold_any(const struct sim_cold *cold)
 {
     for (unsigned i = 0; i < cold->listings_count; i++)
-        if (cold_has(&cold->listings[i].head, cold->listings[i].head.cold) &&
-            cold->listings[i].head.cold != 0)
-            return true;
+        if (has_cold(&cold->listings[i])) return true;
     return false;
 }
 
@@ -289,6 +292,7 @@ static void bucket_change(struct sim_cold *cold)
         struct sim_bucket_faults faults;
     } rows[] = {
         {"is a little slow", {.delay_us = DELAY_MAX_US / 10}},
+        {"is slow and alters objects", {.delay_us = DELAY_MAX_US / 5, .altered_put_percent = 30}},
         {"is slow", {.delay_us = DELAY_MAX_US}},
         {"refuses requests", {.refuses = true}},
         {"hangs", {.hangs = true, .hang_max_us = BUCKET_PHASE_MAX_US}},
@@ -297,7 +301,7 @@ static void bucket_change(struct sim_cold *cold)
         {"alters answers", {.altered_get_percent = 40}},
     };
     uint64_t us = splitmix_below(&cold->chance, BUCKET_PHASE_MAX_US);
-    size_t row = splitmix_below(&cold->chance, ARRAY_COUNT(rows) * 3 / 2);
+    size_t row = splitmix_below(&cold->chance, ARRAY_COUNT(rows) * 5 / 4);
     cold->scene->grid->bucket.faults = (struct sim_bucket_faults){0};
     cold->bucket_us = now_us(cold) + us;
     if (row < ARRAY_COUNT(rows) && !cold->scene->calm)
