@@ -77,7 +77,8 @@ export function watchPolicy(app) {
         if (policy === known) return;
         const reconnected = !fresh && (known === null || known === 'unknown');
         [known, fresh] = [policy, false];
-        if (session.online) loaded.then((own) => (reconnected || isUnsafe(own)) && check(own));
+        if (!session.online) return;
+        loaded.then((own) => (reconnected || isUnsafe(own) ? check(own) : undefined));
     });
     let blockedAt = -Infinity;
     document.addEventListener('securitypolicyviolation', ({ originalPolicy }) => {
