@@ -95,9 +95,12 @@ export class ChatTrust {
         return [...listed, ...hidden.map(({ u }) => ({ u, role: 'member' }))];
     }
 
-    /** Whether this device can read the open chat at all. */
+    /** Whether this device can read the open chat at all. While the engine loads, that is not known. */
     get readable() {
-        return !['locked', 'failed'].includes(this.notice?.kind ?? '');
+        const { encryption } = this.app.client;
+        return (
+            !this.one || !encryption.isEncrypted(this.one.c) || encryption.status.state === 'ready'
+        );
     }
 
     /** The most urgent one. @returns {Notice | null} */

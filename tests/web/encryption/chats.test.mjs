@@ -470,37 +470,6 @@ soak('a late joiner sees one line, until a member shares the earlier messages', 
     await erin.context().close();
 });
 
-soak('"New chat" makes way for the recovery key, and comes back as it was', async () => {
-    const page = await visit('frank');
-    await hasIdentity('frank');
-    await press(page, 'New chat');
-    await page.locator('input[name=people]').fill('bob');
-    await encryptionSwitch(page).check();
-    await press(page, 'Start chat');
-    await page.locator('.recovery-key').waitFor();
-    assert.equal(await page.locator('dialog[open]').count(), 1);
-    await page.keyboard.press('Escape');
-    assert.equal(await page.locator('input[name=people]').inputValue(), 'bob');
-    await press(page, 'Start chat');
-    await saveRecoveryKey(page, 'frank');
-    await locks(page, '.thread header').waitFor();
-    await say(page, `${MARKER} for later`);
-    await page.locator('.tick.sent').waitFor();
-    await page.context().close();
-});
-
-soak('on a locked device, opening a chat clears its badge only there', async () => {
-    const c = 'd/bob/frank';
-    const badge = (page) => page.locator(`.chat[data-chat="${c}"] .badge:visible`);
-    const page = await visit('bob');
-    await badge(page).waitFor();
-    await openChat(page, c);
-    await shows(page, 'Unlock encrypted chats to read these messages');
-    await badge(page).waitFor({ state: 'detached' });
-    await page.context().close();
-    assert.equal(await badge(bob).count(), 1);
-});
-
 soak('three people talk in an encrypted group call', async () => {
     await ring(alice);
     for (const page of [bob, carol])
@@ -664,6 +633,37 @@ soak('a library that failed to download is fetched again with the next connectio
     await pages.cluster.startFront(1);
     await notice(page).getByText('Unlock encrypted chats').waitFor();
     await context.close();
+});
+
+soak('"New chat" makes way for the recovery key, and comes back as it was', async () => {
+    const page = await visit('frank');
+    await hasIdentity('frank');
+    await press(page, 'New chat');
+    await page.locator('input[name=people]').fill('bob');
+    await encryptionSwitch(page).check();
+    await press(page, 'Start chat');
+    await page.locator('.recovery-key').waitFor();
+    assert.equal(await page.locator('dialog[open]').count(), 1);
+    await page.keyboard.press('Escape');
+    assert.equal(await page.locator('input[name=people]').inputValue(), 'bob');
+    await press(page, 'Start chat');
+    await saveRecoveryKey(page, 'frank');
+    await locks(page, '.thread header').waitFor();
+    await say(page, `${MARKER} for later`);
+    await page.locator('.tick.sent').waitFor();
+    await page.context().close();
+});
+
+soak('on a locked device, opening a chat clears its badge only there', async () => {
+    const c = 'd/bob/frank';
+    const badge = (page) => page.locator(`.chat[data-chat="${c}"] .badge:visible`);
+    const page = await visit('bob');
+    await badge(page).waitFor();
+    await openChat(page, c);
+    await shows(page, 'Unlock encrypted chats to read these messages');
+    await badge(page).waitFor({ state: 'detached' });
+    await page.context().close();
+    assert.equal(await badge(bob).count(), 1);
 });
 
 async function resetEncryption(page, user) {
