@@ -48,6 +48,7 @@ static void node_boot(void *arg, struct env *env)
         .cold_bucket = node->grid->has_bucket ? &node->grid->bucket.bucket : NULL,
         .replaced = node_replaced,
         .arg = node};
+    if (node->own_bucket != NULL) config.cold_bucket = node->own_bucket;
     if (node->zone != 0) snprintf(config.zone, sizeof(config.zone), "z%u", node->zone);
     node->boots_count++;
     int err = node_create(env, &config, &node->diag, &node->node, node->why, sizeof(node->why));

@@ -42,7 +42,8 @@ struct grid_node {
     bool stopping;        /* By grid_stop. */
     unsigned disks_count; /* How often grid_put_back gave it another disk. */
     struct env_timer exit;
-    struct data_keys keys; /* Its key file, which it reads when it starts. */
+    struct data_keys keys;          /* Its key file, which it reads when it starts. */
+    struct cold_bucket *own_bucket; /* If not NULL, it starts with this in place of the grid's. */
 };
 
 /* Nodes or replicas that are being changed: grid_resize.c's. */
@@ -68,8 +69,8 @@ struct grid {
     struct client *client;
     struct sim_bucket bucket;
     bool has_bucket; /* Nodes that start from now on are configured with the bucket. */
-    unsigned level; /* Of the map that the cluster is formed with. */
-    bool raising;   /* raise is open. */
+    unsigned level;  /* Of the map that the cluster is formed with. */
+    bool raising;    /* raise is open. */
     struct client_txn raise;
     bool moved;  /* Some node has or had another address than at first. */
     bool moving; /* move is open. */

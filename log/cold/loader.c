@@ -350,6 +350,13 @@ void cold_source_open(struct cold_source *source, struct env *env,
     budget->loader->sources_count++;
 }
 
+void cold_source_stop(struct cold_source *source)
+{
+    source->bucket = NULL;
+    for (struct cold_wait *wait = source->waits; wait != NULL; wait = wait->next)
+        env_timer_start(source->env, &wait->timer, 0);
+}
+
 void cold_source_close(struct cold_source *source, bool abandon)
 {
     struct cold_loader *loader = source->budget->loader;

@@ -65,5 +65,6 @@ struct cold_wait {
 /* Load what the set lacks; done runs on a later turn. ERR_COLD, and done does not run: there is no
  * bucket, the deadline has passed, or too many queries are waiting. */
 MUST_CHECK int cold_load(struct cold_source *source, struct cold_wait *wait);
+void cold_source_stop(struct cold_source *source); /* See store_stop_cold_reads. */
 
 #endif /* LOG_COLD_LOADER_H_ */

@@ -192,6 +192,11 @@ int store_open(struct env *env, const struct store_config *config, struct store 
     return 0;
 }
 
+void store_stop_cold_reads(struct store *store)
+{
+    cold_source_stop(&store->cold);
+}
+
 void store_close(struct store *store)
 {
     cold_source_close(&store->cold, false);

@@ -203,6 +203,8 @@ struct store_query {
 /* done runs once, on the loop, after this call has returned (at the end of this turn when memory
  * has the answer); the state read is the one at this call. */
 void store_query(struct store *store, struct store_query *query);
+/* Before a shutdown: queries that wait for the bucket, now or later, fail with ERR_COLD at once. */
+void store_stop_cold_reads(struct store *store);
 /* The lowest level at which all nodes understand it (log/base/level.h). */
 unsigned store_query_level(const struct store_query *query);
 

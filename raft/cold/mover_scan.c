@@ -163,8 +163,7 @@ static void pieces_done(struct store_query *query, int err)
 /* Read from the start of the cursor's piece up to scan.end. */
 static void pieces_read(struct mover *mover)
 {
-    seq_t from = cold_piece_first(mover->round.cursor.next);
-    if (from < mover->scan.head.first) from = mover->scan.head.first;
+    seq_t from = cold_read_from(&mover->scan.head, mover->round.cursor.next);
     mover->round.cursor.next = from;
     query_start(mover, (struct store_query){.kind = STORE_RECORDS,
                                             .from = from,

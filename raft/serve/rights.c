@@ -36,3 +36,9 @@ bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
                slice_equal(stream, slice_str(RESTORE_STREAM));
     return ((map ? right->map : right->any) >> role & 1) != 0;
 }
+
+/* Pieces contain the keys to objects that outlive an erasure, so they are treated like a backup. */
+bool rights_allow_query(enum cert_role role, enum store_query_kind kind)
+{
+    return kind != STORE_PIECES || (COMMAND >> role & 1) != 0;
+}

@@ -11,5 +11,7 @@
 
 /* stream: what the request is about; empty: no stream. */
 bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream);
+/* In addition, for WIRE_QUERY. */
+bool rights_allow_query(enum cert_role role, enum store_query_kind kind);
 
 #endif /* RAFT_SERVE_RIGHTS_H_ */

@@ -305,9 +305,7 @@ int serve_take_query(struct serve_conn *c, struct slice body)
     const struct slice stream = request->read.query.stream;
     struct part *part = part_of(c->serve, stream);
     err = request_barred(c, WIRE_QUERY, stream, part);
-    /* Pieces contain the keys to objects that outlive an erasure, so they are like a backup. */
-    if (request->read.query.kind == STORE_PIECES && !rights_allow(c->role, WIRE_ROWS, no_stream))
-        err = ERR_ROLE;
+    if (!rights_allow_query(c->role, request->read.query.kind)) err = ERR_ROLE;
     if (err != 0) {
         query_release(&request->base);
         answer_query(c, end_barred(c, id, err), NULL);

@@ -139,6 +139,11 @@ parley_test(spread_test parley_raft
 parley_test(grid_keep_test parley_sim_grid
   grid_keep_test.c
   grid_rig.c)
+parley_test(grid_cold_test parley_sim_grid
+  grid_cold_test.c
+  grid_rig.c)
+parley_test(s3_store_test parley_s3
+  s3_store_test.c)
 parley_test(grid_relay_test parley_sim_grid
   grid_relay_test.c
   grid_rig.c)

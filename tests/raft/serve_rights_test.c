@@ -44,3 +44,11 @@ Test(rights, an_operator_may_do_everything_and_a_stranger_nothing)
     }
     cr_expect(may(CERT_OPERATOR, WIRE_TXN, "sys/cluster"));
 }
+
+Test(rights, only_an_operator_may_list_cold_pieces)
+{
+    cr_expect(rights_allow_query(CERT_OPERATOR, STORE_PIECES));
+    cr_expect_not(rights_allow_query(CERT_FRONT_END, STORE_PIECES));
+    cr_expect_not(rights_allow_query(CERT_VIEWER, STORE_PIECES));
+    cr_expect(rights_allow_query(CERT_FRONT_END, STORE_RECORDS));
+}
