@@ -214,6 +214,7 @@ int part_start(struct part *part, struct wal *wal, const struct gate_member *mem
 void part_end(struct part *part)
 {
     part->ended = true;
+    store_stop_cold_reads(part->store);
     lead_lost(part);
     lead_tell(part);
     part->observer = (struct part_observer){0};

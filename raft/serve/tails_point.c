@@ -180,8 +180,7 @@ static int read_tell(struct point_read *read, struct point *to, struct buf *out)
     if (!point->heads && !point->paging) {
         if (point->seq > head->last || point->version > head->version) return ERR_RESET;
         if (!tell_records(&read->records, &to->seq, out)) return ERR_CORRUPT;
-        /* Records that waited for the bucket were read at a later state than the items. */
-        to->more = read->records.more || head->version != read->items.head.version;
+        to->more = read->records.more;
         if (to->more) return 0;
         if (to->seq != head->last) return ERR_CORRUPT;
     }
@@ -223,7 +222,7 @@ static bool point_merge(struct point *point)
 static int read_settle(struct point_read *read)
 {
     if (read->err == ERR_NO_STREAM) {
-        read->records.head = read->items.head = (struct stream_head){.first = 1};
+        read->records.head = (struct stream_head){.first = 1};
         return 0;
     }
     return read->err;
