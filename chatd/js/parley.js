@@ -215,7 +215,7 @@ export class Parley {
                 if (event) yield event;
                 const line = this.lines.get(c);
                 if (event && line) this.handled(line, event);
-                if (line && line.at < line.head) this.behind.add(c);
+                if (line && line.at < line.head && !line.reading) this.behind.add(c);
             } catch (error) {
                 if (!this.closed) throw error;
             }
@@ -261,6 +261,7 @@ export class Parley {
                 return await this.session.request(op, fields);
             } catch (/** @type {any} */ refusal) {
                 if (!refusal.lost && !refusal.retry) throw refusal;
+                if (refusal.t === 'COLD' && 'hot' in fields && fields.hot) throw refusal;
                 const grown = Math.min(PAUSE_LAST_MS, PAUSE_FIRST_MS * 2 ** Math.min(tries, 10));
                 await sleep(Math.max(refusal.after_ms ?? 0, grown * (0.5 + Math.random() / 2)));
             }
@@ -308,19 +309,35 @@ export class Parley {
     /** The next event of chat c; nothing when there is none after all. @param {string} c */
     async next(c) {
         const line = this.lines.get(c);
-        if (line?.queue.length === 0) await this.read(c, line);
+        if (line?.queue.length === 0 && !line.reading) await this.readHot(c, line);
         if (line?.queue.length) await this.encryption.decrypt(c, line.queue[0]);
         return line?.queue.shift();
     }
 
-    /** Fill the queue of c. @param {string} c @param {Line} line */
-    async read(c, line) {
+    /**
+     * Fills the queue of c. Cold history is read in the background, so that other chats go on.
+     * @param {string} c
+     * @param {Line} line
+     */
+    async readHot(c, line) {
+        try {
+            await this.read(c, line, true);
+        } catch (/** @type {any} */ refusal) {
+            if (refusal.t !== 'COLD') throw refusal;
+            // After a permanent error, the next hot read throws it.
+            const resume = () => this.lines.get(c) === line && this.heard(c, line.head);
+            this.read(c, line, false).then(resume, resume);
+        }
+    }
+
+    /** Fill the queue of c. @param {string} c @param {Line} line @param {boolean} hot */
+    async read(c, line, hot) {
         // An answer marks the chat as read, so a restart could not tell where its first message was.
         if (this.positions.get(c) === null) this.positions.set(c, line.at);
         line.reading = true;
         try {
             const from = line.last + 1;
-            const page = await this.request('hist', { c, from, limit: QUEUE_MAX });
+            const page = await this.request('hist', { c, from, limit: QUEUE_MAX, hot });
             line.queue = page.ev;
             line.last = Math.max(line.last, page.next - 1);
             line.head = Math.max(line.head, page.head);

@@ -34,6 +34,7 @@ ANSWER_S = 15  # A front-end answers within 10 s.
 SILENT_S = 60  # It says something every 25 s.
 PAUSE_FIRST_S = 0.1
 PAUSE_LAST_S = 10
+COLD_PAUSE_S = 10  # How long a chat is set aside while its cold history is unavailable.
 PAGE = 100
 URLS_MAX = 12
 
@@ -50,6 +51,10 @@ class Refused(Exception):
         self.err = err
         self.code: int = err.get("code", 0)
         self.t: str = err.get("t", "")
+
+
+class _Cold(Exception):
+    """A chat's cold history is unavailable. That must not hold up the other chats."""
 
 
 class Message:
@@ -101,6 +106,7 @@ class Parley:
         self._back_s = 0.5  # Until a hello tells.
         self._me: str | None = None
         self._heads: dict[str, int] = {}  # By chat: its last event, where that is beyond the last one handled.
+        self._aside: dict[str, tuple[int, float]] = {}  # By chat: its last event, and when to try it again.
         self._store = sqlite3.connect(store, isolation_level=None)
         self._store.execute("PRAGMA journal_mode = WAL")
         self._store.execute("PRAGMA synchronous = NORMAL")
@@ -150,11 +156,20 @@ class Parley:
         """Like messages(), but yield events of every kind, including this user's own."""
         pushes = self._pushes()
         while True:
-            while not self._heads:
+            self._resume_due()
+            if not self._heads:
                 self._hear(next(pushes))
+                continue
             chat = next(iter(self._heads))
             head = self._heads.pop(chat)
-            yield from self._read(chat)
+            if chat in self._aside:
+                self._aside[chat] = head, self._aside[chat][1]
+                continue
+            try:
+                yield from self._read(chat)
+            except _Cold:
+                self._aside[chat] = head, time.monotonic() + COLD_PAUSE_S
+                continue
             if self._kept(chat, head) < head:
                 self._heads[chat] = head  # To the end of the row.
 
@@ -167,10 +182,29 @@ class Parley:
     def _keep(self, name: str, value: object) -> None:
         self._store.execute("INSERT OR REPLACE INTO kept VALUES (?, ?)", (name, value))
 
+    def _resume_due(self) -> None:
+        for chat, (head, due) in list(self._aside.items()):
+            if due <= time.monotonic():
+                del self._aside[chat]
+                self._heads.setdefault(chat, head)
+
+    def _request_unless_cold(self, op: str, **fields: Any) -> _Json:
+        """Like request(), but raise _Cold instead of retrying while cold history is unavailable."""
+
+        def ask() -> _Json:
+            try:
+                return self._post(op, fields)
+            except Refused as refused:
+                if refused.t == "COLD":
+                    raise _Cold from refused
+                raise
+
+        return self._insist(ask)
+
     def _read(self, chat: str) -> Iterator[_Json]:
         """A page of a chat's events, from the last one that was handled on."""
         try:
-            page = self.request("hist", c=chat, limit=PAGE, **{"from": self._kept(chat) + 1})
+            page = self._request_unless_cold("hist", c=chat, limit=PAGE, **{"from": self._kept(chat) + 1})
         except Refused as refused:
             if refused.code != 404:
                 raise
@@ -181,7 +215,7 @@ class Parley:
             self._keep(chat, event["s"])
         self._keep(chat, max(self._kept(chat), page["next"] - 1))
         if page["ev"] and page["ev"][-1]["u"] != self.me:
-            self.request("mark", c=chat, read=self._kept(chat))
+            self._request_unless_cold("mark", c=chat, read=self._kept(chat))
 
     def _hear(self, push: _Json) -> None:
         if "ok" in push:
@@ -197,6 +231,7 @@ class Parley:
 
     def _forget(self, chat: str) -> None:
         self._heads.pop(chat, None)
+        self._aside.pop(chat, None)
         self._store.execute("DELETE FROM kept WHERE name = ?", (chat,))
 
     def _hello(self, hello: _Json) -> None:
@@ -207,6 +242,7 @@ class Parley:
             # The cluster was restored: numbers of events may be those of others now.
             self._store.execute("DELETE FROM kept")
             self._heads.clear()
+            self._aside.clear()
         self._keep("epoch", hello["epoch"])
         self._keep("urls", json.dumps(self._urls))
 
@@ -223,6 +259,8 @@ class Parley:
                         if "drain" in push or "code" in push:
                             break  # It stops, or closed this stream; the next answer says why.
                         yield push
+                    elif self._aside:
+                        yield {}  # A keep-alive is enough to try those chats again.
             except (OSError, http.client.HTTPException, ValueError):
                 pass  # Lost, or cut off in a line.
             finally:

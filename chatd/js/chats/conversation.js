@@ -41,6 +41,7 @@ export class Conversation {
         this.asking = false; // A question for a hole is on its way.
         this.reading = false; // Somebody reads above the latest.
         this.loading = false; // A question for older events is on its way.
+        this.hotFrom = 1; // Earlier events are in cold history, which only `past` reads.
         this.pauseTimer = 0;
         this.heldTimer = 0;
         this.heldTo = 0; // What waits is sent then, by the server's clock: it said so.
@@ -186,6 +187,7 @@ export class Conversation {
         this.phase = 'closed';
         this.chat = new Chat(this.c);
         this.past.clear();
+        this.hotFrom = 1;
         this.fresh = true;
         this.outbox.unsure = true;
         this.save();
@@ -231,12 +233,22 @@ export class Conversation {
             this.asking = false;
         } catch (refusal) {
             this.asking = false;
-            if (!refusal.lost) this.later(() => this.fillHole(), refusal);
+            if (refusal.t === 'COLD') this.skipToPresent();
+            else if (!refusal.lost) this.later(() => this.fillHole(), refusal);
         }
     }
 
+    /* The window must not wait for cold history, so it gives up what it has before that. */
+    skipToPresent() {
+        this.chat.held.clear();
+        this.fresh = true;
+        if (this.phase === 'open') this.phase = 'closed';
+        this.open();
+    }
+
     async hist(from, limit) {
-        const reply = await this.client.session.request('hist', { c: this.c, from, limit });
+        const page = { c: this.c, from, limit, hot: true };
+        const reply = await this.client.session.request('hist', page);
         if (reply.first) this.chat.first = Math.max(this.chat.first, reply.first);
         return { events: reply.ev ?? [], next: reply.next ?? from };
     }
@@ -245,10 +257,11 @@ export class Conversation {
     async older() {
         const { chat } = this;
         if (this.loading || chat.whole || this.fresh || !this.client.session.online) return;
+        if (chat.lo <= this.hotFrom) return;
         this.loading = true;
         this.client.changed(this.c);
         const to = chat.lo;
-        const start = Math.max(chat.first, to - this.pageSize());
+        const start = Math.max(chat.first, this.hotFrom, to - this.pageSize());
         try {
             const gathered = [];
             for (let from = start; from < to;) {
@@ -262,8 +275,14 @@ export class Conversation {
             this.learned();
         } catch (refusal) {
             this.loading = false;
-            if (refusal.code === 410) chat.first = chat.lo;
-            else if (!refusal.lost) this.later(() => this.older(), refusal);
+            if (refusal.code === 410) {
+                chat.first = chat.lo;
+            } else if (refusal.t === 'COLD' && refusal.next > start) {
+                this.hotFrom = refusal.next;
+                this.older();
+            } else if (!refusal.lost) {
+                this.later(() => this.older(), refusal);
+            }
             this.client.changed(this.c);
         }
     }
@@ -294,7 +313,8 @@ export class Conversation {
                     this.learned();
                 }
             } catch (refusal) {
-                if (!refusal.lost) this.later(() => this.open(), refusal);
+                if (refusal.t === 'COLD') this.skipToPresent();
+                else if (!refusal.lost) this.later(() => this.open(), refusal);
                 return;
             }
         }

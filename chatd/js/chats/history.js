@@ -3,7 +3,10 @@
  * The chat's window (chat.js) always ends at the present. Whoever scrolls up from it, or goes to a
  * message, reads pages here: the range grows at one end and is forgotten at the other. Where it
  * reaches the window both are read as one. What the window forgets could have changed a message of
- * the range, so that is forgotten with it. */
+ * the range, so that is forgotten with it.
+ *
+ * After a page has failed because cold history is unavailable, scrolling that way asks for nothing
+ * until retry() is called. */
 
 /** @import { WireEvent } from '../base/types.js' */
 
@@ -28,6 +31,14 @@ export class Past {
         /** @type {{around?: number} | null} */
         this.asked = null; // The question on its way; what another one is answered comes too late.
         this.refused = 0; // A message around which there is nothing for me.
+        /** @type {{around?: number, back?: boolean} | null} The page whose cold history is unavailable. */
+        this.unavailable = null;
+    }
+
+    /* Allows the page that was unavailable to be requested again. */
+    retry() {
+        this.unavailable = null;
+        this.one.client.changed(this.one.c);
     }
 
     /* Whether what is read goes on to the present. */
@@ -69,6 +80,7 @@ export class Past {
     /* A page further up. */
     before() {
         if (this.whole || this.one.loading || this.one.fresh) return; // The window grows itself.
+        if (this.unavailable?.back || this.unavailable?.around) return;
         const from = this.from - 1;
         this.ask({ from, back: true }, ({ ev, prev = 0 }) => {
             if (this.next === 0) this.next = from + 1;
@@ -82,7 +94,7 @@ export class Past {
 
     /* A page further down. */
     after() {
-        if (this.joined) return;
+        if (this.joined || (this.unavailable && !this.unavailable.back)) return;
         this.ask({ from: this.next }, ({ ev, next }) => {
             this.events = [...this.events, ...ev];
             this.next = next;
@@ -98,9 +110,9 @@ export class Past {
      * @returns {boolean} false: it cannot be had now
      */
     around(s) {
-        if (this.refused === s) return false;
+        if (this.refused === s || this.unavailable?.around === s) return false;
         if (this.asked?.around === s) return true;
-        this.asked = null;
+        this.asked = this.unavailable = null;
         this.ask({ around: s }, ({ ev, prev = 0, next }) => {
             this.events = ev;
             this.lo = prev + 1;
@@ -130,6 +142,7 @@ export class Past {
             if (this.asked !== asked) return;
             if (!refusal.lost && !refusal.retry) this.refused = page.around ?? 0;
             if (refusal.code === 410) chat.first = this.from;
+            else if (refusal.t === 'COLD') this.unavailable = page;
             else if (!refusal.lost) await pause(refusal.after_ms ?? AGAIN_MS);
         }
         if (this.asked === asked) this.asked = null;

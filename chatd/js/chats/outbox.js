@@ -12,7 +12,8 @@
  *   used:false, permanent  The message is rejected and its number is unspent. The number is dropped
  *                          if it is the last; otherwise a void fills it, so no other number changes.
  *   used:false, retry      Stop, wait for the remaining replies, then resend everything unchanged.
- *   504                    The same: the result is unknown, and resending the number reveals it.
+ *   503 COLD               Like a permanent error, or later messages would wait for cold history too.
+ *   504                    As for retry: the result is unknown, and resending the number reveals it.
  * Messages are renumbered only if the server's last number is lower than all of ours (after a restore
  * from backup, or a rejected void).
  *
@@ -254,8 +255,8 @@ export class Outbox {
             this.stalls = 0;
             this.refuse(item, err);
         } else if (
-            err.retry ||
-            (RETRIED.has(err.code) && !['HEAD', 'GONE', 'DEVS'].includes(err.t))
+            err.t !== 'COLD' &&
+            (err.retry || (RETRIED.has(err.code) && !['HEAD', 'GONE', 'DEVS'].includes(err.t)))
         ) {
             this.stall(err);
         } else if (err.n >= item.n) {

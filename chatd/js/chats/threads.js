@@ -17,6 +17,7 @@ const PAGE_MAX = 50; // The server's limit.
  * @property {boolean} isNew - I have not read it
  * @property {number} [mentions] - how many unread replies mention me
  * @property {{b?: object, media?: object[]} | null} root - that message as it is now; null: I cannot read it
+ * @property {boolean} [cold] - `root` is null because that message is in cold history, which is unavailable
  */
 
 export class Threads {
@@ -120,7 +121,12 @@ export class Threads {
         const threads = page.threads.map(
             async (/** @type {Record<string, any>} */ { new: unmarked, unread, ...thread }) => {
                 const isNew = unread ?? unmarked;
-                return { ...thread, isNew, root: await this.message(thread.c, thread.th) };
+                try {
+                    return { ...thread, isNew, root: await this.message(thread.c, thread.th) };
+                } catch (/** @type {any} */ refusal) {
+                    if (refusal.t !== 'COLD') throw refusal;
+                    return { ...thread, isNew, root: null, cold: true };
+                }
             },
         );
         return { ...page, threads: await Promise.all(threads) };

@@ -47,7 +47,7 @@ async function fetchOne(client, { c, head }) {
     const page = near ? { from: chat.last + 1 } : { back: true };
     const { ev, next, first } = await client.session.request(
         'hist',
-        { c, limit: PAGE, ...page },
+        { c, limit: PAGE, hot: true, ...page },
         { raw: true },
     );
     if (!near) chat.begin({ head: ev[0].s - 1, first });

@@ -225,13 +225,13 @@ export class ThreadView {
     }
 
     drawNote(count) {
-        const { phase, loading, chat } = this.one;
+        const { phase, loading, chat, past } = this.one;
         let text = '';
         if (loading) text = t('Loading\u2026');
         else if (phase === 'gone' && count === 0) text = t('You are not a member of this chat.');
         else if (count === 0 && (phase === 'absent' || (phase === 'open' && chat.whole)))
             text = t('No messages yet. Say hello.');
-        else if (count === 0) text = t('Loading\u2026');
+        else if (count === 0 && !past.unavailable) text = t('Loading\u2026');
         setText(this.note, text);
         this.note.classList.toggle('alone', count === 0);
     }

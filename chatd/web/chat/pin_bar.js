@@ -9,6 +9,7 @@ import { pinsDialog } from './pins.js';
 /** @import { WireEvent } from '../../js/base/types.js' */
 
 const TEXT_MAX = 200;
+const COLD_PAUSE_MS = 30000; // Or every new message would ask the bucket again.
 
 export class PinBar {
     /** @param {import('../app/app.js').App} app */
@@ -58,7 +59,8 @@ export class PinBar {
             setText(this.text, excerptOf(text, TEXT_MAX));
             this.all.hidden = pins.length < 2;
             this.root.hidden = message === null;
-        } catch {
+        } catch (/** @type {any} */ refusal) {
+            if (refusal.t === 'COLD') await new Promise((go) => setTimeout(go, COLD_PAUSE_MS));
             if (this.asOf === asOf) this.asOf = -1; // The next drawing asks again.
         }
     }

@@ -578,6 +578,7 @@ export default {
     Offline: 'غير متصل',
     offline: 'غير متصل',
     'OK': 'حسنًا',
+    'Older messages are temporarily unavailable.': 'الرسائل الأقدم غير متاحة مؤقتًا.',
     'On vacation': 'في إجازة',
     'Once every {n} hours': {
         zero: 'بلا انتظار',
@@ -893,6 +894,7 @@ export default {
         'هذه الرسالة مخفية لأنها نسخة من رسالة سابقة.',
     'This message is hidden because it may be forged.': 'هذه الرسالة مخفية لأنها قد تكون مزوّرة.',
     'This message is hidden because it was not encrypted.': 'هذه الرسالة مخفية لأنها لم تكن مشفّرة.',
+    'This message is temporarily unavailable.': 'هذه الرسالة غير متاحة مؤقتًا.',
     'This message is too long. Split it into shorter messages.':
         'هذه الرسالة طويلة جدًا. أرسلها على أجزاء.',
     'This message was deleted': 'حُذفت هذه الرسالة',

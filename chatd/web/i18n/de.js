@@ -529,6 +529,8 @@ export default {
     Offline: 'Offline',
     offline: 'offline',
     'OK': 'OK',
+    'Older messages are temporarily unavailable.':
+        'Ältere Nachrichten sind vorübergehend nicht verfügbar.',
     'On vacation': 'Im Urlaub',
     'Once every {n} hours': {
         one: 'Einmal in {n} Stunde',
@@ -845,6 +847,8 @@ export default {
         'Diese Nachricht ist ausgeblendet, weil sie gefälscht sein könnte.',
     'This message is hidden because it was not encrypted.':
         'Diese Nachricht ist ausgeblendet, weil sie nicht verschlüsselt war.',
+    'This message is temporarily unavailable.':
+        'Diese Nachricht ist vorübergehend nicht verfügbar.',
     'This message is too long. Split it into shorter messages.':
         'Diese Nachricht ist zu lang. Bitte sende sie in Teilen.',
     'This message was deleted': 'Diese Nachricht wurde gelöscht',

@@ -531,6 +531,8 @@ export default {
     Offline: 'Sin conexión',
     offline: 'desconectado',
     'OK': 'Entendido',
+    'Older messages are temporarily unavailable.':
+        'Los mensajes antiguos no están disponibles temporalmente.',
     'On vacation': 'De vacaciones',
     'Once every {n} hours': {
         one: 'Uno cada {n} hora',
@@ -844,6 +846,7 @@ export default {
         'Este mensaje está oculto porque podría ser falso.',
     'This message is hidden because it was not encrypted.':
         'Este mensaje está oculto porque no estaba cifrado.',
+    'This message is temporarily unavailable.': 'Este mensaje no está disponible temporalmente.',
     'This message is too long. Split it into shorter messages.':
         'Este mensaje es demasiado largo. Envíalo por partes.',
     'This message was deleted': 'Se eliminó este mensaje',

@@ -542,6 +542,8 @@ export default {
     Offline: 'Hors ligne',
     offline: 'hors ligne',
     'OK': 'OK',
+    'Older messages are temporarily unavailable.':
+        'Les anciens messages sont temporairement indisponibles.',
     'On vacation': 'En vacances',
     'Once every {n} hours': {
         one: 'Un message par heure',
@@ -858,6 +860,7 @@ export default {
         'Ce message est masqué, car il pourrait être falsifié.',
     'This message is hidden because it was not encrypted.':
         'Ce message est masqué, car il n’était pas chiffré.',
+    'This message is temporarily unavailable.': 'Ce message est temporairement indisponible.',
     'This message is too long. Split it into shorter messages.':
         'Ce message est trop long. Envoyez-le en plusieurs parties.',
     'This message was deleted': 'Ce message a été supprimé',

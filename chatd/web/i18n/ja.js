@@ -515,6 +515,7 @@ export default {
     Offline: 'オフライン',
     offline: 'オフライン',
     'OK': 'OK',
+    'Older messages are temporarily unavailable.': '古いメッセージは一時的に利用できません。',
     'On vacation': '休暇中',
     'Once every {n} hours': {
         other: '{n}時間に1回',
@@ -824,6 +825,7 @@ export default {
         '偽造の可能性があるため、このメッセージは非表示です。',
     'This message is hidden because it was not encrypted.':
         '暗号化されていなかったため、このメッセージは非表示です。',
+    'This message is temporarily unavailable.': 'このメッセージは一時的に利用できません。',
     'This message is too long. Split it into shorter messages.':
         'メッセージが長すぎます。分けて送信してください。',
     'This message was deleted': 'このメッセージは削除されました',

@@ -9,6 +9,7 @@ import { kindOf } from '../files/media.js';
 import { viewer } from '../files/viewer.js';
 import { arrange, h } from '../ui/dom.js';
 import { actionsOf } from './actions.js';
+import { ColdNotice } from './cold_notice.js';
 import { callRowMenu } from './moderate.js';
 import { seenDialog } from './read_receipts.js';
 import { drawRow, LONG_RANGE } from './row.js';
@@ -35,6 +36,8 @@ const AHEAD_PX = 1500; // Nearer to where the reader's rows end others are asked
  * @property {(s: number) => boolean} around - read there instead; false: that cannot be had now
  * @property {() => void} before - read more, further up
  * @property {() => void} after
+ * @property {{around?: number, back?: boolean} | null} unavailable - a page of cold history that failed
+ * @property {() => void} retry - allow that page to be requested again
  *
  * @typedef {{s: number, top: number}} Place - message s is that many pixels below the top
  */
@@ -71,7 +74,8 @@ export class MessagesView {
         this.pointed = this.focused = ''; // Keys of the rows where pointer and focus are.
         this.rows = h('div.rows');
         const attributes = { role: 'log', 'aria-live': 'off', 'aria-label': label, tabindex: '0' };
-        this.root = h('div.messages', attributes, ...above, this.rows);
+        this.cold = new ColdNotice(() => this.retry());
+        this.root = h('div.messages', attributes, this.cold.root, ...above, this.rows);
         this.root.addEventListener('scroll', () => this.scrolled());
         const { rows } = this;
         rows.addEventListener('pointerover', (/** @type {PointerEvent} */ { target }) =>
@@ -95,6 +99,7 @@ export class MessagesView {
 
     /** @param {Reader | null} reader @param {Place | null} place */
     show(reader, place = null) {
+        if (reader?.unavailable) reader.retry();
         this.reader = reader;
         this.place = place;
         this.all = this.shown = [];
@@ -119,7 +124,9 @@ export class MessagesView {
         this.newest = this.all.findLast(({ ts }) => ts !== undefined)?.ts;
         this.all = rows;
         this.going = place !== null && !reader.covers(place.s) && reader.around(place.s);
+        this.cold.draw(reader.unavailable);
         if (this.going) return;
+        if (reader.unavailable?.around) this.called = 0; // Another message would be pointed out.
         this.from = this.fromNow();
         this.shown = rows.slice(this.from, this.from + SHOWN);
         const { shown } = this;
@@ -339,8 +346,16 @@ export class MessagesView {
 
     /** Go to a message that one asked for. @param {number} s */
     goTo(s) {
+        if (this.reader?.unavailable) this.reader.retry();
         this.called = s;
         this.go(s);
+    }
+
+    retry() {
+        const s = this.reader?.unavailable?.around;
+        this.root.focus({ preventScroll: true }); // The button is about to disappear.
+        if (s) this.goTo(s);
+        else this.reader?.retry();
     }
 
     pointOut() {

@@ -21,6 +21,13 @@ export class Replies {
         this.whole = root >= one.chat.lo;
         this.loading = false;
         this.joined = true;
+        /** @type {{back: boolean} | null} The next page is in cold history, which is unavailable. */
+        this.unavailable = null;
+    }
+
+    retry() {
+        this.unavailable = null;
+        this.one.client.changed(this.one.c);
     }
 
     covers() {
@@ -45,7 +52,7 @@ export class Replies {
     async before() {
         const { one, root, from } = this;
         const { client, c, chat } = one;
-        if (this.whole || this.loading || !client.session.online) return;
+        if (this.whole || this.loading || this.unavailable || !client.session.online) return;
         this.loading = true;
         client.changed(c);
         try {
@@ -57,7 +64,8 @@ export class Replies {
             this.from = prev;
             this.whole = prev === undefined;
         } catch (/** @type {any} */ refusal) {
-            if (!refusal.lost) await new Promise((go) => setTimeout(go, AGAIN_MS));
+            if (refusal.t === 'COLD') this.unavailable = { back: true };
+            else if (!refusal.lost) await new Promise((go) => setTimeout(go, AGAIN_MS));
         }
         this.loading = false;
         client.changed(c);

@@ -44,11 +44,14 @@ export async function threadsDialog(app) {
  * @param {import('../../js/chats/threads.js').Followed} thread
  * @param {HTMLDialogElement} dialog
  */
-function threadLine(app, { c, th, ts, u, isNew, mentions = 0, root }, dialog) {
+function threadLine(app, { c, th, ts, u, isNew, mentions = 0, root, cold }, dialog) {
     const { client } = app;
     const who = u === client.me ? t('You') : client.people.name(u);
     const told = `${client.title(c) ?? ''} \u00b7 ${who}, ${listTime(ts, client.now())}`;
-    const text = root ? textOf(root.b, root.media) : t('A message from before you joined');
+    const missing = cold
+        ? t('This message is temporarily unavailable.')
+        : t('A message from before you joined');
+    const text = root ? textOf(root.b, root.media) : missing;
     const open = () => {
         dialog.close();
         app.go(c);

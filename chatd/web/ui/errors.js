@@ -4,11 +4,14 @@ import { t, tn } from '../i18n/i18n.js';
 
 /** @import { Refusal } from '../../js/base/types.js' */
 
+export const coldText = () => t('Older messages are temporarily unavailable.');
+
 /** By the refusal's name. @returns {Record<string, string>} */
 const kinds = () => {
     const later = t('The server cannot handle this request right now. Try again in a moment.');
     return {
         AUTH: t('Incorrect username or password.'),
+        COLD: coldText(),
         CROWDED: t('This call is full.'),
         DENIED: t('You do not have permission to do that.'),
         ENCRYPTED: t('This is not available in an encrypted chat.'),

@@ -88,3 +88,17 @@ test('what cannot be read is not asked for again and again', async () => {
     await turn();
     assert.equal(past.around(1000), false);
 });
+
+test('unavailable cold history is requested again only after a retry', async () => {
+    refusal = { code: 503, t: 'COLD', retry: true };
+    assert.equal(past.around(1000), true);
+    await turn();
+    refusal = null;
+    past.before();
+    assert.deepEqual([past.around(1000), past.loading], [false, false]);
+    assert.deepEqual(past.unavailable, { around: 1000 });
+    past.retry();
+    assert.equal(past.around(1000), true);
+    await turn();
+    assert.ok(past.covers(1000));
+});
