@@ -83,15 +83,27 @@ static void query_done(struct replies_query *query, int err)
     query->done(query, err);
 }
 
+/* The thread that a record is in, or 0. A cold record does not say, but the user's list does if it
+ * is the latest reply. After an earlier one, the thread is still unread, but without the mention.
+ */
+static seq_t thread_of(const struct replies *listed, const struct record_view *record)
+{
+    if (record->flags & RECORD_LISTED) return record->ref;
+    for (unsigned i = 0; i < listed->count && (record->flags & RECORD_COLD); i++)
+        if (listed->all[i].seq == record->seq) return listed->all[i].thread;
+    return 0;
+}
+
 static void record_picked(struct picks *picks, const struct record_view *record)
 {
     struct replies_query *query = CONTAINER_OF(picks, struct replies_query, picks);
-    if ((record->flags & RECORD_LISTED) == 0) return;
-    if (record->seq == query->probe) query->probe_thread = record->ref;
+    seq_t thread = thread_of(&query->replies, record);
+    if (thread == 0) return;
+    if (record->seq == query->probe) query->probe_thread = thread;
     if (record->seq == query->probe && !query->probe_mentions) return;
     replies_add(&query->replies,
                 (struct unread_reply){.seq = record->seq,
-                                      .thread = record->ref,
+                                      .thread = thread,
                                       .mention = true,
                                       .deleted = (record->flags & RECORD_ERASED) != 0,
                                       .time_ms = record->time_ms});

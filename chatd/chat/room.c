@@ -318,6 +318,7 @@ static void room_load(struct room *room)
         .query = {.kind = STORE_RECORDS,
                   .stream = {load->chat, room->chat_len},
                   .backwards = true,
+                  .hot_only = true,
                   .limit_count = ROOM_LOAD_EVENTS,
                   .limit_bytes = LOAD_BYTES},
         .done = load_done,

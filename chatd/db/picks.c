@@ -35,6 +35,7 @@ void picks_read(struct picks *picks, struct client *client, struct slice stream)
     picks->query = (struct client_query){.query = {.kind = STORE_PICKED,
                                                    .stream = stream,
                                                    .picks = buf_bytes(&picks->seqs),
+                                                   .hot_only = true,
                                                    .limit_count = QUERY_PICKS_MAX,
                                                    .limit_bytes = PAGE_BYTES},
                                          .done = page_read};

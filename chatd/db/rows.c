@@ -39,3 +39,11 @@ struct item_view find_item(struct slice rows, struct slice key)
         if (slice_equal(item.key, key)) break;
     return item;
 }
+
+bool query_lacks_cold(const struct store_query *query, int err)
+{
+    if (err != 0 || query->kind != STORE_PICKED) return err == ERR_COLD;
+    struct slice rows = buf_bytes(&query->rows);
+    struct record_view oldest;
+    return next_record(&rows, &oldest) && (oldest.flags & RECORD_COLD) != 0;
+}

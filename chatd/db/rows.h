@@ -46,6 +46,9 @@ static inline struct store_query query_records(struct slice stream, seq_t from, 
 bool next_item(struct slice *rows, struct item_view *item);
 bool next_record(struct slice *rows, struct record_view *record);
 
+/* Whether a query with hot_only, which ended with err, lacks records that are in cold history. */
+bool query_lacks_cold(const struct store_query *query, int err);
+
 /* The item of rows that has exactly this key, or zeroes. */
 struct item_view find_item(struct slice rows, struct slice key);
 

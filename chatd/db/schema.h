@@ -414,4 +414,8 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define LISTS_FEED "lists"      /* Repairs chat lists, directories and blocks. */
 #define PUSH_FEED "push"        /* Sends notifications. */
 
+/* Records that LISTS_FEED has passed because their repairs need cold history. A key is
+ * <chat>/<seq of the last record>, and its value is the u64 time of the first record. */
+#define COLD_REPAIRS_STREAM "sys/repairs"
+
 #endif /* CHATD_DB_SCHEMA_H_ */

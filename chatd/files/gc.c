@@ -51,9 +51,10 @@ int gc_check_file(struct task *task, int64_t now_ms, struct slice id, int64_t *a
     return 0;
 }
 
-int gc_message_deleted(struct task *task, struct slice chat, seq_t seq)
+int gc_message_deleted(struct task *task, struct slice chat, seq_t seq, bool hot_only)
 {
     struct store_query query = query_records(chat, seq, 1);
+    query.hot_only = hot_only;
     query.to = seq;
     query.limit_bytes = PAYLOAD_BYTES_MAX;
     int err = db_query(task, &query);

@@ -14,7 +14,8 @@ enum { GC_GRACE_MS = 10 * 60 * 1000 }; /* 32 sends can wait for each other, up t
 /* Remove the file if it is not needed at now_ms. *again_ms is when to check it again, or 0 if it is
  * gone. Both are wall-clock times. */
 MUST_CHECK int gc_check_file(struct task *task, int64_t now_ms, struct slice id, int64_t *again_ms);
-/* Check the files of a message that was deleted. After an error, call it again. */
-MUST_CHECK int gc_message_deleted(struct task *task, struct slice chat, seq_t seq);
+/* Check the files of a message that was deleted. After an error, call it again. With hot_only,
+ * the error is ERR_COLD at once if the message is in cold history. */
+MUST_CHECK int gc_message_deleted(struct task *task, struct slice chat, seq_t seq, bool hot_only);
 
 #endif /* CHATD_FILES_GC_H_ */

@@ -32,6 +32,7 @@ int reference_find(struct task *task, struct slice chat, struct slice id, seq_t 
 
         struct store_query messages = query_tagged(STORE_PICKED, chat);
         messages.picks = buf_bytes(seqs);
+        messages.hot_only = true; /* The stub of a cold message says whether it is deleted. */
         err = db_query(task, &messages);
         if (err != 0) return err;
         out->head = messages.head;

@@ -2,7 +2,11 @@
  *
  * The records of a batch become a list of items. The feed continues once all of them are repaired.
  * Messages are never read: they are counted and these events are not, so a chat is skipped while
- * its number of uncounted events is the one that was seen last. */
+ * its number of uncounted events is the one that was seen last.
+ *
+ * The feed never waits for cold history. Repairs that need it are listed in COLD_REPAIRS_STREAM,
+ * and a separate task works through that list. They come late, which is safe: a feed may also
+ * repeat a record after later ones. */
 #include "chatd/groups/repair.h"
 
 #include <stdlib.h>
@@ -15,6 +19,8 @@
 #include "chatd/live/block.h"
 #include "chatd/proto/json.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
@@ -23,6 +29,9 @@ enum {
     SEEN_SLOTS = 4096, /* 32 KiB per partition. A chat that was evicted is read again. */
     READY_MS = 60000,
     RETRY_MS = 1000,
+    COLD_RETRY_MS = 60000,
+    COLD_PAGE = 256,
+    RECORD_ITEMS_MAX = 2,
 };
 
 /* One thing to repair, because of one record. */
@@ -30,8 +39,10 @@ struct repair_item {
     int (*run)(struct task *task, const struct repair_item *item);
     struct slice stream, body;
     uint16_t kind;
-    seq_t seq;          /* The record's, or that of the message which it deletes. */
-    struct task *batch; /* Owns this item, and waits for it. */
+    seq_t seq, ref; /* The record's. */
+    int64_t time_ms;
+    struct task
+        *batch; /* Owns this item, and waits for it. NULL: the item is from the cold list. */
     struct repair_item *next;
 };
 
@@ -47,6 +58,9 @@ struct repair {
     struct scheduler scheduler; /* Its own, so that repairs and requests never share stacks. */
     unsigned partitions_count;
     struct repair_partition *partitions;
+    struct env_timer cold_timer; /* Starts the next pass over the cold list. */
+    bool cold_running;
+    bool cold_added; /* The list has grown since the last pass began. */
 };
 
 /* ---- the repairs ---- */
@@ -58,9 +72,38 @@ static int repair_block(struct task *task, const struct repair_item *item)
     return block_apply(task, by, user, item->kind == USER_BLOCKED, item->seq);
 }
 
+static void cold_pass_soon(struct repair *repair)
+{
+    repair->cold_added = true;
+    if (!repair->cold_running && !repair->scheduler.stopped)
+        env_timer_start(repair->scheduler.env, &repair->cold_timer, 0);
+}
+
+/* Add the records from the item's time up to its seq to the cold list. If the list has an entry for
+ * that seq already, it is replaced only by an earlier time. */
+static int postpone(struct task *task, const struct repair_item *item)
+{
+    struct slice list = slice_str(COLD_REPAIRS_STREAM);
+    struct slice key = task_format(task, "%.*s/%llu", (int)item->stream.len,
+                                   (const char *)item->stream.data, (unsigned long long)item->seq);
+    struct item_view listed;
+    int err = db_get(task, list, key, &listed);
+    if (err != 0) return err;
+    if (listed.value.len == sizeof(int64_t) && (int64_t)get_u64(listed.value.data) <= item->time_ms)
+        return 0;
+    struct db_txn *txn = db_txn(task, list);
+    db_if_version(txn, key, listed.version);
+    db_set(txn, key, db_time(task, item->time_ms));
+    err = db_commit(txn);
+    cold_pass_soon(CONTAINER_OF(task->scheduler, struct repair, scheduler));
+    return err;
+}
+
 static int repair_files(struct task *task, const struct repair_item *item)
 {
-    return gc_message_deleted(task, item->stream, item->seq);
+    bool hot_only = item->batch != NULL;
+    int err = gc_message_deleted(task, item->stream, item->ref, hot_only);
+    return err == ERR_COLD && hot_only ? postpone(task, item) : err;
 }
 
 static int repair_fence(struct task *task, const struct repair_item *item)
@@ -106,6 +149,32 @@ static int repair_directory(struct task *task, const struct repair_item *item)
     return task_wait(task);
 }
 
+/* List what a record of a chat calls for, and return how many items that is. They borrow from the
+ * stream and the record. */
+static unsigned chat_items(struct slice stream, const struct record_view *record,
+                           struct repair_item items[RECORD_ITEMS_MAX])
+{
+    uint16_t kind = record->kind;
+    bool group = chat_parse(stream, NULL, NULL) == CHAT_GROUP;
+    unsigned count = 0;
+    for (unsigned i = 0; i < RECORD_ITEMS_MAX; i++)
+        items[i] = (struct repair_item){.stream = stream,
+                                        .body = {"", 0},
+                                        .kind = kind,
+                                        .seq = record->seq,
+                                        .ref = record->ref,
+                                        .time_ms = record->time_ms};
+    if (kind == EVENT_DEL) items[count++].run = repair_files;
+    /* A group gets its first title and settings with its first event. */
+    if (group && (kind == EVENT_TITLE || kind == EVENT_SETTINGS || record->seq == 1))
+        items[count++].run = repair_directory;
+    if (group && (kind == EVENT_JOIN || kind == EVENT_LEAVE || kind == EVENT_KICK)) {
+        items[count].body = event_body(record);
+        items[count++].run = repair_lists;
+    }
+    return count;
+}
+
 static void run_item(struct task *task, void *arg)
 {
     const struct repair_item *item = arg;
@@ -126,6 +195,71 @@ static void run_batch(struct task *task, void *arg)
         if (task_sleep(task, err == 0 ? 0 : RETRY_MS) != 0) return;
     }
     client_feed_done(partition->feed);
+}
+
+/* ---- the cold list ---- */
+
+static int repair_page(struct task *task, struct store_query *page)
+{
+    struct slice rows = buf_bytes(&page->rows);
+    int err = 0;
+    for (struct record_view record; err == 0 && next_record(&rows, &record);) {
+        struct repair_item items[RECORD_ITEMS_MAX];
+        unsigned count = record.seq <= page->to ? chat_items(page->stream, &record, items) : 0;
+        for (unsigned i = 0; i < count && err == 0; i++)
+            err = items[i].run(task, &items[i]);
+        page->kind = STORE_RECORDS;
+        page->from = record.seq + 1;
+    }
+    return err;
+}
+
+static int repair_cold_entry(struct task *task, const struct item_view *entry)
+{
+    const char *key = task_copy(task, entry->key).data, *slash = strrchr(key, '/');
+    if (slash == NULL || entry->value.len != sizeof(int64_t)) return ERR_CORRUPT;
+    struct store_query page =
+        query_page(STORE_RECORDS_AT, (struct slice){key, (size_t)(slash - key)}, COLD_PAGE);
+    page.from = get_u64(entry->value.data);
+    page.to = strtoull(slash + 1, NULL, 10);
+    int err;
+    const struct task_block *mark = task_mark(task);
+    do {
+        err = db_query(task, &page);
+        if (err == 0) err = repair_page(task, &page);
+        task_free_since(task, mark);
+    } while (err == 0 && page.more && page.from <= page.to);
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+
+    struct db_txn *txn = db_txn(task, slice_str(COLD_REPAIRS_STREAM));
+    db_if_version(txn, entry->key, entry->version);
+    db_drop(txn, entry->key);
+    return db_commit(txn);
+}
+
+/* An entry that fails stays for the next pass, on any front-end, and does not block the others. */
+static void run_cold_pass(struct task *task, void *arg)
+{
+    struct repair *repair = arg;
+    struct db_scan *list =
+        db_scan(task, query_attributes(slice_str(COLD_REPAIRS_STREAM), slice_str(""), COLD_PAGE));
+    const struct task_block *mark = task_mark(task);
+    bool possible = client_level(task->client) >= LEVEL_COLD;
+    for (struct item_view entry; possible && db_next_item(list, &entry);) {
+        (void)repair_cold_entry(task, &entry);
+        task_free_since(task, mark);
+    }
+    repair->cold_running = false;
+    if (!repair->scheduler.stopped)
+        env_timer_start(task->env, &repair->cold_timer, repair->cold_added ? 0 : COLD_RETRY_MS);
+}
+
+static void start_cold_pass(struct env_timer *timer)
+{
+    struct repair *repair = CONTAINER_OF(timer, struct repair, cold_timer);
+    repair->cold_running = true;
+    repair->cold_added = false;
+    task_start(task_create(&repair->scheduler), run_cold_pass, repair);
 }
 
 /* ---- the feed ---- */
@@ -187,17 +321,17 @@ static void on_record(void *arg, struct slice stream, const struct record_view *
         add_item(partition, item, repair_block);
     } else if (is_keys(stream)) {
         if (!follows_same_stream(partition, stream)) add_item(partition, item, repair_fence);
-    } else if (kind == EVENT_DEL) {
-        item.seq = record->ref;
-        add_item(partition, item, repair_files);
-    } else if (chat_parse(stream, NULL, NULL) == CHAT_GROUP) {
-        /* A group gets its first title and settings with its first event. */
-        if (kind == EVENT_TITLE || kind == EVENT_SETTINGS || record->seq == 1)
-            add_item(partition, item, repair_directory);
-        if (kind != EVENT_JOIN && kind != EVENT_LEAVE && kind != EVENT_KICK) return;
-        item.body = event_body(record);
-        add_item(partition, item, repair_lists);
+    } else {
+        struct repair_item items[RECORD_ITEMS_MAX];
+        for (unsigned i = 0, count = chat_items(stream, record, items); i < count; i++)
+            add_item(partition, items[i], items[i].run);
     }
+}
+
+static void on_cold(void *partition, struct slice stream, int64_t since_ms, seq_t last)
+{
+    struct repair_item item = {.stream = stream, .body = {"", 0}, .seq = last, .time_ms = since_ms};
+    add_item(partition, item, postpone);
 }
 
 static void on_batch(void *arg)
@@ -214,7 +348,7 @@ static void on_batch(void *arg)
 static void open_feeds(void *arg, int err)
 {
     static const struct feed_handlers FEED = {
-        .wanted = stream_wanted, .record = on_record, .batch = on_batch};
+        .wanted = stream_wanted, .record = on_record, .cold = on_cold, .batch = on_batch};
     struct repair *repair = arg;
     struct client *client = repair->scheduler.client;
     if (repair->scheduler.stopped || err == ERR_CANCELED) return;
@@ -222,6 +356,7 @@ static void open_feeds(void *arg, int err)
         client_when_ready(client, READY_MS, open_feeds, repair);
         return;
     }
+    cold_pass_soon(repair);
     repair->partitions_count = client_partitions(client);
     repair->partitions = mem_zero(repair->partitions_count * sizeof(repair->partitions[0]));
     for (unsigned i = 0; i < repair->partitions_count; i++) {
@@ -238,7 +373,8 @@ struct repair *repair_create(struct env *env, struct client *client)
 {
     struct repair *repair = mem_zero(sizeof(*repair));
     repair->scheduler = (struct scheduler){
-        .env = env, .client = client, .stacks_max = PARTITIONS_MAX * (1 + PARALLEL_MAX)};
+        .env = env, .client = client, .stacks_max = PARTITIONS_MAX * (1 + PARALLEL_MAX) + 1};
+    env_timer_init(&repair->cold_timer, start_cold_pass);
     client_when_ready(client, READY_MS, open_feeds, repair);
     return repair;
 }
@@ -246,6 +382,7 @@ struct repair *repair_create(struct env *env, struct client *client)
 void repair_stop(struct repair *repair)
 {
     scheduler_stop(&repair->scheduler);
+    env_timer_stop(repair->scheduler.env, &repair->cold_timer);
     for (unsigned i = 0; i < repair->partitions_count; i++) {
         struct repair_partition *partition = &repair->partitions[i];
         if (partition->batch != NULL) task_destroy(partition->batch);

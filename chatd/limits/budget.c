@@ -134,6 +134,7 @@ static bool has_place(const struct budget *budget, enum pool pool)
         [POOL_MAIL] = 1,
         [POOL_KEYS] = 4,
         [POOL_BUCKET] = 32, /* As many as one host gets at a time. */
+        [POOL_COLD] = POOL_COLD_MAX,
         [POOL_REQUESTS] = POOL_REQUESTS_MAX};
     const struct worker *worker = budget->worker;
     unsigned share = pool == POOL_TRANSFER ? worker->memory.plan.user_transfers : SHARES[pool];

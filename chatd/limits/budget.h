@@ -40,10 +40,11 @@ enum pool {
     POOL_BLOCKS,   /* Changes of the block list, which are counted one at a time. */
     POOL_MAIL,
     POOL_KEYS,     /* Requests for the encryption keys of many users, which take many stacks. */
+    POOL_COLD,     /* Requests that read cold history. Nobody waits for a place (live/call.h). */
     POOL_REQUESTS, /* Stacks for request handlers (chatd/rpc/rpc.h). */
     POOLS
 };
-enum { POOL_REQUESTS_MAX = 128 };
+enum { POOL_REQUESTS_MAX = 128, POOL_COLD_MAX = POOL_REQUESTS_MAX / 4 };
 
 /* Embedded in a request; all zeroes at first. */
 struct budget_waiter {

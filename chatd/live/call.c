@@ -5,7 +5,10 @@
 
 #include "chatd/worker.h"
 
-enum { CALL_BYTES = 2048 }; /* A typical request, with what the log client keeps for it. */
+enum {
+    CALL_BYTES = 2048,     /* A typical request, with what the log client keeps for it. */
+    COLD_CALLS_MAX = 1024, /* A quarter of a worker's stacks. */
+};
 
 int session_push(struct session *session, struct message *message)
 {
@@ -64,10 +67,32 @@ struct seat *call_seat(struct call *call, struct slice chat)
     return call->seat;
 }
 
+static void cold_placed(struct budget_waiter *place)
+{
+    (void)place;
+}
+
+int call_allow_cold(struct call *call)
+{
+    if (call->session == NULL) return ERR_CANCELED;
+    if (call->cold) return 0;
+    struct budget *budget = call->session->budget;
+    if (call->worker->cold_calls == COLD_CALLS_MAX ||
+        budget_queued(budget, POOL_COLD) >= POOL_COLD_MAX)
+        return ERR_COLD;
+    budget_take(budget, POOL_COLD, &call->cold_place, cold_placed);
+    call->worker->cold_calls++;
+    call->cold = true;
+    return 0;
+}
+
 void call_end(struct call *call)
 {
     struct session *session = call->session;
     struct worker *worker = call->worker;
+    budget_leave(&call->cold_place);
+    worker->cold_calls -= call->cold;
+    call->cold = false;
     histogram_add(&worker->stats.requests, env_now_us(worker->env) - call->begun_us, 1);
     if (session == NULL) return;
     if (call->seat != NULL) seat_release(call->seat);

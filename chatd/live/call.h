@@ -6,6 +6,7 @@
 #ifndef CHATD_LIVE_CALL_H_
 #define CHATD_LIVE_CALL_H_
 
+#include "chatd/limits/budget.h"
 #include "chatd/net/transport.h"
 #include "chatd/proto/frame.h"
 
@@ -31,6 +32,8 @@ struct call {
     struct op_id id;
     uint64_t begun_us;
     void (*orphaned)(struct call *call); /* Optional: the session is gone. It may end the call. */
+    bool cold;                           /* Read-only: see call_allow_cold. */
+    struct budget_waiter cold_place;     /* Private. */
     size_t bytes;                        /* Private: see call_holds. */
     struct seat *seat;                   /* Private: held until the end. */
     struct call *next, *prev;            /* Private. */
@@ -40,6 +43,10 @@ void call_begin(struct call *call, struct session *session, struct op_id id);
 void call_holds(struct call *call, size_t bytes);
 /* As seat_take, once a call: the seat stays until the call ends. */
 struct seat *call_seat(struct call *call, struct slice chat);
+/* Requests first read with hot_only. One that needs cold history calls this, and may then wait for
+ * the bucket until it ends. ERR_COLD: too many requests of the user or the worker do so already.
+ * That limit keeps a hanging bucket from using up the stacks and the budget that others need. */
+MUST_CHECK int call_allow_cold(struct call *call);
 /* Answer, and end the call; the caller frees it. ok: JSON text of an object; buf is freed. */
 void call_ok(struct call *call, struct buf *ok);
 void call_fault(struct call *call, const struct fault *fault);

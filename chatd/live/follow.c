@@ -137,6 +137,8 @@ static void catch_up_done(struct client_query *request, int err)
         if (seat->following.on && err == 0) catch_up_rows(seat, &request->query);
         if (err == ERR_REJECTED) follow_end(seat, "gone");
         if (err == ERR_RESET) follow_end(seat, "trim");
+        /* New events must not wait for the bucket, so the client decides whether to catch up. */
+        if (err == ERR_COLD) follow_end(seat, "far");
         if (err != 0 && err != ERR_NO_LEADER && err != ERR_TIMEOUT) follow_end(seat, "lag");
         if (seat->following.on) follow_catch_up(seat);
     }
@@ -170,6 +172,7 @@ static void follow_catch_up(struct seat *seat)
         .query = {.kind = STORE_RECORDS,
                   .stream = {page->chat, page->chat_len},
                   .from = following->position + 1,
+                  .hot_only = true,
                   .checks = &page->check,
                   .checks_count = 1,
                   .limit_count = PAGE_EVENTS,

@@ -74,6 +74,7 @@ static void counting_end(struct picks *picks, int err)
     free(ask);
 }
 
+/* A cold record does not say which it is, and counts in the channel rather than not at all. */
 static void record_picked(struct picks *picks, const struct record_view *record)
 {
     struct counting *ask = CONTAINER_OF(picks, struct counting, picks);

@@ -20,7 +20,7 @@ static int read_chat(struct task *task, const struct message_fetch *fetch,
                      struct store_query *query, struct slice *rows)
 {
     query->stream = fetch->chat;
-    int err = read_as_member(task, fetch->user, query);
+    int err = read_as_member(task, fetch->call, fetch->user, query);
     *rows = buf_bytes(&query->rows);
     return err == 0 && fetch->call->session == NULL ? ERR_CANCELED : err;
 }

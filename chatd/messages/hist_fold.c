@@ -116,6 +116,14 @@ static bool take_events(struct page *page, const struct store_query *query, unsi
     return hungry && (down ? page->low >= page->bottom : page->high <= page->top);
 }
 
+/* A page that has recent events does not go on backward into cold history, which may be slow or
+ * unavailable. The next page does. */
+static bool ends_at_cold(const struct page *page, bool down)
+{
+    bool has_recent = page->request->around != 0 ? page->reads > 0 : page->fold.count > 0;
+    return down && has_recent && !page->rpc->call->cold;
+}
+
 /* Read in one direction until the page has goal events, or a limit is reached. */
 static int scan_events(struct page *page, bool down, unsigned goal)
 {
@@ -127,6 +135,7 @@ static int scan_events(struct page *page, bool down, unsigned goal)
         struct store_query query = {.kind = STORE_RECORDS,
                                     .from = down ? page->low : page->high,
                                     .backwards = down,
+                                    .hot_only = ends_at_cold(page, down),
                                     .prefix = {SKIPPED_KINDS, sizeof(SKIPPED_KINDS)},
                                     .limit_count = scanned == 0 ? 2 * goal + 16 : READ_EVENTS_MAX,
                                     .limit_bytes = READ_BYTES};
@@ -138,6 +147,7 @@ static int scan_events(struct page *page, bool down, unsigned goal)
         scanned += query.limit_count;
         page->reads++;
         int err = read_chat(page, &query);
+        if (err == ERR_COLD && query.hot_only) return 0;
         if (err == ERR_RESET && !down) page->high = query.head.first; /* Those have expired. */
         if (err == 0 || err == ERR_RESET) err = find_first_visible(page, &query.head);
         if (err != 0 || !take_events(page, &query, goal)) return err;
@@ -216,25 +226,43 @@ static int list_replies(struct page *page, struct buf *picks)
     return 0;
 }
 
+/* How many replies a backward page can have without cold history; 0 if it has to wait for that. The
+ * root has no position, so it comes on one page with the first reply. */
+static unsigned hot_replies(const struct page *page, const struct store_query *query)
+{
+    struct slice rows = buf_bytes(&query->rows);
+    unsigned count = 0;
+    for (struct record_view record; next_record(&rows, &record);)
+        count += (record.flags & RECORD_COLD) == 0;
+    return page->low == 0 && count > 0 && count == page->high - 1 ? count - 1 : count;
+}
+
 static int read_thread(struct page *page)
 {
     struct task *task = page->rpc->task;
     const struct task_block *mark = task_mark(task);
     unsigned *limit = &page->request->limit;
     struct store_query query;
-    for (;;) {
+    for (bool hot_only = page->request->back;;) {
         struct buf *picks = task_buf(task);
         buf_reserve(picks, (*limit + 1) * sizeof(seq_t));
         int err = list_replies(page, picks);
         query = (struct store_query){.kind = STORE_PICKED,
                                      .picks = buf_bytes(picks),
+                                     .hot_only = hot_only,
                                      .limit_count = QUERY_PICKS_MAX,
                                      .limit_bytes = PAGE_BYTES};
         if (err == 0) err = read_chat(page, &query);
         if (err != 0) return err;
-        if (!query.more) break;
-        /* That many replies are too long for one page. */
-        *limit = query.rows_count < *limit ? query.rows_count : (*limit + 1) / 2;
+        if (query.more) { /* That many replies are too long for one page. */
+            *limit = query.rows_count < *limit ? query.rows_count : (*limit + 1) / 2;
+        } else if (query_lacks_cold(&query, 0)) {
+            unsigned count = hot_replies(page, &query);
+            if (count > 0) *limit = count;
+            hot_only = false;
+        } else {
+            break;
+        }
         task_free_since(task, mark);
     }
     int err = find_first_visible(page, &query.head);

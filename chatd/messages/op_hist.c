@@ -3,7 +3,7 @@
  * Clients catch up with this after every reconnect, so it runs on callbacks. With `fold` or `th` it
  * is a task (hist_fold.c). Answers are large, so a connection gets them one at a time
  * (chatd/live/queue.h). A page that arrives while the connection is blocked is discarded, and read
- * again later. */
+ * again later. A request that waits for cold history lets the others go first. */
 #include <stdlib.h>
 
 #include "chatd/messages/hist_fold.h"
@@ -20,6 +20,7 @@ struct hist {
     struct reading reading;
     struct queued queued;
     bool back;
+    bool hot; /* Fail instead of waiting for cold history. */
     seq_t from, around;
     struct seek seek;         /* With `at`, its queries come first, */
     struct store_query later; /* and the query for the page waits here. */
@@ -36,6 +37,33 @@ static struct room *room_or_fail(struct hist *hist, int err)
     reading_err(&hist->reading, err != 0 ? err : ERR_CANCELED);
     if (session != NULL) queue_next(session);
     return NULL;
+}
+
+static void run_query(struct hist *hist)
+{
+    struct reading *reading = &hist->reading;
+    reading->request.query.hot_only = !reading->call.cold;
+    client_query(reading->call.worker->client, &reading->request);
+}
+
+/* If the query has met cold history, repeat it or refuse the request, and return true. */
+static bool handle_cold(struct hist *hist, int err)
+{
+    struct reading *reading = &hist->reading;
+    struct session *session = reading->call.session;
+    if (err != ERR_COLD || reading->call.cold || session == NULL) return false;
+    queue_next(session);
+    if (!hist->hot && call_allow_cold(&reading->call) == 0) {
+        run_query(hist);
+        return true;
+    }
+    struct fault fault = fault_from_err(err);
+    struct buf more = {0};
+    if (hist->hot) out_key_uint(&more, "next", reading->request.query.number + 1);
+    call_fault_more(&reading->call, &fault, buf_bytes(&more));
+    buf_free(&more);
+    reading_close(reading);
+    return true;
 }
 
 static void read_again(struct hist *hist, seq_t from)
@@ -131,6 +159,13 @@ static void query_done(struct client_query *request, int err)
         read_again(hist, request->query.head.first);
         return;
     }
+    /* A page around a recent event leaves out what is cold. */
+    if (err == ERR_COLD && request->query.hot_only && hist->around > request->query.number) {
+        request->query.kind = STORE_RECORDS;
+        read_again(hist, request->query.number + 1);
+        return;
+    }
+    if (handle_cold(hist, err)) return;
     struct room *room = room_or_fail(hist, err == ERR_RESET ? 0 : err);
     if (room == NULL) return;
     /* What the user may see is known once the room has caught up with the read. */
@@ -147,17 +182,17 @@ static void send_query(struct room_waiter *waiter, int err)
     if (room == NULL) return;
     seq_t visible = hist_first_to_read(room, reading_user(reading));
     if (query->kind == STORE_RECORDS && !hist->back && query->from < visible) query->from = visible;
-    client_query(reading->call.worker->client, &reading->request);
+    run_query(hist);
 }
 
 static void seek_done(struct client_query *request, int err)
 {
     struct hist *hist = CONTAINER_OF(request, struct hist, reading.request);
-    if (room_or_fail(hist, err == ERR_RESET ? 0 : err) == NULL) return;
+    if (handle_cold(hist, err) || room_or_fail(hist, err == ERR_RESET ? 0 : err) == NULL) return;
     bool goes_on = seek_step(&hist->seek, &request->query);
     buf_free(&request->query.rows);
     if (goes_on) {
-        client_query(hist->reading.call.worker->client, request);
+        run_query(hist);
         return;
     }
     request->query = hist->later;
@@ -205,6 +240,7 @@ static void op_hist_plain(struct session *session, struct op *op, struct args *a
     struct hist *hist = mem_zero(sizeof(*hist));
     if (!reading_begin(&hist->reading, session, op, args, request.chat)) return;
     hist->back = request.back;
+    hist->hot = arg_flag(args, "hot");
     hist->around = request.around;
     hist->from = request.from == 0 && !request.back ? 1 : request.from;
     if (request.around > 0)
@@ -235,6 +271,8 @@ static int precheck_folded(struct rpc *rpc)
     struct hist_request request = read_request(rpc->args);
     if (request.thread > 0 && (request.around > 0 || request.at_ms > 0 || request.to > 0))
         return rpc_bad_field(rpc, "th", "can be combined only with from, limit and back");
+    if (arg_flag(rpc->args, "hot"))
+        return rpc_bad_field(rpc, "hot", "cannot be combined with fold or th");
     return rpc_enter_chat(rpc, request.chat);
 }
 
@@ -272,6 +310,10 @@ const struct op_row HIST_OPS[] = {
          OPTIONAL("back", BOOL,
                   "`true`: read backward, so that the page ends at `from`. If `from` is not given, "
                   "the page ends at the chat's latest event"),
+         OPTIONAL("hot", BOOL,
+                  "`true`: fail at once with 503 `COLD` instead of reading "
+                  "[cold history](PROTOCOL.md#cold-history). The error's `next` is the first event "
+                  "after it. Not allowed with `fold` or `th`"),
          OPTIONAL("fold", BOOL,
                   "`true`: return messages with their edits, deletions, reactions and pins already "
                   "applied, instead of listing those changes as separate events"),

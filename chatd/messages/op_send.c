@@ -215,12 +215,9 @@ const struct op_row SEND_OPS[] = {
          MAYBE("s", "seq", "the seq of the new event; missing for `void`"),
          MAYBE("o", "int",
                "the number of messages in the chat up to this event (the event's `o` field); "
-               "missing if the event is no longer retained"),
-         MAYBE("ts", "time",
-               "when the event was stored; missing if the event is no longer retained"),
-         MAYBE("h", "string",
-               "a hash of the chat's history up to the event; missing if the event is no longer "
-               "retained"),
+               "missing if the event is no longer retained, or is in cold history"),
+         MAYBE("ts", "time", "when the event was stored; missing if `o` is"),
+         MAYBE("h", "string", "a hash of the chat's history up to the event; missing if `o` is"),
          MAYBE("dup", "bool",
                "`true` if this request is a duplicate; the response then describes the original "
                "send")),

@@ -8,6 +8,20 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
 
+/* A root that has replies is a message, so an active thread needs no cold history. */
+static int read_root(struct rpc *rpc, struct store_query *query, bool *has_replies)
+{
+    struct store_query list = {
+        .kind = STORE_LISTED, .stream = query->stream, .to = query->from, .limit_count = 1};
+    query->hot_only = true;
+    int err = rpc_read_chat(rpc, query);
+    query->hot_only = false;
+    if (err != ERR_COLD) return err;
+    err = rpc_read_chat(rpc, &list);
+    *has_replies = list.rows_count > 0;
+    return err != 0 || *has_replies ? err : rpc_read_chat(rpc, query);
+}
+
 /* This also accepts a root that retention has removed, because its replies outlive it. */
 static int find_thread(struct rpc *rpc, struct thread_id *thread, seq_t *head)
 {
@@ -15,11 +29,12 @@ static int find_thread(struct rpc *rpc, struct thread_id *thread, seq_t *head)
     struct store_query query = {
         .kind = STORE_RECORDS, .stream = thread->chat, .from = thread->root, .limit_count = 1};
     struct room *room;
+    bool has_replies = false;
     int err = rpc_enter_chat(rpc, thread->chat);
-    if (err == 0) err = rpc_read_chat(rpc, &query);
+    if (err == 0) err = read_root(rpc, &query, &has_replies);
     if (err == 0 || err == ERR_RESET) err = rpc_await_room(rpc, query.head.version, &room);
     *head = query.head.last;
-    if (err != 0 || thread->root < query.head.first) return err;
+    if (err != 0 || has_replies || thread->root < query.head.first) return err;
     struct slice rows = buf_bytes(&query.rows);
     struct record_view root;
     if (next_record(&rows, &root) && root.seq == thread->root && root.kind == EVENT_MSG &&

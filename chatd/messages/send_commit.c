@@ -113,7 +113,7 @@ static void duplicate_read(struct client_query *request, int err)
     struct slice rows = buf_bytes(&request->query.rows);
     struct record_view record;
     bool found = err == 0 && next_record(&rows, &record);
-    if (err == ERR_RESET) {
+    if (err == ERR_RESET || (err == ERR_COLD && request->query.hot_only)) {
         send->commit.trimmed = true;
         send_ok(send);
     } else if (found && send->original.seq != 0 && !forward_matches(send, &record)) {
@@ -193,6 +193,8 @@ static void answer(struct send *send)
         read_chat(send,
                   (struct store_query){.kind = STORE_RECORDS,
                                        .from = outcome->last,
+                                       /* Only a forward cannot be answered without it. */
+                                       .hot_only = send->original.seq == 0,
                                        .limit_count = 1,
                                        .limit_bytes = PAYLOAD_BYTES_MAX},
                   duplicate_read);

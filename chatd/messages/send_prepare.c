@@ -60,7 +60,8 @@ static void join_thread(struct task *task, struct send *send)
 }
 
 /* Read the target into send->target, or only the chat's head if there is no target. */
-static int read_target(struct task *task, struct send *send, struct stream_head *head)
+static int read_target(struct task *task, struct send *send, bool hot_only,
+                       struct stream_head *head)
 {
     struct record_view record;
     bool deletes_other;
@@ -68,9 +69,10 @@ static int read_target(struct task *task, struct send *send, struct stream_head 
         struct store_query query = {.kind = send_target(send) != 0 ? STORE_RECORDS : STORE_HEAD,
                                     .stream = send_chat(send),
                                     .from = send_target(send),
+                                    .hot_only = hot_only,
                                     .limit_count = 1,
                                     .limit_bytes = PAYLOAD_BYTES_MAX};
-        int err = db_query(task, &query);
+        int err = call_read_chat(task, &send->call, &query);
         struct slice rows = buf_bytes(&query.rows);
         *head = query.head;
         if (err != 0 || !next_record(&rows, &record)) return err;
@@ -115,13 +117,21 @@ static int look_for_replies(struct task *task, struct send *send, bool expired)
     return err == 0 && expired && !send->reply.continues ? ERR_RESET : err;
 }
 
+/* A cold root is read only for its first reply, so an active thread never waits for the bucket. */
+static int read_root(struct task *task, struct send *send, struct stream_head *head)
+{
+    int err = read_target(task, send, true, head);
+    bool cold = err == ERR_COLD;
+    if (err == 0 || err == ERR_RESET || cold) err = look_for_replies(task, send, err == ERR_RESET);
+    return err == 0 && cold && !send->reply.continues ? read_target(task, send, false, head) : err;
+}
+
 static void look_up(struct task *task, struct send *send)
 {
     struct stream_head head;
     struct room *room;
-    int err = read_target(task, send, &head);
-    if (send->thread != 0 && (err == 0 || err == ERR_RESET))
-        err = look_for_replies(task, send, err == ERR_RESET);
+    int err =
+        send->thread != 0 ? read_root(task, send, &head) : read_target(task, send, false, &head);
     if (err == ERR_RESET || err == ERR_NO_STREAM) { /* The checks will find no such message. */
         send_commit(send);
         return;

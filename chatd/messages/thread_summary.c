@@ -201,12 +201,18 @@ int thread_latest_reply(struct task *task, seq_t first, struct followed *thread)
     add_seqs(seqs, &list);
     sort_seqs(seqs);
     replies.picks = buf_bytes(seqs);
+    replies.hot_only = true;
     err = db_query(task, &replies);
     if (err != 0 || replies.more) return err;
+    const struct followed deleted = *thread;
     if (!list.more) thread->seq = thread->thread;
     struct slice rows = buf_bytes(&replies.rows);
     for (struct record_view reply; next_record(&rows, &reply);) {
         if ((reply.flags & RECORD_ERASED) || reply.seq < first) continue;
+        if (reply.flags & RECORD_COLD) { /* The list of threads must not wait for the bucket. */
+            *thread = deleted;
+            continue;
+        }
         thread->seq = reply.seq;
         thread->time_ms = reply.time_ms;
         thread->by = event_user(&reply);

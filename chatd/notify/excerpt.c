@@ -49,7 +49,12 @@ static int find_message(struct task *task, struct excerpt *excerpt)
     excerpt->unread_count = unread->head.ordinal - unread->read_ordinal;
 
     struct store_query page = query_records(excerpt->chat, from, PAGE_RECORDS);
+    page.hot_only = true;
     err = db_query(task, &page);
+    if (err == ERR_COLD) { /* Show a later message, so that the digest needs no bucket. */
+        page.from = page.number + 1;
+        err = db_query(task, &page);
+    }
     struct slice rows = buf_bytes(&page.rows);
     for (struct record_view record;
          err == 0 && excerpt->news == NULL && next_record(&rows, &record);) {

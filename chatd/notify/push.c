@@ -216,6 +216,14 @@ static void part_record(void *arg, struct slice stream, const struct record_view
     if (news != NULL) DL_APPEND(part->news, news);
 }
 
+/* Cold records are too old to notify anyone, but may have changed the members. */
+static void part_cold(void *arg, struct slice stream, int64_t since_ms, seq_t last)
+{
+    (void)since_ms;
+    (void)last;
+    audience_changed(&((struct push_part *)arg)->push->audiences, stream);
+}
+
 static void batch_over(void *arg)
 {
     struct push_part *part = arg;
@@ -247,8 +255,11 @@ static void part_batch(void *arg)
     batch_release(batch);
 }
 
-static const struct feed_handlers FEED = {
-    .held = part_held, .wanted = part_wanted, .record = part_record, .batch = part_batch};
+static const struct feed_handlers FEED = {.held = part_held,
+                                          .wanted = part_wanted,
+                                          .record = part_record,
+                                          .cold = part_cold,
+                                          .batch = part_batch};
 
 /* ---- starting and stopping ---- */
 

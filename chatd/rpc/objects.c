@@ -129,7 +129,8 @@ static const struct op_object OBJECTS[] = {
      "the missing events with `hist`, then `open` the chat again.",
      FIELDS(ALWAYS("c", "chat", "the chat"),
             ALWAYS("why", "string",
-                   "the reason. `far` means that the client was more than 500 events behind. `lag` "
+                   "the reason. `far` means that the client was more than 500 events behind, or "
+                   "that its next event is in cold history. `lag` "
                    "means that the client reads too slowly, or that the server could not read the "
                    "chat. `trim` means that the missing events are no longer retained. `gone` "
                    "means that the user is not a member"),

@@ -69,14 +69,19 @@ MUST_CHECK int rpc_await_room(struct rpc *rpc, uint64_t version, struct room **r
 /* rpc_await_room for any version, and then refuse unless the user has the row's permission. */
 MUST_CHECK int rpc_permit(struct rpc *rpc, struct room **room);
 /* Run a query on a chat's stream, provided that the user is a member at the read point. The query
- * has no checks of its own. */
+ * has no checks of its own. Unless it has hot_only, it waits for cold history if it needs that, and
+ * meanwhile lets the connection's other large answers go first. A backward read may end early,
+ * where cold history begins. */
 MUST_CHECK int rpc_read_chat(struct rpc *rpc, struct store_query *query);
 
 /* rpc_await_room and rpc_read_chat for a task that is a step of a `start` handler. The call has a
  * seat in the chat. */
 MUST_CHECK int call_await_room(struct task *task, struct call *call, uint64_t version,
                                struct room **room);
-MUST_CHECK int read_as_member(struct task *task, struct slice user, struct store_query *query);
+MUST_CHECK int read_as_member(struct task *task, struct call *call, struct slice user,
+                              struct store_query *query);
+/* The same without the check for membership. */
+MUST_CHECK int call_read_chat(struct task *task, struct call *call, struct store_query *query);
 
 /* For OP_LARGE: if the client is not reading, wait until it does. Call it before building a large
  * answer. *waited tells that time has passed, so permissions must be checked again. */

@@ -202,18 +202,45 @@ int rpc_permit(struct rpc *rpc, struct room **room)
     return permission_held(&rpc->op->allow, *room, rpc->user, &fault) ? 0 : rpc_refuse(rpc, fault);
 }
 
-int read_as_member(struct task *task, struct slice user, struct store_query *query)
+/* has_turn: the request is first in its connection's queue of large answers. */
+static int read_chat(struct task *task, struct call *call, bool has_turn, struct store_query *query)
+{
+    if (query->hot_only || call->cold) return db_query(task, query);
+    query->hot_only = true;
+    int err = db_query(task, query);
+    bool lacking = query_lacks_cold(query, err);
+    query->hot_only = false;
+    if (!lacking) return err;
+    err = call_allow_cold(call);
+    if (err != 0) return err;
+    if (has_turn) queue_next(call->session);
+    return db_query(task, query);
+}
+
+static int read_checked(struct task *task, struct call *call, bool has_turn, struct slice user,
+                        struct store_query *query)
 {
     struct txn_check member = {.kind = TXN_IF_PRESENT, .key = db_name(task, CHAT_MEMBER, user)};
     query->checks = &member;
     query->checks_count = 1;
-    int err = db_query(task, query);
+    int err = read_chat(task, call, has_turn, query);
     query->checks = NULL;
     query->checks_count = 0;
     return err == ERR_REJECTED ? ERR_NO_STREAM : err;
 }
 
+int call_read_chat(struct task *task, struct call *call, struct store_query *query)
+{
+    return read_chat(task, call, false, query);
+}
+
+int read_as_member(struct task *task, struct call *call, struct slice user,
+                   struct store_query *query)
+{
+    return read_checked(task, call, false, user, query);
+}
+
 int rpc_read_chat(struct rpc *rpc, struct store_query *query)
 {
-    return read_as_member(rpc->task, rpc->user, query);
+    return read_checked(rpc->task, rpc->call, rpc_impl(rpc)->has_turn, rpc->user, query);
 }

@@ -4,7 +4,11 @@
  * damaged, those all end, and it is erased and opened again.
  *
  * A scan that fails starts again from the entry that the index has. What it had read is dropped.
- * What it had written is not read again, because the index knows how far each chat is. */
+ * What it had written is not read again, because the index knows how far each chat is.
+ *
+ * A chat whose cold history is unavailable is skipped. Later scans go on with the other chats,
+ * without the bucket, and do not record their entry. Now and then one starts from the entry before
+ * the skipped chat instead, and tries the bucket again. */
 #include "chatd/search/indexer.h"
 
 #include <limits.h>
@@ -24,6 +28,8 @@ enum {
     REOPEN_MS = 5000,       /* After the index could not be opened. */
     BACKOFF_MS_MIN = 1000,  /* After a failed write: each retry reads and indexes a whole batch. */
     BACKOFF_MS_MAX = 60000,
+    COLD_BACKOFF_MS_MIN = 5000, /* Each retry may hold up the other chats for one read's timeout. */
+    COLD_BACKOFF_MS_MAX = 120000,
     READY_MS = 60000,
     PURGE_INTERVAL_MS = 3600 * 1000, /* How often the words of deleted messages leave the disk. */
     PURGE_STEP_MS = 20,              /* The pause between the steps of that. */
@@ -37,6 +43,9 @@ struct partition {
     part_t number;
     index_t entry;       /* The index has everything up to this log entry. */
     uint64_t backoff_ms; /* Not 0: the disk has failed since the last complete scan. */
+    /* If cold_backoff_ms is not 0, a chat was skipped that had changed after cold_entry. */
+    index_t cold_entry;
+    uint64_t cold_backoff_ms, cold_retry_ms;
 };
 
 struct indexer {
@@ -79,7 +88,7 @@ static void report_completeness(struct indexer *indexer)
     struct lookers *lookers = indexer->config.lookers;
     bool whole = !is_failing(indexer);
     for (unsigned i = 0; i < indexer->partitions_count; i++)
-        whole &= indexer->partitions[i].entry > 0;
+        whole &= indexer->partitions[i].entry > 0 && indexer->partitions[i].cold_backoff_ms == 0;
     if (whole && !lookers->whole)
         diag_info(indexer->config.diag, "search", "the index is up to date folder=%s",
                   lookers->folder);
@@ -104,10 +113,13 @@ struct scan {
     struct stale_chat chats[PAGE_STREAMS];
     unsigned chats_count;
     struct shelf_batch batch;
+    index_t since;   /* The entry that it starts from. */
     index_t reached; /* The entry that the next write records, or 0. */
     int disk_err;
     bool turns;  /* Chats take turns. */
     bool behind; /* A chat's turn has ended before its last record, so another scan must follow. */
+    bool hot_only; /* The bucket has failed lately. */
+    bool skipped;  /* A chat was left incomplete because of that. */
 };
 
 /* Every step of a scan checks this first. */
@@ -137,7 +149,7 @@ static int read_changed_streams(struct scan *scan)
 {
     if (interrupted(scan->indexer)) return ERR_CANCELED;
     scan->page = (struct client_changed){.part = scan->partition->number,
-                                         .since = scan->partition->entry,
+                                         .since = scan->since,
                                          .after = buf_bytes(&scan->after),
                                          .limit_count = PAGE_STREAMS,
                                          .streams = scan->page.streams,
@@ -207,7 +219,13 @@ static int index_chat(struct scan *scan, struct stale_chat chat)
     int err = new_group ? index_description(scan, chat.name) : 0;
     for (bool more = true; more && err == 0; task_free_since(scan->task, mark)) {
         struct store_query query = query_records(chat.name, chat.from, PAGE_RECORDS);
+        query.hot_only = scan->hot_only;
         err = read_chat(scan, &query);
+        if (err == ERR_COLD || err == ERR_COLD_LOST) {
+            scan->hot_only |= err == ERR_COLD;
+            scan->skipped = true;
+            return 0;
+        }
         if (err != 0) break; /* If records have expired meanwhile, the next scan sees that. */
         struct slice rows = buf_bytes(&query.rows);
         shelf_batch_records(&scan->batch, rows);
@@ -226,13 +244,35 @@ static int index_chat(struct scan *scan, struct stale_chat chat)
     return err;
 }
 
+static void plan_cold_retry(struct scan *scan)
+{
+    struct partition *partition = scan->partition;
+    const struct indexer_config *config = &scan->indexer->config;
+    uint64_t backoff_ms = 2 * partition->cold_backoff_ms;
+    if (backoff_ms == 0) {
+        backoff_ms = COLD_BACKOFF_MS_MIN;
+        diag_warn(config->diag, "search",
+                  "cannot index cold history, retrying with backoff partition=%u",
+                  (unsigned)partition->number);
+    }
+    partition->cold_entry = scan->since;
+    partition->cold_backoff_ms =
+        backoff_ms < COLD_BACKOFF_MS_MAX ? backoff_ms : COLD_BACKOFF_MS_MAX;
+    partition->cold_retry_ms = env_now_ms(config->env) + partition->cold_backoff_ms;
+    config->lookers->whole = false;
+}
+
 /* Index everything that has changed since the partition's entry, and advance that entry. */
 static int index_changes(struct scan *scan)
 {
     struct partition *partition = scan->partition;
+    bool lacking = partition->cold_backoff_ms != 0;
+    bool waiting = lacking && env_now_ms(scan->task->env) < partition->cold_retry_ms;
+    scan->since = lacking && !waiting ? partition->cold_entry : partition->entry;
+    scan->hot_only = waiting;
     int err = read_changed_streams(scan);
     index_t next = scan->page.index;
-    bool must_write = partition->entry == 0;
+    bool must_write = scan->since == 0;
     /* A scan of several pages is too costly to repeat for each turn. */
     scan->turns = scan->indexer->config.lookers->whole && !scan->page.more;
     while (err == 0 && scan->page.streams_count > 0) {
@@ -243,10 +283,13 @@ static int index_changes(struct scan *scan)
         if (err != 0 || !scan->page.more) break;
         err = read_changed_streams(scan);
     }
-    scan->reached = scan->behind ? 0 : next;
+    scan->reached = scan->behind || scan->skipped || waiting ? 0 : next;
     if (err == 0 && must_write) err = on_disk(scan, write_batch);
-    if (err == 0 && !scan->behind) partition->entry = next;
-    return err;
+    if (err != 0) return err;
+    if (!scan->behind) partition->entry = next;
+    if (scan->skipped && !waiting) plan_cold_retry(scan);
+    if (scan->reached != 0) partition->cold_backoff_ms = 0;
+    return 0;
 }
 
 /* Returns how long to wait. Only the first failure of an outage is logged, and report_completeness
@@ -325,8 +368,10 @@ static void open_store(void *arg)
         shelf_open(lookers->folder, indexer->cluster, indexer->epoch, &indexer->shelf);
     if (indexer->open_err != 0) return;
     shelf_set_cache(indexer->shelf, indexer->config.memory_bytes / 4);
-    for (unsigned i = 0; i < indexer->partitions_count; i++)
+    for (unsigned i = 0; i < indexer->partitions_count; i++) {
         indexer->partitions[i].entry = shelf_part(indexer->shelf, (part_t)i);
+        indexer->partitions[i].cold_backoff_ms = 0;
+    }
 }
 
 /* Retry until the index is open. Returns false if the indexer stops first. */

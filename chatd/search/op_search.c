@@ -233,6 +233,7 @@ static int read_hits(struct rpc *rpc, struct hit_chats *chats)
                                  .checks = &member,
                                  .checks_count = 1,
                                  .picks = buf_bytes(chat->seqs),
+                                 .hot_only = true, /* A stub says whether it is deleted. */
                                  .limit_count = LOOK_HITS_MAX,
                                  .limit_bytes = SERVER_FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX};
     }

@@ -243,6 +243,11 @@ static void mark_ordinal_done(struct client_query *request, int err)
         mark_ordinal_ask(marking, head->first);
         return;
     }
+    if (err == ERR_COLD && request->query.hot_only &&
+        call_allow_cold(&marking->reading.call) == 0) {
+        mark_ordinal_ask(marking, request->query.from);
+        return;
+    }
     if (err != 0) {
         reading_err(&marking->reading, err);
         return;
@@ -264,6 +269,7 @@ static void mark_ordinal_ask(struct marking *marking, seq_t from)
         .query = {.kind = STORE_RECORDS,
                   .stream = reading_chat(reading),
                   .from = from,
+                  .hot_only = !reading->call.cold,
                   .checks = &reading->check,
                   .checks_count = 1,
                   .limit_count = 1,

@@ -181,6 +181,10 @@ struct feed_handlers {
     bool (*wanted)(void *arg, struct slice stream, const struct stream_head *head);
     /* Both borrowed until return. */
     void (*record)(void *arg, struct slice stream, const struct record_view *record);
+    /* The stream's records from time since_ms up to seq last are in cold history, and are left out,
+     * so that the bucket never holds up other streams. The owner reads them itself if it needs
+     * them. Not the place to close the feed. May be NULL: the feed then waits for the bucket. */
+    void (*cold)(void *arg, struct slice stream, int64_t since_ms, seq_t last);
     /* What was given so far may be dealt with: then call client_feed_done, once, within
      * CLIENT_FEED_LEASE_MS, and the cursor moves behind it. More records come afterwards. */
     void (*batch)(void *arg);

@@ -432,6 +432,12 @@ static void records_done(struct client_query *query, int err)
     if (!feed_back(feed, err)) return;
     if (err == ERR_NO_STREAM) {
         stream_next(feed);
+    } else if (err == ERR_COLD && query->query.hot_only) {
+        feed->from = query->query.number + 1;
+        feed->given_count++;
+        feed->handlers->cold(feed->arg, buf_bytes(&feed->name), feed->cursor.time_ms,
+                             query->query.number);
+        scan_on(feed, FEED_RECORDS);
     } else if (err != 0) {
         /* Trimmed meanwhile: what is left of it comes anew with the scan. */
         feed_later(feed, FEED_READ, PAUSE_MS);
@@ -473,6 +479,7 @@ static void feed_go(struct client_feed *feed, enum feed_step step)
             query.stream = buf_bytes(&feed->name);
             query.kind = feed->from == 0 ? STORE_RECORDS_AT : STORE_RECORDS;
             query.from = feed->from == 0 ? (uint64_t)feed->cursor.time_ms : feed->from;
+            query.hot_only = feed->handlers->cold != NULL;
             if (MUTANT(feed_skips) && feed->from == 0 && feed->cursor.time_ms > 0) query.from++;
             feed_query(feed, &query, records_done);
             break;
