@@ -18,6 +18,7 @@
 #include "chatd/search/index.h"
 #include "chatd/sso/oidc.h"
 #include "chatd/worker.h"
+#include "raft/program/data_key_file.h"
 #include "raft/program/start.h"
 #include "raft/program/version.h"
 
@@ -32,6 +33,7 @@ struct settings {
     struct auth *auth;
     struct oidc *oidc;
     struct buf alt;
+    struct data_keys data_keys; /* Wiped once newer settings replace these. */
     struct front front;
     struct settings *older;
 };
@@ -87,11 +89,12 @@ static void settings_free(struct settings *settings)
     auth_destroy(settings->auth);
     oidc_destroy(settings->oidc);
     buf_free(&settings->alt);
+    data_keys_wipe(&settings->data_keys);
     front_config_free(&settings->config);
     free(settings);
 }
 
-/* -1: why is the line for the user. */
+/* Not 0: why is the line for the user. */
 static int settings_open(struct daemon *d, char why[OPTIONS_WHY_BYTES])
 {
     struct settings *made = mem_zero(sizeof(*made));
@@ -105,6 +108,9 @@ static int settings_open(struct daemon *d, char why[OPTIONS_WHY_BYTES])
         snprintf(why, OPTIONS_WHY_BYTES, "key %zu: %s", which + 1, wrong);
         rv = -1;
     }
+    if (rv == 0 && !config->help && !config->version && !config->protocol)
+        rv = data_key_file_read(config->data_key, &made->data_keys, why, OPTIONS_WHY_BYTES);
+    if (rv == 0) rv = index_check_reload(d->index, &made->data_keys, why);
     if (rv == 0 && d->keys != NULL)
         rv = tls_keys_renew(d->keys, &config->tls, env_wall_ms(env_uv_env(d->uv)), why);
     if (rv != 0) {
@@ -149,6 +155,9 @@ static int open_front(struct daemon *d)
                  err_text(err));
         return refuse(line);
     }
+    if (config->index.folder != NULL &&
+        index_check_key(config->index.folder, &d->settings->data_keys, line) != 0)
+        return refuse(line);
     char why[CERT_WHY_BYTES];
     if (cert_keeper_open(&d->keeper, env_uv_env(d->uv), &d->diag, config, why) != 0)
         return refuse(why);
@@ -174,6 +183,8 @@ static int open_index(struct daemon *d)
                                  .nodes = config->nodes,
                                  .nodes_count = config->nodes_count,
                                  .keys = d->keys,
+                                 .data_keys = &d->settings->data_keys,
+                                 .port = config->listen.port,
                                  .memory_bytes = memory_plan(config).index_bytes,
                                  .logging = config->logging};
     int err = index_create(&index, &d->index);
@@ -194,6 +205,8 @@ static void reload(void *arg)
     if (fixed != NULL)
         diag_warn(&d->diag, "chatd", "changing this option requires a restart option=%s", fixed);
     d->diag.level = d->settings->config.logging.level;
+    index_reload(d->index, &d->settings->data_keys);
+    data_keys_wipe(&d->settings->older->data_keys);
     cert_keeper_renew(&d->keeper, &d->settings->config);
     cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
     front_make(d, d->settings);

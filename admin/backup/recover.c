@@ -9,12 +9,14 @@
 
 #include "admin/backup/chain.h"
 #include "admin/backup/restore.h"
+#include "admin/cli/key_option.h"
 
 enum { WHY_BYTES = 1600 };
 
 struct recover_options {
     struct restore_options restore;
     const char *backup;
+    struct key_options keys;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -29,6 +31,7 @@ static const struct command_option OPTIONS[] = {
     {"salvage", NULL,
      "Skip damaged replicas and backups; a partition with no readable copy starts empty",
      OPTION_FLAG(recover_options, restore.salvage)},
+    {OPTION_GROUP(recover_options, keys, KEY_OPTIONS)},
     {OPTION_GROUP(recover_options, restore.folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -44,7 +47,7 @@ static bool is_same_folder(const char *a, const char *b)
     return same;
 }
 
-static int node_open(struct restoring *restoring, const char *name)
+static int node_open(struct restoring *restoring, const char *name, const struct data_keys *keys)
 {
     char why[WHY_BYTES], dir[CLI_PATH_BYTES];
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "a data directory name is empty");
@@ -53,7 +56,7 @@ static int node_open(struct restoring *restoring, const char *name)
         if (is_same_folder(dir, restoring->nodes[i].dir))
             return cli_fail(EXIT_USAGE, "%s is listed twice", name);
     struct offline *node = &restoring->nodes[restoring->nodes_count];
-    if (offline_open(restoring->link.env, dir, NULL, node, why, sizeof(why)) != 0)
+    if (offline_open(restoring->link.env, dir, keys, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     restoring->nodes_count++;
     return 0;
@@ -81,8 +84,10 @@ static int node_admit(struct restoring *restoring, const struct offline *node)
 
 /* ---- the source of a partition ---- */
 
-static int damage_report(const struct restoring *restoring, const char *why)
+static int damage_report(const struct restoring *restoring, int err, const char *why)
 {
+    /* A missing key is not damage, so --salvage must not give the replica up. */
+    if (err == ERR_DATA_KEY) return cli_fail(EXIT_FAILED, "%s", why);
     if (!restoring->options.salvage)
         return cli_fail(EXIT_FAILED, "%s; add --salvage to continue without it", why);
     fprintf(stderr, "parley: warning: %s; skipping this replica\n", why);
@@ -140,9 +145,10 @@ static int source_choose(struct restoring *restoring, part_t part)
     char why[WHY_BYTES];
     struct offline_end ends[NODES_MAX] = {{0}}, backed;
     int rv = backup_end(restoring, part, &backed);
-    for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++)
-        if (offline_end(&restoring->nodes[i], part, &ends[i], why, sizeof(why)) != 0)
-            rv = damage_report(restoring, why);
+    for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++) {
+        int err = offline_end(&restoring->nodes[i], part, &ends[i], why, sizeof(why));
+        if (err != 0) rv = damage_report(restoring, err, why);
+    }
     while (rv == 0) {
         unsigned best = 0;
         for (unsigned i = 1; i < restoring->nodes_count; i++)
@@ -155,7 +161,7 @@ static int source_choose(struct restoring *restoring, part_t part)
             restoring->sources[part].committed = verifying.look.index;
             break;
         }
-        rv = damage_report(restoring, verifying.why);
+        rv = damage_report(restoring, verifying.err, verifying.why);
         ends[best] = (struct offline_end){0};
     }
     return rv;
@@ -181,12 +187,12 @@ static int coverage_check(const struct restoring *restoring)
         first, nodes);
 }
 
-static int plan(struct restoring *restoring, const char *backup)
+static int plan(struct restoring *restoring, const char *backup, const struct data_keys *keys)
 {
     const struct cli *cli = restoring->cli;
     int rv = 0;
     for (unsigned i = 0; i < NODES_MAX && cli->words[i] != NULL && rv == 0; i++)
-        rv = node_open(restoring, cli->words[i]);
+        rv = node_open(restoring, cli->words[i], keys);
     if (rv == 0 && backup[0] != '\0') rv = restore_plan_backup(restoring, backup);
     for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++)
         rv = node_admit(restoring, &restoring->nodes[i]);
@@ -200,9 +206,11 @@ static int run(struct cli *cli)
 {
     const struct recover_options *options = cli->options;
     struct restoring restoring;
-    int rv = restore_open(cli, &options->restore, &restoring);
+    struct data_keys keys;
+    int rv = key_options_read(&options->keys, &keys);
+    if (rv == 0) rv = restore_open(cli, &options->restore, &restoring);
     if (rv != 0) return rv;
-    rv = plan(&restoring, options->backup);
+    rv = plan(&restoring, options->backup, &keys);
     if (rv == 0) rv = restore_run(&restoring);
     restore_close(&restoring);
     return rv;

@@ -1,7 +1,9 @@
 # admin/cluster/: the commands that create a cluster, show its state, and change its nodes.
 target_sources(parley PRIVATE
   bootstrap.c
+  data_key.c
   init.c
+  key_report.c
   map.c
   move.c
   node_version.c

@@ -2,8 +2,9 @@
  * from their addresses alone.
  *
  * In the folder: ca.pem and ca.key, and for machine i a folder i that becomes its /etc/parley.
- * Each has a logd, a chatd and an operator's certificate. The folder is made here, so that nothing
- * is mixed with what was there. After a failure it stays, and the next try needs another one. */
+ * Each has a logd, a chatd and an operator's certificate, and a data key. The folder is made here,
+ * so that nothing is mixed with what was there and no key is replaced. After a failure it stays,
+ * and the next try needs another one. */
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,8 +13,9 @@
 #include <unistd.h>
 
 #include "admin/certs/authority.h"
-#include "admin/cli/cli.h"
+#include "admin/certs/key_file.h"
 #include "admin/cli/installed.h"
+#include "admin/cli/key_option.h"
 
 enum {
     MACHINES_MAX = 5, /* As nodes of a cluster that all have everything. */
@@ -137,17 +139,17 @@ static int write_settings(const struct setup *setup, unsigned i)
     const char *host = setup->machines[i - 1].host, *people = setup->host;
     address(host, CLIENT_PORT, client);
     address(host, PEER_PORT, peer);
-    int rv =
-        write_file(setup, i, "logd.ini",
-                   "[logd]\nnode = %u\ndir = /var/lib/parley\nclient = %s\npeer = %s\n"
-                   "ops = 127.0.0.1:%u\ncluster-cert = %s/node%u.pem\ncluster-ca = %s/ca.pem\n",
-                   i, client, peer, LOGD_OPS_PORT, ETC, i, ETC);
+    int rv = write_file(setup, i, "logd.ini",
+                        "[logd]\nnode = %u\ndir = /var/lib/parley\nclient = %s\npeer = %s\n"
+                        "ops = 127.0.0.1:%u\ncluster-cert = %s/node%u.pem\ncluster-ca = %s/ca.pem\n"
+                        "data-key = " KEY_FILE_DEFAULT "\n",
+                        i, client, peer, LOGD_OPS_PORT, ETC, i, ETC);
     if (rv == 0)
         rv = write_file(setup, i, "chatd.ini",
                         "[chatd]\nlisten = 0.0.0.0:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
                         "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
                         "web = %s\nindex = /var/cache/parley/search\n"
-                        "restrict-key = *\n%s%s%s",
+                        "data-key = " KEY_FILE_DEFAULT "\nrestrict-key = *\n%s%s%s",
                         CHATD_PORT, CHATD_OPS_PORT, setup->nodes, ETC, i, ETC, web,
                         people[0] == '\0' ? "" : "origin = https://", people,
                         people[0] == '\0' ? "" : "\n");
@@ -192,6 +194,14 @@ static int write_certificates(const struct setup *setup, const struct authority 
     return rv == 0 ? link_authority(setup, i) : rv;
 }
 
+static int write_data_key(const struct setup *setup, unsigned i)
+{
+    char path[PATH_BYTES];
+    key_id_t id;
+    snprintf(path, sizeof(path), "%s/%u/data.key", setup->dir, i);
+    return key_file_add(path, &id);
+}
+
 static int make_folder(const char *dir, unsigned machine)
 {
     char path[PATH_BYTES];
@@ -212,6 +222,7 @@ static int write_all(const struct setup *setup)
         rv = make_folder(setup->dir, i);
         if (rv == 0) rv = write_settings(setup, i);
         if (rv == 0) rv = write_certificates(setup, &authority, i);
+        if (rv == 0) rv = write_data_key(setup, i);
     }
     authority_close(&authority);
     return rv;
@@ -223,11 +234,13 @@ static void tell(const struct setup *setup)
     const char *host = setup->host;
     const char *quote = strpbrk(setup->dir, " ()&;$") != NULL ? "'" : "";
     char page[80];
-    printf("Copy the files to each machine and start its services:\n");
+    printf("Copy the files to each machine that has no data key yet, and start its services:\n");
     for (unsigned i = 1; i <= setup->count; i++) {
         const char *machine = setup->machines[i - 1].host;
         bool ipv6 = strchr(machine, ':') != NULL;
-        printf("  scp %s%s%s/%u/* root@%s%s%s:%s/\n", quote, setup->dir, quote, i, ipv6 ? "[" : "",
+        /* Replacing the key of a machine that is in use would make its data unreadable. */
+        printf("  ssh root@%s 'test ! -e " KEY_FILE_DEFAULT "' && ", machine);
+        printf("scp %s%s%s/%u/* root@%s%s%s:%s/\n", quote, setup->dir, quote, i, ipv6 ? "[" : "",
                machine, ipv6 ? "]" : "", ETC);
         /* The daemons' user must not have the operator's rights. */
         printf(
@@ -246,6 +259,15 @@ static void tell(const struct setup *setup)
         printf(
             "To serve https://%s, set up a reverse proxy that terminates TLS, or set `tls-cert`.\n",
             host);
+    printf("Each machine encrypts its data with its own key, " KEY_FILE_DEFAULT
+           ". Back up the "
+           "copies, %s/*/data.key.\n"
+           "  If a machine loses its key, its data is unreadable. If all do, only a backup can "
+           "restore "
+           "the cluster.\n"
+           "  The key protects only disks and snapshots that do not contain it: see "
+           "encryption-at-rest.md in the manual.\n",
+           setup->dir);
     printf(
         "%s/ca.key signs this cluster's certificates: back it up, and keep it off the cluster's "
         "machines.\n",
@@ -268,7 +290,7 @@ static int run(struct cli *cli)
 const struct command COMMAND_SETUP = {
     .name = "setup",
     .arguments = "MACHINE ...",
-    .summary = "Write the settings and certificates for a new cluster",
+    .summary = "Write the settings, certificates and data keys for a new cluster",
     .details =
         "List one, three or five machines. The command writes one folder per machine, and prints "
         "the remaining steps. Copy each folder to /etc/parley on its machine.",

@@ -4,6 +4,7 @@
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
 #include "admin/cluster/health.h"
+#include "admin/cluster/key_report.h"
 #include "admin/cluster/node_version.h"
 #include "raft/program/cert_watch.h"
 
@@ -40,6 +41,23 @@ static unsigned node_leads(const json_t *tree)
     return leads;
 }
 
+static json_t *keys_json(const struct survey *survey)
+{
+    struct key_report report;
+    key_report_make(survey, &report);
+    json_t *json = key_report_json(&report);
+    key_report_free(&report);
+    return json;
+}
+
+static void keys_print(const struct survey *survey)
+{
+    struct key_report report;
+    key_report_make(survey, &report);
+    key_report_print(&report);
+    key_report_free(&report);
+}
+
 static void status_json(const struct survey *survey, const struct part_view *views, unsigned count,
                         bool healthy)
 {
@@ -57,9 +75,10 @@ static void status_json(const struct survey *survey, const struct part_view *vie
         json_array_append_new(nodes, node);
     }
     char advice[ADVICE_BYTES];
-    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o}", "healthy", (int)healthy, "advice",
+    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o}", "healthy", (int)healthy, "advice",
                           advice_text(survey, advice), "level", (int)survey_level(survey), "nodes",
-                          nodes, "partitions", health_json(views, count)));
+                          nodes, "partitions", health_json(views, count), "encryption_at_rest",
+                          keys_json(survey)));
 }
 
 static bool cert_expires_soon(const json_t *tree)
@@ -196,6 +215,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     for (unsigned p = 0; p < count; p++)
         led += views[p].leader != 0;
     encrypted_print(survey);
+    keys_print(survey);
     printf("partitions: %u, %u with a leader\n", count, led);
     if (survey_level(survey) > 0)
         printf("cluster level: %u%s\n", survey_level(survey),

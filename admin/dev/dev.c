@@ -5,7 +5,7 @@
  * Meanwhile what ends is started again; whoever wants it to stay away removes its .pid file before.
  * D holds: dev.json secret certs/ https/ logd-<i>/ logd-<i>.pid logd-<i>.log chatd-<j>.pid
  *     chatd-<j>.log, and parley-1.pid while it runs in the foreground. The user may add logd.ini
- *     and chatd.ini.
+ *     and chatd.ini. If D has data.key, all daemons encrypt their files with it.
  * Invariant: --fresh deletes the data only after everything that can be checked has been. */
 #include "admin/dev/dev.h"
 
@@ -25,6 +25,7 @@
 
 #include "admin/backup/restore.h"
 #include "admin/backup/verify.h"
+#include "admin/certs/key_file.h"
 #include "admin/cli/cli.h"
 #include "admin/cli/installed.h"
 #include "admin/cli/survey.h"
@@ -39,7 +40,7 @@
 #include "log/base/level.h"
 
 enum {
-    ARGS_MAX = 44 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
+    ARGS_MAX = 46 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
     UP_MS = 20000,                       /* A node that has a WAL to read takes a while. */
     AGAIN_FIRST_MS = 1000, /* Before what ended is started again; each time twice as long, */
     AGAIN_LAST_MS = 30000, /* up to this, unless it ran for longer than that. */
@@ -49,7 +50,7 @@ enum {
 
 struct dev_options {
     uint64_t nodes, fronts, partitions; /* 0: not given. */
-    bool detach, stop, fresh, https, no_search, no_encryption;
+    bool detach, stop, fresh, https, no_search, no_encryption, encrypt_at_rest;
     const char *host, *web, *origin;
     const char *restore;          /* The backup to start from, */
     struct folder_options backup; /* and how to read it. */
@@ -91,6 +92,9 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(dev_options, no_search)},
     {"no-e2ee", NULL, "Start with end-to-end encryption off; `parley org encrypt` changes that",
      OPTION_FLAG(dev_options, no_encryption)},
+    {"encrypt-at-rest", NULL,
+     "Create the key DIR/data.key, and encrypt the data with it from now on",
+     OPTION_FLAG(dev_options, encrypt_at_rest)},
     {0},
 };
 
@@ -181,11 +185,19 @@ static bool arg_settings(struct args *args, const char *dir, const char *name,
     return exists;
 }
 
+static bool data_key_exists(const struct dev *dev, char path[PATH_BYTES])
+{
+    struct stat status;
+    snprintf(path, PATH_BYTES, "%s/data.key", dev->cli->dir);
+    return lstat(path, &status) == 0;
+}
+
 /* Start a daemon, with its settings file if there is one. Frees args. */
 static int spawn(const struct dev *dev, const char *name, uint64_t number, struct args *args)
 {
-    char settings[PATH_BYTES];
+    char settings[PATH_BYTES], key[PATH_BYTES];
     bool exists = arg_settings(args, dev->cli->dir, name, settings);
+    if (data_key_exists(dev, key)) arg(args, "--data-key", "%s", key);
     if (dev->trial) arg(args, NULL, "--check");
     int rv = process_spawn(dev->dir, name, number, args->argv);
     if (rv == 0 && dev->trial) rv = check_result(dev, name, number, exists ? settings : NULL);
@@ -335,8 +347,8 @@ static int folder_secret(struct dev *dev)
 /* Credentials may be left from an earlier cluster, and settings may be written before the first. */
 static bool folder_empty(const char *dir)
 {
-    static const char *const IGNORED[] = {".",     "..",       "secret",   "https",
-                                          "certs", "logd.ini", "chatd.ini"};
+    static const char *const IGNORED[] = {".",     "..",       "secret",    "https",
+                                          "certs", "logd.ini", "chatd.ini", "data.key"};
     bool empty = true;
     DIR *entries = opendir(dir);
     if (entries == NULL) return true; /* What cannot be read is told when it is written to. */
@@ -413,6 +425,14 @@ static int folder_credentials(struct dev *dev)
     int rv = folder_secret(dev);
     if (rv == 0 && dev->options->https) rv = dev_https_make(dev->dir, dev->options->host);
     return rv != 0 ? rv : dev_certs_make(dev->dir, dev->cluster.nodes_count);
+}
+
+static int folder_data_key(const struct dev *dev)
+{
+    char path[PATH_BYTES];
+    key_id_t id;
+    return data_key_exists(dev, path) || !dev->options->encrypt_at_rest ? 0
+                                                                        : key_file_add(path, &id);
 }
 
 static bool folder_has_settings(const struct dev *dev)
@@ -624,6 +644,9 @@ static int print_where(const struct dev *dev)
     uint64_t fronts = dev->cluster.fronts_count;
     printf("cluster: %llu logd, %llu chatd, data in %s\n",
            (unsigned long long)dev->cluster.nodes_count, (unsigned long long)fronts, dev->dir);
+    char key[PATH_BYTES];
+    if (data_key_exists(dev, key))
+        printf("key:     %s encrypts the data, which cannot be read without it\n", key);
     int rv = print_invitation(dev);
     printf("page:    %s/\n", dev->cluster.page);
     if (dev->options->https) dev_https_explain(dev->dir);
@@ -775,6 +798,7 @@ static int dev_start(struct dev *dev)
                         dev->dir);
     rv = ports_free(dev);
     if (rv == 0) rv = folder_credentials(dev);
+    if (rv == 0) rv = folder_data_key(dev);
     if (rv == 0 && fresh) rv = folder_fresh(dev);
     if (rv == 0) rv = folder_write(dev);
     if (rv != 0) return rv;

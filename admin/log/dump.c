@@ -6,7 +6,7 @@
  * Text is `what key=value ...`; JSON has an object in each line, with the same keys. */
 #include <sys/stat.h>
 
-#include "admin/cli/cli.h"
+#include "admin/cli/key_option.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -19,6 +19,7 @@ struct dump {
     struct slice only; /* The stream that is wanted; empty: all. */
     uint64_t found_count;
     struct buf line;
+    struct data_keys keys;
 };
 
 /* ---- lines ---- */
@@ -249,7 +250,7 @@ static int folder_dump(struct dump *dump, struct env *env, const char *dir)
 {
     char why[WHY_BYTES];
     struct offline offline;
-    int rv = EXIT_FINE, err = offline_open(env, dir, NULL, &offline, why, sizeof(why));
+    int rv = EXIT_FINE, err = offline_open(env, dir, &dump->keys, &offline, why, sizeof(why));
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", why);
     unsigned count = offline.identity.parts_count;
     for (unsigned i = 0; i < count && err != ERR_CANCELED; i++) {
@@ -271,8 +272,10 @@ static int overwritten_print(void *arg, const struct overwritten_entry *entry)
 
 static int file_dump(struct dump *dump, struct env *env, const char *path)
 {
-    int err = overwritten_read(env, path, NULL, overwritten_print, dump);
+    int err = overwritten_read(env, path, &dump->keys, overwritten_print, dump);
     if (err == 0 || err == ERR_CANCELED) return EXIT_FINE;
+    if (err == ERR_DATA_KEY)
+        return cli_fail(EXIT_FAILED, "%s is encrypted; pass its key with --data-key", path);
     return cli_fail(EXIT_FAILED, "%s: %s (expected a data directory, or the `%s` file in one)",
                     path, err_text(err), OVERWRITTEN_FILE);
 }
@@ -286,6 +289,7 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "the stream name is too long (at most %d bytes)",
                         STREAM_NAME_BYTES_MAX);
     int rv = cli_absolute(cli->words[0], path);
+    if (rv == 0) rv = key_options_read(cli->options, &dump.keys);
     if (rv == 0) rv = cli_start_loop(cli);
     if (rv != 0) return rv;
     struct stat st;
@@ -304,5 +308,6 @@ const struct command COMMAND_LOG_DUMP = {
         "have been committed. DIR may also be a node's `overwritten` file.",
     .example = "parley log dump /var/lib/parley u/alice",
     .shared = CLI_JSON,
+    COMMAND_OPTIONS(key_options, KEY_OPTIONS),
     .run = run,
 };

@@ -1,8 +1,8 @@
 /* admin/log/inspect.c -- parley log stat, parley log verify: a node's data directory, while its
  * logd is stopped. */
 
-#include "admin/cli/cli.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/key_option.h"
 #include "raft/node/offline.h"
 
 enum { WHY_BYTES = 1600 };
@@ -75,10 +75,12 @@ static int inspect(struct cli *cli, int (*look)(struct offline *node))
 {
     char dir[CLI_PATH_BYTES], why[WHY_BYTES];
     struct offline node;
+    struct data_keys keys;
     int rv = cli_absolute(cli->words[0], dir);
+    if (rv == 0) rv = key_options_read(cli->options, &keys);
     if (rv == 0) rv = cli_start_loop(cli);
     if (rv != 0) return rv;
-    if (offline_open(cli->link->env, dir, NULL, &node, why, sizeof(why)) != 0)
+    if (offline_open(cli->link->env, dir, &keys, &node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     rv = look(&node);
     offline_close(&node);
@@ -96,6 +98,7 @@ const struct command COMMAND_LOG_STAT = {
     .summary = "Summarize the data directory of a stopped node",
     .example = "parley log stat /var/lib/parley",
     .shared = CLI_JSON,
+    COMMAND_OPTIONS(key_options, KEY_OPTIONS),
     .run = run_stat,
 };
 
@@ -111,5 +114,6 @@ const struct command COMMAND_LOG_VERIFY = {
     .details = "The command lists each damaged partition, and exits with code 1 if it finds any.",
     .example = "parley log verify /var/lib/parley",
     .shared = CLI_JSON,
+    COMMAND_OPTIONS(key_options, KEY_OPTIONS),
     .run = run_verify,
 };

@@ -3,6 +3,7 @@
  * Every file is searched as it is, and what it holds packed is searched unpacked; a search index is
  * asked as well. A text is looked for without regard to the case of ASCII letters, in three forms:
  * as it is, with the escapes that some clients write in JSON, and as the directory has names.
+ * Encrypted files are decrypted first.
  * Failure: what cannot be searched is told, and is never taken for clean. While a daemon works on
  * its folder rows move from file to file, so its lock is taken. */
 #include <errno.h>
@@ -14,9 +15,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "admin/cli/cli.h"
+#include "admin/cli/key_option.h"
 #include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
+#include "chatd/search/index_key.h"
 #include "chatd/search/remains.h"
 #include "log/base/bytes.h"
 #include "log/store/contents.h"
@@ -29,6 +31,7 @@ enum {
     PIECE_BYTES = 1024 * 1024,          /* Searched at once. */
     OVERLAP_BYTES = 6 * TEXT_BYTES_MAX, /* Of two pieces: no form is longer. */
     WHERE_BYTES = 96,
+    DECRYPT_BYTES_MAX = 1 << 30, /* Only runs are larger, and all their rows are searched anyway. */
 };
 
 struct text {
@@ -42,7 +45,8 @@ struct search {
     struct env *env;
     struct text texts[TEXTS_MAX];
     unsigned texts_count;
-    struct buf lower;
+    struct data_keys keys;
+    struct buf lower, decrypted;
     struct output_table table;
     uint64_t files_count, bytes, found_count, failed_count;
     unsigned folders_count; /* Of nodes and of indexes. */
@@ -119,13 +123,20 @@ static void content_take(void *arg, struct slice stream, struct slice bytes)
             snprintf(text->where, WHERE_BYTES, "%.*s", (int)stream.len, (const char *)stream.data);
 }
 
-/* For the texts that nothing unpacked has. */
-static void bytes_search(struct search *search, struct slice file)
+/* For the texts that nothing unpacked has. key is not NULL for a file of an encrypted index, and
+ * wal then says which file. */
+static void bytes_search(struct search *search, struct slice file, const struct index_key *key,
+                         bool wal)
 {
     for (size_t from = 0; from < file.len; from += PIECE_BYTES) {
         size_t left = file.len - from, most = PIECE_BYTES + OVERLAP_BYTES;
-        lower_keep(&search->lower,
-                   (struct slice){(const char *)file.data + from, left < most ? left : most});
+        struct slice piece = {(const char *)file.data + from, left < most ? left : most};
+        if (key != NULL) {
+            search->decrypted.len = 0;
+            xts_decrypt(key->bytes, wal, file, from, piece.len, &search->decrypted);
+            piece = buf_bytes(&search->decrypted);
+        }
+        lower_keep(&search->lower, piece);
         for (struct text *text = search->texts; text < search->texts + search->texts_count;
              text++) {
             const uint8_t *at = text->count == 0 ? text_find(text, &search->lower) : NULL;
@@ -137,13 +148,49 @@ static void bytes_search(struct search *search, struct slice file)
     }
 }
 
+static void error_tell(struct search *search, const char *path, int err)
+{
+    if (err == ERR_DATA_KEY)
+        failed_tell(search, path, "it is encrypted; pass its key with --data-key");
+    else if (err != 0)
+        failed_tell(search, path, err_text(err));
+}
+
+/* Returns false unless this is an encrypted index, its copy, or its WAL. */
+static bool index_file_search(struct search *search, const char *path, struct slice file)
+{
+    size_t len = strlen(path);
+    bool wal = len > 4 && strcmp(path + len - 4, "-wal") == 0;
+    char *database = mem_string((struct slice){path, wal ? len - 4 : len});
+    struct index_key key;
+    int err = index_key_read(database, &search->keys, &key);
+    free(database);
+    if (err == ERR_NOT_FOUND || (err == 0 && key.id == KEY_ID_PLAIN)) return false;
+    error_tell(search, path, err);
+    if (err == 0) bytes_search(search, file, &key, wal);
+    return true;
+}
+
+static void other_file_search(struct search *search, const char *path, struct slice file)
+{
+    struct key_header header;
+    bool encrypted = contents_key_header(file, &header);
+    int err = contents_unpack(search->env, path, file, &search->keys, content_take, search);
+    error_tell(search, path, err);
+    if (!encrypted && slice_starts(file, "parlseal"))
+        failed_tell(search, path, "it is part of a backup, and data is never erased from backups");
+    if (!encrypted) {
+        bytes_search(search, file, NULL, false);
+    } else if (err != ERR_DATA_KEY && file.len <= DECRYPT_BYTES_MAX) {
+        search->decrypted.len = 0;
+        error_tell(search, path, contents_decrypt(&search->keys, file, &search->decrypted));
+        bytes_search(search, buf_bytes(&search->decrypted), NULL, false);
+    }
+}
+
 static void mapped_search(struct search *search, const char *path, struct slice file)
 {
-    int err = contents_unpack(search->env, path, file, NULL, content_take, search);
-    if (err != 0) failed_tell(search, path, err_text(err));
-    if (slice_starts(file, "parlseal"))
-        failed_tell(search, path, "it is part of a backup, and data is never erased from backups");
-    bytes_search(search, file);
+    if (!index_file_search(search, path, file)) other_file_search(search, path, file);
     for (struct text *text = search->texts; text < search->texts + search->texts_count; text++) {
         found_tell(search, path, text->given, text->count, text->where);
         text->count = 0;
@@ -197,13 +244,13 @@ static void folder_leave(struct search *search, const FTSENT *folder)
     for (unsigned i = 0; i < search->texts_count && err == 0; i++) {
         const char *text = search->texts[i].given;
         struct remains remains;
-        err = remains_find(folder->fts_path, slice_str(text), &remains);
+        err = remains_find(folder->fts_path, &search->keys, slice_str(text), &remains);
         if (err != 0) break;
         found_tell(search, folder->fts_path, text, remains.messages_count, "messages");
         found_tell(search, folder->fts_path, text, remains.words_count,
                    "words of deleted messages");
     }
-    if (err != 0 && err != ERR_NOT_FOUND) failed_tell(search, folder->fts_path, err_text(err));
+    if (err != ERR_NOT_FOUND) error_tell(search, folder->fts_path, err);
     close((int)folder->fts_number);
 }
 
@@ -255,7 +302,8 @@ static int run(struct cli *cli)
                             "invalid search text \"%.80s\": expected %d to %d bytes of UTF-8",
                             given[search.texts_count], TEXT_BYTES_MIN, TEXT_BYTES_MAX);
     }
-    int rv = cli_start_loop(cli);
+    int rv = key_options_read(cli->options, &search.keys);
+    if (rv == 0) rv = cli_start_loop(cli);
     if (rv != 0) return rv;
     search.env = cli->link->env;
     for (unsigned i = 0; i < search.texts_count; i++)
@@ -265,6 +313,7 @@ static int run(struct cli *cli)
     for (unsigned i = 0; i < search.texts_count * FORMS; i++)
         buf_free(&search.texts[i / FORMS].forms[i % FORMS]);
     buf_free(&search.lower);
+    buf_free(&search.decrypted);
     return rv;
 }
 
@@ -274,9 +323,11 @@ const struct command COMMAND_LOG_SEARCH = {
     .summary = "Search the files of stopped nodes and search indexes for text",
     .details =
         "Use this command to confirm that erased messages are gone from the disks. It ignores the "
-        "case of ASCII letters, and also looks inside compressed data. The exit code is 1 if the "
+        "case of ASCII letters, and also looks inside compressed and encrypted data. The exit code "
+        "is 1 if the "
         "text is found, or if a file cannot be searched.",
     .example = "parley log search /var/lib/parley 'my old address'",
     .shared = CLI_JSON,
+    COMMAND_OPTIONS(key_options, KEY_OPTIONS),
     .run = run,
 };

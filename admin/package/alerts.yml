@@ -155,6 +155,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: A certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
+      - alert: ParleyKeyChangeStuck
+        expr: >
+          min_over_time(parley_logd_data_key_stale_bytes[6h]) >= (parley_logd_data_key_stale_bytes offset 6h > 0)
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} is not rewriting its data with the current key"
+          description: Check `parley status`, the cluster level and the free disk space.
       - alert: ParleyBackupOld
         expr: time() - max(parley_logd_backup_verified_timestamp_seconds) > 36 * 3600
         for: 1h

@@ -127,6 +127,7 @@ SETTER(ops, config_address, &config->ops)
 SETTER(tls_cert, config_path, &config->tls_cert)
 SETTER(tls_key, config_path, &config->tls_key)
 SETTER(acme, config_path, &config->acme)
+SETTER(data_key, config_text, &config->data_key)
 SETTER(web, config_path, &config->web)
 SETTER(cluster_cert, tls_set_path, config->tls.cert)
 SETTER(cluster_ca, tls_set_path, config->tls.ca)
@@ -451,6 +452,10 @@ static const struct option OPTIONS[] = {
      "keep a search index in FOLDER, or forward searches to the listed front-ends, which have an "
      "index (default: no search)",
      set_index},
+    {"data-key", "FILE",
+     "encrypt the search index with the first key in FILE, and decrypt it with any of them "
+     "(default: no encryption)",
+     set_data_key},
     {"turn", "FILE ADDRESS,...",
      "offer these TURN relays (turn:HOST:PORT) for calls, and read their shared secret from FILE",
      set_turn},
@@ -705,6 +710,7 @@ void front_config_free(struct front_config *config)
     outbound_proxy_free(&config->outbound);
     free(config->web);
     free(config->index.folder);
+    free(config->data_key);
     free(config->tls_cert);
     free(config->tls_key);
     free(config->acme);

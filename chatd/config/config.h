@@ -84,6 +84,7 @@ struct front_config {
     struct front_limits limits;
     char *web; /* Folder of the web client; NULL: none is served. */
     struct front_index index;
+    char *data_key; /* The file with the keys that encrypt the index; NULL: there is none. */
     struct logging logging;
     bool no_previews; /* Of links. */
     bool check;       /* Only read the configuration. */

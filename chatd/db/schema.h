@@ -392,6 +392,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * of the existing account that the user was matched to, even if it was erased since. */
 #define IMPORT_STREAM "sys/import"
 
+/* Each front-end with a search index claims a session here (chatd/search/rekey.h). */
 #define INDEX_STREAM "sys/index"
 #define INDEX_KEY "key" /* The secret with which front-ends encrypt searches for each other. */
 

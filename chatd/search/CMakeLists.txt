@@ -2,6 +2,8 @@ target_sources(parley_chat PRIVATE
   directory_backfill.c
   find_remote.c
   index.c
+  index_copy.c
+  index_key.c
   indexer.c
   look.c
   lookers.c
@@ -9,9 +11,11 @@ target_sources(parley_chat PRIVATE
   match.c
   op_directory.c
   op_search.c
+  rekey.c
   remains.c
   shelf.c
   sift.c
   sql.c
   terms.c
-  wipe.c)
+  wipe.c
+  xts.c)

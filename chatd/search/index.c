@@ -1,6 +1,7 @@
 /* chatd/search/index.c -- see index.h. */
 #include "chatd/search/index.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "chatd/search/indexer.h"
@@ -18,6 +19,7 @@ struct index {
     unsigned ended_count; /* Of the client and the indexer. */
     uv_async_t stop;
     struct lookers lookers;
+    struct rekey *rekey;
 };
 
 /* ---- its thread ---- */
@@ -46,6 +48,47 @@ static void index_main(void *arg)
     tls_destroy(index->tls);
 }
 
+/* Returns the id of the key that the index in folder needs, and whether keys has it. */
+static bool has_key(const char *folder, const struct data_keys *keys, key_id_t *id)
+{
+    char path[SHELF_PATH_BYTES];
+    struct index_key key = {0};
+    int err = shelf_path(folder, path);
+    if (err == 0) err = index_key_read(path, keys, &key);
+    *id = key.id;
+    return err != ERR_DATA_KEY; /* The indexer reports any other problem. */
+}
+
+static int key_missing(const char *folder, const struct data_keys *keys, key_id_t id,
+                       char why[OPTIONS_WHY_BYTES])
+{
+    char path[SHELF_PATH_BYTES];
+    CHECK(shelf_path(folder, path) == 0);
+    return data_keys_missing(keys, id, path, why, OPTIONS_WHY_BYTES);
+}
+
+int index_check_key(const char *folder, const struct data_keys *keys, char why[OPTIONS_WHY_BYTES])
+{
+    key_id_t id;
+    if (has_key(folder, keys, &id)) return 0;
+    int err = key_missing(folder, keys, id, why);
+    snprintf(why + strlen(why), OPTIONS_WHY_BYTES - strlen(why),
+             ". If the key is lost, delete the folder, and chatd will rebuild the search index");
+    return err;
+}
+
+int index_check_reload(struct index *index, const struct data_keys *keys,
+                       char why[OPTIONS_WHY_BYTES])
+{
+    key_id_t id = index == NULL ? KEY_ID_PLAIN : rekey_missing(index->rekey, keys);
+    return id == KEY_ID_PLAIN ? 0 : key_missing(index->lookers.folder, keys, id, why);
+}
+
+void index_reload(struct index *index, const struct data_keys *keys)
+{
+    if (index != NULL) rekey_set_keys(index->rekey, keys);
+}
+
 int index_create(const struct index_config *config, struct index **out)
 {
     struct index *index = mem_zero(sizeof(*index));
@@ -57,10 +100,15 @@ int index_create(const struct index_config *config, struct index **out)
     index->tls = tls_create(index->uv, config->keys, &index->diag);
     err = client_create(tls_env(index->tls, index->uv), &nodes, &index->client);
     if (err != 0) goto destroy_env;
+    struct rekey_config rekey = {config->data_keys, .port = config->port,
+                                 .lookers = &index->lookers, .diag = &index->diag};
+    (void)has_key(config->folder, config->data_keys, &rekey.found);
+    index->rekey = rekey_create(&rekey);
     index->indexer_config = (struct indexer_config){.env = env,
                                                     .client = index->client,
                                                     .diag = &index->diag,
                                                     .lookers = &index->lookers,
+                                                    .rekey = index->rekey,
                                                     .memory_bytes = config->memory_bytes,
                                                     .ended = part_ended,
                                                     .arg = index};
@@ -82,6 +130,7 @@ void index_destroy(struct index *index)
     if (index == NULL) return;
     CHECK(uv_async_send(&index->stop) == 0);
     CHECK(uv_thread_join(&index->thread) == 0);
+    rekey_destroy(index->rekey);
     lookers_close(&index->lookers);
     free(index);
 }

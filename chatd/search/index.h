@@ -16,6 +16,7 @@
 
 #include "chatd/search/lookers.h"
 #include "raft/program/logging.h"
+#include "raft/program/options.h"
 
 struct tls_keys;
 
@@ -24,16 +25,29 @@ struct index_config {
     const struct env_address *nodes;
     unsigned nodes_count;
     struct logging logging;
-    size_t memory_bytes;   /* For batches and caches. */
-    struct tls_keys *keys; /* NULL: plain connections. */
+    size_t memory_bytes;               /* For batches and caches. */
+    struct tls_keys *keys;             /* NULL: plain connections. */
+    const struct data_keys *data_keys; /* Copied. */
+    uint16_t port; /* With the host name, it identifies this front-end in `parley status`. */
 };
 
 struct index;
+
+/* Check that the index in folder, if there is one, can be decrypted. Changes nothing. ERR_DATA_KEY:
+ * why names the index and the key file. */
+MUST_CHECK int index_check_key(const char *folder, const struct data_keys *keys,
+                               char why[OPTIONS_WHY_BYTES]);
 
 /* ERR_IO: the system gives no event loop or thread. */
 MUST_CHECK int index_create(const struct index_config *config, struct index **out);
 /* Ends the thread. Nobody searches any more. NULL is fine. */
 void index_destroy(struct index *index);
+
+/* Check, and then use, the keys of a reload. The index is rewritten if the first key has changed.
+ * Both accept NULL for index. ERR_DATA_KEY: a key that is in use is missing, and why says so. */
+MUST_CHECK int index_check_reload(struct index *index, const struct data_keys *keys,
+                                  char why[OPTIONS_WHY_BYTES]);
+void index_reload(struct index *index, const struct data_keys *keys);
 
 /* For those who search; it lives as long as index. NULL for NULL. */
 struct lookers *index_lookers(struct index *index);

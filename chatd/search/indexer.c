@@ -56,6 +56,7 @@ struct indexer {
     struct env_lane *lane;
     struct shelf *shelf; /* Only the lane uses it. */
     uint64_t cluster, epoch;
+    struct shelf_keys keys; /* For opening the index. */
     int open_err;
     bool purging; /* Another step is due. */
     struct partition *partitions;
@@ -356,17 +357,26 @@ static void run_purges(struct task *task, void *arg)
         task_offload(task, indexer->lane, 0, purge_step, indexer);
 }
 
+static void run_rekey(struct task *task, void *arg)
+{
+    struct indexer *indexer = arg;
+    rekey_run(indexer->config.rekey, task, indexer->lane, &indexer->shelf);
+}
+
 /* On the lane. */
 static void open_store(void *arg)
 {
     struct indexer *indexer = arg;
-    const struct lookers *lookers = indexer->config.lookers;
+    struct lookers *lookers = indexer->config.lookers;
+    lookers_pause(lookers);
+    lookers_resume(lookers, NULL);
     shelf_close(indexer->shelf);
     indexer->shelf = NULL;
     if (lookers->damaged) shelf_erase(lookers->folder);
-    indexer->open_err =
-        shelf_open(lookers->folder, indexer->cluster, indexer->epoch, &indexer->shelf);
+    indexer->open_err = shelf_open(lookers->folder, indexer->cluster, indexer->epoch,
+                                   &indexer->keys, &indexer->shelf);
     if (indexer->open_err != 0) return;
+    lookers_resume(lookers, shelf_key(indexer->shelf));
     shelf_set_cache(indexer->shelf, indexer->config.memory_bytes / 4);
     for (unsigned i = 0; i < indexer->partitions_count; i++) {
         indexer->partitions[i].entry = shelf_part(indexer->shelf, (part_t)i);
@@ -387,6 +397,7 @@ static bool open_index(struct task *task, struct indexer *indexer)
     for (int logged = 0;; logged = indexer->open_err) {
         indexer->cluster = client_cluster(task->client);
         indexer->epoch = client_epoch(task->client);
+        rekey_keys(indexer->config.rekey, task, &indexer->keys);
         task_offload(task, indexer->lane, 0, open_store, indexer);
         if (indexer->open_err == 0) return !indexer->scheduler.stopped;
         lookers->failures++;
@@ -412,10 +423,10 @@ static void run_indexer(struct task *task, void *arg)
     for (unsigned i = 0; i < count; i++)
         indexer->partitions[i] = (struct partition){.indexer = indexer, .number = (part_t)i};
     spawn(indexer, run_purges, indexer);
+    spawn(indexer, run_rekey, indexer);
 
     while (open_index(task, indexer)) {
         indexer->config.lookers->damaged = false;
-        indexer->config.lookers->life++;
         report_completeness(indexer);
         for (unsigned i = 0; i < count; i++)
             spawn(indexer, run_partition, &indexer->partitions[i]);

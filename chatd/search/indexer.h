@@ -11,6 +11,7 @@
 #define CHATD_SEARCH_INDEXER_H_
 
 #include "chatd/search/lookers.h"
+#include "chatd/search/rekey.h"
 #include "log/env/diag.h"
 #include "raft/client/client.h"
 
@@ -21,7 +22,8 @@ struct indexer_config {
     struct env *env;
     struct client *client;
     struct diag *diag;
-    struct lookers *lookers;  /* The indexer reports its progress there. */
+    struct lookers *lookers; /* The indexer reports its progress there. */
+    struct rekey *rekey;
     size_t memory_bytes;      /* Half is for batches, and a quarter for SQLite's page cache. */
     void (*ended)(void *arg); /* Runs once, during or after indexer_stop. */
     void *arg;

@@ -78,10 +78,10 @@ void looker_close(struct looker *looker)
     free(looker);
 }
 
-int looker_open(const char *path, struct looker **out)
+int looker_open(const char *path, const struct index_key *key, struct looker **out)
 {
     struct looker *looker = mem_zero(sizeof(*looker));
-    int err = sql_open(path, false, &looker->db);
+    int err = sql_open(path, key, false, &looker->db);
     for (unsigned i = 0; i < STATEMENTS && err == 0; i++) {
         looker->statements[i] = sql_prepare(looker->db, TEXTS[i]);
         if (looker->statements[i] == NULL) err = ERR_CORRUPT;

@@ -66,8 +66,10 @@ struct look {
 
 struct looker; /* A connection to the index. */
 
-/* path: of the file (shelf_path). */
-MUST_CHECK int looker_open(const char *path, struct looker **out);
+struct index_key;
+
+/* path: of the file (shelf_path). key: as for sql_open. */
+MUST_CHECK int looker_open(const char *path, const struct index_key *key, struct looker **out);
 void looker_close(struct looker *looker);
 /* After an error nothing is answered. */
 MUST_CHECK int look_run(struct looker *looker, struct look *look);

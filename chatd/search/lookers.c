@@ -7,6 +7,7 @@ void lookers_init(struct lookers *lookers, const char *folder)
 {
     *lookers = (struct lookers){.folder = folder};
     CHECK(uv_mutex_init(&lookers->mutex) == 0);
+    CHECK(uv_cond_init(&lookers->changed) == 0);
 }
 
 void lookers_close(struct lookers *lookers)
@@ -14,53 +15,80 @@ void lookers_close(struct lookers *lookers)
     CHECK(lookers->idle_count == lookers->open_count);
     while (lookers->idle_count > 0)
         looker_close(lookers->idle[--lookers->idle_count]);
+    uv_cond_destroy(&lookers->changed);
     uv_mutex_destroy(&lookers->mutex);
 }
 
-/* An idle connection to the file as it is now, or NULL: one is to be opened, if *room. */
-static struct looker *looker_take(struct lookers *lookers, unsigned life, bool *room)
+void lookers_pause(struct lookers *lookers)
 {
-    struct looker *looker = NULL;
     uv_mutex_lock(&lookers->mutex);
-    while (lookers->idle_life != life && lookers->idle_count > 0) {
+    lookers->paused = true;
+    while (lookers->idle_count < lookers->open_count)
+        uv_cond_wait(&lookers->changed, &lookers->mutex);
+    while (lookers->idle_count > 0)
         looker_close(lookers->idle[--lookers->idle_count]);
-        lookers->open_count--;
-    }
-    lookers->idle_life = life;
-    if (lookers->idle_count > 0) looker = lookers->idle[--lookers->idle_count];
-    *room = lookers->open_count < LOOKERS_MAX;
-    if (looker == NULL && *room) lookers->open_count++;
+    lookers->open_count = 0;
     uv_mutex_unlock(&lookers->mutex);
-    return looker;
 }
 
-static void looker_give(struct lookers *lookers, struct looker *looker, unsigned life)
+void lookers_resume(struct lookers *lookers, const struct index_key *key)
 {
     uv_mutex_lock(&lookers->mutex);
-    bool keep = looker != NULL && life == lookers->idle_life;
-    if (keep) lookers->idle[lookers->idle_count++] = looker;
-    if (!keep) lookers->open_count--;
+    CHECK(lookers->open_count == 0);
+    lookers->paused = false;
+    lookers->available = key != NULL;
+    if (key != NULL) lookers->key = *key;
+    uv_cond_broadcast(&lookers->changed);
     uv_mutex_unlock(&lookers->mutex);
-    if (!keep && looker != NULL) looker_close(looker);
+}
+
+/* Reserve a connection. *out is an idle one, or NULL if the caller is to open it. The key does not
+ * change until looker_give. ERR_NOT_FOUND: there is no index. ERR_BUSY: all are in use. */
+static int looker_take(struct lookers *lookers, struct looker **out)
+{
+    int err = 0;
+    uv_mutex_lock(&lookers->mutex);
+    while (lookers->paused)
+        uv_cond_wait(&lookers->changed, &lookers->mutex);
+    if (!lookers->available)
+        err = ERR_NOT_FOUND;
+    else if (lookers->idle_count > 0)
+        *out = lookers->idle[--lookers->idle_count];
+    else if (lookers->open_count < LOOKERS_MAX)
+        lookers->open_count++;
+    else
+        err = ERR_BUSY;
+    uv_mutex_unlock(&lookers->mutex);
+    return err;
+}
+
+static void looker_give(struct lookers *lookers, struct looker *looker)
+{
+    uv_mutex_lock(&lookers->mutex);
+    if (looker != NULL)
+        lookers->idle[lookers->idle_count++] = looker;
+    else
+        lookers->open_count--;
+    if (lookers->paused) uv_cond_broadcast(&lookers->changed);
+    uv_mutex_unlock(&lookers->mutex);
 }
 
 int lookers_look(struct lookers *lookers, struct look *look)
 {
     char path[SHELF_PATH_BYTES];
-    unsigned life = lookers->life;
-    bool room, whole = lookers->whole;
+    struct looker *looker = NULL;
+    bool whole = lookers->whole;
     int err = shelf_path(lookers->folder, path);
-    if (err != 0 || life == 0) return err;
-    struct looker *looker = looker_take(lookers, life, &room);
-    if (looker == NULL && !room) return ERR_BUSY;
-    if (looker == NULL) err = looker_open(path, &looker);
+    if (err == 0) err = looker_take(lookers, &looker);
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    if (looker == NULL) err = looker_open(path, &lookers->key, &looker);
     if (err == 0) err = look_run(looker, look);
-    if (err == ERR_CORRUPT && life == lookers->life) lookers->damaged = true;
+    if (err == ERR_CORRUPT) lookers->damaged = true;
     if (err != 0 && looker != NULL) {
         looker_close(looker);
         looker = NULL;
     }
-    looker_give(lookers, looker, life);
+    looker_give(lookers, looker);
     look->whole &= whole && err == 0;
     return 0; /* What is wrong with the file is mended: until then it has nothing. */
 }

@@ -6,8 +6,6 @@
  * it shares with the one before, and length and bytes of the rest. Whole words begin with '0'. */
 #include "chatd/search/remains.h"
 
-#include <unistd.h>
-
 #include "chatd/search/shelf.h"
 #include "chatd/search/sql.h"
 #include "chatd/search/terms.h"
@@ -75,14 +73,17 @@ static int number_ask(sqlite3 *db, const char *question, struct slice text, uint
     return sql_err(rc);
 }
 
-int remains_find(const char *folder, struct slice text, struct remains *out)
+int remains_find(const char *folder, const struct data_keys *keys, struct slice text,
+                 struct remains *out)
 {
     char path[SHELF_PATH_BYTES];
     struct term_reader terms = terms_of(text);
     struct term word;
     sqlite3 *db;
-    if (shelf_path(folder, path) != 0 || access(path, F_OK) != 0) return ERR_NOT_FOUND;
-    int err = sql_open(path, false, &db);
+    struct index_key key;
+    if (shelf_path(folder, path) != 0) return ERR_NOT_FOUND;
+    int err = index_key_read(path, keys, &key);
+    if (err == 0) err = sql_open(path, &key, false, &db);
     if (err != 0) return err;
     *out = (struct remains){0};
     err = number_ask(db, "SELECT count(*) FROM message WHERE instr(lower(text), lower(?))", text,

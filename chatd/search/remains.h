@@ -6,14 +6,15 @@
 #ifndef CHATD_SEARCH_REMAINS_H_
 #define CHATD_SEARCH_REMAINS_H_
 
-#include "log/base/base.h"
+#include "log/crypt/data_keys.h"
 
 struct remains {
     uint64_t messages_count; /* That have the text, without regard to the case of ASCII letters. */
     uint64_t words_count;    /* Of the text that are still there, although no message has them. */
 };
 
-/* ERR_NOT_FOUND: folder has no index. */
-MUST_CHECK int remains_find(const char *folder, struct slice text, struct remains *out);
+/* ERR_NOT_FOUND: folder has no index. ERR_DATA_KEY: keys lacks the key of the index. */
+MUST_CHECK int remains_find(const char *folder, const struct data_keys *keys, struct slice text,
+                            struct remains *out);
 
 #endif /* CHATD_SEARCH_REMAINS_H_ */

@@ -18,12 +18,14 @@
 
 #include "chatd/db/chat_codec.h"
 #include "chatd/proto/scan.h"
+#include "chatd/search/index_copy.h"
 #include "chatd/search/sift.h"
 #include "chatd/search/sql.h"
 #include "log/base/bytes.h"
 
 #define SHELF_FORM "3" /* The version of tables and terms. An index of another one is rebuilt. */
 #define SHELF_FILE "search.db"
+#define COPY_FILE SHELF_FILE ".new"
 
 enum {
     FORGET_PAGES = 64, /* Written by one step. */
@@ -82,9 +84,13 @@ static const char *const STATEMENT_TEXTS[STATEMENTS] = {
 };
 
 struct shelf {
-    char path[SHELF_PATH_BYTES];
-    int lock; /* File descriptor: held while it is open. */
-    sqlite3 *db;
+    char folder[SHELF_PATH_BYTES], path[SHELF_PATH_BYTES], copy_path[SHELF_PATH_BYTES];
+    char form[64];
+    struct index_key key;
+    struct index_copy *copy; /* NULL unless the key is being changed. */
+    size_t cache_bytes;      /* 0: SQLite's default. */
+    int lock;                /* File descriptor: held while it is open. */
+    sqlite3 *db;             /* NULL if shelf_switch could not reopen it. */
     sqlite3_stmt *statements[STATEMENTS];
     struct buf terms;       /* Of one text. */
     struct change *changes; /* Of older messages, in this batch. */
@@ -105,20 +111,35 @@ static int path_make(char out[SHELF_PATH_BYTES], const char *folder, const char 
 void shelf_set_cache(struct shelf *shelf, size_t bytes)
 {
     char text[64];
+    shelf->cache_bytes = bytes;
     snprintf(text, sizeof(text), "PRAGMA cache_size=-%zu", bytes / 1024);
     (void)!sql_run(shelf->db, text);
 }
 
+static const char *const SIDE_FILES[] = {SHELF_FILE "-wal", SHELF_FILE "-shm",
+                                         SHELF_FILE "-journal"};
+
+static void file_remove(const char *folder, const char *name)
+{
+    char path[SHELF_PATH_BYTES];
+    if (path_make(path, folder, name) == 0) (void)unlink(path);
+}
+
+static void side_files_remove(const char *folder)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(SIDE_FILES); i++)
+        file_remove(folder, SIDE_FILES[i]);
+}
+
 void shelf_erase(const char *folder)
 {
-    static const char *const NAMES[] = {SHELF_FILE, SHELF_FILE "-wal", SHELF_FILE "-shm"};
-    char path[SHELF_PATH_BYTES];
-    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++)
-        if (path_make(path, folder, NAMES[i]) == 0) (void)unlink(path);
+    file_remove(folder, SHELF_FILE);
+    side_files_remove(folder);
 }
 
 static void db_close(struct shelf *shelf)
 {
+    shelf_copy_discard(shelf);
     for (unsigned i = 0; i < STATEMENTS; i++)
         (void)sqlite3_finalize(shelf->statements[i]);
     memset(shelf->statements, 0, sizeof(shelf->statements));
@@ -136,10 +157,11 @@ static bool form_right(struct shelf *shelf, const char *form)
     return right;
 }
 
-static int db_open(struct shelf *shelf, const char *form)
+static int db_open(struct shelf *shelf)
 {
     char text[128];
-    int err = sql_open(shelf->path, true, &shelf->db);
+    const char *form = shelf->form;
+    int err = sql_open(shelf->path, &shelf->key, true, &shelf->db);
     if (err != 0) return err;
     if (!form_right(shelf, form)) {
         err = sql_run(shelf->db, "BEGIN");
@@ -175,21 +197,33 @@ static int folder_lock(const char *folder, int *out)
     return 0;
 }
 
-int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch, struct shelf **out)
+static int db_open_or_create(struct shelf *shelf, const struct shelf_keys *keys)
 {
-    char form[64];
+    int err = index_key_read(shelf->path, &keys->ring, &shelf->key);
+    if (err == 0) err = db_open(shelf);
+    /* It is missing or damaged, or another build's or cluster's tables are there. */
+    if (err != ERR_NOT_FOUND && err != ERR_CORRUPT && err != ERR_VERSION) return err;
+    shelf_erase(shelf->folder);
+    shelf->key = keys->fresh;
+    err = index_key_write(shelf->path, &shelf->key);
+    return err != 0 ? err : db_open(shelf);
+}
+
+int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch, const struct shelf_keys *keys,
+               struct shelf **out)
+{
+    static const struct shelf_keys NO_KEYS;
     struct shelf *shelf = mem_zero(sizeof(*shelf));
+    snprintf(shelf->folder, sizeof(shelf->folder), "%s", folder);
     int err = path_make(shelf->path, folder, SHELF_FILE);
+    if (err == 0) err = path_make(shelf->copy_path, folder, COPY_FILE);
     if (err == 0) err = folder_lock(folder, &shelf->lock);
     if (err != 0) goto free_shelf;
-    snprintf(form, sizeof(form), SHELF_FORM " %016llx %llu %x", (unsigned long long)cluster,
-             (unsigned long long)epoch, normalize_tables_version());
-    err = db_open(shelf, form);
-    if (err == ERR_CORRUPT) { /* Damaged, or another build's or cluster's tables are there. */
-        shelf_erase(folder);
-        err = db_open(shelf, form);
-    }
+    snprintf(shelf->form, sizeof(shelf->form), SHELF_FORM " %016llx %llu %x",
+             (unsigned long long)cluster, (unsigned long long)epoch, normalize_tables_version());
+    err = db_open_or_create(shelf, keys != NULL ? keys : &NO_KEYS);
     if (err != 0) goto unlock;
+    file_remove(folder, COPY_FILE); /* A crash may have left it. */
     sqlite3_stmt *get = sql_prepare(shelf->db, "SELECT since FROM dirty");
     shelf->dirty = get != NULL && sqlite3_step(get) == SQLITE_ROW;
     (void)sqlite3_finalize(get);
@@ -215,6 +249,78 @@ void shelf_close(struct shelf *shelf)
     buf_free(&shelf->terms);
     free(shelf->changes);
     free(shelf);
+}
+
+/* ---- changing the key ---- */
+
+const struct index_key *shelf_key(const struct shelf *shelf)
+{
+    return &shelf->key;
+}
+
+void shelf_copy_discard(struct shelf *shelf)
+{
+    index_copy_destroy(shelf->copy);
+    shelf->copy = NULL;
+}
+
+int shelf_copy_step(struct shelf *shelf, const struct index_key *key, bool *complete)
+{
+    int err = shelf->db == NULL ? ERR_CORRUPT : 0;
+    if (shelf->copy != NULL && index_copy_key(shelf->copy)->id != key->id)
+        shelf_copy_discard(shelf);
+    if (err == 0 && shelf->copy == NULL)
+        err = index_copy_create(shelf->db, shelf->copy_path, key, &shelf->copy);
+    if (err == 0) err = index_copy_step(shelf->copy, complete);
+    if (err != 0) shelf_copy_discard(shelf);
+    return err;
+}
+
+static int folder_sync(const char *folder)
+{
+    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int err = fd >= 0 && fsync(fd) == 0 ? 0 : err_from_errno(errno);
+    if (fd >= 0) close(fd);
+    return err;
+}
+
+/* The old file must be complete without its WAL, because a crash may come before the rename. */
+int shelf_switch(struct shelf *shelf)
+{
+    struct index_copy *copy = shelf->copy;
+    int err =
+        sql_err(sqlite3_wal_checkpoint_v2(shelf->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL));
+    if (err != 0) {
+        shelf_copy_discard(shelf);
+        return err;
+    }
+    shelf->copy = NULL;
+    db_close(shelf);
+    side_files_remove(shelf->folder);
+    err = rename(shelf->copy_path, shelf->path) == 0 ? 0 : err_from_errno(errno);
+    if (err == 0) shelf->key = *index_copy_key(copy);
+    if (err == 0) err = folder_sync(shelf->folder);
+    index_copy_destroy(copy);
+    if (db_open(shelf) != 0) return ERR_CORRUPT;
+    if (shelf->cache_bytes > 0) shelf_set_cache(shelf, shelf->cache_bytes);
+    return err;
+}
+
+static uint64_t file_bytes(const char *folder, const char *name)
+{
+    char path[SHELF_PATH_BYTES];
+    struct stat file;
+    bool exists = path_make(path, folder, name) == 0 && stat(path, &file) == 0;
+    return exists ? (uint64_t)file.st_size : 0;
+}
+
+void shelf_key_usage(const struct shelf *shelf, struct key_usage *usage)
+{
+    const char *folder = shelf->folder;
+    key_usage_add(usage, shelf->key.id,
+                  file_bytes(folder, SHELF_FILE) + file_bytes(folder, SHELF_FILE "-wal"));
+    if (shelf->copy != NULL)
+        key_usage_add(usage, index_copy_key(shelf->copy)->id, file_bytes(folder, COPY_FILE));
 }
 
 /* ---- what it knows ---- */
@@ -268,6 +374,7 @@ static int chat_get(struct shelf *shelf, struct slice name, struct chat *out)
 int shelf_chat(struct shelf *shelf, struct slice name, struct shelf_chat *out)
 {
     struct chat chat;
+    if (shelf->db == NULL) return ERR_CORRUPT;
     int err = chat_get(shelf, name, &chat);
     if (err == 0) *out = chat.known;
     free(chat.title);
@@ -697,7 +804,7 @@ static int batch_write(struct shelf *shelf, const struct shelf_batch *batch)
 int shelf_write(struct shelf *shelf, const struct shelf_batch *batch, part_t part, index_t entry)
 {
     bool dirty = shelf->dirty;
-    int err = sql_run(shelf->db, "BEGIN IMMEDIATE");
+    int err = shelf->db == NULL ? ERR_CORRUPT : sql_run(shelf->db, "BEGIN IMMEDIATE");
     if (err != 0) return err;
     err = batch_write(shelf, batch);
     if (err == 0 && entry > 0) {
@@ -714,7 +821,7 @@ int shelf_write(struct shelf *shelf, const struct shelf_batch *batch, part_t par
 
 bool shelf_forget(struct shelf *shelf)
 {
-    if (!shelf->forgetting && !shelf->dirty) return false;
+    if (shelf->db == NULL || (!shelf->forgetting && !shelf->dirty)) return false;
     int pages = shelf->forgetting ? FORGET_PAGES : -FORGET_PAGES; /* Below 0: merge all there is. */
     if (!shelf->forgetting) shelf->dirty = false;
     shelf->forgetting = true;

@@ -10,6 +10,7 @@
 #ifndef CHATD_SEARCH_SHELF_H_
 #define CHATD_SEARCH_SHELF_H_
 
+#include "chatd/search/index_key.h"
 #include "log/base/codec.h"
 #include "log/base/limits.h"
 
@@ -22,10 +23,17 @@ enum {
 
 struct shelf;
 
+struct shelf_keys {
+    struct data_keys ring;  /* For an index that exists. */
+    struct index_key fresh; /* For a new one. */
+};
+
 /* cluster, epoch: whose messages they are (raft/client/client.h). Another one's index, or a damaged
  * one, is emptied. ERR_LOCKED:
- * another process has the folder. */
-MUST_CHECK int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch, struct shelf **out);
+ * another process has the folder. keys: borrowed until return; NULL: there are none. ERR_DATA_KEY:
+ * the ring lacks the key of the index, and nothing was changed. */
+MUST_CHECK int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch,
+                          const struct shelf_keys *keys, struct shelf **out);
 /* Where the file is in folder, for looker_open. ERR_TOO_BIG. */
 MUST_CHECK int shelf_path(const char *folder, char out[SHELF_PATH_BYTES]);
 void shelf_close(struct shelf *shelf);                   /* NULL is fine. */
@@ -62,5 +70,19 @@ MUST_CHECK int shelf_write(struct shelf *shelf, const struct shelf_batch *batch,
 /* Words of deleted messages stay in the file until the tables that hold them are merged: one step
  * of that, of some 10 ms. False: there is nothing to be done. */
 bool shelf_forget(struct shelf *shelf);
+
+/* ---- changing the key ---- */
+
+const struct index_key *shelf_key(const struct shelf *shelf); /* Valid until the next switch. */
+/* Copy the next part of the index to a file with this key, which is copied. A copy with another
+ * key id is discarded first. The index may be written between steps. *complete means that
+ * shelf_switch must follow at once. An error discards the copy. */
+MUST_CHECK int shelf_copy_step(struct shelf *shelf, const struct index_key *key, bool *complete);
+void shelf_copy_discard(struct shelf *shelf); /* Does nothing if there is no copy. */
+/* Replace the index with its copy. No other connection may be open. After an error other than
+ * ERR_CORRUPT, the index still works. */
+MUST_CHECK int shelf_switch(struct shelf *shelf);
+/* Count the files of the index and of its copy. */
+void shelf_key_usage(const struct shelf *shelf, struct key_usage *usage);
 
 #endif /* CHATD_SEARCH_SHELF_H_ */

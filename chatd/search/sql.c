@@ -32,22 +32,35 @@ int sql_run(sqlite3 *db, const char *text)
     return sql_err(sqlite3_exec(db, text, NULL, NULL, NULL));
 }
 
-int sql_open(const char *path, bool writes, sqlite3 **out)
+static int open_with(const char *path, const struct index_key *key, int flags, const char *pragma,
+                     sqlite3 **out)
 {
     enum { WAIT_MS = 5000 }; /* For another connection, which takes turns of milliseconds. */
-    int flags = SQLITE_OPEN_NOMUTEX |
-                (writes ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READWRITE);
+    bool encrypted = key != NULL && key->id != KEY_ID_PLAIN;
     sqlite3 *db = NULL;
-    int err = sql_err(sqlite3_open_v2(path, &db, flags, wipe_vfs()));
+    flags |= SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_READWRITE;
+    int err = sql_err(sqlite3_open_v2(path, &db, flags, wipe_vfs(encrypted)));
     if (err == 0) {
+        if (encrypted) xts_set_key(db, key->bytes);
         (void)sqlite3_busy_timeout(db, WAIT_MS);
-        err = sql_run(db, writes ? "PRAGMA journal_mode=WAL" : "PRAGMA query_only=1");
+        err = sql_run(db, pragma);
     }
     if (err == 0)
         *out = db;
     else
         sql_close(db);
     return err;
+}
+
+int sql_open(const char *path, const struct index_key *key, bool writes, sqlite3 **out)
+{
+    return writes ? open_with(path, key, SQLITE_OPEN_CREATE, "PRAGMA journal_mode=WAL", out)
+                  : open_with(path, key, 0, "PRAGMA query_only=1", out);
+}
+
+int sql_open_scratch(const char *path, const struct index_key *key, sqlite3 **out)
+{
+    return open_with(path, key, SQLITE_OPEN_CREATE, "PRAGMA journal_mode=OFF", out);
 }
 
 void sql_close(sqlite3 *db)

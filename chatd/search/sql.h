@@ -8,11 +8,15 @@
 
 #include <sqlite3.h>
 
-#include "log/base/base.h"
+#include "chatd/search/index_key.h"
 
 int sql_err(int code); /* 0 for SQLITE_OK, _ROW and _DONE. */
-/* Open the database at path; writes: make it if it is not there. *out is closed by sql_close. */
-MUST_CHECK int sql_open(const char *path, bool writes, sqlite3 **out);
+/* Open the database at path; writes: make it if it is not there. *out is closed by sql_close. key
+ * is the one in the file's header, and is copied. NULL means that the file is not encrypted. */
+MUST_CHECK int sql_open(const char *path, const struct index_key *key, bool writes, sqlite3 **out);
+/* The same for writing, but without a WAL or a journal. After an error, the file must be deleted.
+ */
+MUST_CHECK int sql_open_scratch(const char *path, const struct index_key *key, sqlite3 **out);
 void sql_close(sqlite3 *db); /* Its statements were finalized. NULL is fine. */
 MUST_CHECK int sql_run(sqlite3 *db, const char *text); /* Statements without an answer. */
 /* NULL: the database is damaged, or another build's. */

@@ -5,18 +5,22 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-#include "chatd/search/sql.h"
+#include "chatd/search/xts.h"
 
 enum { INDEX_INTERIOR = 2, INDEX_LEAF = 10, TABLE_LEAF = 13, PAGE_BYTES_MIN = 512 };
 
-/* Follows the default VFS's own struct of an open file. */
+/* Follows the underlying VFS's own struct of an open file. */
 struct wiping {
     sqlite3_io_methods methods; /* The file's pMethods points here. */
     const sqlite3_io_methods *real;
 };
 
+struct layer {
+    sqlite3_vfs vfs, below;
+};
+
 /* SQLite's list of VFSs is global, too. */
-static sqlite3_vfs vfs, *real_vfs;
+static struct layer plain_layer, encrypted_layer;
 
 /* Other pages begin with a big-endian page number. Its first byte can look like one of these types
  * only in a file of more than 100 GB, and then that type is left alone. auto_vacuum must stay off:
@@ -47,29 +51,38 @@ static int wiping_write(sqlite3_file *file, const void *data, int bytes, sqlite3
 
 static int wiping_open(sqlite3_vfs *self, const char *name, sqlite3_file *file, int flags, int *out)
 {
-    int rc = real_vfs->xOpen(self, name, file, flags, out);
+    const sqlite3_vfs *below = &CONTAINER_OF(self, struct layer, vfs)->below;
+    int rc = below->xOpen(self, name, file, flags, out);
     if (rc != SQLITE_OK || (flags & SQLITE_OPEN_MAIN_DB) == 0) return rc;
-    struct wiping *wiping = (struct wiping *)((char *)file + real_vfs->szOsFile);
+    struct wiping *wiping = (struct wiping *)((char *)file + below->szOsFile);
     *wiping = (struct wiping){*file->pMethods, file->pMethods};
     wiping->methods.xWrite = wiping_write;
     file->pMethods = &wiping->methods;
     return rc;
 }
 
-static void vfs_register(void)
+static void layer_register(struct layer *layer, const char *name)
 {
-    real_vfs = sqlite3_vfs_find(NULL);
-    CHECK(real_vfs != NULL);
-    vfs = *real_vfs;
-    vfs.zName = "parley-wipe";
-    vfs.szOsFile += (int)sizeof(struct wiping);
-    vfs.xOpen = wiping_open;
-    CHECK(sqlite3_vfs_register(&vfs, 0) == SQLITE_OK);
+    layer->vfs = layer->below;
+    layer->vfs.zName = name;
+    layer->vfs.szOsFile += (int)sizeof(struct wiping);
+    layer->vfs.xOpen = wiping_open;
+    CHECK(sqlite3_vfs_register(&layer->vfs, 0) == SQLITE_OK);
 }
 
-const char *wipe_vfs(void)
+static void layers_register(void)
+{
+    const sqlite3_vfs *system = sqlite3_vfs_find(NULL);
+    CHECK(system != NULL);
+    plain_layer.below = *system;
+    xts_vfs_init(&encrypted_layer.below);
+    layer_register(&plain_layer, "parley-wipe");
+    layer_register(&encrypted_layer, "parley-wipe-encrypted");
+}
+
+const char *wipe_vfs(bool encrypted)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
-    CHECK(pthread_once(&once, vfs_register) == 0);
-    return vfs.zName;
+    CHECK(pthread_once(&once, layers_register) == 0);
+    return (encrypted ? encrypted_layer : plain_layer).vfs.zName;
 }

@@ -8,7 +8,10 @@
 #ifndef CHATD_SEARCH_WIPE_H_
 #define CHATD_SEARCH_WIPE_H_
 
-/* Registers it on first use. Returns its name, for sqlite3_open_v2. */
-const char *wipe_vfs(void);
+#include <stdbool.h>
+
+/* Registers it on first use. Returns its name, for sqlite3_open_v2. encrypted: wiped pages then go
+ * through xts.h. */
+const char *wipe_vfs(bool encrypted);
 
 #endif /* CHATD_SEARCH_WIPE_H_ */

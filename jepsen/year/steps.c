@@ -109,7 +109,7 @@ void step_install(const struct scene *scene)
             "for file in secret backup.key; do head -c 32 /dev/urandom | base64 >$file; done");
     set_up(site);
     if (scene->earlier) { /* It may know no certificates, search or key restrictions. */
-        site_do(site, "sed -i -E 's/^(cluster-|index|restrict-key)/# &/' machine-*/*.ini");
+        site_do(site, "sed -i -E 's/^(cluster-|data-key|index|restrict-key)/# &/' machine-*/*.ini");
         for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
             site_install(site, machine, BUILD_EARLIER);
     }
@@ -232,7 +232,8 @@ static void three_to_five(const struct scene *scene)
         site_do(site,
                 "n=%u like=%u; mkdir -p machine-$n; cp machine-$like/ca.pem machine-$n; "
                 "sed -E \"s/(node = |node|machine-)$like/\\1$n/g; s/= %s:/= %s:/\" "
-                "machine-$like/logd.ini >machine-$n/logd.ini",
+                "machine-$like/logd.ini >machine-$n/logd.ini; "
+                "parley data-key add machine-$n/data.key",
                 machine, like, site_host(site, like), site_host(site, machine));
         node_certify(site, machine);
     }

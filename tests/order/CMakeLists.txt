@@ -18,6 +18,7 @@ set(waiting
   advice_test
   resize_test
   levels_test
+  at_rest_test
   web_push_apps_test
   web_push_mail_test
   package_test

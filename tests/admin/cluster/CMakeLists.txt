@@ -33,3 +33,10 @@ foreach(step build test)
 endforeach()
 set_tests_properties(levels_0_2_build PROPERTIES FIXTURES_SETUP release_0_2)
 set_tests_properties(levels_0_2_test PROPERTIES FIXTURES_REQUIRED release_0_2)
+
+python_tests(at_rest_test)
+add_test(NAME at_rest_soak
+  COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run cluster/at_rest_test $<TARGET_FILE:parley>)
+set_tests_properties(at_rest_soak PROPERTIES TIMEOUT 900 ENVIRONMENT AT_REST_NODES=3)
+parley_needs(at_rest_soak release parley)
+parley_soak(at_rest_soak)

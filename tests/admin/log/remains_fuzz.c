@@ -29,7 +29,7 @@ static bool is_found(struct slice leaf)
     CHECK(sqlite3_bind_blob(put, 1, leaf.data, (int)leaf.len, SQLITE_STATIC) == SQLITE_OK);
     CHECK(sqlite3_step(put) == SQLITE_DONE);
     (void)sqlite3_finalize(put);
-    CHECK(remains_find(folder, slice_str("zoe"), &remains) == 0);
+    CHECK(remains_find(folder, NULL, slice_str("zoe"), &remains) == 0);
     CHECK(remains.messages_count == 0 && remains.words_count <= 1);
     return remains.words_count == 1;
 }
@@ -37,7 +37,7 @@ static bool is_found(struct slice leaf)
 static void index_make(void)
 {
     CHECK(mkdtemp(folder) != NULL && shelf_path(folder, path) == 0);
-    CHECK(sql_open(path, true, &db) == 0);
+    CHECK(sql_open(path, NULL, true, &db) == 0);
     CHECK(sql_run(db,
                   "PRAGMA synchronous=OFF; CREATE TABLE message(text TEXT);"
                   "CREATE VIRTUAL TABLE word USING fts5(text)") == 0);

@@ -288,6 +288,24 @@ tests:
               summary: Searches on a return incomplete results
               description: Its search index is being rebuilt or cannot be written. Check its log.
   - interval: 1m
+    input_series: # b makes progress, and c has nothing to rewrite.
+      - series: parley_logd_data_key_stale_bytes{instance="a"}
+        values: 0x30 5000x400
+      - series: parley_logd_data_key_stale_bytes{instance="b"}
+        values: 5000-1x430
+      - series: parley_logd_data_key_stale_bytes{instance="c"}
+        values: 0x430
+    alert_rule_test:
+      - eval_time: 6h10m
+        alertname: ParleyKeyChangeStuck
+      - eval_time: 7h
+        alertname: ParleyKeyChangeStuck
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: a is not rewriting its data with the current key
+              description: Check `parley status`, the cluster level and the free disk space.
+  - interval: 1m
     input_series: # b fails once.
       - series: chatd_s3_failures_total{instance="a"}
         values: 0+1x30

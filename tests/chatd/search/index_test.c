@@ -5,6 +5,8 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "chatd/db/chat_codec.h"
@@ -13,6 +15,7 @@
 #include "chatd/search/shelf.h"
 #include "chatd/search/sql.h"
 #include "jepsen/sim/splitmix.h"
+#include "log/env/env_uv.h"
 #include "tests/lib/dir.h"
 #include "tests/lib/soak.h"
 
@@ -102,6 +105,49 @@ Test(index, an_excerpt_shows_the_place)
 
 /* ---- the disk ---- */
 
+static struct shelf_keys keys;    /* Empty unless a test calls use_keys. */
+static struct index_key file_key; /* The key that the index has on disk. */
+
+#define KEY_A "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\n"
+#define KEY_B "bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb\n"
+
+static void use_keys(const char *text)
+{
+    char why[200];
+    struct env_uv *uv;
+    cr_assert_eq(data_keys_parse(slice_str(text), "test.key", &keys.ring, why, sizeof(why)), 0);
+    cr_assert_eq(env_uv_create(NULL, &uv), 0);
+    index_key_create(env_uv_env(uv), &keys.ring, NULL, &keys.fresh);
+    env_uv_destroy(uv);
+}
+
+/* Encrypt the index that is created next. */
+static void start_encrypted(void)
+{
+    use_keys(KEY_A);
+    file_key = keys.fresh;
+}
+
+/* A file of the index, decrypted with key unless that is NULL. Valid until the next call. */
+static struct slice file_read(const char *name, const struct index_key *key)
+{
+    static char bytes[16 << 20];
+    struct buf plain = {0};
+    char path[400];
+    snprintf(path, sizeof(path), "%s/%s", folder, name);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) return slice_str("");
+    ssize_t len = read(fd, bytes, sizeof(bytes));
+    cr_assert(len >= 0 && (size_t)len < sizeof(bytes));
+    close(fd);
+    struct slice file = {bytes, (size_t)len};
+    if (key == NULL || key->id == KEY_ID_PLAIN || len == 0) return file;
+    xts_decrypt(key->bytes, strstr(name, "-wal") != NULL, file, 0, file.len, &plain);
+    memcpy(bytes, plain.data, plain.len);
+    buf_free(&plain);
+    return file;
+}
+
 static void record(struct buf *out, seq_t seq, uint16_t kind, seq_t ref, const char *payload)
 {
     struct record_view made = {.seq = seq,
@@ -137,7 +183,7 @@ static unsigned look_for(const char *chat, const char *query)
     item_encode(&item, &look.chats);
     cr_assert_eq(sift_parse(slice_str(query), 0, &look.sift), 0);
     cr_assert_eq(shelf_path(folder, path), 0);
-    cr_assert_eq(looker_open(path, &looker), 0);
+    cr_assert_eq(looker_open(path, &file_key, &looker), 0);
     cr_assert_eq(look_run(looker, &look), 0);
     unsigned count = look.hits_count;
     looker_close(looker);
@@ -145,30 +191,29 @@ static unsigned look_for(const char *chat, const char *query)
     return count;
 }
 
-static bool on_disk(const char *word)
+static bool files_have(const char *word, const struct index_key *key)
 {
-    static const char *const NAMES[] = {"search.db", "search.db-wal"};
-    char path[400];
+    static const char *const NAMES[] = {"search.db", "search.db-wal", "search.db-shm",
+                                        "search.db.new"};
     bool found = false;
     for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
-        static char bytes[4 << 20];
-        snprintf(path, sizeof(path), "%s/%s", folder, NAMES[i]);
-        int fd = open(path, O_RDONLY | O_CLOEXEC);
-        if (fd < 0) continue;
-        ssize_t len = read(fd, bytes, sizeof(bytes));
-        cr_assert(len >= 0 && (size_t)len < sizeof(bytes));
-        found |= memmem(bytes, (size_t)len, word, strlen(word)) != NULL;
-        close(fd);
+        struct slice file = file_read(NAMES[i], key);
+        found |= memmem(file.data, file.len, word, strlen(word)) != NULL;
     }
     return found;
 }
 
+static bool on_disk(const char *word)
+{
+    return files_have(word, &file_key);
+}
+
 /* By an edit, by a deletion, and by retention; in the same batch and in a later one. */
-Test(index, words_that_are_gone_leave_the_disk)
+static void check_that_words_leave(void)
 {
     struct shelf *shelf;
     struct buf records = {0};
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"zebra one\"}");
     record(&records, 2, EVENT_MSG, 0, "{\"text\":\"yakking two\"}");
     record(&records, 3, EVENT_MSG, 0, "{\"text\":\"xenon three\"}");
@@ -199,6 +244,20 @@ Test(index, words_that_are_gone_leave_the_disk)
     shelf_close(shelf);
 }
 
+Test(index, words_that_are_gone_leave_the_disk)
+{
+    check_that_words_leave();
+}
+
+Test(index, words_that_are_gone_leave_an_encrypted_index)
+{
+    start_encrypted();
+    check_that_words_leave();
+    cr_expect(on_disk("unicorn"));
+    cr_expect_not(files_have("unicorn", NULL));
+    cr_expect_not(files_have("CREATE TABLE", NULL));
+}
+
 /* A long search keeps SQLite from truncating its log, which has the old pages. */
 Test(index, words_leave_the_disk_after_a_reader_got_in_the_way)
 {
@@ -206,11 +265,11 @@ Test(index, words_leave_the_disk_after_a_reader_got_in_the_way)
     struct buf records = {0};
     char path[SHELF_PATH_BYTES];
     sqlite3 *reader;
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"zebra\"}");
     keep(shelf, "c/a", 1, &records);
     cr_assert_eq(shelf_path(folder, path), 0);
-    cr_assert_eq(sql_open(path, false, &reader), 0);
+    cr_assert_eq(sql_open(path, NULL, false, &reader), 0);
     cr_assert_eq(sql_run(reader, "BEGIN; SELECT * FROM message"), 0);
     record(&records, 2, EVENT_DEL, 1, "");
     keep(shelf, "c/a", 1, &records);
@@ -265,15 +324,10 @@ static void history_batch(struct history *h, struct shelf *shelf)
 
 static unsigned gone_words_in(const struct history *h, const char *name)
 {
-    static char bytes[16 << 20];
-    char path[400];
+    struct slice file = file_read(name, &file_key);
+    const char *bytes = file.data;
     unsigned count = 0;
-    snprintf(path, sizeof(path), "%s/%s", folder, name);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t len = read(fd, bytes, sizeof(bytes) - 1);
-    cr_assert(len >= 0 && (size_t)len < sizeof(bytes) - 1);
-    close(fd);
-    for (char *at = bytes; at + 7 <= bytes + len; at++) {
+    for (const char *at = bytes; at + 7 <= bytes + file.len; at++) {
         if (at[0] != 'q' || at[1] != 'z') continue;
         char digits[6] = {0}, *end;
         unsigned long word = strtoul(memcpy(digits, at + 2, 5), &end, 10);
@@ -284,19 +338,19 @@ static unsigned gone_words_in(const struct history *h, const char *name)
 
 /* Messages, edits, deletions and retention in random order, so that SQLite moves rows between
  * pages. Merges are interrupted by writes and restarts. Then the files are searched. */
-Test(index, no_history_leaves_a_deleted_word_on_the_disk)
+static void check_random_history(unsigned rounds_count)
 {
     static struct history h;
     struct shelf *shelf;
     h.dice = (struct splitmix){soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1};
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
-    for (unsigned round = 0; round < 4; round++) {
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
+    for (unsigned round = 0; round < rounds_count; round++) {
         for (unsigned i = 0; i < 70; i++) {
             history_batch(&h, shelf);
             if (splitmix_below(&h.dice, 20) == 0) (void)shelf_forget(shelf);
             if (splitmix_below(&h.dice, 50) != 0) continue;
             shelf_close(shelf);
-            cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+            cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
         }
         for (unsigned hour = 0; hour < 2; hour++)
             while (shelf_forget(shelf)) {
@@ -307,11 +361,169 @@ Test(index, no_history_leaves_a_deleted_word_on_the_disk)
     shelf_close(shelf);
 }
 
+Test(index, no_history_leaves_a_deleted_word_on_the_disk)
+{
+    check_random_history(4);
+}
+
+Test(index, no_history_leaves_a_deleted_word_in_an_encrypted_index)
+{
+    start_encrypted();
+    check_random_history(soaking() ? 4 : 1);
+}
+
+/* ---- changing the key ---- */
+
+static void expect_intact(void)
+{
+    char path[SHELF_PATH_BYTES];
+    sqlite3 *db;
+    cr_assert_eq(shelf_path(folder, path), 0);
+    cr_assert_eq(sql_open(path, &file_key, false, &db), 0);
+    sqlite3_stmt *check = sql_prepare(db, "PRAGMA integrity_check");
+    cr_assert_eq(sqlite3_step(check), SQLITE_ROW);
+    cr_expect_str_eq(sql_text(check, 0).data, "ok");
+    (void)sqlite3_finalize(check);
+    sql_close(db);
+}
+
+/* Make the index large enough for a copy to take several steps. */
+static void fill(struct shelf *shelf)
+{
+    struct buf records = {0};
+    char body[3100];
+    snprintf(body, sizeof(body), "{\"text\":\"%3000s\"}", "ballast");
+    for (seq_t seq = 1; seq <= 600; seq++)
+        record(&records, seq, EVENT_MSG, 0, body);
+    keep(shelf, "c/full", 1, &records);
+}
+
+/* Between the steps of each copy, messages are written and deleted, and the WAL is truncated. */
+Test(index, a_new_key_keeps_what_is_written_meanwhile_and_nothing_that_is_deleted)
+{
+    static const char *const RINGS[] = {KEY_A, (KEY_B KEY_A), ("none\n" KEY_B)};
+    static struct history h = {.dice = {1}};
+    struct shelf *shelf;
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
+    fill(shelf);
+    for (size_t i = 0; i < ARRAY_COUNT(RINGS); i++) {
+        unsigned steps_count = 0;
+        use_keys(RINGS[i]);
+        for (bool complete = false; !complete; steps_count++) {
+            cr_assert_lt(steps_count, 5, "the copy does not start over");
+            history_batch(&h, shelf);
+            while (shelf_forget(shelf)) {
+            }
+            cr_assert_eq(shelf_copy_step(shelf, &keys.fresh, &complete), 0);
+        }
+        cr_assert_gt(steps_count, 1);
+        cr_assert_eq(shelf_switch(shelf), 0);
+        file_key = keys.fresh;
+        expect_intact();
+        cr_expect_eq(files_have("ballast", NULL), file_key.id == KEY_ID_PLAIN);
+        cr_expect(on_disk("ballast"));
+        cr_expect_eq(gone_words_in(&h, "search.db"), 0);
+        for (unsigned chat = 0; chat < CHATS; chat++) {
+            struct shelf_chat known;
+            cr_assert_eq(
+                shelf_chat(shelf, (struct slice){(char[]){'c', '/', (char)('a' + chat)}, 3},
+                           &known),
+                0);
+            cr_expect_eq(known.last, h.last[chat]);
+        }
+    }
+    shelf_close(shelf);
+}
+
+/* The child process dies with a WAL and half a copy. */
+Test(index, a_crash_during_a_key_change_loses_nothing_and_a_wrong_key_deletes_nothing)
+{
+    struct shelf *shelf;
+    bool complete;
+    int status;
+    start_encrypted();
+    if (fork() == 0) {
+        cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
+        fill(shelf);
+        use_keys(KEY_B KEY_A);
+        _exit(shelf_copy_step(shelf, &keys.fresh, &complete) != 0 || complete);
+    }
+    cr_assert(wait(&status) > 0 && status == 0);
+    use_keys(KEY_B);
+    cr_expect_eq(shelf_open(folder, 1, 1, &keys, &shelf), ERR_DATA_KEY);
+    cr_expect_eq(shelf_open(folder, 2, 1, NULL, &shelf), ERR_DATA_KEY);
+    cr_expect_gt(file_read("search.db.new", NULL).len, 0);
+    use_keys(KEY_B KEY_A);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
+    cr_expect_eq(look_for("c/full", "ballast"), LOOK_HITS_MAX);
+    cr_expect_eq(file_read("search.db.new", NULL).len, 0);
+    shelf_close(shelf);
+}
+
+Test(index, a_damaged_key_header_is_not_taken_for_a_wrong_key)
+{
+    struct shelf *shelf;
+    char path[SHELF_PATH_BYTES];
+    start_encrypted();
+    cr_assert_eq(shelf_path(folder, path), 0);
+    for (off_t offset = 0; offset < 8 + KEY_HEADER_BYTES; offset += 10) {
+        cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0, "at %ld", (long)offset);
+        cr_expect_eq(shelf_key(shelf)->id, keys.ring.current);
+        shelf_close(shelf);
+        int fd = open(path, O_WRONLY | O_CLOEXEC);
+        cr_assert_eq(pwrite(fd, "??", 2, offset), 2);
+        close(fd);
+    }
+}
+
+static unsigned open_files_with(const char *word)
+{
+    static char bytes[1 << 20];
+    unsigned count = 0;
+    for (int fd = 3; fd < 100; fd++) {
+        struct stat file;
+        if (fstat(fd, &file) != 0 || !S_ISREG(file.st_mode)) continue;
+        ssize_t len = pread(fd, bytes, sizeof(bytes), 0);
+        count += len > 0 && memmem(bytes, (size_t)len, word, strlen(word)) != NULL;
+    }
+    return count;
+}
+
+/* SQLite unlinks temporary files at once, so they are read through their descriptors. The plain
+ * round shows that there are three files: the database, its journal and the temporary table. */
+Test(index, journals_and_temporary_files_are_encrypted)
+{
+    char path[400];
+    for (unsigned encrypted = 0; encrypted < 2; encrypted++) {
+        sqlite3 *db;
+        if (encrypted) start_encrypted();
+        snprintf(path, sizeof(path), "%s/%u.db", dir.path, encrypted);
+        cr_assert_eq(index_key_write(path, &file_key), 0);
+        cr_assert_eq(sql_open_scratch(path, &file_key, &db), 0);
+        cr_assert_eq(sql_run(db,
+                             "PRAGMA journal_mode=DELETE; PRAGMA cache_size=5;"
+                             "CREATE TABLE a AS WITH n(i) AS (VALUES(1) UNION SELECT i+1 FROM n "
+                             "WHERE i<300) SELECT printf('narwhal%900d', i) AS text FROM n;"
+                             "PRAGMA temp.cache_size=5; CREATE TEMP TABLE b AS SELECT * FROM a;"
+                             "BEGIN; UPDATE a SET text=text||'!'"),
+                     0);
+        cr_expect_eq(open_files_with("narwhal"), encrypted ? 0 : 3);
+        cr_assert_eq(sql_run(db, "ROLLBACK"), 0);
+        sqlite3_stmt *same = sql_prepare(db, "SELECT count(*) FROM a JOIN b USING(text)");
+        cr_assert_eq(sqlite3_step(same), SQLITE_ROW);
+        cr_expect_eq(sqlite3_column_int(same, 0), 300);
+        (void)sqlite3_finalize(same);
+        sql_close(db);
+    }
+}
+
+/* ---- edits, versions and searches ---- */
+
 Test(index, an_edit_replaces_every_line_and_keeps_the_file_names)
 {
     struct shelf *shelf;
     struct buf records = {0};
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     record(&records, 1, EVENT_MSG, 0,
            "{\"text\":\"one\\nsecret\"},\"media\":[{\"name\":\"plan\"}]");
     record(&records, 2, EVENT_MSG, 0,
@@ -335,15 +547,15 @@ Test(index, an_index_of_version_1_is_rebuilt)
     struct buf records = {0};
     char path[SHELF_PATH_BYTES];
     sqlite3 *db;
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"stale\"}");
     keep(shelf, "c/a", 1, &records);
     shelf_close(shelf);
     cr_assert_eq(shelf_path(folder, path), 0);
-    cr_assert_eq(sql_open(path, true, &db), 0);
+    cr_assert_eq(sql_open(path, NULL, true, &db), 0);
     cr_assert_eq(sql_run(db, "UPDATE form SET text='1 0000000000000001 1'"), 0);
     sql_close(db);
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     cr_expect_eq(shelf_part(shelf, 0), 0);
     cr_expect_not(on_disk("stale"));
     shelf_close(shelf);
@@ -352,7 +564,7 @@ Test(index, an_index_of_version_1_is_rebuilt)
 static void expect_remains(const char *text, uint64_t messages_count, uint64_t words_count)
 {
     struct remains remains;
-    cr_assert_eq(remains_find(folder, slice_str(text), &remains), 0);
+    cr_assert_eq(remains_find(folder, &keys.ring, slice_str(text), &remains), 0);
     cr_expect_eq(remains.messages_count, messages_count, "%s", text);
     cr_expect_eq(remains.words_count, words_count, "%s", text);
 }
@@ -362,7 +574,7 @@ Test(index, a_word_of_a_deleted_message_is_found_until_it_has_left_the_disk)
 {
     struct shelf *shelf;
     struct buf records = {0};
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"xylophones xylophonics\"}");
     record(&records, 2, EVENT_MSG, 0, "{\"text\":\"xylophones\"}");
     keep(shelf, "c/a", 1, &records);
@@ -382,7 +594,7 @@ Test(index, a_common_word_is_found_in_the_chats_asked_for)
 {
     enum { MESSAGES = 3000 };
     struct shelf *shelf;
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     for (int chat = 0; chat < 3; chat++) {
         struct buf records = {0};
         char name[8];
@@ -403,16 +615,16 @@ Test(index, a_folder_is_one_process_s_and_one_cluster_s)
 {
     struct shelf *shelf, *other;
     struct buf records = {0};
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"here\"}");
     keep(shelf, "c/a", 1, &records);
-    cr_expect_eq(shelf_open(folder, 1, 1, &other), ERR_LOCKED);
+    cr_expect_eq(shelf_open(folder, 1, 1, NULL, &other), ERR_LOCKED);
     shelf_close(shelf);
-    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     cr_expect_eq(shelf_part(shelf, 0), 7);
     cr_expect_eq(look_for("c/a", "here"), 1);
     shelf_close(shelf);
-    cr_assert_eq(shelf_open(folder, 1, 2, &shelf), 0); /* It was restored from a backup. */
+    cr_assert_eq(shelf_open(folder, 1, 2, &keys, &shelf), 0); /* It was restored from a backup. */
     cr_expect_eq(shelf_part(shelf, 0), 0);
     cr_expect_eq(look_for("c/a", "here"), 0);
     shelf_close(shelf);

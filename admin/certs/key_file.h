@@ -1,0 +1,15 @@
+/* admin/certs/key_file.h -- creates and edits the file that the data-key setting names.
+ *
+ * A change replaces the file atomically and durably, and keeps its owner, permissions and comments.
+ * Errors: 0, or an exit code after its message. Tests: at_rest_test. */
+#ifndef ADMIN_CERTS_KEY_FILE_H_
+#define ADMIN_CERTS_KEY_FILE_H_
+
+#include "log/crypt/data_keys.h"
+
+/* Put a new random key first, before the keys that the file has. A missing file is created. */
+MUST_CHECK int key_file_add(const char *path, key_id_t *id);
+/* Remove the key with this id. The file must have another one, or `none`, before it. */
+MUST_CHECK int key_file_remove(const char *path, key_id_t id);
+
+#endif /* ADMIN_CERTS_KEY_FILE_H_ */

@@ -1,0 +1,23 @@
+/* admin/cli/key_option.h -- the option --data-key of the commands that read a stopped node's files.
+ *
+ * It may be repeated, because each machine has its own keys. Thread: the main one. */
+#ifndef ADMIN_CLI_KEY_OPTION_H_
+#define ADMIN_CLI_KEY_OPTION_H_
+
+#include "admin/cli/cli.h"
+#include "log/crypt/data_keys.h"
+
+/* Where `parley setup` puts a machine's keys. */
+#define KEY_FILE_DEFAULT "/etc/parley/data.key"
+
+struct key_options {
+    const char *paths[DATA_KEYS_MAX]; /* Borrowed from argv. */
+    unsigned count;
+};
+extern const struct command_option KEY_OPTIONS[];
+
+/* Read all the files into one ring. Without any, read KEY_FILE_DEFAULT if this user may. Returns 0,
+ * or an exit code after its message. */
+MUST_CHECK int key_options_read(const struct key_options *options, struct data_keys *out);
+
+#endif /* ADMIN_CLI_KEY_OPTION_H_ */

@@ -1,0 +1,23 @@
+/* chatd/search/index_copy.h -- copies a database that is in use to a file with another key.
+ *
+ * It uses SQLite's online backup, which also copies what the source connection writes meanwhile.
+ *
+ * Owns:   the new file, until the caller renames it. Borrows: the source, until the copy is
+ *         complete or destroyed. Thread: the source's. Errors: as sql.h. Tests: index_test. */
+#ifndef CHATD_SEARCH_INDEX_COPY_H_
+#define CHATD_SEARCH_INDEX_COPY_H_
+
+#include "chatd/search/sql.h"
+
+struct index_copy;
+
+/* path and key are copied. ERR_NO_SPACE: the copy would fill the disk, so it was not started. */
+MUST_CHECK int index_copy_create(sqlite3 *source, const char *path, const struct index_key *key,
+                                 struct index_copy **out);
+/* Copy 1 MiB. *complete: the file is synced and closed, and later writes no longer reach it. */
+MUST_CHECK int index_copy_step(struct index_copy *copy, bool *complete);
+const struct index_key *index_copy_key(const struct index_copy *copy);
+/* Deletes the file if it is still at its path. Accepts NULL. */
+void index_copy_destroy(struct index_copy *copy);
+
+#endif /* CHATD_SEARCH_INDEX_COPY_H_ */

@@ -1,0 +1,30 @@
+/* chatd/search/index_key.h -- the header of an encrypted search index, and the key it stands for.
+ *
+ * Thread: index_key_create runs on a loop. The others block, and may run on any thread.
+ * Format: "parlindx", a key header (log/crypt/cipher.h), and zeros up to XTS_HEADER_BYTES. The XTS
+ * key is derived with that key header as the context. An index without encryption has no header. */
+#ifndef CHATD_SEARCH_INDEX_KEY_H_
+#define CHATD_SEARCH_INDEX_KEY_H_
+
+#include "chatd/search/xts.h"
+#include "log/crypt/cipher.h"
+
+/* All zeros stands for an index that is not encrypted. */
+struct index_key {
+    key_id_t id;
+    uint8_t header[KEY_HEADER_BYTES];
+    uint8_t bytes[XTS_KEY_BYTES];
+};
+
+/* Create the key of a new file, with a fresh salt, as file_key_create does. */
+void index_key_create(struct env *env, const struct data_keys *keys, const unsigned *level,
+                      struct index_key *out);
+/* Create the file of an empty database with this key, or empty the file that is there. */
+MUST_CHECK int index_key_write(const char *path, const struct index_key *key);
+/* Read the key of a database that this process has not opened: closing any descriptor would drop
+ * SQLite's locks. ERR_NOT_FOUND: the file is missing or empty. ERR_DATA_KEY: keys lacks the key,
+ * and out->id says which one. ERR_CORRUPT, ERR_VERSION: the header is damaged, or too new. */
+MUST_CHECK int index_key_read(const char *path, const struct data_keys *keys,
+                              struct index_key *out);
+
+#endif /* CHATD_SEARCH_INDEX_KEY_H_ */

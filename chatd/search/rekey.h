@@ -1,0 +1,42 @@
+/* chatd/search/rekey.h -- keeps the search index encrypted with the current data key.
+ *
+ * An index with another key, or none, is copied step by step while searches and indexing go on.
+ * Searches wait only while the copy replaces it.
+ *
+ * For `parley status`, the front-end claims a session on INDEX_STREAM. Its payload is JSON: "name"
+ * (HOST:PORT), "error" (why the copy fails, or null) and "data_keys", as in a node's status.
+ *
+ * Owns:   a copy of the key ring. Thread: the indexer's loop, unless noted.
+ * Errors: a copy that fails is logged and retried. Tests: at_rest_test. */
+#ifndef CHATD_SEARCH_REKEY_H_
+#define CHATD_SEARCH_REKEY_H_
+
+#include "chatd/search/lookers.h"
+#include "chatd/search/shelf.h"
+#include "chatd/task/task.h"
+#include "log/env/diag.h"
+
+struct rekey_config {
+    const struct data_keys *keys; /* Copied. The other pointers are borrowed. */
+    key_id_t found;               /* The key of the index that is on disk at the start. */
+    uint16_t port;
+    struct lookers *lookers;
+    struct diag *diag;
+};
+
+struct rekey;
+
+/* These four run on the main thread. */
+struct rekey *rekey_create(const struct rekey_config *config);
+void rekey_destroy(struct rekey *rekey);
+/* A key that the index uses and that keys lacks, or else KEY_ID_PLAIN. */
+key_id_t rekey_missing(struct rekey *rekey, const struct data_keys *keys);
+void rekey_set_keys(struct rekey *rekey, const struct data_keys *keys); /* keys: copied. */
+
+/* Get the keys for shelf_open. */
+void rekey_keys(struct rekey *rekey, struct task *task, struct shelf_keys *out);
+/* Run until the task's scheduler stops. *shelf is used only on lane, and may be NULL. */
+void rekey_run(struct rekey *rekey, struct task *task, struct env_lane *lane,
+               struct shelf *const *shelf);
+
+#endif /* CHATD_SEARCH_REKEY_H_ */

@@ -1,0 +1,33 @@
+/* chatd/search/xts.h -- a SQLite VFS that encrypts every file of a connection with AES-256-XTS.
+ *
+ * Debian 12 has no library for this: its SQLCipher 3.4.1 is built on SQLite 3.15 of 2016, without
+ * FTS5. SQLCipher would also encrypt pages before wipe.h could see them.
+ *
+ * XTS keeps lengths and offsets, so SQLite's crash recovery works unchanged. Like disk encryption,
+ * it hides the content but does not detect changes to it. The `-shm` file is not encrypted: it
+ * holds only page numbers and checksums.
+ *
+ * Thread: as the connection. Tests: index_test.
+ * Format: the database begins after XTS_HEADER_BYTES, which belong to index_key.h. Each file is
+ * a sequence of units: 4 KiB, or in the WAL its header, each frame header and each page. The tweak
+ * of a unit is its offset and the kind of file, as two little-endian u64. */
+#ifndef CHATD_SEARCH_XTS_H_
+#define CHATD_SEARCH_XTS_H_
+
+#include <sqlite3.h>
+
+#include "log/base/codec.h"
+
+enum { XTS_KEY_BYTES = 64, XTS_HEADER_BYTES = 4096 };
+
+/* Fill in a VFS for sqlite3_vfs_register, or for another VFS to wrap. Call this only once. */
+void xts_vfs_init(sqlite3_vfs *vfs);
+/* Give the key to a connection of that VFS, right after sqlite3_open_v2. key: copied. */
+void xts_set_key(sqlite3 *db, const uint8_t key[XTS_KEY_BYTES]);
+
+/* Decrypt without SQLite, to see what a file still contains. file is all of a database or its WAL.
+ * Appends the bytes from offset up to offset + count, or up to the end of the file, to out. */
+void xts_decrypt(const uint8_t key[XTS_KEY_BYTES], bool wal, struct slice file, size_t offset,
+                 size_t count, struct buf *out);
+
+#endif /* CHATD_SEARCH_XTS_H_ */
