@@ -83,7 +83,8 @@ int target_open(const struct target_config *config, struct target *out, char why
     struct rig_config rig = {.dir = config->dir,
                              .nodes = config->nodes_count,
                              .fronts = config->fronts_count,
-                             .seed = config->seed};
+                             .seed = config->seed,
+                             .data_keys = config->seed % 2 == 1};
     char left_out[TARGET_WHY_BYTES] = "";
     struct schedule schedule;
     struct rig *made;

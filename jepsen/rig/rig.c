@@ -316,6 +316,7 @@ int rig_create(const struct rig_config *config, struct rig **out, char why[RIG_W
     snprintf(rig->dir, sizeof(rig->dir), "%s", config->dir);
     rig->nodes = config->nodes;
     rig->fronts = config->fronts;
+    rig->data_keys = config->data_keys;
     names_make(rig);
     CHECK(pthread_mutex_init(&rig->mutex, NULL) == 0);
     int err = programs_find(rig, config->programs, why);

@@ -57,6 +57,7 @@ struct rig_config {
     enum rig_net net;     /* See rig_choose. */
     enum rig_disk disk;
     uint64_t seed; /* Of what chance decides in networks and disks. */
+    bool data_keys; /* The nodes encrypt their files, with the rig's secret as the key. */
 };
 
 /* Set config->net and disk by name (as in the enums); NULL: the best that this machine and

@@ -51,6 +51,7 @@ struct rig {
     char programs[RIG_DIR_BYTES_MAX], dir[RIG_DIR_BYTES_MAX];
     unsigned nodes, fronts;
     char secret[2 * RIG_SECRET_BYTES + 1];
+    bool data_keys;
     struct keeper *keeper;
     struct net *net;
     bool proxied;       /* RIG_NET_PROXY: shims lead connections to it. */

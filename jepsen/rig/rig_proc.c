@@ -60,6 +60,7 @@ static void args_logd(const struct rig *rig, unsigned who, const char *folder, u
     arg_address(args, "--client", rig_port(rig, who, RIG_PORT_CLIENT + ports));
     arg_address(args, "--peer", rig_port(rig, who, RIG_PORT_PEER + ports));
     arg_address(args, "--ops", rig_port(rig, who, RIG_PORT_OPS + ports));
+    if (rig->data_keys) arg(args, "--data-key=%s/secret", rig->dir);
 }
 
 static void args_chatd(const struct rig *rig, unsigned who, struct args *args)
