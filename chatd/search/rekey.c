@@ -1,6 +1,7 @@
 /* chatd/search/rekey.c -- see rekey.h. */
 #include "chatd/search/rekey.h"
 
+#include <fcntl.h>
 #include <jansson.h>
 #include <limits.h>
 #include <stdio.h>
@@ -86,16 +87,26 @@ void rekey_keys(struct rekey *rekey, struct task *task, struct shelf_keys *out)
 
 /* ---- the copy, on the lane ---- */
 
+/* Freeing the blocks of a large file takes seconds. The descriptor delays that until searches have
+ * resumed. Because of O_PATH, closing it does not drop SQLite's locks. */
+static int switch_files(struct lookers *lookers, struct shelf *shelf)
+{
+    char path[SHELF_PATH_BYTES];
+    CHECK(shelf_path(lookers->folder, path) == 0);
+    int old = open(path, O_PATH | O_CLOEXEC);
+    lookers_pause(lookers);
+    int err = shelf_switch(shelf);
+    lookers_resume(lookers, shelf_key(shelf));
+    if (old >= 0) close(old);
+    return err;
+}
+
 static int copy_step(struct run *run, struct shelf *shelf)
 {
     struct lookers *lookers = run->rekey->config.lookers;
     bool complete = false;
     int err = shelf_copy_step(shelf, &run->keys.fresh, &complete);
-    if (complete) {
-        lookers_pause(lookers);
-        err = shelf_switch(shelf);
-        lookers_resume(lookers, shelf_key(shelf));
-    }
+    if (complete) err = switch_files(lookers, shelf);
     if (err != 0) lookers->failures++;
     if (err == ERR_CORRUPT) lookers->damaged = true;
     run->copying = err == 0 && !complete;
