@@ -59,7 +59,12 @@ static void env_sim_timer_start(struct env *env, struct env_timer *timer, uint64
 
 static void env_sim_timer_stop(struct env *env, struct env_timer *timer)
 {
-    timer_heap_stop(&sim_node_of(env)->timers, timer);
+    struct sim_node *node = sim_node_of(env);
+    /* A dead node frees running timers without stopping them, so its heap must not be touched. */
+    if (node->life.frozen)
+        timer->slot = 0;
+    else
+        timer_heap_stop(&node->timers, timer);
 }
 
 static void env_sim_defer(struct env *env, struct env_task *task)
