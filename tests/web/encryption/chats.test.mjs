@@ -650,7 +650,7 @@ soak('"New chat" makes way for the recovery key, and comes back as it was', asyn
     await saveRecoveryKey(page, 'frank');
     await locks(page, '.thread header').waitFor();
     await say(page, `${MARKER} for later`);
-    await page.locator('.tick.sent').waitFor();
+    await page.locator('.tick:not(.sending)').waitFor();
     await page.context().close();
 });
 
