@@ -10,9 +10,7 @@ add_library(parley_log STATIC
   base/mutant.c
   base/pack.c
   base/sha.c
-  cold/loader.c
   cold/object.c
-  cold/read.c
   crypt/cipher.c
   crypt/data_file.c
   crypt/data_keys.c
@@ -50,6 +48,9 @@ add_library(parley_log STATIC
   store/changed.c
   store/checkpoint.c
   store/clear.c
+  store/cold/apply.c
+  store/cold/loader.c
+  store/cold/read.c
   store/compact.c
   store/contents.c
   store/delta.c

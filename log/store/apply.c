@@ -16,32 +16,9 @@
 
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
+#include "log/store/apply_impl.h"
 #include "log/store/steps.h"
-#include "log/store/store_impl.h"
 #include "log/stream/piece.h"
-
-/* One transaction being applied. */
-struct change {
-    struct store *store;
-    struct fetch_job *fetch;
-    struct reading reading;
-    const struct txn *txn;
-    index_t index;
-    int64_t time_ms;
-    const uint8_t *seed;     /* The entry's; NULL: of version 1, and no record gets a salt. */
-    uint64_t salts_count;    /* Drawn from it. */
-    struct stream_head head; /* Becomes the one after. version 0: the stream is absent. */
-    uint64_t version;        /* What it raises the stream to when it changes anything. */
-    bool changed;
-    seq_t last_after; /* Where its records end once it is done, */
-    uint64_t ordinal_after;
-    struct slice producer; /* The producer's row as it was; empty: none. */
-    struct buf kept;       /* Holds it from the first pause on. */
-    struct seqs repeated;  /* As apply_repeated tells. */
-    struct outcome outcome;
-    size_t erased_count; /* Of what depends on the record that is being erased. */
-    uint64_t work;       /* Since this call began. */
-};
 
 /* An entry between its first step and its last. */
 struct applying {
@@ -52,36 +29,6 @@ struct applying {
 };
 
 /* ---- rows ---- */
-
-static bool get(struct change *c, const struct row_key *key, struct row *out)
-{
-    c->work++;
-    int found = reading_get(&c->reading, row_key_bytes(key), out);
-    CHECK(found >= 0); /* store_fetch made it ready. */
-    return found == 1;
-}
-
-/* Write a row with the value gathered in store->applier.value; before: as memtable_put wants it. */
-static void put_flagged(struct change *c, const struct row_key *key, uint8_t flags,
-                        const struct row_key *before)
-{
-    struct store *store = c->store;
-    struct row row = {row_key_bytes(key), buf_bytes(&store->applier.value), c->index, flags};
-    c->work += 2;
-    if (memtable_put(store->active, &row, before)) rowcache_forget(store->rows, row.key);
-}
-
-static void put(struct change *c, const struct row_key *key)
-{
-    put_flagged(c, key, 0, NULL);
-}
-
-/* The buffer for the value of the next put, empty. */
-static struct buf *value_begin(struct change *c)
-{
-    c->store->applier.value.len = 0;
-    return &c->store->applier.value;
-}
 
 static void head_load(struct change *c)
 {
@@ -112,39 +59,6 @@ static void head_store(struct change *c)
     head_put(c);
 }
 
-/* The piece of the cold record seq. */
-static void piece_load(struct change *c, seq_t seq, struct cold_piece *out)
-{
-    struct row_key key;
-    struct row row;
-    row_key_piece(&key, c->txn->stream, seq);
-    CHECK(get(c, &key, &row) && cold_piece_get(row.value, out));
-}
-
-/* A piece is due if its key opens an erased payload. One that is partly recalled is due as well,
- * because erasing its local records does not update its row. */
-static void piece_store(struct change *c, struct cold_piece *piece)
-{
-    struct row_key key;
-    if ((piece->erased & ~piece->wiped) != 0 || piece->last > c->head.cold) {
-        if (piece->due_ms == 0) piece->due_ms = c->time_ms > 0 ? c->time_ms : 1;
-        c->head.cold_due = c->index;
-    }
-    cold_piece_encode(piece, value_begin(c));
-    row_key_piece(&key, c->txn->stream, piece->last);
-    put(c, &key);
-}
-
-/* Mark records as erased in the piece of the cold record seq. */
-static void piece_erase(struct change *c, seq_t seq, uint64_t bits)
-{
-    struct cold_piece piece;
-    piece_load(c, seq, &piece);
-    if ((bits & ~piece.erased) == 0) return;
-    piece.erased |= bits;
-    piece_store(c, &piece);
-}
-
 /* False when it is not there, dropped or forgotten: replicas lose such rows at different times. */
 static bool attribute_load(struct change *c, const struct row_key *key, struct row *out)
 {
@@ -158,29 +72,6 @@ static bool attribute_present(struct change *c, struct slice key)
     struct row row;
     row_key_make(&row_key, c->txn->stream, ROW_ATTRIBUTE, key);
     return attribute_load(c, &row_key, &row);
-}
-
-/* False for one that retention took, whether its row is still here or not: replicas drop rows at
- * different times. For the same reason, a cold record has only its flags and ordinal. */
-static bool record_load(struct change *c, seq_t seq, struct record_view *out)
-{
-    struct row_key key;
-    struct row row;
-    if (seq < c->head.first) return false;
-    if (cold_has(&c->head, seq)) {
-        struct cold_piece piece;
-        piece_load(c, seq, &piece);
-        *out = (struct record_view){
-            .seq = seq, .flags = cold_flags(&piece, seq), .ordinal = cold_ordinal(&piece, seq)};
-        return true;
-    }
-    row_key_record(&key, c->txn->stream, seq);
-    if (!get(c, &key, &row)) return false;
-    CHECK(record_row_get(seq, row.value, out));
-    if ((row.flags & ROW_DIGESTED) == 0) return true;
-    out->digest = out->payload;
-    out->payload = (struct slice){NULL, 0};
-    return true;
 }
 
 /* ---- the producer's numbers: exactly once ---- */
@@ -483,7 +374,7 @@ static void payload_erase(struct change *c, seq_t seq)
     if (record.flags & RECORD_ERASED) return;
     c->changed = true;
     if (record.flags & RECORD_COLD) {
-        piece_erase(c, seq, cold_bit(seq));
+        cold_erase(c, seq, cold_bit(seq));
         return;
     }
     c->work += record.payload.len / 256;
@@ -650,7 +541,7 @@ static void trim_do(struct change *c)
     if (first > c->head.cold)
         c->head.cold = 0;
     else if (first != cold_piece_first(first))
-        piece_erase(c, first, cold_bit(first) - 1);
+        cold_erase(c, first, cold_bit(first) - 1);
     c->changed = true;
 }
 
@@ -663,91 +554,10 @@ static void forget_do(struct change *c)
     c->changed = true;
 }
 
-/* ---- moving records to the bucket and back ---- */
-
-/* Whether a piece is of this stream as it is now, and find out which of its records are erased:
- * some may have been since it was read. A payload may be missing from the object only if it is
- * erased. */
-static bool piece_fits(struct change *c, struct cold_piece *piece)
-{
-    struct record_view record = {0};
-    struct cold_piece old = {0};
-    seq_t first = cold_piece_first(piece->last);
-    if (piece->last < c->head.first || piece->last > cold_movable(&c->head)) return false;
-    if (first > cold_first_hot(&c->head)) return false;
-    if (first + piece->omitted > cold_read_from(&c->head, first)) return false;
-    if (cold_piece_live(&c->head, piece->last)) piece_load(c, first, &old);
-    piece->erased = 0;
-    for (seq_t seq = first; seq <= piece->last; seq++) {
-        bool kept = record_load(c, seq, &record);
-        uint8_t differs = record.flags ^ cold_flags(piece, seq);
-        if (kept && (differs & (RECORD_COUNTED | RECORD_DEPENDENT)) != 0) return false;
-        if (!kept || (record.flags & RECORD_ERASED)) piece->erased |= cold_bit(seq);
-    }
-    if (MUTANT(cold_erase_lost)) piece->erased = piece->wiped | old.erased;
-    return record.ordinal == piece->ordinal && (piece->wiped & ~piece->erased) == 0 &&
-           (old.wiped & ~piece->wiped) == 0;
-}
-
-static bool piece_set(struct change *c)
-{
-    struct cold_piece piece;
-    CHECK(cold_piece_get(c->txn->cold, &piece)); /* txn_decode has checked it. */
-    if (!piece_fits(c, &piece)) return false;
-    if (piece.last > c->head.cold) {
-        c->head.cold = piece.last;
-        erased_moved(c->store, c->index, piece.plain_bytes);
-    }
-    c->head.cold_ever = true;
-    piece.due_ms = 0;
-    piece_store(c, &piece);
-    return true;
-}
-
-/* Whether these are the last cold records, and none has lost its payload without being erased. */
-static bool recall_fits(struct change *c, struct cold_piece *piece)
-{
-    struct reader r = reader_of(c->txn->cold);
-    struct record_view record;
-    for (seq_t seq = c->head.cold; reader_left(&r) > 0; seq--) {
-        record_decode(&r, &record);
-        if (record.seq != seq) return false;
-        if (seq == c->head.cold) piece_load(c, seq, piece);
-        if ((record.flags & RECORD_ERASED) && (piece->erased & cold_bit(seq)) == 0) return false;
-    }
-    return true;
-}
-
-/* Each row is written again, so it is newer than any head that let a compaction drop the old one.
- */
-static bool recall_do(struct change *c)
-{
-    struct reader r = reader_of(c->txn->cold);
-    struct cold_piece piece = {0};
-    if (!recall_fits(c, &piece)) return false;
-    while (reader_left(&r) > 0 && c->head.cold >= c->head.first) {
-        struct record_view record;
-        struct row_key key;
-        uint8_t digest[SHA_BYTES];
-        record_decode(&r, &record);
-        c->work += record.payload.len / 256;
-        if (piece.erased & cold_bit(record.seq))
-            record_row_erase(&c->store->applier.sha, &record, digest);
-        record_row_put(value_begin(c), &record);
-        row_key_record(&key, c->txn->stream, record.seq);
-        put(c, &key);
-        c->head.cold--;
-    }
-    if (c->head.cold < c->head.first) c->head.cold = 0;
-    c->head.cold_due = c->index;
-    if (cold_piece_live(&c->head, piece.last)) piece_store(c, &piece);
-    return true;
-}
-
 /* Readers see no difference, so the head keeps its version, index and time. */
 static void cold_do(struct change *c)
 {
-    if (c->txn->cold_kind == TXN_COLD_PIECE ? piece_set(c) : recall_do(c))
+    if (cold_apply(c))
         head_put(c);
     else
         c->outcome.status = ERR_REJECTED;

@@ -13,7 +13,7 @@
 
 #include "log/base/cost.h"
 #include "log/base/level.h"
-#include "log/cold/read.h"
+#include "log/store/cold/read.h"
 #include "log/store/query.h"
 #include "log/store/store_impl.h"
 #include "log/stream/times.h"

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "log/base/cost.h"
-#include "log/cold/read.h"
+#include "log/store/cold/read.h"
 #include "log/store/lookup.h"
 #include "log/store/query.h"
 

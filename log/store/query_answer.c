@@ -8,7 +8,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "log/cold/read.h"
+#include "log/store/cold/read.h"
 
 enum {
     PIECE_RECORDS = 32,

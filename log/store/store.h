@@ -26,7 +26,7 @@ struct store_budget {
     size_t limit_bytes;         /* Of memtables, cached rows, indexes and blocks. */
     _Atomic size_t used_bytes;  /* Private to log/, as the rest: workers load blocks. */
     struct cache *blocks;       /* Of all stores that are open (log/store/cache.h). */
-    struct cold_loader *loader; /* Reads the bucket for all of them (log/cold/loader.h). */
+    struct cold_loader *loader; /* Reads the bucket for all of them (log/store/cold/loader.h). */
     unsigned stores_count;
 };
 

@@ -8,9 +8,9 @@
 
 #include "log/base/level.h"
 #include "log/base/sha.h"
-#include "log/cold/loader.h"
 #include "log/crypt/key_ledger.h"
 #include "log/env/job.h"
+#include "log/store/cold/loader.h"
 #include "log/store/manifest.h"
 #include "log/store/recent.h"
 #include "log/store/steps.h"

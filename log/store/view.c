@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "log/base/pack.h"
-#include "log/cold/read.h"
+#include "log/store/cold/read.h"
 
 struct view *view_create(const struct view_table *tables, unsigned tables_count,
                          struct run *const *runs, unsigned runs_count)

@@ -45,7 +45,7 @@ struct reading {
     bool wait;             /* Runs may be read: on a worker. */
     unsigned pace;         /* Without `wait`: a scan that passes more rows is for a worker. */
     bool digested;         /* Records may come as ROW_DIGESTED. */
-    struct cold_set *cold; /* The pieces of a query on a worker (log/cold/read.h). */
+    struct cold_set *cold; /* The pieces of a query on a worker (log/store/cold/read.h). */
     struct buf scratch;    /* Private: the last row from a run. */
 };
 

@@ -1,10 +1,10 @@
-/* log/cold/read.c -- see read.h.
+/* log/store/cold/read.c -- see read.h.
  *
  * A read of a range reads ahead by as many pieces as the cache has just behind it. So a single page
  * loads only what it needs, and the requests of a long sequential read double in size. */
-#include "log/cold/read.h"
+#include "log/store/cold/read.h"
 
-#include "log/cold/loader.h"
+#include "log/store/cold/loader.h"
 #include "log/store/query.h"
 
 enum {

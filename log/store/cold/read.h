@@ -1,12 +1,13 @@
-/* log/cold/read.h -- how queries read cold records. Private to the store.
+/* log/store/cold/read.h -- how queries read cold records. Private to the store.
  *
  * A query that lacks a piece notes it, and all others that it expects to need, in reading->cold and
- * fails with ERR_COLD. Once they are loaded (log/cold/loader.h), it runs again on the same view.
+ * fails with ERR_COLD. Once they are loaded (log/store/cold/loader.h), it runs again on the same
+ * view.
  *
  * Thread: as in log/store/query.h. On the loop, whatever needs a piece's records is ERR_BUSY.
  * Errors: as reading_get. ask->head is the stream's head at the read point. */
-#ifndef LOG_COLD_READ_H_
-#define LOG_COLD_READ_H_
+#ifndef LOG_STORE_COLD_READ_H_
+#define LOG_STORE_COLD_READ_H_
 
 #include "log/store/view.h"
 #include "log/stream/piece.h"
@@ -40,4 +41,4 @@ MUST_CHECK int cold_pieces(struct reading *reading, struct store_query *ask); /*
 MUST_CHECK bool cold_copy(const struct memtable *active, const struct store_query *ask,
                           const struct stream_head *head, unsigned pace, struct memtable *copy);
 
-#endif /* LOG_COLD_READ_H_ */
+#endif /* LOG_STORE_COLD_READ_H_ */

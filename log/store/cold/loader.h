@@ -1,12 +1,13 @@
-/* log/cold/loader.h -- loads the pieces that queries lack from the bucket into the block cache.
+/* log/store/cold/loader.h -- loads the pieces that queries lack from the bucket into the block
+ * cache.
  *
  * All stores that share a budget share one queue of requests. Pieces that are neighbors in an
  * object take one request. A query that times out leaves its requests behind: they touch only their
  * own memory, and are canceled.
  *
  * Thread: the loop's, except for cold_set_* and cold_near, which a query's worker calls too. */
-#ifndef LOG_COLD_LOADER_H_
-#define LOG_COLD_LOADER_H_
+#ifndef LOG_STORE_COLD_LOADER_H_
+#define LOG_STORE_COLD_LOADER_H_
 
 #include "log/cold/bucket.h"
 #include "log/env/job.h"
@@ -67,4 +68,4 @@ struct cold_wait {
 MUST_CHECK int cold_load(struct cold_source *source, struct cold_wait *wait);
 void cold_source_stop(struct cold_source *source); /* See store_stop_cold_reads. */
 
-#endif /* LOG_COLD_LOADER_H_ */
+#endif /* LOG_STORE_COLD_LOADER_H_ */

@@ -1,4 +1,4 @@
-/* log/cold/loader.c -- see loader.h.
+/* log/store/cold/loader.c -- see loader.h.
  *
  * Happy path: a query's missing pieces are grouped into loads, one for each request. Loads wait in
  * the queue until fewer than COLD_REQUESTS_MAX run. A worker reads the range, opens the pieces and
@@ -7,7 +7,7 @@
  * While the bucket hangs, queries fail at once instead of joining the queue, so that they do not
  * use up the capacity that reads of recent history need.
  * Invariant: a load in the queue has a wait; a running load may have lost it. */
-#include "log/cold/loader.h"
+#include "log/store/cold/loader.h"
 
 #include <stdlib.h>
 

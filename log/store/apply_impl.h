@@ -1,0 +1,91 @@
+/* log/store/apply_impl.h -- the state and row access that apply.c shares with cold/apply.c. */
+#ifndef LOG_STORE_APPLY_IMPL_H_
+#define LOG_STORE_APPLY_IMPL_H_
+
+#include "log/store/store_impl.h"
+
+/* One transaction being applied. */
+struct change {
+    struct store *store;
+    struct fetch_job *fetch;
+    struct reading reading;
+    const struct txn *txn;
+    index_t index;
+    int64_t time_ms;
+    const uint8_t *seed;     /* The entry's; NULL: of version 1, and no record gets a salt. */
+    uint64_t salts_count;    /* Drawn from it. */
+    struct stream_head head; /* Becomes the one after. version 0: the stream is absent. */
+    uint64_t version;        /* What it raises the stream to when it changes anything. */
+    bool changed;
+    seq_t last_after; /* Where its records end once it is done, */
+    uint64_t ordinal_after;
+    struct slice producer; /* The producer's row as it was; empty: none. */
+    struct buf kept;       /* Holds it from the first pause on. */
+    struct seqs repeated;  /* As apply_repeated tells. */
+    struct outcome outcome;
+    size_t erased_count; /* Of what depends on the record that is being erased. */
+    uint64_t work;       /* Since this call began. */
+};
+
+/* ---- cold/apply.c ---- */
+
+/* The seq, flags and ordinal of a cold record, which is all that its piece's row has. */
+struct record_view cold_placeholder(struct change *c, seq_t seq);
+/* Mark records as erased in the piece of the cold record seq. */
+void cold_erase(struct change *c, seq_t seq, uint64_t bits);
+/* Apply the transaction's cold part; the caller writes the head. False: it is rejected. */
+bool cold_apply(struct change *c);
+
+/* ---- rows ---- */
+
+static inline bool get(struct change *c, const struct row_key *key, struct row *out)
+{
+    c->work++;
+    int found = reading_get(&c->reading, row_key_bytes(key), out);
+    CHECK(found >= 0); /* store_fetch made it ready. */
+    return found == 1;
+}
+
+/* Write a row with the value gathered in store->applier.value; before: as memtable_put wants it. */
+static inline void put_flagged(struct change *c, const struct row_key *key, uint8_t flags,
+                               const struct row_key *before)
+{
+    struct store *store = c->store;
+    struct row row = {row_key_bytes(key), buf_bytes(&store->applier.value), c->index, flags};
+    c->work += 2;
+    if (memtable_put(store->active, &row, before)) rowcache_forget(store->rows, row.key);
+}
+
+static inline void put(struct change *c, const struct row_key *key)
+{
+    put_flagged(c, key, 0, NULL);
+}
+
+/* The buffer for the value of the next put, empty. */
+static inline struct buf *value_begin(struct change *c)
+{
+    c->store->applier.value.len = 0;
+    return &c->store->applier.value;
+}
+
+/* False for one that retention took, whether its row is still here or not: replicas drop rows at
+ * different times. For the same reason, a cold record has only its flags and ordinal. */
+static inline bool record_load(struct change *c, seq_t seq, struct record_view *out)
+{
+    struct row_key key;
+    struct row row;
+    if (seq < c->head.first) return false;
+    if (cold_has(&c->head, seq)) {
+        *out = cold_placeholder(c, seq);
+        return true;
+    }
+    row_key_record(&key, c->txn->stream, seq);
+    if (!get(c, &key, &row)) return false;
+    CHECK(record_row_get(seq, row.value, out));
+    if ((row.flags & ROW_DIGESTED) == 0) return true;
+    out->digest = out->payload;
+    out->payload = (struct slice){NULL, 0};
+    return true;
+}
+
+#endif /* LOG_STORE_APPLY_IMPL_H_ */
