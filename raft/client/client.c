@@ -47,7 +47,7 @@ void client_query(struct client *client, struct client_query *req)
     struct call *call = call_take(client, CALL_QUERY, WIRE_QUERY, req);
     req->impl = call;
     struct wire_query m = {.query = *query, .no_wait = !query->hot_only};
-    if (m.no_wait) call->cold = COLD_UNTRIED;
+    if (m.no_wait) call->answers.cold = COLD_UNTRIED;
     size_t rows_bytes = query->limit_bytes;
     if (rows_bytes > WIRE_ROWS_BYTES_MAX) rows_bytes = WIRE_ROWS_BYTES_MAX;
     if (query->kind == STORE_HEAD) rows_bytes = 0;

@@ -175,7 +175,7 @@ static int expired_err(const struct call *call)
 {
     bool sent = call->state == CALL_SENT;
     if (call->kind == CALL_TXN && (sent || call->answers.maybe)) return ERR_UNKNOWN;
-    if (call->cold == COLD_WAITING) return ERR_COLD;
+    if (call->answers.cold == COLD_WAITING) return ERR_COLD;
     if (sent) return ERR_TIMEOUT;
     if (call->kind == CALL_ASK) return call->node->err != 0 ? call->node->err : ERR_CONNECT;
     if (call->answers.refused != 0) return call->answers.refused;

@@ -13,16 +13,16 @@ static void admit_waiting(struct client *client)
     for (struct call *call; (call = cold->waiting.first) != NULL;) {
         if (cold->admitted_bytes + call->cost > COLD_INFLIGHT_BYTES_MAX) return;
         cold->admitted_bytes += call->cost;
-        call->cold = COLD_ADMITTED;
+        call->answers.cold = COLD_ADMITTED;
         route_again(call);
     }
 }
 
 bool cold_call_retry(struct call *call)
 {
-    if (call->cold != COLD_UNTRIED) return false;
+    if (call->answers.cold != COLD_UNTRIED) return false;
     wire_query_allow_wait(&call->body);
-    call->cold = COLD_WAITING;
+    call->answers.cold = COLD_WAITING;
     call_wait(call, &call->client->calls.cold.waiting);
     admit_waiting(call->client);
     return true;
@@ -31,7 +31,7 @@ bool cold_call_retry(struct call *call)
 void cold_call_finished(struct call *call, int err)
 {
     struct cold_calls *cold = &call->client->calls.cold;
-    if (call->cold != COLD_ADMITTED) return;
+    if (call->answers.cold != COLD_ADMITTED) return;
     cold->admitted_bytes -= call->cost;
     /* The others would only add the time that they have waited here to the same failure. */
     while (err == ERR_COLD && cold->waiting.first != NULL)

@@ -89,6 +89,7 @@ struct client_lanes {
 
 /* Of a call: what the answers were that did not end it. */
 struct call_answers {
+    enum { COLD_NEVER, COLD_UNTRIED, COLD_WAITING, COLD_ADMITTED } cold; /* See client_cold.c. */
     unsigned gaps;     /* How often it met a gap of this side. */
     bool maybe;        /* A node may have done it, or may do it still. */
     int refused;       /* ERR_BUSY or ERR_CORRUPT, if the last answer was that; else 0. */
@@ -119,7 +120,6 @@ struct call {
     struct route *route; /* client_route.c's. Not for CALL_ASK. NULL before the map is known. */
     struct call_lane lane;
     struct call_answers answers;
-    enum { COLD_NEVER, COLD_UNTRIED, COLD_WAITING, COLD_ADMITTED } cold; /* See client_cold.c. */
 };
 
 /* A new call. The caller encodes its body; then call_admit. */

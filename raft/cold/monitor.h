@@ -22,7 +22,8 @@ void monitor_abandon(struct cold_monitor *monitor); /* env is gone; monitor_dest
 void monitor_destroy(struct cold_monitor *monitor); /* Nothing uses the wrapper any more. */
 void monitor_tick(struct cold_monitor *monitor);
 
-/* The wrapper, for all of the node's requests. A put must provide `why`. It is always set after a failure. */
+/* The wrapper, for all of the node's requests. A put must provide `why`. It is always set after a
+ * failure. */
 struct cold_bucket *monitor_bucket(struct cold_monitor *monitor);
 bool monitor_has_bucket(const struct cold_monitor *monitor);
 

@@ -95,7 +95,7 @@ struct scan {
     int64_t due_ms;          /* Of the piece that is being rewritten. */
 };
 
-void scan_begin(struct mover *mover);
+void scan_begin(struct mover *mover); /* Ends with commit_begin, or ends the round. */
 void scan_close(struct scan *scan);
 
 /* ---- mover_commit.c ---- */
@@ -121,7 +121,7 @@ struct commit {
     unsigned batch_count, open_count;
 };
 
-void commit_begin(struct mover *mover);
+void commit_begin(struct mover *mover); /* Runs until the round ends. */
 
 /* ---- mover_peers.c ---- */
 
