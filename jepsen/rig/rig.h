@@ -56,7 +56,7 @@ struct rig_config {
     unsigned fronts;      /* 0 .. RIG_FRONTS_MAX chatd. */
     enum rig_net net;     /* See rig_choose. */
     enum rig_disk disk;
-    uint64_t seed; /* Of what chance decides in networks and disks. */
+    uint64_t seed;  /* Of what chance decides in networks and disks. */
     bool data_keys; /* The nodes encrypt their files, with the rig's secret as the key. */
 };
 
