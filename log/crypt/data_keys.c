@@ -50,12 +50,20 @@ static struct slice line_trim(struct slice line)
     return slice_range(line, from, to);
 }
 
-static bool is_text(struct slice line)
+/* Returns what is wrong with a secret, or NULL. Spaces are refused because a title or a PEM header
+ * would otherwise become a key that anyone can guess. Other characters are refused because they may
+ * be invisible, or change with the encoding of the file. */
+static const char *secret_problem(struct slice line)
 {
     const uint8_t *bytes = line.data;
-    for (size_t i = 0; i < line.len; i++)
-        if (bytes[i] < ' ' && bytes[i] != '\t') return false;
-    return true;
+    for (size_t i = 0; i < line.len; i++) {
+        if (bytes[i] == ' ' || bytes[i] == '\t')
+            return "a key must not contain spaces; if this is a comment, put # before it";
+        if (bytes[i] < ' ' || bytes[i] > '~')
+            return "a key must be ASCII text, such as the output of `openssl rand -hex 32`";
+    }
+    if (line.len >= DATA_KEY_CHARS_MIN) return NULL;
+    return "a key must have at least 32 characters; create one with `openssl rand -hex 32`";
 }
 
 /* Add the secret of one line. Returns what is wrong with it, or NULL. */
@@ -63,12 +71,10 @@ static const char *secret_add(struct data_keys *keys, struct slice line, bool fi
 {
     struct data_key key;
     if (slice_is_nocase(line, "none")) return first ? NULL : "`none` must come before all keys";
-    if (!is_text(line)) return "a key must be text, such as the output of `openssl rand -hex 32`";
-    if (line.len < DATA_KEY_CHARS_MIN)
-        return "a key must have at least 32 characters; create one with `openssl rand -hex 32`";
+    const char *problem = secret_problem(line);
+    if (problem != NULL) return problem;
     key_make(line, &key);
     const struct data_key *same = data_keys_find(keys, key.id);
-    const char *problem = NULL;
     if (same != NULL && memcmp(same->bytes, key.bytes, DATA_KEY_BYTES) != 0)
         problem = "this key has the same id as an earlier one; create another key";
     else if (same == NULL && keys->count == DATA_KEYS_MAX)

@@ -1,7 +1,8 @@
 /* log/crypt/data_keys.h -- the key ring for encryption at rest, and the parser of its file.
  *
- * The file has one secret per line. The first one encrypts new files, and all of them decrypt. If
- * the first line is `none`, new files are not encrypted. Blank lines and # comments are ignored.
+ * The file has one secret per line, in ASCII and without spaces. The first one encrypts new files,
+ * and all of them decrypt. If the first line is `none`, new files are not encrypted. Blank lines
+ * and # comments are ignored.
  *
  * Owns:   nothing. A ring is a plain value that may be copied. Wherever a function takes a pointer
  *         to one, NULL means an empty ring.

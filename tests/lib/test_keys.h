@@ -18,7 +18,7 @@ static inline struct data_keys test_keys(const char *letters)
         if (*letter == '-')
             buf_str(&text, "none\n");
         else
-            buf_printf(&text, "a secret for tests, with the letter %c\n", *letter);
+            buf_printf(&text, "a-secret-for-tests-with-the-letter-%c\n", *letter);
     if (text.len > 0)
         CHECK(data_keys_parse(buf_bytes(&text), TEST_KEYS_PATH, &keys, why, sizeof(why)) == 0);
     buf_free(&text);

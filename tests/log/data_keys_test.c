@@ -8,7 +8,7 @@
 #include "tests/lib/test_keys.h"
 
 #define ONE "0123456789abcdef0123456789abcdef"
-#define TWO "a passphrase with spaces and a#sign in it"
+#define TWO "a-password-with-a#sign-in-it-+/=!$%&"
 
 static const char path[] = "/data/file";
 static struct world *world;
@@ -67,7 +67,11 @@ Test(data_keys, a_bad_file_is_refused_with_its_line_but_without_its_secret)
         {"# nothing\n\n", "/etc/k: the file contains no key"},
         {ONE "\n\n0123456789abcdef0123456789abcde\n", "line 3: a key must have at least 32"},
         {ONE "\nnone\n", "line 2: `none` must come before"},
-        {"\1" ONE, "line 1: a key must be text"},
+        {"\1" ONE, "line 1: a key must be ASCII text"},
+        {"The data key of our production cluster\n" ONE, "line 1: a key must not contain spaces"},
+        {"-----BEGIN OPENSSH PRIVATE KEY-----\n" ONE, "line 1: a key must not contain spaces"},
+        {ONE "\t; old", "line 1: a key must not contain spaces"},
+        {"\n" ONE "\xc2\xa0", "line 2: a key must be ASCII text"}, /* A no-break space. */
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         cr_expect_eq(parse(cases[i][0], &keys), ERR_INVAL);
