@@ -79,7 +79,9 @@ int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
         return err;
     }
     err = identity_load(env, dir, 0, &out->identity, why, why_bytes);
-    if (err == 0) err = folder_keys_check(env, dir, keys, why, why_bytes);
+    /* A read error is reported for its own partition, so that the others can still be salvaged. */
+    if (err == 0 && folder_keys_check(env, dir, keys, why, why_bytes) == ERR_DATA_KEY)
+        err = ERR_DATA_KEY;
     if (err == 0) {
         const struct identity *identity = &out->identity;
         snprintf(path, sizeof(path), "%s/wal", dir);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "log/base/level.h"
+#include "raft/node/offline.h"
 #include "raft/node/status.h"
 #include "tests/lib/test_keys.h"
 #include "tests/raft/grid_rig.h"
@@ -184,4 +185,35 @@ Test(grid_data_key, a_start_without_either_key_changes_nothing)
     restart("ba");
     settle();
     wait_until_unused('a');
+}
+
+static const struct env_ops *real_ops;
+
+static int open_unless_partition_0(struct env *env, const char *path, int flags,
+                                   struct env_file **out)
+{
+    return strstr(path, "/part-000/") != NULL ? ERR_IO : real_ops->file_open(env, path, flags, out);
+}
+
+/* `parley log verify` and `parley cluster recover --salvage` are used on failing disks. */
+Test(grid_data_key, a_read_error_in_one_partition_does_not_hide_the_others_from_offline_tools)
+{
+    struct offline offline;
+    struct store_look look;
+    begin(LEVEL_MAX, "a");
+    grid_crash(&grid, 0, SIM_KILL);
+    struct env *env = sim_node_env(grid.nodes[0].sim);
+    real_ops = env->ops;
+    struct env_ops ops = *real_ops;
+    ops.file_open = open_unless_partition_0;
+    env->ops = &ops;
+    cr_expect_eq(offline_open(env, "/data", NULL, &offline, why, sizeof(why)), ERR_DATA_KEY);
+    int err = offline_open(env, "/data", &grid.nodes[0].keys, &offline, why, sizeof(why));
+    cr_expect_eq(err, 0, "%s", why);
+    if (err == 0) {
+        cr_expect_eq(offline_part(&offline, 0, true, &look, why, sizeof(why)), ERR_IO);
+        cr_expect_eq(offline_part(&offline, 1, true, &look, why, sizeof(why)), 0, "%s", why);
+        offline_close(&offline);
+    }
+    env->ops = real_ops;
 }
