@@ -2,13 +2,44 @@
 #include "raft/program/data_key_file.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
 #include <openssl/crypto.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "raft/program/small_file.h"
 
 enum { FILE_BYTES_MAX = 16 * 1024 };
+
+static void path_sync(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0) return;
+    (void)fsync(fd);
+    close(fd);
+}
+
+/* A shell or scp does not sync the file that it writes, so a power cut could lose a new key but
+ * keep the data that was encrypted with it. Errors are ignored, because pipes and some read-only
+ * file systems cannot be synced. */
+static void key_file_sync(const char *path)
+{
+    char *target = realpath(path, NULL);
+    if (target == NULL) return;
+    path_sync(target);
+    path_sync(dirname(target));
+    free(target);
+}
+
+/* A core dump would put the keys and decrypted messages on the disk. */
+static void core_dumps_disable(void)
+{
+    (void)setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+}
 
 int data_key_file_read(const char *path, struct data_keys *out, char *why, size_t why_bytes)
 {
@@ -32,5 +63,8 @@ int data_key_file_read(const char *path, struct data_keys *out, char *why, size_
     else
         err = data_keys_parse(secret_clean(memory, text.len), path, out, why, why_bytes);
     OPENSSL_cleanse(memory, sizeof(memory));
-    return err;
+    if (err != 0 || out->count == 0) return err;
+    key_file_sync(path);
+    core_dumps_disable();
+    return 0;
 }

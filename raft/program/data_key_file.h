@@ -7,7 +7,8 @@
 #include "log/crypt/data_keys.h"
 
 /* Read and parse the key file. If path is NULL or empty, *out becomes an empty ring. ERR_INVAL: why
- * names the file and says what is wrong with it. */
+ * names the file and says what is wrong with it. If the file has a key, this also syncs the file,
+ * and turns off core dumps for the process. */
 MUST_CHECK int data_key_file_read(const char *path, struct data_keys *out, char *why,
                                   size_t why_bytes);
 

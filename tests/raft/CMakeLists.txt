@@ -8,6 +8,8 @@ parley_test(report_test parley_raft
   report_test.c)
 parley_test(encrypted_test parley_raft
   encrypted_test.c)
+parley_test(data_key_file_test parley_raft
+  data_key_file_test.c)
 parley_test(start_test parley_raft
   start_test.c)
 parley_test(settings_test parley_raft
