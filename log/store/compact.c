@@ -177,8 +177,8 @@ static int choose_mixed(const struct view *view, uint64_t room_bytes, struct cho
     return err;
 }
 
-/* The smallest run that is not under the key for new files. Answers as above. A damaged run is left
- * to the repair, which writes it under that key. */
+/* Choose the smallest run that does not use the current key. Returns the same errors as
+ * choose_similar. Damaged runs are skipped, because their repair uses the current key. */
 static int choose_stale(const struct store *store, uint64_t room_bytes, struct choice *choice)
 {
     key_id_t wanted_id = data_keys_writing(store->keys, store->level);

@@ -21,8 +21,8 @@
 
 struct run_writer; /* Opaque. */
 
-/* Makes the file anew. id: names the run for ever, never given twice. key: as for
- * data_writer_open. */
+/* Create the file, or empty an existing one. id identifies the run, and is never reused. key is as
+ * for data_writer_open. */
 MUST_CHECK int run_writer_open(struct env *env, const char *path, const struct file_key *key,
                                uint64_t id, struct run_writer **out);
 /* row: copied; its key is larger than the one before. */

@@ -168,7 +168,7 @@ struct dependents {
 /* NULL: no step that is ready needs them. */
 struct dependents *fetch_dependents(const struct fetch_job *job, struct slice stream, seq_t ref);
 
-/* folder.c: read the manifest, or write the first one. what: said with an error. */
+/* folder.c: read the manifest, or write the first one. On an error, *what names what failed. */
 MUST_CHECK int folder_open(struct store *store, const struct store_config *config,
                            const char **what);
 /* Delete the files that the manifest does not name. */

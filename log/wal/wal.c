@@ -75,10 +75,10 @@ struct dropping {
     struct env *env;
     const char *dir; /* Borrowed from struct wal. */
     wal_number_t number;
-    struct key_bytes usage; /* What the file counts for until it is durably gone. */
+    struct key_bytes usage; /* The file's key and size, counted until its deletion is durable. */
     int err;
     bool running;
-    bool waits; /* With running: the retry timer submits it again. */
+    bool waits; /* The deletion failed, and the retry timer will submit it again. */
 };
 
 struct wal {
@@ -325,7 +325,7 @@ static void batch_note(struct wal *wal, const struct wal_batch *batch)
     }
 }
 
-/* Whether the last file is under another key than the one for new files. */
+/* Whether the last file uses a key other than the current one. */
 static bool key_is_stale(struct wal *wal)
 {
     return wal_state_last_file(&wal->state)->key_id != data_keys_writing(wal->keys, wal->level);

@@ -57,7 +57,7 @@ void wal_head_encode(const struct wal_head *head, const struct wal_seat *seats, 
  * ERR_CORRUPT: no valid head; ERR_VERSION: a valid one of another version. */
 MUST_CHECK int wal_head_decode(struct slice bytes, struct wal_head *out);
 struct wal_seat wal_head_seat(const struct wal_head *head, part_t part);
-/* Make head that of a file with this key, which it borrows. */
+/* Put the key header into head, which borrows it from key. */
 void wal_head_set_key(struct wal_head *head, const struct file_key *key);
 /* The key of the file; all zeros if it is plain. Errors as for file_key_open. */
 MUST_CHECK int wal_head_key(const struct wal_head *head, const struct data_keys *keys,

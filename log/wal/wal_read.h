@@ -13,8 +13,8 @@ struct wal_file {
     char path[WAL_PATH_BYTES];
     wal_number_t number; /* By its name. */
     uint64_t size;
-    struct cipher *cipher; /* Owned. Set by a caller that decrypts bodies, */
-    struct buf plain;      /* into this buffer. */
+    struct cipher *cipher; /* Owned. The caller sets it to decrypt batches. */
+    struct buf plain;      /* The last decrypted body. */
     struct env *env;       /* Private, as all that follows. */
     struct env_file *file; /* Owned. */
     uint8_t *window;       /* Owned. */

@@ -1,6 +1,6 @@
 /* raft/node/overwritten.c -- see overwritten.h.
  *
- * One job at a time replaces the file with a copy that also has what has gathered, because an
+ * One job at a time replaces the file with a copy that includes the pending entries, because an
  * encrypted file cannot be appended to. The same job moves the file to a new key. A job with
  * nothing to write only opens the file, which is how its removal is noticed. */
 #include "raft/node/overwritten.h"
@@ -25,7 +25,7 @@ struct overwritten {
     const struct data_keys *keys;
     const unsigned *level;
     key_id_t key_id;            /* The file's. */
-    struct key_usage replacing; /* Files that may be on disk besides, until a write is durable. */
+    struct key_usage replacing; /* Other copies that may exist until a write is durable. */
     bool reporting;
     uint64_t file_bytes, file_count; /* What is whole in the file; no bytes: there is none yet. */
     struct buf pending;              /* Frames that are not in the file yet, */
@@ -115,10 +115,10 @@ struct append {
     struct overwritten *owner; /* The worker reads only its env and paths. */
     bool exists, writes;
     struct buf frames;
-    uint64_t count;                  /* Of frames. */
+    uint64_t count;                  /* The number of frames. */
     struct data_keys keys;           /* For the old file. */
-    struct file_key key;             /* For the new one, */
-    uint64_t file_bytes, file_count; /* and what it has. */
+    struct file_key key;             /* For the new file. */
+    uint64_t file_bytes, file_count; /* The new file's length and number of entries. */
     int err;
 };
 
