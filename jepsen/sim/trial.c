@@ -346,6 +346,9 @@ static void outage(struct running *run)
 static void gray_failures(struct running *run)
 {
     if (!recover(run)) return;
+    /* A new key starts a new log file, which takes one more sync. A key every second would double
+     * the time of every write, and the bounds assume that none takes longer than one sync. */
+    if (run->keys != NULL) sim_keys_limit(run->keys, 1);
     run->liveness = liveness_begin(&run->grid, run->faults, &run->trial->trace, run->options->seed,
                                    run->plan.resizes);
     while (run->trial->end == TRIAL_OPEN && !liveness_step(run->liveness)) {

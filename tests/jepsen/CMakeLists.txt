@@ -75,26 +75,25 @@ add_test(NAME usage_test
 parley_needs(usage_test sanitized parley-jepsen parley-sim)
 # Whole clusters in virtual time: what holds does so whatever else the machine does, so runs are
 # bounded by seeds. Even seeds upgrade the cluster, 3 restores a backup, and 17 and 18 resize it.
-add_test(NAME same_run_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test $<TARGET_FILE:parley-sim>)
 add_test(NAME sim_seeds_test
   COMMAND parley-sim --seed 1 --seeds 4)
 add_test(NAME selftest_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest_test $<TARGET_FILE:parley-sim>
     sync_skipped checks_skipped)
-foreach(name same_run_test sim_seeds_test selftest_test)
+foreach(name sim_seeds_test selftest_test)
   set_tests_properties(${name} PROPERTIES TIMEOUT 900)
   parley_needs(${name} parley-sim)
 endforeach()
 # A seed gives the same run without the sanitizers, ten times as fast, so the rest use that build.
 set(fast_sim ${CMAKE_SOURCE_DIR}/build/parley-sim)
+add_test(NAME same_run_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test ${fast_sim})
 add_test(NAME sim_place_test COMMAND ${fast_sim} --seed 17 --seeds 2)
 add_test(NAME sim_five_test COMMAND ${fast_sim} --seed 7 --seeds 2 --nodes 5)
 # Single seeds that something was found with.
 add_test(NAME sim_seed_8102301_test COMMAND ${fast_sim} --seed 8102301)
 add_test(NAME sim_seed_652511226350_test COMMAND ${fast_sim} --seed 652511226350)
 add_test(NAME sim_seed_261831_test COMMAND ${fast_sim} --seed 261831)
-foreach(name sim_place sim_five sim_seed_261831 sim_seed_8102301 sim_seed_652511226350)
+foreach(name same_run sim_place sim_five sim_seed_261831 sim_seed_8102301 sim_seed_652511226350)
   set_tests_properties(${name}_test PROPERTIES TIMEOUT 900)
   parley_needs(${name}_test build:parley-sim)
 endforeach()

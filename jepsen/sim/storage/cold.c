@@ -13,7 +13,8 @@
 enum {
     CHANCE_COLD = 0xc0,
     DEADLINE_MS = 1500,
-    AGAIN_US = 100000, /* Between two listings of a stream, and two attempts to set a rule. */
+    AGAIN_US = 100000,      /* Between two listings of a stream, and two attempts to set a rule. */
+    IDLE_AGAIN_US = 700000, /* Between two listings once the writers have stopped. */
     RULE_PAUSE_MAX_US = 2000000,
     AGE_MAX_MS = 1500,
     BUCKET_PHASE_MAX_US = 2000000,
@@ -165,7 +166,8 @@ static void listing_done(struct client_query *req, int err)
 static void listing_step(struct piece_list *l)
 {
     l->stream->cold = l->head.cold;
-    if (l->open || now_us(l->cold) < l->asked_us + AGAIN_US) return;
+    uint64_t pause_us = l->cold->finish_us == 0 ? AGAIN_US : IDLE_AGAIN_US;
+    if (l->open || now_us(l->cold) < l->asked_us + pause_us) return;
     l->open = true;
     l->asked_us = now_us(l->cold);
     l->req = (struct client_query){.query = {.kind = STORE_PIECES,
@@ -249,8 +251,7 @@ bool sim_cold_finished(const struct sim_cold *cold, bool clocks_right, char *why
         const struct piece_list *l = &cold->listings[i];
         seq_t hot = cold_first_hot(&l->head), movable = cold_movable(&l->head);
         if (l->listed_us < cold->finish_us) return false;
-        if (recall ? !has_cold(l) : !clocks_right || movable == 0 || hot > movable)
-            continue;
+        if (recall ? !has_cold(l) : !clocks_right || movable == 0 || hot > movable) continue;
         snprintf(why, bytes, "the rule is %s, but %s is hot from seq %" PRIu64 " to %" PRIu64,
                  cold->value, l->name, (uint64_t)hot, (uint64_t)l->head.last);
         return false;

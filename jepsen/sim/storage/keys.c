@@ -2,6 +2,7 @@
 #include "jepsen/sim/storage/keys.h"
 
 #include <inttypes.h>
+#include <limits.h>
 #include <stdlib.h>
 
 #include "jepsen/check/map.h"
@@ -28,6 +29,7 @@ struct sim_keys {
     struct scene *scene;
     struct splitmix chance;
     uint64_t next_us;
+    unsigned changes_left;
     struct data_keys initial[GRID_NODES_MAX];
     struct machine machines[GRID_NODES_MAX];
     struct map salts; /* The identity of the file that has each. */
@@ -183,6 +185,7 @@ static void operate(struct sim_keys *keys)
 {
     unsigned node = (unsigned)splitmix_below(&keys->chance, keys->scene->grid->nodes_count);
     uint64_t dice = splitmix_below(&keys->chance, 10);
+    keys->changes_left--;
     if (dice < 7)
         sim_keys_rotate(keys, node);
     else if (dice < 9)
@@ -251,9 +254,14 @@ void sim_keys_step(struct sim_keys *keys)
             key_usage_of(&usage, KEY_ID_PLAIN) == 0 && !m->node->replacing)
             plaintext_search(m);
     }
-    if (keys->scene->calm || now_us < keys->next_us) return;
+    if (keys->scene->calm || keys->changes_left == 0 || now_us < keys->next_us) return;
     if (keys->next_us != 0) operate(keys);
     keys->next_us = now_us + 1 + splitmix_below(&keys->chance, PAUSE_MAX_US);
+}
+
+void sim_keys_limit(struct sim_keys *keys, unsigned count)
+{
+    keys->changes_left = count;
 }
 
 bool sim_keys_cover(const struct sim_keys *keys, unsigned node)
@@ -349,6 +357,7 @@ struct sim_keys *sim_keys_create(struct scene *scene, struct grid_options *optio
 {
     struct sim_keys *keys = mem_zero(sizeof(*keys));
     keys->scene = scene;
+    keys->changes_left = UINT_MAX;
     keys->chance = splitmix_stream(options->seed, CHANCE_KEYS, 0);
     for (unsigned i = 0; i < GRID_NODES_MAX; i++) {
         bool has_key = splitmix_below(&keys->chance, 3) > 0;

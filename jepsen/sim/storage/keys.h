@@ -24,6 +24,8 @@ struct sim_keys *sim_keys_create(struct scene *scene, struct grid_options *optio
 void sim_keys_step(struct sim_keys *keys);
 /* Whether every member has all its files under its current key. If not, why names one. */
 bool sim_keys_settled(const struct sim_keys *keys, char *why, size_t bytes);
+/* Let the operator make at most `count` more changes. */
+void sim_keys_limit(struct sim_keys *keys, unsigned count);
 /* Put a new key first in a node's key file, and reload it. */
 void sim_keys_rotate(struct sim_keys *keys, unsigned node);
 /* Whether the node has reported that all its files are encrypted. */
