@@ -11,6 +11,6 @@ add_library(parley_status STATIC)
 target_link_libraries(parley_status PUBLIC
   parley_raft)
 
-foreach(folder cli certs users cluster data import backup log dev doctor bench docs)
+foreach(folder cli certs users cluster data cold import backup log dev doctor bench docs)
   add_subdirectory(${folder})
 endforeach()

@@ -2,6 +2,7 @@
 target_sources(parley PRIVATE
   backup.c
   chain.c
+  chain_pieces.c
   encryption.c
   feeds.c
   folder.c

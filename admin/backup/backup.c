@@ -20,6 +20,7 @@
 #include "admin/cli/survey.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
+#include "admin/data/hot_rule.h"
 
 enum {
     ASK_MS = 10000,
@@ -341,6 +342,9 @@ static void backup_print(const struct backing *backing)
                   backup->number, date_text(backup->time_ms, time),
                   (double)backing->written_bytes / 1e6, backing->written_count,
                   PLURAL(backup->parts_count));
+    struct hot_rule rules[HOT_KINDS];
+    if (hot_rules_read(backing->link, rules) == 0 && hot_rules_any(rules))
+        output_text("cold history is not copied: a restore needs its bucket too\n");
 }
 
 static int nodes_check(const struct backing *backing)

@@ -42,6 +42,7 @@ int chain_verify(struct chain_reader *reader, part_t part, const struct backup_l
     const struct backup_rows *rows;
     int err = file_open(reader, part, link->number, link, &file, &rows);
     if (err != 0) return err;
+    backup_rows_watch(file, reader->each_row, reader->arg);
     err = file_read(reader, part, file);
     backup_rows_close(file);
     return err;

@@ -12,6 +12,8 @@ struct chain_reader {
     const struct backup_folder *folder;
     const struct backup *backup; /* Names the cluster that the files must belong to. */
     bool quick;                  /* chain_trim checks only sizes. */
+    void (*each_row)(void *arg, const struct row *row); /* For chain_verify; may be NULL. */
+    void *arg;
     uint64_t read_bytes;
 };
 

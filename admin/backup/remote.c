@@ -1,4 +1,4 @@
-/* admin/backup/remote.c -- see remote.h. Calls chatd/s3/bucket_request.h. */
+/* admin/backup/remote.c -- see remote.h. Calls admin/data/s3_client.h. */
 #include "admin/backup/remote.h"
 
 #include <inttypes.h>
@@ -9,18 +9,12 @@
 #include <unistd.h>
 
 #include "admin/data/in_bucket.h"
-#include "chatd/s3/bucket_request.h"
+#include "admin/data/s3_client.h"
 #include "chatd/task/task.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 #define HALF ".new"
-
-enum {
-    RANGE_BYTES = 8 * 1024 * 1024,
-    TRIES_MAX = 4,
-    PAUSE_MS = 250, /* Doubled each time. */
-};
 
 /* The file that is being written. */
 struct writing {
@@ -34,14 +28,10 @@ struct writing {
 struct remote {
     struct env_uv_face face;
     struct env_ops ops;
-    struct cli_link *link;
-    struct bucket bucket;
-    struct outbound_proxy proxy;
-    struct s3 s3;
+    struct s3_client s3;
     size_t root_len; /* Of "s3://BUCKET". */
     struct writing writing;
     uint64_t expected_bytes; /* The size of the next file to be written. */
-    char why[512];
 };
 
 /* What callers know as a struct env_file. */
@@ -63,105 +53,7 @@ static struct slice key_of(const struct remote *remote, const char *path)
     return slice_str(path + remote->root_len + (path[remote->root_len] == '/'));
 }
 
-/* ---- requests ---- */
-
-/* A request, and its response until exchange_end. */
-struct exchange {
-    struct s3_request request;
-    struct buf *into;  /* Gets the response's body; NULL: it is XML. */
-    struct task *task; /* Owns the response. */
-};
-
-static void exchange_end(struct exchange *exchange)
-{
-    if (exchange->task != NULL) task_destroy(exchange->task);
-    exchange->task = NULL;
-}
-
-/* This runs on another thread. */
-static bool took(struct outgoing_request *http, struct slice bytes)
-{
-    struct buf *into = CONTAINER_OF(http, struct exchange, request.http)->into;
-    buf_append(into, bytes);
-    return into->len <= RANGE_BYTES;
-}
-
-/* The first failure is the cause; cleaning up fails after it. */
-static int fail(struct remote *remote, const struct s3_request *request)
-{
-    const char *code = s3_text(request, "Code"), *message = s3_text(request, "Message");
-    if (remote->why[0] != '\0') return ERR_IO;
-    if (message[0] == '\0') code = "", message = "check that this is an S3 endpoint";
-    if (request->http.status < 0)
-        snprintf(remote->why, sizeof(remote->why), "%.200s is not responding: %s",
-                 remote->bucket.origin, request->http.why);
-    else
-        snprintf(remote->why, sizeof(remote->why), "%.200s returned %d, %.48s%s%.230s",
-                 remote->bucket.origin, request->http.status, code, code[0] != '\0' ? ": " : "",
-                 message);
-    return ERR_IO;
-}
-
-/* Retry while the store is down or busy. The caller ends the exchange. */
-static int ask(struct remote *remote, struct exchange *exchange, struct bucket_link link)
-{
-    exchange->request.http.took = exchange->into == NULL ? NULL : took;
-    for (unsigned tries = 1;; tries++) {
-        exchange_end(exchange);
-        exchange->task = task_create(remote->link->task->scheduler);
-        if (exchange->into != NULL) exchange->into->len = 0;
-        int err = s3_fetch(exchange->task, &remote->s3, link, &exchange->request);
-        int status = exchange->request.http.status;
-        if (err != ERR_IO) return err;
-        bool passes = status / 100 != 3 && (status / 100 != 4 || status == 429);
-        if (!passes || tries == TRIES_MAX) return fail(remote, &exchange->request);
-        cli_sleep(remote->link, (uint64_t)PAUSE_MS << (tries - 1));
-    }
-}
-
-/* For requests whose response says only that they succeeded. */
-static int tell(struct remote *remote, struct bucket_link link, struct slice body)
-{
-    struct exchange exchange = {.request.http.body = body};
-    int err = ask(remote, &exchange, link);
-    exchange_end(&exchange);
-    return err;
-}
-
-/* Whether a list has another page. That begins after the marker, which the caller moves. */
-static int page_more(struct remote *remote, const struct s3_request *page, bool *more)
-{
-    const char *truncated = s3_text(page, "IsTruncated");
-    *more = strcmp(truncated, "true") == 0;
-    return truncated[0] != '\0' ? 0 : fail(remote, page);
-}
-
 /* ---- names ---- */
-
-static int objects_list(struct remote *remote, struct slice prefix,
-                        void (*each)(void *arg, const char *key, uint64_t bytes), void *arg)
-{
-    struct exchange page = {0};
-    struct buf marker = {0};
-    int err = 0;
-    for (bool more = true, moved = true; more && moved && err == 0;) {
-        err = ask(
-            remote, &page,
-            (struct bucket_link){.method = "GET",
-                                 .object = slice_str(""),
-                                 .fields = {{"marker", buf_bytes(&marker)}, {"prefix", prefix}}});
-        if (err == 0) err = page_more(remote, &page.request, &more);
-        moved = false;
-        for (struct s3_entry object = {0}; err == 0 && s3_next_object(&page.request, &object);) {
-            moved |= !slice_is(buf_bytes(&marker), object.key);
-            buf_keep(&marker, slice_str(object.key));
-            each(arg, object.key, object.bytes);
-        }
-    }
-    exchange_end(&page);
-    buf_free(&marker);
-    return err;
-}
 
 struct folder_walk {
     struct buf prefix;
@@ -182,7 +74,7 @@ static int dir_list(struct env *env, const char *path, env_name_cb each, void *a
     struct folder_walk walk = {.each = each, .arg = arg};
     buf_keep(&walk.prefix, key_of(remote_of(env), path));
     if (walk.prefix.len > 0) buf_u8(&walk.prefix, '/');
-    int err = objects_list(remote_of(env), buf_bytes(&walk.prefix), name_listed, &walk);
+    int err = s3_list(&remote_of(env)->s3, buf_bytes(&walk.prefix), name_listed, &walk);
     buf_free(&walk.prefix);
     return err;
 }
@@ -198,7 +90,8 @@ static int dir_make(struct env *env, const char *path)
 static int dir_lock(struct env *env, const char *path, struct env_file **lock)
 {
     struct sockaddr_un name = {.sun_family = AF_UNIX};
-    uint64_t hash = hash64_seed(slice_str(path), hash64(slice_str(remote_of(env)->bucket.origin)));
+    uint64_t hash =
+        hash64_seed(slice_str(path), hash64(slice_str(remote_of(env)->s3.bucket.origin)));
     snprintf(name.sun_path + 1, sizeof(name.sun_path) - 1, "parley-backup-%016" PRIx64, hash);
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0) return ERR_IO;
@@ -233,39 +126,39 @@ static int file_unlink(struct env *env, const char *path)
     struct remote *remote = remote_of(env);
     struct slice key = key_of(remote, path);
     struct buf upload = {0};
-    struct exchange exchange = {.into = &upload};
+    struct s3_exchange exchange = {.into = &upload};
     if (slice_equal(key, buf_bytes(&remote->writing.key))) writing_end(&remote->writing);
-    int err = ask(remote, &exchange, (struct bucket_link){.method = "GET", .object = key});
-    exchange_end(&exchange);
+    int err = s3_ask(&remote->s3, &exchange, (struct bucket_link){.method = "GET", .object = key});
+    s3_exchange_end(&exchange);
     if (err == 0 && upload.len > 0) {
-        err = tell(remote,
-                   (struct bucket_link){.method = "DELETE",
-                                        .object = key_whole(key),
-                                        .fields = {{"uploadId", buf_bytes(&upload)}}},
-                   (struct slice){NULL, 0});
+        err = s3_tell(&remote->s3,
+                      (struct bucket_link){.method = "DELETE",
+                                           .object = key_whole(key),
+                                           .fields = {{"uploadId", buf_bytes(&upload)}}},
+                      (struct slice){NULL, 0});
         if (err == ERR_NOT_FOUND) err = 0; /* It was completed. */
     }
     buf_free(&upload);
     if (err != 0) return err;
-    return tell(remote, (struct bucket_link){.method = "DELETE", .object = key},
-                (struct slice){NULL, 0});
+    return s3_tell(&remote->s3, (struct bucket_link){.method = "DELETE", .object = key},
+                   (struct slice){NULL, 0});
 }
 
 static int upload_begin(struct remote *remote)
 {
     struct writing *writing = &remote->writing;
     struct slice key = buf_bytes(&writing->key);
-    struct exchange exchange = {.request.http.body = slice_str("")};
-    int err = ask(
-        remote, &exchange,
+    struct s3_exchange exchange = {.request.http.body = slice_str("")};
+    int err = s3_ask(
+        &remote->s3, &exchange,
         (struct bucket_link){
             .method = "POST", .object = key_whole(key), .fields = {{"uploads", slice_str("")}}});
     if (err == 0) buf_str(&writing->upload, s3_text(&exchange.request, "UploadId"));
-    if (err == 0 && writing->upload.len == 0) err = fail(remote, &exchange.request);
-    exchange_end(&exchange);
+    if (err == 0 && writing->upload.len == 0) err = s3_fail(&remote->s3, &exchange.request);
+    s3_exchange_end(&exchange);
     if (err != 0) return err;
-    return tell(remote, (struct bucket_link){.method = "PUT", .object = key},
-                buf_bytes(&writing->upload));
+    return s3_tell(&remote->s3, (struct bucket_link){.method = "PUT", .object = key},
+                   buf_bytes(&writing->upload));
 }
 
 static int part_send(struct remote *remote)
@@ -275,12 +168,12 @@ static int part_send(struct remote *remote)
     int err = writing->upload.len == 0 ? upload_begin(remote) : 0;
     if (err != 0) return err;
     snprintf(number, sizeof(number), "%u", ++writing->parts_count);
-    err = tell(remote,
-               (struct bucket_link){.method = "PUT",
-                                    .object = key_whole(buf_bytes(&writing->key)),
-                                    .fields = {{"partNumber", slice_str(number)},
-                                               {"uploadId", buf_bytes(&writing->upload)}}},
-               buf_bytes(&writing->part));
+    err = s3_tell(&remote->s3,
+                  (struct bucket_link){.method = "PUT",
+                                       .object = key_whole(buf_bytes(&writing->key)),
+                                       .fields = {{"partNumber", slice_str(number)},
+                                                  {"uploadId", buf_bytes(&writing->upload)}}},
+                  buf_bytes(&writing->part));
     writing->part.len = 0;
     return err;
 }
@@ -308,25 +201,25 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
 static int parts_list(struct remote *remote, struct buf *body)
 {
     const struct writing *writing = &remote->writing;
-    struct exchange page = {0};
+    struct s3_exchange page = {0};
     char marker[24] = "0";
     uint64_t bytes = 0;
     bool more = true;
     int err = 0;
     for (unsigned i = 0; more && i < writing->parts_count && err == 0; i++) {
-        err = ask(remote, &page,
-                  (struct bucket_link){.method = "GET",
-                                       .object = key_whole(buf_bytes(&writing->key)),
-                                       .fields = {{"part-number-marker", slice_str(marker)},
-                                                  {"uploadId", buf_bytes(&writing->upload)}}});
-        if (err == 0) err = page_more(remote, &page.request, &more);
+        err = s3_ask(&remote->s3, &page,
+                     (struct bucket_link){.method = "GET",
+                                          .object = key_whole(buf_bytes(&writing->key)),
+                                          .fields = {{"part-number-marker", slice_str(marker)},
+                                                     {"uploadId", buf_bytes(&writing->upload)}}});
+        if (err == 0) err = s3_page_more(&remote->s3, &page.request, &more);
         for (struct s3_entry part = {0}; err == 0 && s3_next_part(&page.request, &part);) {
             snprintf(marker, sizeof(marker), "%" PRIu64, part.number);
             bytes += part.bytes;
             s3_put_part(body, &part);
         }
     }
-    exchange_end(&page);
+    s3_exchange_end(&page);
     return err == 0 && bytes != writing->bytes ? ERR_CORRUPT : err;
 }
 
@@ -339,16 +232,16 @@ static int upload_complete(struct remote *remote)
     if (err == 0) err = parts_list(remote, &body);
     buf_str(&body, S3_COMPLETE_END);
     if (err == 0)
-        err = tell(remote,
-                   (struct bucket_link){.method = "POST",
-                                        .object = key_whole(buf_bytes(&writing->key)),
-                                        .fields = {{"uploadId", buf_bytes(&writing->upload)}}},
-                   buf_bytes(&body));
+        err = s3_tell(&remote->s3,
+                      (struct bucket_link){.method = "POST",
+                                           .object = key_whole(buf_bytes(&writing->key)),
+                                           .fields = {{"uploadId", buf_bytes(&writing->upload)}}},
+                      buf_bytes(&body));
     buf_free(&body);
     if (err != 0) return err;
-    return tell(remote,
-                (struct bucket_link){.method = "DELETE", .object = buf_bytes(&writing->key)},
-                (struct slice){NULL, 0});
+    return s3_tell(&remote->s3,
+                   (struct bucket_link){.method = "DELETE", .object = buf_bytes(&writing->key)},
+                   (struct slice){NULL, 0});
 }
 
 static int file_replace(struct env *env, const char *dir, const char *from, const char *to)
@@ -361,8 +254,8 @@ static int file_replace(struct env *env, const char *dir, const char *from, cons
     CHECK(slice_equal(key, key_whole(buf_bytes(&writing->key))));
     int err = writing->upload.len > 0
                   ? upload_complete(remote)
-                  : tell(remote, (struct bucket_link){.method = "PUT", .object = key},
-                         buf_bytes(&writing->part));
+                  : s3_tell(&remote->s3, (struct bucket_link){.method = "PUT", .object = key},
+                            buf_bytes(&writing->part));
     writing_end(writing);
     return err;
 }
@@ -416,7 +309,7 @@ static int file_open(struct env *env, const char *path, int flags, struct env_fi
         remote->writing.part_bytes = s3_part_bytes(remote->expected_bytes);
         remote->expected_bytes = 0;
     } else {
-        err = objects_list(remote, buf_bytes(&object->key), size_listed, object);
+        err = s3_list(&remote->s3, buf_bytes(&object->key), size_listed, object);
         if (err == 0 && object->bytes == UINT64_MAX) err = ERR_NOT_FOUND;
     }
     if (err == 0)
@@ -435,12 +328,12 @@ static int file_size(struct env *env, struct env_file *file, uint64_t *bytes)
 
 static int range_read(struct remote *remote, struct object *object, uint64_t from)
 {
-    uint64_t bytes = object->bytes - from < RANGE_BYTES ? object->bytes - from : RANGE_BYTES;
-    struct exchange exchange = {.request = {.from = from, .to = from + bytes},
-                                .into = &object->range};
-    int err = ask(remote, &exchange,
-                  (struct bucket_link){.method = "GET", .object = buf_bytes(&object->key)});
-    exchange_end(&exchange);
+    uint64_t bytes = object->bytes - from < S3_RANGE_BYTES ? object->bytes - from : S3_RANGE_BYTES;
+    struct s3_exchange exchange = {.request = {.from = from, .to = from + bytes},
+                                   .into = &object->range};
+    int err = s3_ask(&remote->s3, &exchange,
+                     (struct bucket_link){.method = "GET", .object = buf_bytes(&object->key)});
+    s3_exchange_end(&exchange);
     if (err == 0 && object->range.len != bytes) err = ERR_CORRUPT;
     if (err != 0) object->range.len = 0;
     object->range_from = from;
@@ -452,7 +345,7 @@ static int object_read(struct env *env, struct env_file *file, void *out, size_t
 {
     struct object *object = (struct object *)file;
     uint64_t left = offset < object->bytes ? object->bytes - offset : 0;
-    CHECK(bytes <= RANGE_BYTES);
+    CHECK(bytes <= S3_RANGE_BYTES);
     if (bytes > left) bytes = (size_t)left;
     bool there =
         offset >= object->range_from && offset + bytes <= object->range_from + object->range.len;
@@ -476,22 +369,22 @@ static int bucket_find(struct remote *remote, const struct folder_options *optio
         return cli_fail(EXIT_USAGE,
                         "--s3-endpoint is required: the URL of the bucket's S3 server, such as "
                         "https://s3.eu-central-1.amazonaws.com");
-    if (bucket_set_url(&remote->bucket, options->s3_endpoint) != 0 ||
-        strcmp(remote->bucket.path, "/") != 0)
+    if (bucket_set_url(&remote->s3.bucket, options->s3_endpoint) != 0 ||
+        strcmp(remote->s3.bucket.path, "/") != 0)
         return cli_fail(EXIT_USAGE,
                         "--s3-endpoint must have the form https://HOST, without the bucket");
-    snprintf(url, sizeof(url), "%s/%s", remote->bucket.origin, name);
+    snprintf(url, sizeof(url), "%s/%s", remote->s3.bucket.origin, name);
     if (name_len == 0 || strstr(name, "//") != NULL || strstr(name, "/.") != NULL ||
-        bucket_set_url(&remote->bucket, url) != 0)
+        bucket_set_url(&remote->s3.bucket, url) != 0)
         return cli_fail(EXIT_USAGE,
                         "%s: expected s3://BUCKET/FOLDER, with only letters, digits, '-', '_' and "
                         "'.' between the slashes",
                         path);
-    remote->bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
+    remote->s3.bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
     remote->root_len = strlen(REMOTE_SCHEME) + name_len;
-    remote->bucket.proxy = &remote->proxy;
-    int rv = in_bucket_proxy(&remote->proxy, options->proxy, options->proxy_login);
-    return rv != 0 ? rv : in_bucket_login(&remote->bucket, options->s3_region, options->s3_login);
+    int rv = in_bucket_proxy(&remote->s3.proxy, options->proxy, options->proxy_login);
+    return rv != 0 ? rv
+                   : in_bucket_login(&remote->s3.bucket, options->s3_region, options->s3_login);
 }
 
 int remote_open(const struct folder_options *options, struct cli_link *link, const char *path,
@@ -503,10 +396,7 @@ int remote_open(const struct folder_options *options, struct cli_link *link, con
         remote_close(remote);
         return rv;
     }
-    s3_prepare();
-    remote->link = link;
-    remote->s3 = (struct s3){
-        .env = link->env, .outgoing = outgoing_create(link->env), .bucket = &remote->bucket};
+    s3_client_start(&remote->s3, link);
     env_uv_face_init(&remote->face, link->uv, &remote->ops);
     remote->ops.file_open = file_open;
     remote->ops.file_close = file_close;
@@ -527,10 +417,8 @@ int remote_open(const struct folder_options *options, struct cli_link *link, con
 void remote_close(struct remote *remote)
 {
     if (remote == NULL) return;
-    outgoing_destroy(remote->s3.outgoing);
+    s3_client_close(&remote->s3);
     writing_end(&remote->writing);
-    bucket_free(&remote->bucket);
-    outbound_proxy_free(&remote->proxy);
     free(remote);
 }
 
@@ -546,5 +434,5 @@ struct env *remote_env(struct remote *remote)
 
 const char *remote_why(const struct remote *remote)
 {
-    return remote->why;
+    return remote->s3.why;
 }

@@ -21,6 +21,8 @@
 #include "admin/cli/survey.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/bootstrap.h"
+#include "admin/cluster/cold_nodes.h"
+#include "admin/data/hot_rule.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/client/restored.h"
@@ -123,6 +125,12 @@ static int members_wait(struct restoring *restoring)
 
 static int cluster_fail(int err)
 {
+    if (err == ERR_COLD)
+        return cli_fail(
+            EXIT_FAILED,
+            "the restore did not finish, because it must delete messages from cold "
+            "history and the nodes cannot read the bucket: give every node the old "
+            "cluster's cold-bucket, check `parley status`, and run the same command again");
     return cli_fail(EXIT_FAILED, "the restore did not finish: %s; run the same command again",
                     err_text(err));
 }
@@ -335,6 +343,29 @@ static void result_print(const struct restoring *restoring)
             "returns, empty its data directory before logd starts\n");
 }
 
+/* These warnings are printed with --json too. */
+static void cold_warn(struct restoring *restoring)
+{
+    struct hot_rule rules[HOT_KINDS];
+    struct survey survey;
+    if (restoring->redone.lost_count > 0)
+        fprintf(stderr,
+                "parley: warning: erased users may still have messages in %" PRIu64
+                " cold record%s whose objects are lost (see `parley cold verify`); if you restore "
+                "those objects, run `parley user erase` for these users again\n",
+                PLURAL(restoring->redone.lost_count));
+    if (hot_rules_read(&restoring->link, rules) != 0 || !hot_rules_any(rules)) return;
+    if (survey_ask(restoring->cli, &survey) != 0) return;
+    if (cold_nodes_setting(&survey, "bucket") == NULL)
+        fprintf(
+            stderr,
+            "parley: warning: cold history is unreadable until every node has the old cluster's "
+            "cold-bucket setting\n");
+    else
+        output_text("cold history is still in the bucket: check it with `parley cold verify`\n");
+    survey_free(&survey);
+}
+
 /* ---- which files of a backup ---- */
 
 /* Without a readable list, the revocations still say which cluster the files belong to. */
@@ -445,6 +476,7 @@ int restore_run(struct restoring *restoring)
     if (rv != 0) return rv;
     output_json(result_json(restoring));
     if (!output_is_json()) result_print(restoring);
+    cold_warn(restoring);
     return 0;
 }
 

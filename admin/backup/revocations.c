@@ -70,7 +70,8 @@ static void key_decode(struct reader *r, struct revocation *out)
     out->user = read_slice(r, ID_BYTES_MAX);
     if (r->failed) return;
     if (out->kind == REVOKED_MEMBER)
-        r->failed = chat_parse(out->stream, NULL, NULL) != CHAT_GROUP || !id_valid(out->user);
+        r->failed = chat_parse(out->stream, NULL, NULL) != CHAT_GROUP ||
+                    (out->user.len > 0 && !id_valid(out->user));
     else if (out->kind == REVOKED_MESSAGES)
         r->failed = chat_parse(out->stream, NULL, NULL) == CHAT_INVALID || out->user.len > 0;
     else

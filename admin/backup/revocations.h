@@ -22,7 +22,7 @@
  * Numbers are on disk: never change them. */
 enum revocation_kind {
     REVOKED_MESSAGES = 1, /* Of a chat. */
-    REVOKED_MEMBER,       /* Of a user in a group. */
+    REVOKED_MEMBER,       /* Of a user in a group; without a user, of all who have no entry. */
     REVOKED_ACCESS,       /* In a user's own stream or keys, or in the invitations. */
     REVOKED_KINDS_END
 };
@@ -103,10 +103,11 @@ MUST_CHECK int access_gather(struct cli_link *link, struct slice stream, struct 
 
 struct redone {
     uint64_t messages_count, members_count, accounts_count, erased_count;
+    uint64_t lost_count; /* The most cold records that one erasure could not check. */
 };
 /* Do again, in the cluster that was made of backup, what came after it. It may be repeated, as
  * long as nobody else has written there. out: all zeroes at first. */
-MUST_CHECK int revocations_redo(struct cli_link *link, const struct revocations *revocations,
+MUST_CHECK int revocations_redo(struct cli_link *link, struct revocations *revocations,
                                 const struct backup *backup, struct redone *out);
 
 #endif /* ADMIN_BACKUP_REVOCATIONS_H_ */

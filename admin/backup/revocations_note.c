@@ -2,10 +2,14 @@
  *
  * Each partition tells which streams changed after its mark. Of a user's stream the attributes are
  * read anew. Of a chat the events since the mark's time are: entries have times that never go back,
- * so those of later entries are among them; one that comes twice changes nothing. */
+ * so those of later entries are among them; one that comes twice changes nothing.
+ *
+ * Events in the bucket are never read, so that a backup neither depends on it nor downloads it.
+ * Their effect is taken from the pieces and the attributes, which are on local disks. */
 
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
+#include "admin/cold/pieces.h"
 #include "admin/data/batch.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
@@ -19,6 +23,7 @@ struct noting {
     int64_t since_ms;    /* Of the partition's mark. */
     struct slice stream; /* The one at hand, */
     index_t index;       /* and its last change. */
+    seq_t cold;          /* The last cold record whose effect is noted. */
 };
 
 static struct revocation *entry_touch(struct noting *noting, enum revocation_kind kind,
@@ -65,15 +70,18 @@ static int access_note(struct noting *noting)
 
 /* ---- members ---- */
 
-/* The group's attributes say how it ended, whatever events follow this one. */
-static int member_note(struct noting *noting, struct slice user, const struct record_view *record)
+static bool member_is_noted(struct noting *noting, struct slice user)
+{
+    return revocations_find(noting->revocations, REVOKED_MEMBER, noting->stream, user, false) !=
+           NULL;
+}
+
+/* The group's attributes say how it ended, whatever events follow. by: who made the change. */
+static int member_note(struct noting *noting, struct slice user, struct slice by)
 {
     struct task *task = noting->link->task;
     struct item_view item, ban;
     struct member_value member = {.role = ROLE_NONE};
-    if (record->kind == EVENT_JOIN &&
-        revocations_find(noting->revocations, REVOKED_MEMBER, noting->stream, user, false) == NULL)
-        return 0;
     int err = db_get(task, noting->stream, KEY(CHAT_MEMBER, user), &item);
     if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
     if (err == 0) err = db_get(task, noting->stream, KEY(CHAT_BAN, user), &ban);
@@ -81,7 +89,7 @@ static int member_note(struct noting *noting, struct slice user, const struct re
     struct revocation *one = entry_touch(noting, REVOKED_MEMBER, user);
     one->role = member.role;
     one->banned = ban.version != 0;
-    buf_keep(&one->bytes, event_user(record));
+    buf_keep(&one->bytes, by);
     return 0;
 }
 
@@ -93,10 +101,92 @@ static int members_note(struct noting *noting, const struct record_view *record)
     int err = 0;
     json_array_foreach(json_object_get(tree, "users"), at, name)
     {
-        if (err == 0 && id_valid(json_slice(name)))
-            err = member_note(noting, json_slice(name), record);
+        struct slice user = json_slice(name);
+        if (err != 0 || !id_valid(user)) continue;
+        if (record->kind != EVENT_JOIN || member_is_noted(noting, user))
+            err = member_note(noting, user, event_user(record));
     }
     json_decref(tree);
+    return err;
+}
+
+/* ---- cold history ---- */
+
+static int common_role(struct noting *noting, enum role *out)
+{
+    uint64_t counts[ROLES] = {0};
+    struct member_value member;
+    struct db_scan *scan = scan_attributes(noting->link->task, noting->stream, CHAT_MEMBER);
+    for (struct item_view item; db_next_item(scan, &item);)
+        if (member_decode(item.value, &member) == 0) counts[member.role]++;
+    *out = counts[ROLE_READER] > counts[ROLE_MEMBER] ? ROLE_READER : ROLE_MEMBER;
+    return scan->err;
+}
+
+/* Note the users of the attributes with this prefix, dropped ones included, except for members who
+ * have the common role. The actor is unknown, so the change is attributed to the user. */
+static int exceptions_note(struct noting *noting, const char *prefix, enum role common)
+{
+    struct task *task = noting->link->task;
+    struct buf *after = task_buf(task);
+    const struct task_block *mark = task_mark(task);
+    int err = 0;
+    buf_u8(after, 0); /* A position among the attributes, not the cursors. */
+    buf_str(after, prefix);
+    for (bool more = true; more && err == 0; task_free_since(task, mark)) {
+        struct store_query query = query_page(STORE_CHANGES, noting->stream, SCAN_PAGE_ROWS);
+        query.after = buf_bytes(after);
+        err = db_query(task, &query);
+        more = query.more;
+        struct slice rows = buf_bytes(&query.rows), user;
+        for (struct item_view item; err == 0 && next_item(&rows, &item);) {
+            struct member_value member;
+            if (item.cursor || !key_strip(item.key, prefix, &user)) {
+                more = false;
+                break;
+            }
+            after->len = 1;
+            buf_append(after, item.key);
+            bool usual = member_decode(item.value, &member) == 0 && member.role == common;
+            if (id_valid(user) && (!usual || member_is_noted(noting, user)))
+                err = member_note(noting, user, user);
+        }
+    }
+    return err;
+}
+
+/* Any member may have been demoted, so one entry stands for all who have the common role. */
+static int membership_note(struct noting *noting)
+{
+    enum role common;
+    int err = common_role(noting, &common);
+    if (err == 0) err = exceptions_note(noting, CHAT_MEMBER, common);
+    if (err == 0) err = exceptions_note(noting, CHAT_BAN, common);
+    if (err == 0) entry_touch(noting, REVOKED_MEMBER, slice_str(""))->role = common;
+    return err;
+}
+
+/* A deletion comes after its message, so the pieces cover all deletions among their records. The
+ * entry starts over, because the later ones are read again. */
+static int piece_note(void *arg, const struct piece_view *view)
+{
+    struct noting *noting = arg;
+    struct revocation *one = entry_touch(noting, REVOKED_MESSAGES, slice_str(""));
+    if (noting->cold == 0) one->bytes.len = 0;
+    one->last = noting->cold = view->last;
+    for (seq_t seq = view->first; seq <= view->last; seq++)
+        if (view->piece.erased & cold_bit(seq)) buf_varint(&one->bytes, seq);
+    return 0;
+}
+
+/* Note the effect of all cold events, and continue the query after them. */
+static int cold_note(struct noting *noting, struct store_query *query)
+{
+    bool group = chat_parse(noting->stream, NULL, NULL) == CHAT_GROUP;
+    noting->cold = 0;
+    int err = pieces_of_stream(noting->link->task, noting->stream, piece_note, noting);
+    if (err == 0 && group) err = membership_note(noting);
+    query->from = noting->cold + 1;
     return err;
 }
 
@@ -131,6 +221,7 @@ static int page_note(struct noting *noting, struct store_query *query)
         err = event_note(noting, &record);
     task_free_since(noting->link->task, mark);
     query->from = !query->more ? 0 : query->prefix.len > 0 ? query->number : seq + 1;
+    if (err == ERR_COLD) return cold_note(noting, query);
     if (err != ERR_RESET) return err;
     query->from = query->head.first; /* It was trimmed meanwhile. */
     return 0;
@@ -146,6 +237,7 @@ static int events_note(struct noting *noting, seq_t last)
     put_u16(said + 4, EVENT_REACT);
     struct store_query query = query_page(STORE_RECORDS_AT, noting->stream, 1);
     query.from = (uint64_t)noting->since_ms;
+    query.hot_only = client_level(noting->link->client) >= LEVEL_COLD;
     int err = page_note(noting, &query);
     query.kind = STORE_RECORDS;
     query.limit_count = SCAN_PAGE_ROWS;

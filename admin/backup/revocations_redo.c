@@ -8,11 +8,13 @@
 
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
+#include "admin/data/batch.h"
 #include "admin/data/erase.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 enum {
     PAGE_ROWS = 1000,
@@ -23,6 +25,7 @@ enum {
 
 struct redoing {
     struct cli_link *link;
+    struct revocations *revocations;
     const struct backup *backup;
     struct task *task; /* The link's. */
     struct redone *redone;
@@ -54,6 +57,26 @@ static int message_delete(struct redoing *redoing, struct slice chat,
     return checked_commit(txn);
 }
 
+/* Only a record that is not erased yet is fetched from the bucket. If its object is lost, it is
+ * erased unread, so that it stays deleted even if the object is recovered. */
+static int cold_delete(struct redoing *redoing, struct slice chat, const struct record_view *cold)
+{
+    uint8_t pick[8];
+    struct record_view record;
+    struct store_query query = query_page(STORE_PICKED, chat, 1);
+    if (cold->flags & RECORD_ERASED) return 0;
+    put_u64(pick, cold->seq);
+    query.picks = (struct slice){pick, sizeof(pick)};
+    int err = db_query(redoing->task, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    if (err == 0 && next_record(&rows, &record)) return message_delete(redoing, chat, &record);
+    if (err != ERR_COLD_LOST) return err;
+    struct db_txn *txn = db_txn(redoing->task, chat);
+    db_erase(txn, cold->seq);
+    redoing->redone->messages_count++;
+    return checked_commit(txn);
+}
+
 static int seq_order(const void *a, const void *b)
 {
     seq_t x = *(const seq_t *)a, y = *(const seq_t *)b;
@@ -71,11 +94,12 @@ static int page_delete(struct redoing *redoing, struct slice chat, const seq_t s
     for (size_t i = *at; i < end; i++)
         if (i == *at || seqs[i] != seqs[i - 1]) buf_u64(picks, seqs[i]);
     query.picks = buf_bytes(picks);
+    query.hot_only = client_level(redoing->link->client) >= LEVEL_COLD;
     int err = db_query(redoing->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     seq_t seq = 0;
     for (struct record_view record; err == 0 && next_record(&rows, &record); seq = record.seq)
-        err = message_delete(redoing, chat, &record);
+        err = (record.flags & RECORD_COLD ? cold_delete : message_delete)(redoing, chat, &record);
     while (*at < end && (!query.more || seqs[*at] <= seq))
         ++*at;
     task_free_since(redoing->task, mark);
@@ -144,8 +168,30 @@ static int member_lower(struct redoing *redoing, const struct revocation *one)
     return member_commit(redoing, one, one->role == ROLE_NONE ? out : EVENT_ROLE, txn);
 }
 
+/* Lower every member who has no entry of their own to the role of the group's entry. */
+static int group_lower(struct redoing *redoing, const struct revocation *group)
+{
+    struct db_scan *scan = scan_attributes(redoing->task, group->stream, CHAT_MEMBER);
+    const struct task_block *mark = task_mark(redoing->task);
+    int err = 0;
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
+        struct revocation one = {.stream = group->stream, .role = group->role};
+        struct member_value member;
+        if (!key_strip(item.key, CHAT_MEMBER, &one.user) || !id_valid(one.user) ||
+            member_decode(item.value, &member) != 0 || member.role <= one.role ||
+            revocations_find(redoing->revocations, REVOKED_MEMBER, one.stream, one.user, false))
+            continue;
+        buf_keep(&one.bytes, one.user);
+        err = member_lower(redoing, &one);
+        buf_free(&one.bytes);
+        task_free_since(redoing->task, mark);
+    }
+    return err != 0 ? err : scan->err;
+}
+
 static int member_redo(struct redoing *redoing, const struct revocation *one)
 {
+    if (one->user.len == 0) return group_lower(redoing, one);
     struct slice key = KEY(CHAT_BAN, one->user);
     int err = member_lower(redoing, one);
     if (err != 0 || !one->banned) return err;
@@ -243,7 +289,10 @@ static int access_redo(struct redoing *redoing, const struct revocation *one)
     CHECK(access_stream_is(one->stream, &erasure.user));
     if (erasure.user.len > 0 && erased_ms(one) != 0) {
         redoing->redone->erased_count++;
-        return erase_all(&erasure);
+        int err = erase_all(&erasure);
+        if (erasure.lost_count > redoing->redone->lost_count)
+            redoing->redone->lost_count = erasure.lost_count;
+        return err;
     }
     int err = access_gather(redoing->link, one->stream, &restored);
     if (err == 0) err = attributes_redo(redoing, one, &restored, &count);
@@ -264,14 +313,18 @@ static bool is_later(const struct redoing *redoing, const struct revocation *one
            (erased_ms(one) != 0 && erased_ms(one) > backup->time_ms - ERASING_MS);
 }
 
-int revocations_redo(struct cli_link *link, const struct revocations *revocations,
+int revocations_redo(struct cli_link *link, struct revocations *revocations,
                      const struct backup *backup, struct redone *out)
 {
     static int (*const REDO[REVOKED_KINDS_END])(struct redoing *, const struct revocation *) = {
         [REVOKED_MESSAGES] = messages_redo,
         [REVOKED_MEMBER] = member_redo,
         [REVOKED_ACCESS] = access_redo};
-    struct redoing redoing = {.link = link, .backup = backup, .task = link->task, .redone = out};
+    struct redoing redoing = {.link = link,
+                              .revocations = revocations,
+                              .backup = backup,
+                              .task = link->task,
+                              .redone = out};
     const struct task_block *mark = task_mark(link->task);
     uint64_t count = 0;
     for (unsigned kind = REVOKED_MESSAGES; kind < REVOKED_KINDS_END; kind++)

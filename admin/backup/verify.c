@@ -3,14 +3,17 @@
 #include "admin/backup/verify.h"
 
 #include "admin/backup/chain.h"
+#include "admin/backup/chain_pieces.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/dates.h"
+#include "admin/cold/check.h"
 
 struct verify_options {
     struct folder_options folder;
     int64_t until_ms;
     bool record;
+    struct cold_options cold;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -21,18 +24,52 @@ static const struct command_option OPTIONS[] = {
      "Record a successful check in the cluster, to update the backup metric and its alert",
      OPTION_FLAG(verify_options, record)},
     {OPTION_GROUP(verify_options, folder, FOLDER_OPTIONS)},
+    {OPTION_GROUP(verify_options, cold, COLD_OPTIONS)},
     {0},
 };
 
+/* The cold history that a backup refers to. */
+struct cold {
+    bool checked; /* The bucket was named. Otherwise the records are only counted. */
+    struct objects objects;
+    struct cold_check check;
+    struct chain_pieces pieces;
+};
+
+static int piece_found(void *arg, const struct piece_view *view)
+{
+    struct cold *cold = arg;
+    if (cold->checked) return cold_check_add(&cold->check, view);
+    cold->check.records += piece_records(view);
+    return 0;
+}
+
+static int cold_finish(struct cold *cold, const struct backup *backup, int rv)
+{
+    int err = cold_check_finish(&cold->check, rv != 0 ? ERR_CANCELED : cold->pieces.err);
+    if (rv != 0) return rv;
+    if (err != 0)
+        return cli_fail(EXIT_FAILED, "cannot check cold history: %s",
+                        objects_why(&cold->objects, err));
+    if (cold->check.lost_records == 0) return 0;
+    fflush(stdout);
+    return cli_fail(EXIT_FAILED,
+                    "the files of backup %" PRIu64 " are intact, but the bucket has lost %" PRIu64
+                    " cold record%s that it needs",
+                    backup->number, PLURAL(cold->check.lost_records));
+}
+
 /* Read every byte that a restore would read, and name each damaged file. */
-static int files_verify(struct chain_reader *reader, unsigned *files_count, uint64_t *bytes)
+static int files_verify(struct chain_reader *reader, struct chain_pieces *pieces,
+                        unsigned *files_count, uint64_t *bytes)
 {
     char path[BACKUP_PATH_BYTES];
     const struct backup_folder *folder = reader->folder;
     int rv = 0;
     for (unsigned i = 0; i < reader->backup->parts_count; i++) {
         const struct backup_part *part = &reader->backup->parts[i];
-        for (unsigned k = 0; k < part->links_count; k++) {
+        chain_pieces_reset(pieces);
+        for (unsigned k = part->links_count; k-- > 0;) {
             backup_rows_path(path, folder->path, part->links[k].number, (part_t)i);
             int err = chain_verify(reader, (part_t)i, &part->links[k]);
             if (err != 0) rv = folder_fail(folder, path, err);
@@ -53,26 +90,37 @@ static int files_verify(struct chain_reader *reader, unsigned *files_count, uint
 }
 
 static int verify(const struct backup_folder *folder, const struct backup *backup,
-                  int64_t revocations_ms, bool record)
+                  int64_t revocations_ms, bool record, struct cold *cold)
 {
-    struct chain_reader reader = {.folder = folder, .backup = backup};
+    /* The list's level is no guide, because it may have been raised during the backup. */
+    struct chain_reader reader = {
+        .folder = folder, .backup = backup, .each_row = chain_pieces_row, .arg = &cold->pieces};
     char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];
     unsigned files_count = 0;
     uint64_t bytes = 0;
-    int rv = files_verify(&reader, &files_count, &bytes);
+    cold->pieces = (struct chain_pieces){.each = piece_found, .arg = cold};
+    cold_check_init(&cold->check, &cold->objects);
+    int rv = cold_finish(cold, backup, files_verify(&reader, &cold->pieces, &files_count, &bytes));
+    chain_pieces_reset(&cold->pieces);
     if (rv == 0 && record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
-    return output_result(
-        json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I}", "backup", (json_int_t)backup->number,
-                  "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
-                  (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-                  files_count, "bytes", (json_int_t)bytes, "revocations_ms",
-                  (json_int_t)revocations_ms),
-        "backup %" PRIu64 " is intact: %" PRIu64
-        " file%s, %.1f MB, with every write acknowledged before %s\n"
-        "a restore will preserve deletions and revocations made before %s\n",
-        backup->number, PLURAL(files_count), (double)bytes / 1e6, date_text(backup->time_ms, time),
-        date_text(revocations_ms, revoked));
+    output_result(json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b}", "backup",
+                            (json_int_t)backup->number, "cluster",
+                            json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
+                            (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+                            files_count, "bytes", (json_int_t)bytes, "revocations_ms",
+                            (json_int_t)revocations_ms, "cold_records",
+                            json_of_uint(cold->check.records), "cold_checked", cold->checked),
+                  "backup %" PRIu64 " is intact: %" PRIu64
+                  " file%s, %.1f MB, with every write acknowledged before %s\n"
+                  "a restore will preserve deletions and revocations made before %s\n",
+                  backup->number, PLURAL(files_count), (double)bytes / 1e6,
+                  date_text(backup->time_ms, time), date_text(revocations_ms, revoked));
+    if (cold->check.records > 0)
+        output_text("it needs %" PRIu64 " cold record%s from the bucket: %s\n",
+                    PLURAL(cold->check.records),
+                    cold->checked ? "all are intact" : "pass --cold-bucket to check them too");
+    return EXIT_FINE;
 }
 
 static int verify_folder(struct cli *cli, const struct verify_options *options, const char *name,
@@ -81,10 +129,13 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
     struct backup_folder folder = {0};
     struct revocations revocations = {0};
     int rv = options->record ? cli_connect(cli) : cli_start_loop(cli);
+    struct cold cold = {.checked = options->cold.url[0] != '\0'};
+    if (rv == 0 && cold.checked) rv = objects_open(&cold.objects, cli->link, &options->cold, NULL);
     if (rv == 0) rv = folder_find(&options->folder, cli->link, name, &folder);
     if (rv == 0) rv = folder_backup(&folder, options->until_ms, false, backup);
     if (rv == 0) rv = revocations_load(&folder, backup, &revocations);
-    if (rv == 0) rv = verify(&folder, backup, revocations.time_ms, options->record);
+    if (rv == 0) rv = verify(&folder, backup, revocations.time_ms, options->record, &cold);
+    objects_close(&cold.objects);
     revocations_free(&revocations);
     folder_close(&folder);
     return rv;
@@ -93,7 +144,8 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
 int backup_verify(struct cli *cli, const struct folder_options *options, const char *name,
                   struct backup *out)
 {
-    int rv = verify_folder(cli, &(struct verify_options){.folder = *options}, name, out);
+    int rv =
+        verify_folder(cli, &(struct verify_options){.folder = *options, .cold.url = ""}, name, out);
     cli_disconnect(cli);
     return rv;
 }
@@ -112,7 +164,7 @@ const struct command COMMAND_BACKUP_VERIFY = {
     .summary = "Check that the latest backup can be restored",
     .details =
         "The command reads every byte that a restore would read, and lists each damaged file. It "
-        "contacts the cluster only with --record.",
+        "contacts the cluster only with --record, and checks cold history only with --cold-bucket.",
     .example = "parley backup verify /var/backups/parley --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(verify_options, OPTIONS),

@@ -1,6 +1,7 @@
 /* admin/cli/dates.c -- see dates.h. */
 #include "admin/cli/dates.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 #include <time.h>
@@ -25,21 +26,52 @@ static int64_t unit_seconds(const char *name, size_t len)
     return 0;
 }
 
-/* "12h", "1h30m" or "2 days ago": that long before now. */
-static bool ago_parse(const char *value, int64_t *ms)
+/* Parse "12h", "1h30m" or "2 days ago". A huge value is capped. */
+static bool seconds_parse(const char *value, int64_t *total_s)
 {
-    int64_t at_s = (int64_t)time(NULL);
+    *total_s = 0;
     do {
         size_t digits = strspn(value, "0123456789");
         const char *unit = value + digits + strspn(value + digits, " ");
         size_t len = strspn(unit, "abcdefghijklmnopqrstuvwxyz");
         int64_t seconds = unit_seconds(unit, len);
         if (digits == 0 || digits > 9 || seconds == 0) return false;
-        if (at_s > 0) at_s -= strtoll(value, NULL, 10) * seconds;
+        *total_s += strtoll(value, NULL, 10) * seconds;
+        if (*total_s > UINT32_MAX) *total_s = UINT32_MAX;
         value = unit + len + strspn(unit + len, " ");
     } while (*value != '\0' && strcmp(value, "ago") != 0);
-    *ms = at_s > 0 ? at_s * 1000 : 1; /* 0 means that no time was given. */
     return true;
+}
+
+static bool ago_parse(const char *value, int64_t *ms)
+{
+    int64_t ago_s, now_s = (int64_t)time(NULL);
+    if (!seconds_parse(value, &ago_s)) return false;
+    *ms = now_s > ago_s ? (now_s - ago_s) * 1000 : 1; /* 0 means that no time was given. */
+    return true;
+}
+
+int duration_parse(void *field, const char *value, const char **why)
+{
+    int64_t seconds;
+    *why = "expected a duration with a unit, such as 60d, 8w or 12h";
+    if (!seconds_parse(value, &seconds) || seconds == 0) return -1;
+    *(int64_t *)field = seconds * 1000;
+    return 0;
+}
+
+const char *duration_text(uint64_t ms, char out[DATE_TEXT_BYTES])
+{
+    uint64_t s = ms / 1000;
+    if (s < 120)
+        snprintf(out, DATE_TEXT_BYTES, "%llu s", (unsigned long long)s);
+    else if (s < 7200)
+        snprintf(out, DATE_TEXT_BYTES, "%llu minutes", (unsigned long long)s / 60);
+    else if (s < 172800)
+        snprintf(out, DATE_TEXT_BYTES, "%llu hours", (unsigned long long)s / 3600);
+    else
+        snprintf(out, DATE_TEXT_BYTES, "%llu days", (unsigned long long)s / 86400);
+    return out;
 }
 
 /* What may follow a date: nothing, " UTC" or "Z", or after a time of day an offset such as +02:00.

@@ -13,4 +13,10 @@ int date_parse(void *field, const char *value, const char **why);
 enum { DATE_TEXT_BYTES = 32 };
 const char *date_text(int64_t time_ms, char out[DATE_TEXT_BYTES]);
 
+/* Parse a duration such as "60d" into an int64_t of milliseconds, which is never 0. */
+int duration_parse(void *field, const char *value, const char **why);
+#define OPTION_DURATION(tag, field) .set = duration_parse, OPTION_AT(tag, field, int64_t)
+/* "45 s" or "3 days", rounded down. Returns out. */
+const char *duration_text(uint64_t ms, char out[DATE_TEXT_BYTES]);
+
 #endif /* ADMIN_CLI_DATES_H_ */

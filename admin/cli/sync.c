@@ -3,6 +3,7 @@
 
 #include "chatd/db/roster.h"
 #include "chatd/proto/ids.h"
+#include "log/base/pack.h"
 
 enum { TRIES_MAX = 4, PAGE_STREAMS = 200 };
 
@@ -105,9 +106,15 @@ int sync_chats(struct cli_link *link, int (*each)(void *arg, struct slice chat),
 struct slice sync_stream_in(struct cli_link *link, part_t part, const char *prefix,
                             char out[SYNC_STREAM_BYTES])
 {
-    CHECK(part < client_partitions(link->client));
+    return sync_stream_of(client_partitions(link->client), part, prefix, out);
+}
+
+struct slice sync_stream_of(unsigned parts_count, part_t part, const char *prefix,
+                            char out[SYNC_STREAM_BYTES])
+{
+    CHECK(part < parts_count);
     for (unsigned number = 0;; number++) {
         snprintf(out, SYNC_STREAM_BYTES, "%s%u", prefix, number);
-        if (client_partition_of(link->client, slice_str(out)) == part) return slice_str(out);
+        if (partition_of(slice_str(out), parts_count) == part) return slice_str(out);
     }
 }

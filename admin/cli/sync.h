@@ -64,5 +64,8 @@ MUST_CHECK int sync_chats_after(struct cli_link *link, struct slice after,
 enum { SYNC_STREAM_BYTES = 48 };
 struct slice sync_stream_in(struct cli_link *link, part_t part, const char *prefix,
                             char out[SYNC_STREAM_BYTES]);
+/* The same without a connection, for a cluster with this many partitions. */
+struct slice sync_stream_of(unsigned parts_count, part_t part, const char *prefix,
+                            char out[SYNC_STREAM_BYTES]);
 
 #endif /* ADMIN_CLI_SYNC_H_ */

@@ -16,6 +16,8 @@
 #include "admin/certs/key_file.h"
 #include "admin/cli/installed.h"
 #include "admin/cli/key_option.h"
+#include "admin/cluster/cold_options.h"
+#include "raft/program/small_file.h"
 
 enum {
     MACHINES_MAX = 5, /* As nodes of a cluster that all have everything. */
@@ -35,12 +37,14 @@ static const char ALONE[] =
 struct setup_options {
     const char *host;
     char dir[CLI_PATH_BYTES];
+    struct cold_options cold;
 };
 
 static const struct command_option OPTIONS[] = {
     {"host", "NAME", "Serve the web client at https://NAME", OPTION_TEXT(setup_options, host)},
     {"dir", "DIR", "Create the folder DIR for the files (default: parley-setup)",
      OPTION_DIR(setup_options, dir)},
+    {OPTION_GROUP(setup_options, cold, COLD_OPTIONS)},
     {0},
 };
 
@@ -50,6 +54,7 @@ struct setup {
     unsigned count;
     char nodes[MACHINES_MAX * 80]; /* "HOST:PORT,...": for whoever is a client. */
     int64_t now_ms;
+    const struct cold_options *cold;
 };
 
 /* HOST:PORT as settings have it, IPv6 in brackets. */
@@ -161,6 +166,43 @@ static int write_settings(const struct setup *setup, unsigned i)
     return rv;
 }
 
+/* Copy a small file with credentials into machine i's folder, readable only by its owner. */
+static int copy_login(const struct setup *setup, unsigned i, const char *from, const char *name)
+{
+    char memory[16 * 1024], path[PATH_BYTES];
+    struct slice text;
+    if (!small_file_secret(from, memory, sizeof(memory), &text))
+        return cli_fail(EXIT_FAILED, "cannot read %s", from);
+    int rv = write_file(setup, i, name, "%.*s\n", (int)text.len, (const char *)text.data);
+    snprintf(path, sizeof(path), "%s/%u/%s", setup->dir, i, name);
+    if (rv != 0 || chmod(path, 0600) == 0) return rv;
+    return cli_fail(EXIT_FAILED, "cannot protect %s: %s", path, strerror(errno));
+}
+
+/* Append the settings for cold history to machine i's logd.ini. */
+static int write_cold(const struct setup *setup, unsigned i)
+{
+    char path[PATH_BYTES];
+    struct cold_setting settings[COLD_SETTINGS];
+    int rv = 0;
+    cold_options_list(setup->cold, settings);
+    snprintf(path, sizeof(path), "%s/%u/logd.ini", setup->dir, i);
+    FILE *file = fopen(path, "ae");
+    if (file == NULL) return cli_fail(EXIT_FAILED, "cannot write %s: %s", path, strerror(errno));
+    for (const struct cold_setting *one = settings; one < settings + COLD_SETTINGS && rv == 0;
+         one++) {
+        if (one->value[0] == '\0') continue;
+        if (one->copy != NULL) {
+            rv = copy_login(setup, i, one->value, one->copy);
+            fprintf(file, "%s = %s/%s\n", one->name, ETC, one->copy);
+        } else {
+            fprintf(file, "%s = %s\n", one->name, one->value);
+        }
+    }
+    if (fclose(file) == 0 || rv != 0) return rv;
+    return cli_fail(EXIT_FAILED, "cannot write %s: %s", path, strerror(errno));
+}
+
 /* Sign DIR/i/NAME.pem. */
 static int sign(const struct setup *setup, const struct authority *authority, unsigned i,
                 const char *name, const char *alt)
@@ -221,6 +263,7 @@ static int write_all(const struct setup *setup)
     for (unsigned i = 1; i <= setup->count && rv == 0; i++) {
         rv = make_folder(setup->dir, i);
         if (rv == 0) rv = write_settings(setup, i);
+        if (rv == 0) rv = write_cold(setup, i);
         if (rv == 0) rv = write_certificates(setup, &authority, i);
         if (rv == 0) rv = write_data_key(setup, i);
     }
@@ -255,6 +298,7 @@ static void tell(const struct setup *setup)
     address(setup->machines[0].host, CHATD_PORT, page);
     printf("  parley invite --admin --url %s%s\n", host[0] == '\0' ? "http://" : "https://",
            host[0] == '\0' ? page : host);
+    if (setup->cold->url[0] != '\0') printf("  parley org retention --hot-days 90\n");
     if (host[0] != '\0')
         printf(
             "To serve https://%s, set up a reverse proxy that terminates TLS, or set `tls-cert`.\n",
@@ -278,10 +322,12 @@ static int run(struct cli *cli)
 {
     const struct setup_options *options = cli->options;
     struct setup setup = {.host = options->host,
+                          .cold = &options->cold,
                           .dir = options->dir[0] == '\0' ? FOLDER : options->dir,
                           .now_ms = (int64_t)time(NULL) * 1000};
     int rv = check_host(setup.host);
     if (rv == 0) rv = take_machines(&setup, cli->words);
+    if (rv == 0) rv = cold_options_check(setup.cold);
     if (rv == 0) rv = write_all(&setup);
     if (rv == 0) tell(&setup);
     return rv;

@@ -3,6 +3,7 @@
 
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
+#include "admin/cluster/cold_nodes.h"
 #include "admin/cluster/health.h"
 #include "admin/cluster/key_report.h"
 #include "admin/cluster/node_version.h"
@@ -230,6 +231,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         parts_list(views, count, views[p].words, list);
         printf("  %s: %s\n", views[p].words, list);
     }
+    cold_nodes_print(survey);
     command_print(survey);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         renewal_print(survey->nodes[i].tree);
@@ -249,7 +251,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     unsigned count = health_of_partitions(&survey, views);
     char why[STATUS_WHY_BYTES];
-    bool healthy = !status_is_unhealthy(&survey, why);
+    bool healthy = !status_is_unhealthy(&survey, why) && cold_nodes_healthy(&survey);
     if (output_is_json())
         status_json(&survey, views, count, healthy);
     else

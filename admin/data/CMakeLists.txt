@@ -11,11 +11,13 @@ target_sources(parley PRIVATE
   export.c
   export_events.c
   forget.c
+  hot_rule.c
   in_bucket.c
   keep.c
   names.c
   org_keep.c
   outdir.c
   page.c
+  s3_client.c
   user_erase.c
   user_export.c)

@@ -2,19 +2,51 @@
 #include "admin/data/batch.h"
 
 #include "admin/cli/sync.h"
+#include "log/stream/piece.h"
+
+enum { COLD_TRIES_MAX = 3, COLD_PAUSE_MS = 500 };
 
 bool scan_next_record(struct db_scan *scan, struct record_view *record)
 {
     struct store_query *query = &scan->query;
-    while (query->from <= query->to) {
+    for (unsigned tries = 1; query->from <= query->to;) {
         bool found = db_next_record(scan, record);
         if (query->to == 0) query->to = query->head.last;
+        if (scan->err == ERR_COLD && tries++ < COLD_TRIES_MAX) {
+            scan->err = task_sleep(scan->task, COLD_PAUSE_MS);
+            query->more = true;
+            continue;
+        }
         if (scan->err != ERR_RESET || query->head.first <= query->from) return found;
         query->from = query->head.first;
         query->more = true;
         scan->err = 0;
     }
     return false;
+}
+
+/* A page fails if any of its pieces is lost, so it is read again one piece at a time. */
+bool scan_next_readable(struct db_scan *scan, struct record_view *record, uint64_t *lost)
+{
+    struct store_query *query = &scan->query;
+    while (!scan_next_record(scan, record)) {
+        struct stream_head head;
+        if (scan->err != ERR_COLD_LOST) return false;
+        scan->err = db_head(scan->task, query->stream, &head);
+        if (scan->err != 0) return false;
+        if (query->from < head.first) query->from = head.first;
+        if (query->to == 0) query->to = head.last;
+        query->more = true;
+        uint32_t left = (uint32_t)(cold_piece_last(query->from) + 1 - query->from);
+        if (query->limit_count <= left) {
+            *lost += left;
+            query->from += left;
+            left = COLD_PIECE_RECORDS;
+        }
+        query->limit_count = left;
+    }
+    query->limit_count = SCAN_PAGE_ROWS;
+    return true;
 }
 
 struct batch batch_begin(struct task *task, struct slice stream)

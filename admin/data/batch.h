@@ -19,8 +19,11 @@ static inline struct db_scan *scan_records(struct task *task, struct slice strea
     return db_scan(task, query_records(stream, 0, SCAN_PAGE_ROWS));
 }
 /* Like db_next_record, but it skips what retention removes during the scan, and it ends at the
- * record that was the last when the scan began. */
+ * record that was the last when the scan began. It retries a few times while the bucket is down. */
 bool scan_next_record(struct db_scan *scan, struct record_view *record);
+/* The same, but it also skips cold records whose object is lost, and adds their number to *lost.
+ * The caller must report that. */
+bool scan_next_readable(struct db_scan *scan, struct record_view *record, uint64_t *lost);
 
 /* A series of transactions on one stream, each of which may safely be applied twice. */
 struct batch {

@@ -16,7 +16,8 @@ struct erasure {
     struct slice user;
     uint64_t chats_count; /* Chats that were read. */
     uint64_t messages_count, reactions_count, files_count;
-    uint64_t pins_left; /* Pins that the cluster's level does not allow to delete. */
+    uint64_t pins_left;  /* Pins that the cluster's level does not allow to delete. */
+    uint64_t lost_count; /* Cold records that could not be checked, because their object is lost. */
 };
 
 /* Run all steps. The caller sets link and user. */

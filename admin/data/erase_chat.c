@@ -54,8 +54,8 @@ static int drop_thread_reads(struct task *task, struct slice chat, struct slice 
     return sync_commit(txn);
 }
 
-/* first: the oldest record that the chat still has. An edit is erased together with its message,
- * so it needs a `del` of its own only if retention has removed that. */
+/* All records from `first` on have been read. An edit is erased together with its message, so it
+ * needs a `del` of its own only if that has expired or is lost. */
 static bool needs_deletion(const struct erasure *erasure, const struct record_view *record,
                            seq_t first)
 {
@@ -82,12 +82,14 @@ static int delete_events(struct erasure *erasure, struct slice chat)
 {
     struct db_scan *scan = scan_records(erasure->link->task, chat);
     struct batch batch = batch_begin(erasure->link->task, chat);
-    seq_t first = 0;
+    seq_t first = 0, next = 0;
     int err = 0;
-    for (struct record_view record; err == 0 && scan_next_record(scan, &record);) {
+    for (struct record_view record;
+         err == 0 && scan_next_readable(scan, &record, &erasure->lost_count);) {
         output_progress("erasing: %" PRIu64 " chat%s read, %" PRIu64 " message%s so far",
                         PLURAL(erasure->chats_count), PLURAL(erasure->messages_count));
-        if (first == 0) first = record.seq;
+        if (record.seq != next) first = record.seq;
+        next = record.seq + 1;
         if (!needs_deletion(erasure, &record, first)) continue;
         /* An older front-end treats a message as deleted if its pin is erased. */
         if (record.kind == EVENT_PIN && client_level(erasure->link->client) < LEVEL_DELETE_ANY) {

@@ -4,6 +4,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/data/page.h"
+#include "log/base/bytes.h"
 
 static int fill_folder(struct export *export)
 {
@@ -15,6 +16,10 @@ static int fill_folder(struct export *export)
                export->range, text);
     outdir_write(outdir, export->index, text);
     int err = export->fill(export);
+    if (export->lost_count > 0) {
+        buf_str(text, "<p>This export is incomplete: some old messages are lost.</p>\n");
+        outdir_write(outdir, export->index, text);
+    }
     names_end(&export->names, text);
     outdir_save_json(outdir, "people.jsonl", text);
     outdir_close(outdir, export->chats);
@@ -54,6 +59,11 @@ int export_run(struct export *export, const char *what, const char *on)
     if (rv == 0) rv = write_folder(export, path, what, on);
     in_bucket_close(&export->in_bucket);
     if (rv != 0) return rv;
+    if (export->lost_count > 0)
+        return cli_fail(EXIT_FAILED,
+                        "%s was written, but it is incomplete: it lacks up to %" PRIu64
+                        " event%s whose objects are lost (see `parley cold verify`)",
+                        path, PLURAL(export->lost_count));
     if (export->encrypted_count > 0)
         output_note(
             "parley: the export has only ciphertext for the messages and files of %" PRIu64

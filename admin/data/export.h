@@ -27,6 +27,7 @@ struct export
     char range[96]; /* since and until in words. */
     uint64_t chats_count, events_count, files_count;
     uint64_t encrypted_count; /* Among the chats. */
+    uint64_t lost_count;      /* Cold records that were left out, because their object is lost. */
 };
 
 /* Write the folder, record that in the audit log as the action `what` on `on`, and print the

@@ -161,7 +161,8 @@ static int write_events(struct chat_out *chat)
     struct db_scan *scan = scan_records(export->task, chat->id);
     const struct task_block *mark = task_mark(export->task);
     int err = 0;
-    for (struct record_view record; err == 0 && scan_next_record(scan, &record);) {
+    for (struct record_view record;
+         err == 0 && scan_next_readable(scan, &record, &export->lost_count);) {
         output_progress("exporting: %" PRIu64 " chat%s, %" PRIu64 " event%s so far",
                         PLURAL(export->chats_count), PLURAL(export->events_count));
         chat->time_ms = written_ms(&record, chat->time_ms);

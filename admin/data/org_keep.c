@@ -3,17 +3,22 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/sync.h"
+#include "admin/data/hot_rule.h"
 #include "log/base/level.h"
 
 struct org_keep_options {
     uint64_t days;
     bool forever;
+    struct hot_rule hot;
 };
 
 static const struct command_option OPTIONS[] = {
     {"days", "N", "Keep the last N days, and permanently delete anything older",
      OPTION_NUMBER(org_keep_options, days, 1, KEEP_DAYS_MAX, "days", 0)},
     {"forever", NULL, "Keep everything from now on", OPTION_FLAG(org_keep_options, forever)},
+    {"hot-days", "N",
+     "Move messages older than N days to the nodes' cold-bucket; 0 moves no more of them",
+     OPTION_CUSTOM(org_keep_options, hot, hot_rule_parse)},
     {0},
 };
 
@@ -83,14 +88,18 @@ static int print_rules(struct cli_link *link)
                     RULES[i].name);
         }
     }
-    output_json(json_pack("{s:o, s:o}", "groups_ms", json_of_uint(ms[0]), "direct_ms",
-                          json_of_uint(ms[1])));
+    struct hot_rule hot[HOT_KINDS];
+    int err = hot_rules_read(link, hot);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
+    output_json(json_pack("{s:o, s:o, s:o}", "groups_ms", json_of_uint(ms[0]), "direct_ms",
+                          json_of_uint(ms[1]), "cold", hot_rules_json(hot)));
     for (size_t i = 0; i < ARRAY_COUNT(RULES); i++) {
         if (ms[i] == 0)
             output_text("%s: forever\n", RULES[i].name);
         else
             output_text("%s: %" PRIu64 " day%s\n", RULES[i].name, PLURAL(ms[i] / DAY_MS));
     }
+    if (hot_rules_any(hot)) hot_rules_print(hot);
     return EXIT_FINE;
 }
 
@@ -106,7 +115,11 @@ static int run(struct cli *cli)
                         cli->words[0]);
     if (options->days > 0 && options->forever)
         return cli_fail(EXIT_USAGE, "--forever cannot be used with --days");
-    int rv = writes ? cli_connect_to_change(cli) : cli_connect(cli);
+    bool moves = options->hot.mode != HOT_NONE;
+    int rv = writes || moves ? cli_connect_to_change(cli) : cli_connect(cli);
+    if (rv == 0 && moves)
+        rv = hot_rules_set(cli, only == NULL ? HOT_KINDS : (enum hot_kind)(only - RULES),
+                           options->hot);
     if (rv == 0 && writes) rv = set_rules(cli, only, options->days);
     return rv != 0 ? rv : print_rules(cli->link);
 }
@@ -118,8 +131,11 @@ const struct command COMMAND_ORG_KEEP = {
     .summary = "Show or set the default retention of chats",
     .details =
         "Without an argument, the command applies to both groups and direct chats. To override the "
-        "default for one chat, use `parley retention`.",
-    .example = "parley org retention direct --days 365",
+        "default for one chat, use `parley retention`. --hot-days deletes nothing: moved messages "
+        "stay readable.",
+    .example =
+        "parley org retention direct --days 365\n"
+        "parley org retention --hot-days 90",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(org_keep_options, OPTIONS),
     .run = run,

@@ -30,6 +30,7 @@
 #include "admin/cli/installed.h"
 #include "admin/cli/survey.h"
 #include "admin/cluster/bootstrap.h"
+#include "admin/cluster/cold_options.h"
 #include "admin/dev/cluster_certs.h"
 #include "admin/dev/https.h"
 #include "admin/dev/process.h"
@@ -54,6 +55,7 @@ struct dev_options {
     const char *host, *web, *origin;
     const char *restore;          /* The backup to start from, */
     struct folder_options backup; /* and how to read it. */
+    struct cold_options cold;
 };
 
 static int set_nodes(void *field, const char *value, const char **why)
@@ -95,6 +97,7 @@ static const struct command_option OPTIONS[] = {
     {"encrypt-at-rest", NULL,
      "Create the key DIR/data.key, and encrypt the data with it from now on",
      OPTION_FLAG(dev_options, encrypt_at_rest)},
+    {OPTION_GROUP(dev_options, cold, COLD_OPTIONS)},
     {0},
 };
 
@@ -220,6 +223,10 @@ static int spawn_logd(const struct dev *dev, uint64_t i)
     /* Whoever made the cluster may reach it without a certificate, as programs do that know none;
      * other people of this machine may not. */
     arg(&args, "--cluster-tls", "own");
+    struct cold_setting cold[COLD_SETTINGS];
+    cold_options_list(&dev->options->cold, cold);
+    for (size_t k = 0; k < COLD_SETTINGS; k++)
+        if (cold[k].value[0] != '\0') arg(&args, NULL, "--%s=%s", cold[k].name, cold[k].value);
     return spawn(dev, "logd", i, &args);
 }
 
@@ -843,6 +850,7 @@ static int run(struct cli *cli)
                         "--host %s: expected one host name or IPv4 address of this machine",
                         options->host);
     int rv = find_programs(&dev);
+    if (rv == 0) rv = cold_options_check(&options->cold);
     if (rv != 0) return rv;
     if (options->stop) {
         printf("%s: %s\n", cli->dir, dev_stop(&dev) ? "stopped" : "not running");

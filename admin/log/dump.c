@@ -6,7 +6,8 @@
  * Text is `what key=value ...`; JSON has an object in each line, with the same keys. */
 #include <sys/stat.h>
 
-#include "admin/cli/key_option.h"
+#include "admin/cold/reader.h"
+#include "admin/log/read_options.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -20,6 +21,10 @@ struct dump {
     uint64_t found_count;
     struct buf line;
     struct data_keys keys;
+    struct stream_head head; /* The current stream's. */
+    struct objects objects;
+    struct piece_reader cold; /* Its objects are NULL unless the bucket is named and works. */
+    uint64_t cold_count, cold_printed; /* Pieces. */
 };
 
 /* ---- lines ---- */
@@ -129,6 +134,7 @@ static bool head_print(void *arg, struct slice stream, const struct stream_head 
 {
     struct dump *dump = arg;
     dump->found_count++;
+    dump->head = *head;
     line_begin(dump, "stream", stream);
     number_put(dump, "first", head->first);
     number_put(dump, "last", head->last);
@@ -172,6 +178,92 @@ static bool record_print(void *arg, struct slice stream, const struct record_vie
     flag_put(dump, "erased", (record->flags & RECORD_ERASED) != 0);
     bytes_put(dump, "payload", record->payload);
     return line_end(dump);
+}
+
+/* ---- cold history ---- */
+
+/* The key is left out: a saved dump could otherwise decrypt records that are erased later. */
+static bool piece_line(struct dump *dump, const char *what, const struct piece_view *view)
+{
+    char object[COLD_NAME_TEXT_BYTES];
+    cold_name_text(&view->piece.object, object);
+    line_begin(dump, what, view->stream);
+    number_put(dump, "first", view->first);
+    number_put(dump, "last", view->last);
+    bytes_put(dump, "object", slice_str(object));
+    number_put(dump, "offset", view->piece.offset);
+    number_put(dump, "bytes", view->piece.bytes);
+    return line_end(dump);
+}
+
+static void cold_print(void *arg, const struct piece_view *view, struct slice records)
+{
+    ((struct dump *)arg)->cold_printed++;
+    for (struct record_view record; next_record(&records, &record);) {
+        if (record.seq < view->first || record.seq > view->last) continue;
+        if (view->piece.erased & cold_bit(record.seq)) {
+            record.flags |= RECORD_ERASED;
+            record.payload = slice_str("");
+        }
+        (void)record_print(arg, view->stream, &record);
+    }
+}
+
+static bool piece_print(void *arg, struct slice stream, const struct cold_piece *piece)
+{
+    struct dump *dump = arg;
+    struct piece_view view = piece_view_of(stream, &dump->head, piece);
+    dump->cold_count++;
+    if (!piece_line(dump, "piece", &view)) return false;
+    if (dump->cold.objects == NULL) return true;
+    int err = piece_reader_add(&dump->cold, &view);
+    if (err == 0) err = piece_reader_flush(&dump->cold);
+    if (err == 0) return true;
+    (void)cli_fail(EXIT_FAILED, "%s", objects_why(&dump->objects, err));
+    dump->cold.objects = NULL;
+    return true;
+}
+
+static bool txn_cold_print(struct dump *dump, const struct txn *txn)
+{
+    struct piece_view view = {.stream = txn->stream};
+    if (txn->cold_kind == TXN_COLD_PIECE && cold_piece_get(txn->cold, &view.piece)) {
+        view.last = view.piece.last;
+        view.first = cold_piece_first(view.last);
+        return piece_line(dump, "txn.piece", &view);
+    }
+    bool taken = true;
+    struct slice records = txn->cold_kind == TXN_COLD_RECALL ? txn->cold : slice_str("");
+    for (struct record_view record; taken && next_record(&records, &record);) {
+        line_begin(dump, "txn.recall", txn->stream);
+        number_put(dump, "seq", record.seq);
+        number_put(dump, "kind", record.kind);
+        bytes_put(dump, "payload", record.payload);
+        taken = line_end(dump);
+    }
+    return taken;
+}
+
+static int cold_open(struct dump *dump, struct cli_link *link, const struct cold_options *options)
+{
+    if (options->url[0] == '\0') return 0;
+    dump->cold =
+        (struct piece_reader){.objects = &dump->objects, .records = cold_print, .arg = dump};
+    return objects_open(&dump->objects, link, options, NULL);
+}
+
+static int cold_close(struct dump *dump, const struct cold_options *options, int rv)
+{
+    uint64_t left = dump->cold_count - dump->cold_printed;
+    piece_reader_close(&dump->cold);
+    objects_close(&dump->objects);
+    if (left == 0 || ferror(stdout)) return rv;
+    if (options->url[0] != '\0')
+        return cli_fail(EXIT_FAILED, "%" PRIu64 " piece%s could not be read from the bucket",
+                        PLURAL(left));
+    output_note("parley: to print the records of %" PRIu64 " cold piece%s, pass --cold-bucket\n",
+                PLURAL(left));
+    return rv;
 }
 
 /* ---- what is in the write-ahead log ---- */
@@ -227,14 +319,15 @@ static bool txn_print(void *arg, index_t index, int64_t time_ms, const struct tx
     number_put(dump, "checks", txn->checks_count);
     if (txn->trim != 0) number_put(dump, "trim", txn->trim);
     if (txn->forget != 0) number_put(dump, "forget", txn->forget);
-    return line_end(dump) && txn_attributes_print(dump, txn) && txn_records_print(dump, txn);
+    return line_end(dump) && txn_attributes_print(dump, txn) && txn_records_print(dump, txn) &&
+           txn_cold_print(dump, txn);
 }
 
 /* ---- all of it ---- */
 
 static int part_dump(struct dump *dump, struct offline *offline, unsigned part, char why[WHY_BYTES])
 {
-    const struct store_rows rows = {head_print, item_print, record_print, dump, NULL};
+    const struct store_rows rows = {head_print, item_print, record_print, dump, piece_print};
     struct store_look look;
     int err = offline_part(offline, part, false, &look, why, WHY_BYTES);
     if (err != 0) return err;
@@ -282,6 +375,7 @@ static int file_dump(struct dump *dump, struct env *env, const char *path)
 
 static int run(struct cli *cli)
 {
+    const struct read_options *options = cli->options;
     struct dump dump = {.json = output_is_json(),
                         .only = slice_str(cli->words[1] == NULL ? "" : cli->words[1])};
     char path[CLI_PATH_BYTES];
@@ -289,14 +383,15 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "the stream name is too long (at most %d bytes)",
                         STREAM_NAME_BYTES_MAX);
     int rv = cli_absolute(cli->words[0], path);
-    if (rv == 0) rv = key_options_read(cli->options, &dump.keys);
+    if (rv == 0) rv = key_options_read(&options->keys, &dump.keys);
     if (rv == 0) rv = cli_start_loop(cli);
+    if (rv == 0) rv = cold_open(&dump, cli->link, &options->cold);
     if (rv != 0) return rv;
     struct stat st;
     bool file = stat(path, &st) == 0 && S_ISREG(st.st_mode);
     rv = (file ? file_dump : folder_dump)(&dump, cli->link->env, path);
     buf_free(&dump.line);
-    return rv;
+    return cold_close(&dump, &options->cold, rv);
 }
 
 const struct command COMMAND_LOG_DUMP = {
@@ -308,6 +403,6 @@ const struct command COMMAND_LOG_DUMP = {
         "have been committed. DIR may also be a node's `overwritten` file.",
     .example = "parley log dump /var/lib/parley u/alice",
     .shared = CLI_JSON,
-    COMMAND_OPTIONS(key_options, KEY_OPTIONS),
+    COMMAND_OPTIONS(read_options, READ_OPTIONS),
     .run = run,
 };

@@ -3,7 +3,10 @@
 
 #include "admin/cli/dates.h"
 #include "admin/cli/key_option.h"
+#include "admin/cli/sync.h"
+#include "log/base/bytes.h"
 #include "raft/node/offline.h"
+#include "raft/part/keep.h"
 
 enum { WHY_BYTES = 1600 };
 
@@ -49,20 +52,51 @@ static int stat_node(struct offline *node)
     return intact ? EXIT_FINE : EXIT_FAILED;
 }
 
+static bool skip_head(void *arg, struct slice stream, const struct stream_head *head)
+{
+    (void)arg, (void)stream, (void)head;
+    return true;
+}
+
+static bool skip_record(void *arg, struct slice stream, const struct record_view *record)
+{
+    (void)arg, (void)stream, (void)record;
+    return true;
+}
+
+static bool stop_at_cold_rule(void *arg, struct slice stream, const struct item_view *item)
+{
+    (void)arg, (void)stream;
+    return !slice_starts(item->key, KEEP_HOT);
+}
+
+/* A partition has a rule for as long as it has cold history. */
+static bool has_cold_rule(struct offline *node, unsigned part)
+{
+    char name[SYNC_STREAM_BYTES], why[WHY_BYTES];
+    const struct store_rows rows = {
+        .head = skip_head, .item = stop_at_cold_rule, .record = skip_record};
+    struct slice stream =
+        sync_stream_of(node->identity.parts_count, (part_t)part, RULE_STREAMS, name);
+    return offline_rows(node, part, stream, &rows, why, sizeof(why)) == ERR_CANCELED;
+}
+
 static int verify_node(struct offline *node)
 {
     struct store_look look, all = {0};
     unsigned count = node->identity.parts_count;
-    bool intact = true;
+    bool intact = true, cold = false;
     for (unsigned i = 0; i < count; i++) {
         intact &= read_partition(node, i, true, &look);
         all.runs_count += look.runs_count;
         all.runs_bytes += look.runs_bytes;
         all.rows_count += look.rows_count;
+        cold = cold || has_cold_rule(node, i);
         output_progress("partition %u of %u, %.1f MB so far", i + 1, count,
                         (double)all.runs_bytes / 1e6);
     }
     if (!intact) return EXIT_FAILED;
+    if (cold) output_note("parley: this does not check cold history: use `parley cold verify`\n");
     return output_result(
         json_pack("{s:i, s:i, s:I, s:I}", "partitions", count, "runs", all.runs_count, "bytes",
                   (json_int_t)all.runs_bytes, "rows", (json_int_t)all.rows_count),
@@ -111,7 +145,9 @@ const struct command COMMAND_LOG_VERIFY = {
     .name = "log verify",
     .arguments = "DIR",
     .summary = "Check every byte in the data directory of a stopped node",
-    .details = "The command lists each damaged partition, and exits with code 1 if it finds any.",
+    .details =
+        "The command lists each damaged partition, and exits with code 1 if it finds any. Cold "
+        "history is not in the directory: check it with `parley cold verify`.",
     .example = "parley log verify /var/lib/parley",
     .shared = CLI_JSON,
     COMMAND_OPTIONS(key_options, KEY_OPTIONS),

@@ -15,7 +15,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "admin/cli/key_option.h"
+#include "admin/cold/reader.h"
+#include "admin/log/read_options.h"
 #include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
 #include "chatd/search/index_key.h"
@@ -50,6 +51,9 @@ struct search {
     struct output_table table;
     uint64_t files_count, bytes, found_count, failed_count;
     unsigned folders_count; /* Of nodes and of indexes. */
+    struct objects objects;
+    struct piece_reader cold; /* Its objects are NULL unless the bucket is named and works. */
+    uint64_t pieces_count, pieces_searched;
 };
 
 /* ---- texts ---- */
@@ -123,6 +127,29 @@ static void content_take(void *arg, struct slice stream, struct slice bytes)
             snprintf(text->where, WHERE_BYTES, "%.*s", (int)stream.len, (const char *)stream.data);
 }
 
+/* Cold records count as part of each file that has their key, because that makes them readable. */
+static void records_take(void *arg, const struct piece_view *view, struct slice records)
+{
+    ((struct search *)arg)->pieces_searched++;
+    content_take(arg, view->stream, records);
+}
+
+static void cold_check(struct search *search, int err)
+{
+    if (err == 0) return;
+    failed_tell(search, "the bucket", objects_why(&search->objects, err));
+    search->cold.objects = NULL;
+}
+
+static void piece_take(void *arg, struct slice stream, const struct cold_piece *piece)
+{
+    struct search *search = arg;
+    search->pieces_count++;
+    if (search->cold.objects == NULL) return;
+    cold_check(search, piece_reader_add(&search->cold,
+                                        &(struct piece_view){.stream = stream, .piece = *piece}));
+}
+
 /* For the texts that nothing unpacked has. key is not NULL for a file of an encrypted index, and
  * wal then says which file. */
 static void bytes_search(struct search *search, struct slice file, const struct index_key *key,
@@ -175,7 +202,9 @@ static void other_file_search(struct search *search, const char *path, struct sl
 {
     struct key_header header;
     bool encrypted = contents_key_header(file, &header);
-    int err = contents_unpack(search->env, path, file, &search->keys, content_take, search);
+    int err = contents_take(search->env, path, file, &search->keys,
+                            &(struct contents_taker){content_take, search, piece_take});
+    cold_check(search, piece_reader_flush(&search->cold));
     error_tell(search, path, err);
     if (!encrypted && slice_starts(file, "parlseal"))
         failed_tell(search, path, "it is part of a backup, and data is never erased from backups");
@@ -276,6 +305,11 @@ static void tree_search(struct search *search, const char *dir)
 
 static int print_result(struct search *search, const char *dir)
 {
+    if (search->pieces_searched < search->pieces_count)
+        failed_tell(search, "all cold history",
+                    search->cold.objects == NULL
+                        ? "pass its bucket with --cold-bucket and --cold-bucket-login"
+                        : "some objects are missing or damaged");
     if (search->failed_count == 0 && search->folders_count == 0)
         failed_tell(search, dir, "it contains no data directory or search index");
     bool clean = search->found_count == 0 && search->failed_count == 0;
@@ -289,8 +323,18 @@ static int print_result(struct search *search, const char *dir)
     return EXIT_FINE;
 }
 
+static int cold_open(struct search *search, struct cli_link *link,
+                     const struct cold_options *options)
+{
+    if (options->url[0] == '\0') return 0;
+    search->cold =
+        (struct piece_reader){.objects = &search->objects, .records = records_take, .arg = search};
+    return objects_open(&search->objects, link, options, NULL);
+}
+
 static int run(struct cli *cli)
 {
+    const struct read_options *options = cli->options;
     struct search search = {0};
     const char *const *given = cli->words + 1;
     for (; search.texts_count < TEXTS_MAX && given[search.texts_count] != NULL;
@@ -302,10 +346,12 @@ static int run(struct cli *cli)
                             "invalid search text \"%.80s\": expected %d to %d bytes of UTF-8",
                             given[search.texts_count], TEXT_BYTES_MIN, TEXT_BYTES_MAX);
     }
-    int rv = key_options_read(cli->options, &search.keys);
+    int rv = key_options_read(&options->keys, &search.keys);
     if (rv == 0) rv = cli_start_loop(cli);
     if (rv != 0) return rv;
     search.env = cli->link->env;
+    rv = cold_open(&search, cli->link, &options->cold);
+    if (rv != 0) return rv;
     for (unsigned i = 0; i < search.texts_count; i++)
         text_init(&search.texts[i], given[i]);
     tree_search(&search, cli->words[0]);
@@ -314,6 +360,8 @@ static int run(struct cli *cli)
         buf_free(&search.texts[i / FORMS].forms[i % FORMS]);
     buf_free(&search.lower);
     buf_free(&search.decrypted);
+    piece_reader_close(&search.cold);
+    objects_close(&search.objects);
     return rv;
 }
 
@@ -324,10 +372,10 @@ const struct command COMMAND_LOG_SEARCH = {
     .details =
         "Use this command to confirm that erased messages are gone from the disks. It ignores the "
         "case of ASCII letters, and also looks inside compressed and encrypted data. The exit code "
-        "is 1 if the "
-        "text is found, or if a file cannot be searched.",
+        "is 1 if the text is found, or if a file cannot be searched. A node with cold history "
+        "needs --cold-bucket.",
     .example = "parley log search /var/lib/parley 'my old address'",
     .shared = CLI_JSON,
-    COMMAND_OPTIONS(key_options, KEY_OPTIONS),
+    COMMAND_OPTIONS(read_options, READ_OPTIONS),
     .run = run,
 };

@@ -147,6 +147,25 @@ groups:
         annotations:
           summary: Deleted messages are still on the disk of {{ $labels.instance }} after a day
           description: Compaction needs free disk space to remove them.
+      - alert: ParleyColdBucketDown
+        expr: parley_logd_cold_failing_ms > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the bucket that holds cold history"
+          description: Users cannot load old messages. Sending still works. `parley status` shows the bucket's error.
+      - alert: ParleyColdObjectLost
+        expr: parley_logd_cold_lost > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} found a missing or damaged object in the cold history bucket"
+          description: Run `parley cold verify` to list the objects, and restore them before their earlier versions expire.
+      - alert: ParleyColdErasureLate
+        expr: parley_logd_cold_overdue_ms > 10 * 3600 * 1000
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} is overdue in erasing deleted messages from cold history"
+          description: It must rewrite their objects in the bucket. `parley status` shows what prevents that.
       - alert: ParleyCertificateEnds
         expr: >
           min by (instance) (

@@ -405,6 +405,11 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 /* The key identifies a backup folder, and the value its latest backup (admin/backup/rollback.h). */
 #define BACKUPS_STREAM "sys/backups"
 
+/* Written by `parley cold sweep`. */
+#define COLD_STREAM "sys/cold"
+#define COLD_UNUSED "unused/" /* <object>: a time at which no piece named this object. */
+#define COLD_SWEPT "swept"    /* The time of the latest sweep. */
+
 /* <suffix>: one stream in each partition, with the default retention of chats (KEEP_RULE). */
 #define RULE_STREAMS "keep/"
 

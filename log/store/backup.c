@@ -473,6 +473,13 @@ int backup_rows_open(struct env *env, const char *dir, const struct sealed_key *
     return 0;
 }
 
+void backup_rows_watch(struct backup_reader *reader, void (*each)(void *arg, const struct row *row),
+                       void *arg)
+{
+    reader->run.each = each;
+    reader->run.arg = arg;
+}
+
 int backup_rows_next(struct backup_reader *reader, struct slice *out)
 {
     int err = sealed_next(reader->file, SEALED_PIECE_BYTES, out);

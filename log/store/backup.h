@@ -113,6 +113,10 @@ struct backup_reader; /* Made by backup_rows_open, freed by backup_rows_close. *
 MUST_CHECK int backup_rows_open(struct env *env, const char *dir, const struct sealed_key *key,
                                 uint64_t number, part_t part, const struct backup_link *link,
                                 struct backup_reader **out, const struct backup_rows **rows);
+/* Have backup_rows_next pass each row to `each`, which may be NULL. Call this before it. */
+struct row;
+void backup_rows_watch(struct backup_reader *reader, void (*each)(void *arg, const struct row *row),
+                       void *arg);
 /* The next bytes of the run, checked; borrowed until the next call. Empty: that was all. */
 MUST_CHECK int backup_rows_next(struct backup_reader *reader, struct slice *out);
 void backup_rows_close(struct backup_reader *reader); /* NULL is fine. */

@@ -7,24 +7,36 @@
 
 enum { CACHE_BYTES = 16 * 1024 * 1024 }; /* Blocks are read once: hardly any is kept. */
 
-struct taker {
-    contents_cb *each;
-    void *arg;
-};
+static void piece_unpack(const struct contents_taker *taker, struct slice stream,
+                         struct slice bytes)
+{
+    struct cold_piece piece;
+    if (taker->piece != NULL && cold_piece_get(bytes, &piece))
+        taker->piece(taker->arg, stream, &piece);
+}
+
+static void txn_unpack(const struct contents_taker *taker, struct slice stream, struct slice bytes)
+{
+    struct txn txn;
+    taker->each(taker->arg, stream, bytes);
+    if (taker->piece == NULL || txn_decode(bytes, &txn) != 0) return;
+    if (txn.cold_kind == TXN_COLD_PIECE) piece_unpack(taker, stream, txn.cold);
+    txn_free(&txn);
+}
 
 /* What is no entry of a store is one of raft's own, or torn. */
 static void entry_unpack(void *arg, struct slice entry)
 {
-    const struct taker *taker = arg;
+    const struct contents_taker *taker = arg;
     struct entry_view view;
     struct slice txn, stream;
     if (entry_open(entry, &view) != 0) return;
     while (entry_next(&view, &txn))
-        if (txn_peek_stream(txn, &stream) == 0) taker->each(taker->arg, stream, txn);
+        if (txn_peek_stream(txn, &stream) == 0) txn_unpack(taker, stream, txn);
     entry_view_free(&view);
 }
 
-static int rows_unpack(struct run *run, const struct taker *taker)
+static int rows_unpack(struct run *run, const struct contents_taker *taker)
 {
     struct run_iter iter;
     struct slice stream, rest;
@@ -34,6 +46,7 @@ static int rows_unpack(struct run *run, const struct taker *taker)
          run_iter_next(&iter)) {
         taker->each(taker->arg, stream, iter.row.key);
         taker->each(taker->arg, stream, iter.row.value);
+        if (class == ROW_PIECE) piece_unpack(taker, stream, iter.row.value);
     }
     int err = iter.valid ? ERR_CORRUPT : iter.err;
     run_iter_close(&iter);
@@ -42,7 +55,7 @@ static int rows_unpack(struct run *run, const struct taker *taker)
 
 /* start and bytes: the beginning and the length of the file's decrypted content. */
 static int run_unpack(struct env *env, const char *path, const struct file_key *key,
-                      struct slice start, uint64_t bytes, const struct taker *taker)
+                      struct slice start, uint64_t bytes, const struct contents_taker *taker)
 {
     struct reader head = reader_of(start);
     if (!slice_equal(read_bytes(&head, 8), slice_str("parlyrun"))) return 0;
@@ -63,7 +76,7 @@ static int run_unpack(struct env *env, const char *path, const struct file_key *
 
 /* Runs can be huge, so only the first piece is decrypted in memory. */
 static int sealed_unpack(struct env *env, const char *path, const struct file_key *key,
-                         const struct taker *taker)
+                         const struct contents_taker *taker)
 {
     struct data_reader *reader;
     uint8_t start[RUN_HEAD_BYTES];
@@ -80,7 +93,13 @@ static int sealed_unpack(struct env *env, const char *path, const struct file_ke
 int contents_unpack(struct env *env, const char *path, struct slice file,
                     const struct data_keys *keys, contents_cb *each, void *arg)
 {
-    struct taker taker = {each, arg};
+    return contents_take(env, path, file, keys, &(struct contents_taker){.each = each, .arg = arg});
+}
+
+int contents_take(struct env *env, const char *path, struct slice file,
+                  const struct data_keys *keys, const struct contents_taker *given)
+{
+    struct contents_taker taker = *given;
     struct file_key key;
     int err = wal_entries(file, keys, entry_unpack, &taker);
     if (err != ERR_NOT_FOUND) return err;

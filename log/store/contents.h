@@ -6,6 +6,7 @@
 #define LOG_STORE_CONTENTS_H_
 
 #include "log/crypt/cipher.h"
+#include "log/stream/piece.h"
 
 /* The key or the value of a row, or a transaction, and the stream that it is of; both borrowed
  * until return. */
@@ -16,6 +17,16 @@ typedef void contents_cb(void *arg, struct slice stream, struct slice bytes);
  * lacks the file's key. */
 MUST_CHECK int contents_unpack(struct env *env, const char *path, struct slice file,
                                const struct data_keys *keys, contents_cb *each, void *arg);
+
+/* The same, but also call `piece`, unless it is NULL, for every piece of cold history whose key is
+ * in the file. */
+struct contents_taker {
+    contents_cb *each;
+    void *arg;
+    void (*piece)(void *arg, struct slice stream, const struct cold_piece *piece);
+};
+MUST_CHECK int contents_take(struct env *env, const char *path, struct slice file,
+                             const struct data_keys *keys, const struct contents_taker *taker);
 
 /* Append the decrypted bytes of any file of a node to out. A plain file is copied. An encrypted run
  * becomes the plain run, and a log file keeps its layout. Torn and damaged parts are decrypted as

@@ -15,6 +15,20 @@ static int footer_take(struct run_stream *stream, struct slice frame)
     return err;
 }
 
+/* The frame is whole, so if it fails the check for rows, it is of another kind. */
+static int rows_give(const struct run_stream *stream, struct slice frame)
+{
+    struct run_place place = {stream->id, stream->offset, RUN_BLOCK_ROWS};
+    struct rows_reader rows;
+    struct buf content = {0};
+    bool has_rows = run_frame_get(frame, place, RUN_FOOTER_BYTES_MAX, &content) == 0;
+    rows_open(&rows, buf_bytes(&content));
+    for (struct row row; has_rows && rows_next(&rows, &row);)
+        stream->each(stream->arg, &row);
+    buf_free(&content);
+    return has_rows && rows.r.failed ? ERR_CORRUPT : 0;
+}
+
 /* How many bytes of those at hand are checked now; 0: more are needed. */
 static int part_check(struct run_stream *stream, struct slice at, size_t *checked)
 {
@@ -41,7 +55,8 @@ static int part_check(struct run_stream *stream, struct slice at, size_t *checke
     struct slice frame = {at.data, bytes};
     if (!run_frame_whole(frame, stream->id, stream->offset)) return ERR_CORRUPT;
     *checked = bytes;
-    return stream->offset + bytes == tail ? footer_take(stream, frame) : 0;
+    if (stream->offset + bytes == tail) return footer_take(stream, frame);
+    return stream->each != NULL ? rows_give(stream, frame) : 0;
 }
 
 int run_stream_put(struct run_stream *stream, struct slice bytes)

@@ -12,7 +12,10 @@
 
 /* All zeroes but for bytes is one that begins. */
 struct run_stream {
-    uint64_t bytes;     /* Of the whole run: set by the caller. */
+    uint64_t bytes; /* Of the whole run: set by the caller. */
+    /* Optional, and set by the caller: gets each row in order. The row is borrowed until return. */
+    void (*each)(void *arg, const struct row *row);
+    void *arg;
     struct buf pending; /* Private, as the rest: came, and is not checked. */
     uint64_t offset;    /* Of its first byte. */
     uint64_t id, footer_at;

@@ -71,7 +71,7 @@ def serve(later, port, path, *words, **how):
 
 def minio(later, port, bucket):
     """An S3 store with one bucket; s3.login has its key."""
-    (WORK / "s3" / bucket).mkdir(parents=True)
+    (WORK / "s3" / bucket).mkdir(parents=True, exist_ok=True)
     (WORK / "s3.login").write_text("parley:a-secret-word\n")
     serve(later, port, "/minio/health/cluster",
           MINIO, "server", "--quiet", "--address", f"127.0.0.1:{port}", WORK / "s3",

@@ -87,3 +87,9 @@ foreach(name IN LISTS fuzz_targets)
   soak(${name} "./${name} -seed=$seed -max_total_time=30 ${FUZZ_OPTIONS} \
     -seed_inputs=@fuzz/${name}/seeds -dict=fuzz/${name}/dictionary" ${name} fuzz_seeds)
 endforeach()
+
+# Cold history in MinIO, as an operator uses it.
+foreach(scenario Cluster Erasure Losses Restores Sweeps)
+  string(TOLOWER ${scenario} name)
+  soak(cold_${name} "${tests}/admin/run cold/cold_history_test $PWD/parley ${scenario}" release sanitized parley)
+endforeach()

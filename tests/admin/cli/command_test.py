@@ -98,6 +98,10 @@ class Every(unittest.TestCase):
                 ([*export, "--since", "24-12-26"], "the year first"),
                 ([*backup, "open", "--key", ""], "the value is empty"),
                 ([*backup, ""], "is empty"),
+                (["org", "keep", "--hot-days", "-1"], "from 0 to 36500"),
+                (["org", "keep", "--hot-days", "1e3"], "from 0 to 36500"),
+                (["cold", "sweep", *HERE], "--after is required"),
+                (["cold", "sweep", "--after", "60"], "with a unit"),
                 (["chat", "list", *HERE, "--who="], "the value is empty")]:
             with self.subTest(words):
                 done = run(*words)
@@ -138,6 +142,17 @@ class Every(unittest.TestCase):
         for time in ("2028-02-29", "2026-12-24 18:30:05", "2026-12-24 18:30 utc", "2026-12-24T18:30:05Z"):
             self.assertEqual(run("restore", "--until", time, "-h").returncode, 0, time)
 
+    def test_setup_gives_every_node_the_bucket(self):
+        (WORK / "cold.login").write_text("\ufeffkey:secret\r\n")
+        bucket = ["--cold-bucket", "https://s3.example/history", "--cold-bucket-login", WORK / "cold.login"]
+        self.assertIn("requires --cold-bucket", run("setup", "a", *bucket[2:]).stderr)
+        self.assertIn("--hot-days", run("setup", "a", "b", "c", "--dir", "cold", *bucket).stdout)
+        for folder in (WORK / "cold" / machine for machine in "123"):
+            self.assertIn("cold-bucket = https://s3.example/history\ncold-bucket-login = /etc/parley/cold.login\n",
+                          (folder / "logd.ini").read_text())
+            login = folder / "cold.login"
+            self.assertEqual((login.read_text(), login.stat().st_mode & 0o777), ("key:secret\n", 0o600))
+
     def test_what_setup_prints_can_be_pasted(self):
         self.assertIn(f"scp '{WORK}/my setup'/1/* ", run("setup", "a", "--dir", WORK / "my setup").stdout)
 
@@ -158,7 +173,7 @@ class OnACluster(unittest.TestCase):
                    ["user", "show", "alice"], ["bot", "list"], ["org", "people"], ["org", "notices"],
                    ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
-                   ["backup", f"{new}-backup"]]
+                   ["backup", f"{new}-backup"], ["cold", "status"]]
         changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url],
                     ["user", "add", new, *url], ["user", "reset", new, *url],
                     ["user", "role", new, "member"],
@@ -168,7 +183,7 @@ class OnACluster(unittest.TestCase):
                     ["bot", "remove", f"{new}bot"], ["hook", "add", f"{new}hook", *hook],
                     ["command", "add", new, "--to", "https://bot.example", *hook],
                     ["org", "people", "all"], ["org", "notices", "text"], ["org", "keep", "--forever"],
-                    ["import", archive], ["chat", "post", chat, "hello"]]
+                    ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"]]
         return [(words, False) for words in looking] + [(words, True) for words in changing]
 
     def test_what_changes_a_cluster_says_which(self):
@@ -176,6 +191,11 @@ class OnACluster(unittest.TestCase):
             done = run(*words, *HERE)
             said = re.search(f"using cluster [0-9a-f]{{16}} at 127.0.0.1:{PORT + 1}\n", done.stderr)
             self.assertEqual((done.returncode, bool(said)), (0, changes), done)
+
+    def test_cold_history_needs_a_bucket(self):
+        for words in (["org", "keep", "--hot-days", 90], ["cold", "verify"], ["cold", "sweep", "--after", "60d"]):
+            done = run(*words, *HERE)
+            self.assertEqual((done.returncode, "no node has a bucket" in done.stderr), (1, True), done)
 
     def test_doctor_finds_the_settings_of_a_dev_cluster(self):
         self.alice.do("push.get")  # This creates the VAPID key.

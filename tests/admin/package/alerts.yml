@@ -391,3 +391,45 @@ tests:
             exp_annotations:
               summary: No backup from the last 36 hours has been verified
               description: See `journalctl -u 'parley-backup*'`, or "Schedule backups" in admin/docs/backup-and-recovery.md (in /usr/share/doc/parley).
+  - interval: 10m
+    input_series: # Node b recovers before the next evaluation.
+      - series: parley_logd_cold_failing_ms{instance="a"}
+        values: 0+600000x4
+      - series: parley_logd_cold_failing_ms{instance="b"}
+        values: 0 60000 0x2
+      - series: parley_logd_cold_lost{instance="a"}
+        values: 0 0 1x2
+      - series: parley_logd_cold_lost{instance="b"}
+        values: 0x4
+      - series: parley_logd_cold_overdue_ms{instance="a"}
+        values: 35000000+600000x4
+      - series: parley_logd_cold_overdue_ms{instance="b"}
+        values: 0 60000 0x2
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ParleyColdBucketDown
+      - eval_time: 20m
+        alertname: ParleyColdBucketDown
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a }
+            exp_annotations:
+              summary: a cannot use the bucket that holds cold history
+              description: Users cannot load old messages. Sending still works. `parley status` shows the bucket's error.
+      - eval_time: 10m
+        alertname: ParleyColdObjectLost
+      - eval_time: 20m
+        alertname: ParleyColdObjectLost
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a }
+            exp_annotations:
+              summary: a found a missing or damaged object in the cold history bucket
+              description: Run `parley cold verify` to list the objects, and restore them before their earlier versions expire.
+      - eval_time: 10m
+        alertname: ParleyColdErasureLate
+      - eval_time: 30m
+        alertname: ParleyColdErasureLate
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: a is overdue in erasing deleted messages from cold history
+              description: It must rewrite their objects in the bucket. `parley status` shows what prevents that.

@@ -1,0 +1,160 @@
+/* admin/cluster/cold_nodes.c -- see cold_nodes.h. */
+#include "admin/cluster/cold_nodes.h"
+
+#include "admin/cli/dates.h"
+#include "chatd/proto/json.h"
+
+enum {
+    SETTLE_MS = 30 * 1000,
+    POLL_MS = 100,
+    OVERDUE_MS = 10 * 3600 * 1000, /* Erasing the old key takes the rest of the 24 hours. */
+};
+
+static const json_t *cold_of(const struct survey *survey, unsigned place)
+{
+    return json_object_get(survey->nodes[place].tree, "cold");
+}
+
+static const char *text_of(const struct survey *survey, unsigned place, const char *key)
+{
+    return json_string_value(json_object_get(cold_of(survey, place), key));
+}
+
+const char *cold_nodes_setting(const struct survey *survey, const char *key)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        if (text_of(survey, i, "bucket") != NULL) return text_of(survey, i, key);
+    return NULL;
+}
+
+/* ---- problems ---- */
+
+/* What is wrong with the node's bucket setting, compared with the others', or NULL. */
+static json_t *setting_problem(const struct survey *survey, unsigned place)
+{
+    const char *common = cold_nodes_setting(survey, "bucket");
+    const char *own = text_of(survey, place, "bucket");
+    if (common == NULL || cold_of(survey, place) == NULL) return NULL;
+    if (own == NULL)
+        return json_sprintf("has no bucket: set cold-bucket = %s in its logd.ini and restart it",
+                            common);
+    if (strcmp(own, common) == 0) return NULL;
+    return json_sprintf(
+        "has cold-bucket = %s, but another node has %s: all nodes need the same one", own, common);
+}
+
+static void problem_add(json_t *problems, unsigned node, const char *cause, json_t *text)
+{
+    if (text == NULL) return;
+    json_array_append_new(problems,
+                          json_pack("{s:i, s:s, s:o}", "node", node, "cause", cause, "text", text));
+}
+
+json_t *cold_nodes_problems(const struct survey *survey)
+{
+    char time[DATE_TEXT_BYTES];
+    json_t *problems = json_array();
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *cold = cold_of(survey, i);
+        const char *error = text_of(survey, i, "error");
+        unsigned node = survey_node(survey, i);
+        json_t *setting = setting_problem(survey, i);
+        bool unset = setting != NULL && text_of(survey, i, "bucket") == NULL;
+        problem_add(problems, node, "settings", setting);
+        if (error != NULL && !unset)
+            problem_add(
+                problems, node, "bucket",
+                json_sprintf("has been unable to use the bucket for %s: %s",
+                             duration_text(survey_number(cold, "failing_ms"), time), error));
+        if (survey_number(cold, "lost") > 0)
+            problem_add(problems, node, "lost",
+                        json_string("found a missing or damaged object: run `parley cold verify`"));
+        if (survey_number(cold, "overdue_ms") > OVERDUE_MS)
+            problem_add(problems, node, "overdue",
+                        json_sprintf("is overdue in erasing deleted messages from the bucket (%s)",
+                                     duration_text(survey_number(cold, "overdue_ms"), time)));
+    }
+    return problems;
+}
+
+bool cold_nodes_healthy(const struct survey *survey)
+{
+    json_t *problems = cold_nodes_problems(survey);
+    bool healthy = json_array_size(problems) == 0;
+    json_decref(problems);
+    return healthy;
+}
+
+void cold_nodes_print(const struct survey *survey)
+{
+    const char *bucket = cold_nodes_setting(survey, "bucket");
+    json_t *problems = cold_nodes_problems(survey), *problem;
+    size_t i;
+    if (bucket != NULL || json_array_size(problems) > 0) {
+        output_text("cold history bucket: ");
+        output_escaped(slice_str(bucket != NULL ? bucket : "none"));
+        output_text("\n");
+    }
+    json_array_foreach(problems, i, problem)
+    {
+        output_text("  node %" PRIu64 " ", survey_number(problem, "node"));
+        output_escaped(json_member_slice(problem, "text")); /* It may quote the bucket. */
+        output_text("\n");
+    }
+    json_decref(problems);
+}
+
+/* ---- preconditions ---- */
+
+/* A drained node never leads, so it may be down. */
+static bool may_be_down(const struct survey *survey, unsigned place)
+{
+    return survey->nodes[place].tree == NULL && survey_drained(survey, survey_node(survey, place));
+}
+
+int cold_nodes_require(const struct survey *survey)
+{
+    if (cold_nodes_setting(survey, "bucket") == NULL)
+        return cli_fail(
+            EXIT_FAILED,
+            "no node has a bucket: set cold-bucket = URL in logd.ini on every node, and "
+            "restart the nodes one at a time");
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        unsigned node = survey_node(survey, i);
+        if (may_be_down(survey, i)) continue;
+        if (cold_of(survey, i) == NULL)
+            return cli_fail(EXIT_UNHEALTHY,
+                            "cannot check the bucket of node %u, which is down or has no data: see "
+                            "`parley status`",
+                            node);
+        json_t *problem = setting_problem(survey, i);
+        if (problem == NULL) continue;
+        int rv = cli_fail(EXIT_FAILED, "node %u %s", node, json_string_value(problem));
+        json_decref(problem);
+        return rv;
+    }
+    return 0;
+}
+
+/* A node reports `sweeping` from before an upload until its transactions are decided. So it is
+ * enough to see each node idle once. */
+int cold_nodes_settle(struct cli *cli, unsigned *node)
+{
+    bool idle[NODES_MAX] = {false};
+    for (uint64_t until_ms = env_now_ms(cli->link->env) + SETTLE_MS;;) {
+        struct survey survey;
+        bool settled = true;
+        *node = 0;
+        if (survey_ask(cli, &survey) != 0) return ERR_TIMEOUT;
+        for (unsigned i = 0; i < cli->nodes_count; i++) {
+            idle[i] |= may_be_down(&survey, i) ||
+                       json_is_false(json_object_get(cold_of(&survey, i), "sweeping"));
+            if (!idle[i]) *node = survey_node(&survey, i);
+            settled &= idle[i];
+        }
+        survey_free(&survey);
+        if (settled) return 0;
+        cli_sleep(cli->link, POLL_MS);
+        if (env_now_ms(cli->link->env) > until_ms) return ERR_TIMEOUT;
+    }
+}

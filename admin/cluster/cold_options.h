@@ -1,0 +1,30 @@
+/* admin/cluster/cold_options.h -- the options that name the bucket for cold history.
+ *
+ * Errors: 0, or an exit code after its message. */
+#ifndef ADMIN_CLUSTER_COLD_OPTIONS_H_
+#define ADMIN_CLUSTER_COLD_OPTIONS_H_
+
+#include "raft/http/outbound_proxy.h"
+#include "raft/program/command_options.h"
+#include "raft/s3/bucket.h"
+
+struct cold_options {
+    const char *url, *region, *credentials, *proxy, *proxy_login;
+};
+extern const struct command_option COLD_OPTIONS[];
+
+/* Fill in a zeroed bucket and proxy, which the caller frees in any case. */
+MUST_CHECK int cold_options_parse(const struct cold_options *options, struct bucket *bucket,
+                                  struct outbound_proxy *proxy);
+/* Validate the options, all of which may be absent. The bucket is not contacted. */
+MUST_CHECK int cold_options_check(const struct cold_options *options);
+
+enum { COLD_SETTINGS = 5 };
+struct cold_setting {
+    const char *name, *value; /* Borrowed. The value is empty if the option is absent. */
+    const char *copy;         /* If the value is a file: its usual name in /etc/parley. */
+};
+/* List the options in their order, under the names of logd's settings. */
+void cold_options_list(const struct cold_options *options, struct cold_setting out[COLD_SETTINGS]);
+
+#endif /* ADMIN_CLUSTER_COLD_OPTIONS_H_ */

@@ -1,0 +1,38 @@
+/* admin/cold/pieces.h -- lists the pieces of a running cluster. This never needs the bucket.
+ *
+ * A walk that returns 0 has visited every piece that existed from its start to its end.
+ * Borrows: what a callback is given, until it returns. An error from it ends the walk.
+ * Thread:  runs the link's loop. Errors: 0, or an ERR_*; ERR_CORRUPT if a list has a gap. */
+#ifndef ADMIN_COLD_PIECES_H_
+#define ADMIN_COLD_PIECES_H_
+
+#include "admin/cli/cli.h"
+#include "log/cold/object.h"
+
+/* A piece, and those of its records that still count: retention and recall each take some. */
+struct piece_view {
+    struct slice stream;
+    seq_t first, last;
+    struct cold_piece piece;
+};
+/* head must have its cold fields. */
+struct piece_view piece_view_of(struct slice stream, const struct stream_head *head,
+                                const struct cold_piece *piece);
+static inline uint64_t piece_records(const struct piece_view *view)
+{
+    return view->last + 1 - view->first;
+}
+
+typedef int pieces_cb(void *arg, const struct piece_view *view);
+MUST_CHECK int pieces_of_stream(struct task *task, struct slice stream, pieces_cb *each, void *arg);
+MUST_CHECK int pieces_of_cluster(struct cli_link *link, pieces_cb *each, void *arg);
+
+struct pieces_total {
+    uint64_t streams, pieces, records, bytes;
+    uint64_t inherited_pieces; /* In objects of a cluster from which this one was restored. */
+    uint64_t due_pieces;       /* They still have to be rewritten without erased payloads. */
+    uint64_t part_bytes[PARTITIONS_MAX];
+};
+MUST_CHECK int pieces_count(struct cli_link *link, struct pieces_total *out);
+
+#endif /* ADMIN_COLD_PIECES_H_ */

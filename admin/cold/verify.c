@@ -1,0 +1,55 @@
+/* admin/cold/verify.c -- parley cold verify: read every piece from the bucket. The nodes only list
+ * the pieces, so that their caches cannot hide a loss. */
+#include "admin/cold/check.h"
+
+static int verify(struct cli_link *link, struct objects *objects)
+{
+    struct cold_check check;
+    cold_check_init(&check, objects);
+    int err = cold_check_finish(&check, pieces_of_cluster(link, cold_check_add, &check));
+    if (err != 0)
+        return cli_fail(EXIT_FAILED, "the check is incomplete: %s", objects_why(objects, err));
+    output_json(json_pack("{s:b, s:o, s:o, s:o, s:o, s:o}", "intact", check.lost_records == 0,
+                          "pieces", json_of_uint(check.pieces), "records",
+                          json_of_uint(check.records), "bytes", json_of_uint(check.bytes),
+                          "lost_records", json_of_uint(check.lost_records), "lost_chats",
+                          json_of_uint(check.lost_streams)));
+    if (check.lost_records == 0) {
+        output_text("cold history is intact: %" PRIu64 " record%s, %.1f MB\n",
+                    PLURAL(check.records), (double)check.bytes / 1e6);
+        return EXIT_FINE;
+    }
+    fflush(stdout);
+    return cli_fail(
+        EXIT_FAILED,
+        "%" PRIu64 " of %" PRIu64 " cold records are lost, in %" PRIu64
+        " chat%s: restore the objects from the bucket's earlier versions or its replica",
+        check.lost_records, check.records, PLURAL(check.lost_streams));
+}
+
+static int run(struct cli *cli)
+{
+    struct survey survey;
+    struct objects objects = {0};
+    int rv = survey_make(cli, &survey);
+    if (rv != 0) return rv;
+    rv = cli_connect(cli);
+    if (rv == 0) rv = objects_open(&objects, cli->link, cli->options, &survey);
+    survey_free(&survey);
+    if (rv == 0) rv = verify(cli->link, &objects);
+    objects_close(&objects);
+    return rv;
+}
+
+const struct command COMMAND_COLD_VERIFY = {
+    .name = "cold verify",
+    .summary = "Check that all cold history can be read from the bucket",
+    .details =
+        "The command downloads and decrypts every cold record, by default from the nodes' bucket. "
+        "It lists each missing or damaged object with the chats that it affects, and then exits "
+        "with code 1. To check a replica of the bucket, name it with --cold-bucket.",
+    .example = "parley cold verify --cold-bucket-login /etc/parley/cold.login",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(cold_options, COLD_OPTIONS),
+    .run = run,
+};
