@@ -267,6 +267,10 @@ static struct compaction *search_create(struct store *store)
     compaction->stage = STAGE_SEARCH;
     compaction->view = store->view;
     view_ref(compaction->view);
+    if (!erased_due(store)) {
+        compaction->search = erased_count_open(store);
+        return compaction;
+    }
     compaction->search = erased_search_open(store->view, store->erasing.known.index,
                                             store->folder.manifest.facts.time_ms);
     const struct run *newest = store->view->runs[0];
@@ -413,6 +417,7 @@ static void search_done(struct store *store, const struct compaction *compaction
 {
     const struct view *view = compaction->view;
     CHECK(store->merging.holders_count == 0);
+    if (erased_count_end(store, compaction->search)) return;
     store->merging.holders = mem_resize(store->merging.holders,
                                         view->runs_count * sizeof(store->merging.holders[0]) + 1);
     for (unsigned i = 0; i < view->runs_count; i++)
@@ -516,7 +521,7 @@ static int begin_erased(struct store *store, uint64_t room_bytes)
         store->merging.holders_count--; /* Written again. */
         if (store->merging.holders_count == 0) erased_gone(store);
     }
-    if (!erased_due(store)) return ERR_NOT_FOUND;
+    if (!erased_due(store) && !erased_count_due(store)) return ERR_NOT_FOUND;
     store->merging.compaction = search_create(store);
     return 0;
 }
@@ -540,7 +545,7 @@ static int begin_similar(struct store *store, uint64_t room_bytes)
 
 static bool erasure_waits(const struct store *store)
 {
-    return store->merging.holders_count > 0 || erased_due(store);
+    return store->merging.holders_count > 0 || erased_due(store) || erased_count_due(store);
 }
 
 /* An erasure pass can take hours. Runs must not pile up meanwhile, but neither may a store that

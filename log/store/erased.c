@@ -7,14 +7,18 @@
  * is written again by itself without the rows that newer runs replace (log/store/compact.c). What
  * retention took from a stream is found in the same way, by its head; and so are the attributes
  * that it forgot.
+ *
  * Cold history: the head also leads to the local rows of cold records, and to the rows of pieces
  * that were trimmed or recalled. The key of a piece that was rewritten counts as an erased payload.
  * When many records have moved, the search does not wait half a day, so that the disk shrinks at
- * once. Overlap: a repaired run reaches further than the run that it replaced, and an installed run
- * may start inside an older one. A payload can therefore be in several runs, also in one whose
- * position and recorded time say that it ended before the record was written. Time: entries have
- * the time of a majority's clocks, which never goes back, so it may be ahead of ours for long after
- * those were wrong. Then the time since the last search counts. */
+ * once. After a restart or an install, the moves are counted from the rows of their pieces.
+ *
+ * Overlap: a repaired run reaches further than the run that it replaced, and an installed run may
+ * start inside an older one. A payload can therefore be in several runs, also in one whose position
+ * and recorded time say that it ended before the record was written.
+ *
+ * Time: entries have the time of a majority's clocks, which never goes back, so it may be ahead of
+ * ours for long after those were wrong. Then the time since the last search counts. */
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
@@ -32,10 +36,12 @@ enum {
 
 struct erased_search {
     struct view *view;
-    struct merge merge; /* Of the rows written since the last search, where an older run is. */
-    int64_t *times_ms;  /* For each run: no record in it was written later. */
-    bool *holds;        /* Whether a run of the view has such a payload. */
-    bool rekeyed;       /* The current stream may have had a piece under several keys. */
+    struct merge merge;  /* Of the rows written since the last search, where an older run is. */
+    int64_t *times_ms;   /* For each run: no record in it was written later. */
+    bool *holds;         /* Whether a run of the view has such a payload. */
+    bool rekeyed;        /* The current stream may have had a piece under several keys. */
+    index_t count_up_to; /* If not 0, the search only counts the moves up to this entry. */
+    uint64_t moved_bytes;
 };
 
 /* The time of a run's last entry when that of the next newer run is `newer_ms`. */
@@ -87,6 +93,42 @@ void erased_moved(struct store *store, index_t index, size_t bytes)
     store->erasing.moved_ms = env_now_ms(store->env);
 }
 
+void erased_uncounted(struct store *store)
+{
+    store->erasing.moved_bytes = 0;
+    store->erasing.uncounted_index = store->folder.manifest.facts.index;
+}
+
+/* A run that has a piece also has its stream's head, which sets erased_ms to INT64_MIN. */
+bool erased_count_due(const struct store *store)
+{
+    const struct erasing *erasing = &store->erasing;
+    if (erasing->uncounted_index <= erasing->known.index) return false;
+    if (store->cold.bucket == NULL || level_of(store->level) < LEVEL_COLD) return false;
+    for (unsigned i = 0; i + 1 < store->view->runs_count; i++) {
+        const struct run *run = store->view->runs[i];
+        if (has_new_erasures(store, run) && run_facts(run)->erased_ms == INT64_MIN &&
+            run_facts(run)->from < erasing->uncounted_index)
+            return true;
+    }
+    return false;
+}
+
+struct erased_search *erased_count_open(struct store *store)
+{
+    struct erased_search *search = erased_search_open(store->view, store->erasing.known.index,
+                                                      store->folder.manifest.facts.time_ms);
+    search->count_up_to = store->erasing.uncounted_index;
+    store->erasing.uncounted_index = 0; /* If this fails, the regular search frees the space. */
+    return search;
+}
+
+bool erased_count_end(struct store *store, const struct erased_search *search)
+{
+    store->erasing.moved_bytes += search->moved_bytes;
+    return search->count_up_to != 0;
+}
+
 static bool moved_enough(const struct store *store)
 {
     const struct erasing *erasing = &store->erasing;
@@ -119,6 +161,7 @@ bool erased_urgent(const struct store *store)
 void erased_open(struct store *store)
 {
     store->erasing.known = store->folder.manifest.erased;
+    erased_uncounted(store);
 }
 
 void erased_upgrade(struct store *store)
@@ -352,6 +395,15 @@ static int lost_find(struct erased_search *search, struct slice key, const struc
     return 0;
 }
 
+/* Pieces that were only updated count too. At worst, that starts a search early. */
+static void move_count(struct erased_search *search, const struct row *row)
+{
+    struct cold_piece piece;
+    if (row->index <= search->count_up_to && row_key_piece_last(row->key) != 0 &&
+        cold_piece_get(row->value, &piece))
+        search->moved_bytes += piece.plain_bytes;
+}
+
 int erased_search_step(struct erased_search *search, size_t bytes_max, bool *over)
 {
     struct merge *merge = &search->merge;
@@ -362,6 +414,10 @@ int erased_search_step(struct erased_search *search, size_t bytes_max, bool *ove
     for (; err == 0 && merge->valid && bytes < bytes_max; merge_next(merge)) {
         int64_t written_ms = row_erased_ms(&merge->row);
         bytes += merge->row.key.len + merge->row.value.len;
+        if (search->count_up_to != 0) {
+            move_count(search, &merge->row);
+            continue;
+        }
         if (search->rekeyed && row_key_piece_last(merge->row.key) != 0)
             err = keys_find(search, &merge->row, &bytes);
         if (written_ms == INT64_MAX) continue;

@@ -41,6 +41,7 @@ void store_replace(struct store *store, struct view *view, const struct manifest
     rowcache_clear(store->rows);
     folder_written(store, manifest);
     checkpoints_open(store);
+    erased_uncounted(store);
     applier_open(store);
     applying_drop(store);
     answers_go_on(store);

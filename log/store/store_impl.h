@@ -96,6 +96,7 @@ struct erasing {
     uint64_t moved_bytes;              /* Records that moved to the bucket since then; */
     index_t moved_index;               /* the last entry that moved some, */
     uint64_t moved_ms;                 /* and when it was applied. */
+    index_t uncounted_index;           /* moved_bytes lacks the moves up to this entry. */
 };
 
 /* Each part is written by the file that is named with it, and what stands here by store.c. */
@@ -211,6 +212,14 @@ void erased_searches(struct store *store, struct erased_mark up_to);
 void erased_gone(struct store *store); /* All that the last search found was dealt with. */
 /* Entry `index` moved records to the bucket. After many of them, the next search comes early. */
 void erased_moved(struct store *store, index_t index, size_t bytes);
+/* The state was loaded or installed, so the moves that it contains have not been counted. */
+void erased_uncounted(struct store *store);
+/* Whether to count them, with a search that erased_count_open returns. That search finds no runs:
+ * erased_count_end adds its result, which may make a real search due. */
+bool erased_count_due(const struct store *store);
+struct erased_search *erased_count_open(struct store *store);
+/* False: it was a real search. */
+bool erased_count_end(struct store *store, const struct erased_search *search);
 /* Rows come from a node that had applied as far as facts: they may bring back payloads of what was
  * erased later. */
 void erased_returns(struct store *store, const struct store_facts *facts);

@@ -489,24 +489,75 @@ Test(cold, feeds_do_not_see_moves)
     }
 }
 
-Test(cold, the_disk_shrinks_soon_after_a_move)
+/* ---- disk space ---- */
+
+/* Write two runs, too few to be merged, with 20 pieces in all. */
+static void fill_runs(void)
 {
-    struct store_stats before, after;
     now_ms = env_wall_ms(rig.env);
-    for (unsigned i = 0; i < 2; i++) { /* So few runs are not merged. */
+    for (unsigned i = 0; i < 2; i++) {
         append(10 * PIECE, 40);
         cr_assert_eq(rig_checkpoint(&rig), 0);
     }
-    store_stats(rig.store, &before);
+}
+
+/* Let compaction finish; returns the percentage of the runs' size that remains. */
+static uint64_t compact_all(struct rig *which)
+{
+    struct store_stats before, after;
+    store_stats(which->store, &before);
+    world_run_for(world, 10 * SECOND_US);
+    for (unsigned i = 0; i < 100; i++, world_run_for(world, 10000))
+        cr_assert_geq(store_compact(which->store, UINT64_MAX), 0);
+    store_stats(which->store, &after);
+    cr_expect(store_compaction(which->store) == STORE_IDLE &&
+              !store_wants_checkpoint(which->store));
+    return 100 * after.runs_bytes / before.runs_bytes;
+}
+
+Test(cold, the_disk_shrinks_soon_after_a_move)
+{
+    fill_runs();
     move(18);
     cr_expect(!store_wants_checkpoint(rig.store), "more may follow");
     world_run_for(world, 10 * SECOND_US);
     cr_assert(store_wants_checkpoint(rig.store));
     cr_assert_eq(rig_checkpoint(&rig), 0);
-    for (unsigned i = 0; i < 50; i++, world_run_for(world, 10000))
-        cr_assert_geq(store_compact(rig.store, UINT64_MAX), 0);
-    store_stats(rig.store, &after);
-    cr_expect_lt(after.runs_bytes, before.runs_bytes / 4);
-    cr_expect(store_compaction(rig.store) == STORE_IDLE && !store_wants_checkpoint(rig.store));
+    cr_expect_lt(compact_all(&rig), 25);
     expect_chain();
+}
+
+static uint64_t percent_after_restart(unsigned moved_pieces)
+{
+    fill_runs();
+    move(moved_pieces);
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    rig_crash(&rig, SIM_KILL);
+    return compact_all(&rig);
+}
+
+Test(cold, the_disk_shrinks_after_a_restart)
+{
+    cr_expect_lt(percent_after_restart(18), 25);
+    expect_chain();
+}
+
+Test(cold, the_disk_is_not_rewritten_after_a_restart_if_little_has_moved)
+{
+    cr_expect_eq(percent_after_restart(1), 100);
+}
+
+Test(cold, the_disk_shrinks_when_the_moves_arrive_in_a_delta)
+{
+    static struct rig follower; /* The world refers to it until tear_down. */
+    rig_open(&follower, world, "n2", 64 << 20);
+    follower.bucket = &bucket.bucket;
+    rig_crash(&follower, SIM_KILL);
+    fill_runs();
+    cr_assert_eq(rig_seed(&follower, &rig, 0), 0);
+    move(18);
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    cr_assert_eq(rig_seed(&follower, &rig, store_manifest(follower.store)->index), 0);
+    cr_expect_lt(compact_all(&follower), 25);
+    rig_close(&follower);
 }
