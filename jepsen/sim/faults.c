@@ -944,12 +944,10 @@ void faults_inject(struct faults *faults, enum fault_kind kind, unsigned node, u
 }
 
 struct faults *faults_begin(struct grid *grid, const struct plan *plan, const uint8_t *skip,
-                            struct trace *trace, struct history *history)
+                            struct trace *trace, struct history *history, struct sim_keys *keys)
 {
     struct faults *faults = mem_zero(sizeof(*faults));
-    faults->grid = grid;
-    faults->trace = trace;
-    faults->history = history;
+    *faults = (struct faults){.grid = grid, .trace = trace, .history = history, .keys = keys};
     faults->count = plan->count;
     for (unsigned i = 0; i < plan->count; i++) {
         faults->all[i] = (struct act){.faults = faults, .plan = &plan->faults[i], .id = i + 1};
@@ -959,11 +957,6 @@ struct faults *faults_begin(struct grid *grid, const struct plan *plan, const ui
     grid_copy_make(grid);
     world_at(grid->world, KEEP_US, keep, faults);
     return faults;
-}
-
-void faults_use_keys(struct faults *faults, struct sim_keys *keys)
-{
-    faults->keys = keys;
 }
 
 void faults_end(struct faults *faults)

@@ -16,11 +16,10 @@
 
 struct faults; /* Opaque. Made by faults_begin, freed by faults_free. */
 
-/* Schedule all faults of the plan from now on, but for those that skip says (a bit for each). */
+/* Schedule all faults of the plan from now on, but for those that skip says (a bit for each).
+ * keys is borrowed, and may be NULL unless the plan has FAULT_wrongkey. */
 struct faults *faults_begin(struct grid *grid, const struct plan *plan, const uint8_t *skip,
-                            struct trace *trace, struct history *history);
-/* Needed by plans with FAULT_wrongkey; keys is borrowed. */
-void faults_use_keys(struct faults *faults, struct sim_keys *keys);
+                            struct trace *trace, struct history *history, struct sim_keys *keys);
 /* No fault begins any more, and all are over; what is down starts soon. */
 void faults_end(struct faults *faults);
 /* Begin a fault that is not in the plan. It lasts until the next faults_end. */

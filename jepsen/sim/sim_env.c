@@ -111,13 +111,11 @@ static void job_told(struct ready *ready)
 
 void world_worker_waits(struct world *world, uint64_t us, const _Atomic bool *canceled)
 {
-    for (unsigned i = 0; i < world->nodes_count; i++) {
-        struct sim_node *node = world->nodes[i];
-        blocking_note(node, "a request to a remote server");
-        if (node->job == NULL) continue;
-        node->disk->at_us += us;
-        node->job->canceled = canceled;
-    }
+    for (unsigned i = 0; i < world->nodes_count; i++)
+        blocking_note(world->nodes[i], "a request to a remote server");
+    if (world->job == NULL) return;
+    world->job->lane->node->disk->at_us += us;
+    world->job->canceled = canceled;
 }
 
 static bool job_is_canceled(const struct job *job)
@@ -138,9 +136,9 @@ static void job_run(struct job *job)
     job->started = true;
     struct cost before = cost_now();
     sim_node_enter(node, true);
-    node->job = job;
+    node->world->job = job;
     job->work->work(job->work);
-    node->job = NULL;
+    node->world->job = NULL;
     sim_cost_note(&node->costs.work, before);
     job->done_us = node->disk->at_us + WORK_US + splitmix_below(&node->chance, WORK_US);
     if (!sim_node_dying(node)) job_wait(job);
@@ -480,11 +478,12 @@ void sim_env_init(struct sim_node *node)
 
 void sim_env_died(struct sim_node *node)
 {
+    struct job **running = &node->world->job; /* It may have aborted inside its work. */
+    if (*running != NULL && (*running)->lane->node == node) *running = NULL;
     while (node->lanes != NULL)
         lane_free(node->lanes);
     for (unsigned class = 0; class < ENV_CLASSES; class ++)
         lane_drop(&node->classes[class]);
     timer_heap_free(&node->timers); /* The timers' memory is the dead node's: not touched. */
     node->turn = (struct turn){0};
-    node->job = NULL; /* It may have aborted inside its work. */
 }

@@ -102,7 +102,6 @@ struct sim_node {
 
     struct env_lane *lanes;
     struct env_lane classes[ENV_CLASSES];
-    struct job *job; /* The one whose work function is running, or NULL. */
 
     struct sim_net net;
 };
@@ -120,6 +119,7 @@ struct world {
     struct link links[SIM_NODES_MAX][SIM_NODES_MAX]; /* From, to. */
     struct wire *wires;
     uint16_t port_next; /* Of those who connect. */
+    struct job *job;    /* The one whose work function is running, or NULL. */
     world_write_cb *written;
     void *written_arg;
 };

@@ -278,8 +278,8 @@ static void set_up(struct running *run)
     if (run->plan.cold) run->cold = sim_cold_create(&run->scene, run->load, o->seed);
     if (run->plan.restores) run->backup = grid_backup_create(&run->grid);
     run->trial->planned_count = run->plan.count;
-    run->faults = faults_begin(&run->grid, &run->plan, o->skip, &run->trial->trace, run->history);
-    faults_use_keys(run->faults, run->keys);
+    run->faults =
+        faults_begin(&run->grid, &run->plan, o->skip, &run->trial->trace, run->history, run->keys);
     aborts_catch();
 }
 
