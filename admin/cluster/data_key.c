@@ -38,7 +38,7 @@ const struct command COMMAND_DATA_KEY_ADD = {
     .details =
         "The new key comes first in the file, and the existing keys are kept. After a reload, logd "
         "and chatd encrypt their data with the new key. `parley status` shows their progress.",
-    .example = "parley data-key add /etc/parley/data.key && systemctl reload logd chatd",
+    .example = "parley data-key add /etc/parley/data.key\nsystemctl reload logd chatd",
     .shared = CLI_JSON,
     .run = run_add,
 };
