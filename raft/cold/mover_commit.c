@@ -26,8 +26,10 @@ static void batch_done(struct mover *mover)
 {
     struct commit *commit = &mover->commit;
     uint64_t pause_ms = (env_now_us(mover->config.env) - commit->batch_us) / 1000;
+    if (commit->batch[0].err == 0) mover->round.pass->failed = false;
     for (unsigned i = 0; i < commit->batch_count; i++) {
         const struct proposal *proposal = &commit->batch[i];
+        if (proposal->err == ERR_NO_SPACE) round_report(mover, "cannot commit: the disks are full");
         if (proposal->err == ERR_BUSY || proposal->err == ERR_NO_SPACE) {
             commit->offset = proposal->offset;
             pause_ms = BATCH_PAUSE_MS_MAX;

@@ -331,7 +331,9 @@ static step_fn stream_plan(struct mover *mover)
     uint64_t age_ms = rule_for(round->partition, cursor_stream(mover));
     if (age_ms == RECALL) {
         round->cursor.next = head->cold;
-        return has_cold && (resumed == 0 || head->cold <= resumed) ? recall_read : NULL;
+        if (resumed == 0 || head->cold <= resumed) return has_cold ? recall_read : NULL;
+        round_skip(mover, 0); /* The erase pass may have uploaded a half-recalled piece again. */
+        return NULL;
     }
     int64_t now_ms = part_time_ms(round->partition->part);
     round->cursor.next = cold_first_hot(head);
