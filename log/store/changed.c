@@ -40,7 +40,7 @@ static void key_begin(struct row_key *key, struct slice after)
         row_key_behind(key, after);
 }
 
-/* Moving records writes the head's row, but is no change unless the caller wants whole heads. */
+/* Moving records writes the head's row, but counts as a change only for a `whole` request. */
 static bool head_changed(const struct store_changed *changed, const struct row *row)
 {
     struct stream_head head;

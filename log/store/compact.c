@@ -267,7 +267,7 @@ static struct compaction *search_create(struct store *store)
     compaction->stage = STAGE_SEARCH;
     compaction->view = store->view;
     view_ref(compaction->view);
-    if (!erased_due(store)) {
+    if (erased_count_due(store) && !erased_due(store)) {
         compaction->search = erased_count_open(store);
         return compaction;
     }

@@ -25,7 +25,7 @@ struct fetch_range {
     struct place at; /* The first step that needs it. */
     bool in_runs;    /* Runs may have some. */
     bool rows;       /* The records themselves are wanted as well, to erase them. */
-    seq_t cold;      /* So are their pieces, up to this record. */
+    seq_t cold;      /* Records up to this one may be cold, so their pieces are read too. */
     uint16_t key_len;
     uint8_t key[]; /* ROW_XREF (ref, 0). */
 };
@@ -180,7 +180,8 @@ struct naming {
     struct place at; /* The step. */
     bool judged;     /* That was in an earlier piece, whose rows may be gone. */
     bool cold_known;
-    seq_t cold, piece; /* As cold_up_to returns it; the end of the cold piece named last. */
+    seq_t cold;  /* The result of cold_up_to, if cold_known. */
+    seq_t piece; /* The last seq of the piece that was named most recently. */
 };
 
 static bool maybe_in_runs(struct naming *naming)
@@ -223,8 +224,8 @@ static void name_row(struct naming *naming, enum row_class class, struct slice r
     (void)name_key(naming, &key, &row);
 }
 
-/* No record after this one has a piece so far. Pieces that earlier entries have yet to set need not
- * be named, because their rows will be in a table. */
+/* Return the last record that has a piece so far. Pieces that earlier entries have yet to set need
+ * not be named, because their rows will be in a table. */
 static seq_t cold_up_to(struct naming *naming)
 {
     struct stream_head head;
@@ -577,7 +578,7 @@ static int range_read(struct fetch_job *job, struct sweep *sweep, struct fetch_r
     enum row_class class;
     struct xref_row xref;
     bool asked = !range->rows; /* Whether the record is erased already. */
-    seq_t piece = 0;           /* The end of the cold piece that was wanted last. */
+    seq_t piece = 0;           /* The last seq of the piece that was added most recently. */
     memcpy(from.bytes, range->key, range->key_len);
     int err = sweep_seek(sweep, &from);
     if (err != 0) return err;

@@ -221,7 +221,7 @@ static void query_loaded(struct cold_wait *wait, int err)
     if (err != ERR_CLOSED) query->done(query, err);
 }
 
-/* A job is freed when its done returns, so a copy of it waits for the bucket. */
+/* A job is freed after its `done` callback, so a copy of it waits for the bucket. */
 static void query_wait(struct query_job *job)
 {
     struct query_job *next = mem_copy(job, sizeof(*job));

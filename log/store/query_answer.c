@@ -90,7 +90,7 @@ static int piece_add(struct piece *piece, const struct store_query *ask, seq_t s
     return 0;
 }
 
-/* From one piece in the bucket. until: as in cold_cursor_open. */
+/* Read records lo to hi of one cold piece. cold_cursor_open explains `until`. */
 static int piece_from_cold(struct reading *reading, const struct store_query *ask, seq_t lo,
                            seq_t hi, seq_t until, struct piece *piece)
 {
@@ -538,7 +538,7 @@ int query_answer(struct reading *reading, struct store_query *ask)
     int err = answer(reading, ask);
     if (err == ERR_COLD) ask->number = ask->head.cold;
     if (err != ERR_TOO_BIG) return err;
-    ask->more = true; /* It holds as many cold pieces as it may. */
+    ask->more = true; /* The query has reached its limit on cold pieces. */
     return 0;
 }
 

@@ -93,9 +93,9 @@ struct erasing {
     struct erased_mark searched_up_to; /* Holds once all holders are written again. */
     uint64_t searched_ms;              /* When that was done last, */
     bool searched;                     /* if it was since the start. */
-    uint64_t moved_bytes;              /* Records that moved to the bucket since then; */
-    index_t moved_index;               /* the last entry that moved some, */
-    uint64_t moved_ms;                 /* and when it was applied. */
+    uint64_t moved_bytes;              /* The size of the records moved since that search. */
+    index_t moved_index;               /* The last entry that moved records to the bucket. */
+    uint64_t moved_ms;                 /* When that entry was applied. */
     index_t uncounted_index;           /* moved_bytes lacks the moves up to this entry. */
 };
 
@@ -214,11 +214,11 @@ void erased_gone(struct store *store); /* All that the last search found was dea
 void erased_moved(struct store *store, index_t index, size_t bytes);
 /* The state was loaded or installed, so the moves that it contains have not been counted. */
 void erased_uncounted(struct store *store);
-/* Whether to count them, with a search that erased_count_open returns. That search finds no runs:
- * erased_count_end adds its result, which may make a real search due. */
+/* Whether those moves should be counted now. erased_count_open returns a search that only counts
+ * them. erased_count_end adds its result, which may make a real search due. */
 bool erased_count_due(const struct store *store);
 struct erased_search *erased_count_open(struct store *store);
-/* False: it was a real search. */
+/* Returns false, and changes nothing, for a real search. */
 bool erased_count_end(struct store *store, const struct erased_search *search);
 /* Rows come from a node that had applied as far as facts: they may bring back payloads of what was
  * erased later. */

@@ -30,7 +30,7 @@ struct cold_piece {
     struct cold_name object;
     uint32_t offset, bytes; /* Its range in the object. */
     uint32_t plain_bytes;   /* The size of its records once they are unpacked. */
-    uint8_t omitted; /* Its first records that are not in the object, because they were trimmed. */
+    uint8_t omitted; /* How many leading records were trimmed, and so are not in the object. */
     uint8_t key[COLD_KEY_BYTES];
     int64_t first_ms, last_ms; /* The times of the first and last record in the object. */
     uint64_t ordinal;          /* The stream's ordinal after the last record. */
@@ -40,8 +40,8 @@ struct cold_piece {
 
     /* The store maintains these two, and ignores them in a transaction. */
     uint64_t erased; /* Records that are erased or trimmed. It includes `wiped`. */
-    int64_t due_ms;  /* If not 0, the object has had a payload since then that it must lose: the
-                        piece must be written again under a new key, or recalled. */
+    int64_t due_ms;  /* When the piece became due, or 0. A due piece must be recalled or written
+                        again under a new key, because its key may open an erased payload. */
 };
 
 /* The last and first seq of the piece that contains record seq, and the record's bit. */
@@ -58,7 +58,7 @@ static inline uint64_t cold_bit(seq_t seq)
     return (uint64_t)1 << (seq - 1) % COLD_PIECE_RECORDS;
 }
 
-/* What the row says of the flags of record seq, with RECORD_COLD. */
+/* The flags of record seq that the piece's row stores, plus RECORD_COLD. */
 uint8_t cold_flags(const struct cold_piece *piece, seq_t seq);
 /* The stream's ordinal after record seq, which must not have been trimmed when it moved. */
 uint64_t cold_ordinal(const struct cold_piece *piece, seq_t seq);
@@ -78,7 +78,7 @@ static inline seq_t cold_first_hot(const struct stream_head *head)
 {
     return head->cold >= head->first ? head->cold + 1 : head->first;
 }
-/* Where to start reading to write the piece of record seq. */
+/* The first record of seq's piece that has not been trimmed. */
 static inline seq_t cold_read_from(const struct stream_head *head, seq_t seq)
 {
     return cold_piece_first(seq) > head->first ? cold_piece_first(seq) : head->first;

@@ -6,7 +6,7 @@
  * Failure modes: the first failure, or the deadline, ends the wait and cancels its other loads.
  * While the bucket hangs, queries fail at once instead of joining the queue, so that they do not
  * use up the capacity that reads of recent history need.
- * Invariant: a load in the queue has a wait; a running load may have lost it. */
+ * Invariant: a load in the queue has a wait; a running load's wait may have ended. */
 #include "log/store/cold/loader.h"
 
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 
 enum {
     WAITS_MAX = 1024,
-    GAP_BYTES_MAX = 32 * 1024, /* Reading this much in vain is cheaper than another request. */
+    GAP_BYTES_MAX = 32 * 1024, /* Reading a gap of this size is cheaper than another request. */
 };
 
 struct cold_load {
@@ -23,7 +23,7 @@ struct cold_load {
     struct cold_load *next; /* In the queue. */
     struct cold_loader *loader;
     struct cold_bucket *bucket;
-    struct cold_wait *wait; /* The loop's. */
+    struct cold_wait *wait; /* Only the loop uses it. */
     _Atomic bool canceled;
     uint64_t timeout_ms;
     struct buf stream;
@@ -198,7 +198,7 @@ static void loads_cancel(struct cold_loader *loader, const struct cold_wait *wai
     }
 }
 
-/* Its timer is not running. */
+/* The caller has stopped the wait's timer. */
 static void wait_end(struct cold_wait *wait, int err)
 {
     struct cold_source *source = wait->source;

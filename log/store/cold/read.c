@@ -1,7 +1,7 @@
 /* log/store/cold/read.c -- see read.h.
  *
- * A read of a range reads ahead by as many pieces as the cache has just behind it. So a single page
- * loads only what it needs, and the requests of a long sequential read double in size. */
+ * A range query reads ahead by as many pieces as are cached directly before its start. So a single
+ * page loads only what it needs, and the requests of a long sequential read double in size. */
 #include "log/store/cold/read.h"
 
 #include "log/store/cold/loader.h"
@@ -50,7 +50,7 @@ static bool piece_step(const struct stream_head *head, bool backwards, seq_t *se
     return cold_has(head, *seq);
 }
 
-/* How many pieces just behind that of seq are cached. */
+/* Count the cached pieces directly before seq's piece, in the query's direction. */
 static unsigned cached_behind(struct reading *reading, const struct store_query *ask, seq_t seq)
 {
     struct cold_piece piece;
@@ -62,8 +62,8 @@ static unsigned cached_behind(struct reading *reading, const struct store_query 
     return count;
 }
 
-/* Add up to `count` pieces after `edge`, as far as they need no request of their own. Any errors
- * are left to the query that needs these pieces. */
+/* Add up to `count` pieces after `edge`, if they need no additional request. Any errors are left to
+ * the query that needs these pieces. */
 static void plan_ahead(struct reading *reading, const struct store_query *ask,
                        struct cold_piece edge, unsigned count)
 {
@@ -185,7 +185,7 @@ int cold_late(struct reading *reading, const struct store_query *ask, seq_t seq)
 
 /* ---- the rows of pieces ---- */
 
-/* Whether row is that of a piece of from's stream with a record up to `hi`. */
+/* Whether row is a piece of the same stream as `from` that starts at or before `hi`. */
 static bool piece_within(const struct row *row, const struct row_key *from, seq_t hi)
 {
     return slice_begins(row->key, (struct slice){from->bytes, from->len - sizeof(seq_t)}) &&

@@ -22,8 +22,8 @@ struct cold_cursor {
     uint64_t erased;
     uint8_t digest[SHA_BYTES];
 };
-/* Open the piece of record seq. If the query reads a range, `until` is where it would like to end,
- * in its direction; otherwise it is 0. ERR_TOO_BIG: the query holds all the pieces that it may. */
+/* Open the piece of record seq. If the query reads a range, `until` is the last record that it
+ * wants; otherwise it is 0. ERR_TOO_BIG: the query has reached its limit on pieces. */
 MUST_CHECK int cold_cursor_open(struct cold_cursor *cursor, struct reading *reading,
                                 const struct store_query *ask, seq_t seq, seq_t until);
 /* Skip to record seq. *out is borrowed until the next call. */
@@ -32,8 +32,7 @@ MUST_CHECK int cold_cursor_get(struct cold_cursor *cursor, seq_t seq, struct rec
 /* The cold record that is pick number `place` of a STORE_PICKED, or its placeholder. */
 MUST_CHECK int cold_picked(struct cold_cursor *cursor, struct reading *reading,
                            const struct store_query *ask, size_t place, struct record_view *out);
-/* Whether the cold record seq is at least as recent as a STORE_RECORDS_AT asks: 1, 0 or an error.
- */
+/* Whether the cold record seq was written at or after the time ask->from: 1, 0 or an error. */
 MUST_CHECK int cold_late(struct reading *reading, const struct store_query *ask, seq_t seq);
 MUST_CHECK int cold_pieces(struct reading *reading, struct store_query *ask); /* STORE_PIECES. */
 
