@@ -119,7 +119,8 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     if (cold->check.records > 0)
         output_text("it needs %" PRIu64 " cold record%s from the bucket: %s\n",
                     PLURAL(cold->check.records),
-                    cold->checked ? "all are intact" : "pass --cold-bucket to check them too");
+                    cold->checked ? "all are intact"
+                                  : "check them with `parley backup verify --cold-bucket`");
     return EXIT_FINE;
 }
 

@@ -76,10 +76,10 @@ static void status_json(const struct survey *survey, const struct part_view *vie
         json_array_append_new(nodes, node);
     }
     char advice[ADVICE_BYTES];
-    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o}", "healthy", (int)healthy, "advice",
+    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o}", "healthy", (int)healthy, "advice",
                           advice_text(survey, advice), "level", (int)survey_level(survey), "nodes",
                           nodes, "partitions", health_json(views, count), "encryption_at_rest",
-                          keys_json(survey)));
+                          keys_json(survey), "cold_problems", cold_nodes_problems(survey)));
 }
 
 static bool cert_expires_soon(const json_t *tree)

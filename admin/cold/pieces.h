@@ -24,7 +24,9 @@ static inline uint64_t piece_records(const struct piece_view *view)
 }
 
 typedef int pieces_cb(void *arg, const struct piece_view *view);
+/* Visit the pieces of one stream, in order. */
 MUST_CHECK int pieces_of_stream(struct task *task, struct slice stream, pieces_cb *each, void *arg);
+/* Visit the pieces of all streams, stream by stream. */
 MUST_CHECK int pieces_of_cluster(struct cli_link *link, pieces_cb *each, void *arg);
 
 struct pieces_total {
@@ -33,6 +35,7 @@ struct pieces_total {
     uint64_t due_pieces;       /* They still have to be rewritten without erased payloads. */
     uint64_t part_bytes[PARTITIONS_MAX];
 };
+/* Add up the pieces of all streams. */
 MUST_CHECK int pieces_count(struct cli_link *link, struct pieces_total *out);
 
 #endif /* ADMIN_COLD_PIECES_H_ */

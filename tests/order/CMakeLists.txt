@@ -32,6 +32,7 @@ set(waiting
   backup_test
   recover_test
   backup_damage_test
+  cold_history_test
   alerts_test
   web_push_test
   smtp_test

@@ -89,7 +89,7 @@ foreach(name IN LISTS fuzz_targets)
 endforeach()
 
 # Cold history in MinIO, as an operator uses it.
-foreach(scenario Cluster Erasure Losses Restores Sweeps)
+foreach(scenario Cluster Erasure Losses Restores Sweeps Uploads)
   string(TOLOWER ${scenario} name)
   soak(cold_${name} "${tests}/admin/run cold/cold_history_test $PWD/parley ${scenario}" release sanitized parley)
 endforeach()

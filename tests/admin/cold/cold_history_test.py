@@ -3,6 +3,10 @@
 Each class needs a cluster of its own, so run one at a time. The old messages come from a Slack
 import. Objects are inspected and damaged with curl, so that this does not depend on our S3 code."""
 import base64
+import concurrent.futures
+import contextlib
+import http.client
+import http.server
 import json
 import os
 import random
@@ -10,6 +14,7 @@ import re
 import shutil
 import signal
 import subprocess
+import threading
 import time
 import unittest
 from pathlib import Path
@@ -48,7 +53,8 @@ def s3(method, path, body=None):
     upload = [] if body is None else ["--data-binary", "@-", "-H", "Content-Type: application/octet-stream"]
     return subprocess.run(["curl", "-sS", "--fail-with-body", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:s3",
                            "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-u", LOGIN.read_text().strip(),
-                           "-X", method, *upload, f"{STORE}/{path}"], input=body, check=True, capture_output=True).stdout
+                           "-X", method, *upload, f"{STORE}/{path}"],
+                          input=body, check=True, capture_output=True).stdout
 
 
 def objects():
@@ -375,7 +381,7 @@ class Restores(Scenario):
         parley("backup", WORK / "first")
         self.assertEqual(values(run("backup", "verify", WORK / "first", *BUCKET, "--json"))[0]["cold_records"],
                          status["records"])
-        self.assertIn("pass --cold-bucket", run("backup", "verify", WORK / "first"))
+        self.assertIn("--cold-bucket", run("backup", "verify", WORK / "first"))
 
         # These revocations go cold themselves before a new folder notes them, without the bucket.
         self.delete(10)
@@ -458,6 +464,11 @@ class Sweeps(Scenario):
         time.sleep(1.1)
         self.assertEqual(self.sweep("--force", "--batch", 2), [len(used), 3, 0])
         until(lambda: self.sweep("--force", "--dry-run", "--batch", 1) == [len(used), 0, 3])
+        # With a front-end's certificate, the streams can be listed but their pieces cannot.
+        self.assertRegex(run("cold", "sweep", "--after", "1s", "--force", *CREDENTIALS,
+                             "--nodes", f"127.0.0.1:{PORT + 1}",
+                             "--cluster-cert", DATA / "certs/front-end.pem", "--cluster-ca", DATA / "certs/ca.pem",
+                             code=1), "after deleting 0 objects: .*role")
         self.assertEqual(self.sweep(after="1d"), [len(used), 3, 0])
         self.assertEqual(objects(), everything)
         self.assertEqual(self.sweep("--force", "--batch", 2), [len(used), 0, 3])
@@ -485,6 +496,51 @@ class Sweeps(Scenario):
         until(lambda: self.sweep("--force")[:2] == [0, 0])
         self.assertEqual(objects(), others)
         self.assertIn("swept the bucket", parley("audit", "--action", "cold.sweep"))
+
+
+class Uploads(Scenario):
+    MESSAGES = 200
+
+    def test_a_sweep_waits_for_an_object_that_is_stored_but_not_committed(self):
+        stored, listed, released = threading.Event(), threading.Event(), threading.Event()
+
+        class Proxy(http.server.BaseHTTPRequestHandler):
+            """Forwards requests to MinIO, but holds back the responses to uploads."""
+
+            def forward(self):
+                with contextlib.closing(http.client.HTTPConnection("127.0.0.1", PORT + 9)) as store:
+                    store.request(self.command, self.path, self.rfile.read(int(self.headers["Content-Length"] or 0)),
+                                  {name: value for name, value in self.headers.items() if name != "Expect"})
+                    response = store.getresponse()
+                    body = response.read()
+                if self.command == "PUT":
+                    stored.set()
+                    released.wait(120)
+                self.send_response_only(response.status)
+                self.send_header("Content-Length", len(body))
+                self.end_headers()
+                self.wfile.write(body)
+                if "prefix=" in self.path:
+                    listed.set()
+
+            do_GET = do_PUT = forward
+
+        proxy = http.server.ThreadingHTTPServer(("127.0.0.1", PORT + 8), Proxy)
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        self.addCleanup(proxy.server_close)
+        self.addCleanup(proxy.shutdown)
+        self.addCleanup(released.set)
+        self.stop()
+        self.dev("--cold-bucket", f"http://127.0.0.1:{PORT + 8}/{FOLDER}", *CREDENTIALS)
+        parley("org", "retention", "--hot-days", 90)
+        self.assertTrue(stored.wait(120))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            sweep = pool.submit(parley, "cold", "sweep", "--after", "1s", *CREDENTIALS, "--json")
+            self.assertTrue(listed.wait(120))
+            self.assertRaises(concurrent.futures.TimeoutError, sweep.result, 3)
+            released.set()
+            result = json.loads(sweep.result())
+        self.assertEqual((result["used"]["objects"], result["waiting"]["objects"]), (1, 0))
 
 
 unittest.main()
