@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "log/base/level.h"
+#include "raft/node/node_impl.h"
 #include "raft/node/status.h"
 
 enum { SECOND_US = 1000000 };
@@ -68,13 +69,13 @@ static void node_died(void *arg)
     node->stopping = false;
 }
 
-/* Before a node has joined its peers and after it has left them, nobody waits for its loop. */
+/* Before a node has joined its peers and after it has left them, nobody waits for its loop. This
+ * is also called while the node closes, when node_view would read parts that are already freed. */
 static bool node_is_serving(void *arg)
 {
     const struct grid_node *node = arg;
-    struct node_view view = {0};
-    if (node->node != NULL) node_view(node->node, &view);
-    return view.links != NULL && links_met(view.links);
+    struct links *links = node->node == NULL ? NULL : node->node->member.links;
+    return links != NULL && links_met(links);
 }
 
 static const struct sim_program program = {node_boot, node_died};
