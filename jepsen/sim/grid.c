@@ -99,7 +99,7 @@ static void map_put(struct grid *grid, uint64_t cluster, bool filled, struct buf
     identity_put_map(&map, out);
 }
 
-struct forming {
+struct form_request {
     struct client_form form;
     int err;
     bool done;
@@ -107,7 +107,7 @@ struct forming {
 
 static void form_done(struct client_form *form, int err, struct slice text)
 {
-    struct forming *forming = CONTAINER_OF(form, struct forming, form);
+    struct form_request *forming = CONTAINER_OF(form, struct form_request, form);
     if (err != 0) fprintf(stderr, "bootstrap: %.*s\n", (int)text.len, (const char *)text.data);
     forming->err = err;
     forming->done = true;
@@ -128,7 +128,7 @@ static void map_give(struct grid *grid, uint64_t cluster, bool filled)
     struct buf map = {0};
     map_put(grid, cluster, filled, &map);
     for (unsigned i = 0; i < grid->nodes_count && !grid->nodes[i].spare; i++) {
-        struct forming forming = {
+        struct form_request forming = {
             .form = {.node = i, .map = buf_bytes(&map), .deadline_ms = 5000, .done = form_done}};
         client_form(grid->client, &forming.form);
         CHECK(world_run_until(grid->world, is_true, &forming.done, 10 * SECOND_US));
