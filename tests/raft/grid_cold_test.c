@@ -102,9 +102,10 @@ static void append(const char *stream, seq_t from, seq_t to)
 {
     struct txn_record records[30];
     struct buf payloads[ARRAY_COUNT(records)] = {0};
+    size_t batch = payload_bytes > 8000 ? 1 : ARRAY_COUNT(records);
     while (from <= to) {
         unsigned count = 0;
-        for (; count < ARRAY_COUNT(records) && from <= to; count++)
+        for (; count < batch && from <= to; count++)
             records[count] = (struct txn_record){.payload = payload_of(from++, &payloads[count])};
         struct txn txn = {.stream = slice_str(stream), .records = records, .records_count = count};
         cr_assert_eq(change(txn), 0);
@@ -459,6 +460,53 @@ Test(grid_cold, a_leader_with_a_different_bucket_moves_nothing_and_says_why)
     grid_start(&grid, odd);
     tear_down();
     sim_bucket_close(&other);
+}
+
+Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_later)
+{
+    static const uint8_t zeros[4096];
+    struct txn_record record = {.payload = {zeros, sizeof(zeros)}};
+    struct txn filler = {.stream = slice_str(CHAT), .records = &record, .records_count = 1};
+    set_up_with(true, LEVEL_MAX);
+    EVENTUALLY(60, grid_balanced(&grid));
+    grid.bucket.faults.refuses = true;
+    rule("1");
+    for (unsigned node = 0; node < 3; node++)
+        disk_set_capacity(sim_node_disk(grid.nodes[node].sim), 1);
+    EVENTUALLY(60, change(filler) == ERR_NO_SPACE);
+    grid.bucket.faults.refuses = false;
+    EVENTUALLY(30, says(leader(), "error", "the disks are full"));
+    for (unsigned node = 0; node < 3; node++)
+        disk_set_capacity(sim_node_disk(grid.nodes[node].sim), UINT64_MAX);
+    EVENTUALLY(60, cold_of(CHAT) >= COLD && says(leader(), "error", "null"));
+    tear_down();
+}
+
+static bool bucket_was_read(void *gets)
+{
+    return grid.bucket.counts.gets > *(uint64_t *)gets;
+}
+
+/* Two pieces exceed one page, so the first round ends inside a piece. That makes the piece due, and
+ * the erase pass, which the clock starts meanwhile, uploads it again. */
+Test(grid_cold, a_recall_finishes_after_a_rewrite_has_set_it_back)
+{
+    set_up_with(true, LEVEL_MAX);
+    payload_bytes = 42000;
+    append("g/large", 1, 2 * COLD_PIECE_RECORDS);
+    payload_bytes = 24;
+    append("g/large", 1, COLD_HOT_RECORDS);
+    EVENTUALLY(60, grid_balanced(&grid));
+    rule("1");
+    EVENTUALLY(20, cold_of("g/large") == 2 * COLD_PIECE_RECORDS && idle());
+    struct sim_bucket_counts before = grid.bucket.counts;
+    grid.bucket.faults.delay_us = SECOND_US;
+    rule(KEEP_HOT_RECALL);
+    cr_assert(world_run_until(grid.world, bucket_was_read, &before.gets, 5 * SECOND_US));
+    hours_pass(1);
+    EVENTUALLY(30, cold_of("g/large") == 0);
+    cr_expect_gt(grid.bucket.counts.puts, before.puts);
+    tear_down();
 }
 
 /* ---- erasure ---- */
