@@ -20,11 +20,11 @@ const STOP_MS = 40000; // `parley dev` gives the front-ends 15 s, then the nodes
 const FRONTS = 2;
 
 export class Cluster {
-    again = []; // Front-ends that startFront started.
+    again = []; // Processes that were started again.
 
     /* One node is enough for tests that kill none, and costs less CPU. So does leaving
      * encryption off: otherwise each first sign-in makes keys. */
-    static async start({ nodes = 1, encryption = false, restore = '' } = {}) {
+    static async start({ nodes = 1, encryption = false, restore = '', partitions = 0 } = {}) {
         const cluster = new Cluster();
         cluster.nodes = Array.from({ length: nodes }, (_, i) => `logd-${i + 1}`);
         cluster.dir = await mkdtemp(path.join(tmpdir(), 'parley-web-'));
@@ -41,6 +41,7 @@ export class Cluster {
             FRONTS,
             ...(encryption ? [] : ['--no-e2ee']),
             ...(restore ? ['--restore', restore] : []),
+            ...(partitions ? ['--partitions', partitions] : []),
         ];
         cluster.output = '';
         cluster.process = spawn(PARLEY, args.map(String), { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -99,13 +100,16 @@ export class Cluster {
     }
 
     async startFront(j, ...more) {
-        const [program, ...args] = this.command;
-        const log = openSync(path.join(this.dir, `chatd-${j}.log`), 'a');
-        const front = spawn(program, [...args, ...more], { stdio: ['ignore', log, log] });
-        closeSync(log);
-        this.again.push(front);
-        await writeFile(path.join(this.dir, `chatd-${j}.pid`), `${front.pid}\n`);
+        await this.spawnAs(`chatd-${j}`, [...this.command, ...more]);
         await this.ready(j);
+    }
+
+    async spawnAs(name, [program, ...args]) {
+        const log = openSync(path.join(this.dir, `${name}.log`), 'a');
+        const started = spawn(program, args, { stdio: ['ignore', log, log] });
+        closeSync(log);
+        this.again.push(started);
+        await writeFile(path.join(this.dir, `${name}.pid`), `${started.pid}\n`);
     }
 
     async commandOf(name) {

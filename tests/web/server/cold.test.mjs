@@ -1,0 +1,241 @@
+/* tests/web/server/cold.test.mjs -- chats whose old messages are in MinIO, first while that hangs.
+ *
+ * The cluster has one partition, so a job that waited for one chat would hold up all the others. The
+ * tests run in order. */
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
+
+import { Client, connect, Memory, Store } from '../../../chatd/js/index.js';
+import { Bucket } from '../lib/bucket.mjs';
+import { Cluster, PARLEY } from '../lib/cluster.mjs';
+import { ColdHistory, User } from '../lib/cold.mjs';
+import { until } from '../lib/pages.mjs';
+
+const COLD = { code: 503, t: 'COLD', retry: true };
+const HOT_FROM = 129; // Two pieces of 64 events are cold.
+const HEAD = 150;
+const CONTENT = 'the old file';
+const PYTHON_BOT = `
+import sys
+from parley_client import Parley
+for message in Parley(*sys.argv[1:]).messages():
+    print(message.text, flush=True)
+`;
+
+let cluster, cold, alice, bob;
+let team, news; // A group that is mostly cold, and one that is not.
+let file;
+const old = {}; // Seqs of cold events.
+const stops = [];
+
+const say = (c, text, more = {}) => alice.send(c, { b: { text }, ...more });
+const seqs = ({ ev }) => ev.map(({ s }) => s);
+const range = (from, last) => Array.from({ length: last - from + 1 }, (_, i) => from + i);
+const folded = async (s) =>
+    (await bob.ask('hist', { c: team, from: s, limit: 1, fold: true })).ev[0];
+const found = async (q, user = bob) => (await user.ask('find', { q })).hits.map(({ s }) => s);
+
+async function download() {
+    const headers = { Authorization: `Bearer ${bob.token}` };
+    const reply = await fetch(`${cluster.url(1)}v1/files/${file}?c=${team}`, { headers });
+    return reply.ok ? reply.text() : reply.status;
+}
+
+async function login(id, j) {
+    const user = await User.connect(cluster, id, j);
+    stops.push(() => user.wire.close());
+    return user;
+}
+
+async function writeHistory() {
+    team = await alice.createGroup('Team', ['bob', 'carol', 'dave', 'erin']);
+    news = await alice.createGroup('News', ['bob', 'dave', 'erin']);
+    const uploader = connect(cluster.url(1), alice.token);
+    const media = await uploader.upload(team, new Blob([CONTENT]), 'old.txt');
+    uploader.close();
+    file = media.id;
+    old.edited = await say(team, 'aardvark');
+    await say(team, 'aardvark, edited', { k: 'edit', re: old.edited });
+    await bob.send(team, { k: 'react', re: old.edited, b: { e: '+' } });
+    await alice.send(team, { k: 'pin', re: old.edited });
+    old.root = await say(team, 'a thread');
+    old.reply = await say(team, 'an old reply', { th: old.root, ment: ['carol'] });
+    old.mention = await say(team, 'a mention', { ment: ['carol'] });
+    old.file = await say(team, 'zebra', { media: [media] });
+    old.keyed = await say(team, 'keyed', { key: 'sent twice' });
+    await alice.fill(team, old.keyed, HEAD);
+    await until('it is indexed', async () => (await found(`message ${HEAD}`)).length > 0);
+}
+
+describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, () => {
+    before(async () => {
+        cluster = await Cluster.start({ partitions: 1 });
+        cold = await ColdHistory.open(cluster);
+        [alice, bob] = await Promise.all([login('alice'), login('bob')]);
+        await writeHistory();
+        await cold.move(async () => (await bob.hotFrom(team)) === HOT_FROM);
+        cold.hang();
+        await cold.restartNode();
+    });
+
+    after(async () => {
+        for (const stop of stops) stop();
+        await cold?.close();
+        await cluster?.stop();
+    });
+
+    /* A request that needed the bucket would fail, and one that queued would end after the others. */
+    test('recent history and sending do not wait behind old pages', async () => {
+        let failed = 0;
+        const stuck = [
+            ['hist', { from: 1 }],
+            ['hist', { from: 70, back: true, fold: true }],
+            ['hist', { around: old.root, fold: true }],
+            ['hist', { th: old.root, fold: true, back: true }],
+            ['hist', { from: 70 }],
+            ['hist', { at: 1 }],
+            ['pins', {}],
+            ['mark', { read: old.root }],
+        ].map(([op, fields]) =>
+            assert.rejects(bob.ask(op, { c: team, ...fields }), COLD).finally(() => failed++),
+        );
+        for (const fold of [false, true]) {
+            const page = await bob.ask('hist', { c: team, back: true, fold });
+            assert.deepEqual([seqs(page), page.more], [range(HOT_FROM, HEAD), true]);
+            const around = await bob.ask('hist', { c: team, around: HOT_FROM + 1, fold });
+            assert.deepEqual(seqs(around), range(HOT_FROM, HEAD));
+        }
+        await bob.send(team, { b: { text: 'still here' } });
+        assert.ok(failed < stuck.length);
+        await Promise.all(stuck);
+    });
+
+    test('a thread with a cold root goes on', async () => {
+        const s = await bob.send(team, { th: old.root, b: { text: 'a new reply' } });
+        const page = await bob.ask('hist', { c: team, th: old.root, fold: true, back: true });
+        assert.deepEqual([seqs(page), page.prev], [[s], 1]);
+        await alice.ask('thread.mark', { c: team, th: old.root, read: s });
+        assert.equal((await bob.ask('chat.thread', { c: team, th: old.root })).follow, true);
+    });
+
+    test('login, the chat list, search, files and repeated sends need no bucket', async () => {
+        const carol = await login('carol', 2);
+        const [row] = (await carol.ask('inbox')).chats;
+        assert.deepEqual([row.last.b.text, row.mentions > 0], ['still here', true]);
+        assert.equal((await carol.ask('threads')).threads[0].unread, true);
+        assert.deepEqual(await found('aardvark'), [old.edited]);
+        assert.equal(await download(), CONTENT);
+        assert.equal(await say(team, 'keyed', { key: 'sent twice' }), old.keyed);
+        await carol.ask('open', { c: team, from: 0 });
+        await until('it is closed', () => carol.pushes.some(({ closed }) => closed?.why === 'far'));
+    });
+
+    test('the libraries and the indexer go on with other chats, and catch up later', async () => {
+        await cluster.stopFront(2);
+        await rm(path.join(cluster.dir, 'search-2'), { recursive: true });
+        await cluster.startFront(2);
+        const [searcher, dave, erin] = await Promise.all(
+            ['bob', 'dave', 'erin'].map((id) => login(id, 2)),
+        );
+        const heard = { js: [], python: [] };
+        const bot = connect(cluster.url(1), dave.token);
+        (async () => {
+            for await (const { text } of bot.messages()) heard.js.push(text);
+        })();
+        const python = spawn('python3', ['-B', '-c', PYTHON_BOT, cluster.url(1), erin.token], {
+            env: { PYTHONPATH: new URL('../../../chatd/python', import.meta.url).pathname },
+            stdio: ['ignore', 'pipe', 'inherit'],
+        });
+        python.stdout.on('data', (lines) => heard.python.push(...`${lines}`.trim().split('\n')));
+        const client = new Client(
+            { user: 'alice', tok: alice.token, dev: 'sdk' },
+            alice.url,
+            new Store(new Memory()),
+        );
+        stops.push(() => (bot.close(), python.kill(), client.session.stop()));
+        const refusals = [];
+        client.subscribe((what, error) => what === 'refused' && refusals.push(error.t));
+        await client.start();
+        await until('it is online', () => client.session.online);
+        const one = client.open(team);
+        await until('it shows the recent messages', () => one.chat.events[0]?.s === HOT_FROM);
+        one.send({ e: '!' }, 'reaction', { k: 'react', re: old.root });
+        one.send({ text: 'after the reaction' }, 'message');
+
+        const s = await say(news, 'walrus');
+        await until('the bots hear', () => Object.values(heard).every((all) => all.length > 0));
+        assert.deepEqual(heard, { js: ['walrus'], python: ['walrus'] });
+        await until('it is found', async () => (await found('walrus', searcher))[0] === s);
+        assert.equal((await searcher.ask('find', { q: 'aardvark' })).whole, false);
+        const last = () => one.chat.events.at(-1).b.text;
+        await until('the message is sent', () => last() === 'after the reaction' || last());
+        assert.deepEqual(refusals, ['COLD']);
+
+        cold.resume();
+        await until('all is indexed', async () => (await searcher.ask('find', { q: 'x' })).whole);
+        assert.deepEqual(await found('aardvark', searcher), [old.edited]);
+        const all = (await bob.ask('hist', { c: team, limit: 500 })).ev;
+        const texts = ['walrus', ...all.filter(({ k }) => k === 'msg').map(({ b }) => b.text)];
+        await until('the bots have caught up', async () => {
+            await alice.send(news, { k: 'pin', re: s }); // Sooner than the next keep-alive.
+            return Object.values(heard).every(({ length }) => length >= texts.length);
+        });
+        assert.deepEqual(heard, { js: texts, python: texts });
+    });
+
+    test('history, links, threads and pins are read from the bucket', async () => {
+        const all = [];
+        for (let page = { more: true }; page.more; all.unshift(...seqs(page)))
+            page = await bob.ask('hist', { c: team, back: true, from: all[0] && all[0] - 1 });
+        assert.deepEqual(all, range(1, all.at(-1)));
+        const { e, r, pin } = await folded(old.edited);
+        assert.deepEqual([e.b.text, r.length, pin], ['aardvark, edited', 1, true]);
+        const linked = await bob.ask('hist', { c: team, around: 70, limit: 5, fold: true });
+        assert.deepEqual(seqs(linked), range(68, 72));
+        const thread = await bob.ask('hist', { c: team, th: old.root, fold: true });
+        assert.deepEqual(seqs(thread).slice(0, 2), [old.root, old.reply]);
+        assert.equal((await bob.ask('pins', { c: team })).pins[0].s, old.edited);
+        await bob.ask('mark', { c: team, read: 70 });
+    });
+
+    test('cold messages are edited, reacted to, answered and forwarded', async () => {
+        await say(team, 'yak', { k: 'edit', re: 70 });
+        await bob.send(team, { k: 'react', re: 70, b: { e: '+' } });
+        await bob.send(team, { th: 70, b: { text: 'a first reply' } });
+        const { e, r, t } = await folded(70);
+        assert.deepEqual([e.b.text, r.length, t[0]], ['yak', 1, 1]);
+        await until('the edit is found', async () => (await found('yak'))[0] === 70);
+        const edit = bob.send(team, { k: 'edit', re: 70, b: { text: 'not mine' } });
+        await assert.rejects(edit, { t: 'DENIED' });
+        const copy = await bob.send(team, { fwd: { c: team, s: 71 } });
+        assert.equal((await folded(copy)).b.text, 'message 71.');
+    });
+
+    test('a cold message is deleted, and its file is queued for collection', async () => {
+        for (const re of [old.file, old.edited]) await alice.send(team, { k: 'del', re });
+        const { ev } = await bob.ask('hist', { c: team, limit: 20 });
+        assert.doesNotMatch(JSON.stringify(ev), /zebra|aardvark/);
+        assert.deepEqual([await found('zebra'), await download()], [[], 404]);
+        await assert.rejects(say(team, 'late', { k: 'edit', re: old.file }), { t: 'GONE' });
+
+        // Each file has one entry anyway. The deletion adds another.
+        const dump = ['log', 'dump', path.join(cluster.dir, 'logd-1'), 'file/due'];
+        await until('the file is queued', async () => {
+            const { stdout } = await cold.restartNode(() => promisify(execFile)(PARLEY, dump));
+            return stdout.split(file).length - 1 === 2 || stdout;
+        });
+    });
+
+    test('retention removes cold messages', async () => {
+        await cluster.parley('retention', team, '--bytes', '1500');
+        const oldest = async () => (await bob.ask('hist', { c: team, limit: 1 })).ev[0];
+        await until('the oldest are gone', async () => (await oldest()).s > 70);
+        const { s, b } = await oldest();
+        assert.deepEqual([s < HOT_FROM, b.text], [true, `message ${s}.`]);
+        assert.deepEqual(await found('yak'), []);
+    });
+});
