@@ -20,3 +20,8 @@ target_link_libraries(tail-load PRIVATE parley_raft)
 add_library(turn-times MODULE EXCLUDE_FROM_ALL
   turn_times.c)
 target_link_libraries(turn-times PRIVATE parley_flags)
+
+# Built by `storage`.
+add_executable(history-load EXCLUDE_FROM_ALL
+  history_load.c)
+target_link_libraries(history-load PRIVATE parley_chat m)
