@@ -2,10 +2,19 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
+import WebSocket from 'ws';
+
 import { randomId } from '../../../chatd/js/base/ids.js';
 import { Wire } from '../../../chatd/js/connection/wire.js';
 import { Bucket } from './bucket.mjs';
 import { until } from './pages.mjs';
+
+globalThis.WebSocket = class extends WebSocket {
+    constructor(url, protocol) {
+        super(url, protocol);
+        this.on('error', () => {}); // `close` follows, as in a browser.
+    }
+};
 
 export class ColdHistory {
     /** @param {import('./cluster.mjs').Cluster} cluster */

@@ -78,8 +78,11 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         [alice, bob] = await Promise.all([login('alice'), login('bob')]);
         await writeHistory();
         await cold.move(async () => (await bob.hotFrom(team)) === HOT_FROM);
+        // The front-end caches a chat's latest events while anyone uses it.
+        for (const { wire } of [alice, bob]) wire.close();
         cold.hang();
         await cold.restartNode();
+        [alice, bob] = await Promise.all([login('alice'), login('bob')]);
     });
 
     after(async () => {
@@ -103,14 +106,15 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         ].map(([op, fields]) =>
             assert.rejects(bob.ask(op, { c: team, ...fields }), COLD).finally(() => failed++),
         );
-        for (const fold of [false, true]) {
-            const page = await bob.ask('hist', { c: team, back: true, fold });
-            assert.deepEqual([seqs(page), page.more], [range(HOT_FROM, HEAD), true]);
-            const around = await bob.ask('hist', { c: team, around: HOT_FROM + 1, fold });
-            assert.deepEqual(seqs(around), range(HOT_FROM, HEAD));
-        }
+        const recent = [false, true].flatMap((fold) => [
+            bob.ask('hist', { c: team, back: true, fold }),
+            bob.ask('hist', { c: team, around: HOT_FROM + 1, fold }),
+        ]);
+        const pages = await Promise.all(recent);
         await bob.send(team, { b: { text: 'still here' } });
-        assert.ok(failed < stuck.length);
+        assert.equal(failed, 0);
+        for (const page of pages) assert.deepEqual(seqs(page), range(HOT_FROM, HEAD));
+        assert.deepEqual([pages[0].more, pages[2].more], [true, true]);
         await Promise.all(stuck);
     });
 
@@ -125,7 +129,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
     test('login, the chat list, search, files and repeated sends need no bucket', async () => {
         const carol = await login('carol', 2);
         const [row] = (await carol.ask('inbox')).chats;
-        assert.deepEqual([row.last.b.text, row.mentions > 0], ['still here', true]);
+        assert.deepEqual([row.last.b.text, row.mentions > 0], ['a new reply', true]);
         assert.equal((await carol.ask('threads')).threads[0].unread, true);
         assert.deepEqual(await found('aardvark'), [old.edited]);
         assert.equal(await download(), CONTENT);
@@ -231,7 +235,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
     });
 
     test('retention removes cold messages', async () => {
-        await cluster.parley('retention', team, '--bytes', '1500');
+        await cluster.parley('retention', team, '--bytes', '6500');
         const oldest = async () => (await bob.ask('hist', { c: team, limit: 1 })).ev[0];
         await until('the oldest are gone', async () => (await oldest()).s > 70);
         const { s, b } = await oldest();
