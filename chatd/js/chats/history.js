@@ -56,6 +56,11 @@ export class Past {
         return this.from <= this.one.chat.first;
     }
 
+    /* Where the window begins is not known yet. */
+    get opening() {
+        return Boolean(this.one.fresh) && ['closed', 'opening'].includes(this.one.phase);
+    }
+
     get loading() {
         return this.asked !== null;
     }
@@ -74,7 +79,7 @@ export class Past {
 
     /** @param {number} s - whether event s is in reach, or would be if it were shown */
     covers(s) {
-        return s >= this.from && (this.joined || s < this.next);
+        return !this.opening && s >= this.from && (this.joined || s < this.next);
     }
 
     /* A page further up. */
@@ -111,7 +116,7 @@ export class Past {
      */
     around(s) {
         if (this.refused === s || this.unavailable?.around === s) return false;
-        if (this.asked?.around === s) return true;
+        if (this.opening || this.asked?.around === s) return true;
         this.asked = this.unavailable = null;
         this.ask({ around: s }, ({ ev, prev = 0, next }) => {
             this.events = ev;

@@ -102,3 +102,13 @@ test('unavailable cold history is requested again only after a retry', async () 
     await turn();
     assert.ok(past.covers(1000));
 });
+
+test('a link into a chat that is not open yet keeps its target', async () => {
+    const one = { ...past.one, chat: new Chat('c/1'), fresh: true, phase: 'opening' };
+    past = new Past(one);
+    assert.deepEqual([past.covers(1000), past.around(1000)], [false, true]);
+    Object.assign(one, { chat, fresh: false, phase: 'open' });
+    past.around(1000);
+    await turn();
+    assert.ok(past.covers(1000));
+});
