@@ -63,7 +63,8 @@ export class Wire {
                 reject(new Refusal({ msg: 'not connected' }));
                 return;
             }
-            this.waiting.set(i, { resolve, reject, asked: performance.now() });
+            const mayBeCold = op === 'pins' || (op === 'hist' && !fields.hot);
+            this.waiting.set(i, { resolve, reject, asked: performance.now(), mayBeCold });
         });
     }
 
@@ -110,9 +111,9 @@ export class Wire {
         else waiter.resolve(object.ok ?? {});
     }
 
-    /* How long the oldest question has waited. */
+    /* How long the oldest question has waited. Slow cold history says nothing about the servers. */
     get unansweredMs() {
-        const [oldest] = this.waiting.values();
+        const oldest = [...this.waiting.values()].find(({ mayBeCold }) => !mayBeCold);
         return oldest ? performance.now() - oldest.asked : 0;
     }
 

@@ -197,6 +197,19 @@ test('whose fault it is that nothing is answered: the nodes, the way there, this
     assert.equal(session.trouble, '');
 });
 
+test('slow or unavailable cold history is no trouble of the connection', async () => {
+    session.start();
+    const socket = await online();
+    const page = assert.rejects(session.request('hist', { from: 1 }));
+    await pass(1000);
+    answer(socket, 'pres.set', { ok: {} });
+    await pass(1000);
+    assert.equal(session.trouble, '');
+    answer(socket, 'hist', { err: { code: 503, t: 'COLD' } });
+    await page;
+    assert.equal(session.trouble, '');
+});
+
 test('who is offline and talks to a server on the same computer is not disturbed', async () => {
     session.start();
     const socket = await online();
