@@ -103,33 +103,35 @@ static void create_chat(struct task *task, struct slice chat)
     require(db_commit(txn), "create a chat");
 }
 
-/* Add count messages after the record `last`, each perhaps with a reaction or an edit. */
-static void add_messages(struct db_txn *txn, uint64_t *random, seq_t last, uint64_t count)
+struct writer {
+    struct slice chat;
+    uint64_t random, numbers[MEMBERS];
+    seq_t last;
+    seq_t previous[BATCH]; /* The messages of the previous transaction; 0: none. */
+};
+
+/* A record cannot depend on one of its own transaction, so changes are to the previous messages. */
+static void add_messages(struct db_txn *txn, struct writer *writer, uint64_t count)
 {
-    for (; count > 0; count--) {
-        struct txn_record change = {.flags = RECORD_DEPENDENT,
-                                    .ref = last + txn->txn.records_count + 1};
+    uint64_t *random = &writer->random;
+    for (uint64_t i = 0; i < count; i++) {
+        struct txn_record change = {.flags = RECORD_DEPENDENT, .ref = writer->previous[i]};
         db_append(txn, (struct txn_record){.kind = EVENT_MSG,
                                            .flags = RECORD_COUNTED,
                                            .payload = draw_body(txn->task, random)});
-        if (draw(random) % REACTION_IN == 0) {
+        writer->previous[i] = writer->last + txn->txn.records_count;
+        if (change.ref != 0 && draw(random) % REACTION_IN == 0) {
             change.kind = EVENT_REACT;
             change.payload = slice_str("{\"e\":\"\u2764\",\"on\":true}");
             db_append(txn, change);
         }
-        if (draw(random) % EDIT_IN == 0) {
+        if (change.ref != 0 && draw(random) % EDIT_IN == 0) {
             change.kind = EVENT_EDIT;
             change.payload = draw_body(txn->task, random);
             db_append(txn, change);
         }
     }
 }
-
-struct writer {
-    struct slice chat;
-    uint64_t random, numbers[MEMBERS];
-    seq_t last;
-};
 
 static void write_messages(struct task *task, struct writer *writer, uint64_t count)
 {
@@ -139,7 +141,7 @@ static void write_messages(struct task *task, struct writer *writer, uint64_t co
         struct db_txn *txn = db_txn(task, writer->chat);
         txn->txn.producer = task_format(task, "user%u/a1b2c3d4e5f6", user);
         txn->txn.n = ++writer->numbers[user];
-        add_messages(txn, &writer->random, writer->last, batch);
+        add_messages(txn, writer, batch);
         db_advance(txn, (struct txn_advance){.key = task_format(task, CHAT_READ "user%u", user),
                                              .flags = TXN_ADVANCE_WRITTEN});
         require(db_commit(txn), "write messages");

@@ -28,6 +28,7 @@ MINIO = TOP / "build-tools/bin/minio"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PAGE = 50
 READERS = 8  # They keep asking for cold pages while the bucket hangs.
+STATUS_LAG_S = 0.15  # A node updates its count of requests once per tick.
 QUIET_S = 15  # A node whose files stay the same for this long has finished merging.
 
 
@@ -204,7 +205,7 @@ def old_pages(options: argparse.Namespace) -> list[dict[str, object]]:
     pages: list[dict[str, object]] = [
         {"c": f"c/history{k}", "from": start + rng.randrange(64), "back": True, "limit": PAGE}
         for k in range(1, options.chats + 1)
-        for start in range(200, int(0.8 * options.messages / harmonic / k), 500)]
+        for start in range(200, int(0.9 * options.messages / harmonic / k) - 128, 500)]
     rng.shuffle(pages)
     return pages
 
@@ -218,6 +219,7 @@ def count_requests(cluster: Cluster, what: str, pages: list[dict[str, object]]) 
         times_ms.append(1000 * (time.monotonic() - began))
         if len(answer.get("ev", [])) != PAGE:
             sys.exit(f"the page {page} is incomplete: {answer}")
+        time.sleep(STATUS_LAG_S)
         counts.append(cluster.cold("requests") - before)
         before += counts[-1]
     print(f"requests per cold page of {PAGE} {what}: mean {statistics.mean(counts):.2f}, least {min(counts)}, "
@@ -284,7 +286,7 @@ def measure_cold(options: argparse.Namespace) -> None:
 
         cluster.start_front()
         pages = old_pages(options)
-        count = min(100, len(pages) // 4)
+        count = min(50, len(pages) // 4)
         if count == 0:
             sys.exit("the chats are too small for cold pages: raise --messages")
         count_requests(cluster, "events", pages[:count])
@@ -309,7 +311,7 @@ def main() -> None:
     parser.add_argument("--nodes", type=int, default=1, choices=[1, 3], help="nodes for `cold`")
     parser.add_argument("--runs", type=int, default=5, help="runs of each side of a comparison")
     parser.add_argument("--seconds", type=int, default=4, help="length of a run of appends or sends")
-    parser.add_argument("--pages", type=int, default=20_000, help="pages in a run of `pages`")
+    parser.add_argument("--pages", type=int, default=50_000, help="pages in a run of `pages`")
     parser.add_argument("--dir", default=str(BUILD), help="where to keep the data, which is deleted afterwards")
     parser.add_argument("--port", type=int, required=True, help=argparse.SUPPRESS)
     options = parser.parse_args()
