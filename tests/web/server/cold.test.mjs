@@ -4,7 +4,7 @@
  * tests run in order. */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
-import { rm } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -16,6 +16,7 @@ import { ColdHistory, User } from '../lib/cold.mjs';
 import { until } from '../lib/pages.mjs';
 
 const COLD = { code: 503, t: 'COLD', retry: true };
+const SOAK = { skip: !process.env.PARLEY_SEED && 'only in --soak' };
 const HOT_FROM = 129; // Two pieces of 64 events are cold.
 const HEAD = 150;
 const CONTENT = 'the old file';
@@ -25,6 +26,8 @@ from parley_client import Parley
 for message in Parley(*sys.argv[1:]).messages():
     print(message.text, flush=True)
 `;
+
+const run = promisify(execFile);
 
 let cluster, cold, alice, bob;
 let team, news; // A group that is mostly cold, and one that is not.
@@ -49,6 +52,16 @@ async function login(id, j) {
     const user = await User.connect(cluster, id, j);
     stops.push(() => user.wire.close());
     return user;
+}
+
+/* The attributes of a stream that have a value. This restarts the node. */
+async function keysOf(stream) {
+    const dump = ['log', 'dump', path.join(cluster.dir, 'logd-1'), stream, '--json'];
+    const { stdout } = await cold.restartNode(() => run(PARLEY, dump));
+    const rows = stdout.split('\n').filter(Boolean).map(JSON.parse);
+    const latest = new Map(rows.map((row) => [row.key, row]));
+    const isSet = ({ what, value }) => ['attribute', 'txn.set'].includes(what) && value !== '';
+    return [...latest.values()].filter(isSet).map(({ key }) => key);
 }
 
 async function writeHistory() {
@@ -227,11 +240,8 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         await assert.rejects(say(team, 'late', { k: 'edit', re: old.file }), { t: 'GONE' });
 
         // Each file has one entry anyway. The deletion adds another.
-        const dump = ['log', 'dump', path.join(cluster.dir, 'logd-1'), 'file/due'];
-        await until('the file is queued', async () => {
-            const { stdout } = await cold.restartNode(() => promisify(execFile)(PARLEY, dump));
-            return stdout.split(file).length - 1 === 2 || stdout;
-        });
+        const entries = async () => (await keysOf('file/due')).filter((key) => key.endsWith(file));
+        await until('the file is queued', async () => (await entries()).length === 2);
     });
 
     test('retention removes cold messages', async () => {
@@ -241,5 +251,37 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         const { s, b } = await oldest();
         assert.deepEqual([s < HOT_FROM, b.text], [true, `message ${s}.`]);
         assert.deepEqual(await found('yak'), []);
+    });
+
+    test('records that go cold before a feed sees them are repaired later', SOAK, async () => {
+        for (const j of [2, 1]) await cluster.stopFront(j);
+        const archive = path.join(cluster.dir, 'export');
+        const message = (i) => ({
+            type: 'message',
+            user: 'U1',
+            ts: `${1e9 + i}.000000`,
+            text: 'x',
+        });
+        await mkdir(path.join(archive, 'old'), { recursive: true });
+        for (const [name, content] of Object.entries({
+            'users.json': [{ id: 'U1', name: 'una' }],
+            'channels.json': [{ id: 'C1', name: 'old', members: ['U1'] }],
+            'old/2001-09-09.json': range(1, 100).map(message),
+        }))
+            await writeFile(path.join(archive, name), JSON.stringify(content));
+        await cluster.parley('import', archive, '--report', path.join(cluster.dir, 'report.csv'));
+        const status = async () => JSON.parse(await cluster.parley('status', '--json'));
+        await cold.move(async () => (await status()).nodes[0].status.cold.moved_bytes > 0);
+        cold.hang();
+        await cold.restartNode();
+        await cluster.startFront(1);
+        await until('they are listed', async () => (await keysOf('sys/repairs')).length > 0);
+
+        cold.resume();
+        await until('they are repaired', async () => {
+            await cluster.stopFront(1); // A front-end goes through the list when it starts.
+            await cluster.startFront(1);
+            return (await keysOf('sys/repairs')).length === 0;
+        });
     });
 });
