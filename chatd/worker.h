@@ -168,7 +168,6 @@ struct worker {
     struct budgets budgets;
     struct memory memory;
     struct direct *directs; /* Direct chats known to exist (chatd/live/direct.h). */
-    unsigned cold_calls;    /* Requests that may wait for cold history. call.c writes it. */
     struct worker_jobs jobs;
     struct worker_visits visits;
     struct worker_signins signins;

@@ -77,11 +77,11 @@ int call_allow_cold(struct call *call)
     if (call->session == NULL) return ERR_CANCELED;
     if (call->cold) return 0;
     struct budget *budget = call->session->budget;
-    if (call->worker->cold_calls == COLD_CALLS_MAX ||
+    if (call->worker->memory.cold_calls == COLD_CALLS_MAX ||
         budget_queued(budget, POOL_COLD) >= POOL_COLD_MAX)
         return ERR_COLD;
     budget_take(budget, POOL_COLD, &call->cold_place, cold_placed);
-    call->worker->cold_calls++;
+    call->worker->memory.cold_calls++;
     call->cold = true;
     return 0;
 }
@@ -91,7 +91,7 @@ void call_end(struct call *call)
     struct session *session = call->session;
     struct worker *worker = call->worker;
     budget_leave(&call->cold_place);
-    worker->cold_calls -= call->cold;
+    worker->memory.cold_calls -= call->cold;
     call->cold = false;
     histogram_add(&worker->stats.requests, env_now_us(worker->env) - call->begun_us, 1);
     if (session == NULL) return;
