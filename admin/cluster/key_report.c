@@ -96,6 +96,7 @@ void key_report_free(struct key_report *report)
 struct holder {
     char name[96];
     bool down;
+    bool uncounted;      /* A node that is not a member has its files closed, and reports none. */
     const json_t *keys;  /* The array of its keys. */
     const char *current; /* The id of the first one. Empty if it writes plain files. */
     const char *error;   /* Empty if there is none. */
@@ -116,6 +117,8 @@ static struct holder holder_at(const struct key_report *report, size_t place)
                              : json_array_get(report->front_ends, place - nodes_count);
     json_t *usage = json_object_get(tree, "data_keys");
     struct holder holder = {.down = tree == NULL,
+                            .uncounted = tree != NULL && place < nodes_count &&
+                                         report->survey->nodes[place].cluster == 0,
                             .keys = json_object_get(usage, "keys"),
                             .current = json_member_text(usage, "current"),
                             .error = place < nodes_count ? "" : json_member_text(tree, "error"),
@@ -162,6 +165,10 @@ bool key_report_deletable(const struct key_report *report, const char *id,
         loaded |= key != NULL;
         if (holder.down)
             snprintf(why, KEY_REPORT_WHY_BYTES, "%s is not responding, and may need it",
+                     holder.name);
+        else if (holder.uncounted)
+            snprintf(why, KEY_REPORT_WHY_BYTES,
+                     "%s is not a member of the cluster now, and its files may need it",
                      holder.name);
         else if (strcmp(holder.current, id) == 0)
             snprintf(why, KEY_REPORT_WHY_BYTES,
@@ -210,6 +217,7 @@ static void holder_print(const struct holder *holder)
                : on         ? "key "
                             : "off",
                holder->current);
+    if (holder->uncounted) buf_str(&line, "; not a member, so its files are not counted");
     if (on && holder->plain_bytes > 0)
         buf_printf(&line, "; %.1f MB not encrypted yet", megabytes(holder->plain_bytes));
     json_array_foreach(holder->keys, k, key)
@@ -268,7 +276,7 @@ json_t *key_report_json(const struct key_report *report)
         struct holder holder = holder_at(report, i);
         plain_bytes += holder.plain_bytes;
         old_bytes += holder.old_bytes;
-        complete &= holder.keys != NULL;
+        complete &= holder.keys != NULL && !holder.uncounted;
     }
     json_t *list = json_array(), *ids = deletable_keys(report), *unused;
     json_object_foreach(ids, id, unused)

@@ -3,6 +3,7 @@ and the commands that read a stopped node. AT_REST_NODES sets the size of the cl
 import contextlib
 import json
 import os
+import shutil
 import signal
 import stat
 import subprocess
@@ -58,13 +59,17 @@ def reload(expected="configuration reloaded"):
         until(lambda: log.read_text().count(expected) > before)
 
 
+def status():
+    words = [os.environ["RELEASE"], "status", "--json", "--dir", DATA]
+    return json.loads(subprocess.run(words, capture_output=True).stdout)
+
+
 def settled(key):
     """The report, once every node and the front-end have all their data under this key."""
     def done():
-        words = [os.environ["RELEASE"], "status", "--json", "--dir", DATA]
-        status = json.loads(subprocess.run(words, capture_output=True).stdout)
-        report = status["encryption_at_rest"]
-        holders = [node.get("status") for node in status["nodes"]] + (report["front_ends"] or [])
+        now = status()
+        report = now["encryption_at_rest"]
+        holders = [node.get("status") for node in now["nodes"]] + (report["front_ends"] or [])
         return (report["complete"] and report["old_key_bytes"] == 0 and (key is None or report["plain_bytes"] == 0)
                 and [one["data_keys"]["current"] for one in holders] == [key] * (NODES + 1) and report)
 
@@ -155,6 +160,32 @@ class AtRest(unittest.TestCase):
         self.assertFalse([header for header in headers if b"parlseal\2\0\0\0" + id_bytes in header])
         self.assertTrue([header for header in headers if b"parlseal\2\0\0\0" + bytes.fromhex(new)[::-1] in header])
         return new
+
+    @unittest.skipIf(NODES == 1, "the other nodes must notice the older copy")
+    def test_a_key_is_kept_for_a_node_that_was_restored_from_an_older_copy(self):
+        key, folder, copy = DATA / "data.key", DATA / f"logd-{NODES}", WORK / "older"
+        start("--encrypt-at-rest")
+        old = json.loads(run("data-key", "list", key, "--json"))[0]["key"]
+        pid = int(folder.with_suffix(".pid").read_text().split()[0])
+        words = Path(f"/proc/{pid}/cmdline").read_text().split("\0")[:-1]
+        os.kill(pid, signal.SIGSTOP)
+        shutil.copytree(folder, copy)
+        os.kill(pid, signal.SIGCONT)
+        new = add_key(key)
+        reload()
+        write_markers()
+        self.assertEqual(settled(new)["deletable_keys"], [old])
+        os.kill(pid, signal.SIGKILL)
+        until(lambda: status()["nodes"][-1].get("status") is None)
+        shutil.rmtree(folder)
+        copy.rename(folder)
+        with contextlib.ExitStack() as stack:
+            serve(stack.callback, PORT + NODES, None, *words)
+            report = until(lambda: (now := status()) and (node := now["nodes"][-1].get("status"))
+                           and node["past"] and node["cluster"] is None
+                           and now["encryption_at_rest"]["front_ends"] and now["encryption_at_rest"])
+            self.assertEqual((report["complete"], report["deletable_keys"]), (False, []))
+            self.assertIn(f"node {NODES} is not a member", run("data-key", "remove", key, old, "--dir", DATA, code=1))
 
     def test_a_new_cluster_is_unreadable_without_its_key(self):
         key, wrong = DATA / "data.key", WORK / "wrong.key"
