@@ -59,6 +59,7 @@ static const char *secret_problem(struct slice line)
     for (size_t i = 0; i < line.len; i++) {
         if (bytes[i] == ' ' || bytes[i] == '\t')
             return "a key must not contain spaces; if this is a comment, put # before it";
+        if (bytes[i] == '\r') return "lines must end with LF or CRLF, not with CR only";
         if (bytes[i] < ' ' || bytes[i] > '~')
             return "a key must be ASCII text, such as the output of `openssl rand -hex 32`";
     }

@@ -70,6 +70,7 @@ Test(data_keys, a_bad_file_is_refused_with_its_line_but_without_its_secret)
         {"\1" ONE, "line 1: a key must be ASCII text"},
         {"The data key of our production cluster\n" ONE, "line 1: a key must not contain spaces"},
         {"-----BEGIN OPENSSH PRIVATE KEY-----\n" ONE, "line 1: a key must not contain spaces"},
+        {ONE "\r" TWO "\r", "line 1: lines must end with LF or CRLF"},
         {ONE "\t; old", "line 1: a key must not contain spaces"},
         {"\n" ONE "\xc2\xa0", "line 2: a key must be ASCII text"}, /* A no-break space. */
     };
