@@ -17,6 +17,7 @@
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/db.h"
 #include "chatd/search/shelf.h"
+#include "log/stream/piece.h"
 
 enum {
     /* FTS5 sorts all words of a batch, and merges them into the rest: fewer batches cost less. */
@@ -30,6 +31,7 @@ enum {
     BACKOFF_MS_MAX = 60000,
     COLD_BACKOFF_MS_MIN = 5000, /* Each retry may hold up the other chats for one read's timeout. */
     COLD_BACKOFF_MS_MAX = 120000,
+    LOST_MS = 3600 * 1000, /* Time for an operator to restore a lost object, or fix a setting. */
     READY_MS = 60000,
     PURGE_INTERVAL_MS = 3600 * 1000, /* How often the words of deleted messages leave the disk. */
     PURGE_STEP_MS = 20,              /* The pause between the steps of that. */
@@ -46,6 +48,7 @@ struct partition {
     /* If cold_backoff_ms is not 0, a chat was skipped that had changed after cold_entry. */
     index_t cold_entry;
     uint64_t cold_backoff_ms, cold_retry_ms;
+    uint64_t give_up_ms; /* Not 0: a piece was lost, and such pieces are left out from then on. */
 };
 
 struct indexer {
@@ -210,18 +213,45 @@ static int index_description(struct scan *scan, struct slice chat)
     return err;
 }
 
+/* A piece that is lost for good must not keep the chat's later deletions from the index. Once
+ * LOST_MS has passed, this narrows the read to one piece, or steps over that, and returns true. */
+static bool pass_lost_piece(struct scan *scan, struct stale_chat *chat, uint32_t *limit)
+{
+    struct partition *partition = scan->partition;
+    uint64_t now_ms = env_now_ms(scan->task->env);
+    uint32_t left = (uint32_t)(cold_piece_last(chat->from) + 1 - chat->from);
+    if (partition->give_up_ms == 0) partition->give_up_ms = now_ms + LOST_MS;
+    if (now_ms < partition->give_up_ms) return false;
+    if (*limit <= left) {
+        diag_warn(scan->indexer->config.diag, "search",
+                  "leaving lost cold history out of the index chat=%.*s seq=%llu",
+                  (int)chat->name.len, (const char *)chat->name.data,
+                  (unsigned long long)chat->from);
+        chat->from += left;
+        left = COLD_PIECE_RECORDS;
+    }
+    *limit = left;
+    return true;
+}
+
 static int index_chat(struct scan *scan, struct stale_chat chat)
 {
     const struct task_block *mark = task_mark(scan->task);
     size_t share = scan->indexer->config.memory_bytes / 2 / scan->indexer->partitions_count;
     size_t read_bytes = 0;
+    uint32_t limit = PAGE_RECORDS;
     shelf_batch_chat(&scan->batch, chat.name, chat.first);
     bool new_group = !chat.known && chat_parse(chat.name, NULL, NULL) == CHAT_GROUP;
     int err = new_group ? index_description(scan, chat.name) : 0;
     for (bool more = true; more && err == 0; task_free_since(scan->task, mark)) {
-        struct store_query query = query_records(chat.name, chat.from, PAGE_RECORDS);
+        struct store_query query = query_records(chat.name, chat.from, limit);
         query.hot_only = scan->hot_only;
         err = read_chat(scan, &query);
+        if (err == ERR_COLD_LOST && pass_lost_piece(scan, &chat, &limit)) {
+            err = 0;
+            continue;
+        }
+        limit = PAGE_RECORDS;
         if (err == ERR_COLD || err == ERR_COLD_LOST) {
             scan->hot_only |= err == ERR_COLD;
             scan->skipped = true;
@@ -289,7 +319,7 @@ static int index_changes(struct scan *scan)
     if (err != 0) return err;
     if (!scan->behind) partition->entry = next;
     if (scan->skipped && !waiting) plan_cold_retry(scan);
-    if (scan->reached != 0) partition->cold_backoff_ms = 0;
+    if (scan->reached != 0) partition->cold_backoff_ms = partition->give_up_ms = 0;
     return 0;
 }
 

@@ -79,6 +79,7 @@ set(browsing
   web_shell_test
   web_join_test
   web_restore_test
+  cold_chats_test
   web_https_test)
 
 # Of no kind, and too long to begin late.
