@@ -159,9 +159,9 @@ int hot_rules_set(struct cli *cli, enum hot_kind kind, struct hot_rule rule)
     struct audit *audit;
     if (client_level(cli->link->client) < LEVEL_COLD)
         return cli_fail(EXIT_FAILED,
-                        "cold history requires cluster level %d, but the cluster is at level %u: "
+                        "cold history requires cluster level %d: "
                         "upgrade all nodes, then run `parley cluster upgrade`",
-                        LEVEL_COLD, client_level(cli->link->client));
+                        LEVEL_COLD);
     int rv = rule.mode == HOT_MOVE ? check_nodes(cli) : 0; /* Pausing must always be possible. */
     snprintf(how, sizeof(how), "%s (%s)", rule_text(rule, text),
              kind == HOT_KINDS ? "all chats" : KINDS[kind].name);

@@ -26,6 +26,7 @@ STORE = f"http://127.0.0.1:{PORT + 9}"
 FOLDER = "history/parley"  # A bucket, and a folder in it.
 CREDENTIALS = ["--cold-bucket-login", LOGIN]
 BUCKET = ["--cold-bucket", f"{STORE}/{FOLDER}", *CREDENTIALS]
+KEY = ["--data-key", DATA / "data.key"]
 OLD = 1500000000  # Seconds.
 
 
@@ -73,14 +74,15 @@ def disk_bytes(node):
 @unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
 class Scenario(unittest.TestCase):
     PROGRAM, NODES, MESSAGES, TEXT_BYTES = "PARLEY", 1, 400, 30
-    maxDiff = None
+    OPTIONS = []  # For `parley dev`.
 
     def setUp(self):
         self.ends = []
         self.addCleanup(self.stop_store)
         self.start_store()
         s3("PUT", "history?versioning=", b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
-        self.dev("--fresh", "--nodes", self.NODES, "--fronts", 1, "--partitions", 2, "--port", PORT, *BUCKET)
+        self.dev("--fresh", "--nodes", self.NODES, "--fronts", 1, "--partitions", 2, "--port", PORT, *BUCKET,
+                 *self.OPTIONS)
         self.addCleanup(self.stop)
         generator = random.Random(1)
         self.said = {name: [f"{name}{i}x " + base64.b32encode(generator.randbytes(self.TEXT_BYTES)).decode()
@@ -252,9 +254,11 @@ class Cluster(Scenario):
 
 
 class Erasure(Scenario):
+    OPTIONS = ["--encrypt-at-rest"]
+
     def search(self, *texts, code=1):
-        found = values(run("log", "search", DATA / "logd-1", *texts, *BUCKET, "--json", code=code))[0]["found"]
-        return {one["text"] for one in found}
+        (result,) = values(run("log", "search", DATA / "logd-1", *texts, *BUCKET, *KEY, "--json", code=code))
+        return {one["text"] for one in result["found"]}
 
     def days_later(self, days):
         """Run the node with its clock set forward until it has erased all that was due. MinIO rejects
@@ -296,15 +300,15 @@ class Erasure(Scenario):
             return self.search(kept, bobs, deleted) == {kept}
         days = iter(range(1, 4))
         until(erased)
-        self.assertIn("--cold-bucket", run("log", "search", DATA / "logd-1", kept, code=1))
+        self.assertIn("--cold-bucket", run("log", "search", DATA / "logd-1", kept, *KEY, code=1))
         self.assertNotIn(b"DeleteMarker", s3("GET", "history?versions="))
 
-        dump = ["log", "dump", DATA / "logd-1", self.red]
+        dump = ["log", "dump", DATA / "logd-1", self.red, *KEY]
         self.assertIn("pass --cold-bucket", run(*dump))
         records = {line["seq"]: line for line in values(run(*dump, *BUCKET, "--json")) if line["what"] == "record"}
         self.assertEqual(sorted(records), list(range(1, max(records) + 1)))
         self.assertEqual([records[self.seqs[i]].get("erased") for i in (10, 12)], [True, None])
-        self.assertRegex(run("log", "verify", DATA / "logd-1"), "(?s)no damage.*parley cold verify")
+        self.assertRegex(run("log", "verify", DATA / "logd-1", *KEY), "(?s)no damage.*parley cold verify")
 
 
 class Losses(Scenario):
@@ -368,6 +372,8 @@ class Losses(Scenario):
 
 
 class Restores(Scenario):
+    OPTIONS = ["--encrypt-at-rest"]
+
     def roles(self):
         shutil.rmtree(WORK / "out", ignore_errors=True)
         helper("chat", "export", self.red, WORK / "out")
@@ -418,11 +424,9 @@ class Restores(Scenario):
         parley("backup", WORK / "third")
         self.stop()
         shutil.move(DATA / "logd-1", WORK / "survivor")
-        (WORK / "survivor.key").write_bytes(b"".join(path.read_bytes() for path in DATA.glob("data*.key")))
-        keys = ["--data-key", WORK / "survivor.key"] if (WORK / "survivor.key").read_bytes() else []
         for path in WORK.glob("third/*.backup"):
             path.write_bytes(b"damaged")
-        for number, words in [(4, ["cluster", "recover", WORK / "survivor", *keys]),
+        for number, words in [(4, ["cluster", "recover", WORK / "survivor", *KEY]),
                               (5, ["restore", WORK / "third", "--salvage"])]:
             address = f"127.0.0.1:{PORT + number}"
             serve(self.addCleanup, PORT + number, None, Path(os.environ["PARLEY"]).with_name("logd"), "--node", "1",
