@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "log/base/level.h"
-#include "raft/node/node_impl.h"
 #include "raft/node/status.h"
 
 enum { SECOND_US = 1000000 };
@@ -69,13 +68,13 @@ static void node_died(void *arg)
     node->stopping = false;
 }
 
-/* Before a node has joined its peers and after it has left them, nobody waits for its loop. This
- * is also called while the node closes, when node_view would read parts that are already freed. */
+/* Before a node has joined its peers and after it has left them, nobody waits for its loop. */
 static bool node_is_serving(void *arg)
 {
     const struct grid_node *node = arg;
-    struct links *links = node->node == NULL ? NULL : node->node->member.links;
-    return links != NULL && links_met(links);
+    struct node_view view = {0};
+    if (node->node != NULL) node_view(node->node, &view);
+    return view.links != NULL && links_met(view.links);
 }
 
 static const struct sim_program program = {node_boot, node_died};
@@ -99,7 +98,7 @@ static void map_put(struct grid *grid, uint64_t cluster, bool filled, struct buf
     identity_put_map(&map, out);
 }
 
-struct form_request {
+struct forming {
     struct client_form form;
     int err;
     bool done;
@@ -107,7 +106,7 @@ struct form_request {
 
 static void form_done(struct client_form *form, int err, struct slice text)
 {
-    struct form_request *forming = CONTAINER_OF(form, struct form_request, form);
+    struct forming *forming = CONTAINER_OF(form, struct forming, form);
     if (err != 0) fprintf(stderr, "bootstrap: %.*s\n", (int)text.len, (const char *)text.data);
     forming->err = err;
     forming->done = true;
@@ -128,7 +127,7 @@ static void map_give(struct grid *grid, uint64_t cluster, bool filled)
     struct buf map = {0};
     map_put(grid, cluster, filled, &map);
     for (unsigned i = 0; i < grid->nodes_count && !grid->nodes[i].spare; i++) {
-        struct form_request forming = {
+        struct forming forming = {
             .form = {.node = i, .map = buf_bytes(&map), .deadline_ms = 5000, .done = form_done}};
         client_form(grid->client, &forming.form);
         CHECK(world_run_until(grid->world, is_true, &forming.done, 10 * SECOND_US));

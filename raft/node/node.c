@@ -255,6 +255,6 @@ void node_view(struct node *node, struct node_view *out)
     out->parts = node->member.parts;
     out->wal = node->member.wal;
     out->links = node->member.links;
-    out->cold = node_cold_status(node);
+    if (node->member.mover != NULL) out->cold = node_cold_status(node);
     out->seen = node->past.seen;
 }

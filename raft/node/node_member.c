@@ -166,11 +166,13 @@ int member_open(struct node *node, char *why, size_t why_bytes)
 void member_shut(struct node *node)
 {
     struct member *member = &node->member;
+    struct mover *mover = member->mover;
+    member->mover = NULL; /* The simulator calls node_view whenever one of these steps blocks. */
     map_close(node);
     if (member->links != NULL) links_abandon(member->links);
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++)
         if (member->parts[i] != NULL) part_close(member->parts[i]);
-    if (member->mover != NULL) mover_destroy(member->mover);
+    if (mover != NULL) mover_destroy(mover);
     if (member->monitor != NULL) monitor_destroy(member->monitor);
     if (member->wal != NULL) wal_close(member->wal);
     if (member->confirm != NULL) confirm_destroy(member->confirm);
