@@ -109,7 +109,8 @@ int data_keys_parse(struct slice text, const char *path, struct data_keys *out, 
         snprintf(why, why_bytes, "data-key %s, line %u: %s", path, number, problem);
     else if (first)
         snprintf(why, why_bytes,
-                 "data-key %s: the file contains no key; create one with `openssl rand -hex 32`",
+                 "data-key %s: the file contains no key; restore it from your backup, or create a "
+                 "first key with `parley data-key add`",
                  path);
     else
         *out = keys;
@@ -141,8 +142,8 @@ int data_keys_missing(const struct data_keys *keys, key_id_t id, const char *pat
 {
     if (keys == NULL || keys->path[0] == '\0')
         snprintf(why, why_bytes,
-                 "%s is encrypted with key %08x, but data-key is not set; set it to the file that "
-                 "contains this key",
+                 "%s is encrypted with key %08x, but data-key is not set; name the file that "
+                 "contains this key in that setting, or with --data-key FILE",
                  path, id);
     else
         snprintf(why, why_bytes,

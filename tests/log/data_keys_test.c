@@ -64,7 +64,7 @@ Test(data_keys, a_file_gives_the_same_keys_however_it_was_saved)
 Test(data_keys, a_bad_file_is_refused_with_its_line_but_without_its_secret)
 {
     static const char *const cases[][2] = {
-        {"# nothing\n\n", "/etc/k: the file contains no key"},
+        {"# nothing\n\n", "/etc/k: the file contains no key; restore it"},
         {ONE "\n\n0123456789abcdef0123456789abcde\n", "line 3: a key must have at least 32"},
         {ONE "\nnone\n", "line 2: `none` must come before"},
         {"\1" ONE, "line 1: a key must be ASCII text"},

@@ -216,7 +216,7 @@ Test(store_keys, a_missing_key_is_named_and_changes_nothing)
         rig_crash(&rig, SIM_KILL);
         cr_assert_eq(rig.open_err, ERR_DATA_KEY);
         cr_expect_not_null(strstr(rig.why, first_run), "%s", rig.why);
-        cr_expect_not_null(strstr(rig.why, i == 0 ? TEST_KEYS_PATH : "data-key is not set"));
+        cr_expect_not_null(strstr(rig.why, i == 0 ? TEST_KEYS_PATH : "--data-key FILE"));
         world_run_for(world, 100000);
         cr_expect_eq(disk_hash(sim_node_disk(rig.node)), before);
     }
