@@ -1,11 +1,13 @@
 /* admin/data/s3_client.c -- see s3_client.h. */
 #include "admin/data/s3_client.h"
 
+#include "admin/cli/output.h"
 #include "log/base/bytes.h"
 
 enum {
     TRIES_MAX = 4,
-    PAUSE_MS = 250, /* Doubled each time. */
+    PAUSE_MS = 250,      /* Doubled each time. */
+    SLOW_MS = 60 * 1000, /* A retry after this long is announced, or the command seems to hang. */
 };
 
 void s3_client_start(struct s3_client *client, struct cli_link *link)
@@ -61,11 +63,15 @@ int s3_ask(struct s3_client *client, struct s3_exchange *exchange, struct bucket
         s3_exchange_end(exchange);
         exchange->task = task_create(client->link->task->scheduler);
         if (exchange->into != NULL) exchange->into->len = 0;
+        uint64_t began_ms = env_now_ms(client->s3.env);
         int err = s3_fetch(exchange->task, &client->s3, link, &exchange->request);
         int status = exchange->request.http.status;
         if (err != ERR_IO) return err;
         bool passes = status / 100 != 3 && (status / 100 != 4 || status == 429);
         if (!passes || tries == TRIES_MAX) return s3_fail(client, &exchange->request);
+        if (status < 0 && env_now_ms(client->s3.env) - began_ms >= SLOW_MS)
+            output_note("parley: %s is not responding; trying again (attempt %u of %d)\n",
+                        client->bucket.origin, tries + 1, TRIES_MAX);
         cli_sleep(client->link, (uint64_t)PAUSE_MS << (tries - 1));
     }
 }
