@@ -5,7 +5,7 @@
 #include "log/base/bytes.h"
 
 const struct command_option COLD_OPTIONS[] = {
-    {"cold-bucket", "URL", "Use the cold history in this bucket",
+    {"cold-bucket", "URL", "Use this S3 bucket for cold history (https://HOST/BUCKET)",
      OPTION_NONEMPTY(cold_options, url)},
     {"cold-bucket-region", "NAME", "Set that bucket's region",
      OPTION_NONEMPTY(cold_options, region)},
