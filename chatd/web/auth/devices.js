@@ -21,8 +21,9 @@ import { browserOf } from './user_agent.js';
  * @property {boolean} here - it is this browser
  * @property {() => Promise<any>} end
  * @property {boolean} [unlocked] - whether it can read encrypted chats; absent if it has no keys
+ * @property {() => Promise<unknown>} [removeKeys] - also ends its login, unless this browser shares it
  *
- * @typedef {(logOut: () => Promise<unknown>) => Promise<unknown>} OnStolen
+ * @typedef {(place: Place) => Promise<unknown>} OnStolen
  */
 
 /**
@@ -50,7 +51,7 @@ export async function devicesDialog(client, show = sheet, onStolen) {
         if (focused && all.hidden) all.closest('dialog')?.querySelector('button')?.focus();
     };
     /** @type {OnStolen | undefined} */
-    const stolen = onStolen && ((logOut) => onStolen(logOut).then(load));
+    const stolen = onStolen && ((place) => onStolen(place).then(load));
     const load = async () => {
         try {
             const places = await (own ? browsers(client) : devices(client));
@@ -68,7 +69,21 @@ export async function devicesDialog(client, show = sheet, onStolen) {
     const everywhere = own ? t('Log out all other devices') : t('Log out all devices');
     const all = h('button.danger', { type: 'button', hidden: own, onclick: end }, everywhere);
     show(t('Logged-in devices'), note, list, all);
+    closeWhenLoggedOut(client, list);
     await load();
+}
+
+/**
+ * The dialog would otherwise hide the page that asks the user to log in again.
+ * @param {Client} client
+ * @param {Element} list
+ */
+function closeWhenLoggedOut(client, list) {
+    const listener = () => {
+        if (!list.isConnected) client.listeners.delete(listener);
+        else if (client.session.state === 'over') list.closest('dialog')?.close();
+    };
+    client.subscribe(listener);
 }
 
 /** @param {import('../../js/client.js').Client} client @returns {Promise<Place[]>} */
@@ -115,8 +130,10 @@ async function addEncryptionDevices({ encryption }, places) {
         const place = places.find(({ id, here }) =>
             current ? here : id === session || id === dev,
         );
+        const removeKeys = () => encryption.call('removeDevice', device);
         if (place) {
             place.unlocked ||= verified;
+            place.removeKeys = removeKeys;
             continue;
         }
         places.push({
@@ -125,7 +142,8 @@ async function addEncryptionDevices({ encryption }, places) {
             last: seen,
             on: false,
             here: current,
-            end: () => encryption.call('removeDevice', device),
+            end: removeKeys,
+            removeKeys,
             unlocked: verified,
         });
     }
@@ -140,7 +158,8 @@ const deviceOfKey = (key) => key.slice(0, key.indexOf('/'));
  * @param {() => void} gone
  * @param {OnStolen} [stolen]
  */
-function line(client, { id, name, first, last, on, here, end, unlocked }, gone, stolen) {
+function line(client, place, gone, stolen) {
+    const { id, name, first, last, on, here, end, unlocked } = place;
     const drop = async () => {
         await end();
         root.remove();
@@ -155,7 +174,7 @@ function line(client, { id, name, first, last, on, here, end, unlocked }, gone, 
     const seen = here ? t('now') : on ? t('connected') : lastUsed(last, client.now());
     const keys = unlocked ? t('Can read encrypted chats') : t('Cannot read encrypted chats');
     const mayReport = stolen && unlocked && !here && client.encryption.status.state === 'ready';
-    const report = { type: 'button', onclick: () => stolen?.(end) };
+    const report = { type: 'button', onclick: () => stolen?.(place) };
     const root = h(
         'li.member',
         {},

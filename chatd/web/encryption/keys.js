@@ -71,7 +71,7 @@ export function encryptionSettings(client, show) {
 
 /** The list of devices, in which one can be reported as stolen. @param {Client} client @param {Show} [show] @returns {Promise<void>} */
 export function deviceList(client, show) {
-    return devicesDialog(client, show, (logOut) =>
-        withScreens((screens) => screens.resetAfterTheft(client, logOut)),
+    return devicesDialog(client, show, (place) =>
+        withScreens((screens) => screens.resetAfterTheft(client, place)),
     );
 }

@@ -1,17 +1,24 @@
 /* reset.js -- replacing the user's identity, after a theft or when all keys are lost. */
 
-import { html, t } from './kit.js';
+import { html, t, toast } from './kit.js';
 import { setUpRecovery } from './recovery.js';
-import { action, lead, Wizard } from './wizard.js';
+import { action, explain, lead, Wizard } from './wizard.js';
 
 /** @import { Client } from '../../js/client.js' */
+/** @import { Place } from '../auth/devices.js' */
 
 /**
  * Resolves to whether the identity was replaced.
  * @param {Client} client
- * @param {{title: string, text: string, keepHistory: boolean, first?: () => Promise<unknown>}} kind
+ * @param {object} kind
+ * @param {string} kind.title
+ * @param {string} kind.text
+ * @param {boolean} kind.keepHistory
+ * @param {string} [kind.advice] - a last paragraph
+ * @param {string} [kind.label] - for the button that confirms
+ * @param {() => Promise<unknown>} [kind.first] - runs before the reset
  */
-async function reset(client, { title, text, keepHistory, first }) {
+async function reset(client, { title, text, keepHistory, advice, label, first }) {
     const wizard = new Wizard(title);
     const { recovery, passkeys = [] } = client.encryption.status;
     /** @param {Record<string, string>} fields */
@@ -45,20 +52,21 @@ async function reset(client, { title, text, keepHistory, first }) {
     const show = (needsPassword) =>
         wizard.show(html`
             ${lead(text)}
-            ${recovery ? html`<p>${t('Your current recovery key will stop working.')}</p>` : ''}
+            ${recovery ? html`<p>${t('Your current recovery key will stop working, and you will get a new one.')}</p>` : ''}
             ${passkeys.length > 0 ? html`<p>${t('Your encryption passkeys will stop working.')}</p>` : ''}
             <p>
                 ${t(
                     'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.',
                 )}
             </p>
+            ${advice ? html`<p>${advice}</p>` : ''}
             <form class="fields" @submit=${action(submit)}>
                 ${needsPassword ? passwordField : ''}
                 <div class="buttons">
                     <button type="button" @click=${() => wizard.dialog.close()}>
                         ${t('Cancel')}
                     </button>
-                    <button type="submit" class="final">${t('Reset encryption')}</button>
+                    <button type="submit" class="final">${label ?? t('Reset encryption')}</button>
                 </div>
             </form>
         `);
@@ -82,16 +90,27 @@ export const resetAfterLoss = (client) =>
         keepHistory: false,
     });
 
-/** @param {Client} client @param {() => Promise<unknown>} logOut - ends the stolen device's login */
-export const resetAfterTheft = (client, logOut) =>
-    reset(client, {
+/** @param {Client} client @param {Place} place - the stolen device */
+export async function resetAfterTheft(client, { name, end, removeKeys }) {
+    // Logging out a device revokes its token, which this browser may have too. So with tokens that
+    // step comes last, once the keys are replaced and the user has seen the new recovery key.
+    const usesToken = !client.account.able;
+    const replaced = await reset(client, {
         title: t('Lost or stolen device'),
         text: t(
-            'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.',
+            'Parley will log out that device ({name}) and replace your keys, so that nobody can read new messages on it. You keep your message history.',
+            { name },
         ),
         keepHistory: true,
-        first: logOut,
+        advice: usesToken
+            ? t('If you used the same login link here, you will need a new link afterward.')
+            : t('Change your password too.'),
+        label: t('Replace keys'),
+        first: usesToken ? removeKeys : end,
     });
+    if (replaced && usesToken) await end().catch((error) => error.lost || toast(explain(error)));
+    return replaced;
+}
 
 /** For a stolen device that is no longer in the list. @param {Client} client */
 export const replaceKeys = (client) =>

@@ -16,6 +16,7 @@ class UnlockDialog extends Wizard {
     approval = null;
     /** @type {Promise<boolean> | null} The reset that follows this dialog. */
     reset = null;
+    hasOtherDevices = false;
 
     /** @param {Client} client */
     constructor(client) {
@@ -59,7 +60,18 @@ class UnlockDialog extends Wizard {
 
     showUnlocked() {
         this.approval?.stop();
-        this.succeed(t('This device can now read your encrypted chats.'));
+        // A user who did not approve this device from another one may have lost the others.
+        const mayBeLost = this.hasOtherDevices && !this.approval;
+        const advice = html`
+            <p>${t('If you have lost a device, report it so that it cannot read new messages.')}</p>
+            ${button(t('Review devices'), () => this.reviewDevices(), 'link')}
+        `;
+        this.succeed(t('This device can now read your encrypted chats.'), mayBeLost ? advice : '');
+    }
+
+    reviewDevices() {
+        this.dialog.close();
+        deviceList(this.client);
     }
 
     async choose() {
@@ -70,14 +82,12 @@ class UnlockDialog extends Wizard {
         const devices = await encryption.call('devices');
         const { state, reason, recovery, passkeys = [] } = encryption.status;
         if (state !== 'locked') return;
+        this.hasOtherDevices = devices.some((d) => d.verified && !d.current);
         if (reason === 'too-many-devices') {
             const text = t(
                 'You use encrypted chats on too many devices. Log out one of them first.',
             );
-            this.fail(text, t('Review devices'), () => {
-                this.dialog.close();
-                deviceList(this.client);
-            });
+            this.fail(text, t('Review devices'), () => this.reviewDevices());
             return;
         }
         const approve = () => {
@@ -90,7 +100,7 @@ class UnlockDialog extends Wizard {
             encryption.call('unlock', { passkey: await readPasskey(passkeys) });
         /** @type {[unknown, string, () => unknown][]} */
         const all = [
-            [devices.some((d) => d.verified && !d.current), t('Use another device'), approve],
+            [this.hasOtherDevices, t('Use another device'), approve],
             [recovery, t('Use your recovery key'), () => this.askForKey()],
             [passkeys.length > 0 && passkeysWork(), t('Use a passkey'), usePasskey],
         ];

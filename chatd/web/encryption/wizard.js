@@ -91,11 +91,11 @@ export class Wizard {
         (this.steps.querySelector('input') ?? this.steps.querySelector('.key-lead'))?.focus();
     }
 
-    /** Shows the last step. @param {string} text */
-    succeed(text) {
+    /** Shows the last step. @param {string} text @param {unknown} [more] - a template below the text */
+    succeed(text, more = '') {
         this.succeeded = true;
         this.show(html`
-            <span class="key-result good">${icon('shield')}</span>${lead(text)}
+            <span class="key-result good">${icon('shield')}</span>${lead(text)} ${more}
             <div class="buttons">${button(t('Done'), () => this.dialog.close(), 'primary')}</div>
         `);
     }

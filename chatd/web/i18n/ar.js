@@ -95,6 +95,7 @@ export default {
     Cancel: 'إلغاء',
     'Cannot reach the server.': 'لا يمكن الوصول إلى الخادم.',
     'Cannot read encrypted chats': 'لا يمكنه قراءة المحادثات المشفّرة',
+    'Change your password too.': 'غيّر كلمة مرورك أيضًا.',
     Chat: 'دردشة',
     '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
         'محادثة {chat} غير مشفّرة، لذا يستطيع الخادم قراءة النسخة. هل تريد إعادة التوجيه رغم ذلك؟',
@@ -270,10 +271,14 @@ export default {
     'I no longer have it': 'لم يعد لديّ',
     'Identity changed': 'تغيّرت الهوية',
     'identity changed': 'تغيّرت الهوية',
+    'If you have lost a device, report it so that it cannot read new messages.':
+        'إذا فقدت جهازًا، فأبلغ عنه كي لا يتمكن من قراءة الرسائل الجديدة.',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
         'إذا سجّلت الخروج الآن فقد لا تتمكن من قراءة رسائلك المشفّرة أبدًا. للاحتفاظ بها احفظ أولًا مفتاح استرداد.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'إذا فقدت أجهزتك فستحتاج إلى هذا المفتاح لقراءة رسائلك المشفّرة. احفظه في مكان آمن مثل مدير كلمات المرور. لا يستطيع أحد استرداده لك.',
+    'If you used the same login link here, you will need a new link afterward.':
+        'إذا استخدمت رابط الدخول نفسه هنا، فستحتاج إلى رابط جديد بعد ذلك.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'إذا كان أحد يسجّل الدخول بـ {address} وقد أكّد هذا العنوان، فهناك رابط في الطريق إليه. الرابط صالح لمدة ساعة.',
     'If you log out a device, you will need a new login link to use it.':
@@ -624,8 +629,8 @@ export default {
         'يتعذر تحميل Parley الآن. حاول مرة أخرى بعد دقيقة.',
     'Parley is open somewhere else': 'يعمل Parley الآن في مكان آخر',
     'Parley is out of date': 'نسخة Parley قديمة',
-    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
-        'سيسجّل Parley خروج ذلك الجهاز ويستبدل مفاتيحك كي لا يقرأ أحد الرسائل الجديدة عليه. ستحتفظ بسجل رسائلك. غيّر كلمة مرورك أيضًا.',
+    'Parley will log out that device ({name}) and replace your keys, so that nobody can read new messages on it. You keep your message history.':
+        'سيسجّل Parley خروج ذلك الجهاز ({name}) ويستبدل مفاتيحك كي لا يقرأ أحد الرسائل الجديدة عليه. ستحتفظ بسجل رسائلك.',
     'Passkey {n}': 'مفتاح المرور {n}',
     Passkeys: 'مفاتيح المرور',
     Password: 'كلمة المرور',
@@ -685,6 +690,7 @@ export default {
     Rename: 'تغيير الاسم',
     'Rename group': 'تغيير اسم المجموعة',
     'Replace': 'استبدال',
+    'Replace keys': 'استبدال المفاتيح',
     'Replaced {on}': 'استبدل {on}',
     Reply: 'رد',
     'Reply in thread': 'الرد في سلسلة',
@@ -1119,7 +1125,8 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'حسابك معطّل. اسأل من يدير هذا الخادم.',
     'Your current password is incorrect.': 'كلمة المرور القديمة غير صحيحة.',
-    'Your current recovery key will stop working.': 'سيتوقف مفتاح الاسترداد الحالي عن العمل.',
+    'Your current recovery key will stop working, and you will get a new one.':
+        'سيتوقف مفتاح الاسترداد الحالي عن العمل، وستحصل على مفتاح جديد.',
     'Your email address is confirmed.': 'تم تأكيد بريدك الإلكتروني.',
     'Your encryption passkeys will stop working.': 'ستتوقف مفاتيح مرور التشفير عن العمل.',
     'Your encryption was reset on another device.': 'أُعيد ضبط التشفير من جهاز آخر.',

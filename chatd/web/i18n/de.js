@@ -96,6 +96,7 @@ export default {
     Cancel: 'Abbrechen',
     'Cannot reach the server.': 'Der Server ist nicht erreichbar.',
     'Cannot read encrypted chats': 'Kann verschlüsselte Chats nicht lesen',
+    'Change your password too.': 'Ändere auch dein Passwort.',
     Chat: 'Chat',
     '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
         '{chat} ist nicht verschlüsselt, der Server kann die Kopie also lesen. Trotzdem weiterleiten?',
@@ -271,10 +272,14 @@ export default {
     'I no longer have it': 'Ich habe keinen Zugriff mehr darauf',
     'Identity changed': 'Identität geändert',
     'identity changed': 'Identität geändert',
+    'If you have lost a device, report it so that it cannot read new messages.':
+        'Wenn du ein Gerät verloren hast, melde es, damit es keine neuen Nachrichten lesen kann.',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
         'Wenn du dich jetzt abmeldest, kannst du deine verschlüsselten Nachrichten vielleicht nie wieder lesen. Um sie zu behalten, speichere zuerst einen Wiederherstellungsschlüssel.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'Wenn du deine Geräte verlierst, brauchst du diesen Schlüssel, um deine verschlüsselten Nachrichten zu lesen. Bewahre ihn sicher auf, etwa in einem Passwortmanager. Niemand kann ihn für dich wiederherstellen.',
+    'If you used the same login link here, you will need a new link afterward.':
+        'Wenn du hier denselben Anmeldelink verwendet hast, brauchst du danach einen neuen.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Wenn sich jemand mit {address} anmeldet und die Adresse bestätigt hat, ist ein Link dorthin unterwegs. Er gilt eine Stunde.',
     'If you log out a device, you will need a new login link to use it.':
@@ -566,8 +571,8 @@ export default {
         'Parley kann gerade nicht geladen werden. Versuche es in einer Minute noch einmal.',
     'Parley is open somewhere else': 'Parley läuft woanders weiter',
     'Parley is out of date': 'Parley ist veraltet',
-    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
-        'Parley meldet das Gerät ab und ersetzt deine Schlüssel, damit niemand darauf neue Nachrichten lesen kann. Dein Verlauf bleibt erhalten. Ändere auch dein Passwort.',
+    'Parley will log out that device ({name}) and replace your keys, so that nobody can read new messages on it. You keep your message history.':
+        'Parley meldet das Gerät ({name}) ab und ersetzt deine Schlüssel, damit niemand darauf neue Nachrichten lesen kann. Dein Verlauf bleibt erhalten.',
     'Passkey {n}': 'Passkey {n}',
     Passkeys: 'Passkeys',
     Password: 'Passwort',
@@ -627,6 +632,7 @@ export default {
     Rename: 'Umbenennen',
     'Rename group': 'Gruppe umbenennen',
     'Replace': 'Ersetzen',
+    'Replace keys': 'Schlüssel ersetzen',
     'Replaced {on}': 'Hat {on} ersetzt',
     Reply: 'Antworten',
     'Reply in thread': 'Im Thread antworten',
@@ -1073,8 +1079,8 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'Dein Konto ist deaktiviert. Frag, wer diesen Server betreibt.',
     'Your current password is incorrect.': 'Das alte Passwort stimmt nicht.',
-    'Your current recovery key will stop working.':
-        'Dein bisheriger Wiederherstellungsschlüssel wird ungültig.',
+    'Your current recovery key will stop working, and you will get a new one.':
+        'Dein bisheriger Wiederherstellungsschlüssel wird ungültig, und du erhältst einen neuen.',
     'Your email address is confirmed.': 'Deine Mailadresse ist bestätigt.',
     'Your encryption passkeys will stop working.':
         'Deine Passkeys für die Verschlüsselung werden ungültig.',

@@ -97,6 +97,7 @@ export default {
     Cancel: 'Cancelar',
     'Cannot reach the server.': 'No se puede acceder al servidor.',
     'Cannot read encrypted chats': 'No puede leer los chats cifrados',
+    'Change your password too.': 'Cambia también tu contraseña.',
     Chat: 'Chat',
     '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
         '{chat} no está cifrado, así que el servidor podrá leer la copia. ¿Reenviar de todos modos?',
@@ -273,10 +274,14 @@ export default {
     'I no longer have it': 'Ya no tengo acceso',
     'Identity changed': 'La identidad ha cambiado',
     'identity changed': 'identidad cambiada',
+    'If you have lost a device, report it so that it cannot read new messages.':
+        'Si has perdido un dispositivo, márcalo como perdido para que no pueda leer mensajes nuevos.',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
         'Si cierras sesión ahora, puede que nunca vuelvas a leer tus mensajes cifrados. Para conservarlos, guarda antes una clave de recuperación.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'Si pierdes tus dispositivos, necesitarás esta clave para leer tus mensajes cifrados. Guárdala en un lugar seguro, como un gestor de contraseñas. Nadie puede recuperarla por ti.',
+    'If you used the same login link here, you will need a new link afterward.':
+        'Si usaste aquí el mismo enlace de inicio de sesión, después necesitarás uno nuevo.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Si alguien inicia sesión con {address} y ha confirmado esa dirección, hay un enlace en camino. Vale durante una hora.',
     'If you log out a device, you will need a new login link to use it.':
@@ -568,8 +573,8 @@ export default {
         'Parley no se puede cargar ahora. Inténtalo de nuevo en un minuto.',
     'Parley is open somewhere else': 'Parley sigue en otro lugar',
     'Parley is out of date': 'Parley no está actualizado',
-    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
-        'Parley cerrará la sesión de ese dispositivo y reemplazará tus claves para que nadie pueda leer mensajes nuevos en él. Conservarás tu historial. Cambia también tu contraseña.',
+    'Parley will log out that device ({name}) and replace your keys, so that nobody can read new messages on it. You keep your message history.':
+        'Parley cerrará la sesión de ese dispositivo ({name}) y reemplazará tus claves para que nadie pueda leer mensajes nuevos en él. Conservarás tu historial.',
     'Passkey {n}': 'Clave de acceso {n}',
     Passkeys: 'Claves de acceso',
     Password: 'Contraseña',
@@ -629,6 +634,7 @@ export default {
     Rename: 'Cambiar nombre',
     'Rename group': 'Cambiar el nombre del grupo',
     'Replace': 'Reemplazar',
+    'Replace keys': 'Reemplazar claves',
     'Replaced {on}': 'Sustituyó {on}',
     Reply: 'Responder',
     'Reply in thread': 'Responder en un hilo',
@@ -1069,8 +1075,8 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'Tu cuenta está desactivada. Pregunta a quien administra este servidor.',
     'Your current password is incorrect.': 'La contraseña anterior no es correcta.',
-    'Your current recovery key will stop working.':
-        'Tu clave de recuperación actual dejará de funcionar.',
+    'Your current recovery key will stop working, and you will get a new one.':
+        'Tu clave de recuperación actual dejará de funcionar y recibirás una nueva.',
     'Your email address is confirmed.': 'Tu dirección de correo está confirmada.',
     'Your encryption passkeys will stop working.':
         'Tus claves de acceso de cifrado dejarán de funcionar.',

@@ -99,6 +99,7 @@ export default {
     Cancel: 'Annuler',
     'Cannot reach the server.': 'Le serveur est injoignable.',
     'Cannot read encrypted chats': 'Ne peut pas lire les discussions chiffrées',
+    'Change your password too.': 'Changez aussi votre mot de passe.',
     Chat: 'Discussion',
     '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
         'La discussion {chat} n’est pas chiffrée : le serveur pourra lire la copie. Transférer quand même ?',
@@ -276,10 +277,14 @@ export default {
     'I no longer have it': 'Je n’y ai plus accès',
     'Identity changed': 'L’identité a changé',
     'identity changed': 'identité modifiée',
+    'If you have lost a device, report it so that it cannot read new messages.':
+        'Si vous avez perdu un appareil, signalez-le pour qu’il ne puisse pas lire les nouveaux messages.',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
         'Si vous vous déconnectez maintenant, vous risquez de ne plus jamais pouvoir lire vos messages chiffrés. Pour les conserver, enregistrez d’abord une clé de récupération.',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         'Si vous perdez vos appareils, il vous faudra cette clé pour lire vos messages chiffrés. Gardez-la en lieu sûr, par exemple dans un gestionnaire de mots de passe. Personne ne pourra la retrouver pour vous.',
+    'If you used the same login link here, you will need a new link afterward.':
+        'Si vous avez utilisé le même lien de connexion ici, il vous en faudra ensuite un nouveau.',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Si quelqu’un se connecte avec {address} et a confirmé cette adresse, un lien y est en route. Il est valable une heure.',
     'If you log out a device, you will need a new login link to use it.':
@@ -579,8 +584,8 @@ export default {
         'Parley ne peut pas être chargé pour le moment. Réessayez dans une minute.',
     'Parley is open somewhere else': 'Parley continue ailleurs',
     'Parley is out of date': 'Parley n’est pas à jour',
-    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
-        'Parley déconnectera cet appareil et remplacera vos clés, afin que personne ne puisse y lire les nouveaux messages. Vous conservez votre historique. Changez aussi votre mot de passe.',
+    'Parley will log out that device ({name}) and replace your keys, so that nobody can read new messages on it. You keep your message history.':
+        'Parley déconnectera cet appareil ({name}) et remplacera vos clés, afin que personne ne puisse y lire les nouveaux messages. Vous conservez votre historique.',
     'Passkey {n}': 'Clé d’accès {n}',
     Passkeys: 'Clés d’accès',
     Password: 'Mot de passe',
@@ -640,6 +645,7 @@ export default {
     Rename: 'Renommer',
     'Rename group': 'Renommer le groupe',
     'Replace': 'Remplacer',
+    'Replace keys': 'Remplacer les clés',
     'Replaced {on}': 'A remplacé {on}',
     Reply: 'Répondre',
     'Reply in thread': 'Répondre dans un fil',
@@ -1084,8 +1090,8 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'Votre compte est désactivé. Demandez à la personne qui gère ce serveur.',
     'Your current password is incorrect.': 'L’ancien mot de passe n’est pas correct.',
-    'Your current recovery key will stop working.':
-        'Votre clé de récupération actuelle ne fonctionnera plus.',
+    'Your current recovery key will stop working, and you will get a new one.':
+        'Votre clé de récupération actuelle ne fonctionnera plus, et vous en recevrez une nouvelle.',
     'Your email address is confirmed.': 'Votre adresse e-mail est confirmée.',
     'Your encryption passkeys will stop working.':
         'Vos clés d’accès de chiffrement ne fonctionneront plus.',

@@ -95,6 +95,7 @@ export default {
     Cancel: 'キャンセル',
     'Cannot reach the server.': 'サーバーに接続できません。',
     'Cannot read encrypted chats': '暗号化チャットを読めません',
+    'Change your password too.': 'パスワードも変更してください。',
     Chat: 'トーク',
     '{chat} is not encrypted, so the server can read the copy. Forward it anyway?':
         '{chat}は暗号化されていないため、サーバーがコピーを読めます。転送しますか？',
@@ -268,10 +269,14 @@ export default {
     'I no longer have it': 'もう手元にありません',
     'Identity changed': 'IDが変更されました',
     'identity changed': 'IDが変更済み',
+    'If you have lost a device, report it so that it cannot read new messages.':
+        '端末を紛失した場合は、新しいメッセージを読まれないように報告してください。',
     'If you log out now, you may never be able to read your encrypted messages again. To keep them, save a recovery key first.':
         '今ログアウトすると、暗号化されたメッセージを二度と読めなくなるおそれがあります。残すには、先に復元キーを保存してください。',
     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.':
         '端末をなくした場合、暗号化されたメッセージを読むにはこのキーが必要です。パスワードマネージャーなど安全な場所に保管してください。なくしたキーは誰にも復元できません。',
+    'If you used the same login link here, you will need a new link afterward.':
+        'この端末でも同じログインリンクを使った場合は、この後に新しいリンクが必要になります。',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         '{address}でログインし、アドレスを確認済みのアカウントがあれば、リンクをお送りしました。1時間有効です。',
     'If you log out a device, you will need a new login link to use it.':
@@ -548,8 +553,8 @@ export default {
         '今はParleyを読み込めません。1分後にもう一度試してください。',
     'Parley is open somewhere else': 'Parleyは別の場所で使用中です',
     'Parley is out of date': 'Parleyが古くなっています',
-    'Parley will log out that device and replace your keys, so that nobody can read new messages on it. You keep your message history. Change your password too.':
-        'その端末をログアウトさせて鍵を交換し、新しいメッセージを読まれないようにします。メッセージの履歴は残ります。パスワードも変更してください。',
+    'Parley will log out that device ({name}) and replace your keys, so that nobody can read new messages on it. You keep your message history.':
+        'その端末（{name}）をログアウトさせて鍵を交換し、新しいメッセージを読まれないようにします。メッセージの履歴は残ります。',
     'Passkey {n}': 'パスキー {n}',
     Passkeys: 'パスキー',
     Password: 'パスワード',
@@ -609,6 +614,7 @@ export default {
     Rename: '変更',
     'Rename group': 'グループ名を変更',
     'Replace': '再発行',
+    'Replace keys': '鍵を交換',
     'Replaced {on}': '{on} を置き換えました',
     Reply: '返信',
     'Reply in thread': 'スレッドで返信',
@@ -1047,7 +1053,8 @@ export default {
     'Your account has been deactivated. Contact your administrator.':
         'アカウントが無効になっています。サーバーの管理者に問い合わせてください。',
     'Your current password is incorrect.': '古いパスワードが正しくありません。',
-    'Your current recovery key will stop working.': '現在の復元キーは使えなくなります。',
+    'Your current recovery key will stop working, and you will get a new one.':
+        '現在の復元キーは使えなくなり、新しい復元キーが発行されます。',
     'Your email address is confirmed.': 'メールアドレスを確認しました。',
     'Your encryption passkeys will stop working.': '暗号化用のパスキーは使えなくなります。',
     'Your encryption was reset on another device.': '別の端末で暗号化がリセットされました。',

@@ -349,7 +349,7 @@ soak('after a theft the history stays, the thief is out, and the old key is usel
     await openSettings(laptop, 'Devices');
     await press(dialog(laptop), 'Report as lost or stolen');
     await step(laptop, 'stolen', 'will log out that device');
-    await press(dialog(laptop), 'Reset encryption');
+    await press(dialog(laptop), 'Replace keys');
     await shows(phone, 'You have been logged out');
     await phone.context().close();
     const newKey = await saveKey(laptop);
@@ -420,6 +420,43 @@ soak('a reset without a recent login needs the password', async () => {
     await page.context().close();
     await startUnlock(laptop);
     await shows(laptop, 'Your encryption was reset on another device');
+});
+
+soak('a theft replaces the keys although both devices used the same login link', async () => {
+    const link = await pages.cluster.link(1, 'carol');
+    const unlockWith = async (page, key) => {
+        await startUnlock(page);
+        await press(dialog(page), 'Use your recovery key');
+        await enterKey(page, key);
+    };
+    const stolen = await pages.newcomer(link, 1100);
+    await press(stolen, 'New chat');
+    await dialog(stolen).getByLabel('Name or user ID').fill('bob');
+    await dialog(stolen).getByRole('switch').check();
+    await press(dialog(stolen), 'Start chat');
+    const oldKey = await saveKey(stolen);
+    await say(stolen, SECRET);
+    await bob.locator('.chat', { hasText: SECRET }).filter({ hasText: 'carol' }).waitFor();
+    await stolen.context().close();
+
+    const page = await pages.newcomer(link, 1100);
+    await unlockWith(page, oldKey);
+    await step(page, 'unlock-recovered', 'If you have lost a device');
+    await press(dialog(page), 'Review devices');
+    await press(dialog(page), 'Report as lost or stolen');
+    await step(page, 'stolen-same-link', 'you will need a new link');
+    await press(dialog(page), 'Replace keys');
+    const newKey = await saveKey(page);
+    await shows(page, 'Your session has expired');
+    await page.locator('dialog[open]').waitFor({ state: 'detached' });
+    await page.context().close();
+
+    const next = await pages.visit(1, 'carol');
+    await unlockWith(next, oldKey);
+    await shows(next, 'This recovery key is incorrect');
+    await enterKey(next, newKey);
+    await readsHistory(next);
+    await next.context().close();
 });
 
 soak('a browser that cannot encrypt says why', async () => {
