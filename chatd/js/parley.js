@@ -114,6 +114,8 @@ class Line {
     head = 0; // The last event there is.
     reading = false; // A question for events is on its way.
     followed = false;
+    /** The decryption of the first event in the queue, if it needed cold history. @type {Promise<unknown> | null} */
+    decrypted = null;
 
     /** @param {number} at */
     constructor(at) {
@@ -191,7 +193,7 @@ export class Parley {
      * @returns {AsyncGenerator<Message, void, void>}
      */
     async *messages() {
-        for await (const event of this.events()) {
+        for await (const event of this.receive(true)) {
             if (event.k !== 'msg' || event.u === this.me || event.at) continue;
             if (event.encryption?.reason) this.onUnreadable(event);
             else if (!event.encryption || event.b.type !== 'history')
@@ -204,14 +206,23 @@ export class Parley {
      * the two methods, and only once.
      * @returns {AsyncGenerator<ChatEvent, void, void>}
      */
-    async *events() {
+    events() {
+        return this.receive(false);
+    }
+
+    /**
+     * @private
+     * @param {boolean} messagesOnly - other events are not decrypted, so they need no cold history
+     * @returns {AsyncGenerator<ChatEvent, void, void>}
+     */
+    async *receive(messagesOnly) {
         for (let first = true; !this.closed; first = false) {
             try {
                 if (first && this.encryption.enabled) await this.encryption.ready();
                 await this.until(() => this.behind.size > 0);
                 const [c] = this.behind;
                 this.behind.delete(c); // And to the end of the row, if there is more.
-                const event = await this.next(c);
+                const event = await this.next(c, messagesOnly);
                 if (event) yield event;
                 const line = this.lines.get(c);
                 if (event && line) this.handled(line, event);
@@ -250,18 +261,33 @@ export class Parley {
     /**
      * Calls any operation in PROTOCOL.md, and retries until it succeeds or fails permanently. Retries
      * are safe because operations are idempotent. Do not use this method for `send` with `n`.
+     *
+     * An edit, reaction, pin or deletion is not retried while its message is in cold history that is
+     * unavailable, because later sends would wait too. It rejects with `COLD`, also from send().
      * @param {string} op
      * @param {object} [fields]
      * @returns {Promise<any>}
      */
-    async request(op, fields = {}) {
+    request(op, fields = {}) {
+        const { k = 'msg', hot } = /** @type {{k?: string, hot?: boolean}} */ (fields);
+        return this.insist(op, fields, op === 'send' ? k === 'msg' : !hot);
+    }
+
+    /**
+     * @ignore
+     * @param {string} op
+     * @param {object} fields
+     * @param {boolean} retryCold - whether to wait until cold history is available
+     * @returns {Promise<any>}
+     */
+    async insist(op, fields, retryCold) {
         for (let tries = 0; ; tries++) {
             await this.online();
             try {
                 return await this.session.request(op, fields);
             } catch (/** @type {any} */ refusal) {
                 if (!refusal.lost && !refusal.retry) throw refusal;
-                if (refusal.t === 'COLD' && 'hot' in fields && fields.hot) throw refusal;
+                if (refusal.t === 'COLD' && !retryCold) throw refusal;
                 const grown = Math.min(PAUSE_LAST_MS, PAUSE_FIRST_MS * 2 ** Math.min(tries, 10));
                 await sleep(Math.max(refusal.after_ms ?? 0, grown * (0.5 + Math.random() / 2)));
             }
@@ -306,12 +332,37 @@ export class Parley {
 
     // ---- Hearing ---------------------------------------------------------------------------
 
-    /** The next event of chat c; nothing when there is none after all. @param {string} c */
-    async next(c) {
+    /** The next event of chat c; nothing when there is none after all. @param {string} c @param {boolean} messagesOnly */
+    async next(c, messagesOnly) {
         const line = this.lines.get(c);
         if (line?.queue.length === 0 && !line.reading) await this.readHot(c, line);
-        if (line?.queue.length) await this.encryption.decrypt(c, line.queue[0]);
-        return line?.queue.shift();
+        if (!line?.queue.length || line.reading) return undefined;
+        const [event] = line.queue;
+        if (line.decrypted) {
+            await line.decrypted; // It is settled, and may throw.
+            line.decrypted = null;
+        } else if (messagesOnly && (event.k ?? 'msg') !== 'msg') {
+            this.encryption.mask(c, event);
+        } else if (!(await this.encryption.decrypt(c, event, true))) {
+            this.decryptCold(c, line);
+            return undefined;
+        }
+        return line.queue.shift();
+    }
+
+    /**
+     * Decrypts a change to a cold message in the background, so that other chats go on.
+     * @param {string} c
+     * @param {Line} line
+     */
+    decryptCold(c, line) {
+        const resume = () => {
+            line.reading = false;
+            if (this.lines.get(c) === line) this.heard(c, line.head);
+        };
+        line.reading = true;
+        line.decrypted = this.encryption.decrypt(c, line.queue[0], false);
+        line.decrypted.then(resume, resume);
     }
 
     /**
@@ -490,7 +541,13 @@ export class Parley {
         const before = this.sending.get(to);
         const sent = (async () => {
             await before;
-            return this.encryption.send(await this.chatOf(to), send, id);
+            for (; ; await sleep(PAUSE_LAST_MS)) {
+                try {
+                    return await this.encryption.send(await this.chatOf(to), send, id);
+                } catch (/** @type {any} */ error) {
+                    if (!resumed || error.t !== 'COLD') throw error;
+                }
+            }
         })();
         const done = sent.catch(() => {});
         this.sending.set(to, done);

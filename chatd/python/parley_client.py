@@ -34,7 +34,7 @@ ANSWER_S = 15  # A front-end answers within 10 s.
 SILENT_S = 60  # It says something every 25 s.
 PAUSE_FIRST_S = 0.1
 PAUSE_LAST_S = 10
-COLD_PAUSE_S = 10  # How long a chat is set aside while its cold history is unavailable.
+COLD_PAUSE_S = 10  # How long cold history is left alone after a read of it has failed.
 PAGE = 100
 URLS_MAX = 12
 
@@ -51,10 +51,6 @@ class Refused(Exception):
         self.err = err
         self.code: int = err.get("code", 0)
         self.t: str = err.get("t", "")
-
-
-class _Cold(Exception):
-    """A chat's cold history is unavailable. That must not hold up the other chats."""
 
 
 class Message:
@@ -106,7 +102,8 @@ class Parley:
         self._back_s = 0.5  # Until a hello tells.
         self._me: str | None = None
         self._heads: dict[str, int] = {}  # By chat: its last event, where that is beyond the last one handled.
-        self._aside: dict[str, tuple[int, float]] = {}  # By chat: its last event, and when to try it again.
+        self._aside: dict[str, int] = {}  # The same for chats that wait for cold history, longest first.
+        self._cold_after = 0.0  # When cold history may be tried again.
         self._store = sqlite3.connect(store, isolation_level=None)
         self._store.execute("PRAGMA journal_mode = WAL")
         self._store.execute("PRAGMA synchronous = NORMAL")
@@ -138,9 +135,11 @@ class Parley:
     def request(self, op: str, **fields: Any) -> _Json:
         """Call any operation in PROTOCOL.md, and retry until it succeeds or fails permanently.
 
-        Retries are safe because operations are idempotent.
+        Retries are safe because operations are idempotent. An edit, reaction, pin or deletion is not retried
+        while its message is in cold history that is unavailable: it raises Refused with `t` set to "COLD".
         """
-        return self._insist(lambda: self._post(op, fields))
+        retry_cold = op != "send" or fields.get("k", "msg") == "msg"
+        return self._insist(lambda: self._post(op, fields), retry_cold)
 
     def messages(self) -> Iterator[Message]:
         """Yield each message that other users send to this user's chats, once, and in order within each chat.
@@ -156,19 +155,23 @@ class Parley:
         """Like messages(), but yield events of every kind, including this user's own."""
         pushes = self._pushes()
         while True:
-            self._resume_due()
-            if not self._heads:
+            if not self._heads and not self._resume_one():
                 self._hear(next(pushes))
                 continue
             chat = next(iter(self._heads))
             head = self._heads.pop(chat)
             if chat in self._aside:
-                self._aside[chat] = head, self._aside[chat][1]
+                self._aside[chat] = head
                 continue
+            hot = time.monotonic() < self._cold_after
             try:
-                yield from self._read(chat)
-            except _Cold:
-                self._aside[chat] = head, time.monotonic() + COLD_PAUSE_S
+                yield from self._read(chat, hot)
+            except Refused as refused:
+                if refused.t != "COLD":
+                    raise
+                self._aside[chat] = head
+                if not hot:
+                    self._cold_after = time.monotonic() + COLD_PAUSE_S
                 continue
             if self._kept(chat, head) < head:
                 self._heads[chat] = head  # To the end of the row.
@@ -182,29 +185,21 @@ class Parley:
     def _keep(self, name: str, value: object) -> None:
         self._store.execute("INSERT OR REPLACE INTO kept VALUES (?, ?)", (name, value))
 
-    def _resume_due(self) -> None:
-        for chat, (head, due) in list(self._aside.items()):
-            if due <= time.monotonic():
-                del self._aside[chat]
-                self._heads.setdefault(chat, head)
+    def _resume_one(self) -> bool:
+        """Chats try cold history one at a time, or their timeouts would leave no time for the other chats."""
+        if not self._aside or time.monotonic() < self._cold_after:
+            return False
+        chat = next(iter(self._aside))
+        self._heads[chat] = self._aside.pop(chat)
+        return True
 
     def _request_unless_cold(self, op: str, **fields: Any) -> _Json:
-        """Like request(), but raise _Cold instead of retrying while cold history is unavailable."""
+        return self._insist(lambda: self._post(op, fields), retry_cold=False)
 
-        def ask() -> _Json:
-            try:
-                return self._post(op, fields)
-            except Refused as refused:
-                if refused.t == "COLD":
-                    raise _Cold from refused
-                raise
-
-        return self._insist(ask)
-
-    def _read(self, chat: str) -> Iterator[_Json]:
+    def _read(self, chat: str, hot: bool) -> Iterator[_Json]:
         """A page of a chat's events, from the last one that was handled on."""
         try:
-            page = self._request_unless_cold("hist", c=chat, limit=PAGE, **{"from": self._kept(chat) + 1})
+            page = self._request_unless_cold("hist", c=chat, limit=PAGE, hot=hot, **{"from": self._kept(chat) + 1})
         except Refused as refused:
             if refused.code != 404:
                 raise
@@ -275,7 +270,7 @@ class Parley:
 
     # ---- Asking ----------------------------------------------------------------------------
 
-    def _insist(self, ask: Callable[[], _Result]) -> _Result:
+    def _insist(self, ask: Callable[[], _Result], retry_cold: bool = True) -> _Result:
         """ask() until it answers. Refusals that say so are waited out, and another front-end is asked when one
         does not answer."""
         began = time.monotonic()
@@ -290,7 +285,7 @@ class Parley:
                     self._token = self._ask_token()
                     renewed = True
                     continue
-                if not refused.err.get("retry"):
+                if not refused.err.get("retry") or (refused.t == "COLD" and not retry_cold):
                     raise
                 wait = max(wait, refused.err.get("after_ms", 0) / 1000)
                 why: Exception = refused

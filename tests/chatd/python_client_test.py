@@ -18,6 +18,8 @@ from parley_client import Parley, Refused  # noqa: E402
 CHAT = "d/alice/bot"
 HELLO = {"ok": {"user": "bot", "epoch": 1, "alt": [], "back_ms": 0}}
 
+COLD = 503, {"code": 503, "t": "COLD", "retry": True}
+
 
 def event(s):
     return {"c": CHAT, "s": s, "u": "alice", "k": "msg", "b": {"text": str(s)}}
@@ -151,6 +153,36 @@ class ClientTest(unittest.TestCase):
             heard += [next(messages).text for _ in range(3)]
             messages.close()
         self.assertEqual(heard, ["1", "2", "3", "3", "4", "5"])
+
+    def test_a_change_to_a_cold_message_fails_but_a_reply_waits(self):
+        outcomes = [COLD, COLD, (200, {"s": 7})]
+        self.answers["send"] = lambda _: outcomes.pop(0)
+        parley = Parley(self.server.url, "t")
+        with self.assertRaises(Refused) as refusal:
+            parley.request("send", c=CHAT, key="a", k="react", re=1, b={"e": "+"})
+        self.assertEqual(refusal.exception.t, "COLD")
+        self.assertEqual(parley.send(CHAT, "a reply", re=1), {"s": 7})
+
+    def test_many_chats_that_wait_for_cold_history_do_not_starve_the_others(self):
+        cold = [f"c/{n}" for n in range(8)]
+        lost = set(cold)
+
+        def hist(fields):
+            if fields["c"] in cold and (fields.get("hot") or fields["c"] in lost):
+                self.clock.now += 0 if fields.get("hot") else 4  # The bucket hangs.
+                return COLD if self.clock.now < 1000 else (400, {"code": 400, "t": "STARVED"})
+            return 200, {"ev": [{**event(1), "c": fields["c"]}], "next": 2}
+
+        def stream(_):
+            self.clock.now += 5
+            return 200, [HELLO, {"inbox": {"chats": [{"c": c, "head": 1, "read": 0} for c in cold]}}, inbox(1)]
+
+        self.answers.update(hist=hist, stream=stream)
+        messages = Parley(self.server.url, "t").messages()
+        self.assertEqual(next(messages).c, CHAT)
+        self.assertLess(self.clock.now, 10)
+        lost -= set(cold[1:])  # The first chat never recovers.
+        self.assertEqual([next(messages).c for _ in cold[1:]], cold[1:])
 
     def test_imported_messages_are_events_but_not_messages(self):
         self.answers["stream"] = lambda _: (200, [HELLO, inbox(2)])

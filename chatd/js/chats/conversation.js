@@ -529,7 +529,7 @@ export class Conversation {
         } catch (error) {
             const { reason = 'unavailable', users, message: msg } = error;
             const err = error.code ? (error.err ?? error) : { t: 'ENCRYPTION', reason, users, msg };
-            if (isTemporary(error)) {
+            if (isTemporary(error) && error.t !== 'COLD') {
                 outbox.stall(error);
             } else {
                 outbox.refuseUnsent(item, err);

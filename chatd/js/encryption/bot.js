@@ -32,8 +32,9 @@ export class BotEncryption {
         this.keys.load = load ?? null;
         this.reader = new Reader({
             keys: this.keys,
-            fetch: async (c, s) => {
-                const [ev] = (await parley.request('hist', { c, from: s, limit: 1 })).ev;
+            fetch: async (c, s, hot) => {
+                const page = { c, from: s, limit: 1, hot };
+                const [ev] = (await parley.insist('hist', page, false)).ev;
                 if (ev) this.mask(c, ev);
                 return ev;
             },
@@ -107,14 +108,14 @@ export class BotEncryption {
         await this.keys.call('unlock', { recoveryKey: this.recoveryKey });
     }
 
-    /** Repeats an action until it succeeds or fails permanently. @template T @param {() => Promise<T>} action */
+    /** Repeats an action until it succeeds, fails permanently, or fails with COLD. @template T @param {() => Promise<T>} action */
     async persistently(action) {
         for (let tries = 0; ; tries++) {
             await this.parley.online();
             try {
                 return await action();
             } catch (/** @type {any} */ error) {
-                if (!isTemporary(error) && error.t !== 'DEVS') throw error;
+                if (error.t === 'COLD' || (!isTemporary(error) && error.t !== 'DEVS')) throw error;
                 const grown = Math.min(PAUSE_LAST_MS, PAUSE_FIRST_MS * 2 ** Math.min(tries, 10));
                 const ms = Math.max(error.after_ms ?? 0, grown * (0.5 + Math.random() / 2));
                 await new Promise((resolve) => setTimeout(resolve, ms));
@@ -152,20 +153,26 @@ export class BotEncryption {
         return from > 0 && mask(ev, from);
     }
 
-    /** Decrypts an event in place. It rejects rather than skip what the right keys would open. @param {string} c @param {any} ev */
-    async decrypt(c, ev) {
-        if (!this.mask(c, ev)) return;
+    /**
+     * Decrypts an event in place. It rejects rather than skip what the right keys would open.
+     * @param {string} c
+     * @param {any} ev
+     * @param {boolean} hot - return false instead of waiting for cold history
+     */
+    async decrypt(c, ev, hot) {
+        if (!this.mask(c, ev)) return true;
         if (!this.enabled) {
             ev.encryption = { reason: 'unavailable' };
-            return;
+            return true;
         }
-        await this.persistently(async () => {
+        return this.persistently(async () => {
             await this.ready();
-            await this.reader.decrypt(c, [ev]);
+            if ((await this.reader.decrypt(c, [ev], hot)).length > 0) return false;
             const { reason } = ev.encryption;
             const failed = reason && (await this.keys.call('status')).state === 'failed';
             if (['offline', 'locked', 'unavailable'].includes(reason) || failed)
                 throw encryptionError(reason, `cannot decrypt message ${ev.s} of ${c}: ${reason}`);
+            return true;
         });
     }
 

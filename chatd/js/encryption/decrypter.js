@@ -43,13 +43,18 @@ export class Decrypter {
         return done;
     }
 
-    /** @param {string} c @param {any[]} events */
-    async run(c, events, again = true) {
+    /** It does not wait for edits and reactions whose message is in cold history. @param {string} c @param {any[]} all */
+    async run(c, all, { again = true, hot = true } = {}) {
         const { client, changes } = this;
-        await this.reader.decrypt(c, events);
+        const cold = await this.reader.decrypt(c, all, hot);
+        if (cold.length > 0) {
+            const done = this.run(c, cold, { hot: false });
+            for (const ev of cold) client.encryption.decrypting.set(ev, done);
+        }
+        const events = all.filter((ev) => !cold.includes(ev));
         const unread = events.filter((ev) => troubleOf(ev) && !FINAL.has(String(troubleOf(ev))));
         if (again && unread.length > 0 && changes !== this.changes)
-            await this.run(c, unread, false);
+            await this.run(c, unread, { again: false, hot });
         else this.wait(c, unread);
         for (const ev of events) if (ev.k === 'msg' && !troubleOf(ev)) this.onMessage(c, ev);
         client.changed(c);

@@ -323,8 +323,15 @@ export class Encryption {
 
     /** Calls fn once an event is no longer pending. @param {any} ev @param {() => void} fn */
     whenDecrypted(ev, fn) {
-        if (ev?.encryption?.pending)
-            this.decrypting.get(ev)?.then(() => ev.encryption.pending || fn());
-        else fn();
+        if (!ev?.encryption?.pending) {
+            fn();
+            return;
+        }
+        // An event that needs cold history gets a second promise.
+        const done = this.decrypting.get(ev);
+        done?.then(() => {
+            if (!ev.encryption.pending || this.decrypting.get(ev) !== done)
+                this.whenDecrypted(ev, fn);
+        });
     }
 }

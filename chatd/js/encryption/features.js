@@ -19,8 +19,8 @@ export class Features {
         this.client = client;
         this.reader = new Reader({
             keys,
-            fetch: async (c, s) => {
-                const page = { c, from: s, limit: 1 };
+            fetch: async (c, s, hot) => {
+                const page = { c, from: s, limit: 1, hot };
                 return (await client.session.request('hist', page, { raw: true })).ev[0];
             },
             validate({ b: { link, ...b }, ...content }) {

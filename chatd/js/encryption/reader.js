@@ -16,11 +16,12 @@ const FILE_ID = /^f[0-9a-f]{32}$/;
 
 /**
  * @typedef {{s?: number, id?: string, b?: any, media?: any[], target?: string, warning?: string, reason?: string}} Result
- * @typedef {{id?: string, u?: string, reason?: string}} Target - a message; from before encryption, it has no id
+ * @typedef {{id?: string, u?: string, reason?: string, cold?: Error}} Target - a message; from before
+ *     encryption, it has no id. `cold` is the server's error if it is in cold history and was not read.
  *
  * @typedef {object} Host
  * @property {import('./keys.js').Keys} keys
- * @property {(c: string, s: number) => Promise<any>} fetch - returns one masked event, if it exists
+ * @property {(c: string, s: number, hot: boolean) => Promise<any>} fetch - returns one masked event, if it exists
  * @property {(content: {b: any, media?: any[]}) => {b?: any, media?: any[]}} validate
  */
 
@@ -72,8 +73,15 @@ export class Reader {
         return known.s !== undefined; // The engine must see each message once, to notice a replay.
     }
 
-    /** Decrypts events of one chat. It never rejects: each event says why it is unreadable. @param {string} c @param {any[]} events */
-    async decrypt(c, events) {
+    /**
+     * Decrypts events of one chat. It never rejects: each event says why it is unreadable.
+     * @param {string} c
+     * @param {any[]} events
+     * @param {boolean} hot - do not wait for cold history
+     * @returns {Promise<any[]>} with `hot`, the edits and reactions that were left as they are,
+     *     because their message is in cold history
+     */
+    async decrypt(c, events, hot = false) {
         const from = this.host.keys.from(c);
         const own = events.filter((ev) => ev.k !== 'react' && mustBeEncrypted(ev, from));
         const edited = events.filter((ev) => ev.k === 'msg' && hasCiphertext(ev[WIRE].e?.b));
@@ -90,12 +98,17 @@ export class Reader {
         for (const [ev, result] of resultOf) if (ev.k === 'msg') this.show(c, ev, result);
         /** Several events may change one message that has to be fetched. @type {Map<number, Promise<Target>>} */
         const fetched = new Map();
+        const skipped = [];
         for (const ev of events) {
             if (ev.k === 'msg') {
                 await this.fold(c, ev, editOf.get(ev));
             } else if (mustBeEncrypted(ev, from)) {
-                if (!fetched.has(ev.re)) fetched.set(ev.re, this.target(c, ev.re));
+                if (!fetched.has(ev.re)) fetched.set(ev.re, this.target(c, ev.re, hot));
                 const target = /** @type {Target} */ (await fetched.get(ev.re));
+                if (hot && target.cold) {
+                    skipped.push(ev);
+                    continue;
+                }
                 const edit = resultOf.get(ev);
                 this.show(
                     c,
@@ -104,6 +117,7 @@ export class Reader {
                 );
             }
         }
+        return skipped;
     }
 
     /** @param {string} c @param {any[]} wires @returns {Promise<Result[]>} */
@@ -120,17 +134,18 @@ export class Reader {
     }
 
     /** Returns the id and author of message s, or why it cannot be read. @param {string} c @param {number} s @returns {Promise<Target>} */
-    async target(c, s) {
+    async target(c, s, hot = false) {
         const key = `${c} ${s}`;
         const known = this.targets.get(key);
         if (known) return known;
         try {
-            const ev = await this.host.fetch(c, s);
+            const ev = await this.host.fetch(c, s, hot);
             if (ev?.s !== s || ev.k !== 'msg' || ev.b === undefined) return { reason: 'deleted' };
             if (!ev.encryption) keep(this.targets, key, { u: ev.u }, IDS_MAX);
             else if (ev.encryption.pending) this.show(c, ev, (await this.call(c, [ev[WIRE]]))[0]);
             return this.targets.get(key) ?? { reason: ev.encryption.reason };
-        } catch (error) {
+        } catch (/** @type {any} */ error) {
+            if (error.t === 'COLD') return { reason: 'offline', cold: error };
             return { reason: isTemporary(error) ? 'offline' : 'deleted' };
         }
     }

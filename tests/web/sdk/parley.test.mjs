@@ -121,6 +121,41 @@ test('who is refused is told, and says the next thing', async () => {
     assert.deepEqual(await good, { s: 1 });
 });
 
+test('a change to a cold message fails instead of delaying later messages', async () => {
+    let down = true;
+    answers.send = ({ re }) => {
+        if (re && down) throw { code: 503, t: 'COLD', retry: true };
+        return { s: 9 };
+    };
+    const store = new Memory();
+    const parley = new Parley('http://own', 't', { store });
+    const results = [];
+    const send = (what, more) =>
+        parley.send(C, what, more).then(
+            ({ s }) => results.push(s),
+            ({ t }) => results.push(t),
+        );
+    send({ e: '+' }, { k: 'react', re: 1 });
+    send('later');
+    send('a reply waits', { re: 1 });
+    send({}, { k: 'del', re: 1 });
+    await pass(2000);
+    assert.deepEqual(results, ['COLD', 9]);
+
+    // After a restart no caller would see the error, so the deletion waits too.
+    parley.close();
+    parley.unsent.delete(parley.unsent.keys().sort()[0]);
+    new Parley('http://own', 't', { store });
+    await pass(2000);
+    down = false;
+    asked = [];
+    await pass(11000);
+    assert.deepEqual(
+        all('send').map(({ k }) => k),
+        ['del'],
+    );
+});
+
 test('each message is heard once, pushed, read or both', async () => {
     const heard = listen(new Parley('http://own', 't'));
     await pass(50);
