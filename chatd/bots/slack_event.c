@@ -159,7 +159,8 @@ static int write_message(struct task *task, const struct slack_event *event,
     bool is_reply = (message->flags & RECORD_LISTED) != 0;
     int err = read_aliases(task, message, aliases);
     if (err == 0 && is_reply) err = read_record(task, event, message->ref, &root);
-    if (err != 0) return err;
+    /* A lost root counts as expired, or it would block the chat's events forever. */
+    if (err != 0 && err != ERR_COLD_LOST) return err;
     write_text(json_member_slice(parse(task, event_body(version)), "text"), aliases, text);
 
     struct slice user = event_user(message);

@@ -4,7 +4,9 @@
  * tests run in order. */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -283,5 +285,37 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
             await cluster.startFront(1);
             return (await keysOf('sys/repairs')).length === 0;
         });
+    });
+
+    test("a webhook in Slack's format goes on after a thread's root is lost", SOAK, async () => {
+        alice = await login('alice');
+        const c = await alice.createGroup('Hooked', ['bob']);
+        const events = [];
+        const server = http.createServer(async (request, response) => {
+            events.push(JSON.parse(Buffer.concat(await request.toArray())).event);
+            response.end();
+        });
+        stops.push(() => server.close().closeAllConnections());
+        await once(server.listen(0, '127.0.0.1'), 'listening');
+        const to = ['--to', `http://127.0.0.1:${server.address().port}/`, '--format', 'slack'];
+        await cluster.parley('webhook', 'add', 'app', '--chat', c, ...to);
+        const th = await say(c, 'the root');
+        await alice.fill(c, await say(c, 'an old reply', { th }), 90);
+        await until('all is delivered', () => events.at(-1)?.text === 'message 90.');
+        await cold.move(async () => (await alice.hotFrom(c)) > 0);
+        await cold.restartNode(async () => {
+            for (const name of await readdir(cold.bucket.folder))
+                await rm(path.join(cold.bucket.folder, name), { recursive: true });
+        });
+        await say(c, 'a new reply', { th });
+        await say(c, 'a message');
+        await until('both are delivered', () => events.at(-1).text === 'a message');
+        assert.deepEqual(
+            events.slice(-2).map(({ text, thread_ts: ts }) => [text, ts]),
+            [
+                ['a new reply', `0000000000.${String(th).padStart(6, '0')}`],
+                ['a message', undefined],
+            ],
+        );
     });
 });
