@@ -162,6 +162,9 @@ parley_test(room_test parley_chat
 target_link_libraries(room_test PRIVATE parley_sim)
 parley_test(index_test parley_chat
   search/index_test.c)
+parley_test(indexer_test parley_chat
+  search/indexer_test.c)
+target_link_libraries(indexer_test PRIVATE parley_sim_grid)
 parley_test(query_test parley_chat
   search/query_test.c)
 parley_fuzz(query_fuzz parley_chat 3000

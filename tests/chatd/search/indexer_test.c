@@ -1,0 +1,203 @@
+/* tests/chatd/search/indexer_test.c -- the indexer and cold history that is lost.
+ *
+ * The cluster and its bucket are simulated, so an hour passes quickly. The index is a real file. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+
+#include "chatd/db/chat_codec.h"
+#include "chatd/search/indexer.h"
+#include "jepsen/sim/grid.h"
+#include "log/base/level.h"
+#include "log/base/pack.h"
+#include "raft/part/keep.h"
+#include "tests/lib/dir.h"
+#include "tests/lib/soak.h"
+
+#define CHAT "d/alice/bob"
+
+enum { MESSAGES = 280, COLD = 256, SECOND_US = 1000000 };
+
+static struct grid grid;
+static struct dir dir;
+static struct lookers lookers;
+static struct rekey *rekey;
+static struct indexer *indexer;
+static bool done, ended;
+
+static bool is_true(void *arg)
+{
+    return *(bool *)arg;
+}
+
+static void await_done(void)
+{
+    cr_assert(world_run_until(grid.world, is_true, &done, 30 * SECOND_US));
+    done = false;
+}
+
+static void run_for_minutes(uint64_t minutes)
+{
+    world_run_for(grid.world, minutes * 60 * SECOND_US);
+}
+
+static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
+                     uint32_t after_ms)
+{
+    (void)txn, (void)after_ms;
+    cr_assert(err == 0 && outcome->status == 0);
+    done = true;
+}
+
+static void commit(struct txn txn)
+{
+    struct client_txn request = {.txn = &txn, .done = txn_done};
+    client_txn(grid.client, &request);
+    await_done();
+}
+
+static void query_done(struct client_query *query, int err)
+{
+    (void)query;
+    cr_assert_eq(err, 0);
+    done = true;
+}
+
+/* Returns the last cold seq, and the piece that has seq if there is one. */
+static seq_t find_piece(seq_t seq, struct cold_piece *piece)
+{
+    struct client_query request = {.query = {.kind = STORE_PIECES,
+                                             .stream = slice_str(CHAT),
+                                             .from = seq,
+                                             .limit_count = 1,
+                                             .limit_bytes = 4096},
+                                   .done = query_done};
+    client_query(grid.client, &request);
+    await_done();
+    (void)cold_piece_get(buf_bytes(&request.query.rows), piece);
+    buf_free(&request.query.rows);
+    return request.query.number;
+}
+
+static void post(uint16_t kind, seq_t ref, const char *body)
+{
+    static uint64_t n;
+    struct txn_record record = {.kind = kind, .ref = ref, .payload = slice_str(body)};
+    commit((struct txn){.stream = slice_str(CHAT),
+                        .producer = slice_str("alice/phone"),
+                        .n = ++n,
+                        .records = &record,
+                        .records_count = 1,
+                        .erases = &ref,
+                        .erases_count = kind == EVENT_DEL});
+}
+
+static void move_to_bucket(void)
+{
+    char stream[16];
+    unsigned n = 0;
+    struct cold_piece piece;
+    struct txn_set rule = {.key = slice_str(KEEP_HOT "d/"), .value = slice_str("1")};
+    do
+        snprintf(stream, sizeof(stream), "rules/%u", n++);
+    while (partition_of(slice_str(stream), GRID_PARTS) !=
+           partition_of(slice_str(CHAT), GRID_PARTS));
+    commit((struct txn){.stream = slice_str(stream), .sets = &rule, .sets_count = 1});
+    for (unsigned seconds = 0; find_piece(1, &piece) != COLD; seconds++) {
+        cr_assert_lt(seconds, 60);
+        world_run_for(grid.world, SECOND_US);
+    }
+}
+
+/* This damages the piece, and a second call repairs it. */
+static void flip_bit(seq_t seq)
+{
+    struct cold_piece piece;
+    cr_assert_eq(find_piece(seq, &piece), COLD);
+    sim_bucket_find(&grid.bucket, &piece.object)->bytes.data[piece.offset + 5] ^= 1;
+}
+
+/* Whether the index has the message with this seq. */
+static bool is_indexed(unsigned seq)
+{
+    char word[16];
+    struct look look = {.limit = 1, .only = CHAT, .only_len = sizeof(CHAT) - 1};
+    uint8_t value[LISTING_BYTES];
+    struct item_view item = {.key = slice_str(USER_CHAT CHAT),
+                             .value = listing_encode((struct listing){true, 1}, value)};
+    item_encode(&item, &look.chats);
+    snprintf(word, sizeof(word), "w%ux", seq);
+    cr_assert_eq(sift_parse(slice_str(word), 0, &look.sift), 0);
+    cr_assert_eq(lookers_look(&lookers, &look), 0);
+    bool found = look.hits_count > 0;
+    look_free(&look);
+    return found;
+}
+
+static void set_true(void *flag)
+{
+    *(bool *)flag = true;
+}
+
+/* The chat has four cold pieces, and the second one is damaged when the indexer starts. */
+static void set_up(void)
+{
+    char body[64];
+    dir_set_up(&dir);
+    grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,
+                                                   .seed = 1,
+                                                   .nodes_count = 1,
+                                                   .memory_bytes = 1 << 20,
+                                                   .has_bucket = true});
+    for (unsigned seq = 1; seq <= MESSAGES; seq++) {
+        snprintf(body, sizeof(body), "{\"text\":\"w%ux\"}", seq);
+        post(EVENT_MSG, 0, body);
+    }
+    move_to_bucket();
+    flip_bit(65);
+    lookers_init(&lookers, dir.path);
+    rekey = rekey_create(&(struct rekey_config){&(struct data_keys){0}, .lookers = &lookers});
+    indexer = indexer_create(&(struct indexer_config){.env = grid.env,
+                                                      .client = grid.client,
+                                                      .lookers = &lookers,
+                                                      .rekey = rekey,
+                                                      .memory_bytes = 16 << 20,
+                                                      .ended = set_true,
+                                                      .arg = &ended});
+    run_for_minutes(1);
+    cr_assert_not(lookers.whole);
+}
+
+static void tear_down(void)
+{
+    indexer_stop(indexer);
+    cr_assert(world_run_until(grid.world, is_true, &ended, 30 * SECOND_US));
+    indexer_destroy(indexer);
+    grid_tear_down(&grid);
+    rekey_destroy(rekey);
+    lookers_close(&lookers);
+    dir_tear_down(&dir);
+}
+
+TestSuite(indexer, .init = set_up, .fini = tear_down, .timeout = 300);
+
+Test(indexer, a_piece_that_is_restored_in_time_is_indexed)
+{
+    flip_bit(65);
+    run_for_minutes(3);
+    cr_expect(lookers.whole);
+    for (unsigned seq = 1; seq <= MESSAGES; seq++)
+        cr_expect(is_indexed(seq), "%u", seq);
+}
+
+Test(indexer, only_the_lost_piece_is_left_out_after_an_hour)
+{
+    if (!soaking()) return; /* An hour of heartbeats takes several seconds. */
+    run_for_minutes(57);
+    cr_expect_not(lookers.whole);
+    run_for_minutes(6);
+    cr_expect(lookers.whole);
+    post(EVENT_DEL, MESSAGES, "{}");
+    run_for_minutes(1);
+    for (unsigned seq = 1; seq <= MESSAGES; seq++)
+        cr_expect_eq(is_indexed(seq), (seq < 65 || seq > 128) && seq != MESSAGES, "%u", seq);
+}
