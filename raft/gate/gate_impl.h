@@ -211,7 +211,17 @@ struct gate_parcel {
     uint8_t data[];
 };
 
+/* The last large probe that a peer was sent. */
+struct gate_probe {
+    uint64_t to;
+    term_t term;
+    index_t prev_index;
+    uint64_t sent_ms;
+};
+
 struct gate_out {
+    struct gate_probe probes[GATE_MEMBERS_MAX]; /* By place in the configuration. */
+
     struct buf sent; /* Of struct gate_sent, oldest first. */
     size_t sent_at;  /* Those before it had their callbacks. */
     struct gate_parcel *first, **end;

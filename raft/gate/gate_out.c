@@ -13,6 +13,9 @@ enum { PROGRESS_PROBE = 0 }; /* libraft's src/progress.h. */
  * election. It holds a thousand of them. */
 enum { ROOM_RESERVE_BYTES = 64 * 1024 };
 
+/* A probe with at most this many bytes of entries is cheap enough to repeat with each heartbeat. */
+enum { SMALL_PROBE_BYTES = 4 * 1024 };
+
 void gate_out_init(struct gate *gate)
 {
     gate->out.end = &gate->out.first;
@@ -155,6 +158,18 @@ static unsigned piece_of(const struct raft_append_entries *all, unsigned from, s
     return count;
 }
 
+/* A follower acknowledges a probe only once its entries are durable, and libraft repeats the probe
+ * with every heartbeat until then. With a slow disk, the copies would fill the link that all
+ * partitions share. So a large probe is repeated only when its answer is overdue. */
+static bool probe_is_pending(const struct gate *gate, unsigned at, const struct raft_message *m)
+{
+    const struct gate_probe *last = &gate->out.probes[at];
+    uint64_t answer_ms = gate->timing.election_ms + gate_durable_ms(gate->timing.peer_sync_ms);
+    return last->to == m->server_id && last->term == m->append_entries.term &&
+           last->prev_index == m->append_entries.prev_log_index &&
+           env_now_ms(gate->config.env) - last->sent_ms < answer_ms;
+}
+
 /* F18: libraft puts everything from next_index on into one message, again with every heartbeat
  * while it probes. We send pieces, each with its own previous entry and no commit beyond its end
  * (a follower takes the smaller of commit and its last entry, compared or not); and one piece
@@ -171,11 +186,16 @@ static void send_entries(struct gate *gate, const struct raft_message *message)
         size_t bytes;
         unsigned count = piece_of(all, sent, &bytes);
         if (!gate_on(gate, GATE_F18)) count = all->n_entries;
+        bool large_probe = probe && bytes > SMALL_PROBE_BYTES;
+        if (large_probe && probe_is_pending(gate, at, message)) count = 0; /* Only a heartbeat. */
         size_t room = gate->config.host.room(gate->config.host.arg, message->server_id);
         if (count > 0 && room < bytes + ROOM_RESERVE_BYTES) {
             gate->out.dropped_count++;
             return; /* A rejection will tell libraft where to go on. */
         }
+        if (large_probe && count > 0)
+            gate->out.probes[at] = (struct gate_probe){
+                message->server_id, all->term, all->prev_log_index, env_now_ms(gate->config.env)};
         struct raft_message piece = *message;
         struct raft_append_entries *a = &piece.append_entries;
         a->entries = all->n_entries > 0 ? all->entries + sent : NULL;

@@ -428,6 +428,50 @@ Test(gate_live, F18_a_message_has_bounds)
     cr_expect_gt(largest_message(ALL_BUT(GATE_F18)), 2000 * 1000);
 }
 
+struct probes {
+    unsigned count;      /* Large messages that were sent to node 2. */
+    unsigned lost_count; /* This many of the first ones are lost. */
+};
+
+static bool count_probes(void *arg, unsigned from, unsigned to, struct slice message)
+{
+    struct probes *probes = arg;
+    (void)from;
+    return to != 2 || message.len < 100 * 1000 || ++probes->count > probes->lost_count;
+}
+
+/* Node 2 returns with a slow disk and lacks one large entry. Returns how often that is sent. */
+static unsigned probes_until_caught_up(unsigned lost_count)
+{
+    enum { SYNC_MS = 1000 };
+    struct rig rig;
+    struct probes probes = {.lost_count = lost_count};
+    rig_open(&rig, (struct rig_options){.nodes = 3, .voters = 3, .rules = ALL_RULES});
+    gate_set_timing(cluster_gate(rig.c, 0),
+                    &(struct gate_timing){.election_ms = 300, .peer_sync_ms = SYNC_MS});
+    rig_run(&rig, 500);
+    rig_stop(&rig, 2);
+    CHECK(rig_propose(&rig, 0, 1, 100 * 1000) == 1);
+    rig_run(&rig, 500);
+    cluster_watch(rig.c, count_probes, &probes);
+    rig_start(&rig, 2);
+    cluster_slow_disk(rig.c, 2, SYNC_MS * MS);
+    CHECK(rig_await_applied(&rig, 2, cluster_applied(rig.c, 0), 10000));
+    rig_close(&rig);
+    return probes.count;
+}
+
+Test(gate_live, a_large_probe_is_not_repeated_while_the_follower_syncs_it)
+{
+    unsigned count = probes_until_caught_up(0);
+    cr_expect_eq(count, 1, "it was sent %u times", count);
+}
+
+Test(gate_live, a_large_probe_that_is_lost_is_repeated)
+{
+    cr_expect_eq(probes_until_caught_up(2), 3);
+}
+
 Test(gate_live, a_transfer_hands_over_within_an_election_timeout)
 {
     struct rig rig;
