@@ -24,7 +24,7 @@ int bench_main(struct cli *cli, struct benchmark benchmark)
         bench->client = cli->link->client;
         if (benchmark.told != NULL) crowd_begin(&bench->crowd, cli->link, bench->options.size);
         rv = benchmark.run(bench);
-        bench->crowd.closing = true;
+        if (benchmark.told != NULL) crowd_disconnect(&bench->crowd);
         bench->until_us = 0; /* Canceled requests must not be followed by new ones. */
         cli_disconnect(cli);
     }

@@ -65,10 +65,18 @@ void crowd_begin(struct crowd *crowd, const struct cli_link *link, size_t text_b
     char *text = memset(mem_alloc(text_bytes + 2), 'x', text_bytes + 2);
     text[0] = text[text_bytes + 1] = '"';
     crowd->text = (struct slice){text, text_bytes + 2};
+    list_init(&crowd->connected);
     diag_init(&crowd->diag, DIAG_WARN, NULL, NULL, NULL);
     crowd->tls = tls_create(link->uv, crowd->keys, &crowd->diag);
     crowd->env = tls_env(crowd->tls, link->uv);
     crowd->expires_ms = env_wall_ms(crowd->env) + TOKEN_MS;
+}
+
+void crowd_disconnect(struct crowd *crowd)
+{
+    crowd->closing = true;
+    for (struct list *at = crowd->connected.next; at != &crowd->connected; at = at->next)
+        ws_client_close(CONTAINER_OF(at, struct crowd_user, link)->ws);
 }
 
 void crowd_close(struct crowd *crowd)
@@ -205,6 +213,7 @@ static void ws_closed(void *arg, int err, int code)
 {
     struct crowd_user *user = arg;
     user->ws = NULL;
+    list_remove(&user->link);
     /* Their words are for nodes; diag has ours. */
     if (err == ERR_TLS_OFF || err == ERR_CERT) err = ERR_TLS;
     if (!user->crowd->closing) user->crowd->lost(user, err, code);
@@ -221,7 +230,9 @@ void crowd_name(struct crowd *crowd, struct crowd_user *user, unsigned number)
 void crowd_connect(struct crowd_user *user, unsigned front)
 {
     static const struct ws_client_handlers HANDLERS = {ws_opened, ws_text, ws_closed};
-    const struct crowd *crowd = user->crowd;
+    struct crowd *crowd = user->crowd;
+    if (user->ws == NULL) list_init(&user->link);
+    list_append(&crowd->connected, &user->link);
     user->ws = ws_client_open(crowd->env, &crowd->fronts.at[front], &HANDLERS, user);
 }
 

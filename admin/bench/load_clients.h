@@ -1,7 +1,7 @@
 /* admin/bench/load_clients.h -- users of a benchmark: each logs in through a WebSocket of its own,
  * asks and is told.
  *
- * Owns:   the users' connections, until crowd_close. Borrows: the link.
+ * Owns:   the users' connections, until crowd_disconnect. Borrows: the link.
  * Thread: one. Units: us. */
 #ifndef ADMIN_BENCH_LOAD_CLIENTS_H_
 #define ADMIN_BENCH_LOAD_CLIENTS_H_
@@ -10,6 +10,7 @@
 #include "chatd/client/ws_client.h"
 #include "chatd/proto/ids.h"
 #include "chatd/proto/value.h"
+#include "raft/program/list.h"
 
 enum { CROWD_NAME_BYTES = 32 };
 enum { CROWD_HELLO = 1 }; /* The number of each user's first request. */
@@ -28,6 +29,7 @@ extern const struct command_option FRONT_OPTIONS[];
 struct crowd_user {
     struct crowd *crowd;
     struct ws_client *ws; /* NULL: not connected. */
+    struct list link;     /* In the list of connected users, while ws is not NULL. */
     unsigned number;
     char name[CROWD_NAME_BYTES];
     char pos[CHAT_BYTES_MAX + 32]; /* `pos` of its next hello, as JSON; empty: none. */
@@ -45,6 +47,7 @@ struct crowd {
     void (*told)(struct crowd_user *user, struct slice line); /* One JSON text; borrowed. */
     void (*lost)(struct crowd_user *user, int err, int code); /* Its connection closed. */
     int64_t expires_ms; /* Of all tokens: a user who comes again has the same one. */
+    struct list connected;
     uint64_t errors;
     unsigned run; /* Tells the users of this run from others. */
     bool closing;
@@ -56,6 +59,8 @@ MUST_CHECK int crowd_open(struct crowd *crowd, struct cli *cli,
                           const struct front_options *options);
 /* Users live on this link's loop from now on, and write messages of text_bytes. */
 void crowd_begin(struct crowd *crowd, const struct cli_link *link, size_t text_bytes);
+/* Close all connections without reporting them as lost. cli_close must follow, and frees them. */
+void crowd_disconnect(struct crowd *crowd);
 void crowd_close(struct crowd *crowd); /* After cli_close. */
 
 /* The user's name follows from its number. */

@@ -3,3 +3,4 @@ parley_test(age_test parley_raft
 add_dependencies(age_test parley)
 target_compile_definitions(age_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 script_test(bench_test release)
+python_tests(bench_exit_test)

@@ -1,0 +1,15 @@
+"""A benchmark closes its users' connections. The program under test has LeakSanitizer, and
+rig.parley fails if that reports anything."""
+import json
+import unittest
+
+from rig import parley
+
+
+class Exit(unittest.TestCase):
+    def test_bench_chat_leaks_nothing(self) -> None:
+        result = json.loads(parley("bench", "chat", "--users", 2, "--rate", 2, "--seconds", 1, "--json"))
+        self.assertEqual(result["verified"], 2)
+
+
+unittest.main()
