@@ -1,6 +1,8 @@
 /* admin/cold/check.c -- see check.h. */
 #include "admin/cold/check.h"
 
+#include "admin/cli/size_text.h"
+
 static void print_loss(struct cold_check *check)
 {
     struct cold_loss *loss = &check->loss;
@@ -23,7 +25,7 @@ static void piece_done(void *arg, const struct piece_view *view, enum piece_stat
     check->pieces++;
     check->records += piece_records(view);
     check->bytes += view->piece.bytes;
-    output_progress("cold history: %.1f MB checked", (double)check->bytes / 1e6);
+    output_progress("cold history: %s checked", SIZE_TEXT(check->bytes));
     if (state == PIECE_INTACT) return;
     bool same_stream = slice_equal(view->stream, buf_bytes(&check->stream));
     check->lost_records += piece_records(view);

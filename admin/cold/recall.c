@@ -3,6 +3,7 @@
  * The command sets a rule, and the leaders do the work, so it can be interrupted and run again. It
  * watches their progress, and removes the rule once no piece is left. */
 #include "admin/cli/audit.h"
+#include "admin/cli/size_text.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cold/pieces.h"
 #include "admin/data/hot_rule.h"
@@ -33,11 +34,10 @@ static int check_space(const struct survey *survey, const struct pieces_total *t
             if (survey_holds(&survey->nodes[i], part))
                 needed += SPACE_FACTOR * total->part_bytes[part];
         if (needed > available)
-            return cli_fail(
-                EXIT_FAILED,
-                "node %u needs about %.1f MB of free disk space for the recall, but has "
-                "%.1f MB: add space, or pass --force",
-                survey_node(survey, i), (double)needed / 1e6, (double)available / 1e6);
+            return cli_fail(EXIT_FAILED,
+                            "node %u needs about %s of free disk space for the recall, but has "
+                            "%s: add space, or pass --force",
+                            survey_node(survey, i), SIZE_TEXT(needed), SIZE_TEXT(available));
     }
     return 0;
 }
@@ -113,8 +113,8 @@ static int watch(struct cli *cli, uint64_t records)
         fewest = left.records;
         rv = check_progress(cli, &left, env_now_ms(env) - progress_ms);
         if (rv != 0) return rv;
-        output_progress("recalling: %" PRIu64 " of %" PRIu64 " record%s left, %.1f MB",
-                        left.records, PLURAL(records), (double)left.bytes / 1e6);
+        output_progress("recalling: %" PRIu64 " of %" PRIu64 " record%s left, %s", left.records,
+                        PLURAL(records), SIZE_TEXT(left.bytes));
         /* Counting loads the leaders, so it gets a quarter of the time at most. */
         cli_sleep(cli->link, POLL_MS + 3 * (env_now_ms(env) - began_ms));
     }
@@ -152,8 +152,8 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     return output_result(json_pack("{s:o, s:o}", "records", json_of_uint(total.records), "bytes",
                                    json_of_uint(total.bytes)),
-                         "recalled %" PRIu64 " record%s, %.1f MB; all history is on local disks\n",
-                         PLURAL(total.records), (double)total.bytes / 1e6);
+                         "recalled %" PRIu64 " record%s, %s; all history is on local disks\n",
+                         PLURAL(total.records), SIZE_TEXT(total.bytes));
 }
 
 const struct command COMMAND_COLD_RECALL = {

@@ -1,13 +1,14 @@
 /* admin/cold/status.c -- parley cold status: the rules, the amount of cold history, and problems.
  */
+#include "admin/cli/size_text.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cold/pieces.h"
 #include "admin/data/hot_rule.h"
 
 static void print_total(const struct pieces_total *total)
 {
-    output_text("in the bucket: %" PRIu64 " record%s of %" PRIu64 " chat%s, %.1f MB\n",
-                PLURAL(total->records), PLURAL(total->streams), (double)total->bytes / 1e6);
+    output_text("in the bucket: %" PRIu64 " record%s of %" PRIu64 " chat%s, %s\n",
+                PLURAL(total->records), PLURAL(total->streams), SIZE_TEXT(total->bytes));
     if (total->inherited_pieces > 0)
         output_text("%" PRIu64 " of %" PRIu64
                     " piece%s in objects of a cluster from which this one was restored\n",

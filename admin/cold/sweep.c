@@ -10,6 +10,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
 #include "admin/cluster/cold_nodes.h"
@@ -239,8 +240,8 @@ static json_t *tally_json(struct tally tally)
                      json_of_uint(tally.bytes));
 }
 
-#define TALLY_FORMAT "%" PRIu64 " object%s, %.1f MB\n"
-#define TALLY(tally) PLURAL((tally).objects), (double)(tally).bytes / 1e6
+#define TALLY_FORMAT "%" PRIu64 " object%s, %s\n"
+#define TALLY(tally) PLURAL((tally).objects), SIZE_TEXT((tally).bytes)
 
 static int print_result(const struct sweep *sweep)
 {

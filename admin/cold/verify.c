@@ -1,5 +1,6 @@
 /* admin/cold/verify.c -- parley cold verify: read every piece from the bucket. The nodes only list
  * the pieces, so that their caches cannot hide a loss. */
+#include "admin/cli/size_text.h"
 #include "admin/cold/check.h"
 
 static int verify(struct cli_link *link, struct objects *objects)
@@ -15,8 +16,8 @@ static int verify(struct cli_link *link, struct objects *objects)
                           "lost_records", json_of_uint(check.lost_records), "lost_chats",
                           json_of_uint(check.lost_streams)));
     if (check.lost_records == 0) {
-        output_text("cold history is intact: %" PRIu64 " record%s, %.1f MB\n",
-                    PLURAL(check.records), (double)check.bytes / 1e6);
+        output_text("cold history is intact: %" PRIu64 " record%s, %s\n", PLURAL(check.records),
+                    SIZE_TEXT(check.bytes));
         return EXIT_FINE;
     }
     fflush(stdout);

@@ -3,6 +3,7 @@
 #include <criterion/redirect.h>
 
 #include "admin/cli/output.h"
+#include "admin/cli/size_text.h"
 
 TestSuite(output, .init = cr_redirect_stdout, .timeout = 10);
 
@@ -41,4 +42,14 @@ Test(output, json_takes_invalid_text_and_rounds_numbers)
                           json_of_real(7.6, 0)));
     fflush(stdout);
     cr_assert_stdout_eq_str("[\"a\ufffd\",0.1,8]\n");
+}
+
+Test(output, a_size_is_shown_in_the_unit_that_fits)
+{
+    cr_expect_str_eq(SIZE_TEXT(0), "0 B");
+    cr_expect_str_eq(SIZE_TEXT(999), "999 B");
+    cr_expect_str_eq(SIZE_TEXT(4120), "4.1 kB");
+    cr_expect_str_eq(SIZE_TEXT(999999), "1.0 MB");
+    cr_expect_str_eq(SIZE_TEXT(3120400000), "3.1 GB");
+    cr_expect_str_eq(SIZE_TEXT(UINT64_MAX), "18.4 EB");
 }
