@@ -94,6 +94,15 @@ static void settings_free(struct settings *settings)
     free(settings);
 }
 
+/* A key file that a reload rejects would also stop the next start, so the index reports it. */
+static int read_data_keys(struct daemon *d, struct settings *made, char why[OPTIONS_WHY_BYTES])
+{
+    int rv = data_key_file_read(made->config.data_key, &made->data_keys, why, OPTIONS_WHY_BYTES);
+    if (rv == 0) rv = index_check_reload(d->index, &made->data_keys, why);
+    if (rv != 0) index_reload_failed(d->index, why);
+    return rv;
+}
+
 /* Not 0: why is the line for the user. */
 static int settings_open(struct daemon *d, char why[OPTIONS_WHY_BYTES])
 {
@@ -109,8 +118,7 @@ static int settings_open(struct daemon *d, char why[OPTIONS_WHY_BYTES])
         rv = -1;
     }
     if (rv == 0 && !config->help && !config->version && !config->protocol)
-        rv = data_key_file_read(config->data_key, &made->data_keys, why, OPTIONS_WHY_BYTES);
-    if (rv == 0) rv = index_check_reload(d->index, &made->data_keys, why);
+        rv = read_data_keys(d, made, why);
     if (rv == 0 && d->keys != NULL)
         rv = tls_keys_renew(d->keys, &config->tls, env_wall_ms(env_uv_env(d->uv)), why);
     if (rv != 0) {
@@ -158,6 +166,7 @@ static int open_front(struct daemon *d)
     if (config->index.folder != NULL &&
         index_check_key(config->index.folder, &d->settings->data_keys, line) != 0)
         return refuse(line);
+    data_key_file_warn(&d->diag, config->data_key);
     char why[CERT_WHY_BYTES];
     if (cert_keeper_open(&d->keeper, env_uv_env(d->uv), &d->diag, config, why) != 0)
         return refuse(why);
@@ -207,6 +216,7 @@ static void reload(void *arg)
     d->diag.level = d->settings->config.logging.level;
     index_reload(d->index, &d->settings->data_keys);
     data_keys_wipe(&d->settings->older->data_keys);
+    data_key_file_warn(&d->diag, d->settings->config.data_key);
     cert_keeper_renew(&d->keeper, &d->settings->config);
     cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
     front_make(d, d->settings);

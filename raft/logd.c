@@ -34,8 +34,9 @@ struct daemon {
     struct tls_keys *keys; /* NULL, as tls: nothing is encrypted. */
     struct tls *tls;
     struct cert_watch cert;
-    struct data_keys data_keys; /* As last read; the node has its own copy. */
-    struct cold_bucket *bucket; /* NULL if none is configured. */
+    struct data_keys data_keys;             /* As last read; the node has its own copy. */
+    char data_key_error[OPTIONS_WHY_BYTES]; /* Empty unless a reload rejected the key file. */
+    struct cold_bucket *bucket;             /* NULL if none is configured. */
     struct node *node;
     struct report *report; /* NULL: none asked for. */
     bool stopping;
@@ -83,6 +84,17 @@ static void daemon_report(void *arg, struct report_texts *texts)
     buf_u8(&texts->unready, '\n');
 }
 
+/* A rejected key file would also stop the next start, so the node's status reports it. */
+static int daemon_reread_data_keys(struct daemon *daemon, const char *path)
+{
+    int rv = data_key_file_read(path, &daemon->data_keys, daemon->why, sizeof(daemon->why));
+    if (rv == 0)
+        rv = node_check_data_keys(daemon->node, &daemon->data_keys, daemon->why,
+                                  sizeof(daemon->why));
+    if (rv != 0) memcpy(daemon->data_key_error, daemon->why, sizeof(daemon->data_key_error));
+    return rv;
+}
+
 /* What is refused changes nothing. */
 static void daemon_reload(void *arg)
 {
@@ -90,12 +102,7 @@ static void daemon_reload(void *arg)
     struct config config;
     if (daemon->stopping) return; /* The node may be gone already. */
     int rv = config_read(daemon->argc, daemon->argv, &config, daemon->why);
-    if (rv == 0)
-        rv = data_key_file_read(config.data_key, &daemon->data_keys, daemon->why,
-                                sizeof(daemon->why));
-    if (rv == 0)
-        rv = node_check_data_keys(daemon->node, &daemon->data_keys, daemon->why,
-                                  sizeof(daemon->why));
+    if (rv == 0) rv = daemon_reread_data_keys(daemon, config.data_key);
     if (rv == 0)
         rv = tls_keys_renew(daemon->keys, &config.tls, env_wall_ms(env_uv_env(daemon->uv)),
                             daemon->why);
@@ -105,6 +112,8 @@ static void daemon_reload(void *arg)
         return;
     }
     node_use_data_keys(daemon->node, &daemon->data_keys);
+    daemon->data_key_error[0] = '\0';
+    data_key_file_warn(&daemon->diag, config.data_key);
     const char *fixed = config_fixed(&daemon->config, &config);
     if (fixed != NULL)
         diag_warn(&daemon->diag, "logd", "changing this option requires a restart option=%s",
@@ -125,6 +134,7 @@ static int daemon_start_node(struct daemon *daemon)
         .wal_file_bytes = WAL_FILE_BYTES,
         .cert = &daemon->cert,
         .data_keys = &daemon->data_keys,
+        .data_key_error = daemon->data_key_error,
         .cold_bucket = daemon->bucket,
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
         .version = parley_version,
@@ -205,6 +215,7 @@ static int daemon_run(struct daemon *daemon)
     (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.client);
     (void)start_warn_hidden(&daemon->diag, "peer", &daemon->config.peer);
     int err = daemon_read_keys(daemon);
+    if (err == 0) data_key_file_warn(&daemon->diag, daemon->config.data_key);
     if (err == 0) err = daemon_open_bucket(daemon);
     if (err == 0) err = daemon_start(daemon);
     if (err == 0) env_uv_run(daemon->uv);

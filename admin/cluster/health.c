@@ -296,6 +296,9 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
                  "is rejecting subscriptions or presence updates (limit: %llu subscriptions), so "
                  "logins fail: raise `memory`, or add nodes",
                  (unsigned long long)survey_number(clients, "tails_limit"));
+    else if (json_object_get(json_object_get(said->tree, "data_keys"), "reload_error") != NULL)
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "rejected its data-key file, so it cannot restart: fix the file, and reload logd");
     else if (any_store(said->tree, "no_room"))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "not enough disk space for compaction, so erased messages may remain on disk");

@@ -1,7 +1,7 @@
 /* admin/cluster/health.h -- whether a cluster is healthy, judged from what all its nodes report.
  *
  * Healthy: all nodes but drained ones answer, every partition has one leader that a majority
- * follows, nothing has stopped, and no disk is nearly full. */
+ * follows, nothing has stopped, no disk is nearly full, and no node has rejected its key file. */
 #ifndef ADMIN_CLUSTER_HEALTH_H_
 #define ADMIN_CLUSTER_HEALTH_H_
 

@@ -1,6 +1,7 @@
 /* admin/cluster/key_report.c -- see key_report.h. */
 #include "admin/cluster/key_report.h"
 
+#include "admin/cli/size_text.h"
 #include "admin/cluster/health.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
@@ -100,6 +101,7 @@ struct holder {
     const json_t *keys;  /* The array of its keys. */
     const char *current; /* The id of the first one. Empty if it writes plain files. */
     const char *error;   /* Empty if there is none. */
+    const char *reload_error; /* Why it rejected its key file, or empty. */
     uint64_t plain_bytes, old_bytes;
 };
 
@@ -122,6 +124,7 @@ static struct holder holder_at(const struct key_report *report, size_t place)
                             .keys = json_object_get(usage, "keys"),
                             .current = json_member_text(usage, "current"),
                             .error = place < nodes_count ? "" : json_member_text(tree, "error"),
+                            .reload_error = json_member_text(usage, "reload_error"),
                             .plain_bytes = survey_number(usage, "plain_bytes")};
     if (place < nodes_count)
         snprintf(holder.name, sizeof(holder.name), "node %u",
@@ -147,12 +150,6 @@ static const json_t *holder_key(const struct holder *holder, const char *id)
     return NULL;
 }
 
-/* A few bytes must not look like none. */
-static double megabytes(uint64_t bytes)
-{
-    return bytes > 0 && bytes < 100000 ? 0.1 : (double)bytes / 1e6;
-}
-
 /* ---- keys that can be deleted ---- */
 
 bool key_report_deletable(const struct key_report *report, const char *id,
@@ -175,8 +172,8 @@ bool key_report_deletable(const struct key_report *report, const char *id,
                      "%s still encrypts new data with it; reload it with a new first key",
                      holder.name);
         else if (survey_number(key, "bytes") > 0)
-            snprintf(why, KEY_REPORT_WHY_BYTES, "%s still has %.1f MB under it", holder.name,
-                     megabytes(survey_number(key, "bytes")));
+            snprintf(why, KEY_REPORT_WHY_BYTES, "%s still has %s under it", holder.name,
+                     SIZE_TEXT(survey_number(key, "bytes")));
         else
             continue;
         return false;
@@ -219,19 +216,28 @@ static void holder_print(const struct holder *holder)
                holder->current);
     if (holder->uncounted) buf_str(&line, "; not a member, so its files are not counted");
     if (on && holder->plain_bytes > 0)
-        buf_printf(&line, "; %.1f MB not encrypted yet", megabytes(holder->plain_bytes));
+        buf_printf(&line, "; %s not encrypted yet", SIZE_TEXT(holder->plain_bytes));
     json_array_foreach(holder->keys, k, key)
     {
         const char *id = json_member_text(key, "id");
         if (strcmp(id, holder->current) != 0 && survey_number(key, "bytes") > 0)
-            buf_printf(&line, "; %.1f MB still under old key %s",
-                       megabytes(survey_number(key, "bytes")), id);
+            buf_printf(&line, "; %s still under old key %s", SIZE_TEXT(survey_number(key, "bytes")),
+                       id);
     }
     if (holder->error[0] != '\0')
         buf_printf(&line, "; cannot rewrite its search index: %s", holder->error);
+    if (holder->reload_error[0] != '\0')
+        buf_printf(&line, "; cannot restart until its key file is fixed: %s", holder->reload_error);
     output_escaped(buf_bytes(&line));
     output_text("\n");
     buf_free(&line);
+}
+
+bool key_report_front_ends_healthy(const struct key_report *report)
+{
+    for (size_t i = report->survey->cli->nodes_count; i < holders_count(report); i++)
+        if (holder_at(report, i).reload_error[0] != '\0') return false;
+    return true;
 }
 
 void key_report_print(const struct key_report *report)
@@ -240,7 +246,7 @@ void key_report_print(const struct key_report *report)
     unsigned level = survey_level(report->survey);
     for (size_t i = 0; i < holders_count(report); i++) {
         struct holder holder = holder_at(report, i);
-        any |= json_array_size(holder.keys) > 0;
+        any |= json_array_size(holder.keys) > 0 || holder.reload_error[0] != '\0';
         down |= holder.down;
     }
     if (!any) {

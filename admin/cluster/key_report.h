@@ -25,6 +25,7 @@ bool key_report_deletable(const struct key_report *report, const char *id,
                           char why[KEY_REPORT_WHY_BYTES]);
 
 /* For `parley status`. */
+bool key_report_front_ends_healthy(const struct key_report *report); /* None rejected its keys. */
 void key_report_print(const struct key_report *report);
 json_t *key_report_json(const struct key_report *report);
 

@@ -42,25 +42,8 @@ static unsigned node_leads(const json_t *tree)
     return leads;
 }
 
-static json_t *keys_json(const struct survey *survey)
-{
-    struct key_report report;
-    key_report_make(survey, &report);
-    json_t *json = key_report_json(&report);
-    key_report_free(&report);
-    return json;
-}
-
-static void keys_print(const struct survey *survey)
-{
-    struct key_report report;
-    key_report_make(survey, &report);
-    key_report_print(&report);
-    key_report_free(&report);
-}
-
 static void status_json(const struct survey *survey, const struct part_view *views, unsigned count,
-                        bool healthy)
+                        const struct key_report *keys, bool healthy)
 {
     json_t *nodes = json_array();
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
@@ -79,7 +62,7 @@ static void status_json(const struct survey *survey, const struct part_view *vie
     output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o}", "healthy", (int)healthy, "advice",
                           advice_text(survey, advice), "level", (int)survey_level(survey), "nodes",
                           nodes, "partitions", health_json(views, count), "encryption_at_rest",
-                          keys_json(survey), "cold_problems", cold_nodes_problems(survey)));
+                          key_report_json(keys), "cold_problems", cold_nodes_problems(survey)));
 }
 
 static bool cert_expires_soon(const json_t *tree)
@@ -193,7 +176,7 @@ static void command_print(const struct survey *survey)
 }
 
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,
-                         bool healthy)
+                         const struct key_report *keys, bool healthy)
 {
     char list[LIST_BYTES];
     unsigned led = 0;
@@ -216,7 +199,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     for (unsigned p = 0; p < count; p++)
         led += views[p].leader != 0;
     encrypted_print(survey);
-    keys_print(survey);
+    key_report_print(keys);
     printf("partitions: %u, %u with a leader\n", count, led);
     if (survey_level(survey) > 0)
         printf("cluster level: %u%s\n", survey_level(survey),
@@ -251,11 +234,15 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     unsigned count = health_of_partitions(&survey, views);
     char why[STATUS_WHY_BYTES];
-    bool healthy = !status_is_unhealthy(&survey, why) && cold_nodes_healthy(&survey);
+    struct key_report keys;
+    key_report_make(&survey, &keys);
+    bool healthy = !status_is_unhealthy(&survey, why) && cold_nodes_healthy(&survey) &&
+                   key_report_front_ends_healthy(&keys);
     if (output_is_json())
-        status_json(&survey, views, count, healthy);
+        status_json(&survey, views, count, &keys, healthy);
     else
-        status_table(&survey, views, count, healthy);
+        status_table(&survey, views, count, &keys, healthy);
+    key_report_free(&keys);
     survey_free(&survey);
     return healthy ? EXIT_FINE : EXIT_UNHEALTHY;
 }

@@ -89,6 +89,11 @@ void index_reload(struct index *index, const struct data_keys *keys)
     if (index != NULL) rekey_set_keys(index->rekey, keys);
 }
 
+void index_reload_failed(struct index *index, const char *why)
+{
+    if (index != NULL) rekey_set_reload_error(index->rekey, why);
+}
+
 int index_create(const struct index_config *config, struct index **out)
 {
     struct index *index = mem_zero(sizeof(*index));

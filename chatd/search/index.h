@@ -48,6 +48,9 @@ void index_destroy(struct index *index);
 MUST_CHECK int index_check_reload(struct index *index, const struct data_keys *keys,
                                   char why[OPTIONS_WHY_BYTES]);
 void index_reload(struct index *index, const struct data_keys *keys);
+/* Report to `parley status`, until the next index_reload, why the key file was rejected. index may
+ * be NULL, and why is copied. */
+void index_reload_failed(struct index *index, const char *why);
 
 /* For those who search; it lives as long as index. NULL for NULL. */
 struct lookers *index_lookers(struct index *index);

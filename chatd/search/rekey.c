@@ -11,6 +11,7 @@
 #include "chatd/db/schema.h"
 #include "log/base/level.h"
 #include "raft/client/client.h"
+#include "raft/program/options.h"
 
 enum {
     IDLE_MS = 500,
@@ -20,9 +21,10 @@ enum {
 
 struct rekey {
     struct rekey_config config;
-    uv_mutex_t mutex; /* Guards the next two. */
+    uv_mutex_t mutex; /* Guards the next three. */
     struct data_keys keys;
     struct key_usage usage;
+    char reload_error[OPTIONS_WHY_BYTES];
 };
 
 /* The state of rekey_run. The lane has it during a step, and the loop between steps. */
@@ -73,6 +75,14 @@ void rekey_set_keys(struct rekey *rekey, const struct data_keys *keys)
 {
     uv_mutex_lock(&rekey->mutex);
     rekey->keys = *keys;
+    rekey->reload_error[0] = '\0';
+    uv_mutex_unlock(&rekey->mutex);
+}
+
+void rekey_set_reload_error(struct rekey *rekey, const char *why)
+{
+    uv_mutex_lock(&rekey->mutex);
+    snprintf(rekey->reload_error, sizeof(rekey->reload_error), "%s", why);
     uv_mutex_unlock(&rekey->mutex);
 }
 
@@ -146,6 +156,16 @@ static struct slice session_key(const struct run *run)
     return (struct slice){&run->session, sizeof(run->session)};
 }
 
+/* Returns NULL if there is no error. A path in the message may contain any bytes. */
+static json_t *reload_error_json(struct rekey *rekey)
+{
+    uv_mutex_lock(&rekey->mutex);
+    bool failed = rekey->reload_error[0] != '\0';
+    json_t *text = failed ? json_string(rekey->reload_error) : NULL;
+    uv_mutex_unlock(&rekey->mutex);
+    return failed && text == NULL ? json_string("(invalid UTF-8)") : text;
+}
+
 static void report(struct run *run, struct client *client)
 {
     const struct data_keys *ring = &run->keys.ring;
@@ -154,10 +174,11 @@ static void report(struct run *run, struct client *client)
         json_array_append_new(keys, json_pack("{s:o, s:I}", "id", id_json(key->id), "bytes",
                                               (json_int_t)key_usage_of(&run->usage, key->id)));
     json_t *tree =
-        json_pack("{s:s, s:s?, s:{s:o, s:b, s:I, s:o}}", "name", run->name, "error",
+        json_pack("{s:s, s:s?, s:{s:o, s:b, s:I, s:o, s:o*}}", "name", run->name, "error",
                   run->err == 0 ? NULL : err_text(run->err), "data_keys", "current",
                   id_json(ring->current), "active", run->keys.fresh.id != KEY_ID_PLAIN,
-                  "plain_bytes", (json_int_t)key_usage_of(&run->usage, KEY_ID_PLAIN), "keys", keys);
+                  "plain_bytes", (json_int_t)key_usage_of(&run->usage, KEY_ID_PLAIN), "keys", keys,
+                  "reload_error", reload_error_json(run->rekey));
     char *text = json_dumps(tree, JSON_COMPACT);
     json_decref(tree);
     if (text != NULL && (run->report == NULL || strcmp(text, run->report) != 0))

@@ -26,12 +26,14 @@ struct rekey_config {
 
 struct rekey;
 
-/* These four run on the main thread. */
+/* These five run on the main thread. */
 struct rekey *rekey_create(const struct rekey_config *config);
 void rekey_destroy(struct rekey *rekey);
 /* A key that the index uses and that keys lacks, or else KEY_ID_PLAIN. */
 key_id_t rekey_missing(struct rekey *rekey, const struct data_keys *keys);
 void rekey_set_keys(struct rekey *rekey, const struct data_keys *keys); /* keys: copied. */
+/* Report why the key file was rejected, until the next rekey_set_keys. why is copied. */
+void rekey_set_reload_error(struct rekey *rekey, const char *why);
 
 /* Get the keys for shelf_open. */
 void rekey_keys(struct rekey *rekey, struct task *task, struct shelf_keys *out);

@@ -68,6 +68,8 @@ struct node_config {
     const struct cert_watch *cert;   /* Borrowed; told to operators. NULL: no certificate. */
     const char *encrypted; /* device_encrypted of dir; told to operators. NULL: unknown. */
     const struct data_keys *data_keys; /* Copied; may be NULL. Encrypts the node's files. */
+    /* Borrowed; why the last reload rejected the key file. NULL or empty if it did not. */
+    const char *data_key_error;
     const char *version; /* Of the program. NULL in simulations, which must not depend on it. */
     struct cold_bucket *cold_bucket; /* Borrowed; NULL if none is configured. */
     /* Another incarnation took this node's place, or it was removed from the cluster: it is of no

@@ -269,9 +269,17 @@ bool status_encrypts(const struct node_view *view)
     return data_keys_writing(view->config->data_keys, level) != KEY_ID_PLAIN;
 }
 
+/* A path, or the error message of an S3 server, may contain any bytes. */
+static json_t *text_or_null(const char *text)
+{
+    json_t *string = text == NULL ? json_null() : json_string(text);
+    return string != NULL ? string : json_string("(invalid UTF-8)");
+}
+
 static json_t *data_keys_json(const struct node_view *view)
 {
     const struct data_keys *keys = view->config->data_keys;
+    const char *error = view->config->data_key_error;
     struct key_usage usage;
     node_key_usage(view->node, &usage);
     json_t *object = json_object(), *list = json_array();
@@ -285,14 +293,8 @@ static json_t *data_keys_json(const struct node_view *view)
     set(object, "active", json_boolean(status_encrypts(view)));
     set(object, "plain_bytes", number(key_usage_of(&usage, KEY_ID_PLAIN)));
     set(object, "keys", list);
+    if (error != NULL && error[0] != '\0') set(object, "reload_error", text_or_null(error));
     return object;
-}
-
-/* An S3 server may put any bytes into its error message. */
-static json_t *text_or_null(const char *text)
-{
-    json_t *string = text == NULL ? json_null() : json_string(text);
-    return string != NULL ? string : json_string("(invalid UTF-8)");
 }
 
 static json_t *cold_json(const struct node_view *view)

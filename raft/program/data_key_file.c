@@ -68,3 +68,12 @@ int data_key_file_read(const char *path, struct data_keys *out, char *why, size_
     core_dumps_disable();
     return 0;
 }
+
+void data_key_file_warn(struct diag *diag, const char *path)
+{
+    struct stat file;
+    if (path == NULL || stat(path, &file) != 0 || (file.st_mode & S_IROTH) == 0) return;
+    diag_warn(diag, "start",
+              "the data-key file is readable by all users: run `chmod o-r` on it file=%s mode=%04o",
+              path, (unsigned)file.st_mode & 0777);
+}

@@ -3,6 +3,7 @@ and the commands that read a stopped node. AT_REST_NODES sets the size of the cl
 import contextlib
 import json
 import os
+import re
 import shutil
 import signal
 import stat
@@ -51,8 +52,8 @@ def start(*more):
     helper("dev", "--detach", "--fresh", "--nodes", NODES, "--fronts", 1, "--partitions", 4, "--port", PORT, *more)
 
 
-def reload(expected="configuration reloaded"):
-    for pid in DATA.glob("*d-*.pid"):
+def reload(expected="configuration reloaded", daemon="*d"):
+    for pid in DATA.glob(f"{daemon}-*.pid"):
         log = pid.with_suffix(".log")
         before = log.read_text().count(expected)
         os.kill(int(pid.read_text().split()[0]), signal.SIGHUP)
@@ -147,9 +148,10 @@ class AtRest(unittest.TestCase):
         self.assertIn("still encrypts", run("data-key", "remove", KEY, old, "--dir", DATA, code=1))
         both = KEY.read_text()
         KEY.write_text(both.splitlines()[0])
-        reload("reload failed")
+        self.reload_is_refused(f"key {old}, which")
         KEY.write_text(both)
         reload()
+        until(lambda: status()["healthy"])
         self.assertEqual(settled(new)["deletable_keys"], [old])
         self.assertRegex(run("status", "--dir", DATA),
                          f"node 1: key {new}\n(.*\n)*  front-end .*:{PORT + 1001}: key {new}\n  key {old} is no longer")
@@ -160,6 +162,28 @@ class AtRest(unittest.TestCase):
         self.assertFalse([header for header in headers if b"parlseal\2\0\0\0" + id_bytes in header])
         self.assertTrue([header for header in headers if b"parlseal\2\0\0\0" + bytes.fromhex(new)[::-1] in header])
         return new
+
+    def reload_is_refused(self, cause):
+        reload("reload failed")
+        until(lambda: cause in str(status()["encryption_at_rest"]["front_ends"]))
+        text = run("status", "--dir", DATA, code=10)
+        self.assertIn("rejected its data-key file", text)
+        for name in "node 1", f"front-end .*:{PORT + 1001}":
+            self.assertRegex(text, f"  {name}: .*cannot restart.*{re.escape(cause)}")
+
+    def repair_a_deleted_key_file(self, key):
+        """The copy gets the mode that `cp` would give it, which draws a warning."""
+        warning, secret = "data-key file is readable by all users", key.read_text()
+        self.assertNotIn(warning.encode(), b"".join(contents(DATA, "*.log").values()))
+        key.unlink()
+        self.reload_is_refused(f"{key}: No such file")
+        key.write_text(secret)
+        key.chmod(0o644)
+        reload(warning, "logd")
+        until(lambda: not any(node["problem"] for node in status()["nodes"]))
+        self.assertFalse(status()["healthy"])
+        reload(warning, "chatd")
+        until(lambda: status()["healthy"])
 
     @unittest.skipIf(NODES == 1, "the other nodes must notice the older copy")
     def test_a_key_is_kept_for_a_node_that_was_restored_from_an_older_copy(self):
@@ -192,6 +216,7 @@ class AtRest(unittest.TestCase):
         start("--encrypt-at-rest")
         user, _, _ = write_markers()
         self.assertEqual(readable(NODE) | readable(INDEX), set())
+        self.repair_a_deleted_key_file(key)
         if NODES > 1:
             self.restore_under_another_key(key, user)
         for pid in DATA.glob("chatd-*.pid"):  # This leaves the WAL of the index behind.
