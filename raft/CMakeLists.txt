@@ -128,13 +128,15 @@ target_link_libraries(parley_raft PUBLIC
   PkgConfig::SSL
   m)
 
-# A project that includes this one gets only the library above, which does not need libcurl.
-if(NOT PROJECT_IS_TOP_LEVEL)
+# A project that includes this one may lack libcurl. It then gets the library above, but no logd.
+pkg_check_modules(CURL IMPORTED_TARGET GLOBAL libcurl)
+if(NOT CURL_FOUND AND PROJECT_IS_TOP_LEVEL)
+  message(FATAL_ERROR "libcurl is missing: run `admin/install run`")
+elseif(NOT CURL_FOUND)
   return()
 endif()
 
 # Outgoing HTTP requests and S3, for logd and chatd.
-pkg_check_modules(CURL REQUIRED IMPORTED_TARGET GLOBAL libcurl)
 add_library(parley_s3 STATIC
   http/authorities.c
   http/network.c

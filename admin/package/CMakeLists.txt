@@ -65,7 +65,7 @@ configure_file(parley.pc parley.pc @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/parley.pc DESTINATION lib/pkgconfig ${LIBRARY})
 foreach(header
     log/base/base log/base/codec log/base/cost log/base/err log/base/limits
-    log/env/diag log/env/env log/env/env_uv
+    log/crypt/data_keys log/env/diag log/env/env log/env/env_uv
     log/store/store log/stream/entry log/stream/record log/stream/txn
     raft/client/client raft/program/cert raft/program/options raft/tls/tls raft/tls/tls_keys
     raft/wire/seed)

@@ -148,7 +148,7 @@ groups:
           summary: Deleted messages are still on the disk of {{ $labels.instance }} after a day
           description: Compaction needs free disk space to remove them.
       - alert: ParleyColdBucketDown
-        expr: parley_logd_cold_failing_ms > 0
+        expr: parley_logd_cold_failing_seconds > 0
         for: 5m
         labels: { severity: page }
         annotations:
@@ -161,7 +161,7 @@ groups:
           summary: "{{ $labels.instance }} found a missing or damaged object in the cold history bucket"
           description: Run `parley cold verify` to list the objects, and restore them before their earlier versions expire.
       - alert: ParleyColdErasureLate
-        expr: parley_logd_cold_overdue_ms > 10 * 3600 * 1000
+        expr: parley_logd_cold_overdue_seconds > 10 * 3600
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} is overdue in erasing deleted messages from cold history"

@@ -224,6 +224,7 @@ static struct hist_request read_request(struct args *args)
     request.at_ms = arg_number(args, "at");
     request.back = arg_flag(args, "back") && request.around == 0 && request.at_ms == 0;
     request.fold = arg_flag(args, "fold");
+    request.hot = arg_flag(args, "hot");
     request.thread = (seq_t)arg_number(args, "th");
     return request;
 }
@@ -240,7 +241,7 @@ static void op_hist_plain(struct session *session, struct op *op, struct args *a
     struct hist *hist = mem_zero(sizeof(*hist));
     if (!reading_begin(&hist->reading, session, op, args, request.chat)) return;
     hist->back = request.back;
-    hist->hot = arg_flag(args, "hot");
+    hist->hot = request.hot;
     hist->around = request.around;
     hist->from = request.from == 0 && !request.back ? 1 : request.from;
     if (request.around > 0)
@@ -271,7 +272,7 @@ static int precheck_folded(struct rpc *rpc)
     struct hist_request request = read_request(rpc->args);
     if (request.thread > 0 && (request.around > 0 || request.at_ms > 0 || request.to > 0))
         return rpc_bad_field(rpc, "th", "can be combined only with from, limit and back");
-    if (arg_flag(rpc->args, "hot"))
+    if (request.hot)
         return rpc_bad_field(rpc, "hot", "cannot be combined with fold or th");
     return rpc_enter_chat(rpc, request.chat);
 }

@@ -237,16 +237,16 @@ static void data_keys_metrics(const struct node_view *view, struct buf *out)
 
 static void cold_metrics(const struct cold_status *cold, struct buf *out)
 {
-    metric(out, "parley_logd_cold_failing_ms", "gauge",
+    metric(out, "parley_logd_cold_failing_seconds", "gauge",
            "How long cold history has been impossible to read or move; `parley status` shows the "
            "cause.",
-           cold->failing_ms);
+           (cold->failing_ms + 999) / 1000);
     metric(out, "parley_logd_cold_lost", "gauge",
            "Pieces of cold history that reads found missing or damaged, up to 64.",
            cold->health->lost_count);
-    metric(out, "parley_logd_cold_overdue_ms", "gauge",
+    metric(out, "parley_logd_cold_overdue_seconds", "gauge",
            "Age of the oldest erasure that could not be completed in cold history.",
-           cold->mover.overdue_ms);
+           cold->mover.overdue_ms / 1000);
     metric(out, "parley_logd_cold_moved_bytes_total", "counter",
            "Bytes of history that this node has stored in the bucket.", cold->mover.moved_bytes);
     metric(out, "parley_logd_cold_requests_total", "counter", "Requests to the bucket.",

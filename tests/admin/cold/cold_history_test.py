@@ -319,7 +319,7 @@ class Losses(Scenario):
         self.assertTrue(self.first_page()["retry"])
         self.send("while the bucket is down")
         self.delete(self.MESSAGES - 2)
-        until(lambda: self.causes() == {"bucket"} and self.metric("cold_failing_ms") > 0)
+        until(lambda: self.causes() == {"bucket"} and self.metric("cold_failing_seconds") > 0)
         self.assertIn("unable to use the bucket", parley("status", code=10))
         self.assertIn("unable to use the bucket", parley("org", "keep", "--hot-days", 30, code=10))
         self.assertIn("is not responding", parley("cold", "verify", *CREDENTIALS, code=1))

@@ -393,18 +393,18 @@ tests:
               description: See `journalctl -u 'parley-backup*'`, or "Schedule backups" in admin/docs/backup-and-recovery.md (in /usr/share/doc/parley).
   - interval: 10m
     input_series: # Node b recovers before the next evaluation.
-      - series: parley_logd_cold_failing_ms{instance="a"}
-        values: 0+600000x4
-      - series: parley_logd_cold_failing_ms{instance="b"}
-        values: 0 60000 0x2
+      - series: parley_logd_cold_failing_seconds{instance="a"}
+        values: 0+600x4
+      - series: parley_logd_cold_failing_seconds{instance="b"}
+        values: 0 60 0x2
       - series: parley_logd_cold_lost{instance="a"}
         values: 0 0 1x2
       - series: parley_logd_cold_lost{instance="b"}
         values: 0x4
-      - series: parley_logd_cold_overdue_ms{instance="a"}
-        values: 35000000+600000x4
-      - series: parley_logd_cold_overdue_ms{instance="b"}
-        values: 0 60000 0x2
+      - series: parley_logd_cold_overdue_seconds{instance="a"}
+        values: 35000+600x4
+      - series: parley_logd_cold_overdue_seconds{instance="b"}
+        values: 0 60 0x2
     alert_rule_test:
       - eval_time: 10m
         alertname: ParleyColdBucketDown
