@@ -20,9 +20,11 @@ const mediaSources = (policy) => /media-src [^;]*/.exec(policy ?? '')?.[0];
 /** @param {string | undefined} sources */
 const allowsAnyHost = (sources) => sources?.includes(' http: https:') ?? false;
 
+const PAGE = location.pathname;
+
 /** With `reload`, sw.js replaces its copy first. @param {RequestCache} cache */
 async function fetchSources(cache) {
-    const reply = await fetch(location.pathname, { cache }).catch(() => null);
+    const reply = await fetch(PAGE, { cache }).catch(() => null);
     // A front-end that does not know the encryption policy yet says `no-store`.
     const undecided = cache === 'reload' && reply?.headers.get('cache-control') === 'no-store';
     if (!reply?.ok || undecided) return undefined;
