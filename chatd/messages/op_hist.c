@@ -272,8 +272,7 @@ static int precheck_folded(struct rpc *rpc)
     struct hist_request request = read_request(rpc->args);
     if (request.thread > 0 && (request.around > 0 || request.at_ms > 0 || request.to > 0))
         return rpc_bad_field(rpc, "th", "can be combined only with from, limit and back");
-    if (request.hot)
-        return rpc_bad_field(rpc, "hot", "cannot be combined with fold or th");
+    if (request.hot) return rpc_bad_field(rpc, "hot", "cannot be combined with fold or th");
     return rpc_enter_chat(rpc, request.chat);
 }
 
