@@ -96,12 +96,12 @@ async function readsHistory(page) {
     await has(page, SECRET);
 }
 
-async function saveKey(page) {
+async function saveKey(page, outcome = 'Your recovery key is ready') {
     const key = await page.locator('.recovery-key').textContent();
     await press(dialog(page), 'Continue');
     await dialog(page).getByLabel('Recovery key').fill(key);
     await press(dialog(page), 'Confirm');
-    await shows(page, 'Your recovery key is ready');
+    await shows(page, outcome);
     return key;
 }
 
@@ -446,8 +446,7 @@ soak('a theft replaces the keys although both devices used the same login link',
     await press(dialog(page), 'Report as lost or stolen');
     await step(page, 'stolen-same-link', 'you will need a new link');
     await press(dialog(page), 'Replace keys');
-    const newKey = await saveKey(page);
-    await shows(page, 'Your session has expired');
+    const newKey = await saveKey(page, 'Your session has expired');
     await page.locator('dialog[open]').waitFor({ state: 'detached' });
     await page.context().close();
 
