@@ -44,7 +44,7 @@ struct load_counts {
     uint64_t gone;      /* Times a subscriber was told that a device went. */
     uint64_t signals;   /* That subscribers got. */
     uint64_t takeovers; /* Times a worker got hold of its feed. */
-    uint64_t cold_reads, cold_erasures; /* Of records that were in the bucket when last listed. */
+    uint64_t cold_reads, cold_erasures; /* These count records last seen in the bucket. */
     uint64_t cold_failures;             /* Reads that failed because of the bucket. */
 };
 

@@ -55,7 +55,7 @@ struct load_stream {
     char name[16];
     name_t log;
     seq_t acked;                /* The largest seq that anybody was told of. */
-    seq_t sent;                 /* Of some record that a writer sent. */
+    seq_t sent;                 /* The seq of a record that a writer sent. */
     seq_t older[LOAD_SENT_MAX]; /* The previous values of `sent`, in a ring. */
     unsigned older_count;
     seq_t cold;    /* Records up to it were in the bucket when its pieces were last listed. */

@@ -36,7 +36,7 @@ enum {
     CHANCE_REPAIR = 0x4e,
     REPAIR_US = 3 * GRID_NODES_MAX * NODE_REPAIR_MS * MS, /* Each peer is asked three times. */
     OUTAGE_US = 8 * SECOND_US, /* Longer than status may take to notice. */
-    HANG_US = 5 * SECOND_US,   /* Of the bucket: longer than a read waits for it. */
+    HANG_US = 5 * SECOND_US,   /* The bucket hangs for longer than a read waits. */
     HANG_EVERY = 3,            /* Seeds, of which one has that phase. */
     BACKUP_US = 1500 * MS,     /* Between two. */
     /* One turn of a node's loop, and one piece of work, at most: some 20 ms, and memory beside what

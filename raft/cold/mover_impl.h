@@ -89,10 +89,10 @@ struct scan {
     struct store_changed page;
     struct reader streams; /* What is left of the page. */
     struct store_query query;
-    struct stream_head head; /* Of the cursor's stream. */
+    struct stream_head head; /* The head of the cursor's stream. */
     seq_t end;               /* The last record to move or rewrite. */
     int64_t cutoff_ms;       /* Older records move. */
-    int64_t due_ms;          /* Of the piece that is being rewritten. */
+    int64_t due_ms;          /* When the piece being rewritten became due. */
 };
 
 void scan_begin(struct mover *mover); /* Ends with commit_begin, or ends the round. */

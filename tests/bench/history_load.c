@@ -18,7 +18,7 @@
 
 enum {
     TASKS = 64,
-    MEMBERS = 8,      /* Of each group: user0, user1 and so on. */
+    MEMBERS = 8,      /* Each group has user0, user1 and so on. */
     BATCH = 50,       /* Messages in one transaction. They have the same sender and time. */
     WORDS = 50000,    /* In the vocabulary. */
     REACTION_IN = 20, /* One in this many messages gets a reaction, */

@@ -19,7 +19,7 @@ enum {
     AGE_MAX_MS = 1500,
     BUCKET_PHASE_MAX_US = 2000000,
     DELAY_MAX_US = 1500000,
-    PIECES_MAX = 1024, /* Of one stream. Later ones are not counted. */
+    PIECES_MAX = 1024, /* Per stream. Later ones are not counted. */
     VALUE_BYTES = 16,
 };
 
@@ -27,7 +27,7 @@ enum {
 struct rule {
     struct sim_cold *cold;
     char stream[16];
-    char value[VALUE_BYTES]; /* Of write n. */
+    char value[VALUE_BYTES]; /* The value of write n. */
     uint64_t n;
     bool open, settled;
     uint64_t next_us;

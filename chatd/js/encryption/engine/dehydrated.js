@@ -17,7 +17,7 @@ import { batches } from '../platform/tasks.js';
 
 const AGE_MAX_MS = 90 * 24 * 3600_000;
 const RECORDS_MAX = 5000;
-const MESSAGES_MAX = 15_000; // Of 2.2 KB each, that is half of what one sender may put into a queue.
+const MESSAGES_MAX = 15_000; // At 2.2 KB each, they fill half of one sender's share of a queue.
 
 /** @param {Secrets['bundle']} bundle */
 async function keyOf(bundle) {
