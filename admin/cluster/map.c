@@ -7,6 +7,7 @@
 #include "admin/cli/sync.h"
 #include "chatd/db/schema.h"
 #include "log/base/level.h"
+#include "raft/wire/map_txn.h"
 
 enum {
     DEADLINE_MS = 5000,
@@ -14,15 +15,29 @@ enum {
     LOOK_MS = 100,
 };
 
+/* If the map changes between two pieces, the first piece has the old version, so that map_write is
+ * rejected. */
+static int pieces_read(struct task *task, struct buf *out)
+{
+    for (unsigned i = 0; i < MAP_PIECES_MAX && out->len == (size_t)i * VALUE_BYTES_MAX; i++) {
+        struct item_view item;
+        int err = db_get(task, slice_str(CLUSTER_STREAM), map_piece_key(i), &item);
+        if (err != 0) return err;
+        buf_put(out, item.value.data, item.value.len);
+    }
+    return 0;
+}
+
 /* Until its first change, only the nodes have the map. */
 int map_read(struct cli_link *link, const struct survey *survey, json_t **out)
 {
-    struct item_view item;
+    struct buf text = {0};
     link->task->deadline_ms = DEADLINE_MS;
-    int err = db_get(link->task, slice_str(CLUSTER_STREAM), slice_str(CLUSTER_MAP), &item);
+    int err = pieces_read(link->task, &text);
     link->task->deadline_ms = 0;
+    if (err == 0) *out = json_loadb((const char *)text.data, text.len, 0, NULL);
+    buf_free(&text);
     if (err != 0) return err;
-    *out = json_loadb(item.value.data, item.value.len, 0, NULL);
     for (unsigned i = 0; *out == NULL && i < survey->cli->nodes_count; i++)
         *out = json_deep_copy(json_object_get(survey->nodes[i].tree, "map"));
     return *out == NULL ? ERR_NOT_FORMED : 0;

@@ -10,7 +10,7 @@
 #include "log/base/base.h"
 #include "log/base/codec.h"
 
-enum { POSITION_BYTES_MAX = 5 * 1024 }; /* The protocol's: PARTITIONS_MAX numbers fit. */
+enum { POSITION_BYTES_MAX = 20 * 1024 }; /* The protocol's: PARTITIONS_MAX numbers fit. */
 
 struct position {
     uint64_t listed; /* Of the list. */

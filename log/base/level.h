@@ -38,7 +38,8 @@ enum {
     LEVEL_ENCRYPTION = 7,    /* End-to-end encrypted chats and their keys (chatd/keys/). */
     LEVEL_DATA_KEYS = 8,     /* Runs and the write-ahead log may be encrypted. */
     LEVEL_COLD = 8,          /* Old records may be stored in a bucket. */
-    LEVEL_MAX = 8,           /* Of this build. */
+    LEVEL_SCALE = 9,         /* More than 7 nodes or 256 partitions, and maps above 16 KiB. */
+    LEVEL_MAX = 9,           /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

@@ -30,8 +30,14 @@ enum {
     HEAD_BYTES_MAX = 256,          /* One encoded head row. */
 
     PARTITIONS_DEFAULT = 16,
-    PARTITIONS_MAX = 256,
-    NODES_MAX = 7, /* Raft groups larger than 7 gain nothing and cost every write. */
+    PARTITIONS_MAX = 1024,
+    NODES_MAX = 64,   /* In a cluster. A set of nodes fits into 64 bits. */
+    REPLICAS_MAX = 7, /* Per partition. Larger raft groups gain nothing and cost every write. */
+    /* While a partition moves, it has both its old and its new replicas. */
+    REPLICAS_MOVING_MAX = 2 * REPLICAS_MAX,
+    /* The limits below LEVEL_SCALE, and those of clients from versions 0.1 and 0.2. */
+    LEGACY_PARTITIONS_MAX = 256,
+    LEGACY_NODES_MAX = 7,
 
     WAL_FILE_BYTES = 64 * 1024 * 1024,     /* One write-ahead log file, zero-filled ahead. */
     WAL_SMALL_BYTES = 4 * 1024 * 1024,     /* One made of the last room on a full disk: the largest

@@ -18,7 +18,7 @@ enum {
     WAL_VERSION_ENCRYPTED = 2,
     WAL_ALIGN = 8,              /* Batches begin at multiples of this. */
     WAL_BATCH_HEAD_BYTES = 40,  /* Also the smallest batch: an empty one. */
-    WAL_HEAD_BYTES_MAX = 8192,  /* A file's head with PARTITIONS_MAX seats. */
+    WAL_HEAD_BYTES_MAX = 20480, /* A file's head with PARTITIONS_MAX seats. */
     WAL_RECORD_HEAD_BYTES = 40, /* At least what an encoded record has besides its data. */
     WAL_PATH_BYTES = 4096,
     WAL_FILE_BYTES_MIN = 64 * 1024,

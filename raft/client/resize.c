@@ -215,7 +215,7 @@ static int map_check(const struct identity *map, bool grows, struct resize_step 
     struct buf text = {0};
     next.version++;
     identity_put_map(&next, &text);
-    bool fits = text.len + (grows ? MAP_SPARE_BYTES : 0) <= IDENTITY_MAP_BYTES_MAX;
+    bool fits = text.len + (grows ? MAP_SPARE_BYTES : 0) <= identity_map_bytes_max(map->level);
     int err = identity_parse_map(buf_bytes(&text), &next, step->why, sizeof(step->why));
     buf_free(&text);
     if (fits) return err;

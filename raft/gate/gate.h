@@ -30,7 +30,8 @@
 struct gate; /* Opaque. Made by gate_open, ended by gate_close. */
 
 enum {
-    GATE_MEMBERS_MAX = 2 * NODES_MAX,      /* Nodes, and the incarnations that replace them. */
+    GATE_MEMBERS_MAX =
+        2 * REPLICAS_MOVING_MAX,           /* Replicas, and the incarnations that replace them. */
     GATE_HELD_BYTES_MAX = 8 * 1024 * 1024, /* Messages that wait for the disk, each way. */
     GATE_CHUNK_BYTES = 256 * 1024,         /* Entries in one message, beyond the first entry. */
     GATE_SNAPSHOT_DATA_MAX = 1024 * 1024,  /* A manifest's facts in an install. */

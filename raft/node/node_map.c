@@ -10,13 +10,14 @@
 
 #include "log/base/mutant.h"
 #include "raft/node/node_impl.h"
+#include "raft/wire/map_txn.h"
 
 enum {
     LOOK_MS = 250,       /* Between two looks, while partition 0 goes on. */
     AGAIN_MS = 1000,     /* After the map could not be written. */
     TOLD_MS = 20 * 1000, /* For so long links go where an operator said: leaders are found within
                             seconds, and the map says it then. */
-    ITEM_BYTES_MAX = VALUE_BYTES_MAX + 1024,
+    ROWS_BYTES_MAX = IDENTITY_MAP_BYTES_MAX + 1024,
 };
 
 /* ---- the map in other forms ---- */
@@ -280,11 +281,15 @@ static void look_done(struct store_query *query, int err)
         if (r.failed) break;
         if (slice_equal(item.key, slice_str("backup")) && item.value.len == sizeof(uint64_t))
             node->map.backup_ms = get_u64(item.value.data);
-        if (slice_equal(item.key, slice_str("map")) && item.version > node->map.seen) {
-            node->map.seen = item.version;
-            (void)!map_receive(node, item.value); /* It said why. */
-        }
     }
+    struct buf map = {0};
+    uint64_t version =
+        err == 0 ? map_pieces_join(buf_bytes(&query->rows), query->rows_count, &map) : 0;
+    if (version > node->map.seen) {
+        node->map.seen = version;
+        (void)!map_receive(node, buf_bytes(&map)); /* It said why. */
+    }
+    buf_free(&map);
     buf_free(&query->rows);
 }
 
@@ -300,8 +305,8 @@ static void map_look(struct node *node)
     node->map.querying = true;
     node->map.query = (struct store_query){.kind = STORE_ATTRIBUTES,
                                            .stream = slice_str("sys/cluster"),
-                                           .limit_count = 2, /* "backup" and "map". */
-                                           .limit_bytes = ITEM_BYTES_MAX,
+                                           .limit_count = 1 + MAP_PIECES_MAX, /* With "backup". */
+                                           .limit_bytes = ROWS_BYTES_MAX,
                                            .done = look_done};
     store_query(store, &node->map.query);
 }

@@ -12,7 +12,7 @@
 
 #include <stdlib.h>
 
-enum { PEERS_MAX = CONFIRM_VOTERS_MAX };
+enum { PEERS_MAX = 2 * NODES_MAX };
 
 /* One partition's round. */
 struct round {

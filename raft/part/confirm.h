@@ -20,7 +20,7 @@
 struct confirm; /* Opaque. Made by confirm_create, freed by confirm_destroy. */
 
 enum {
-    CONFIRM_VOTERS_MAX = 2 * NODES_MAX,
+    CONFIRM_VOTERS_MAX = 2 * REPLICAS_MOVING_MAX,
     CONFIRM_AGAIN_MS = 100, /* Without a majority by then, voters are asked again, */
     CONFIRM_ANEW_MS = 1000, /* and by then in another round: longer than leaders last unheard. */
 };

@@ -27,7 +27,7 @@ struct history {
         bool compared; /* At least once. */
         bool differs;  /* At the last comparison. */
         index_t differs_at;
-    } peers[2 * NODES_MAX];
+    } peers[2 * REPLICAS_MOVING_MAX];
 };
 
 /* We applied index, and have this hash now. Indexes only grow. */

@@ -231,7 +231,7 @@ bool part_hand_to(struct part *part, uint64_t to, uint64_t calm_ms, index_t lag_
 
 /* The raft ids of the replicas that the cluster map wants; the first one is to lead. */
 struct part_members {
-    uint64_t staying[NODES_MAX];
+    uint64_t staying[REPLICAS_MAX];
     unsigned staying_count;
     uint64_t version; /* Of the map: it cannot know replicas of a later generation. */
 };

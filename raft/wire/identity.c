@@ -90,14 +90,14 @@ static bool parse_life(const json_t *object, struct identity_node *node)
     return json_object_get(object, "folder") == NULL || parse_hex(object, "folder", &node->folder);
 }
 
-static const char *const node_fields[] = {"node",   "client",  "peer",    "incarnation",
-                                          "folder", "leaving", "drained", NULL};
+static const char *const node_fields[] = {"node",    "client",  "peer",  "incarnation", "folder",
+                                          "leaving", "drained", "group", NULL};
 
 static int parse_nodes(const json_t *array, struct identity *out, char *why, size_t why_bytes)
 {
     size_t count = json_array_size(array), leaving_count = 0;
     if (count < 1 || count > NODES_MAX)
-        return say(why, why_bytes, "map: nodes: expected a list of 1 to 7 nodes");
+        return say(why, why_bytes, "map: nodes: expected a list of 1 to 64 nodes");
     for (size_t i = 0; i < count; i++) {
         const json_t *object = json_array_get(array, i);
         struct identity_node *node = &out->nodes[i];
@@ -113,6 +113,11 @@ static int parse_nodes(const json_t *array, struct identity *out, char *why, siz
         if (!parse_life(object, node))
             return say(why, why_bytes,
                        "map: incarnation: must be at least 1; folder: expected 16 hex digits");
+        json_int_t group = 0;
+        if (json_object_get(object, "group") != NULL &&
+            !parse_integer(object, "group", 0, IDENTITY_GROUP_MAX, &group))
+            return say(why, why_bytes, "map: group: expected a number from 1 to 255");
+        node->group = (uint8_t)group;
         if (!parse_others(object, node_fields, node->others))
             return say(why, why_bytes, "map: a node has too much data in unknown fields");
         leaving_count += node->leaving;
@@ -126,7 +131,7 @@ static int parse_nodes(const json_t *array, struct identity *out, char *why, siz
 /* All nodes have it; those that stay take turns in leading. */
 static void row_derive(const struct identity *map, unsigned part, struct replicas *row)
 {
-    uint8_t staying[NODES_MAX];
+    uint8_t staying[REPLICAS_MAX];
     unsigned count = 0;
     for (unsigned i = 0; i < map->nodes_count; i++)
         if (!map->nodes[i].leaving) staying[count++] = map->nodes[i].number;
@@ -154,13 +159,15 @@ static int parse_placement(const json_t *object, struct identity *out, char *why
     const json_t *rows = json_object_get(object, "placed");
     json_int_t count = 0;
     if (json_object_get(object, "replicas") != NULL &&
-        !parse_integer(object, "replicas", 3, NODES_MAX, &count))
+        !parse_integer(object, "replicas", 3, REPLICAS_MAX, &count))
         return say(why, why_bytes, "map: replicas: expected a number from 3 to 7");
     out->replicas_count = (unsigned)count;
     out->placement.listed = rows != NULL;
     if (rows != NULL && (out->level < LEVEL_PLACE || json_array_size(rows) != out->parts_count))
         return say(why, why_bytes,
                    "map: placed: requires cluster level 5 and one row for each partition");
+    if (rows == NULL && out->nodes_count > REPLICAS_MAX)
+        return say(why, why_bytes, "map: placed: required with more than 7 nodes");
     for (unsigned p = 0; p < out->parts_count; p++) {
         if (rows == NULL)
             row_derive(out, p, &out->placement.parts[p]);
@@ -168,6 +175,32 @@ static int parse_placement(const json_t *object, struct identity *out, char *why
             return say(why, why_bytes,
                        "map: placed: each row must list replicas on nodes that are in the map");
     }
+    return 0;
+}
+
+static bool parse_lead_zones(const json_t *zones, struct identity *out)
+{
+    if (!json_is_array(zones) || json_array_size(zones) > IDENTITY_LEAD_ZONES_MAX) return false;
+    for (size_t i = 0; i < json_array_size(zones); i++) {
+        const char *zone = json_string_value(json_array_get(zones, i));
+        if (zone == NULL || zone[0] == '\0' || strlen(zone) >= ZONE_BYTES) return false;
+        for (size_t k = 0; k < i; k++)
+            if (strcmp(out->lead_zones[k], zone) == 0) return false;
+        memcpy(out->lead_zones[out->lead_zones_count++], zone, strlen(zone) + 1);
+    }
+    return true;
+}
+
+static int parse_regions(const json_t *object, struct identity *out, char *why, size_t why_bytes)
+{
+    const json_t *zones = json_object_get(object, "lead");
+    if (zones != NULL && !parse_lead_zones(zones, out))
+        return say(why, why_bytes, "map: lead: expected a list of up to 7 different zones");
+    json_int_t ms = 0;
+    if (json_object_get(object, "round_trip_ms") != NULL &&
+        !parse_integer(object, "round_trip_ms", 0, IDENTITY_ROUND_TRIP_MS_MAX, &ms))
+        return say(why, why_bytes, "map: round_trip_ms: expected a number from 0 to 2000");
+    out->round_trip_ms = (unsigned)ms;
     return 0;
 }
 
@@ -199,9 +232,9 @@ static int parse_level(const json_t *object, struct identity *out, char *why, si
 
 static int parse_object(const json_t *object, struct identity *out, char *why, size_t why_bytes)
 {
-    static const char *const known[] = {"cluster", "level",       "version", "partitions",
-                                        "nodes",   "incarnation", "formed",  "node",
-                                        "retired", "replicas",    "placed",  NULL};
+    static const char *const known[] = {
+        "cluster", "level",   "version",  "partitions", "nodes", "incarnation",   "formed",
+        "node",    "retired", "replicas", "placed",     "lead",  "round_trip_ms", NULL};
     json_int_t parts, retired = 0;
     if (!json_is_object(object)) return say(why, why_bytes, "map: expected a JSON object");
     if (!parse_hex(object, "cluster", &out->cluster))
@@ -211,7 +244,7 @@ static int parse_object(const json_t *object, struct identity *out, char *why, s
     if (!parse_version(object, &out->version))
         return say(why, why_bytes, "map: version: expected a positive number");
     if (!parse_integer(object, "partitions", 1, PARTITIONS_MAX, &parts))
-        return say(why, why_bytes, "map: partitions: expected a number from 1 to 256");
+        return say(why, why_bytes, "map: partitions: expected a number from 1 to 1024");
     out->parts_count = (unsigned)parts;
     if (json_object_get(object, "retired") != NULL &&
         !parse_integer(object, "retired", 1, UINT32_MAX - 1, &retired))
@@ -220,8 +253,18 @@ static int parse_object(const json_t *object, struct identity *out, char *why, s
     out->formed = json_is_true(json_object_get(object, "formed"));
     if (!parse_others(object, known, out->others))
         return say(why, why_bytes, "map: too much data in unknown fields");
-    err = parse_nodes(json_object_get(object, "nodes"), out, why, why_bytes);
-    return err != 0 ? err : parse_placement(object, out, why, why_bytes);
+    err = parse_regions(object, out, why, why_bytes);
+    if (err == 0) err = parse_nodes(json_object_get(object, "nodes"), out, why, why_bytes);
+    if (err != 0) return err;
+    if (out->level < LEVEL_SCALE && identity_exceeds_legacy_limits(out))
+        return say(why, why_bytes,
+                   "map: more than 7 nodes or 256 partitions require cluster level 9");
+    return parse_placement(object, out, why, why_bytes);
+}
+
+size_t identity_map_bytes_max(unsigned level)
+{
+    return level >= LEVEL_SCALE ? IDENTITY_MAP_BYTES_MAX : LEGACY_MAP_BYTES_MAX;
 }
 
 int identity_parse_map(struct slice json, struct identity *out, char *why, size_t why_bytes)
@@ -354,6 +397,7 @@ static json_t *node_json(const struct identity_node *node)
     if (node->folder != 0) json_object_set_new(object, "folder", hex_json(node->folder));
     if (node->leaving) json_object_set_new(object, "leaving", json_true());
     if (node->drained) json_object_set_new(object, "drained", json_true());
+    if (node->group != 0) json_object_set_new(object, "group", json_integer(node->group));
     put_others(object, node->others);
     return object;
 }
@@ -367,6 +411,14 @@ static json_t *placed_json(const struct identity *identity)
         json_array_append_new(rows, json_string(text));
     }
     return rows;
+}
+
+static json_t *lead_zones_json(const struct identity *identity)
+{
+    json_t *zones = json_array();
+    for (unsigned i = 0; i < identity->lead_zones_count; i++)
+        json_array_append_new(zones, json_string(identity->lead_zones[i]));
+    return zones;
 }
 
 static json_t *map_json(const struct identity *identity)
@@ -383,6 +435,10 @@ static json_t *map_json(const struct identity *identity)
     CHECK(object != NULL);
     if (identity->retired != 0)
         json_object_set_new(object, "retired", json_integer(identity->retired));
+    if (identity->lead_zones_count != 0)
+        json_object_set_new(object, "lead", lead_zones_json(identity));
+    if (identity->round_trip_ms != 0)
+        json_object_set_new(object, "round_trip_ms", json_integer(identity->round_trip_ms));
     if (identity->replicas_count != 0)
         json_object_set_new(object, "replicas", json_integer(identity->replicas_count));
     if (identity->placement.listed) json_object_set_new(object, "placed", placed_json(identity));

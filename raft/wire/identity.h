@@ -15,7 +15,11 @@
  * begins above it: a raft id is never used twice, also when a number is.
  *
  * From LEVEL_PLACE on the map can list each partition's replicas (raft/wire/placement.h).
- * `replicas` and `drained` are what the operator wants, for whoever plans the next change.
+ * `replicas` and `drained` are what the operator wants, for whoever plans the next change. So
+ * are `group`, `lead` and `round_trip_ms`, which any level may have.
+ *
+ * From LEVEL_SCALE on a map may exceed the LEGACY_* limits. With more than REPLICAS_MAX nodes it
+ * must list the replicas.
  *
  * Owns:   nothing. Thread: the loop's, before or beside other work; calls block.
  * Errors: ERR_CORRUPT, ERR_FOREIGN, ERR_VERSION, ERR_IO: why says what is wrong in one line.
@@ -24,8 +28,10 @@
  *         without the last three fields:
  *         {"cluster": "16 hex digits", "level": 1, "version": 1, "partitions": 16,
  *          "nodes": [{"node": 1, "client": "HOST:PORT", "peer": "HOST:PORT", "incarnation": 1,
- *                     "folder": "16 hex digits", "leaving": true, "drained": true}, ...],
- *          "retired": 1, "replicas": 3, "placed": ["1 2 4.17", a row for each partition],
+ *                     "folder": "16 hex digits", "leaving": true, "drained": true,
+ *                     "group": 1}, ...],
+ *          "retired": 1, "lead": ["eu", "us"], "round_trip_ms": 80, "replicas": 3,
+ *          "placed": ["1 2 4.17", a row for each partition],
  *          "node": 1, "incarnation": 1, "formed": true}
  *         A map that has formed is for members alone: it tells them where the others are now.
  *         level, version and incarnation are 1 when they are left out; folder is there from the
@@ -41,7 +47,11 @@
 #include "raft/wire/placement.h"
 
 enum {
-    IDENTITY_MAP_BYTES_MAX = 16 * 1024,
+    IDENTITY_MAP_BYTES_MAX = 128 * 1024,
+    LEGACY_MAP_BYTES_MAX = 16 * 1024, /* Below LEVEL_SCALE. */
+    IDENTITY_GROUP_MAX = 255,
+    IDENTITY_LEAD_ZONES_MAX = REPLICAS_MAX,
+    IDENTITY_ROUND_TRIP_MS_MAX = 2000,
     IDENTITY_NODE_MAX = 255,
     IDENTITY_OTHERS_BYTES = 512, /* Fields that a later build added to the map, or to a node. */
 };
@@ -58,11 +68,16 @@ struct identity {
         uint64_t folder;      /* Which empty folder it was given to: what its logd drew; or 0. */
         bool leaving;         /* It is being removed. */
         bool drained;         /* It is to have no replica. */
+        uint8_t group;        /* Its node group, 1 .. IDENTITY_GROUP_MAX; 0: none. */
         char others[IDENTITY_OTHERS_BYTES]; /* As below, of the node. */
     } nodes[NODES_MAX];
     unsigned nodes_count;
     uint32_t retired; /* The highest incarnation of the nodes that were removed; 0: none was. */
-    unsigned replicas_count;            /* That each partition is to have; 0: one on every node. */
+    /* The zones in which leaders should be, in order of preference. Each is listed once. */
+    char lead_zones[IDENTITY_LEAD_ZONES_MAX][ZONE_BYTES];
+    unsigned lead_zones_count;
+    unsigned round_trip_ms;  /* A lower bound for the measured round trip between nodes; 0: none. */
+    unsigned replicas_count; /* That each partition is to have; 0: one on every node. */
     struct placement placement;         /* Its rows are there in every map that was parsed. */
     char others[IDENTITY_OTHERS_BYTES]; /* A JSON object of the fields not known here; or "". */
     uint8_t node;                       /* Which of them this is. */
@@ -73,6 +88,14 @@ struct identity {
 static inline bool identity_is_restored(uint64_t cluster)
 {
     return cluster % 2 == 0;
+}
+
+/* The largest map that all nodes of a cluster at this level accept. */
+size_t identity_map_bytes_max(unsigned level);
+/* Whether the cluster is too large for levels below LEVEL_SCALE and for clients of 0.1 and 0.2. */
+static inline bool identity_exceeds_legacy_limits(const struct identity *map)
+{
+    return map->nodes_count > LEGACY_NODES_MAX || map->parts_count > LEGACY_PARTITIONS_MAX;
 }
 
 /* Raft ids: a node in one of its lives. */

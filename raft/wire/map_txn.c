@@ -3,6 +3,32 @@
 
 #include <stdio.h>
 
+#include "log/stream/record.h"
+
+struct slice map_piece_key(unsigned piece)
+{
+    static const char *const keys[] = {"map",   "map.1", "map.2", "map.3",
+                                       "map.4", "map.5", "map.6", "map.7"};
+    _Static_assert(ARRAY_COUNT(keys) == MAP_PIECES_MAX, "each piece has a key");
+    CHECK(piece < MAP_PIECES_MAX);
+    return slice_str(keys[piece]);
+}
+
+/* Returns the number of sets. The last piece takes all that is left, so the transaction of a map
+ * that is too long fails to encode. */
+static unsigned pieces_set(struct txn_set *sets, struct slice map)
+{
+    unsigned count = map.len < VALUE_BYTES_MAX ? 1 : MAP_PIECES_MAX;
+    for (unsigned i = 0; i < count; i++) {
+        size_t bytes = map.len > VALUE_BYTES_MAX && i + 1 < count ? VALUE_BYTES_MAX : map.len;
+        sets[i] = (struct txn_set){.key = map_piece_key(i),
+                                   .value = {map.data, bytes},
+                                   .flags = bytes == 0 ? TXN_SET_DROP : 0};
+        map = (struct slice){(const char *)map.data + bytes, map.len - bytes};
+    }
+    return count;
+}
+
 void map_txn_init(struct map_txn *out, struct slice map, uint64_t version)
 {
     CHECK(version >= 2);
@@ -13,11 +39,29 @@ void map_txn_init(struct map_txn *out, struct slice map, uint64_t version)
         out->check.kind = TXN_IF_EQUALS;
         out->check.value = slice_str(out->old);
     }
-    out->sets[0] = (struct txn_set){.key = slice_str("map"), .value = map};
-    out->sets[1] = (struct txn_set){.key = slice_str("version"), .value = slice_str(out->new)};
+    unsigned count = pieces_set(out->sets, map);
+    out->sets[count++] =
+        (struct txn_set){.key = slice_str("version"), .value = slice_str(out->new)};
     out->txn = (struct txn){.stream = slice_str("sys/cluster"),
                             .checks = &out->check,
                             .checks_count = 1,
                             .sets = out->sets,
-                            .sets_count = ARRAY_COUNT(out->sets)};
+                            .sets_count = count};
+}
+
+uint64_t map_pieces_join(struct slice rows, uint32_t count, struct buf *out)
+{
+    struct reader r = reader_of(rows);
+    uint64_t version = 0;
+    unsigned piece = 0;
+    for (uint32_t i = 0; i < count && piece < MAP_PIECES_MAX; i++) {
+        struct item_view item = {0};
+        item_decode(&r, &item);
+        if (r.failed) break;
+        if (!slice_equal(item.key, map_piece_key(piece))) continue;
+        if (piece++ == 0) version = item.version;
+        buf_put(out, item.value.data, item.value.len);
+        if (item.value.len < VALUE_BYTES_MAX) break;
+    }
+    return version;
 }

@@ -4,20 +4,32 @@
  * `version`. The transaction is rejected unless the map is of the version before. What forming left
  * has neither attribute yet.
  *
+ * From LEVEL_SCALE on a map may be too long for one attribute. It then continues in `map.1` to
+ * `map.7`, and ends with the first piece that is missing or shorter than VALUE_BYTES_MAX.
+ *
  * Thread: any. */
 #ifndef RAFT_WIRE_MAP_TXN_H_
 #define RAFT_WIRE_MAP_TXN_H_
 
 #include "log/stream/entry.h"
+#include "raft/wire/identity.h"
+
+enum { MAP_PIECES_MAX = IDENTITY_MAP_BYTES_MAX / VALUE_BYTES_MAX };
 
 struct map_txn {
     struct txn txn; /* Points into the fields below, which are private. */
     struct txn_check check;
-    struct txn_set sets[2];
+    struct txn_set sets[MAP_PIECES_MAX + 1];
     char old[24], new[24];
 };
 
 /* map: the JSON of that version, from 2; borrowed as long as out is used. */
 void map_txn_init(struct map_txn *out, struct slice map, uint64_t version);
+
+/* The key of the attribute that holds a piece, which is below MAP_PIECES_MAX. */
+struct slice map_piece_key(unsigned piece);
+/* Append the map to out. rows: `count` attributes of sys/cluster in key order, from one query.
+ * Returns the version of the attribute `map`, or 0 if the rows do not include it. */
+uint64_t map_pieces_join(struct slice rows, uint32_t count, struct buf *out);
 
 #endif /* RAFT_WIRE_MAP_TXN_H_ */

@@ -53,18 +53,20 @@ static uint32_t number_take(const char **text, uint32_t max)
 bool replicas_parse(const char *text, struct replicas *out)
 {
     struct replicas row = {0};
+    unsigned staying = 0;
     do {
         struct placed replica = {.leaving = skip(&text, '-')};
         replica.node = (uint8_t)number_take(&text, UINT8_MAX);
-        if (replica.node == 0 || row.count == NODES_MAX) return false;
+        if (replica.node == 0 || row.count == REPLICAS_MOVING_MAX) return false;
         if (replicas_find(&row, replica.node) != NULL) return false;
         if (skip(&text, '.')) {
             replica.generation = number_take(&text, REPLICA_VACANT - 1);
             if (replica.generation == 0) return false;
         }
         row.at[row.count++] = replica;
+        staying += !replica.leaving;
     } while (skip(&text, ' '));
-    if (*text != '\0' || row.at[0].leaving) return false;
+    if (*text != '\0' || row.at[0].leaving || staying > REPLICAS_MAX) return false;
     *out = row;
     return true;
 }

@@ -22,7 +22,7 @@ enum {
     REPLICA_GENERATION_SHIFT = 40, /* Above node and incarnation. */
     /* Of a partition that a node has no replica of: no group has a member with this generation. */
     REPLICA_VACANT = (1 << 23) - 1,
-    REPLICAS_TEXT_BYTES = NODES_MAX * sizeof("-255.8388606"),
+    REPLICAS_TEXT_BYTES = REPLICAS_MOVING_MAX * sizeof("-255.8388606"),
     ZONE_BYTES = 33, /* The name of nodes that may fail together, with its end mark. */
 };
 
@@ -32,10 +32,10 @@ struct placed {
     bool leaving;
 };
 
-/* Of one partition: one of a node at most. */
+/* Of one partition: one of a node at most. At most REPLICAS_MAX are not leaving. */
 struct replicas {
     unsigned count;
-    struct placed at[NODES_MAX];
+    struct placed at[REPLICAS_MOVING_MAX];
 };
 
 struct placement {

@@ -50,9 +50,11 @@ enum wire_kind {
 };
 
 enum {
-    WIRE_MAGIC = 0x796c7250,             /* "Prly", little endian. */
-    WIRE_VERSION_MIN = 1,                /* What this build speaks. */
-    WIRE_VERSION_MAX = 2,                /* From 2 on the map tells the cluster's level. */
+    WIRE_MAGIC = 0x796c7250, /* "Prly", little endian. */
+    WIRE_VERSION_MIN = 1,    /* What this build speaks. */
+    WIRE_VERSION_LEVEL = 2,  /* The map includes the cluster's level. */
+    WIRE_VERSION_SCALE = 3,  /* Maps may exceed the LEGACY_* limits. */
+    WIRE_VERSION_MAX = 3,
     WIRE_HEADS_STREAMS_MAX = 4096,       /* As client.h says. */
     WIRE_SIGNAL_BYTES_MAX = 4096,        /* One signal's or one session's payload. */
     WIRE_CLAIMS_BYTES_MAX = 256 * 1024,  /* One CLAIMS frame; more claims take more frames. */
