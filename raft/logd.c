@@ -164,7 +164,7 @@ static int daemon_start_report(struct daemon *daemon)
     return err;
 }
 
-/* The usual limit is what clients alone may take (SERVE_CONNECTIONS_MAX). */
+/* The usual soft limit is too low for the clients alone (SERVE_CONNECTIONS_MAX). */
 static void raise_files_limit(void)
 {
     struct rlimit limit;

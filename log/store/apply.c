@@ -693,7 +693,8 @@ static void txn_tell(struct applying *applying, applied_cb each, void *arg)
 {
     struct change *c = &applying->change;
     if (c->changed)
-        recent_note(&c->store->recent, c->txn->stream, c->index, c->store->budget->stores_count);
+        recent_note(&c->store->recent, c->txn->stream, c->index,
+                    store_budget_sharers(c->store->budget));
     applying->history = history_fold(applying);
     struct applied_txn applied = {
         .place = applying->next.txn,

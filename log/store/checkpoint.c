@@ -292,7 +292,7 @@ static int checkpoint_prepare(struct store *store, struct checkpoint_job *job)
 static void states_plan(struct store *store, struct checkpoint_job *job)
 {
     const struct memtable *old = states_find(job->view);
-    unsigned stores = store->budget->stores_count;
+    unsigned stores = store_budget_sharers(store->budget);
     if (stores < STATES_STORES_MIN) stores = STATES_STORES_MIN;
     size_t share_bytes = store->budget->limit_bytes / STATES_SHARE / stores;
     size_t bytes = old == NULL ? 0 : memtable_bytes(old);

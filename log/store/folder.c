@@ -81,48 +81,64 @@ static void run_note(void *arg, const char *name)
 }
 
 /* ERR_CORRUPT: a folder without a manifest has runs. */
-static int fresh_check(const struct store *store)
+static int fresh_check(struct env *env, const char *dir)
 {
     bool has_runs = false;
-    int err = env_dir_list(store->env, store->folder.path, run_note, &has_runs);
+    int err = env_dir_list(env, dir, run_note, &has_runs);
     return err == 0 && has_runs ? ERR_CORRUPT : err;
 }
 
 /* The folder itself must outlive a power cut: its name lies in the one above. */
-static int parent_sync(const struct store *store)
+static int parent_sync(struct env *env, const char *dir)
 {
-    const struct folder *folder = &store->folder;
     char above[STORE_PATH_BYTES_MAX];
-    const char *end = strrchr(folder->path, '/');
-    CHECK(folder->path[0] == '/' && end[1] != 0);
-    int len = snprintf(above, sizeof(above), "%.*s/", (int)(end - folder->path), folder->path);
+    const char *end = strrchr(dir, '/');
+    CHECK(dir[0] == '/' && end[1] != 0);
+    int len = snprintf(above, sizeof(above), "%.*s/", (int)(end - dir), dir);
     CHECK(len > 0 && (size_t)len < sizeof(above));
     if (len > 1) above[len - 1] = 0; /* Only the root keeps its slash. */
-    return env_dir_sync(store->env, above);
+    return env_dir_sync(env, above);
+}
+
+/* Read the manifest, or write the first one. The caller frees it, also after an error. */
+static int manifest_establish(struct env *env, const struct store_config *config,
+                              struct manifest *manifest, const char **what)
+{
+    *what = "manifest";
+    int err = manifest_read(env, config->dir, manifest);
+    bool fresh = err == ERR_NOT_FOUND;
+    if (fresh) {
+        *manifest = (struct manifest){.owner = config->owner, .part = config->part, .run_next = 1};
+        manifest->runs = mem_zero(sizeof(struct manifest_run));
+        err = 0;
+    }
+    if (err != 0) return err;
+    if (manifest->owner != config->owner || manifest->part != config->part) return ERR_FOREIGN;
+    *what = fresh ? "manifest (missing, but run files exist)" : "directory";
+    /* Who renamed it may have died before that was durable, and log and runs go for it now. */
+    if (!fresh) return config->prepared ? 0 : env_dir_sync(env, config->dir);
+    err = fresh_check(env, config->dir);
+    if (err == 0) err = parent_sync(env, config->dir);
+    return err == 0 ? manifest_write(env, config->dir, manifest) : err;
+}
+
+int store_prepare(struct env *env, const struct store_config *config)
+{
+    struct manifest manifest = {0};
+    const char *what;
+    CHECK(!config->prepared);
+    int err = env_dir_make(env, config->dir);
+    if (err == 0) err = manifest_establish(env, config, &manifest, &what);
+    manifest_free(&manifest);
+    return err;
 }
 
 int folder_open(struct store *store, const struct store_config *config, const char **what)
 {
     struct folder *folder = &store->folder;
     folder->remover.removed = file_removed;
-    *what = "manifest";
-    int err = manifest_read(store->env, folder->path, &folder->manifest);
-    bool fresh = err == ERR_NOT_FOUND;
-    if (fresh) {
-        folder->manifest =
-            (struct manifest){.owner = config->owner, .part = config->part, .run_next = 1};
-        folder->manifest.runs = mem_zero(sizeof(struct manifest_run));
-        err = 0;
-    }
-    if (err != 0) return err;
-    if (folder->manifest.owner != config->owner || folder->manifest.part != config->part)
-        return ERR_FOREIGN;
-    *what = fresh ? "manifest (missing, but run files exist)" : "directory";
-    /* Who renamed it may have died before that was durable, and log and runs go for it now. */
-    err = fresh ? fresh_check(store) : env_dir_sync(store->env, folder->path);
+    int err = manifest_establish(store->env, config, &folder->manifest, what);
     if (folder->run_next < folder->manifest.run_next) folder->run_next = folder->manifest.run_next;
-    if (err == 0 && fresh) err = parent_sync(store);
-    if (err == 0 && fresh) err = manifest_write(store->env, folder->path, &folder->manifest);
     return err;
 }
 

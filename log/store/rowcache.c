@@ -102,7 +102,7 @@ static bool rowcache_full(const struct rowcache *cache)
     if (cache->bytes > cache->limit_bytes) return true;
     if (budget->used_bytes <= budget->limit_bytes) return false;
     return cache->bytes > ROWCACHE_FLOOR_BYTES ||
-           cache->bytes * budget->stores_count > budget->limit_bytes / ROWCACHE_FLOOR_SHARE;
+           cache->bytes * store_budget_sharers(budget) > budget->limit_bytes / ROWCACHE_FLOOR_SHARE;
 }
 
 static void rowcache_shrink(struct rowcache *cache)

@@ -124,7 +124,7 @@ static int files_open(struct store *store, const struct store_config *config, ch
                       size_t why_bytes)
 {
     const char *what = "folder";
-    int err = env_dir_make(store->env, store->folder.path);
+    int err = config->prepared ? 0 : env_dir_make(store->env, store->folder.path);
     if (err == 0) err = folder_open(store, config, &what);
     if (err == 0) {
         err = runs_open(store, why, why_bytes);

@@ -28,7 +28,14 @@ struct store_budget {
     struct cache *blocks;       /* Of all stores that are open (log/store/cache.h). */
     struct cold_loader *loader; /* Reads the bucket for all of them (log/store/cold/loader.h). */
     unsigned stores_count;
+    unsigned unused_count; /* Set by the owner: open stores that are empty and will stay so. */
 };
+
+/* How many stores divide the budget among them. */
+static inline unsigned store_budget_sharers(const struct store_budget *budget)
+{
+    return budget->stores_count - budget->unused_count;
+}
 
 /* What a manifest says beside its runs; also what a snapshot carries to another node. */
 struct store_facts {
@@ -56,7 +63,12 @@ struct store_config {
     /* Borrowed; may be NULL. The caller may change the ring on the loop, provided that it keeps
      * every key that store_key_usage counts. Compaction then rewrites runs under other keys. */
     const struct data_keys *keys;
+    bool prepared; /* store_prepare has succeeded, so opening needs no sync. */
 };
+
+/* Create the directory and an empty manifest unless they exist, and make both durable. This is the
+ * slow part of store_open, for a worker thread. It uses only dir, part and owner of config. */
+MUST_CHECK int store_prepare(struct env *env, const struct store_config *config);
 
 /* why: names the file, the offset and what is wrong on ERR_CORRUPT and ERR_FOREIGN.
  * ERR_DATA_KEY: a run needs a key that the ring lacks, and nothing was changed. */

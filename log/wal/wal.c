@@ -472,6 +472,14 @@ batch_t wal_durable(const struct wal *wal)
     return wal->durable;
 }
 
+struct wal_record wal_last_vote(const struct wal *wal, part_t part)
+{
+    CHECK(part < wal->state.parts_count);
+    const struct wal_seat *seat = &wal->state.seats[part];
+    return (struct wal_record){
+        .kind = WAL_VOTE, .part = part, .term = seat->term, .vote = seat->vote};
+}
+
 batch_t wal_next(struct wal *wal)
 {
     if (wal_queue_gathers(&wal->queue)) wal_queue_close(&wal->queue);

@@ -98,6 +98,9 @@ batch_t wal_append(struct wal *wal, const struct wal_record *record);
 
 batch_t wal_durable(const struct wal *wal); /* 0 when none is. */
 
+/* The latest WAL_VOTE record of part. Its term is 0 if there has been none. */
+struct wal_record wal_last_vote(const struct wal *wal, part_t part);
+
 /* What is appended from now on goes to batches of this number and above, what was appended before
  * is in batches below it. (A batch that gathers is closed: not for asking all the time.) */
 batch_t wal_next(struct wal *wal);

@@ -25,7 +25,8 @@ struct mover_config {
     struct env *env;
     struct diag *diag;
     const struct identity *identity;
-    struct part *const *parts;
+    struct part *const *parts; /* By number. An entry may be NULL until its partition opens. */
+    const bool *is_partner;    /* By node number: whether it shares a partition with this node. */
     struct cold_monitor *monitor;
     const bool *disk_scarce; /* While it is true, nothing is recalled. */
     size_t memory_bytes;     /* The node's budget. */

@@ -22,6 +22,9 @@
  * A caller of this cluster that is no peer was added since this node's map, or removed since its
  * own. The two exchange their maps, and the one with the older map learns which it is.
  *
+ * A large cluster has distant peers, which share no partition with this node. They get no bulk
+ * connection and hear no places of other nodes, so their links stay idle unless the caller sends.
+ *
  * Owns:   its listener and connections. Borrows: env, diag.
  * Thread: the loop's. Handlers run from the loop, never from inside a call.
  * Errors: whatever goes wrong with a connection closes it, with a line in the log; it is made again
@@ -43,19 +46,21 @@ enum {
     LINK_PROMPT_BYTES = 64 * 1024,            /* With more unsent, patient items wait. */
     LINK_BACKOFF_MS_MIN = 50,
     LINK_BACKOFF_MS_MAX = 1000,
+    LINK_BACKOFF_MS_DISTANT = 8000, /* The limit for a distant peer. One that starts calls us. */
     LINK_GREET_MS = 250,      /* Mostly it takes less; a peer that is there is then tried anew. */
     LINK_OPEN_MS = 2000,      /* From an open connection to the end of the greeting. */
     LINK_SILENT_MS = 3000,    /* Sent something, heard nothing for so long: made anew. */
     LINK_ALIVE_MS = 500,      /* At most so often who receives shows that it does. */
     LINK_MEET_MS = 1000,      /* After a start, a peer that does not answer is waited for. */
     LINK_COPY_MS = 2000,      /* A copied folder waits this long after all have answered. */
-    LINK_GREETINGS_MAX = 64,  /* Accepted connections whose HELLO is not believed yet. */
+    LINK_GREETINGS_MAX = 192, /* Accepted connections whose HELLO is not believed yet. */
     LINK_CLOCK_MS_MAX = 5000, /* A peer's clock heard longer ago than this counts no more. */
 };
 
 struct links_peer {
     uint64_t id; /* Its raft id: an earlier incarnation is refused, a later one is welcome. */
     struct env_address address;
+    bool distant; /* It shares no partition with this node. */
 };
 
 struct links_handlers {

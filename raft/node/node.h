@@ -107,7 +107,7 @@ struct cold_status {
 struct node_view {
     const struct identity *identity;
     uint64_t raft_id;
-    struct part *const *parts; /* identity->parts_count of them. */
+    struct part *const *parts; /* identity->parts_count of them; NULL where none is open. */
     struct wal *wal;
     struct links *links;
     const struct seen *seen; /* How far the logs of the others were seen. */

@@ -43,6 +43,11 @@ bool part_vacant(const struct part *part)
            gate_last_index(part->gate) == 0;
 }
 
+bool part_dormant(const struct part *part)
+{
+    return part_vacant(part) && !moving_is(part);
+}
+
 void part_become(struct part *part, uint64_t self)
 {
     part->moving.self = self;

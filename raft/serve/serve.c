@@ -413,6 +413,15 @@ static void part_applied_txn(void *arg, const struct applied_txn *applied)
     tails_applied(serve->tails, applied);
 }
 
+void serve_add_part(struct serve *serve, struct part *part)
+{
+    part_t number = part_number(part);
+    CHECK(serve->parts[number] == NULL);
+    serve->parts[number] = part;
+    part_observe(part, &(struct part_observer){part_applied_txn, part_leading, serve});
+    tails_leading(serve->tails, number, part_leads(part));
+}
+
 void serve_join(struct serve *serve, const struct wire_map *map, uint8_t node,
                 struct part *const *parts)
 {
@@ -421,13 +430,8 @@ void serve_join(struct serve *serve, const struct wire_map *map, uint8_t node,
     serve->map = *map;
     serve->node = node;
     tails_join(serve->tails, serve->parts, map->parts_count);
-    for (unsigned i = 0; i < map->parts_count; i++) {
-        serve->parts[i] = parts[i];
-        if (parts[i] == NULL) continue;
-        struct part_observer observer = {part_applied_txn, part_leading, serve};
-        part_observe(parts[i], &observer);
-        tails_leading(serve->tails, (part_t)i, part_leads(parts[i]));
-    }
+    for (unsigned i = 0; i < map->parts_count; i++)
+        if (parts[i] != NULL) serve_add_part(serve, parts[i]);
     /* Who asked before greets again, as of a node with a number. */
     for (struct serve_conn *c = serve->conns; c != NULL; c = c->next)
         if (c->state == CONN_OPEN) say_welcome(c);

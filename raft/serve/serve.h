@@ -50,6 +50,8 @@ uint16_t serve_port(const struct serve *serve);
  * serve_close. Called once. */
 void serve_join(struct serve *serve, const struct wire_map *map, uint8_t node,
                 struct part *const *parts);
+/* Serve a partition that was NULL in serve_join. part: borrowed like those. */
+void serve_add_part(struct serve *serve, struct part *part);
 /* Nodes or addresses changed; map (copied) has a higher version. Clients are told. */
 void serve_map_changed(struct serve *serve, const struct wire_map *map);
 
@@ -83,7 +85,7 @@ struct serve_stats {
 void serve_stats(const struct serve *serve, struct serve_stats *out);
 
 enum {
-    SERVE_CONNECTIONS_MAX = 1024,               /* Front-ends' workers and tools. */
+    SERVE_CONNECTIONS_MAX = 16384,              /* Front-ends' workers and tools. */
     SERVE_REQUESTS_MAX = 65536,                 /* Open at once on this node. */
     SERVE_CONN_REQUESTS_MAX = 32768,            /* Open at once on one connection. */
     SERVE_BACKLOG_BYTES_MAX = 32 * 1024 * 1024, /* Answers one client did not read. */
