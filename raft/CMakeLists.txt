@@ -100,6 +100,7 @@ add_library(parley_raft STATIC
   node/links.c
   node/links_in.c
   node/links_out.c
+  node/links_queue.c
   node/links_send.c
   node/node.c
   node/node_cold.c

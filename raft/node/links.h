@@ -10,7 +10,8 @@
  *
  * Items are urgent or patient. Each kind keeps its order; urgent ones pass patient ones that wait,
  * so that a heartbeat never stands behind megabytes of entries: a connection is given little at a
- * time, and what is patient waits here until that has gone.
+ * time, and what is patient waits here until that has gone. Patient items are in lanes, which
+ * share the connection fairly (links_queue.h).
  *
  * Who connects is believed only when the same start of it answers at the address that the cluster
  * map has: a copy of a node's disk that is started elsewhere is refused, and the original works on.
@@ -122,9 +123,10 @@ size_t links_room(struct links *links, uint64_t to, enum link_class class);
  * else of links is called in between, and the caller stays within links_room. */
 struct buf *links_begin(struct links *links, uint64_t to, enum link_class class, uint8_t kind);
 void links_end(struct links *links);
-/* The same for patient items, which go by LINK_MESSAGES. */
+/* The same for patient items, which go by LINK_MESSAGES. Only items of one lane keep their order.
+ */
 size_t links_patient_room(struct links *links, uint64_t to);
-struct buf *links_patient_begin(struct links *links, uint64_t to, uint8_t kind);
+struct buf *links_patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind);
 /* Whether a patient item would wait for others that were appended in an earlier turn. */
 bool links_clogged(const struct links *links, uint64_t to);
 /* A whole item; bytes copied. False: not sent, for want of room or connection. */

@@ -6,6 +6,7 @@
 #define RAFT_NODE_LINKS_IMPL_H_
 
 #include "raft/node/links.h"
+#include "raft/node/links_queue.h"
 #include "raft/node/seen.h"
 
 enum { REFUSAL_LOG_MS = 5000 }; /* A peer that keeps trying must not fill the log. */
@@ -22,17 +23,17 @@ struct link_sending {
     batch_t told;           /* The place of our log that the peer was told last. */
     uint64_t told_version;  /* seen_version when it was told all places last, */
     uint64_t told_ms;       /* and when. */
-    struct buf patient;     /* Patient items that wait, */
-    size_t patient_at;      /* from here on. */
-    size_t piece_at;        /* Bytes of the first one that were sent as pieces. */
+    struct link_queue patient;
+    size_t piece_at; /* Bytes of its front item that were sent as pieces. */
 };
 
 /* Of all of them. */
 struct links_sending {
-    batch_t durable;  /* Up to where our log is durable. */
-    uint8_t flags;    /* LINK_STATE_*, sent with each frame. */
-    struct buf *open; /* Between links_begin and links_end: where the item goes, */
-    size_t item_at;   /* and where its bytes begin. */
+    batch_t durable;          /* Up to where our log is durable. */
+    uint8_t flags;            /* LINK_STATE_*, sent with each frame. */
+    struct buf *open;         /* Between links_begin and links_end: where the item goes, */
+    size_t item_at;           /* and where its bytes begin. */
+    struct link_queue *queue; /* The queue that `open` belongs to, if the item is patient. */
     uint64_t frames_sent, bytes_sent;
 };
 

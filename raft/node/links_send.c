@@ -1,23 +1,20 @@
 /* raft/node/links_send.c -- what goes to the peers: frames, urgent and patient items; see links.h.
  *
  * Happy path: items are appended to one open frame at the end of the connection's buffer, which
- * ends with the turn. Patient items wait in a buffer of their own, and follow while the connection
- * has less than LINK_PROMPT_BYTES to send.
- * Invariants: no frame is open at the end of a turn; while patient items wait, their connection has
- * something to send, and calls drained() when it has not. */
+ * ends with the turn. Patient items wait in a queue (links_queue.h), and follow while the
+ * connection has less than LINK_PROMPT_BYTES to send. Invariants: no frame is open at the end of a
+ * turn; while patient items wait, their connection has something to send, and calls drained() when
+ * it has not. */
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 
-enum {
-    FRAME_SPLIT_BYTES = 64 * 1024, /* An open frame beyond this is closed before the next item. */
-    KEEP_BYTES = 256 * 1024,       /* An empty buffer larger than that is given back. */
-};
+enum { FRAME_SPLIT_BYTES = 64 * 1024 }; /* A larger open frame is closed before the next item. */
 
 #define NO_FRAME SIZE_MAX
 
 void link_send_reset(struct link_sending *sending)
 {
-    buf_free(&sending->patient);
+    link_queue_free(&sending->patient);
     *sending = (struct link_sending){.frame_at = NO_FRAME};
 }
 
@@ -173,6 +170,9 @@ void links_end(struct links *links)
     size_t bytes = buf->len - links->sending.item_at;
     CHECK(bytes <= LINK_ITEM_BYTES_MAX);
     put_u32(buf->data + links->sending.item_at - 4, (uint32_t)bytes);
+    if (links->sending.queue != NULL)
+        link_queue_added(links->sending.queue, LINK_ITEM_HEAD_BYTES + bytes);
+    links->sending.queue = NULL;
     links->sending.open = NULL;
 }
 
@@ -189,27 +189,23 @@ bool links_send(struct links *links, uint64_t to, enum link_class class, uint8_t
 
 /* ---- patient items ---- */
 
-static size_t patient_bytes(const struct link_sending *sending)
-{
-    return sending->patient.len - sending->patient_at;
-}
-
 size_t links_patient_room(struct links *links, uint64_t to)
 {
     const struct link_out *out = out_find(links, to, LINK_MESSAGES);
     if (out == NULL) return 0;
-    size_t room = out_room(links, out), waiting = patient_bytes(&out->sending);
+    size_t room = out_room(links, out), waiting = out->sending.patient.bytes;
     if (waiting >= LINK_BACKLOG_BYTES_MAX) return 0;
     size_t left = LINK_BACKLOG_BYTES_MAX - waiting;
     return left < room ? left : room;
 }
 
-struct buf *links_patient_begin(struct links *links, uint64_t to, uint8_t kind)
+struct buf *links_patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind)
 {
     struct link_out *out = out_find(links, to, LINK_MESSAGES);
     if (out == NULL || links_patient_room(links, to) == 0) return NULL;
     links_defer(links);
-    return item_begin(links, &out->sending.patient, kind);
+    links->sending.queue = &out->sending.patient;
+    return item_begin(links, link_queue_add(links->sending.queue, lane), kind);
 }
 
 bool links_clogged(const struct links *links, uint64_t to)
@@ -222,7 +218,7 @@ bool links_clogged(const struct links *links, uint64_t to)
 static void patient_next(struct links *links, struct link_out *out)
 {
     struct link_sending *sending = &out->sending;
-    const uint8_t *item = sending->patient.data + sending->patient_at;
+    const uint8_t *item = link_queue_front(&sending->patient).data;
     const uint8_t *bytes = item + LINK_ITEM_HEAD_BYTES + sending->piece_at;
     size_t all = get_u32(item + 1), left = all - sending->piece_at;
     CHECK(sending->piece_at <= all);
@@ -235,28 +231,14 @@ static void patient_next(struct links *links, struct link_out *out)
     buf_u32(buf, (uint32_t)some);
     buf_put(buf, bytes, some);
     sending->piece_at = last ? 0 : sending->piece_at + some;
-    if (last) sending->patient_at += LINK_ITEM_HEAD_BYTES + all;
-}
-
-static void patient_compact(struct link_sending *sending)
-{
-    struct buf *patient = &sending->patient;
-    size_t left = patient_bytes(sending);
-    if (sending->patient_at < left) return; /* On average, each byte is moved once at most. */
-    if (left > 0) memmove(patient->data, patient->data + sending->patient_at, left);
-    patient->len = left;
-    sending->patient_at = 0;
-    if (left == 0 && patient->capacity > KEEP_BYTES) buf_free(patient);
+    if (last) link_queue_pop(&sending->patient);
 }
 
 void link_send_patient(struct links *links, struct link_out *out)
 {
-    struct link_sending *sending = &out->sending;
-    if (patient_bytes(sending) == 0) return;
-    while (patient_bytes(sending) > 0 &&
+    while (out->sending.patient.bytes > 0 &&
            env_conn_backlog(links->env, out->conn->conn) <= LINK_PROMPT_BYTES)
         patient_next(links, out);
-    patient_compact(sending);
 }
 
 void link_send_flush(struct links *links, struct link_out *out)

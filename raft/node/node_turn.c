@@ -15,7 +15,7 @@ static void part_wants_send(void *arg, part_t part, uint64_t to, struct slice me
                          : links_patient_room(node->member.links, to);
     if (room < message.len + sizeof(uint16_t)) return;
     struct buf *buf = urgent ? links_begin(node->member.links, to, LINK_MESSAGES, NODE_ITEM_RAFT)
-                             : links_patient_begin(node->member.links, to, NODE_ITEM_RAFT);
+                             : links_patient_begin(node->member.links, to, part, NODE_ITEM_RAFT);
     if (buf == NULL) return;
     buf_u16(buf, part);
     buf_put(buf, message.data, message.len);

@@ -11,6 +11,7 @@
 #include "raft/node/seen.h"
 
 enum { NODES = 3, PORT = 7100, SECOND_US = 1000000, PATIENT = 10, PATIENT_BYTES = 300000 };
+enum { LANES = 4, IN_LANE = 11 }; /* The kind of an item is IN_LANE plus its lane. */
 
 static struct world *world;
 static struct node {
@@ -25,6 +26,7 @@ static struct node {
     unsigned level, level_max;
     uint64_t last[NODES + 1][LINK_CLASSES]; /* The last number from each, */
     uint64_t patient[NODES + 1];            /* and of its patient items. */
+    uint64_t in_lane[LANES];                /* The last number in each lane. */
     unsigned items_count, refused_lines, lookup_lines;
     batch_t durable;       /* As links were told, */
     unsigned untold_count; /* and items that came without that. */
@@ -57,6 +59,10 @@ static void node_received(void *arg, uint64_t from, enum link_class class, uint8
     struct node *node = arg;
     struct reader r = reader_of(bytes);
     uint64_t number = read_u64(&r);
+    if (kind >= IN_LANE) {
+        cr_assert_eq(number, ++node->in_lane[kind - IN_LANE]);
+        return;
+    }
     uint64_t *last =
         kind == PATIENT ? &node->patient[from & 0xff] : &node->last[from & 0xff][class];
     cr_assert(kind == 9 || kind == PATIENT);
@@ -432,7 +438,7 @@ static void send_patient(unsigned from, unsigned to, uint64_t number)
 {
     cr_assert_geq(links_patient_room(nodes[from].links, 256 + nodes[to].number),
                   number * PATIENT_BYTES);
-    struct buf *buf = links_patient_begin(nodes[from].links, 256 + nodes[to].number, PATIENT);
+    struct buf *buf = links_patient_begin(nodes[from].links, 256 + nodes[to].number, 0, PATIENT);
     cr_assert_not_null(buf);
     put_u64(buf_grow(buf, (size_t)number * PATIENT_BYTES), number);
     links_end(nodes[from].links);
@@ -459,6 +465,37 @@ Test(links, what_is_urgent_passes_what_is_patient)
     world_run_for(world, 2 * SECOND_US);
     cr_expect_eq(nodes[1].patient[1], 5);
     cr_expect_not(links_clogged(nodes[0].links, 258));
+}
+
+/* Queues an item whose number counts the items of its lane. */
+static void send_in_lane(uint16_t lane, uint64_t number, size_t bytes)
+{
+    struct buf *buf = links_patient_begin(nodes[0].links, 258, lane, IN_LANE + (uint8_t)lane);
+    cr_assert_not_null(buf);
+    put_u64(memset(buf_grow(buf, bytes), 0, bytes), number);
+    links_end(nodes[0].links);
+}
+
+/* Three partitions catch up, which takes 6 s. A fourth waits only for the item being sent. */
+Test(links, a_backlog_in_some_lanes_does_not_delay_another)
+{
+    struct net_link link = net_link(nodes[0].sim, nodes[1].sim);
+    link.bytes_per_ms = 1000;
+    net_link_set(nodes[0].sim, nodes[1].sim, link);
+    for (uint16_t lane = 1; lane < LANES; lane++)
+        for (uint64_t n = 1; n <= 10; n++)
+            send_in_lane(lane, n, 200000);
+    for (uint64_t n = 1; n <= 10; n++) {
+        send_in_lane(0, n, 100);
+        turn();
+        world_run_for(world, SECOND_US * 2 / 5);
+        cr_assert_eq(nodes[1].in_lane[0], n);
+    }
+    for (uint16_t lane = 1; lane < LANES; lane++)
+        cr_expect(nodes[1].in_lane[lane] >= 5 && nodes[1].in_lane[lane] < 10, "equal shares");
+    world_run_for(world, 3 * SECOND_US);
+    for (uint16_t lane = 1; lane < LANES; lane++)
+        cr_expect_eq(nodes[1].in_lane[lane], 10);
 }
 
 Test(links, patient_items_are_bounded)
