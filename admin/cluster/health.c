@@ -5,7 +5,7 @@
 #include "admin/cluster/change.h"
 
 enum {
-
+    STALLED_MS = 5000,  /* A commit can wait for two of the slowest syncs. */
     HUNG_US = 3000000,  /* The cluster works with syncs of up to 2 s. */
     SLOW_US = 500000,   /* A write can wait for six syncs, so people notice these. */
     CONNECT_MS = 10000, /* Nodes that are up for so long are connected. */
@@ -27,6 +27,7 @@ static void part_add(struct part_view *view, const json_t *part)
         view->leader = (unsigned)survey_number(part, "leader");
     else if (view->leader != 0)
         return;
+    view->stalled = survey_number(part, "commit_wait_ms") > STALLED_MS;
     view->voters = json_object_get(part, "voters");
 }
 
@@ -87,6 +88,8 @@ unsigned health_of_partitions(const struct survey *survey, struct part_view view
         else if (view->up < view->replicas)
             snprintf(view->words, sizeof(view->words), "%u of %u replicas%s", view->up,
                      view->replicas, has_majority(survey, view) ? "" : ", no majority");
+        else if (view->stalled)
+            snprintf(view->words, sizeof(view->words), "writes are stalled");
     }
     return count;
 }

@@ -1,7 +1,8 @@
 /* admin/cluster/health.h -- whether a cluster is healthy, judged from what all its nodes report.
  *
  * Healthy: all nodes but drained ones answer, every partition has one leader that a majority
- * follows, nothing has stopped, no disk is nearly full, and no node has rejected its key file. */
+ * follows and that commits its writes, nothing has stopped, no disk is nearly full, and no node has
+ * rejected its key file. */
 #ifndef ADMIN_CLUSTER_HEALTH_H_
 #define ADMIN_CLUSTER_HEALTH_H_
 
@@ -24,6 +25,7 @@ struct part_view {
     struct replicas row;  /* As the cluster map has it. */
     unsigned leader, replicas, up, stopped;
     unsigned followed; /* The leader that followers name in this term; 0: none. */
+    bool stalled;      /* Its leader has writes, and has committed none for a long time. */
     uint64_t term, commit, applied_min, applied_max;
     char words[64]; /* What is wrong; empty: nothing. */
 };

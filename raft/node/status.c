@@ -133,6 +133,7 @@ static json_t *part_json(struct part *part, bool met)
     set(object, "leader", number(part_leader_node(part)));
     set(object, "leads", json_boolean(part_leads(part)));
     set(object, "commit", number(stats.commit));
+    set(object, "commit_wait_ms", number(stats.commit_wait_ms));
     set(object, "applied", number(part_applied(part)));
     set(object, "last", number(stats.last));
     set(object, "manifest", number(store_manifest(part_store(part))->index));

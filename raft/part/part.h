@@ -261,10 +261,11 @@ struct part_stats {
     uint64_t busy_count;                             /* Refused for want of room. */
     bool slowed;                                     /* Writes are, until merging has caught up. */
     uint64_t elections_count;                        /* Times this node came to lead. */
-    uint64_t checkpoint_ms;                          /* When the last one ended, or part_open. */
-    int checkpoint_err;                              /* How it ended. */
-    int fetch_err; /* 0, or why the next entry waits: its rows cannot be read yet. */
-    int stopped;   /* 0, or why this replica serves no more: ERR_DIVERGED, ERR_CORRUPT. */
+    uint64_t commit_wait_ms; /* How long this leader has had entries and committed none. */
+    uint64_t checkpoint_ms;  /* When the last one ended, or part_open. */
+    int checkpoint_err;      /* How it ended. */
+    int fetch_err;           /* 0, or why the next entry waits: its rows cannot be read yet. */
+    int stopped;             /* 0, or why this replica serves no more: ERR_DIVERGED, ERR_CORRUPT. */
 };
 void part_stats(const struct part *part, struct part_stats *out);
 

@@ -403,5 +403,10 @@ bool lead_disk_low(const struct part *part)
 
 void lead_stats(const struct part *part, struct part_stats *out)
 {
-    out->elections_count = part->leading.elections_count;
+    const struct leading *leading = &part->leading;
+    out->elections_count = leading->elections_count;
+    if (part->gate == NULL || gate_state(part->gate) != GATE_LEADER) return;
+    index_t commit = gate_commit(part->gate);
+    if (commit == leading->commit && commit < gate_last_index(part->gate))
+        out->commit_wait_ms = env_now_ms(part->env) - leading->commit_ms;
 }

@@ -121,6 +121,10 @@ parley_fuzz(identity_fuzz parley_raft 50000
 parley_fuzz(gate_peer_fuzz parley_sim_raft 200
   gate_peer_fuzz.c
   gate_rig.c)
+parley_test(grid_health_test parley_sim_grid
+  grid_health_test.c
+  grid_rig.c)
+target_link_libraries(grid_health_test PRIVATE parley_status)
 parley_test(grid_form_test parley_sim_grid
   grid_form_test.c)
 parley_test(grid_feed_test parley_sim_grid
