@@ -39,7 +39,8 @@ unsigned map_peers(const struct identity *map, struct links_peer out[NODES_MAX])
     unsigned count = 0;
     for (unsigned i = 0; i < map->nodes_count; i++)
         if (map->nodes[i].number != map->node)
-            out[count++] = (struct links_peer){identity_id_of(&map->nodes[i]), map->nodes[i].peer};
+            out[count++] = (struct links_peer){.id = identity_id_of(&map->nodes[i]),
+                                               .address = map->nodes[i].peer};
     return count;
 }
 
