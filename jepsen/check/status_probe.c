@@ -16,7 +16,7 @@ static void answered(struct survey *survey)
     probe->done(probe, unhealthy ? why : NULL);
 }
 
-void status_probe_ask(struct status_probe *probe, struct client *client, unsigned nodes,
+void status_probe_ask(struct status_probe *probe, struct client *client, uint64_t nodes,
                       status_probe_cb done)
 {
     struct cli *cli = mem_zero(sizeof(*cli));

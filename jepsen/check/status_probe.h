@@ -18,7 +18,7 @@ struct status_probe {
 };
 
 /* nodes: a bit for each place in the client's list that is to be asked; not 0. */
-void status_probe_ask(struct status_probe *probe, struct client *client, unsigned nodes,
+void status_probe_ask(struct status_probe *probe, struct client *client, uint64_t nodes,
                       status_probe_cb done);
 bool status_probe_busy(const struct status_probe *probe);
 

@@ -17,7 +17,7 @@ static void tell(const struct load_client *client, const char *what)
 static unsigned addresses_fill(const struct grid *grid, struct env_address out[NODES_MAX])
 {
     unsigned count = 0;
-    for (; count < NODES_MAX && count < 2 * grid->nodes_count; count++) {
+    for (; count < LEGACY_NODES_MAX && count < 2 * grid->nodes_count; count++) {
         out[count].port = (uint16_t)(GRID_CLIENT_PORT + count / grid->nodes_count);
         snprintf(out[count].host, sizeof(out[count].host), "%s",
                  grid->nodes[count % grid->nodes_count].name);
