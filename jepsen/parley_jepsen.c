@@ -28,6 +28,7 @@ struct cli {
     struct run_config run;
     char secret[SECRET_BYTES_MAX];
     struct schedule schedule;
+    const char *net;
     char earlier[PATH_MAX], minio[PATH_MAX]; /* Absolute; "": none. */
 };
 
@@ -184,6 +185,13 @@ static int set_minio(void *arg, const char *value, const char **why)
     return S_ISREG(st.st_mode) && access(minio, X_OK) == 0 ? 0 : -1;
 }
 
+static int set_net(void *arg, const char *value, const char **why)
+{
+    (void)why; /* The rig validates it. */
+    ((struct cli *)arg)->net = value;
+    return 0;
+}
+
 #define PATIENCE_HELP "on a busy machine, multiply timeouts by N and allow more stalls (default 1)"
 
 static const struct command_option RUN[] = {
@@ -234,6 +242,8 @@ static const struct command_option YEAR[] = {
 static const struct command_option SERVE[] = {
     {"faults", "F,...", "choose the faults to inject, or none (default all)", .set = set_faults},
     {"nodes", "3|5", "set the number of logd nodes (default 3)", .set = set_nodes},
+    {"net", "proxy|tap",
+     "connect through a TCP proxy, or through network namespaces (default proxy)", .set = set_net},
     {"seed", "S", "set the seed of the faults (default random)", .set = set_seed},
     {"out", "DIR", "write the nodes' data and logs here (default jepsen-SEED)", .set = set_out},
     {0},
@@ -328,7 +338,7 @@ static int command_serve(struct cli *cli)
 {
     int rv = run_defaults(cli);
     if (rv == 0) rv = take_dir(cli->run.dir);
-    return rv != 0 ? rv : serve(&cli->run);
+    return rv != 0 ? rv : serve(&cli->run, cli->net);
 }
 
 static int command_list(struct cli *cli)

@@ -6,11 +6,12 @@
 #include <stdlib.h>
 
 #include "jepsen/rig/nemesis.h"
+#include "jepsen/rig/rig_impl.h"
 #include "log/base/bytes.h"
 #include "log/env/env_uv.h"
 #include "raft/program/commands.h"
 
-enum { FRONTS = 2, SECONDS_MAX = 86400 };
+enum { FRONTS = 2, SECONDS_MAX = 86400, ROUND_TRIP_MS_MAX = 10000, LINE_BYTES = 256 };
 
 struct server {
     struct rig *rig;
@@ -53,26 +54,66 @@ static void inject(struct server *server, uint32_t ms)
     schedule_free(&schedule);
 }
 
-static void execute(struct server *server, struct slice line)
+/* Parse names such as "n1,f2,clients". The clients are the place after the last process. */
+static bool places_parse(const struct rig *rig, const char *names, procs_t *set)
+{
+    *set = 0;
+    while (*names != '\0') {
+        struct slice name = {names, strcspn(names, ",")};
+        unsigned who = 0;
+        while (who < rig_procs(rig) && !slice_is(name, rig_name(rig, who)))
+            who++;
+        if (who == rig_procs(rig) && !slice_is(name, "clients")) return false;
+        *set |= (procs_t)1 << who;
+        names += name.len + (names[name.len] == ',');
+    }
+    return true;
+}
+
+static void delay(struct rig *rig, procs_t one, procs_t other, uint32_t round_trip_ms)
+{
+    const struct net_link link = {.delay_us = round_trip_ms * 1000 / 2};
+    for (unsigned a = 0; a <= rig_procs(rig); a++)
+        for (unsigned b = 0; b <= rig_procs(rig); b++) {
+            if (a == b || !(one >> a & 1) || !(other >> b & 1)) continue;
+            net_set(rig->net, a, b, link);
+            net_set(rig->net, b, a, link);
+        }
+}
+
+/* False: the line is not a command. */
+static bool execute(struct server *server, const char *line)
 {
     struct rig *rig = server->rig;
-    procs_t all = rig_all_nodes(rig) | rig_all_fronts(rig);
-    unsigned long seconds = 0;
-    if (slice_starts(line, "inject ")) seconds = strtoul(strchr(line.data, ' '), NULL, 10);
-    if (seconds > 0 && seconds <= SECONDS_MAX) {
-        inject(server, (uint32_t)seconds * 1000);
-    } else if (slice_is(line, "kill")) {
-        rig_stop(rig, all, SIGKILL);
-    } else if (slice_is(line, "wipe")) {
-        rig_stop(rig, all, SIGKILL);
-        for (unsigned who = 0; who < rig_nodes(rig) && server->err == 0; who++)
-            server->err = rig_disk_empty(rig, who, server->why);
-    } else if (slice_is(line, "start")) {
-        server->err = rig_start(rig, all, server->why);
-    } else {
-        server->err = ERR_INVAL;
-        snprintf(server->why, sizeof(server->why), "expected inject SECONDS, kill, wipe or start");
+    char verb[LINE_BYTES] = "", words[3][LINE_BYTES] = {"", "", ""}, *end;
+    int count = sscanf(line, "%255s %255s %255s %255s", verb, words[0], words[1], words[2]) - 1;
+    procs_t all = rig_all_nodes(rig) | rig_all_fronts(rig), set = all, other;
+    unsigned long number = strtoul(words[count > 0 ? count - 1 : 0], &end, 10);
+    if (strcmp(verb, "inject") == 0) {
+        if (count != 1 || *end != '\0' || number == 0 || number > SECONDS_MAX) return false;
+        inject(server, (uint32_t)number * 1000);
+        return true;
     }
+    if (count > 0 && !places_parse(rig, words[0], &set)) return false;
+    if (strcmp(verb, "delay") == 0) {
+        if (count != 3 || *end != '\0' || number > ROUND_TRIP_MS_MAX) return false;
+        if (!places_parse(rig, words[1], &other)) return false;
+        delay(rig, set, other, (uint32_t)number);
+        return true;
+    }
+    if (count > 1 || (set & ~all) != 0) return false;
+    if (strcmp(verb, "kill") == 0) {
+        rig_stop(rig, set, SIGKILL);
+    } else if (strcmp(verb, "wipe") == 0) {
+        rig_stop(rig, set, SIGKILL);
+        for (unsigned who = 0; who < rig_nodes(rig) && server->err == 0; who++)
+            if (set >> who & 1) server->err = rig_disk_empty(rig, who, server->why);
+    } else if (strcmp(verb, "start") == 0) {
+        server->err = rig_start(rig, set, server->why);
+    } else {
+        return false;
+    }
+    return true;
 }
 
 /* A crash or a failed CHECK since the start is an error of every later command. */
@@ -102,24 +143,25 @@ static void print_addresses(const struct rig *rig)
 }
 
 /* Disks that can lose power take time to make, so they are used only for faults that need them. */
-static int choose(struct server *server, const char *faults, struct rig_config *rig)
+static int choose(struct server *server, const char *faults, const char *net,
+                  struct rig_config *rig)
 {
-    int err = rig_choose(rig, "proxy", "dir", server->why);
+    int err = rig_choose(rig, net, "dir", server->why);
     if (err != 0 || strcmp(faults, "none") == 0) return err;
     err = fault_choose(faults, rig_can(rig), &server->faults, server->why);
     if (err == 0 && server->why[0] == '\0') return 0;
-    err = rig_choose(rig, "proxy", NULL, server->why);
+    err = rig_choose(rig, net, NULL, server->why);
     return err != 0 ? err : fault_choose(faults, rig_can(rig), &server->faults, server->why);
 }
 
-int serve(const struct run_config *config)
+int serve(const struct run_config *config, const char *net)
 {
-    char dir[RUN_PATH_BYTES + 16], line[64];
+    char dir[RUN_PATH_BYTES + 16], line[LINE_BYTES];
     snprintf(dir, sizeof(dir), "%s/cluster", config->dir);
     struct server server = {.seed = config->seed};
     struct rig_config rig = {
         .dir = dir, .nodes = config->nodes, .fronts = FRONTS, .seed = config->seed};
-    int err = choose(&server, config->faults, &rig);
+    int err = choose(&server, config->faults, net != NULL ? net : "proxy", &rig);
     if (err == 0 && server.why[0] != '\0') fprintf(stderr, "parley-jepsen: %s\n", server.why);
     if (err == 0) err = rig_create(&rig, &server.rig, server.why);
     if (err != 0) {
@@ -128,8 +170,11 @@ int serve(const struct run_config *config)
     }
     print_addresses(server.rig);
     for (reply(&server); fgets(line, sizeof(line), stdin) != NULL; reply(&server)) {
-        line[strcspn(line, "\r\n")] = '\0';
-        execute(&server, slice_str(line));
+        if (execute(&server, line)) continue;
+        server.err = ERR_INVAL;
+        snprintf(server.why, sizeof(server.why),
+                 "expected inject SECONDS, delay NAMES NAMES MS, or kill, wipe or start [NAMES]; "
+                 "NAMES is a list such as n1,f2");
     }
     rig_destroy(server.rig);
     return EXIT_FINE;
