@@ -3,10 +3,12 @@
 Run it as tests/bench/storage, on an otherwise idle machine. admin/docs/benchmarks.md describes the method.
 """
 import argparse
+import http.client
 import json
 import os
 import random
 import secrets
+import shutil
 import signal
 import statistics
 import subprocess
@@ -17,7 +19,7 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -58,6 +60,12 @@ def cpu_s(processes: list[subprocess.Popen[bytes]]) -> float:
     return sum(int(user) + int(system) for user, system in ticks) / os.sysconf("SC_CLK_TCK")
 
 
+def stop(processes: list[subprocess.Popen[bytes]]) -> None:
+    for process in processes:
+        process.terminate()
+        process.wait()
+
+
 class Cluster:
     """Nodes in a temporary folder, and a front-end and MinIO on request. Leaving `stack` ends them."""
 
@@ -88,19 +96,22 @@ class Cluster:
 
     def start_nodes(self, count: int, *more: object) -> None:
         numbers = range(1, count + 1)
+        formed = (self.dir / "logd-1").exists()
         self.addresses = ",".join(f"127.0.0.1:{self.port + i}" for i in numbers)
         self.nodes = [self.spawn(f"logd-{i}", BUILD / "logd", "--node", i, "--dir", self.dir / f"logd-{i}",
                                  "--client", f"127.0.0.1:{self.port + i}",
                                  "--peer", f"127.0.0.1:{self.port + 100 + i}", *more) for i in numbers]
-        until("the cluster is formed", lambda: self.parley("cluster", "init", *["--single-node"] * (count == 1)))
+        if not formed:
+            until("the cluster is formed", lambda: self.parley("cluster", "init", *["--single-node"] * (count == 1)))
         until("the cluster is healthy", lambda: self.parley("status"))
 
-    def start_front(self) -> None:
+    def start_front(self, *more: object) -> subprocess.Popen[bytes]:
         secret = self.secret("secret")
-        self.spawn("chatd", BUILD / "chatd", "--listen", self.front, "--nodes", self.addresses,
-                   "--key", f"HS256::{secret}")
+        front = self.spawn("chatd", BUILD / "chatd", "--listen", self.front, "--nodes", self.addresses,
+                           "--key", f"HS256::{secret}", *more)
         self.token = run(BUILD / "parley", "token", "user0", "--secret", secret).strip()
         until("the front-end is ready", lambda: DIRECT.open(f"http://{self.front}/readyz"))
+        return front
 
     def start_minio(self) -> tuple[subprocess.Popen[bytes], list[object]]:
         """Return the process, and the options that make a node use it."""
@@ -176,24 +187,59 @@ def measure_appends(options: argparse.Namespace) -> None:
     compare("CPU of three nodes per append, 1,024 in flight", "us", values)
 
 
+def read_history(cluster: Cluster, size: tuple[int, int], count: int) -> None:
+    """Request random pages from the front-end over one connection, with the distribution of `history-load read`."""
+    messages, chats = size
+    weights = [1 / k for k in range(1, chats + 1)]
+    first_chat = messages / sum(weights)
+    rng = random.Random(count)
+    with closing(http.client.HTTPConnection(cluster.front)) as connection:
+        for k in rng.choices(range(1, chats + 1), weights, k=count):
+            page = {"c": f"c/history{k}", "from": rng.randint(PAGE, max(PAGE, int(first_chat / k))), "back": True,
+                    "limit": PAGE}
+            connection.request("POST", "/v1/hist", json.dumps(page), {"Authorization": f"Bearer {cluster.token}"})
+            answer = connection.getresponse()
+            body = answer.read()
+            if answer.status != 200:
+                sys.exit(f"the page {page} failed: {body!r}")
+
+
 def measure_pages(options: argparse.Namespace) -> None:
-    """Both nodes have the smallest memory setting, so that most of their data is not in their caches."""
+    """Both nodes start from one folder, because the cost of a page depends on how the runs happened to be merged."""
     size = options.messages // 10, max(1, options.chats // 10)
+    requests = max(1, options.pages // 10)
     values: dict[str, list[float]] = {"plain": [], "data-key": []}
+    totals: dict[str, list[float]] = {name: [] for name in values}
     with ExitStack() as stack:
         clusters = {name: Cluster(stack, options) for name in values}
-        clusters["data-key"].port += 1
-        for name, cluster in clusters.items():
-            cluster.start_nodes(1, "--memory", 32 << 20, *key_options(cluster, name != "plain"))
-            cluster.load("fill", *size)
-        for name, cluster in clusters.items():
-            cluster.settled_files(2)
-            check_encryption(cluster, name != "plain")
+        plain, encrypted = clusters.values()
+        # With the smallest memory setting, most of the data is not in the node's cache.
+        settings = {name: ["--memory", 32 << 20, *key_options(clusters[name], name != "plain")] for name in values}
+        plain.start_nodes(1, *settings["plain"])
+        plain.load("fill", *size)
+        plain.settled_files(2)
+        stop(plain.nodes)
+        shutil.copytree(plain.dir / "logd-1", encrypted.dir / "logd-1")
+        encrypted.start_nodes(1, *settings["data-key"])
+        until("all files are encrypted",
+              lambda: encrypted.parley("status")["nodes"][0]["status"]["data_keys"]["plain_bytes"] == 0, 300)
+        stop(encrypted.nodes)
         for name in list(values) * options.runs:
-            before = cpu_s(clusters[name].nodes)
-            clusters[name].load("read", *size, options.pages)
-            values[name].append(1e6 * (cpu_s(clusters[name].nodes) - before) / options.pages)
+            cluster = clusters[name]
+            cluster.start_nodes(1, *settings[name])
+            cluster.load("read", *size, options.pages // 4)
+            before = cpu_s(cluster.nodes)
+            cluster.load("read", *size, options.pages)
+            values[name].append(1e6 * (cpu_s(cluster.nodes) - before) / options.pages)
+            servers = [*cluster.nodes, cluster.start_front("--limit-user", 0)]
+            before = cpu_s(servers)
+            read_history(cluster, size, requests)
+            totals[name].append(1e6 * (cpu_s(servers) - before) / requests)
+            stop(servers[::-1])
+        for name, cluster in clusters.items():
+            check_encryption(cluster, name != "plain")
     compare(f"CPU of a node per page of {PAGE} records from disk", "us", values)
+    compare(f"CPU of the node and the front-end per `hist` request for {PAGE} events", "us", totals)
 
 
 # ---- Cold history ----
