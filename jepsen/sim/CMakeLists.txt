@@ -38,6 +38,12 @@ target_link_libraries(raft_chaos PRIVATE
 # parley-sim: seeds, clients, faults, verdicts.
 add_library(parley_sim_trial STATIC
   damage.c
+  fault/clock.c
+  fault/data.c
+  fault/disk.c
+  fault/membership.c
+  fault/network.c
+  fault/process.c
   faults.c
   firewall.c
   health.c

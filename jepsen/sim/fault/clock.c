@@ -1,0 +1,48 @@
+/* jepsen/sim/fault/clock.c -- faults of clocks: jumps and drift. */
+#include "jepsen/sim/fault/fault_impl.h"
+
+enum { HOUR_MS = 3600 * 1000 };
+
+/* Further than anything waits by the clock on the wall. */
+static const int64_t FUTURE_MS = 100LL * 24 * HOUR_MS;
+
+static void clock_begin(struct act *f)
+{
+    int64_t ms = (int64_t)(f->plan->dice % (4 * HOUR_MS)) - 2 * HOUR_MS;
+    sim_node_wall_shift(fault_sim(f->faults, f->plan->node), ms);
+}
+
+static void drift_begin(struct act *f)
+{
+    sim_node_drift(fault_sim(f->faults, f->plan->node),
+                   (int64_t)(f->plan->dice % 1000000) - 500000);
+}
+
+static void drift_end(struct act *f)
+{
+    sim_node_drift(fault_sim(f->faults, f->plan->node), 0);
+}
+
+/* One node's, or that of all. */
+static void future_shift(struct act *f, int64_t ms)
+{
+    for (unsigned i = 0; i < f->faults->grid->nodes_count; i++)
+        if (f->plan->dice & 1 || i == f->plan->node)
+            sim_node_wall_shift(fault_sim(f->faults, i), ms);
+}
+
+static void future_begin(struct act *f)
+{
+    future_shift(f, FUTURE_MS);
+}
+
+static void future_end(struct act *f)
+{
+    future_shift(f, -FUTURE_MS);
+}
+
+const struct fault_action fault_clock_actions[FAULT_KINDS] = {
+    [FAULT_clock] = {clock_begin, NULL},
+    [FAULT_drift] = {drift_begin, drift_end},
+    [FAULT_future] = {future_begin, future_end},
+};
