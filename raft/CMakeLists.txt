@@ -60,6 +60,8 @@ add_library(parley_raft STATIC
   client/client_resize.c
   client/client_route.c
   client/client_tail.c
+  client/layout.c
+  client/node_groups.c
   client/resize.c
   client/resize_add.c
   client/roll.c

@@ -17,6 +17,7 @@
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/client/client_impl.h"
+#include "raft/client/layout.h"
 #include "raft/program/options.h"
 #include "raft/wire/identity.h"
 #include "raft/wire/map_txn.h"
@@ -139,6 +140,19 @@ static bool others_lead(struct replacing *r)
     return true;
 }
 
+/* Whether the new host would put two replicas of a partition on one machine; then r->why says so. A
+ * node that shared a machine before may go on doing so. */
+static bool shares_machine(struct replacing *r, const struct identity_node *node, const char *host)
+{
+    unsigned other = layout_clash(&r->map, node->number, host);
+    if (other == 0 || layout_clash(&r->map, node->number, node->peer.host) != 0) return false;
+    snprintf(r->why, sizeof(r->why),
+             "the new logd is on the machine of node %u, which holds the same partitions: start it "
+             "on another machine",
+             other);
+    return true;
+}
+
 /* Its folder is empty: put it into the map, unless it is there already. */
 static void node_admit(struct replacing *r, const json_t *said)
 {
@@ -170,6 +184,10 @@ static void node_admit(struct replacing *r, const json_t *said)
             "the old logd is still running as a member at another address: stop it first");
         return;
     }
+    if (shares_machine(r, node, peer.host)) {
+        end(r, ERR_EXISTS, r->why);
+        return;
+    }
     if (!others_lead(r)) {
         client_seek(r->client);
         end(r, ERR_NO_LEADER, r->why);
@@ -181,7 +199,8 @@ static void node_admit(struct replacing *r, const json_t *said)
         .peer = peer,
         .incarnation = node->incarnation + (MUTANT(incarnation_reused) ? 0 : 1),
         .folder = folder,
-        .drained = node->drained};
+        .drained = node->drained,
+        .group = node->group};
     map_change(r);
 }
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "log/base/level.h"
+#include "raft/client/layout.h"
 #include "raft/client/resize_impl.h"
 
 enum { MAP_SPARE_BYTES = 1024 }; /* For longer addresses, and what else a later map may add. */
@@ -100,6 +101,10 @@ static int counts_check(const struct identity *map, const struct client_resize *
         return resize_refuse(step, ERR_INVAL,
                              "%u replicas need that many undrained nodes, but the cluster has %u",
                              map->replicas_count, usable_count);
+    if (req->kind == RESIZE_REPLICAS && map->replicas_count == 0 && map->nodes_count > REPLICAS_MAX)
+        return resize_refuse(step, ERR_INVAL,
+                             "with more than %u nodes, each partition has 3 or 5 replicas",
+                             (unsigned)REPLICAS_MAX);
     if (req->kind != RESIZE_DRAIN) wanted_count = 3;
     if (usable_count < req->nodes_count && usable_count < wanted_count)
         return resize_refuse(
@@ -156,8 +161,9 @@ static struct spread_part part_weigh(const struct roll *roll, unsigned p)
     const json_t *store = json_object_get(roll_leader(roll, p), "store");
     struct spread_part part = {roll_number(store, "runs_bytes") + roll_number(store, "dirty_bytes"),
                                0};
-    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        const json_t *said = roll_member(roll, &roll->map.nodes[i]),
+    const struct replicas *row = &roll->map.placement.parts[p];
+    for (unsigned i = 0; i < row->count; i++) {
+        const json_t *said = roll_member(roll, identity_find(&roll->map, row->at[i].node)),
                      *replica = roll_replica(said, p);
         uint64_t count = roll_number(replica, "txns") + roll_number(replica, "reads");
         uint64_t per_s = count / (roll_number(said, "uptime_ms") / 1000 + 1);
@@ -170,17 +176,10 @@ static void spread_read(const struct roll *roll, const struct client_resize *req
                         struct spread *spread)
 {
     const struct identity *map = &roll->map;
-    *spread = (struct spread){.nodes_count = map->nodes_count, .parts_count = map->parts_count};
-    for (unsigned i = 0; i < map->nodes_count; i++) {
-        struct spread_node *node = &spread->nodes[i];
-        const char *zone =
-            json_string_value(json_object_get(said_by(roll, req, &map->nodes[i]), "zone"));
-        *node = (struct spread_node){map->nodes[i].number, is_usable(&map->nodes[i]), ""};
-        snprintf(node->zone, sizeof(node->zone), "%s", zone != NULL ? zone : "");
-        spread->replicas_count += node->usable;
-    }
-    if (map->replicas_count != 0 && map->replicas_count < spread->replicas_count)
-        spread->replicas_count = map->replicas_count;
+    const char *zones[NODES_MAX];
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        zones[i] = json_string_value(json_object_get(said_by(roll, req, &map->nodes[i]), "zone"));
+    layout_read(map, zones, spread);
     for (unsigned p = 0; p < map->parts_count; p++)
         spread->parts[p] = part_weigh(roll, p);
 }
@@ -219,9 +218,9 @@ static int map_check(const struct identity *map, bool grows, struct resize_step 
     int err = identity_parse_map(buf_bytes(&text), &next, step->why, sizeof(step->why));
     buf_free(&text);
     if (fits) return err;
-    return resize_refuse(
-        step, ERR_INVAL,
-        "the cluster map would be too large: run `parley cluster replicas 3` first");
+    return resize_refuse(step, ERR_INVAL,
+                         "the cluster map would be too large: run `parley cluster %s` first",
+                         map->level < LEVEL_SCALE ? "upgrade" : "replicas 3");
 }
 
 /* A drained node is the spare for one that is down: it must be usable before that one is drained or
@@ -258,13 +257,15 @@ static int change_begin(struct roll *roll, struct client_resize *req, struct res
     if (plan->version != map->version) {
         spread_read(roll, req, &plan->spread);
         plan->from = map->placement;
-        bool differs =
-            spread_plan(&plan->spread, &plan->from, (uint32_t)map->version + 1, &plan->to);
+        bool differs;
+        err = layout_plan(map, &plan->spread, (uint32_t)map->version + 1, &plan->to, &differs,
+                          step->why);
+        if (err != 0) return err;
         req->over = !differs && req->kind == RESIZE_BALANCE;
         if (req->over) return 0;
         plan->version = map->version;
     }
-    map->placement = plan->to;
+    layout_write(map, &plan->spread, &plan->to);
     step->act = RESIZE_PUT_MAP;
     err = room_check(roll, req, step);
     return err != 0 ? err : map_check(map, req->replicas_count != 3, step);

@@ -6,6 +6,8 @@
  * are added are given the map then. Nodes that are removed are marked as leaving, and a second
  * change takes them out of the map once they have no replica.
  *
+ * The plan also forms and dissolves node groups (raft/client/layout.h), for any set of nodes.
+ *
  * One call does what can be done now, and it is called until `over`. All progress is in the
  * cluster, so anyone can go on after an interruption. Nothing is begun unless all other nodes that
  * have replicas are up and connected; and, but for a removal, vote wherever the map says.
@@ -38,9 +40,9 @@ struct client_resize {
     unsigned count;                   /* 0 .. NODES_MAX, */
     struct env_address at[NODES_MAX]; /* of nodes to add: where they serve clients; */
     uint8_t numbers[NODES_MAX];       /* of nodes otherwise. Of those to add it is an answer. */
-    unsigned replicas_count;          /* RESIZE_REPLICAS: 3 .. NODES_MAX; 0: one on every node. */
-    bool dry;                         /* Answer, and change nothing. */
-    uint32_t deadline_ms;             /* Of each of a few steps. */
+    unsigned replicas_count; /* RESIZE_REPLICAS: 3 .. REPLICAS_MAX; 0: one on every node. */
+    bool dry;                /* Answer, and change nothing. */
+    uint32_t deadline_ms;    /* Of each of a few steps. */
     /* Answers, when err is 0; zeroes before the first call. */
     struct resize_plan plan; /* A dry call's is carried out, unless the map has changed since. */
     unsigned nodes_count;    /* Of the cluster afterwards. */

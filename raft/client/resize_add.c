@@ -2,6 +2,7 @@
  *
  * Failure modes: a logd that was restarted before it got the map is admitted anew, as the next
  * incarnation. */
+#include "log/base/level.h"
 #include "raft/client/resize_impl.h"
 #include "raft/program/options.h"
 
@@ -76,6 +77,7 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
         return resize_refuse(step, ERR_BUSY,
                              "node %u is still starting; if this persists, check its log",
                              (unsigned)out->number);
+    if (known != NULL) out->group = known->group;
     /* Incarnation 1 would bootstrap. A logd that was restarted before it got the map has drawn
      * another number for its folder. */
     if (known == NULL)
@@ -125,6 +127,11 @@ static int newcomer_admit(struct roll *roll, const struct identity_node *node,
     if (known == NULL && roll->map.nodes_count == NODES_MAX)
         return resize_refuse(step, ERR_INVAL, "a cluster can have at most %u nodes",
                              (unsigned)NODES_MAX);
+    if (known == NULL && roll->map.nodes_count == LEGACY_NODES_MAX && roll->map.level < LEVEL_SCALE)
+        return resize_refuse(step, ERR_INVAL,
+                             "more than %u nodes need cluster level %u: upgrade every node, then "
+                             "run `parley cluster upgrade`",
+                             (unsigned)LEGACY_NODES_MAX, (unsigned)LEVEL_SCALE);
     int err = known == NULL ? 0 : number_check(roll, known, node, step);
     if (err != 0) return err;
     if (known == NULL) *fresh = true;

@@ -26,6 +26,41 @@ static uint64_t map_version(const json_t *said)
     return text != NULL ? strtoull(text, NULL, 10) : roll_number(map, "version");
 }
 
+/* The first answer that this incarnation of a node gave as a member. */
+static const json_t *member_find(const struct roll *roll, uint64_t raft_id)
+{
+    for (unsigned i = 0; i < roll->count; i++) {
+        const json_t *said = roll->said[i];
+        if (roll_number(said, "raft_id") == raft_id &&
+            roll_hex(said, "cluster") == roll->map.cluster && roll_number(said, "past") == 0)
+            return said;
+    }
+    return NULL;
+}
+
+/* One that was cut off believes to lead for a moment longer: the later term counts. */
+static void leaders_note(struct roll *roll, const json_t *said)
+{
+    for (unsigned p = 0; p < roll->map.parts_count; p++) {
+        const json_t *replica = roll_replica(said, p);
+        if (json_is_true(json_object_get(replica, "leads")) &&
+            roll_number(replica, "term") > roll_number(roll->leaders[p], "term"))
+            roll->leaders[p] = replica;
+    }
+}
+
+static void answers_index(struct roll *roll)
+{
+    memset(roll->members, 0, sizeof(roll->members));
+    memset(roll->leaders, 0, sizeof(roll->leaders));
+    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
+        struct roll_member *member = &roll->members[roll->map.nodes[i].number];
+        member->raft_id = identity_id_of(&roll->map.nodes[i]);
+        member->said = member_find(roll, member->raft_id);
+        leaders_note(roll, member->said);
+    }
+}
+
 int roll_read_map(struct roll *roll, uint64_t cluster, char why[ROLL_WHY_BYTES])
 {
     const json_t *newest = NULL;
@@ -39,6 +74,7 @@ int roll_read_map(struct roll *roll, uint64_t cluster, char why[ROLL_WHY_BYTES])
     if (text == NULL) return ERR_NOT_FORMED;
     int err = identity_parse_map(slice_str(text), &roll->map, why, ROLL_WHY_BYTES);
     free(text);
+    if (err == 0) answers_index(roll);
     return err;
 }
 
@@ -46,13 +82,8 @@ int roll_read_map(struct roll *roll, uint64_t cluster, char why[ROLL_WHY_BYTES])
 
 const json_t *roll_member(const struct roll *roll, const struct identity_node *node)
 {
-    for (unsigned i = 0; i < roll->count; i++) {
-        const json_t *said = roll->said[i];
-        if (roll_hex(said, "cluster") == roll->map.cluster &&
-            roll_number(said, "raft_id") == identity_id_of(node) && roll_number(said, "past") == 0)
-            return said;
-    }
-    return NULL;
+    const struct roll_member *member = &roll->members[node->number];
+    return member->raft_id == identity_id_of(node) ? member->said : NULL;
 }
 
 const json_t *roll_replica(const json_t *said, unsigned part)
@@ -60,17 +91,9 @@ const json_t *roll_replica(const json_t *said, unsigned part)
     return json_array_get(json_object_get(said, "partitions"), part);
 }
 
-/* One that was cut off believes to lead for a moment longer: the later term counts. */
 const json_t *roll_leader(const struct roll *roll, unsigned part)
 {
-    const json_t *leader = NULL;
-    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        const json_t *replica = roll_replica(roll_member(roll, &roll->map.nodes[i]), part);
-        if (json_is_true(json_object_get(replica, "leads")) &&
-            roll_number(replica, "term") > roll_number(leader, "term"))
-            leader = replica;
-    }
-    return leader;
+    return roll->leaders[part];
 }
 
 uint64_t roll_listed(const json_t *replica, const char *list, uint8_t number)

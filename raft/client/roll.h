@@ -19,6 +19,12 @@ struct roll {
     int errs[ROLL_MAX];           /* Why there is none. */
     unsigned count;
     struct identity map; /* The newest that any of them has. */
+    /* Private: what roll_member and roll_leader return, found once by roll_read_map. */
+    struct roll_member {
+        const json_t *said;
+        uint64_t raft_id;
+    } members[IDENTITY_NODE_MAX + 1];
+    const json_t *leaders[PARTITIONS_MAX];
 };
 
 /* Set map, from the answers of this cluster's members. ERR_NOT_FORMED: there are none. ERR_VERSION,

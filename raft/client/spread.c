@@ -6,6 +6,7 @@
  * and those that copy nothing more, then the others, which are kept only if they gain enough. */
 #include "raft/client/spread.h"
 
+#include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 
@@ -14,6 +15,10 @@ enum {
     BYTES_MIN = 1024 * 1024, /* Added to each partition's: less is not worth a move. */
     PER_S_MIN = 10,
     STEPS_MAX = PARTITIONS_MAX * NODES_MAX,
+    /* A search stops looking for swaps after this many. They are quadratic in the partitions, and
+     * gain little once there are many. */
+    SWAPS_MAX = 16 * 1024 * 1024,
+    MACHINE_WEIGHT = REPLICAS_MOVING_MAX, /* Sharing a machine is worse than sharing any zone. */
 };
 static const double EVEN = 0.1;      /* Nodes that differ less from the mean are left alone. */
 static const double WORTH = 0.03;    /* Of the standard deviation: figures vary by as much. */
@@ -21,11 +26,13 @@ static const double STEP_MIN = 1e-9; /* What rounding may make of no gain. */
 
 struct search {
     const struct spread *spread;
-    unsigned usable;                /* Sets of nodes have a bit for each place in spread->nodes. */
-    unsigned zones[NODES_MAX];      /* The nodes in the zone of each. */
-    unsigned has[PARTITIONS_MAX];   /* Those that would not have to copy it, */
-    unsigned allow[PARTITIONS_MAX]; /* that may get it, */
-    unsigned sets[PARTITIONS_MAX];  /* and that are to have it. */
+    uint64_t usable;                /* Sets of nodes have a bit for each place in spread->nodes. */
+    uint64_t zones[NODES_MAX];      /* The nodes in the zone of each, */
+    uint64_t machines[NODES_MAX];   /* and on its machine. */
+    uint64_t has[PARTITIONS_MAX];   /* Those that would not have to copy it, */
+    uint64_t allow[PARTITIONS_MAX]; /* that may get it, */
+    uint64_t sets[PARTITIONS_MAX];  /* and that are to have it. */
+    unsigned swaps_count;           /* Weighed so far. */
     double weights[PARTITIONS_MAX][MEASURES];
     double sums[NODES_MAX][MEASURES];
 };
@@ -38,21 +45,37 @@ struct step {
     double cost;
 };
 
-static bool is_in(unsigned set, unsigned place)
+static bool is_in(uint64_t set, unsigned place)
 {
     return (set >> place & 1) != 0;
 }
 
-static unsigned count_of(unsigned set)
+static unsigned count_of(uint64_t set)
 {
-    return (unsigned)__builtin_popcount(set);
+    return (unsigned)__builtin_popcountll(set);
 }
 
 /* ---- what there is ---- */
 
+bool spread_same_machine(const struct spread *spread, unsigned i, unsigned k)
+{
+    uint8_t machine = spread->nodes[i].machine;
+    return i == k || (machine != 0 && machine == spread->nodes[k].machine);
+}
+
+uint64_t spread_holders(const struct spread *spread, const struct replicas *row, bool leaving)
+{
+    uint64_t set = 0;
+    for (unsigned i = 0; i < spread->nodes_count; i++) {
+        const struct placed *replica = replicas_find(row, spread->nodes[i].number);
+        if (replica != NULL && (leaving || !replica->leaving)) set |= 1ull << i;
+    }
+    return set;
+}
+
 static void set_flip(struct search *s, unsigned part, unsigned place)
 {
-    s->sets[part] ^= 1u << place;
+    s->sets[part] ^= 1ull << place;
     for (unsigned m = 0; m < MEASURES; m++)
         s->sums[place][m] += (is_in(s->sets[part], place) ? 1 : -1) * s->weights[part][m];
 }
@@ -65,10 +88,14 @@ static void search_begin(struct search *s, const struct spread *spread, unsigned
     *s = (struct search){.spread = spread};
     for (unsigned i = 0; i < spread->nodes_count; i++) {
         const char *zone = spread->nodes[i].zone;
-        s->usable |= (unsigned)spread->nodes[i].usable << i;
-        for (unsigned k = 0; k < spread->nodes_count; k++)
-            if (k == i || (zone[0] != '\0' && strcmp(zone, spread->nodes[k].zone) == 0))
-                s->zones[i] |= 1u << k;
+        if (spread->nodes[i].usable && (!spread->grouped || spread->nodes[i].group != 0))
+            s->usable |= 1ull << i;
+        for (unsigned k = 0; k < spread->nodes_count; k++) {
+            if (spread_same_machine(spread, i, k)) s->machines[i] |= 1ull << k;
+            if (zone[0] != '\0' && strcmp(zone, spread->nodes[k].zone) == 0)
+                s->zones[i] |= 1ull << k;
+        }
+        s->zones[i] |= s->machines[i];
     }
     CHECK(copies >= 1);
     CHECK(copies <= count_of(s->usable));
@@ -89,13 +116,12 @@ static void search_replicas(struct search *s, const struct spread *spread,
                             const struct placement *placement)
 {
     search_begin(s, spread, spread->replicas_count, true);
-    for (unsigned p = 0; p < spread->parts_count; p++)
-        for (unsigned i = 0; i < spread->nodes_count; i++) {
-            const struct placed *replica =
-                replicas_find(&placement->parts[p], spread->nodes[i].number);
-            if (replica != NULL) s->has[p] |= 1u << i;
-            if (replica != NULL && !replica->leaving && is_in(s->usable, i)) set_flip(s, p, i);
-        }
+    for (unsigned p = 0; p < spread->parts_count; p++) {
+        uint64_t staying = spread_holders(spread, &placement->parts[p], false) & s->usable;
+        s->has[p] = spread_holders(spread, &placement->parts[p], true);
+        for (unsigned i = 0; i < spread->nodes_count; i++)
+            if (is_in(staying, i)) set_flip(s, p, i);
+    }
 }
 
 struct unevenness {
@@ -122,10 +148,13 @@ static bool is_better(const struct step *a, const struct step *b)
     return a->crowding != b->crowding ? a->crowding < b->crowding : a->cost < b->cost - STEP_MIN;
 }
 
-/* How many other replicas of a partition are in the zone of a node. */
-static int neighbours(const struct search *s, unsigned set, unsigned place)
+/* How many other replicas of a partition are in the zone of a node, or worse, on its machine. */
+static int neighbours(const struct search *s, uint64_t set, unsigned place)
 {
-    return (int)count_of(set & s->zones[place] & ~(1u << place));
+    set &= ~(1ull << place);
+    if ((set & s->zones[place]) == 0) return 0;
+    return (int)(count_of(set & s->zones[place]) +
+                 MACHINE_WEIGHT * count_of(set & s->machines[place]));
 }
 
 /* Add a replica to a partition or drop one, until it has `count`. */
@@ -133,8 +162,8 @@ static void set_fill(struct search *s, unsigned p, unsigned count)
 {
     while (count_of(s->sets[p]) != count) {
         int sign = count_of(s->sets[p]) < count ? 1 : -1;
-        unsigned choice = sign > 0 ? s->allow[p] & ~s->sets[p] : s->sets[p];
-        struct step best = {.crowding = NODES_MAX};
+        uint64_t choice = sign > 0 ? s->allow[p] & ~s->sets[p] : s->sets[p];
+        struct step best = {.crowding = INT_MAX};
         for (unsigned i = 0; i < s->spread->nodes_count; i++) {
             struct step step = {.to = i, .crowding = sign * neighbours(s, s->sets[p], i)};
             for (unsigned m = 0; m < MEASURES; m++)
@@ -151,16 +180,17 @@ static bool may_move(const struct search *s, unsigned p, const struct step *step
 {
     unsigned from = back ? step->to : step->from, to = back ? step->from : step->to;
     if (!is_in(s->sets[p], from) || !is_in(s->allow[p] & ~s->sets[p], to)) return false;
-    int crowding = neighbours(s, s->sets[p] & ~(1u << from), to) - neighbours(s, s->sets[p], from);
+    int crowding =
+        neighbours(s, s->sets[p] & ~(1ull << from), to) - neighbours(s, s->sets[p], from);
     return crowding < 0 ||
            (crowding == 0 && (copies || is_in(s->has[p], to) || !is_in(s->has[p], from)));
 }
 
 static void step_weigh(const struct search *s, struct step step, struct step *best)
 {
-    unsigned set = s->sets[step.part];
+    uint64_t set = s->sets[step.part];
     step.crowding =
-        neighbours(s, set & ~(1u << step.from), step.to) - neighbours(s, set, step.from);
+        neighbours(s, set & ~(1ull << step.from), step.to) - neighbours(s, set, step.from);
     for (unsigned m = 0; m < MEASURES; m++) {
         double w = s->weights[step.part][m] - (step.swaps ? s->weights[step.other][m] : 0);
         step.cost += w * (w + s->sums[step.to][m] - s->sums[step.from][m]);
@@ -168,19 +198,56 @@ static void step_weigh(const struct search *s, struct step step, struct step *be
     if (is_better(&step, best)) *best = step;
 }
 
+/* The partitions that a node is to have, in ascending order. */
+struct held {
+    uint16_t parts[PARTITIONS_MAX];
+    unsigned count;
+    uint64_t targets; /* The nodes that may get any of them. */
+};
+
+static void held_find(const struct search *s, unsigned place, struct held *out)
+{
+    out->count = 0;
+    out->targets = 0;
+    for (unsigned p = 0; p < s->spread->parts_count; p++) {
+        if (!is_in(s->sets[p], place)) continue;
+        out->parts[out->count++] = (uint16_t)p;
+        out->targets |= s->allow[p] & ~s->sets[p];
+    }
+}
+
+/* Weigh every step from step.from, which has `held`, to step.to. */
+static void pair_weigh(struct search *s, struct step step, const struct held *held, bool copies,
+                       struct step *best)
+{
+    uint16_t others[PARTITIONS_MAX];
+    unsigned others_count = 0;
+    for (unsigned p = 0; step.swaps && p < s->spread->parts_count; p++)
+        if (may_move(s, p, &step, true, copies)) others[others_count++] = (uint16_t)p;
+    for (unsigned i = 0; i < held->count; i++) {
+        step.part = held->parts[i];
+        if (!may_move(s, step.part, &step, false, copies)) continue;
+        if (!step.swaps) step_weigh(s, step, best);
+        for (unsigned k = 0; k < others_count && others[k] < step.part; k++) {
+            step.other = others[k];
+            step_weigh(s, step, best);
+            s->swaps_count++;
+        }
+    }
+}
+
 /* False: none helps. */
 static bool step_take(struct search *s, bool swaps, bool copies)
 {
     const struct spread *spread = s->spread;
     struct step best = {0}, step = {.swaps = swaps};
-    for (step.from = 0; step.from < spread->nodes_count; step.from++)
+    struct held held;
+    if (swaps && s->swaps_count > SWAPS_MAX) return false;
+    for (step.from = 0; step.from < spread->nodes_count; step.from++) {
+        held_find(s, step.from, &held);
         for (step.to = 0; step.to < spread->nodes_count; step.to++)
-            for (step.part = 0; step.part < spread->parts_count; step.part++) {
-                if (!may_move(s, step.part, &step, false, copies)) continue;
-                if (!swaps) step_weigh(s, step, &best);
-                for (step.other = 0; swaps && step.other < step.part; step.other++)
-                    if (may_move(s, step.other, &step, true, copies)) step_weigh(s, step, &best);
-            }
+            if (is_in(held.targets, step.to)) pair_weigh(s, step, &held, copies, &best);
+    }
     if (best.from == best.to) return false;
     set_flip(s, best.part, best.from);
     set_flip(s, best.part, best.to);
@@ -207,18 +274,83 @@ static void search_run(struct search *s)
     if (relieves || is.deviation < was.deviation - WORTH) *s = further;
 }
 
+/* ---- node groups ---- */
+
+/* Describe each group as one node of `out`, and put its nodes into members. */
+static void groups_as_nodes(const struct spread *spread, struct spread *out,
+                            uint64_t members[NODES_MAX])
+{
+    *out = (struct spread){.replicas_count = 1, .parts_count = spread->parts_count};
+    memcpy(out->parts, spread->parts, sizeof(out->parts));
+    for (unsigned i = 0; i < spread->nodes_count; i++) {
+        uint8_t group = spread->nodes[i].group;
+        unsigned at = 0;
+        if (group == 0) continue;
+        while (at < out->nodes_count && out->nodes[at].number != group)
+            at++;
+        if (at == out->nodes_count) members[out->nodes_count++] = 0;
+        out->nodes[at] = (struct spread_node){.number = group, .usable = true};
+        members[at] |= 1ull << i;
+    }
+}
+
+/* A partition starts on the group that has most of its replicas, if any has one. */
+static void group_start(struct search *s, unsigned p, const uint64_t members[NODES_MAX],
+                        uint64_t all, uint64_t staying)
+{
+    unsigned best = 0, best_score = 0;
+    for (unsigned g = 0; g < s->spread->nodes_count; g++) {
+        unsigned score = count_of(members[g] & all) + count_of(members[g] & staying);
+        if ((members[g] & ~all) == 0) s->has[p] |= 1ull << g;
+        if (score <= best_score) continue;
+        best = g;
+        best_score = score;
+    }
+    if (best_score == 0) return;
+    s->has[p] |= 1ull << best;
+    set_flip(s, p, best);
+}
+
+/* To this search, a group is a node and a partition has one copy. */
+static void search_groups(const struct spread *spread, const struct placement *from,
+                          struct search *s, uint64_t sets[PARTITIONS_MAX])
+{
+    struct spread *groups = mem_zero(sizeof(*groups));
+    uint64_t members[NODES_MAX];
+    groups_as_nodes(spread, groups, members);
+    search_begin(s, groups, 1, true);
+    for (unsigned p = 0; p < spread->parts_count; p++)
+        group_start(s, p, members, spread_holders(spread, &from->parts[p], true),
+                    spread_holders(spread, &from->parts[p], false));
+    for (unsigned p = 0; p < spread->parts_count; p++)
+        set_fill(s, p, 1);
+    search_run(s);
+    for (unsigned p = 0; p < spread->parts_count; p++)
+        sets[p] = members[__builtin_ctzll(s->sets[p])];
+    free(groups);
+}
+
 /* ---- the plan ---- */
 
-/* A leadership is a partition with one copy, which any of its replicas may get. */
-static void search_leaders(struct search *leaders, const struct search *s,
-                           const struct placement *from)
+static void search_nodes(const struct spread *spread, const struct placement *from,
+                         struct search *s, uint64_t sets[PARTITIONS_MAX])
 {
-    const struct spread *spread = s->spread;
+    search_replicas(s, spread, from);
+    for (unsigned p = 0; p < spread->parts_count; p++)
+        set_fill(s, p, spread->replicas_count);
+    search_run(s);
+    memcpy(sets, s->sets, sizeof(s->sets));
+}
+
+/* A leadership is a partition with one copy, which any of its replicas may get. */
+static void search_leaders(const struct spread *spread, const struct placement *from,
+                           struct search *leaders, const uint64_t sets[PARTITIONS_MAX])
+{
     search_begin(leaders, spread, 1, false);
     for (unsigned p = 0; p < spread->parts_count; p++) {
-        leaders->allow[p] = s->sets[p];
+        leaders->allow[p] = sets[p];
         for (unsigned i = 0; i < spread->nodes_count; i++)
-            if (spread->nodes[i].number == from->parts[p].at[0].node && is_in(s->sets[p], i))
+            if (spread->nodes[i].number == from->parts[p].at[0].node && is_in(sets[p], i))
                 set_flip(leaders, p, i);
         leaders->has[p] = leaders->sets[p];
     }
@@ -228,7 +360,7 @@ static void search_leaders(struct search *leaders, const struct search *s,
 }
 
 /* True: it differs from the old one. */
-static bool row_make(const struct spread *spread, unsigned set, unsigned leader,
+static bool row_make(const struct spread *spread, uint64_t set, uint64_t leader,
                      const struct replicas *old, uint32_t generation, struct replicas *row)
 {
     bool differs = false;
@@ -246,23 +378,23 @@ static bool row_make(const struct spread *spread, unsigned set, unsigned leader,
     return differs || row->at[0].node != old->at[0].node;
 }
 
-bool spread_plan(const struct spread *spread, const struct placement *from, uint32_t generation,
-                 struct placement *to)
+int spread_plan(const struct spread *spread, const struct placement *from, uint32_t generation,
+                struct placement *to, bool *differs)
 {
-    struct search s, leaders;
-    bool differs = false;
+    struct search s;
+    uint64_t sets[PARTITIONS_MAX];
     CHECK(to != from);
-    search_replicas(&s, spread, from);
+    (spread->grouped ? search_groups : search_nodes)(spread, from, &s, sets);
     for (unsigned p = 0; p < spread->parts_count; p++)
-        set_fill(&s, p, spread->replicas_count);
-    search_run(&s);
-    search_leaders(&leaders, &s, from);
+        if (count_of(sets[p] | spread_holders(spread, &from->parts[p], true)) > REPLICAS_MOVING_MAX)
+            return ERR_TOO_BIG;
+    search_leaders(spread, from, &s, sets);
     to->listed = true;
+    *differs = false;
     for (unsigned p = 0; p < spread->parts_count; p++)
-        if (row_make(spread, s.sets[p], leaders.sets[p], &from->parts[p], generation,
-                     &to->parts[p]))
-            differs = true;
-    return differs;
+        if (row_make(spread, sets[p], s.sets[p], &from->parts[p], generation, &to->parts[p]))
+            *differs = true;
+    return 0;
 }
 
 unsigned spread_peak(const struct spread *spread, const struct placement *placement)

@@ -11,7 +11,7 @@
 #include "raft/program/command_options.h"
 
 enum { EXIT_FINE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2 };
-enum { COMMAND_WORDS_MAX = 8 };
+enum { COMMAND_WORDS_MAX = 72 }; /* Enough to name every node of a cluster. */
 
 struct cli; /* What all commands of a program share. Each program defines its own. */
 

@@ -142,6 +142,8 @@ parley_test(grid_place_test parley_sim_grid
   grid_rig.c)
 parley_test(spread_test parley_raft
   spread_test.c)
+parley_test(layout_test parley_raft
+  layout_test.c)
 parley_test(grid_keep_test parley_sim_grid
   grid_keep_test.c
   grid_rig.c)

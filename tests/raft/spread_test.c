@@ -18,10 +18,11 @@ static uint32_t version;
 static void begin(uint64_t seed, unsigned nodes_count, unsigned parts_count)
 {
     struct splitmix chance = {seed};
-    spread = (struct spread){3, nodes_count, parts_count, {{0}}, {{0}}};
+    spread = (struct spread){
+        .replicas_count = 3, .nodes_count = nodes_count, .parts_count = parts_count};
     version = 1;
     for (unsigned i = 0; i < nodes_count; i++)
-        spread.nodes[i] = (struct spread_node){(uint8_t)(i + 1), true, ""};
+        spread.nodes[i] = (struct spread_node){.number = (uint8_t)(i + 1), .usable = true};
     for (unsigned p = 0; p < parts_count; p++) {
         spread.parts[p].bytes = (250 + splitmix_below(&chance, 750)) << 20;
         spread.parts[p].per_s = 250 + splitmix_below(&chance, 750);
@@ -50,7 +51,8 @@ static void row_check(const struct replicas *row, const struct replicas *old)
 static bool plan(bool settles)
 {
     static struct placement next;
-    bool differs = spread_plan(&spread, &now, ++version, &next);
+    bool differs;
+    cr_assert_eq(spread_plan(&spread, &now, ++version, &next, &differs), 0);
     copies_count = 0;
     for (unsigned p = 0; p < spread.parts_count; p++) {
         row_check(&next.parts[p], &now.parts[p]);

@@ -1,0 +1,206 @@
+/* raft/client/node_groups.c -- see node_groups.h.
+ *
+ * First choose the members: as many nodes as fill whole groups, with no more from one machine or
+ * zone than the groups can keep apart. Then seat them, in their old groups where those survive.
+ * Finally swap pairs of nodes for as long as that helps.
+ *
+ * The swaps always separate two nodes of one machine. A machine has at most as many members as
+ * there are groups, so some other group has none of them, and that group has a node to give in
+ * return whose move creates no additional conflict. */
+#include "raft/client/node_groups.h"
+
+#include <stdlib.h>
+
+/* The cost of putting two nodes into one group. Each kind outweighs all costs of the next kind. */
+static const int64_t SAME_MACHINE = 1ll << 40, SAME_ZONE = 1ll << 20, SHARED_PARTITION = -1;
+
+struct forming {
+    struct spread *spread;
+    unsigned size;                       /* Nodes in a group. */
+    uint8_t order[NODES_MAX];            /* The usable nodes, the most established first. */
+    unsigned usable_count;               /* In order. */
+    uint8_t machines[NODES_MAX];         /* For each node, the first one on its machine, */
+    uint8_t zones[NODES_MAX];            /* and the first one in its zone. */
+    bool members[NODES_MAX];             /* The nodes that are to be in a group. */
+    int64_t costs[NODES_MAX][NODES_MAX]; /* Symmetric, and 0 on the diagonal. */
+};
+
+/* ---- what there is ---- */
+
+/* If the nodes of a machine name different zones, the first name counts for all of them. */
+static const char *machine_zone(const struct spread *spread, unsigned i)
+{
+    for (unsigned k = 0; k < spread->nodes_count; k++)
+        if (spread_same_machine(spread, i, k) && spread->nodes[k].zone[0] != '\0')
+            return spread->nodes[k].zone;
+    return "";
+}
+
+static void domains_find(struct forming *f)
+{
+    const char *names[NODES_MAX];
+    for (unsigned i = 0; i < f->spread->nodes_count; i++) {
+        uint8_t machine = 0, zone = 0;
+        names[i] = machine_zone(f->spread, i);
+        while (!spread_same_machine(f->spread, i, machine))
+            machine++;
+        while (strcmp(names[zone], names[i]) != 0)
+            zone++;
+        f->machines[i] = machine;
+        f->zones[i] = names[i][0] != '\0' ? zone : machine;
+    }
+}
+
+static void costs_find(struct forming *f, const struct placement *from)
+{
+    const struct spread *spread = f->spread;
+    for (unsigned p = 0; p < spread->parts_count; p++) {
+        uint64_t holders = spread_holders(spread, &from->parts[p], false);
+        for (unsigned i = 0; i < spread->nodes_count; i++)
+            for (unsigned k = 0; (holders >> i & 1) != 0 && k < spread->nodes_count; k++)
+                if (k != i && (holders >> k & 1) != 0) f->costs[i][k] += SHARED_PARTITION;
+    }
+    for (unsigned i = 0; i < spread->nodes_count; i++)
+        for (unsigned k = 0; k < spread->nodes_count; k++) {
+            if (k != i && f->machines[i] == f->machines[k]) f->costs[i][k] += SAME_MACHINE;
+            if (k != i && f->zones[i] == f->zones[k]) f->costs[i][k] += SAME_ZONE;
+        }
+}
+
+/* Nodes of intact groups come first, then those that have data, so that spares stay spares. */
+static void order_find(struct forming *f, const struct placement *from)
+{
+    const struct spread *spread = f->spread;
+    unsigned ranks[NODES_MAX] = {0};
+    uint64_t holders = 0;
+    for (unsigned p = 0; p < spread->parts_count; p++)
+        holders |= spread_holders(spread, &from->parts[p], true);
+    for (unsigned i = 0; i < spread->nodes_count; i++) {
+        const struct spread_node *node = &spread->nodes[i];
+        if (!node->usable) continue;
+        ranks[i] = holders >> i & 1;
+        for (unsigned k = 0; k < spread->nodes_count && node->group != 0; k++)
+            if (spread->nodes[k].usable && spread->nodes[k].group == node->group) ranks[i] += 2;
+        unsigned at = f->usable_count++;
+        for (; at > 0 && ranks[f->order[at - 1]] < ranks[i]; at--)
+            f->order[at] = f->order[at - 1];
+        f->order[at] = (uint8_t)i;
+    }
+}
+
+/* ---- members ---- */
+
+/* Choose members for this many groups, each with at most per_zone nodes in one zone. Returns false
+ * if there are too few. */
+static bool members_choose(struct forming *f, unsigned groups_count, unsigned per_zone)
+{
+    unsigned on_machine[NODES_MAX] = {0}, in_zone[NODES_MAX] = {0};
+    unsigned missing = groups_count * f->size;
+    for (unsigned at = 0; at < f->usable_count; at++) {
+        unsigned i = f->order[at];
+        f->members[i] = missing > 0 && on_machine[f->machines[i]] < groups_count &&
+                        in_zone[f->zones[i]] < groups_count * per_zone;
+        if (!f->members[i]) continue;
+        on_machine[f->machines[i]]++;
+        in_zone[f->zones[i]]++;
+        missing--;
+    }
+    return missing == 0;
+}
+
+/* Returns the number of groups. Zones come before capacity, as they do for single replicas. */
+static unsigned members_find(struct forming *f)
+{
+    unsigned per_zone = 1, count = f->usable_count / f->size;
+    while (!members_choose(f, 1, per_zone)) {
+        CHECK(per_zone < f->size);
+        per_zone++;
+    }
+    if (count > f->spread->parts_count) count = f->spread->parts_count;
+    while (!members_choose(f, count, per_zone))
+        count--;
+    return count;
+}
+
+/* ---- seats ---- */
+
+static void members_seat(struct forming *f, unsigned groups_count)
+{
+    struct spread_node *nodes = f->spread->nodes;
+    uint8_t free_seats[UINT8_MAX + 1] = {0}, groups[NODES_MAX] = {0};
+    bool exists[UINT8_MAX + 1] = {false};
+    for (unsigned at = 0; at < f->usable_count; at++) {
+        unsigned i = f->order[at], old = nodes[i].group;
+        if (!f->members[i] || old == 0) continue;
+        if (!exists[old] && groups_count > 0) {
+            exists[old] = true;
+            free_seats[old] = (uint8_t)f->size;
+            groups_count--;
+        }
+        if (free_seats[old] == 0) continue;
+        free_seats[old]--;
+        groups[i] = (uint8_t)old;
+    }
+    for (unsigned group = 1; groups_count > 0; group++) {
+        if (exists[group]) continue;
+        free_seats[group] = (uint8_t)f->size;
+        groups_count--;
+    }
+    for (unsigned at = 0, group = 1; at < f->usable_count; at++) {
+        unsigned i = f->order[at];
+        if (!f->members[i] || groups[i] != 0) continue;
+        while (free_seats[group] == 0)
+            group++;
+        free_seats[group]--;
+        groups[i] = (uint8_t)group;
+    }
+    for (unsigned i = 0; i < f->spread->nodes_count; i++)
+        nodes[i].group = groups[i];
+}
+
+/* What it adds to the cost if node `in` takes the seat of node `out`. */
+static int64_t seat_cost(const struct forming *f, unsigned out, unsigned in)
+{
+    const struct spread_node *nodes = f->spread->nodes;
+    int64_t cost = 0;
+    for (unsigned k = 0; k < f->spread->nodes_count && nodes[out].group != 0; k++)
+        if (k != out && nodes[k].group == nodes[out].group)
+            cost += f->costs[in][k] - f->costs[out][k];
+    return cost;
+}
+
+/* Make the swap that gains the most. Returns false if none gains. */
+static bool swap_best(struct forming *f)
+{
+    struct spread_node *nodes = f->spread->nodes;
+    int64_t best = 0;
+    unsigned first = 0, second = 0;
+    for (unsigned a = 0; a < f->usable_count; a++)
+        for (unsigned b = a + 1; b < f->usable_count; b++) {
+            unsigned i = f->order[a], k = f->order[b];
+            if (nodes[i].group == nodes[k].group) continue;
+            int64_t cost = seat_cost(f, i, k) + seat_cost(f, k, i);
+            if (cost >= best) continue;
+            best = cost;
+            first = i;
+            second = k;
+        }
+    uint8_t group = nodes[first].group;
+    nodes[first].group = nodes[second].group;
+    nodes[second].group = group;
+    return best < 0;
+}
+
+void node_groups_form(struct spread *spread, const struct placement *from)
+{
+    struct forming *f = mem_zero(sizeof(*f));
+    f->spread = spread;
+    f->size = spread->replicas_count;
+    domains_find(f);
+    costs_find(f, from);
+    order_find(f, from);
+    members_seat(f, members_find(f));
+    while (swap_best(f))
+        continue; /* Each swap lowers the total cost, so this ends. */
+    free(f);
+}
