@@ -58,6 +58,23 @@ static struct link *way_link(const struct way *way)
     return link_between(wire->nodes[way->side], wire->nodes[1 - way->side]);
 }
 
+static const struct net_distance *way_distance(const struct way *way)
+{
+    const struct wire *wire = way->wire;
+    return &wire->world->distances[wire->nodes[0]->net.region][wire->nodes[1]->net.region];
+}
+
+bool way_is_far(const struct way *way)
+{
+    return way_distance(way)->round_trip_us > 0;
+}
+
+static uint64_t travel_us(const struct net_distance *distance, struct splitmix *chance)
+{
+    bool late = distance->late_ppm > 0 && splitmix_below(chance, 1000000) < distance->late_ppm;
+    return distance->round_trip_us / 2 + (late ? distance->round_trip_us + RETRANSMIT_US : 0);
+}
+
 static bool wire_blocked(const struct wire *wire)
 {
     uint16_t port = link_between(wire->nodes[0], wire->nodes[1])->set.blocked_port;
@@ -89,6 +106,7 @@ void way_send(struct way *way, enum chunk_kind kind, struct buf *bytes)
     if (link->set.bytes_per_ms > 0) at_us += chunk->bytes.len * 1000 / link->set.bytes_per_ms;
     link->busy_until_us = way->leaves_us = at_us;
     at_us += link->set.delay_us + splitmix_below(&link->chance, link->set.jitter_us + 1);
+    at_us += travel_us(way_distance(way), &link->chance);
     if (at_us < way->last_us) at_us = way->last_us;
     way->last_us = at_us;
     chunk->arrive_us = at_us;
@@ -110,6 +128,7 @@ static void wire_free(struct wire *wire)
 {
     for (int side = 0; side < 2; side++) {
         timer_heap_stop(&wire->world->events, &wire->ways[side].arrival);
+        timer_heap_stop(&wire->world->events, &wire->ways[side].idle);
         chunks_free(&wire->ways[side].chunks);
     }
     *wire->link = wire->next;
@@ -169,6 +188,11 @@ static void way_arrived(struct env_timer *event)
     chunk_free(chunk);
 }
 
+static void way_idle(struct env_timer *event)
+{
+    sim_conn_resume(CONTAINER_OF(event, struct way, idle));
+}
+
 struct wire *wire_create(struct world *world, struct sim_node *from, struct sim_node *to,
                          uint16_t port)
 {
@@ -181,6 +205,7 @@ struct wire *wire_create(struct world *world, struct sim_node *from, struct sim_
         wire->ways[side].wire = wire;
         wire->ways[side].side = side;
         env_timer_init(&wire->ways[side].arrival, way_arrived);
+        env_timer_init(&wire->ways[side].idle, way_idle);
     }
     wire->next = world->wires;
     wire->link = &world->wires;
@@ -262,6 +287,25 @@ void net_heal(struct world *world)
             set.loss_ppm = 0;
             net_link_set(world->nodes[from], world->nodes[to], set);
         }
+}
+
+/* ---- regions ---- */
+
+void net_region_set(struct sim_node *node, unsigned region)
+{
+    CHECK(region < NET_REGIONS);
+    node->net.region = region;
+}
+
+unsigned net_region(const struct sim_node *node)
+{
+    return node->net.region;
+}
+
+void net_distance_set(struct world *world, unsigned a, unsigned b, struct net_distance distance)
+{
+    CHECK(a < NET_REGIONS && b < NET_REGIONS);
+    world->distances[a][b] = world->distances[b][a] = distance;
 }
 
 /* ---- with the node ---- */

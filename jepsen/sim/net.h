@@ -11,7 +11,7 @@
 
 #include "jepsen/sim/world.h"
 
-enum { NET_BYTES_PER_MS = 1000 * 1000 };
+enum { NET_BYTES_PER_MS = 1000 * 1000, NET_REGIONS = 4 };
 
 struct net_link {
     uint64_t delay_us;     /* Each chunk takes this long at least. */
@@ -25,6 +25,20 @@ struct net_link {
 /* The link as it is set now; a new link has 50 us, 50 us of jitter, no loss, NET_BYTES_PER_MS. */
 struct net_link net_link(struct sim_node *from, struct sim_node *to);
 void net_link_set(struct sim_node *from, struct sim_node *to, struct net_link link);
+
+/* What separates two regions. It adds to the settings of each link between them, so faults that
+ * change or heal links leave it as it is. */
+struct net_distance {
+    uint64_t round_trip_us;
+    /* Chunks in a million that TCP has to retransmit. Such a chunk arrives a round trip and 200 ms
+     * late, and holds up those that follow it. */
+    uint32_t late_ppm;
+};
+
+/* Nodes start in region 0, and all distances at zero. A distance applies in both directions. */
+void net_region_set(struct sim_node *node, unsigned region);
+unsigned net_region(const struct sim_node *node);
+void net_distance_set(struct world *world, unsigned a, unsigned b, struct net_distance distance);
 
 /* The look-up of every name that this node connects to takes so long from now on. */
 void net_lookup_slow(struct sim_node *node, uint64_t lookup_us);

@@ -19,6 +19,10 @@ enum {
     CONNECT_PORT_FIRST = 32768,   /* Of those who connect. */
 };
 
+/* Between regions, Linux grows a send buffer to 4 MiB, which must last for a whole round trip. A
+ * simulated window reopens as soon as the bytes arrive, so half of that gives the same speed. */
+enum { FAR_WINDOW_BYTES = 2 * 1024 * 1024 };
+
 struct env_listener {
     struct sim_node *node;
     struct env_listener *next, **link; /* node->net.listeners. */
@@ -73,7 +77,8 @@ static void conn_flush(struct env_conn *conn)
     if (conn->state != CONN_OPEN || conn->out.len == 0) return;
     if (conn->wire == NULL) return;
     struct way *way = &conn->wire->ways[conn->side];
-    size_t room = WINDOW_BYTES > way->window_bytes ? WINDOW_BYTES - way->window_bytes : 0;
+    size_t window = way_is_far(way) ? FAR_WINDOW_BYTES : WINDOW_BYTES;
+    size_t room = window > way->window_bytes ? window - way->window_bytes : 0;
     size_t unsent = way_unsent(way), more = unsent < UNSENT_BYTES ? UNSENT_BYTES - unsent : 0;
     if (room > more) room = more;
     if (room == 0) return; /* Goes on when the other end has received. */
@@ -92,6 +97,23 @@ static void conn_flush(struct env_conn *conn)
     way_send(way, CHUNK_BYTES, &part);
 }
 
+/* A distant receiver takes too long to be the only one that wakes the sender. */
+static void conn_await_link(struct env_conn *conn)
+{
+    if (conn->state != CONN_OPEN || conn->out.len == 0 || conn->wire == NULL) return;
+    struct way *way = &conn->wire->ways[conn->side];
+    if (way_is_far(way) && way->window_bytes < FAR_WINDOW_BYTES)
+        timer_heap_start(&conn->node->world->events, &way->idle, way->leaves_us);
+}
+
+void sim_conn_resume(struct way *way)
+{
+    struct env_conn *sender = way->wire->ends[way->side];
+    if (sender == NULL || sender->out.len == 0 || sender->in_sends) return;
+    sender->flush_due = true;
+    sim_node_ready(sender->node, &sender->ready);
+}
+
 static void send_run(struct env_task *task)
 {
     struct sim_node *node = CONTAINER_OF(task, struct sim_node, net.send);
@@ -100,6 +122,7 @@ static void send_run(struct env_task *task)
         node->net.sends = conn->next_send;
         conn->in_sends = false;
         conn_flush(conn);
+        conn_await_link(conn);
     }
 }
 
@@ -137,11 +160,7 @@ static void conn_receive(struct env_conn *conn, struct chunk *chunk)
     CHECK(chunk->kind == CHUNK_BYTES);
     struct wire *wire = conn->wire;
     wire->ways[1 - conn->side].window_bytes -= chunk->bytes.len;
-    struct env_conn *sender = wire->ends[1 - conn->side];
-    if (sender != NULL && sender->out.len > 0 && !sender->in_sends) {
-        sender->flush_due = true;
-        sim_node_ready(sender->node, &sender->ready);
-    }
+    sim_conn_resume(&wire->ways[1 - conn->side]);
     conn_received(conn, buf_bytes(&chunk->bytes));
 }
 

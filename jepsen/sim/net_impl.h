@@ -24,6 +24,7 @@ struct chunks {
 /* One direction of a wire, from the end of its side to the other one. */
 struct way {
     struct env_timer arrival; /* Of the first chunk; stopped while the link is cut. */
+    struct env_timer idle;    /* Between regions: the link has taken all that was sent. */
     struct wire *wire;
     int side; /* Of the end that sends. */
     struct chunks chunks;
@@ -75,6 +76,8 @@ void chunks_free(struct chunks *chunks);
 void way_send(struct way *way, enum chunk_kind kind, struct buf *bytes);
 /* Bytes sent that still wait for the link. */
 size_t way_unsent(const struct way *way);
+/* Whether its ends are in regions with a distance between them. */
+bool way_is_far(const struct way *way);
 /* Without ends; freed when both ends have left it. */
 struct wire *wire_create(struct world *world, struct sim_node *from, struct sim_node *to,
                          uint16_t port);
@@ -83,6 +86,8 @@ void wire_leave(struct wire *wire, int side);
 /* ---- net_conn.c ---- */
 /* A connection came to the second node; somebody listens and will be told. False: nobody. */
 bool sim_conn_came(struct wire *wire);
+/* The way has room again: its sender goes on, if it has more. */
+void sim_conn_resume(struct way *way);
 /* The connection ends for this reason; last: CHUNK_FIN tells the other end. */
 void sim_conn_end(struct env_conn *conn, int err, enum chunk_kind last);
 

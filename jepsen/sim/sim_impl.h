@@ -63,6 +63,7 @@ struct sim_net {
     struct env_listener *listeners;
     uint16_t port_next; /* For listeners without one. */
     uint64_t lookup_us; /* Before each connect. */
+    unsigned region;
 };
 
 /* What its turns and syncs take extra. */
@@ -118,6 +119,7 @@ struct world {
     unsigned nodes_count;
     struct link links[SIM_NODES_MAX][SIM_NODES_MAX]; /* From, to. */
     struct wire *wires;
+    struct net_distance distances[NET_REGIONS][NET_REGIONS];
     uint16_t port_next; /* Of those who connect. */
     struct job *job;    /* The one whose work function is running, or NULL. */
     world_write_cb *written;

@@ -341,3 +341,36 @@ Test(sim_net, the_same_seed_gives_the_same_run)
     cr_expect_neq(hashes[0], hashes[2]);
     cr_expect_neq(hashes[2], hashes[3]);
 }
+
+static size_t awaited_bytes;
+
+static bool echoed(void *arg)
+{
+    (void)arg;
+    return got.len >= awaited_bytes;
+}
+
+static uint64_t echo_ms(size_t bytes)
+{
+    uint64_t since_us = world_now_us(world);
+    void *zeroes = mem_zero(bytes);
+    awaited_bytes = got.len + bytes;
+    buf_put(env_conn_out(client_env, client), zeroes, bytes);
+    free(zeroes);
+    cr_assert(world_run_until(world, echoed, NULL, 10000000));
+    return (world_now_us(world) - since_us) / 1000;
+}
+
+Test(sim_net, regions_add_their_round_trip_and_late_packets)
+{
+    net_region_set(server_node, 1);
+    net_distance_set(world, 1, 0, (struct net_distance){.round_trip_us = 80000});
+    dial("server", PORT);
+    world_run_for(world, 100000);
+    net_heal(world);
+    cr_expect_eq(echo_ms(1), 80);
+    cr_expect_lt(echo_ms(1024 * 1024), 90, "what fits into the window takes one round trip");
+    cr_expect_gt(echo_ms(6 * 1024 * 1024), 2 * 80, "three windows take longer");
+    net_distance_set(world, 0, 1, (struct net_distance){80000, .late_ppm = 1000000});
+    cr_expect_eq(echo_ms(1), 80 + 2 * 280);
+}
