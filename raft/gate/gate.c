@@ -70,7 +70,8 @@ void gate_durable(struct gate *gate, batch_t durable)
 void gate_set_timing(struct gate *gate, const struct gate_timing *timing)
 {
     CHECK(timing->election_ms >= 2 * gate->config.heartbeat_ms);
-    bool changed = timing->election_ms != gate->timing.election_ms;
+    bool changed =
+        timing->election_ms != gate->timing.election_ms || timing->turn != gate->timing.turn;
     gate->timing = *timing;
     if (changed) gate_vote_retime(gate);
 }

@@ -162,10 +162,12 @@ void gate_share(struct gate *gate, size_t log_bytes, size_t held_bytes);
 
 /* Measurements that the group's timeouts adapt to. They affect liveness only, never safety. */
 struct gate_timing {
-    unsigned election_ms;  /* The election timeout. It covers the network, but no disk. */
-    unsigned own_sync_ms;  /* The slowest recent sync of this node, */
-    unsigned peer_sync_ms; /* and of any of its peers. */
-    bool reluctant;        /* This replica would be a slow leader, so the others campaign first. */
+    unsigned election_ms;   /* The election timeout. It covers the network, but no disk. */
+    unsigned own_sync_ms;   /* The slowest recent sync of this node, */
+    unsigned peer_sync_ms;  /* and of any of its peers. */
+    bool reluctant;         /* This replica would be a slow leader, so the others campaign first. */
+    unsigned round_trip_ms; /* To the farthest peer. */
+    unsigned turn; /* From 1: its place in the order of campaigns. 0: the default order applies. */
 };
 void gate_set_timing(struct gate *gate, const struct gate_timing *timing); /* timing: copied. */
 

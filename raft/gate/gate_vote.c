@@ -208,6 +208,7 @@ int gate_vote_timeout(struct gate *gate, int min, int max)
     }
     if (voters_count == 0) voters_count = 1; /* No members are known yet. */
     unsigned turn = (place + voters_count - 1 - gate->config.part % voters_count) % voters_count;
+    if (gate->timing.turn != 0) turn = (gate->timing.turn - 1) % voters_count;
     int share = (max - min) / (int)voters_count;
     return min + (int)turn * share +
            (int)env_random_below(gate->config.env, (uint64_t)share / 2 + 1);

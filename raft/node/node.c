@@ -257,4 +257,5 @@ void node_view(struct node *node, struct node_view *out)
     out->links = node->member.links;
     if (node->member.mover != NULL) out->cold = node_cold_status(node);
     out->seen = node->past.seen;
+    out->round_trip_ms = timing_measured_ms(&node->timing);
 }

@@ -126,6 +126,7 @@ struct node_view {
     const struct node *node; /* For node_key_usage. */
     uint64_t backup_ms;      /* Unix time of the last verified backup; 0: none is known here. */
     struct cold_status cold;
+    uint32_t round_trip_ms; /* To the farthest peer, as measured. */
 };
 void node_view(struct node *node, struct node_view *out);
 

@@ -330,6 +330,7 @@ static void member_json(const struct node_view *view, json_t *object)
     set(object, "raft_id", number(view->raft_id));
     set(object, "map", map_json(view->identity));
     set(object, "nodes", nodes_json(view));
+    set(object, "round_trip_ms", number(view->round_trip_ms));
     bool met = view->links != NULL && links_met(view->links);
     json_t *parts = json_array();
     for (unsigned i = 0; i < view->identity->parts_count; i++)

@@ -12,7 +12,7 @@
  *    "memory": {"limit_bytes": 1, "used_bytes": 1},
  *    "map": the cluster map that this node goes by, as raft/wire/identity.h has it,
  *    "nodes": [{"node": 1, "client": "HOST:PORT", "peer": "HOST:PORT", "connected": true}],
- *    "zone": "text" or null,
+ *    "zone": "text" or null, "round_trip_ms": 0 (to the farthest peer, as measured),
  *    "partitions": [{"part": 0, "id": 257 (of the replica; 0: this node has none),
  *        "role": "leader" | "candidate" | "follower", "term": 1,
  *        "durable_term": 1 (0: one is being written), "leader": 1 (0: unknown), "leads": true,

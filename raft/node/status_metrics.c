@@ -255,6 +255,23 @@ static void cold_metrics(const struct cold_status *cold, struct buf *out)
            cold->health->failures_count);
 }
 
+/* A partition that has no replica in the preferred zone is at home on the first of its row. */
+static void regions_metrics(const struct node_view *view, struct buf *out)
+{
+    const struct identity *map = view->identity;
+    if (map->lead_zones_count == 0 && map->round_trip_ms == 0) return;
+    bool outside = map->lead_zones_count > 0 && strcmp(view->config->zone, map->lead_zones[0]) != 0;
+    uint64_t count = 0;
+    for (unsigned p = 0; p < map->parts_count && outside; p++)
+        count += view->parts[p] != NULL && part_leads(view->parts[p]) &&
+                 identity_home(map, p) != map->node;
+    metric(out, "parley_logd_leads_failed_over", "gauge",
+           "Partitions that this node leads in place of a node in the preferred zone.", count);
+    metric(out, "parley_logd_round_trip_ms", "gauge",
+           "Measured round trip to the farthest node that shares a partition with this one.",
+           view->round_trip_ms);
+}
+
 void status_metrics(const struct node_view *view, struct buf *out)
 {
     struct serve_stats serve;
@@ -309,6 +326,7 @@ void status_metrics(const struct node_view *view, struct buf *out)
            "Unix time of the last verified backup. The value is 0 if no backup was verified, or if "
            "this node has no replica of partition 0.",
            view->backup_ms / 1000);
+    regions_metrics(view, out);
     cold_metrics(&view->cold, out);
     wal_metrics(view->wal, out);
     times_metrics(view, out);

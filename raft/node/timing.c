@@ -145,19 +145,30 @@ uint8_t timing_flags(const struct timing *timing)
 
 /* ---- timeouts ---- */
 
-/* The longest round trip to allow for. A late tick delays heartbeats just as the network does. */
-static uint32_t round_trip_ms(const struct node *node)
+static void round_trip_set(struct node *node)
 {
-    uint64_t ms = samples_median(&node->timing.lags);
+    uint64_t ms = 0;
     for (unsigned i = 0; i < node->identity.nodes_count; i++)
         ms = larger(ms, samples_median(&node->timing.peers[i].round_trips));
-    return (uint32_t)ms;
+    node->timing.measured_ms = (uint32_t)ms;
+    node->timing.round_trip_ms = (uint32_t)larger(ms, node->identity.round_trip_ms);
+}
+
+uint32_t timing_measured_ms(const struct timing *timing)
+{
+    return timing->measured_ms;
+}
+
+uint32_t timing_round_trip_ms(const struct timing *timing)
+{
+    return timing->round_trip_ms;
 }
 
 static void election_timeout_set(struct node *node, uint64_t now_ms)
 {
     struct timing *timing = &node->timing;
-    uint32_t trip_ms = round_trip_ms(node);
+    /* A late tick delays heartbeats just as the network does. */
+    uint64_t trip_ms = larger(timing->round_trip_ms, samples_median(&timing->lags));
     /* In whole ticks, so that it does not change with every sample. */
     uint64_t ms = TIMING_ROUND_TRIPS * trip_ms / NODE_HEARTBEAT_MS * (uint64_t)NODE_HEARTBEAT_MS;
     timing->election_ms = at_most(larger(ms, NODE_ELECTION_MS), TIMING_ELECTION_MS_MAX);
@@ -175,12 +186,15 @@ static void parts_inform(struct node *node)
     struct gate_timing measured = {
         .election_ms = timing->election_ms,
         .own_sync_ms = timing->sync_ms,
+        .round_trip_ms = timing->round_trip_ms,
         .reluctant = (timing->flags & (LINK_STATE_STALLED | LINK_STATE_SLOW)) != 0};
     for (unsigned i = 0; i < node->identity.nodes_count; i++)
         measured.peer_sync_ms = (unsigned)larger(measured.peer_sync_ms, timing->peers[i].sync_ms);
     if (MUTANT(timeouts_fixed)) measured = (struct gate_timing){.election_ms = NODE_ELECTION_MS};
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
+    for (unsigned i = 0; i < node->identity.parts_count; i++) {
+        measured.turn = balance_turn(&node->identity, i);
         part_set_timing(node->member.parts[i], &measured);
+    }
 }
 
 void timing_tick(struct node *node)
@@ -195,6 +209,7 @@ void timing_tick(struct node *node)
     wal_stats(node->member.wal, &stats);
     syncs_measure(timing, &stats, now_ms);
     flags_set(node, flags_find(node));
+    round_trip_set(node);
     election_timeout_set(node, now_ms);
     parts_inform(node);
 }

@@ -8,6 +8,9 @@
  * - Votes, a leader's first entry, transfers and promotions wait for syncs. The gate extends
  *   those timers by the measured sync times (struct gate_timing).
  *
+ * The cluster map may give a lower bound for the round trip. It also covers the moments after a
+ * start or a reconnect, when nothing has been measured.
+ *
  * Peers whose build knows LEVEL_PING are pinged; their reply includes their sync time.
  *
  * Thread: the loop's.
@@ -24,6 +27,7 @@ enum {
     /* Round trips in an election timeout, so that a retransmitted packet deposes no leader. */
     TIMING_ROUND_TRIPS = 6,
     TIMING_ELECTION_MS_MAX = 3000,
+    TIMING_ROUND_TRIP_MS_MAX = TIMING_ELECTION_MS_MAX / TIMING_ROUND_TRIPS,
     TIMING_SAMPLES = 5,        /* Their median counts, so a single pause changes no timeout. */
     TIMING_SYNC_MS_MAX = 2500, /* Timeouts stop growing here: syncs of 2 s, with a margin. */
     TIMING_WINDOW_MS = 5000,   /* A slow sync is remembered for one to two such windows. */
@@ -51,6 +55,8 @@ struct timing {
     uint64_t window_ms;                  /* When the current window began. */
     uint64_t peaks_us[2];                /* The slowest sync in it, and in the window before. */
     uint32_t sync_ms;                    /* The slowest recent sync. */
+    uint32_t measured_ms;                /* The round trip to the farthest peer, */
+    uint32_t round_trip_ms;              /* or the cluster map's if that is longer. */
     uint8_t flags;                       /* LINK_STATE_STALLED, _SLOW and _BEHIND. */
     unsigned election_ms;                /* The current election timeout, */
     uint64_t logged_ms;                  /* and when a change of it was last logged, */
@@ -67,5 +73,8 @@ void timing_entries_received(struct node *node, const struct part *part);
 MUST_CHECK int timing_ping_received(struct node *node, uint64_t from, struct slice bytes);
 MUST_CHECK int timing_pong_received(struct node *node, uint64_t from, struct slice bytes);
 uint8_t timing_flags(const struct timing *timing);
+/* The round trip to the farthest peer, as measured, and as the longer of that and the map's. */
+uint32_t timing_measured_ms(const struct timing *timing);
+uint32_t timing_round_trip_ms(const struct timing *timing);
 
 #endif /* RAFT_NODE_TIMING_H_ */

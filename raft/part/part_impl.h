@@ -45,10 +45,11 @@ struct leading {
     term_t campaign_term;          /* and for which term. */
 };
 
-void lead_changed(struct part *part); /* The gate says so, or this replica stopped. */
-void lead_settle(struct part *part);  /* End what the queues hold for a term that is over. */
-void lead_tick(struct part *part);    /* Look at the voters' disks; hand over if ours fails. */
-void lead_lost(struct part *part);    /* End what the queues hold. */
+void lead_changed(struct part *part);      /* The gate says so, or this replica stopped. */
+void lead_settle(struct part *part);       /* End what the queues hold for a term that is over. */
+void lead_tick(struct part *part);         /* Look at the voters' disks; hand over if ours fails. */
+bool lead_is_far(const struct part *part); /* Some peer is in another region. */
+void lead_lost(struct part *part);         /* End what the queues hold. */
 bool lead_settled(const struct part *part);  /* This node leads, and the queues know its term. */
 void lead_confirmed(struct part *part);      /* A majority says that this node leads. */
 void lead_tell(struct part *part);           /* To the observer, when it is news. */
@@ -61,7 +62,7 @@ const uint64_t *lead_voters(const struct part *part, unsigned *count);
 /* Hand leadership to this voter, because this replica is leaving. False: as for
  * part_hand_over_planned. */
 bool lead_hand_to(struct part *part, uint64_t heir);
-/* How far a member's log should be by now, given how long the peers' disks take. */
+/* How far a member's log should be by now, given the peers' disks and their distance. */
 index_t lead_expected_match(const struct part *part);
 void lead_stats(const struct part *part, struct part_stats *out);
 
@@ -96,6 +97,8 @@ struct proposals {
     bool slowed;                             /* take_bytes_max is set, for merging is behind. */
     uint64_t busy_count;                     /* Refused with ERR_BUSY. */
     struct part_times times;
+    uint64_t commit_us;    /* How long the last entry took from its proposal to its answers. */
+    struct env_timer pace; /* Between regions: runs for a moment after each proposal. */
     /* The memory of the entry that was proposed last, for the next one; a tick frees it. */
     struct entry spare;
     struct buf spare_encoded;

@@ -11,7 +11,10 @@
 #include "log/base/mutant.h"
 #include "raft/part/part_impl.h"
 
-enum { BEHIND_MAX = 256 }; /* Entries: a voter that lacks more has yet to catch up. */
+enum {
+    BEHIND_MAX = 256, /* Entries: a voter that lacks more has yet to catch up. */
+    FAR_MS = 10,      /* No round trip within a data center takes this long. */
+};
 
 /* ---- the election log ---- */
 
@@ -254,11 +257,12 @@ bool part_hand_to(struct part *part, uint64_t to, uint64_t calm_ms, index_t lag_
     if (!part_leads(part) || env_now_ms(part->env) - part->leading.since_ms < calm_ms) return false;
     if (gate_seeding(part->gate)) return false; /* The next leader would begin anew. */
     index_t match = gate_match(part->gate, to);
-    if (match == 0 || match + lag_max < gate_last_index(part->gate)) return false;
+    index_t expected = lead_is_far(part) ? lead_expected_match(part) : gate_last_index(part->gate);
+    if (match == 0 || match + lag_max < expected) return false;
     return transfer(part, to, "balancing leaders");
 }
 
-/* ---- disks that are slow ---- */
+/* ---- slow disks and distant peers ---- */
 
 void part_set_timing(struct part *part, const struct gate_timing *timing)
 {
@@ -269,11 +273,18 @@ void part_set_timing(struct part *part, const struct gate_timing *timing)
     if (part->gate != NULL) gate_set_timing(part->gate, &leading->timing);
 }
 
+bool lead_is_far(const struct part *part)
+{
+    return part->leading.timing.round_trip_ms >= FAR_MS;
+}
+
 static void last_index_note(struct part *part)
 {
     struct leading *leading = &part->leading;
     uint64_t now_ms = env_now_ms(part->env);
-    if (now_ms - leading->last_ms < gate_durable_ms(leading->timing.peer_sync_ms)) return;
+    unsigned answer_ms = gate_durable_ms(leading->timing.peer_sync_ms);
+    if (lead_is_far(part)) answer_ms += leading->timing.round_trip_ms;
+    if (now_ms - leading->last_ms < answer_ms) return;
     leading->last_ms = now_ms;
     leading->lasts[0] = leading->lasts[1];
     leading->lasts[1] = gate_last_index(part->gate);
@@ -283,7 +294,7 @@ index_t lead_expected_match(const struct part *part)
 {
     const struct leading *leading = &part->leading;
     index_t last = gate_last_index(part->gate);
-    bool slow = leading->timing.peer_sync_ms >= part->config.heartbeat_ms;
+    bool slow = leading->timing.peer_sync_ms >= part->config.heartbeat_ms || lead_is_far(part);
     return slow && leading->lasts[0] < last ? leading->lasts[0] : last;
 }
 

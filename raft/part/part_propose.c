@@ -21,6 +21,10 @@ enum {
      * appends a second, from 16 in flight on). Beyond, what arrives makes the next entry larger. */
     UNCOMMITTED_MAX = 4,
     UNAPPLIED_MAX = 8, /* Own entries proposed and not applied: apply must keep up. */
+    /* Between regions, four entries leave at once, and what comes next would wait a whole round
+     * trip before it is even proposed. So more may follow, evenly spaced over a commit. */
+    PACED_PER_COMMIT = 8,
+    PACED_MAX = UNCOMMITTED_MAX + 2 * PACED_PER_COMMIT,
 };
 
 /* ---- batches ---- */
@@ -253,12 +257,34 @@ static unsigned uncommitted_count(const struct part *part)
     return count;
 }
 
+/* Paced entries add to the number in flight, but not to the bytes that may be. */
+static bool window_has_room(const struct part *part)
+{
+    const struct proposals *p = &part->proposals;
+    unsigned uncommitted = uncommitted_count(part);
+    if (uncommitted < UNCOMMITTED_MAX) return p->inflight.count < UNAPPLIED_MAX;
+    if (!lead_is_far(part) || env_timer_started(&p->pace) || uncommitted >= PACED_MAX) return false;
+    size_t bytes = 0;
+    for (const struct part_batch *b = p->inflight.first; b != NULL; b = b->next)
+        bytes += b->bytes;
+    return p->inflight.count - uncommitted < UNAPPLIED_MAX - UNCOMMITTED_MAX &&
+           bytes < (UNCOMMITTED_MAX - 1) * (size_t)ENTRY_BYTES_MAX;
+}
+
+/* A commit needs only the nearest majority, so it may take less than the longest round trip. */
+static void pace_start(struct part *part)
+{
+    struct proposals *p = &part->proposals;
+    uint64_t ms = part->leading.timing.round_trip_ms;
+    if (p->commit_us != 0 && p->commit_us / 1000 < ms) ms = p->commit_us / 1000;
+    env_timer_start(part->env, &p->pace, ms < PACED_PER_COMMIT ? 1 : ms / PACED_PER_COMMIT);
+}
+
 /* The log is ready for one more entry. */
 static bool log_is_ready(const struct part *part)
 {
     return lead_settled(part) && gate_ready(part->gate) && !part_disk_lags(part) &&
-           !gate_transferring(part->gate) && part->proposals.inflight.count < UNAPPLIED_MAX &&
-           uncommitted_count(part) < UNCOMMITTED_MAX;
+           !gate_transferring(part->gate) && window_has_room(part);
 }
 
 /* Of files, proposed and not committed. */
@@ -327,6 +353,7 @@ void propose_run(struct part *part)
         batch->since_us = now_us;
         batch_spare(p, batch);
         inflight_push(p, batch);
+        if (lead_is_far(part)) pace_start(part);
     }
 }
 
@@ -356,6 +383,7 @@ void inflight_end(struct part *part, struct part_batch *batch, int err)
 {
     struct proposals *p = &part->proposals;
     uint64_t took_us = env_now_us(part->env) - batch->since_us;
+    p->commit_us = took_us;
     if (err == 0 && batch->kind == QUEUE_PROMPT)
         histogram_add(&p->times.committed, took_us, batch->txns_count);
     CHECK(batches_pop(&p->inflight) == batch);
@@ -450,9 +478,16 @@ void part_times_add(const struct part *part, struct part_times *sum)
     histogram_merge(&sum->committed, &part->proposals.times.committed);
 }
 
+static void pace_fired(struct env_timer *timer)
+{
+    struct part *part = CONTAINER_OF(timer, struct part, proposals.pace);
+    if (queued_bytes(&part->proposals) > 0) part_defer(part);
+}
+
 void propose_init(struct part *part)
 {
     struct proposals *p = &part->proposals;
+    env_timer_init(&p->pace, pace_fired);
     p->queue_bytes_max = PART_QUEUE_BYTES_MAX;
     p->take_bytes_max = SIZE_MAX;
     batches_init(&p->inflight);
@@ -472,6 +507,7 @@ static void batches_free(struct part_batches *list)
 void propose_free(struct part *part)
 {
     struct proposals *p = &part->proposals;
+    env_timer_stop(part->env, &p->pace);
     spares_free(p);
     batches_free(&p->inflight);
     for (unsigned i = 0; i < QUEUES; i++) {
