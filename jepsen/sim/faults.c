@@ -25,7 +25,7 @@ static void keep(void *arg)
 {
     struct faults *faults = arg;
     struct grid *grid = faults->grid;
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < faults->grid->parts_count; p++)
         if (grid_leader(grid, p) >= 0) faults->led_us[p] = world_now_us(grid->world);
     for (unsigned i = 0; i < grid->nodes_count; i++) {
         bool up = sim_node_up(fault_sim(faults, i)) && grid->nodes[i].why[0] == '\0';
@@ -44,6 +44,19 @@ static void keep(void *arg)
     world_at(grid->world, KEEP_US, keep, faults);
 }
 
+static bool replicas_keep_up(struct grid *grid, part_t p)
+{
+    int leader = grid_leader(grid, p);
+    if (leader < 0) return false;
+    index_t last = part_applied(grid_part(grid, (unsigned)leader, p));
+    for (unsigned i = 0; i < grid->nodes_count; i++) {
+        if (grid->nodes[i].spare || !grid_holds(grid, i, p)) continue;
+        struct part *part = grid_part(grid, i, p);
+        if (part == NULL || part_applied(part) + LAG_MAX < last) return false;
+    }
+    return true;
+}
+
 bool faults_all_well(const struct faults *faults)
 {
     if (!grid_moved(faults->grid) || fault_is_resizing(faults)) return false;
@@ -52,14 +65,9 @@ bool faults_all_well(const struct faults *faults)
         if (node->spare) continue;
         if (node->node == NULL || node->stopping || node->replacing) return false;
         if (faults->damaged[i] || faults->eio[i]) return false;
-        for (part_t p = 0; p < GRID_PARTS; p++) {
-            int leader = grid_leader(faults->grid, p);
-            struct part *part = grid_part(faults->grid, i, p);
-            if (leader < 0 || part == NULL) return false;
-            index_t last = part_applied(grid_part(faults->grid, (unsigned)leader, p));
-            if (grid_holds(faults->grid, i, p) && part_applied(part) + LAG_MAX < last) return false;
-        }
     }
+    for (part_t p = 0; p < faults->grid->parts_count; p++)
+        if (!replicas_keep_up(faults->grid, p)) return false;
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "log/base/level.h"
+#include "raft/client/layout.h"
 #include "raft/node/status.h"
 
 enum { SECOND_US = 1000000 };
@@ -79,11 +80,23 @@ static bool node_is_serving(void *arg)
 
 static const struct sim_program program = {node_boot, node_died};
 
+static void groups_form(const struct grid *grid, struct identity *map)
+{
+    char names[GRID_NODES_MAX][16], why[ROLL_WHY_BYTES];
+    const char *zones[GRID_NODES_MAX] = {0};
+    for (unsigned i = 0; i < map->nodes_count; i++) {
+        snprintf(names[i], sizeof(names[i]), "z%u", grid->nodes[i].zone);
+        if (grid->nodes[i].zone != 0) zones[i] = names[i];
+    }
+    map->replicas_count = (uint8_t)grid->replicas_count;
+    CHECK(layout_new_cluster(map, zones, 0, why) == 0);
+}
+
 /* All but the first node of a restored cluster join it, as those do that lost their disk. */
 static void map_put(struct grid *grid, uint64_t cluster, bool filled, struct buf *out)
 {
     struct identity map = {
-        .cluster = cluster, .version = 1, .level = grid->level, .parts_count = GRID_PARTS};
+        .cluster = cluster, .version = 1, .level = grid->level, .parts_count = grid->parts_count};
     for (unsigned i = 0; i < grid->nodes_count && !grid->nodes[i].spare; i++) {
         const struct grid_node *node = &grid->nodes[i];
         struct node_view view = {0};
@@ -95,6 +108,7 @@ static void map_put(struct grid *grid, uint64_t cluster, bool filled, struct buf
                                    .incarnation = view.folder != 0 ? 2 : 1,
                                    .folder = view.folder};
     }
+    if (grid_is_large(grid)) groups_form(grid, &map);
     identity_put_map(&map, out);
 }
 
@@ -139,6 +153,11 @@ static void map_give(struct grid *grid, uint64_t cluster, bool filled)
 static void grid_form(struct grid *grid)
 {
     map_give(grid, 0xaa, false);
+    /* Looking at every replica after every event would take a large grid minutes. */
+    for (unsigned ms = 0; grid->parts_count > GRID_PARTS && !grid_settled(grid); ms += 50) {
+        CHECK(ms < 20000);
+        world_run_for(grid->world, 50000);
+    }
     CHECK(world_run_until(grid->world, settled, grid, 20 * SECOND_US));
 }
 
@@ -166,12 +185,16 @@ void grid_wipe(struct grid *grid, unsigned members_count)
 void grid_set_up_with(struct grid *grid, const struct grid_options *options)
 {
     unsigned nodes_count = options->nodes_count;
-    *grid = (struct grid){.world = world_create(options->seed),
-                          .nodes_count = nodes_count,
-                          .memory_bytes = options->memory_bytes,
-                          .has_bucket = options->has_bucket,
-                          .level = options->level,
-                          .loud = getenv("GRID_LOUD") != NULL};
+    CHECK(nodes_count <= GRID_NODES_MAX);
+    *grid =
+        (struct grid){.world = world_create(options->seed),
+                      .nodes_count = nodes_count,
+                      .parts_count = options->parts_count != 0 ? options->parts_count : GRID_PARTS,
+                      .memory_bytes = options->memory_bytes,
+                      .has_bucket = options->has_bucket,
+                      .level = options->level,
+                      .loud = getenv("GRID_LOUD") != NULL};
+    if (grid_is_large(grid)) grid->replicas_count = 3;
     sim_bucket_init(&grid->bucket, grid->world, options->seed);
     world_observe_writes(grid->world, options->written, options->written_arg);
     struct env_address addresses[GRID_NODES_MAX];
@@ -179,6 +202,7 @@ void grid_set_up_with(struct grid *grid, const struct grid_options *options)
         struct grid_node *node = &grid->nodes[i];
         *node = (struct grid_node){.grid = grid, .number = i + 1};
         node->spare = i >= nodes_count - options->spare_count;
+        if (options->zones_count != 0) node->zone = 1 + i % options->zones_count;
         if (options->keys != NULL) node->keys = options->keys[i];
         snprintf(node->name, sizeof(node->name), "n%u", i + 1);
         node->sim = sim_node_create(grid->world, node->name, &program, node);
@@ -212,8 +236,8 @@ void grid_set_up_spare(struct grid *grid, unsigned level, uint64_t seed, unsigne
 {
     grid_set_up_with(grid, &(struct grid_options){.level = level,
                                                   .seed = seed,
-                                                  .nodes_count = GRID_NODES_MAX,
-                                                  .spare_count = GRID_NODES_MAX - members_count,
+                                                  .nodes_count = GRID_MACHINES,
+                                                  .spare_count = GRID_MACHINES - members_count,
                                                   .memory_bytes = memory_bytes});
 }
 
@@ -296,7 +320,7 @@ bool grid_replaced(struct grid *grid, unsigned n)
     uint64_t now_us = world_now_us(grid->world);
     if (!node->replacing || node->asking || now_us < node->ask_us) return !node->replacing;
     node->asking = true;
-    node->ask_us = now_us + SECOND_US / 10;
+    node->ask_us = now_us + (grid->parts_count > 64 ? SECOND_US : SECOND_US / 10);
     node->replace = (struct client_replace){
         .node = (uint8_t)node->number, .deadline_ms = 2000, .done = replace_done};
     if (grid->moved) node->replace.at = grid_address(node, GRID_CLIENT_PORT);
@@ -317,15 +341,13 @@ static void raise_done(struct client_txn *txn, int err, const struct outcome *ou
 
 bool grid_raised(struct grid *grid)
 {
-    const struct identity *newest = NULL;
+    const struct identity *newest = grid_map(grid);
     bool all = client_level(grid->client) == LEVEL_MAX;
     for (unsigned i = 0; i < grid->nodes_count; i++) {
         struct node_view view = {0};
         if (grid->nodes[i].spare) continue;
         if (grid->nodes[i].node != NULL) node_view(grid->nodes[i].node, &view);
         all = all && view.identity != NULL && view.identity->level == LEVEL_MAX;
-        if (view.identity != NULL && (newest == NULL || view.identity->version > newest->version))
-            newest = view.identity;
     }
     if (all || grid->raising || newest == NULL || newest->level == LEVEL_MAX) return all;
     struct identity map = *newest;
@@ -393,6 +415,19 @@ struct part *grid_part(struct grid *grid, unsigned node, part_t part)
     return view.identity == NULL ? NULL : view.parts[part];
 }
 
+const struct identity *grid_map(const struct grid *grid)
+{
+    const struct identity *newest = NULL;
+    for (unsigned i = 0; i < grid->nodes_count; i++) {
+        struct node_view view = {0};
+        if (!grid->nodes[i].spare && grid->nodes[i].node != NULL)
+            node_view(grid->nodes[i].node, &view);
+        if (view.identity != NULL && (newest == NULL || view.identity->version > newest->version))
+            newest = view.identity;
+    }
+    return newest;
+}
+
 bool grid_holds(struct grid *grid, unsigned node, part_t part)
 {
     struct node_view view = {0};
@@ -419,22 +454,22 @@ static bool part_settled(struct grid *grid, part_t number)
     for (unsigned i = 0; i < grid->nodes_count; i++) {
         struct part *part = grid_part(grid, i, number);
         if (grid->nodes[i].spare) continue;
-        if (part == NULL || part_applied(part) != (grid_holds(grid, i, number) ? stats.last : 0))
-            return false;
+        bool holds = grid_holds(grid, i, number);
+        if (part == NULL ? holds : part_applied(part) != (holds ? stats.last : 0)) return false;
     }
     return true;
 }
 
 bool grid_settled(struct grid *grid)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < grid->parts_count; p++)
         if (!part_settled(grid, p)) return false;
     return true;
 }
 
 bool grid_balanced(struct grid *grid)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < grid->parts_count; p++) {
         struct node_view view;
         int leader = grid_leader(grid, p);
         if (leader < 0) return false;
@@ -446,7 +481,7 @@ bool grid_balanced(struct grid *grid)
 
 void grid_check_history(struct grid *grid)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < grid->parts_count; p++) {
         const struct store_facts *first = NULL;
         for (unsigned i = 0; i < grid->nodes_count; i++) {
             struct part *part = grid_part(grid, i, p);

@@ -14,12 +14,25 @@
 #include "raft/node/node.h"
 
 enum {
-    GRID_PARTS = 4,
-    GRID_NODES_MAX = 5,
+    GRID_PARTS = 4,    /* Unless grid_options says otherwise. */
+    GRID_MACHINES = 5, /* The size of a small grid with spare machines. */
+    GRID_NODES_MAX = NODES_MAX,
     GRID_CLIENT_PORT = 7000, /* Of a node that moved: this or the next. */
     GRID_PEER_PORT = 7100,   /* The same. */
     GRID_PLACES = 4,         /* That makes 4 pairs of ports. */
 };
+
+typedef uint64_t nodes_t; /* A set of nodes: bit 0 is the first one. */
+
+static inline nodes_t nodes_one(unsigned node)
+{
+    return (nodes_t)1 << node;
+}
+
+static inline unsigned nodes_size(nodes_t nodes)
+{
+    return (unsigned)__builtin_popcountll(nodes);
+}
 
 struct grid_node {
     struct grid *grid;
@@ -49,10 +62,11 @@ struct grid_node {
 /* Nodes or replicas that are being changed: grid_resize.c's. */
 struct grid_resizing {
     bool on;
-    unsigned nodes;  /* That it names: a bit for each, from 0. */
-    unsigned count;  /* Of changes begun. */
-    bool asking;     /* req is open. */
-    uint64_t ask_us; /* Not again before. */
+    nodes_t nodes;                       /* That it names. */
+    unsigned count;                      /* Of changes begun. */
+    unsigned added_count, removed_count; /* Nodes, in all changes that are over. */
+    bool asking;                         /* req is open. */
+    uint64_t ask_us;                     /* Not again before. */
     struct client_resize req;
     int err;       /* Of the last answer, */
     char why[256]; /* and its words. */
@@ -61,6 +75,7 @@ struct grid_resizing {
 struct grid {
     struct world *world;
     unsigned nodes_count; /* Spare ones too. */
+    unsigned parts_count;
     size_t memory_bytes;
     struct grid_node nodes[GRID_NODES_MAX];
     struct grid_node copy; /* Of one of them, once grid_copy_make was called. */
@@ -79,8 +94,8 @@ struct grid {
     unsigned clients_closing; /* Those before it. */
     struct grid_resizing resizing;
     unsigned replicas_count; /* As the last change that is over left them; 0: on every node. */
-    unsigned drained;        /* A bit for each node. */
-    bool loud;               /* Nodes' lines go to stderr. */
+    nodes_t drained;
+    bool loud; /* Nodes' lines go to stderr. */
     /* Hear the nodes' lines; line: borrowed until return. NULL: nobody does. */
     void (*heard)(void *arg, const struct grid_node *node, struct slice line);
     void *heard_arg;
@@ -92,7 +107,7 @@ void grid_set_up(struct grid *grid, uint64_t seed, unsigned nodes_count, size_t 
 /* The same with a cluster of that level, in place of LEVEL_MAX. */
 void grid_set_up_at(struct grid *grid, unsigned level, uint64_t seed, unsigned nodes_count,
                     size_t memory_bytes);
-/* The same with GRID_NODES_MAX machines: those beyond members_count are spare, and run on empty
+/* The same with GRID_MACHINES machines: those beyond members_count are spare, and run on empty
  * disks. */
 void grid_set_up_spare(struct grid *grid, unsigned level, uint64_t seed, unsigned members_count,
                        size_t memory_bytes);
@@ -101,6 +116,8 @@ struct grid_options {
     unsigned level;
     uint64_t seed;
     unsigned nodes_count;
+    unsigned parts_count; /* 0: GRID_PARTS. */
+    unsigned zones_count; /* The nodes take turns in this many zones; 0: they have none. */
     unsigned spare_count; /* This many of them, the last ones, are spare. */
     size_t memory_bytes;
     bool has_bucket;
@@ -108,7 +125,8 @@ struct grid_options {
     world_write_cb *written;      /* For world_observe_writes; may be NULL. */
     void *written_arg;
 };
-/* The general form of the three functions above. */
+/* The general form of the three functions above. A grid of more than seven machines keeps three
+ * replicas of each partition, and has node groups while more than seven are members. */
 void grid_set_up_with(struct grid *grid, const struct grid_options *options);
 void grid_tear_down(struct grid *grid);
 /* The cluster is gone: all machines run on empty disks, those beyond members_count are spare, and
@@ -129,20 +147,24 @@ void grid_replace(struct grid *grid, unsigned node);
  * then, after whatever happened meanwhile: it is the operator who looks, and asks again. */
 bool grid_replaced(struct grid *grid, unsigned node);
 
-/* Add these spare nodes (a bit for each, from 0), each on a new disk; or remove these members. What
+/* Add these spare nodes (from 0), each on a new disk; or remove these members. What
  * was under way before is given up. */
-void grid_add(struct grid *grid, unsigned nodes);
-void grid_remove(struct grid *grid, unsigned nodes);
+void grid_add(struct grid *grid, nodes_t nodes);
+void grid_remove(struct grid *grid, nodes_t nodes);
 /* The same for the other changes. nodes: to drain or undrain; replicas_count: to have. */
-void grid_place(struct grid *grid, enum resize_kind kind, unsigned nodes, unsigned replicas_count);
+void grid_place(struct grid *grid, enum resize_kind kind, nodes_t nodes, unsigned replicas_count);
 /* True when that is done. Call it again and again, as `parley cluster add` and the others ask. */
 bool grid_resized(struct grid *grid);
-/* The nodes that are not spare, a bit for each. */
-unsigned grid_members(const struct grid *grid);
+/* The nodes that are not spare. */
+nodes_t grid_members(const struct grid *grid);
 /* How many disks may be lost now: a minority of the smaller groups, while their size changes. */
 unsigned grid_bears(const struct grid *grid);
 /* Some nodes to add, remove, drain or undrain, that leave a size which is allowed; 0: none do. */
-unsigned grid_pick(const struct grid *grid, enum resize_kind kind, uint64_t dice);
+nodes_t grid_pick(const struct grid *grid, enum resize_kind kind, uint64_t dice);
+/* Whether the grid has more machines than a cluster without node groups can have. */
+bool grid_is_large(const struct grid *grid);
+/* The newest cluster map that any member has; NULL: none is up. */
+const struct identity *grid_map(const struct grid *grid);
 /* Whether a member is to have a replica of the partition, by its own map. */
 bool grid_holds(struct grid *grid, unsigned node, part_t part);
 
@@ -180,6 +202,7 @@ bool grid_balanced(struct grid *grid);
 void grid_check_history(struct grid *grid);
 /* Which node (from 0) leads a partition; -1: none does. */
 int grid_leader(struct grid *grid, part_t part);
+/* NULL: the node is down or of no cluster, or it has node groups and no such replica. */
 struct part *grid_part(struct grid *grid, unsigned node, part_t part);
 
 #endif /* JEPSEN_SIM_GRID_H_ */

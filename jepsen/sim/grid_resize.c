@@ -5,31 +5,37 @@
 #include <stdio.h>
 
 #include "jepsen/sim/grid.h"
+#include "jepsen/sim/splitmix.h"
 
-enum { ASK_MS = 500, AGAIN_US = 50000 };
+enum {
+    ASK_MS = 500,
+    AGAIN_US = 50000, /* For every 64 partitions: each step reads the status of all nodes. */
+    UNUSED_MAX = 7,   /* A large grid keeps all but this many machines in use. */
+};
 
-static unsigned count_of(unsigned nodes)
+bool grid_is_large(const struct grid *grid)
 {
-    return (unsigned)__builtin_popcount(nodes);
+    return grid->nodes_count > LEGACY_NODES_MAX;
 }
 
-unsigned grid_members(const struct grid *grid)
+nodes_t grid_members(const struct grid *grid)
 {
-    unsigned members = 0;
+    nodes_t members = 0;
     for (unsigned i = 0; i < grid->nodes_count; i++)
-        if (!grid->nodes[i].spare) members |= 1u << i;
+        if (!grid->nodes[i].spare) members |= nodes_one(i);
     return members;
 }
 
-static unsigned replicas_of(unsigned wanted_count, unsigned usable)
+static unsigned replicas_of(unsigned wanted_count, nodes_t usable)
 {
-    return wanted_count != 0 && wanted_count < count_of(usable) ? wanted_count : count_of(usable);
+    return wanted_count != 0 && wanted_count < nodes_size(usable) ? wanted_count
+                                                                  : nodes_size(usable);
 }
 
 unsigned grid_bears(const struct grid *grid)
 {
     const struct grid_resizing *resizing = &grid->resizing;
-    unsigned usable = grid_members(grid) & ~resizing->nodes & ~grid->drained;
+    nodes_t usable = grid_members(grid) & ~resizing->nodes & ~grid->drained;
     unsigned count = replicas_of(grid->replicas_count, usable);
     if (resizing->on && resizing->req.kind == RESIZE_REPLICAS &&
         replicas_of(resizing->req.replicas_count, usable) < count)
@@ -37,32 +43,73 @@ unsigned grid_bears(const struct grid *grid)
     return (count - 1) / 2;
 }
 
-static bool is_allowed(const struct grid *grid, enum resize_kind kind, unsigned nodes)
+static bool is_allowed(const struct grid *grid, enum resize_kind kind, nodes_t nodes)
 {
-    unsigned members = grid_members(grid), drained = grid->drained;
-    const unsigned choices[] = {[RESIZE_ADD] = ~members,
-                                [RESIZE_REMOVE] = members,
-                                [RESIZE_DRAIN] = members & ~drained,
-                                [RESIZE_UNDRAIN] = drained};
+    nodes_t members = grid_members(grid), drained = grid->drained;
+    const nodes_t choices[] = {[RESIZE_ADD] = ~members,
+                               [RESIZE_REMOVE] = members,
+                               [RESIZE_DRAIN] = members & ~drained,
+                               [RESIZE_UNDRAIN] = drained};
     if ((nodes & ~choices[kind]) != 0) return false;
     *(kind == RESIZE_ADD || kind == RESIZE_REMOVE ? &members : &drained) ^= nodes;
-    return count_of(members & ~drained) >= 3 ||
-           (count_of(members) == 1 && (members & drained) == 0);
+    return nodes_size(members & ~drained) >= 3 ||
+           (nodes_size(members) == 1 && (members & drained) == 0);
 }
 
-unsigned grid_pick(const struct grid *grid, enum resize_kind kind, uint64_t dice)
+/* Returns up to `count` of the nodes in `from`. */
+static nodes_t some_of(nodes_t from, unsigned count, struct splitmix *chance)
 {
-    unsigned sets[1 << GRID_NODES_MAX], count = 0;
-    for (unsigned nodes = 1; nodes < 1u << grid->nodes_count; nodes++)
+    while (nodes_size(from) > count)
+        from &= ~nodes_one((unsigned)splitmix_below(chance, GRID_NODES_MAX));
+    return from;
+}
+
+/* Returns a node together with the rest of its node group. */
+static nodes_t with_its_group(const struct grid *grid, nodes_t one)
+{
+    const struct identity *map = grid_map(grid);
+    nodes_t groups[UINT8_MAX + 1] = {0};
+    for (unsigned i = 0; map != NULL && i < map->nodes_count; i++)
+        groups[map->nodes[i].group] |= nodes_one(map->nodes[i].number - 1u);
+    for (unsigned group = 1; group < ARRAY_COUNT(groups); group++)
+        if (groups[group] & one) return groups[group] & grid_members(grid);
+    return one;
+}
+
+/* Three times in four this is a whole node group, and otherwise a single node. */
+static nodes_t pick_in_large(const struct grid *grid, enum resize_kind kind, uint64_t dice)
+{
+    struct splitmix chance = {dice};
+    bool whole = dice % 4 != 1;
+    nodes_t members = grid_members(grid), usable = members & ~grid->drained;
+    nodes_t spare = (UINT64_MAX >> (64 - grid->nodes_count)) & ~members;
+    if (kind == RESIZE_ADD) return some_of(spare, whole ? grid->replicas_count : 1, &chance);
+    if (kind == RESIZE_UNDRAIN) return grid->drained;
+    nodes_t nodes = some_of(kind == RESIZE_REMOVE ? members : usable, 1, &chance);
+    if (whole) nodes = with_its_group(grid, nodes) & (kind == RESIZE_REMOVE ? members : usable);
+    unsigned left_count = nodes_size(usable & ~nodes);
+    return left_count >= 3 && left_count + UNUSED_MAX >= grid->nodes_count ? nodes : 0;
+}
+
+nodes_t grid_pick(const struct grid *grid, enum resize_kind kind, uint64_t dice)
+{
+    if (grid_is_large(grid)) return pick_in_large(grid, kind, dice);
+    nodes_t sets[1 << LEGACY_NODES_MAX];
+    unsigned count = 0;
+    for (nodes_t nodes = 1; nodes < nodes_one(grid->nodes_count); nodes++)
         if (is_allowed(grid, kind, nodes)) sets[count++] = nodes;
     return count == 0 ? 0 : sets[dice % count];
 }
 
-void grid_place(struct grid *grid, enum resize_kind kind, unsigned nodes, unsigned replicas_count)
+void grid_place(struct grid *grid, enum resize_kind kind, nodes_t nodes, unsigned replicas_count)
 {
     struct grid_resizing *resizing = &grid->resizing;
     CHECK(!resizing->asking);
-    *resizing = (struct grid_resizing){.on = true, .nodes = nodes, .count = resizing->count + 1};
+    *resizing = (struct grid_resizing){.on = true,
+                                       .nodes = nodes,
+                                       .count = resizing->count + 1,
+                                       .added_count = resizing->added_count,
+                                       .removed_count = resizing->removed_count};
     struct client_resize *req = &resizing->req;
     req->kind = kind;
     req->replicas_count = replicas_count;
@@ -73,7 +120,7 @@ void grid_place(struct grid *grid, enum resize_kind kind, unsigned nodes, unsign
     }
 }
 
-void grid_add(struct grid *grid, unsigned nodes)
+void grid_add(struct grid *grid, nodes_t nodes)
 {
     CHECK((nodes & grid_members(grid)) == 0);
     grid_place(grid, RESIZE_ADD, nodes, 0);
@@ -84,7 +131,7 @@ void grid_add(struct grid *grid, unsigned nodes)
     }
 }
 
-void grid_remove(struct grid *grid, unsigned nodes)
+void grid_remove(struct grid *grid, nodes_t nodes)
 {
     grid_place(grid, RESIZE_REMOVE, nodes, 0);
 }
@@ -103,6 +150,8 @@ static void resize_done(struct client_resize *req, int err, const char *why)
         grid->nodes[i].spare = true;
         grid->nodes[i].replacing = false;
     }
+    if (req->kind == RESIZE_ADD) resizing->added_count += nodes_size(resizing->nodes);
+    if (req->kind == RESIZE_REMOVE) resizing->removed_count += nodes_size(resizing->nodes);
     if (req->kind == RESIZE_REPLICAS) grid->replicas_count = req->replicas_count;
     grid->drained = req->kind == RESIZE_DRAIN ? grid->drained | resizing->nodes
                                               : grid->drained & ~resizing->nodes;
@@ -118,7 +167,7 @@ bool grid_resized(struct grid *grid)
     if (resizing->asking || now_us < resizing->ask_us) return false;
     if (client_partitions(grid->client) == 0) return false;
     resizing->asking = true;
-    resizing->ask_us = now_us + AGAIN_US;
+    resizing->ask_us = now_us + (uint64_t)AGAIN_US * (1 + grid->parts_count / 64);
     resizing->req.deadline_ms = ASK_MS;
     resizing->req.done = resize_done;
     client_resize(grid->client, &resizing->req);

@@ -56,7 +56,7 @@ struct liveness {
     bool all_slow;       /* Every disk is. */
     uint64_t slowest_us; /* The longest time that a probe took. */
     int victim;          /* The node that crashed, or -1. */
-    struct probe probes[GRID_PARTS];
+    struct probe probes[PARTITIONS_MAX];
     unsigned attempts_count;
     char violation[256];
 };
@@ -116,7 +116,7 @@ static void probe_step(struct liveness *l, part_t part)
 /* Only attempts that start from now on count. */
 static void probes_restart(struct liveness *l)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < l->grid->parts_count; p++) {
         struct probe *probe = &l->probes[p];
         probe->since_us = now_us(l);
         probe->attempt = NULL;
@@ -126,7 +126,7 @@ static void probes_restart(struct liveness *l)
 
 static bool probes_succeeded(const struct liveness *l)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < l->grid->parts_count; p++)
         if (l->probes[p].acks_count < PROBES_AFTER_CRASH) return false;
     return true;
 }
@@ -176,7 +176,7 @@ static void resize_begin(struct liveness *l)
 static void crash(struct liveness *l)
 {
     enum fault_kind how = splitmix_below(&l->chance, 2) == 0 ? FAULT_kill : FAULT_power;
-    part_t part = (part_t)splitmix_below(&l->chance, GRID_PARTS);
+    part_t part = (part_t)splitmix_below(&l->chance, l->grid->parts_count);
     l->victim = grid_bears(l->grid) > 0 ? grid_leader(l->grid, part) : -1;
     if (l->victim < 0) return;
     faults_inject(l->faults, how, (unsigned)l->victim, 0);
@@ -190,11 +190,12 @@ static void crash(struct liveness *l)
 static bool victim_caught_up(struct liveness *l)
 {
     bool caught_up = true;
-    for (part_t p = 0; p < GRID_PARTS && l->victim >= 0; p++) {
+    for (part_t p = 0; p < l->grid->parts_count && l->victim >= 0; p++) {
         int leader = grid_leader(l->grid, p);
         struct part *part = grid_part(l->grid, (unsigned)l->victim, p);
-        if (part == NULL || leader < 0) caught_up = false;
-        if (part == NULL || leader < 0 || !grid_holds(l->grid, (unsigned)l->victim, p)) continue;
+        bool holds = grid_holds(l->grid, (unsigned)l->victim, p);
+        if ((holds && part == NULL) || leader < 0) caught_up = false;
+        if (part == NULL || leader < 0 || !holds) continue;
         struct part *leading = grid_part(l->grid, (unsigned)leader, p);
         if (part_applied(part) + UNAPPLIED_MAX >= part_applied(leading)) continue;
         caught_up = false;
@@ -246,7 +247,7 @@ static void recovery_step(struct liveness *l)
 bool liveness_step(struct liveness *l)
 {
     if (l->phase == PHASE_OVER) return true;
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < l->grid->parts_count; p++)
         probe_step(l, p);
     if (l->phase == PHASE_SLOW && now_us(l) >= l->phase_us) {
         crash(l);
@@ -255,7 +256,7 @@ bool liveness_step(struct liveness *l)
         if (!probes_succeeded(l) || now_us(l) - l->phase_us < DOWN_US) return false;
         /* Applying takes no virtual time, so only a slow CPU keeps the node behind for a while. */
         if (l->victim >= 0 && l->sync_us == 0) cpu_slow_down(l, (unsigned)l->victim);
-        for (part_t p = 0; p < GRID_PARTS; p++)
+        for (part_t p = 0; p < l->grid->parts_count; p++)
             l->probes[p].builds_backlog = false;
         faults_end(l->faults);
         faults_inject(l->faults, FAULT_gray, 0, 0);
@@ -275,10 +276,10 @@ struct liveness *liveness_begin(struct grid *grid, struct faults *faults, struct
                            .trace = trace,
                            .chance = splitmix_stream(seed, CHANCE_LIVENESS, 0),
                            .bound_us = QUICK_BOUND_US};
-    for (unsigned n = 0, named = 0; named < GRID_PARTS; n++) {
+    for (unsigned n = 0, named = 0; named < grid->parts_count; n++) {
         char *stream = l->probes[named].stream;
         snprintf(stream, sizeof(l->probes[0].stream), "probe%u", n);
-        if (partition_of(slice_str(stream), GRID_PARTS) == named) named++;
+        if (partition_of(slice_str(stream), grid->parts_count) == named) named++;
     }
     probes_restart(l);
     faults_inject(faults, FAULT_gray, 0, 0);

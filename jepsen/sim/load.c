@@ -7,7 +7,7 @@
 #include "jepsen/sim/load_impl.h"
 #include "log/base/pack.h"
 
-enum { CHANCE_LOAD = 0x10ad, MARKER_AT = 24 };
+enum { CHANCE_LOAD = 0x10ad, MARKER_AT = 24, SLOW_PAUSE_US = 2000000 };
 
 int64_t load_now_ns(const struct load *load)
 {
@@ -179,6 +179,55 @@ static void devices_begin(struct load *load)
     }
 }
 
+static void stream_name(struct load *load, struct load_stream *stream, char kind, uint16_t number)
+{
+    snprintf(stream->name, sizeof(stream->name), "%c/" LOAD_MARKER "%u", kind, number);
+    stream->part = partition_of(slice_str(stream->name), load->grid->parts_count);
+}
+
+static void streams_name(struct load *load)
+{
+    for (unsigned i = 0; i < load->streams_count; i++) {
+        stream_name(load, &load->streams[i], i % 2 == 0 ? 's' : 'f', (uint16_t)(i + 1));
+        load->streams[i].log = history_word(load->history, load->streams[i].name);
+    }
+    load->all_streams_count = load->streams_count;
+}
+
+/* A small grid has workers on all partitions, and a larger one on those of the busy streams. */
+static void feeds_choose(struct load *load)
+{
+    for (part_t p = 0; p < load->grid->parts_count; p++) {
+        bool used = load->grid->parts_count <= GRID_PARTS;
+        for (unsigned i = 0; i < load->streams_count; i++)
+            used |= load->streams[i].part == p;
+        if (used) load->feeds[load->feeds_count++] = p;
+    }
+}
+
+/* The busy streams are in a few partitions. These writers make a fault visible in any other. */
+static void slow_writers_begin(struct load *load)
+{
+    for (part_t p = 0; p < load->grid->parts_count; p++) {
+        struct load_stream *stream = &load->streams[load->all_streams_count++];
+        uint16_t number = LOAD_STREAMS_MAX;
+        do
+            stream_name(load, stream, 's', ++number);
+        while (stream->part != p);
+        stream->log = history_word(load->history, stream->name);
+        struct writer *w = &load->writers[load->writers_count++];
+        *w = (struct writer){.load = load,
+                             .stream = stream,
+                             .number = load->writers_count,
+                             .chance = {splitmix_next(&load->chance)},
+                             .window = 1,
+                             .pause_us = SLOW_PAUSE_US};
+        w->client = load_any_client(load, &w->chance);
+        snprintf(w->producer, sizeof(w->producer), "p%u", load->writers_count);
+        writer_begin(w);
+    }
+}
+
 struct load *load_create(struct grid *grid, uint64_t seed, struct history *history,
                          struct trace *trace)
 {
@@ -192,18 +241,17 @@ struct load *load_create(struct grid *grid, uint64_t seed, struct history *histo
     load->streams_count = between(&load->chance, 1, LOAD_STREAMS_MAX);
     load->writers_count = between(&load->chance, 3, LOAD_WRITERS_MAX);
     load->trims = splitmix_below(&load->chance, 2) == 0;
+    load->streams = mem_zero((LOAD_STREAMS_MAX + grid->parts_count) * sizeof(*load->streams));
+    load->writers = mem_zero((LOAD_WRITERS_MAX + grid->parts_count) * sizeof(*load->writers));
+    streams_name(load);
+    feeds_choose(load);
     load_clients_open(load);
-    for (unsigned i = 0; i < load->streams_count; i++) {
-        snprintf(load->streams[i].name, sizeof(load->streams[i].name), "%c/" LOAD_MARKER "%u",
-                 i % 2 == 0 ? 's' : 'f', (uint8_t)(i + 1));
-        load->streams[i].log = history_word(history, load->streams[i].name);
-        load->streams[i].part = partition_of(slice_str(load->streams[i].name), GRID_PARTS);
-    }
     writers_begin(load);
     askers_begin(load);
     followers_begin(load);
     devices_begin(load);
     heavy_begin(load);
+    if (grid->parts_count > GRID_PARTS) slow_writers_begin(load);
     return load;
 }
 
@@ -284,5 +332,7 @@ void load_destroy(struct load *load)
         env_timer_stop(load->env, &load->devices[i].again);
     heavy_free(load);
     load_clients_close(load);
+    free(load->streams);
+    free(load->writers);
     free(load);
 }

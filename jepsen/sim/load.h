@@ -11,7 +11,8 @@
  *   erasers      wipe payloads
  *   trimmers     drop the first records, in half of the runs
  *   devices      say that they are there (sessions), signal, go, come back through another library
- *   workers      of a feed, one on each machine for each partition
+ *   workers      of a feed, one on each machine for each partition that they use
+ *   slow writers one for each partition, if there are more than GRID_PARTS
  *   one more     asks for as much at once as the format allows, on streams of its own
  * Machines die (FAULT_client) with all that their libraries knew; who asked through them goes on
  * through others, but for workers and some writers, who live there and die too.

@@ -16,8 +16,8 @@ static void tell(const struct load_client *client, const char *what)
 /* Nodes where they are first; then some where they may be after they moved. */
 static unsigned addresses_fill(const struct grid *grid, struct env_address out[NODES_MAX])
 {
-    unsigned count = 0;
-    for (; count < LEGACY_NODES_MAX && count < 2 * grid->nodes_count; count++) {
+    unsigned count = 0, most = grid_is_large(grid) ? grid->nodes_count : LEGACY_NODES_MAX;
+    for (; count < most && count < 2 * grid->nodes_count; count++) {
         out[count].port = (uint16_t)(GRID_CLIENT_PORT + count / grid->nodes_count);
         snprintf(out[count].host, sizeof(out[count].host), "%s",
                  grid->nodes[count % grid->nodes_count].name);

@@ -120,9 +120,9 @@ bool load_read_back(struct load *load)
 {
     struct grid *grid = load->grid;
     load_leave(load);
-    for (unsigned s = 0; s < load->streams_count; s++) {
+    for (unsigned s = 0; s < load->all_streams_count; s++) {
         struct load_stream *stream = &load->streams[s];
-        part_t number = partition_of(slice_str(stream->name), GRID_PARTS);
+        part_t number = stream->part;
         if (!stream_read(load, stream, 0, NULL)) return false;
         for (unsigned i = 0; i < grid->nodes_count; i++) {
             struct part *part = grid_part(grid, i, number);
@@ -142,7 +142,7 @@ bool load_read_back(struct load *load)
 /* Whether retention or an acknowledged erasure has removed this record. */
 static bool is_removed(const struct load *load, const struct map *erasures, name_t log, seq_t seq)
 {
-    for (unsigned s = 0; s < load->streams_count; s++)
+    for (unsigned s = 0; s < load->all_streams_count; s++)
         if (load->streams[s].log == log && seq < load->streams[s].first) return true;
     return map_get(erasures, map_pair(log, seq)) != 0;
 }
@@ -172,7 +172,7 @@ static bool time_is_ahead(const struct load *load)
 {
     for (unsigned i = 0; i < load->grid->nodes_count; i++) {
         int64_t wall_ms = env_wall_ms(sim_node_env(load->grid->nodes[i].sim));
-        for (part_t p = 0; p < GRID_PARTS; p++) {
+        for (part_t p = 0; p < load->grid->parts_count; p++) {
             struct part *part = grid_part(load->grid, i, p);
             if (part != NULL && store_facts(part_store(part))->time_ms > wall_ms) return true;
         }

@@ -80,15 +80,16 @@ static void feeds_open(void *arg, int err)
         client_when_ready(client->client, READY_MS, feeds_open, client);
         return;
     }
-    for (part_t p = 0; p < GRID_PARTS; p++) {
-        struct worker *w = &client->workers[p];
-        w->feed = client_feed_open(client->client, slice_str("work"), p, &handlers, w);
+    for (unsigned i = 0; i < client->load->feeds_count; i++) {
+        struct worker *w = &client->workers[i];
+        w->feed = client_feed_open(client->client, slice_str("work"), client->load->feeds[i],
+                                   &handlers, w);
     }
 }
 
 void workers_begin(struct load_client *client)
 {
-    for (unsigned i = 0; i < GRID_PARTS; i++) {
+    for (unsigned i = 0; i < LOAD_FEEDS_MAX; i++) {
         client->workers[i] = (struct worker){.client = client};
         env_timer_init(&client->workers[i].deal, deal_fired);
     }
@@ -97,7 +98,7 @@ void workers_begin(struct load_client *client)
 
 void workers_lose(struct load_client *client)
 {
-    for (unsigned i = 0; i < GRID_PARTS; i++) {
+    for (unsigned i = 0; i < LOAD_FEEDS_MAX; i++) {
         struct worker *w = &client->workers[i];
         env_timer_stop(sim_node_env(client->sim), &w->deal);
         if (w->feed != NULL) client_feed_close(w->feed);

@@ -19,6 +19,7 @@ enum {
                                     new leader. */
     LOAD_CLIENTS_ALL,
     LOAD_STREAMS_MAX = 6,
+    LOAD_FEEDS_MAX = LOAD_STREAMS_MAX,
     LOAD_WRITERS_MAX = 10,
     LOAD_ASKERS_MAX = 24,
     LOAD_TAILS_MAX = 6,
@@ -48,7 +49,7 @@ struct load_client {
     struct load *load;
     struct sim_node *sim;
     struct client *client; /* NULL: the machine is down. */
-    struct worker workers[GRID_PARTS];
+    struct worker workers[LOAD_FEEDS_MAX];
 };
 
 struct load_stream {
@@ -184,8 +185,13 @@ struct load {
     bool trims; /* Streams lose their first records. */
     struct load_client clients[LOAD_CLIENTS_ALL];
     unsigned streams_count, writers_count, askers_count, followers_count, devices_count;
-    struct load_stream streams[LOAD_STREAMS_MAX];
-    struct writer writers[LOAD_WRITERS_MAX];
+    /* With more than GRID_PARTS partitions, each has one more stream with a single slow writer.
+     * They come after the first streams_count streams, and their writers count in writers_count. */
+    unsigned all_streams_count;
+    struct load_stream *streams;
+    struct writer *writers;
+    part_t feeds[LOAD_FEEDS_MAX]; /* The partitions that have workers. */
+    unsigned feeds_count;
     struct asker askers[LOAD_ASKERS_MAX];
     struct follower followers[LOAD_TAILS_MAX];
     struct device devices[LOAD_DEVICES_MAX];

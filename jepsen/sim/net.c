@@ -102,6 +102,7 @@ void way_send(struct way *way, enum chunk_kind kind, struct buf *bytes)
         splitmix_below(&link->chance, 1000000) < link->set.loss_ppm)
         chunk->kind = CHUNK_RESET;
     way->window_bytes += chunk->bytes.len;
+    way->wire->nodes[way->side]->costs.sent_bytes += chunk->bytes.len;
     uint64_t at_us = world->now_us > link->busy_until_us ? world->now_us : link->busy_until_us;
     if (link->set.bytes_per_ms > 0) at_us += chunk->bytes.len * 1000 / link->set.bytes_per_ms;
     link->busy_until_us = way->leaves_us = at_us;
@@ -315,7 +316,9 @@ static void link_init(struct world *world, unsigned from, unsigned to)
     struct link *link = &world->links[from][to];
     link->set = (struct net_link){
         .delay_us = LINK_DELAY_US, .jitter_us = LINK_JITTER_US, .bytes_per_ms = NET_BYTES_PER_MS};
-    link->chance = splitmix_stream(world->seed, STREAM_LINK, from * SIM_NODES_MAX + to);
+    /* Links among the first 32 machines have the lowest numbers, which known seeds rely on. */
+    unsigned number = from < 32 && to < 32 ? from * 32 + to : (32 + from) * SIM_NODES_MAX + to;
+    link->chance = splitmix_stream(world->seed, STREAM_LINK, number);
 }
 
 void net_node_init(struct sim_node *node)

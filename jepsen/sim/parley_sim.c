@@ -29,12 +29,22 @@ static int set_minutes(void *config, const char *value, const char **why)
 static int set_nodes(void *config, const char *value, const char **why)
 {
     uint64_t count;
-    if (option_number(value, 3, 5, &count, why) == 0 && count != 4) {
-        ((struct runner_options *)config)->trial.nodes_count = (unsigned)count;
+    if (option_number(value, 3, NODES_MAX, &count, why) == 0 &&
+        (count == 3 || count == 5 || count > LEGACY_NODES_MAX)) {
+        ((struct runner_options *)config)->trial.size.nodes_count = (unsigned)count;
         return 0;
     }
-    *why = "a simulated cluster has 3 or 5 nodes";
+    *why = "a simulated cluster has 3, 5 or 8 to 64 nodes";
     return -1;
+}
+
+static int set_partitions(void *config, const char *value, const char **why)
+{
+    uint64_t count;
+    int rv = option_number(value, GRID_PARTS, PARTITIONS_MAX, &count, why);
+    *why = "expected 4 to 1024 partitions";
+    if (rv == 0) ((struct runner_options *)config)->trial.size.parts_count = (unsigned)count;
+    return rv;
 }
 
 static int set_faults(void *config, const char *value, const char **why)
@@ -111,7 +121,10 @@ static const struct option options[] = {
     {"seeds", "N", "run this many random seeds, or consecutive ones from --seed (default 1)",
      set_seeds},
     {"minutes", "M", "start no new run after this many CPU minutes", set_minutes},
-    {"nodes", "3|5", "set the number of nodes (default 3)", set_nodes},
+    {"nodes", "N", "set the number of nodes: 3, 5 or 8 to 64 (default 3, and 9 for some seeds)",
+     set_nodes},
+    {"partitions", "N", "set the number of partitions (default 4 for each node group)",
+     set_partitions},
     {"faults", "F,...", "inject only these faults (default all)", set_faults},
     {"seconds", "T", "inject faults for this many virtual seconds, 1 to 60 (default 8)",
      set_seconds},
@@ -151,7 +164,7 @@ static bool skip_fits(const struct runner_options *o)
         fprintf(stderr, "parley-sim: --skip applies to a single run: give its --seed\n");
         return false;
     }
-    plan_make(&plan, o->trial.seed, o->trial.nodes_count, o->trial.faults, o->trial.faults_us);
+    plan_make(&plan, o->trial.seed, o->trial.size, o->trial.faults, o->trial.faults_us);
     if (last <= plan.count) return true;
     fprintf(stderr, "parley-sim: --skip %u: this run has %u faults, counted from 1\n", last,
             plan.count);
@@ -160,8 +173,7 @@ static bool skip_fits(const struct runner_options *o)
 
 int main(int argc, char **argv)
 {
-    struct runner_options o = {
-        .seeds = 1, .trial = {.nodes_count = 3, .faults = FAULTS_ALL, .faults_us = 8000000}};
+    struct runner_options o = {.seeds = 1, .trial = {.faults = FAULTS_ALL, .faults_us = 8000000}};
     char why[OPTIONS_WHY_BYTES];
     /* "--selftest NAME" is short for "--selftest --mutant NAME". */
     char *words[] = {argv[0], "--selftest", "--mutant", argv[argc - 1], NULL};

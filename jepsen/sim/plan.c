@@ -2,6 +2,7 @@
 #include "jepsen/sim/plan.h"
 
 #include "jepsen/sim/splitmix.h"
+#include "log/base/limits.h"
 
 enum {
     CHANCE_SWARM = 0x5a,
@@ -50,8 +51,9 @@ static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
 {
     const uint64_t resizing = kinds & (UINT64_C(1) << FAULT_add | UINT64_C(1) << FAULT_remove |
                                        UINT64_C(1) << FAULT_place);
-    plan->resizes = kinds == FAULTS_ALL ? seed % 20 >= 15 : resizing != 0;
+    plan->resizes = kinds == FAULTS_ALL ? seed % 20 >= 15 || plan->groups : resizing != 0;
     plan->restores = kinds == FAULTS_ALL ? seed % 7 == 3 : (kinds >> FAULT_restore & 1) != 0;
+    if (plan->groups || plan->parts_count != 0) plan->restores = false;
     plan->gray = kinds == FAULTS_ALL ? seed % 5 == 1 : (kinds >> FAULT_gray & 1) != 0;
     plan->firewall = kinds == FAULTS_ALL ? seed % 5 == 4 : (kinds >> FAULT_firewall & 1) != 0;
     plan->outage = kinds == FAULTS_ALL ? seed % 10 == 2 : (kinds >> FAULT_outage & 1) != 0;
@@ -60,7 +62,7 @@ static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
     kinds &= ~(resizing | UINT64_C(1) << FAULT_restore | UINT64_C(1) << FAULT_gray);
     kinds &= ~(UINT64_C(1) << FAULT_firewall | UINT64_C(1) << FAULT_outage |
                UINT64_C(1) << FAULT_repair);
-    if (plan->resizes) kinds &= ~(UINT64_C(1) << FAULT_move);
+    if (plan->resizes || plan->groups) kinds &= ~(UINT64_C(1) << FAULT_move);
     plan->kinds = swarm(seed, kinds) | (plan->resizes ? resizing : 0);
 }
 
@@ -84,14 +86,32 @@ static bool runs_its_course(enum fault_kind kind)
     return kind == FAULT_pause || kind == FAULT_stall || kind == FAULT_scarce;
 }
 
-void plan_make(struct plan *plan, uint64_t seed, unsigned nodes_count, uint64_t kinds,
+static void size_choose(struct plan *plan, uint64_t seed, struct plan_size size, uint64_t kinds)
+{
+    plan->nodes_count = size.nodes_count != 0 ? size.nodes_count : 3;
+    (void)seed;
+    (void)kinds;
+    plan->groups = plan->nodes_count > LEGACY_NODES_MAX;
+    plan->parts_count = size.parts_count;
+    if (plan->groups && size.parts_count == 0) plan->parts_count = plan->nodes_count / 3 * 4;
+}
+
+static unsigned machines_count(const struct plan *plan)
+{
+    if (!plan->resizes) return plan->nodes_count;
+    if (!plan->groups) return PLAN_MACHINES;
+    return plan->nodes_count + 3 < NODES_MAX ? plan->nodes_count + 3 : NODES_MAX;
+}
+
+void plan_make(struct plan *plan, uint64_t seed, struct plan_size size, uint64_t kinds,
                uint64_t for_us)
 {
-    CHECK(nodes_count > 1);
     *plan = (struct plan){0};
+    size_choose(plan, seed, size, kinds);
     kinds_choose(plan, seed, kinds);
+    unsigned nodes_count = plan->machines_count = machines_count(plan);
+    CHECK(nodes_count > 1);
     if (plan->kinds == 0) return;
-    if (plan->resizes) nodes_count = PLAN_MACHINES;
     uint64_t at_us = 0;
     for (unsigned i = 0; i < PLAN_MAX; i++) {
         struct splitmix chance = splitmix_stream(seed, CHANCE_FAULT, i);

@@ -9,6 +9,10 @@
  * machines, of which some are spare, and no other addresses (move): their clients would not know
  * where to look.
  *
+ * A run with more than seven nodes has node groups and three spare machines, and there whole groups
+ * come and go. It has no other addresses and no restore. One seed in 23 is such a run with nine
+ * nodes, unless the size of the cluster or the faults are given.
+ *
  * A seventh of the runs end with a restore, and all for which it is asked for by name. Likewise,
  * a fifth get a phase of gray failures (jepsen/sim/liveness.h), another fifth one with a firewall
  * (jepsen/sim/firewall.h), a tenth an outage, and another tenth a repair
@@ -84,11 +88,20 @@ struct fault_planned {
 };
 
 enum { PLAN_MAX = 192, PLAN_MACHINES = 5 };
+
+struct plan_size {
+    unsigned nodes_count, parts_count; /* 0: the seed decides. */
+};
+
 struct plan {
-    uint64_t kinds; /* A bit for each kind that may come. */
-    bool resizes;   /* Nodes come and go: faults hit any of PLAN_MACHINES. */
-    bool restores;  /* It is no fault that comes at some time, but a way for the run to end. */
-    bool gray;      /* The same for the phase that checks liveness. */
+    unsigned nodes_count;    /* As asked for; a small run that resizes may begin with others. */
+    unsigned machines_count; /* Faults hit any of them. */
+    unsigned parts_count;    /* 0: the grid's default. */
+    bool groups;             /* The cluster begins with node groups. */
+    uint64_t kinds;          /* A bit for each kind that may come. */
+    bool resizes;            /* Nodes come and go. */
+    bool restores; /* It is no fault that comes at some time, but a way for the run to end. */
+    bool gray;     /* The same for the phase that checks liveness. */
     bool firewall, outage, repair; /* And for three more phases. */
     bool keys, cold;               /* The run uses encryption at rest, or cold history. */
     unsigned count;
@@ -96,7 +109,7 @@ struct plan {
 };
 
 /* kinds: what may be chosen from; all of them are taken when all is false is a swarm's subset. */
-void plan_make(struct plan *plan, uint64_t seed, unsigned nodes_count, uint64_t kinds,
+void plan_make(struct plan *plan, uint64_t seed, struct plan_size size, uint64_t kinds,
                uint64_t for_us);
 
 const char *fault_name(enum fault_kind kind);

@@ -11,7 +11,7 @@ enum { DIR_BYTES = 32, FIRST_BLOCK_BYTE = 60 };
 void repair_checkpoint(struct grid *grid)
 {
     for (unsigned i = 0; i < grid->nodes_count; i++) {
-        for (part_t p = 0; p < GRID_PARTS; p++) {
+        for (part_t p = 0; p < grid->parts_count; p++) {
             struct part *part = grid_part(grid, i, p);
             if (part != NULL && part_can_checkpoint(part) && !part_checkpointing(part))
                 part_checkpoint(part);
@@ -34,7 +34,7 @@ void repair_begin(struct repair *repair, struct grid *grid, struct trace *trace,
         repair->node = (unsigned)splitmix_below(&chance, grid->nodes_count);
     while (grid->nodes[repair->node].spare);
     const struct grid_node *node = &grid->nodes[repair->node];
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < grid->parts_count; p++) {
         char dir[DIR_BYTES], path[STORE_PATH_BYTES_MAX];
         struct manifest manifest;
         if (manifest_read(sim_node_env(node->sim), part_dir(p, dir), &manifest) != 0) continue;
@@ -64,7 +64,7 @@ bool repair_step(struct repair *repair)
 {
     struct env *env = sim_node_env(repair->grid->nodes[repair->node].sim);
     bool done = true;
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < repair->grid->parts_count; p++) {
         index_t from, to;
         if (repair->runs[p] != 0 && !has_run(env, p, repair->runs[p])) repair->runs[p] = 0;
         if (repair->runs[p] == 0) continue;

@@ -13,7 +13,7 @@
 struct repair {
     struct grid *grid;
     unsigned node;
-    uint64_t runs[GRID_PARTS]; /* The number of the damaged run; 0: none is left. */
+    uint64_t runs[PARTITIONS_MAX]; /* The number of the damaged run; 0: none is left. */
 };
 
 /* Every replica that can begins a checkpoint, which adds a run. */

@@ -32,10 +32,15 @@ void runner_close(struct runner *r)
     fclose(r->said);
 }
 
+static unsigned cpu_s_max(const struct trial_options *options)
+{
+    return CPU_S_MAX * (1 + options->size.nodes_count / 8 + options->size.parts_count / 64);
+}
+
 static void child(struct runner *r, const struct trial_options *options,
                   void (*run)(const struct trial_options *options, struct trial *trial))
 {
-    struct rlimit cpu = {CPU_S_MAX, CPU_S_MAX + 1}, core = {0, 0};
+    struct rlimit cpu = {cpu_s_max(options), cpu_s_max(options) + 1}, core = {0, 0};
     (void)setrlimit(RLIMIT_CPU, &cpu);
     (void)setrlimit(RLIMIT_CORE, &core);
     dup2(fileno(r->said), STDERR_FILENO);
@@ -70,8 +75,8 @@ void runner_try(struct runner *r, const struct trial_options *options,
     if (WIFEXITED(status) && WEXITSTATUS(status) == 0 && trial->end != TRIAL_OPEN) return;
     trial->end = TRIAL_VIOLATED;
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU)
-        snprintf(trial->why, sizeof(trial->why), "the run did not finish within %d s of CPU time",
-                 CPU_S_MAX);
+        snprintf(trial->why, sizeof(trial->why), "the run did not finish within %u s of CPU time",
+                 cpu_s_max(options));
     else if (trial->why[0] == '\0')
         snprintf(trial->why, sizeof(trial->why), "the simulation crashed");
 }
@@ -96,7 +101,8 @@ static void command_print(const struct trial_options *o, const char *mutant)
 {
     printf("parley-sim --seed %" PRIu64, o->seed);
     if (mutant != NULL) printf(" --mutant %s", mutant);
-    if (o->nodes_count != 3) printf(" --nodes %u", o->nodes_count);
+    if (o->size.nodes_count != 0) printf(" --nodes %u", o->size.nodes_count);
+    if (o->size.parts_count != 0) printf(" --partitions %u", o->size.parts_count);
     if (o->faults != FAULTS_ALL) {
         printf(" --faults ");
         for (unsigned i = 0, count = 0; i < FAULT_KINDS; i++)
@@ -139,6 +145,8 @@ static void trial_print(const struct trial *t, uint64_t seed)
            seed, ends[t->end], (double)t->now_us / 1e6, t->faults_count, t->leaders_count,
            t->counts.acks, t->counts.retries, t->counts.dups, t->counts.reads, t->counts.pushes,
            t->counts.signals, t->counts.gone, t->counts.takeovers, t->hash);
+    if (t->added_count + t->removed_count > 0)
+        printf("%u nodes were added, and %u removed\n", t->added_count, t->removed_count);
 }
 
 static void storage_add(struct storage_counts *sum, const struct storage_counts *counts)

@@ -46,7 +46,7 @@ static bool is_of_group(const struct mutant_row *row)
 static void group_run(const struct trial_options *options, struct trial *trial)
 {
     struct chaos_options group = {
-        .nodes = options->nodes_count, .steps = GROUP_STEPS, .rules = GATE_RULES_ALL};
+        .nodes = options->size.nodes_count, .steps = GROUP_STEPS, .rules = GATE_RULES_ALL};
     struct chaos_result result;
     for (size_t i = 0; i < ARRAY_COUNT(rows); i++)
         if (mutant_is(rows[i].name)) group.rules &= ~rows[i].rule;
@@ -64,7 +64,7 @@ static bool find(struct runner *r, const struct runner_options *options,
     struct trial_options o = options->trial;
     mutant_plant(row->name);
     for (unsigned runs = 1; r->cpu_us < until_us; runs++, o.seed++) {
-        o.nodes_count = o.seed % 2 == 0 ? 3 : 5;
+        o.size.nodes_count = o.seed % 2 == 0 ? 3 : 5;
         bool group = is_of_group(row) && runs % GROUP_EVERY != 0;
         runner_try(r, &o, group ? group_run : trial_run);
         if (r->trial->end != TRIAL_VIOLATED) continue;

@@ -25,7 +25,7 @@
 enum {
     MS = 1000,
     SECOND_US = 1000 * MS,
-    LOOK_US = 5 * MS,         /* How often the watch looks. */
+    LOOK_US = 5 * MS,         /* How often the watch looks, for every 128 partitions. */
     AFTER_US = 2 * SECOND_US, /* Load goes on so long once all healed. */
     CALM_US = 30 * SECOND_US, /* Then all must be quiet within that. */
     LENT_US = (INSTALL_LEND_MS + 5000) * MS,
@@ -34,7 +34,7 @@ enum {
     CHANCE_FIREWALL = 0xf1,
     CHANCE_OUTAGE = 0x07,
     CHANCE_REPAIR = 0x4e,
-    REPAIR_US = 3 * GRID_NODES_MAX * NODE_REPAIR_MS * MS, /* Each peer is asked three times. */
+    REPAIR_US = 3 * GRID_MACHINES * NODE_REPAIR_MS * MS, /* Each peer is asked three times. */
     OUTAGE_US = 8 * SECOND_US, /* Longer than status may take to notice. */
     HANG_US = 5 * SECOND_US,   /* The bucket hangs for longer than a read waits. */
     HANG_EVERY = 3,            /* Seeds, of which one has that phase. */
@@ -46,13 +46,15 @@ enum {
     COSTS_EVERY = 10, /* Seeds, of which one asks for each operation alone. */
 };
 
-static_assert((int)PLAN_MACHINES == (int)GRID_NODES_MAX, "a plan hits machines of the grid");
+static_assert((int)PLAN_MACHINES == (int)GRID_MACHINES, "a plan hits machines of the grid");
 
 /* Small memories: checkpoints and snapshots come often. The bounds on liveness are checked with the
- * smallest memory that logd accepts. */
+ * smallest memory that logd accepts, and so are nodes with many replicas. */
 static size_t memory_bytes(const struct plan *plan, uint64_t seed)
 {
-    return plan->gray ? NODE_MEMORY_BYTES_MIN : (size_t)1024 * 1024 << seed % 5;
+    return plan->gray || plan->parts_count > 4 * plan->nodes_count
+               ? NODE_MEMORY_BYTES_MIN
+               : (size_t)1024 * 1024 << seed % 5;
 }
 
 struct running {
@@ -68,6 +70,7 @@ struct running {
     struct sim_keys *keys; /* NULL: the run does not use encryption at rest. */
     struct sim_cold *cold; /* NULL: it does not use cold history. */
     struct sim_health health;
+    uint64_t look_us;
     bool judging;               /* Health is no longer sampled. */
     struct liveness *liveness;  /* NULL: the run has no such phase, or not yet. */
     struct grid_backup *backup; /* NULL: none is made, or no more. */
@@ -207,14 +210,16 @@ static void look(struct running *run)
     if (wrong != NULL) end_with(run, TRIAL_VIOLATED, "%s", wrong);
     run->trial->counts = *load_counts(run->load);
     run->trial->faults_count = faults_count(run->faults);
+    run->trial->added_count = run->grid.resizing.added_count;
+    run->trial->removed_count = run->grid.resizing.removed_count;
     run->trial->leaders_count = watch_leaders(run->watch);
 }
 
 static void pass_looking(struct running *run, uint64_t us)
 {
     for (uint64_t passed_us = 0; passed_us < us && run->trial->end == TRIAL_OPEN;
-         passed_us += LOOK_US) {
-        pass(run, LOOK_US);
+         passed_us += run->look_us) {
+        pass(run, run->look_us);
         look(run);
     }
 }
@@ -233,6 +238,36 @@ static void line_heard(void *arg, const struct grid_node *node, struct slice lin
 
 /* ---- phases ---- */
 
+static unsigned first_members_count(const struct plan *plan, uint64_t seed, struct splitmix *chance)
+{
+    if (!plan->resizes || plan->groups) return plan->nodes_count;
+    unsigned count = splitmix_below(chance, 3) == 0 ? 1 : plan->nodes_count;
+    return seed % 3 == 0 ? GRID_MACHINES - (unsigned)(seed / 3 % 2) : count;
+}
+
+static void cluster_set_up(struct running *run, struct splitmix *chance)
+{
+    const struct plan *plan = &run->plan;
+    uint64_t seed = run->options->seed;
+    /* Every other cluster that version 0.1 could run begins at its level, and is upgraded. */
+    bool old = seed % 2 == 0 && !plan->groups && plan->parts_count <= LEGACY_PARTITIONS_MAX;
+    struct grid_options grid = {
+        .level = old ? LEVEL_FIRST : LEVEL_MAX,
+        .seed = seed,
+        .nodes_count = plan->machines_count,
+        .parts_count = plan->parts_count,
+        .spare_count = plan->machines_count - first_members_count(plan, seed, chance),
+        .zones_count = plan->groups && seed % 2 == 0 ? 3 : 0,
+        .memory_bytes = memory_bytes(plan, seed),
+        .has_bucket = plan->cold};
+    run->scene = (struct scene){
+        .grid = &run->grid, .trace = &run->trial->trace, .counts = &run->trial->storage};
+    if (plan->keys) run->keys = sim_keys_create(&run->scene, &grid);
+    grid_set_up_with(&run->grid, &grid);
+    for (unsigned i = 0; i < plan->machines_count && plan->resizes && !plan->groups; i++)
+        run->grid.nodes[i].zone = (unsigned)splitmix_below(chance, 4);
+}
+
 static void set_up(struct running *run)
 {
     const struct trial_options *o = run->options;
@@ -245,31 +280,14 @@ static void set_up(struct running *run)
     history_about(run->history, "limit retries", "0");
     history_about(run->history, "limit seconds", "0");
     history_about(run->history, "limit catch_up_s", "0"); /* load_quiet waits for subscribers. */
-    /* Every other cluster begins as one of an earlier build, and is upgraded on the way. */
-    unsigned level = o->seed % 2 == 0 ? LEVEL_FIRST : LEVEL_MAX;
     run->raise_us = splitmix_below(&chance, o->faults_us + 1);
-    plan_make(&run->plan, o->seed, o->nodes_count, o->faults, o->faults_us);
+    plan_make(&run->plan, o->seed, o->size, o->faults, o->faults_us);
+    run->look_us = (uint64_t)LOOK_US * (1 + run->plan.parts_count / 128);
     /* Work that began on a slow disk ends slowly, up to two syncs after the fault. */
     if (run->plan.gray || run->plan.kinds >> FAULT_slowdisk & 1)
         history_about(run->history, "limit linger_s", "4");
-    struct grid_options grid = {.level = level,
-                                .seed = o->seed,
-                                .nodes_count = o->nodes_count,
-                                .memory_bytes = memory_bytes(&run->plan, o->seed),
-                                .has_bucket = run->plan.cold};
-    run->scene = (struct scene){
-        .grid = &run->grid, .trace = &run->trial->trace, .counts = &run->trial->storage};
-    if (run->plan.keys) run->keys = sim_keys_create(&run->scene, &grid);
-    if (run->plan.resizes) {
-        unsigned members_count = splitmix_below(&chance, 3) == 0 ? 1 : o->nodes_count;
-        run->raise_us /= 4; /* Nodes come and go only afterwards. */
-        if (o->seed % 3 == 0) members_count = GRID_NODES_MAX - o->seed / 3 % 2;
-        grid.nodes_count = GRID_NODES_MAX;
-        grid.spare_count = GRID_NODES_MAX - members_count;
-    }
-    grid_set_up_with(&run->grid, &grid);
-    for (unsigned i = 0; i < GRID_NODES_MAX && run->plan.resizes; i++)
-        run->grid.nodes[i].zone = (unsigned)splitmix_below(&chance, 4);
+    if (run->plan.resizes) run->raise_us /= 4; /* Nodes come and go only afterwards. */
+    cluster_set_up(run, &chance);
     run->raise_us += world_now_us(run->grid.world);
     run->grid.heard = line_heard;
     run->grid.heard_arg = run;
@@ -290,7 +308,7 @@ static void not_calm(struct running *run)
         if (!run->grid.nodes[i].spare && run->grid.nodes[i].why[0] != '\0')
             end_with(run, TRIAL_VIOLATED, "cannot start %s: %s", run->grid.nodes[i].name,
                      run->grid.nodes[i].why);
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < run->grid.parts_count; p++)
         if (grid_leader(&run->grid, p) < 0)
             end_with(run, TRIAL_VIOLATED, "partition %u has no leader %u s after all faults ended",
                      (unsigned)p, (AFTER_US + CALM_US) / SECOND_US);
@@ -310,9 +328,9 @@ static bool recover(struct running *run)
     pass_looking(run, AFTER_US);
     for (uint64_t us = 0;
          !faults_mended(run->faults) || !grid_raised(&run->grid) || !faults_all_well(run->faults);
-         us += LOOK_US) {
+         us += run->look_us) {
         if (us >= CALM_US || run->trial->end != TRIAL_OPEN) return false;
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     return true;
 }
@@ -354,7 +372,7 @@ static void gray_failures(struct running *run)
     while (run->trial->end == TRIAL_OPEN && !liveness_step(run->liveness)) {
         const char *violation = liveness_violation(run->liveness);
         if (violation != NULL) end_with(run, TRIAL_VIOLATED, "%s", violation);
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
 }
 
@@ -377,11 +395,11 @@ static void bucket_outage(struct running *run)
 static void await_quiet(struct running *run)
 {
     char why[256];
-    for (uint64_t us = 0; us < CALM_US && run->trial->end == TRIAL_OPEN; us += LOOK_US) {
+    for (uint64_t us = 0; us < CALM_US && run->trial->end == TRIAL_OPEN; us += run->look_us) {
         if (load_quiet(run->load, why, sizeof(why)) && faults_mended(run->faults) &&
             grid_settled(&run->grid) && grid_raised(&run->grid))
             return;
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     if (run->trial->end == TRIAL_OPEN) not_calm(run);
 }
@@ -406,14 +424,14 @@ static void storage_finish(struct running *run)
         (run->plan.kinds & (UINT64_C(1) << FAULT_clock | UINT64_C(1) << FAULT_future)) == 0;
     char why[256];
     if (run->cold != NULL) sim_cold_finish(run->cold);
-    for (uint64_t us = 0; run->trial->end == TRIAL_OPEN; us += LOOK_US) {
+    for (uint64_t us = 0; run->trial->end == TRIAL_OPEN; us += run->look_us) {
         if ((run->keys == NULL || sim_keys_settled(run->keys, why, sizeof(why))) &&
             (run->cold == NULL || sim_cold_finished(run->cold, clocks_right, why, sizeof(why))))
             break;
         if (us >= 2 * CALM_US)
             end_with(run, TRIAL_VIOLATED, "%s, %u s after all faults ended", why,
                      2 * CALM_US / SECOND_US);
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     if (run->cold == NULL || run->trial->end != TRIAL_OPEN) return;
     load_erase_newest(run->load);
@@ -428,9 +446,10 @@ static void repair_runs(struct running *run)
     repair_checkpoint(&run->grid);
     pass_looking(run, SECOND_US);
     repair_begin(&repair, &run->grid, &run->trial->trace, splitmix_next(&chance));
-    for (uint64_t us = 0; run->trial->end == TRIAL_OPEN && !repair_step(&repair); us += LOOK_US) {
+    for (uint64_t us = 0; run->trial->end == TRIAL_OPEN && !repair_step(&repair);
+         us += run->look_us) {
         if (us >= REPAIR_US) end_with(run, TRIAL_VIOLATED, "a damaged run is not repaired");
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     load_erase_newest(run->load);
     await_quiet(run);
@@ -438,11 +457,12 @@ static void repair_runs(struct running *run)
 
 static void await_healthy(struct running *run)
 {
-    for (uint64_t us = 0; !run->health.healthy && run->trial->end == TRIAL_OPEN; us += LOOK_US) {
+    for (uint64_t us = 0; !run->health.healthy && run->trial->end == TRIAL_OPEN;
+         us += run->look_us) {
         if (us >= CALM_US)
             end_with(run, TRIAL_VIOLATED, "the cluster works, but status reports: %s",
                      run->health.why);
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     run->judging = true;
 }
@@ -451,9 +471,9 @@ static void await_healthy(struct running *run)
 static void backup_finish(struct running *run)
 {
     unsigned count = run->backups_count + 2;
-    for (uint64_t us = 0; us < CALM_US && run->backups_count < count; us += LOOK_US) {
+    for (uint64_t us = 0; us < CALM_US && run->backups_count < count; us += run->look_us) {
         run->backup_us = 0;
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     if (run->backups_count < count)
         end_with(run, TRIAL_VIOLATED, "no backup completed after all faults ended");
@@ -476,9 +496,9 @@ static void restore(struct running *run)
     run->backup = NULL;
     watch_free(run->watch);
     run->watch = watch_create(&run->grid);
-    for (uint64_t us = 0; us < CALM_US && run->trial->end == TRIAL_OPEN; us += LOOK_US) {
+    for (uint64_t us = 0; us < CALM_US && run->trial->end == TRIAL_OPEN; us += run->look_us) {
         if (grid_settled(&run->grid) && client_partitions(run->grid.client) > 0) return;
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     end_with(run, TRIAL_VIOLATED, "the restored cluster does not become stable");
 }
@@ -487,9 +507,9 @@ static void restore(struct running *run)
 static void costs_measure(struct running *run)
 {
     for (uint64_t us = 0; run->trial->end == TRIAL_OPEN && !grid_balanced(&run->grid);
-         us += LOOK_US) {
+         us += run->look_us) {
         if (us >= CALM_US) end_with(run, TRIAL_VIOLATED, "the leaders were not rebalanced");
-        pass_looking(run, LOOK_US);
+        pass_looking(run, run->look_us);
     }
     if (run->trial->end == TRIAL_OPEN) load_costs(run->load);
 }

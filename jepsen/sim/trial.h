@@ -18,9 +18,10 @@
 
 struct trial_options {
     uint64_t seed;
-    unsigned nodes_count;       /* 3 or 5; a third of the runs that add nodes begin with 1. */
-    uint64_t faults;            /* Kinds to draw from; 0: none come. */
-    uint64_t faults_us;         /* How long they come. */
+    struct plan_size
+        size;           /* 3, 5 or 8 to 64 nodes; a third of small runs that resize begin with 1. */
+    uint64_t faults;    /* Kinds to draw from; 0: none come. */
+    uint64_t faults_us; /* How long they come. */
     uint8_t skip[PLAN_MAX / 8]; /* Faults of the plan that do not happen: a bit for each. */
     FILE *out;                  /* The trace goes there too; NULL: nowhere. */
 };
@@ -40,6 +41,7 @@ struct trial {
     uint64_t load_us; /* Of it, what was not idle waiting for the end of erased payloads. */
     uint64_t hash;    /* Of every event: the same run, the same hash. */
     unsigned planned_count, faults_count, leaders_count;
+    unsigned added_count, removed_count; /* Nodes. */
     struct load_counts counts;
     struct storage_counts storage;
     struct trace trace;

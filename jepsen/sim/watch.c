@@ -23,12 +23,12 @@ struct watch {
             unsigned node;
         } applied[INDEXES]; /* By index. */
         term_t durable[GRID_NODES_MAX];
-    } parts[GRID_PARTS];
+    } parts[]; /* Only the pages that are written take memory. */
 };
 
 struct watch *watch_create(struct grid *grid)
 {
-    struct watch *watch = mem_zero(sizeof(*watch));
+    struct watch *watch = mem_zero(sizeof(*watch) + grid->parts_count * sizeof(watch->parts[0]));
     watch->grid = grid;
     return watch;
 }
@@ -135,7 +135,7 @@ static void incarnation_note(struct watch *watch, unsigned i)
     if (view.raft_id == watch->raft_ids[i] && node->disks_count == watch->disks[i]) return;
     watch->raft_ids[i] = view.raft_id;
     watch->disks[i] = node->disks_count;
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < watch->grid->parts_count; p++)
         watch->parts[p].durable[i] = 0;
 }
 
@@ -145,7 +145,7 @@ bool watch_sees(struct watch *watch, bool (*damaged)(void *arg, unsigned node), 
     for (unsigned i = 0; i < watch->grid->nodes_count; i++) {
         incarnation_note(watch, i);
         if (disk_queue_grows(watch, i, out, bytes)) return true;
-        for (part_t p = 0; p < GRID_PARTS; p++) {
+        for (part_t p = 0; p < watch->grid->parts_count; p++) {
             struct watched *w = &watch->parts[p];
             struct part *part = grid_part(watch->grid, i, p);
             if (part == NULL) continue;
@@ -167,8 +167,9 @@ bool watch_sees_calm(const struct watch *watch, char *out, size_t bytes)
         node_view(watch->grid->nodes[i].node, &view);
         /* Live files, those made ahead and about to be deleted; a page or two of each file. */
         uint64_t most = (NODE_WAL_FILES_MAX + 3) * view.config->wal_file_bytes + SMALL_FILES_BYTES;
-        for (part_t p = 0; p < GRID_PARTS; p++) {
+        for (part_t p = 0; p < watch->grid->parts_count; p++) {
             struct store_stats stats;
+            if (view.parts[p] == NULL) continue;
             store_stats(part_store(view.parts[p]), &stats);
             most += stats.runs_bytes + stats.runs_count * PAGE_BYTES;
         }

@@ -16,7 +16,7 @@
 #include "jepsen/sim/disk.h"
 #include "log/env/env.h"
 
-enum { SIM_NODES_MAX = 32 }; /* Servers and clients of one world; links are a square of it. */
+enum { SIM_NODES_MAX = 96 }; /* Servers and clients of one world; links are a square of it. */
 
 struct world;    /* Opaque. Made by world_create, freed by world_destroy. */
 struct sim_node; /* Opaque. Made by sim_node_create, freed with its world. */
@@ -108,6 +108,7 @@ struct sim_costs {
     struct cost turn;    /* The most in one turn of its loop; */
     struct cost work;    /* in one piece of work on a worker. */
     uint64_t loop_steps; /* Of all turns together. */
+    uint64_t sent_bytes; /* On all its connections; every build counts these. */
 };
 const struct sim_costs *sim_node_costs(const struct sim_node *node);
 

@@ -201,7 +201,7 @@ Test(grid_place, nodes_that_are_added_get_a_share_and_those_removed_give_it_back
     (void)begin(1, 3);
     grid_add(&grid, 8 | 16);
     finish();
-    for (unsigned i = 0; i < GRID_NODES_MAX; i++) {
+    for (unsigned i = 0; i < GRID_MACHINES; i++) {
         unsigned count = 0;
         for (part_t p = 0; p < GRID_PARTS; p++)
             count += grid_holds(&grid, i, p);

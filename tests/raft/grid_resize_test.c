@@ -259,12 +259,12 @@ Test(grid_resize, newcomers_that_never_came_keep_nobody_from_starting)
     decide();
     world_run_for(grid.world, 500 * MS);
     cr_assert_eq(view_of(1).identity->nodes_count, 5);
-    for (unsigned i = 0; i < GRID_NODES_MAX; i++)
+    for (unsigned i = 0; i < GRID_MACHINES; i++)
         grid_crash(&grid, i, SIM_KILL);
     grid_start(&grid, 0);
     grid_start(&grid, 1);
     writer_end();
-    for (unsigned i = 2; i < GRID_NODES_MAX; i++)
+    for (unsigned i = 2; i < GRID_MACHINES; i++)
         grid_start(&grid, i);
     end(N1 | N2 | N3 | N4 | N5);
 }

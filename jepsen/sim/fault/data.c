@@ -14,12 +14,11 @@ bool fault_is_lost(const struct faults *faults, unsigned node)
     return !at->spare && (faults->damaged[node] || faults->past[node] || at->replacing);
 }
 
-/* A bit for each. */
-unsigned fault_lost_nodes(const struct faults *faults)
+nodes_t fault_lost_nodes(const struct faults *faults)
 {
-    unsigned lost = 0;
+    nodes_t lost = 0;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++)
-        if (fault_is_lost(faults, i)) lost |= 1u << i;
+        if (fault_is_lost(faults, i)) lost |= nodes_one(i);
     return lost;
 }
 
@@ -28,8 +27,7 @@ bool fault_may_lose(const struct faults *faults, unsigned node)
 {
     if (faults->swapped) return false; /* Whose disk would that be? */
     if (faults->grid->nodes[node].spare) return false;
-    return (unsigned)__builtin_popcount(fault_lost_nodes(faults) | 1u << node) <=
-           grid_bears(faults->grid);
+    return nodes_size(fault_lost_nodes(faults) | nodes_one(node)) <= grid_bears(faults->grid);
 }
 
 /* Its disk is about to be wiped. */
@@ -70,7 +68,7 @@ static void damage_strikes(void *arg)
 /* First it writes what it has: a log alone is little to damage. */
 static void damage_begin(struct act *f)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < f->faults->grid->parts_count; p++) {
         struct part *part = grid_part(f->faults->grid, f->plan->node, p);
         if (part != NULL) part_checkpoint(part);
     }

@@ -54,7 +54,7 @@ static void replicas_stop(struct faults *faults, unsigned node)
     for (unsigned i = 0; i < faults->grid->nodes_count; i++) {
         if (i == node || faults->grid->nodes[i].node == NULL) continue;
         node_view(faults->grid->nodes[i].node, &view);
-        for (part_t p = 0; p < GRID_PARTS && view.raft_id != 0; p++) {
+        for (part_t p = 0; p < faults->grid->parts_count && view.raft_id != 0; p++) {
             struct part *part = grid_part(faults->grid, node, p);
             if (part != NULL) part_heard(part, view.raft_id, part_applied(part), 1);
         }
@@ -96,7 +96,7 @@ static void scarce_begin(struct act *f)
 static void scarce_end(struct act *f)
 {
     uint64_t now_us = world_now_us(f->faults->grid->world);
-    for (part_t p = 0; p < GRID_PARTS && f->alone && !f->faults->over; p++)
+    for (part_t p = 0; p < f->faults->grid->parts_count && f->alone && !f->faults->over; p++)
         if (now_us - f->faults->led_us[p] > UNLED_MAX_US)
             f->faults->wrong =
                 "a partition has no leader while one disk is full and another node is unavailable";

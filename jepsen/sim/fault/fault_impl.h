@@ -9,7 +9,7 @@
 #include "raft/node/seen.h"
 #include "raft/part/part.h"
 
-enum { INJECTED_MAX = 8 };
+enum { INJECTED_MAX = GRID_NODES_MAX + 8 };
 
 /* Ends of links, besides the nodes. */
 enum { ALL_CLIENTS = GRID_NODES_MAX, LAST_CLIENT, ENDS };
@@ -39,15 +39,15 @@ struct faults {
     unsigned on_count;
     bool deaf; /* Some leader is. */
     unsigned begun_count;
-    unsigned held[GRID_NODES_MAX]; /* Faults that want the node to be down. */
-    bool eio[GRID_NODES_MAX];      /* A sync fails soon, or did since the process started. */
-    bool damaged[GRID_NODES_MAX];  /* Not replaced yet. */
-    bool past[GRID_NODES_MAX];     /* Its disk was put back, and it was not found out yet. */
-    unsigned full[GRID_NODES_MAX]; /* Faults that fill its disk. */
-    bool copying, swapped;         /* One such fault is on. */
-    uint8_t cuts[ENDS][ENDS];      /* How many faults cut the way from one to another. */
-    uint64_t led_us[GRID_PARTS];   /* When last each partition was seen to have a leader. */
-    const char *wrong;             /* faults_wrong. */
+    unsigned held[GRID_NODES_MAX];   /* Faults that want the node to be down. */
+    bool eio[GRID_NODES_MAX];        /* A sync fails soon, or did since the process started. */
+    bool damaged[GRID_NODES_MAX];    /* Not replaced yet. */
+    bool past[GRID_NODES_MAX];       /* Its disk was put back, and it was not found out yet. */
+    unsigned full[GRID_NODES_MAX];   /* Faults that fill its disk. */
+    bool copying, swapped;           /* One such fault is on. */
+    uint8_t cuts[ENDS][ENDS];        /* How many faults cut the way from one to another. */
+    uint64_t led_us[PARTITIONS_MAX]; /* When last each partition was seen to have a leader. */
+    const char *wrong;               /* faults_wrong. */
     struct act all[PLAN_MAX + INJECTED_MAX];
     struct fault_planned injected[INJECTED_MAX];
     unsigned injected_count;
@@ -81,7 +81,7 @@ void fault_set_capacity(struct faults *faults, unsigned node); /* Makes its disk
 
 /* ---- data.c ---- */
 bool fault_is_lost(const struct faults *faults, unsigned node);  /* Its data cannot be relied on. */
-unsigned fault_lost_nodes(const struct faults *faults);          /* A bit for each such node. */
+nodes_t fault_lost_nodes(const struct faults *faults);           /* All such nodes. */
 bool fault_may_lose(const struct faults *faults, unsigned node); /* A majority would be left. */
 void fault_forget_disk(struct faults *faults, unsigned node); /* Call it before wiping the disk. */
 void fault_replace(struct faults *faults, unsigned node);     /* Gives it an empty disk. */

@@ -10,7 +10,7 @@ bool fault_is_resizing(const struct faults *faults)
 static void add_begin(struct act *f)
 {
     struct faults *faults = f->faults;
-    unsigned nodes = grid_pick(faults->grid, RESIZE_ADD, f->plan->dice);
+    nodes_t nodes = grid_pick(faults->grid, RESIZE_ADD, f->plan->dice);
     if (nodes == 0 || fault_is_resizing(faults) || faults->swapped) return;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++) {
         if ((nodes >> i & 1) == 0) continue;
@@ -25,11 +25,10 @@ static void add_begin(struct act *f)
 static void remove_begin(struct act *f)
 {
     struct faults *faults = f->faults;
-    unsigned nodes = grid_pick(faults->grid, RESIZE_REMOVE, f->plan->dice);
-    int left_count =
-        __builtin_popcount(grid_members(faults->grid) & ~nodes & ~faults->grid->drained);
+    nodes_t nodes = grid_pick(faults->grid, RESIZE_REMOVE, f->plan->dice);
+    unsigned left_count = nodes_size(grid_members(faults->grid) & ~nodes & ~faults->grid->drained);
     if (nodes == 0 || fault_is_resizing(faults) || faults->swapped) return;
-    if (2 * __builtin_popcount(fault_lost_nodes(faults)) >= left_count) return;
+    if (2 * nodes_size(fault_lost_nodes(faults)) >= left_count) return;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++)
         if (nodes >> i & 1) fault_note(faults, faults->grid->nodes[i].name, "is being removed");
     grid_remove(faults->grid, nodes);
@@ -44,12 +43,11 @@ static void place_begin(struct act *f)
     struct grid *grid = faults->grid;
     enum resize_kind kind = kinds[f->plan->dice % ARRAY_COUNT(kinds)];
     if (kind == RESIZE_DRAIN && grid->drained != 0) kind = RESIZE_UNDRAIN;
+    if (kind == RESIZE_REPLICAS && grid_is_large(grid)) kind = RESIZE_BALANCE;
     bool names = kind == RESIZE_DRAIN || kind == RESIZE_UNDRAIN;
-    unsigned nodes = names ? grid_pick(grid, kind, f->plan->dice >> 8) : 0;
+    nodes_t nodes = names ? grid_pick(grid, kind, f->plan->dice >> 8) : 0;
     if (fault_is_resizing(faults) || faults->swapped || (names && nodes == 0)) return;
-    if (__builtin_popcount(fault_lost_nodes(faults)) > 1 ||
-        __builtin_popcount(grid_members(grid)) < 3)
-        return;
+    if (nodes_size(fault_lost_nodes(faults)) > 1 || nodes_size(grid_members(grid)) < 3) return;
     fault_note(faults, "", "replicas are being moved");
     grid_place(grid, kind, nodes, kind == RESIZE_REPLICAS && grid->replicas_count == 0 ? 3 : 0);
 }

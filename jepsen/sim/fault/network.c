@@ -61,7 +61,8 @@ static void deaf_set(struct act *f, int by)
 
 static void deaf_begin(struct act *f)
 {
-    int leader = grid_leader(f->faults->grid, (part_t)(f->plan->dice % GRID_PARTS));
+    int leader =
+        grid_leader(f->faults->grid, (part_t)(f->plan->dice % f->faults->grid->parts_count));
     f->leader = GRID_NODES_MAX;
     if (leader < 0 || f->faults->deaf) return; /* With two of them nobody could lead. */
     f->faults->deaf = true;

@@ -63,7 +63,7 @@ static void pause_begin(struct act *f)
 
 static void transfer_begin(struct act *f)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < f->faults->grid->parts_count; p++) {
         struct part *part = grid_part(f->faults->grid, f->plan->node, p);
         if (part != NULL) (void)part_hand_over_planned(part);
     }

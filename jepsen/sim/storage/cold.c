@@ -56,7 +56,7 @@ struct sim_cold {
     struct splitmix chance;
     char value[VALUE_BYTES]; /* The rule that the operator wants. */
     uint64_t rule_us, bucket_us, healed_us, finish_us;
-    struct rule rules[GRID_PARTS];
+    struct rule rules[PARTITIONS_MAX];
     struct piece_list listings[LOAD_STREAMS_MAX];
     unsigned listings_count;
     struct buf built; /* An array of built_piece. */
@@ -245,7 +245,7 @@ bool sim_cold_finished(const struct sim_cold *cold, bool clocks_right, char *why
 {
     bool recall = strcmp(cold->value, KEEP_HOT_RECALL) == 0;
     snprintf(why, bytes, "the rule cannot be set, or pieces cannot be listed");
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < cold->scene->grid->parts_count; p++)
         if (!rule_is_set(&cold->rules[p])) return false;
     for (unsigned i = 0; i < cold->listings_count; i++) {
         const struct piece_list *l = &cold->listings[i];
@@ -358,7 +358,7 @@ void sim_cold_step(struct sim_cold *cold)
     if (!cold->scene->calm && now_us(cold) >= cold->rule_us) rule_change(cold);
     if (now_us(cold) >= cold->bucket_us) bucket_change(cold);
     bucket_look(cold);
-    for (part_t p = 0; p < GRID_PARTS; p++)
+    for (part_t p = 0; p < cold->scene->grid->parts_count; p++)
         rule_step(&cold->rules[p]);
     for (unsigned i = 0; i < cold->listings_count; i++)
         listing_step(&cold->listings[i]);
@@ -369,13 +369,13 @@ struct sim_cold *sim_cold_create(struct scene *scene, struct load *load, uint64_
     struct sim_cold *cold = mem_zero(sizeof(*cold));
     cold->scene = scene;
     cold->chance = splitmix_stream(seed, CHANCE_COLD, 0);
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < cold->scene->grid->parts_count; p++) {
         struct rule *rule = &cold->rules[p];
         *rule = (struct rule){.cold = cold, .settled = true};
         unsigned number = 0;
         do
             snprintf(rule->stream, sizeof(rule->stream), "r/%u", number++);
-        while (partition_of(slice_str(rule->stream), GRID_PARTS) != p);
+        while (partition_of(slice_str(rule->stream), cold->scene->grid->parts_count) != p);
     }
     for (unsigned i = 0; i < load->streams_count; i++) {
         if (load->streams[i].name[0] != 's') continue;

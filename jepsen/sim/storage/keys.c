@@ -30,6 +30,7 @@ struct sim_keys {
     struct splitmix chance;
     uint64_t next_us;
     unsigned changes_left;
+    unsigned machines_count;
     struct data_keys initial[GRID_NODES_MAX];
     struct machine machines[GRID_NODES_MAX];
     struct map salts; /* The identity of the file that has each. */
@@ -89,7 +90,7 @@ static void on_write(void *arg, const struct sim_write *write)
     salt_note(keys, write);
     bool plain =
         memmem(write->bytes.data, write->bytes.len, LOAD_MARKER, LOAD_MARKER_BYTES) != NULL;
-    for (unsigned i = 0; i < GRID_NODES_MAX; i++) {
+    for (unsigned i = 0; i < keys->machines_count; i++) {
         const struct machine *m = &keys->machines[i];
         if (m->node->sim != write->node) continue;
         if (!is_encrypted(m)) {
@@ -358,8 +359,10 @@ struct sim_keys *sim_keys_create(struct scene *scene, struct grid_options *optio
     struct sim_keys *keys = mem_zero(sizeof(*keys));
     keys->scene = scene;
     keys->changes_left = UINT_MAX;
+    keys->machines_count =
+        options->nodes_count > GRID_MACHINES ? options->nodes_count : GRID_MACHINES;
     keys->chance = splitmix_stream(options->seed, CHANCE_KEYS, 0);
-    for (unsigned i = 0; i < GRID_NODES_MAX; i++) {
+    for (unsigned i = 0; i < keys->machines_count; i++) {
         bool has_key = splitmix_below(&keys->chance, 3) > 0;
         if (has_key) ring_add(keys, &keys->initial[i]);
         keys->machines[i] =
