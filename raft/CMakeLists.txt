@@ -109,6 +109,7 @@ add_library(parley_raft STATIC
   node/node_disk.c
   node/node_form.c
   node/node_keys.c
+  node/node_local.c
   node/node_map.c
   node/node_member.c
   node/node_past.c

@@ -116,19 +116,19 @@ static int manifest_establish(struct env *env, const struct store_config *config
     if (manifest->owner != config->owner || manifest->part != config->part) return ERR_FOREIGN;
     *what = fresh ? "manifest (missing, but run files exist)" : "directory";
     /* Who renamed it may have died before that was durable, and log and runs go for it now. */
-    if (!fresh) return config->prepared ? 0 : env_dir_sync(env, config->dir);
+    if (!fresh) return env_dir_sync(env, config->dir);
     err = fresh_check(env, config->dir);
     if (err == 0) err = parent_sync(env, config->dir);
     return err == 0 ? manifest_write(env, config->dir, manifest) : err;
 }
 
-int store_prepare(struct env *env, const struct store_config *config)
+int store_prepare(struct env *env, const struct store_config *config, struct buf *out)
 {
     struct manifest manifest = {0};
     const char *what;
-    CHECK(!config->prepared);
     int err = env_dir_make(env, config->dir);
     if (err == 0) err = manifest_establish(env, config, &manifest, &what);
+    if (err == 0) manifest_encode(&manifest, out);
     manifest_free(&manifest);
     return err;
 }
@@ -137,7 +137,9 @@ int folder_open(struct store *store, const struct store_config *config, const ch
 {
     struct folder *folder = &store->folder;
     folder->remover.removed = file_removed;
-    int err = manifest_establish(store->env, config, &folder->manifest, what);
+    int err = config->prepared.len > 0
+                  ? manifest_decode(config->prepared, &folder->manifest)
+                  : manifest_establish(store->env, config, &folder->manifest, what);
     if (folder->run_next < folder->manifest.run_next) folder->run_next = folder->manifest.run_next;
     return err;
 }

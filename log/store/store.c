@@ -124,13 +124,14 @@ static int files_open(struct store *store, const struct store_config *config, ch
                       size_t why_bytes)
 {
     const char *what = "folder";
-    int err = config->prepared ? 0 : env_dir_make(store->env, store->folder.path);
+    bool prepared = config->prepared.len > 0;
+    int err = prepared ? 0 : env_dir_make(store->env, store->folder.path);
     if (err == 0) err = folder_open(store, config, &what);
     if (err == 0) {
         err = runs_open(store, why, why_bytes);
         if (err != 0) return err;
         what = "directory";
-        err = folder_tidy(store);
+        if (!prepared) err = folder_tidy(store);
     }
     if (err != 0) snprintf(why, why_bytes, "%s: %s: %s", store->folder.path, what, err_text(err));
     return err;

@@ -63,12 +63,12 @@ struct store_config {
     /* Borrowed; may be NULL. The caller may change the ring on the loop, provided that it keeps
      * every key that store_key_usage counts. Compaction then rewrites runs under other keys. */
     const struct data_keys *keys;
-    bool prepared; /* store_prepare has succeeded, so opening needs no sync. */
+    struct slice prepared; /* From store_prepare, or empty. Borrowed until return. */
 };
 
-/* Create the directory and an empty manifest unless they exist, and make both durable. This is the
- * slow part of store_open, for a worker thread. It uses only dir, part and owner of config. */
-MUST_CHECK int store_prepare(struct env *env, const struct store_config *config);
+/* On a worker: create the directory and manifest unless they exist, and append the manifest to out.
+ * With that as config.prepared, store_open does not touch the disk unless the store has runs. */
+MUST_CHECK int store_prepare(struct env *env, const struct store_config *config, struct buf *out);
 
 /* why: names the file, the offset and what is wrong on ERR_CORRUPT and ERR_FOREIGN.
  * ERR_DATA_KEY: a run needs a key that the ring lacks, and nothing was changed. */

@@ -13,7 +13,8 @@
 #include "raft/client/restored.h"
 
 enum {
-    SILENT_MS = 3 * CLIENT_PROBE_MS, /* Three probes without an answer. */
+    SILENT_MS = 3 * CLIENT_PROBE_MS,     /* Three probes without an answer. */
+    BUSY_PROBE_MS = 5 * CLIENT_PROBE_MS, /* Well below the node's limit for silent clients. */
 };
 
 static void node_connect(struct client_node *node);
@@ -118,6 +119,7 @@ static int take_leaders(struct client_node *node, struct slice body)
     for (unsigned i = 0; i < count; i++) {
         const struct wire_leader *one = &leaders[i];
         if (one->part >= client->map.parts_count) return ERR_CORRUPT;
+        part_set_add(&node->listed, one->part);
         route_learn(&client->routes.all[one->part], one->node, one->term, node->number);
     }
     return 0;
@@ -134,6 +136,7 @@ static int take_welcome(struct client_node *node, struct slice body)
     if (node->relay.to != 0) err = relay_welcomed(node, m.node);
     if (err != 0) return err;
     node->number = m.node;
+    node->listed = (struct part_set){0};
     node_move(node, NODE_UP);
     node->attempts = 0;
     node->err = 0;
@@ -340,6 +343,14 @@ static void timer_fired(struct env_timer *timer)
         client_node_drop(node, ERR_TIMEOUT);
         return;
     }
+    /* Every client of a large cluster probes every node, so other answers count as well there. */
+    uint64_t now_ms = env_now_ms(env), quiet_ms = now_ms - node->heard_ms;
+    if (node->client->map.nodes_count > LEGACY_NODES_MAX && quiet_ms < CLIENT_PROBE_MS &&
+        now_ms - node->probed_ms < BUSY_PROBE_MS) {
+        env_timer_start(env, timer, CLIENT_PROBE_MS - quiet_ms);
+        return;
+    }
+    node->probed_ms = now_ms;
     client_node_say(node, WIRE_PROBE, (struct slice){NULL, 0});
     env_timer_start(env, timer, CLIENT_PROBE_MS);
 }

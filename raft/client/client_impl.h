@@ -11,6 +11,7 @@
 #include "raft/program/table.h"
 #include "raft/wire/deadline.h"
 #include "raft/wire/frame.h"
+#include "raft/wire/part_set.h"
 #include "raft/wire/wire.h"
 
 enum {
@@ -186,7 +187,7 @@ struct client_routes {
     struct call_list unrouted; /* Calls from before the map. */
     bool stuck;                /* Some route has calls and room was missing on its connection. */
     struct env_task flush;     /* Send what can be sent. */
-    struct env_timer seek;     /* Ask all nodes who leads. */
+    struct env_timer seek;     /* Ask who leads. */
     unsigned seek_attempts;    /* Since a request succeeded. */
 };
 
@@ -207,7 +208,7 @@ void route_learn(struct route *route, uint8_t leader, term_t term, uint8_t speak
 void route_disown(struct route *route, uint8_t speaker); /* Node `speaker` does not lead it. */
 void routes_served(struct client *client);               /* A request succeeded. */
 void routes_room(struct client *client); /* Answers came: calls that had no room may have it. */
-/* A leader is missed: ask all nodes for it, soon and again. */
+/* A leader is missed: ask its replicas for it, soon and again. */
 void client_seek(struct client *client);
 /* Send what waits and can be sent, at the end of this turn. */
 void client_flush(struct client *client);
@@ -254,8 +255,9 @@ struct client_node {
     struct frame_parser parser;
     struct env_timer timer; /* DOWN: connect again. Else: is it alive. */
     unsigned attempts;      /* Since it was UP last. */
-    uint64_t heard_ms;
-    int err; /* Why it is not UP: the last reason met. */
+    uint64_t heard_ms, probed_ms;
+    struct part_set listed; /* The partitions whose leaders it has reported on this connection. */
+    int err;                /* Why it is not UP: the last reason met. */
     struct node_calls calls;
     struct node_relay relay;
 };

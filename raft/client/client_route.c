@@ -5,8 +5,8 @@
  * while too much is in flight to it.
  *
  * Failure: nodes tell who leads, each with the term of its knowledge; a larger term wins. While a
- * leader is missed, all nodes are asked, again and again. When another node leads, what was sent to
- * the old one is sent to the new one: the old one may never answer.
+ * leader is missed, its replicas are asked, again and again. When another node leads, what was sent
+ * to the old one is sent to the new one: the old one may never answer.
  *
  * Invariants: calls of one partition are sent in order of submission, but for those sent again.
  * Then a node may see n before n - 1; it answers a gap, and the lane decides. */
@@ -192,25 +192,28 @@ void route_learn(struct route *route, uint8_t leader, term_t term, uint8_t speak
     client_flush(client);
 }
 
-static bool leader_missed(const struct client *client)
+static struct part_set leaders_missed(const struct client *client)
 {
+    struct part_set missed = {0};
     for (unsigned i = 0; i < client_partitions(client); i++)
-        if (route_node(&client->routes.all[i]) == NULL) return true;
-    return false;
+        if (route_node(&client->routes.all[i]) == NULL) part_set_add(&missed, i);
+    return missed;
 }
 
 static void seek_fired(struct env_timer *timer)
 {
     struct client *client = CONTAINER_OF(timer, struct client, routes.seek);
     client_flush(client);
-    if (!leader_missed(client)) {
+    struct part_set missed = leaders_missed(client);
+    if (part_set_next(&missed, 0) == PARTITIONS_MAX) {
         client->routes.seek_attempts = 0;
         return;
     }
     client_seek(client);
     for (unsigned i = 0; i < client->nodes.count; i++) {
         struct client_node *node = client->nodes.all[i];
-        if (node->state == NODE_UP && node->number != 0)
+        if (node->state == NODE_UP && node->number != 0 &&
+            part_sets_overlap(&node->listed, &missed))
             client_node_say(node, WIRE_PROBE, (struct slice){NULL, 0});
     }
 }

@@ -89,7 +89,7 @@ static bool pass_ready(const struct mover *mover, const struct pass *pass)
 static bool any_pass_failed(const struct mover *mover)
 {
     for (unsigned i = 0; i < mover->partitions_count * PASS_KINDS; i++)
-        if (mover->partitions[i / PASS_KINDS].passes[i % PASS_KINDS].failed) return true;
+        if (mover->partitions[i / PASS_KINDS]->passes[i % PASS_KINDS].failed) return true;
     return false;
 }
 
@@ -100,7 +100,7 @@ static void round_begin_next(struct mover *mover)
     unsigned count = mover->partitions_count * PASS_KINDS;
     for (unsigned i = 0; i < count; i++) {
         mover->turn = (mover->turn + 1) % count;
-        struct partition *partition = &mover->partitions[mover->turn / PASS_KINDS];
+        struct partition *partition = mover->partitions[mover->turn / PASS_KINDS];
         enum pass_kind kind = mover->turn % PASS_KINDS;
         struct pass *pass = &partition->passes[kind];
         if (!pass_ready(mover, pass) || partition_changed(mover, partition)) continue;
@@ -240,7 +240,7 @@ static void watch_bucket(struct mover *mover)
     if (!recovered) return;
     mover->backoff_until_ms = 0;
     for (unsigned i = 0; i < mover->partitions_count * PASS_KINDS; i++)
-        mover->partitions[i / PASS_KINDS].passes[i % PASS_KINDS].not_before_ms = 0;
+        mover->partitions[i / PASS_KINDS]->passes[i % PASS_KINDS].not_before_ms = 0;
 }
 
 void mover_tick(struct mover *mover)
@@ -248,7 +248,7 @@ void mover_tick(struct mover *mover)
     watch_bucket(mover);
     peers_tick(mover);
     for (unsigned i = 0; i < mover->partitions_count; i++) {
-        struct partition *partition = &mover->partitions[i];
+        struct partition *partition = mover->partitions[i];
         if (!partition_changed(mover, partition)) {
             partition_schedule(mover, partition);
         } else if (partition == mover->round.partition) {
@@ -271,7 +271,7 @@ void mover_stats(const struct mover *mover, struct mover_stats *out)
                                 .moved_bytes = mover->moved_bytes,
                                 .recalled_bytes = mover->recalled_bytes};
     for (unsigned i = 0; i < mover->partitions_count; i++) {
-        const struct partition *partition = &mover->partitions[i];
+        const struct partition *partition = mover->partitions[i];
         int64_t age_ms =
             partition->due_ms == 0 ? 0 : part_time_ms(partition->part) - partition->due_ms;
         if (age_ms > (int64_t)out->overdue_ms) out->overdue_ms = (uint64_t)age_ms;
@@ -285,12 +285,17 @@ struct mover *mover_create(const struct mover_config *config)
 {
     struct mover *mover = mem_zero(sizeof(*mover));
     mover->config = *config;
-    mover->partitions_count = config->identity->parts_count;
-    mover->partitions = mem_zero(mover->partitions_count * sizeof(*mover->partitions));
-    for (unsigned i = 0; i < mover->partitions_count; i++)
-        mover->partitions[i].part = config->parts[i];
+    mover->partitions = mem_zero(config->identity->parts_count * sizeof(struct partition *));
     env_timer_init(&mover->pause, pause_fired);
     return mover;
+}
+
+void mover_add_part(struct mover *mover, struct part *part)
+{
+    CHECK(mover->partitions_count < mover->config.identity->parts_count);
+    struct partition *partition = mem_zero(sizeof(*partition));
+    partition->part = part;
+    mover->partitions[mover->partitions_count++] = partition;
 }
 
 void mover_stop(struct mover *mover)
@@ -313,8 +318,9 @@ void mover_destroy(struct mover *mover)
     env_timer_stop(mover->config.env, &mover->pause);
     round_close(mover);
     for (unsigned i = 0; i < mover->partitions_count; i++) {
-        buf_free(&mover->partitions[i].rules_stream);
-        buf_free(&mover->partitions[i].rules);
+        buf_free(&mover->partitions[i]->rules_stream);
+        buf_free(&mover->partitions[i]->rules);
+        free(mover->partitions[i]);
     }
     free(mover->partitions);
     free(mover);

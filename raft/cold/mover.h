@@ -25,8 +25,7 @@ struct mover_config {
     struct env *env;
     struct diag *diag;
     const struct identity *identity;
-    struct part *const *parts; /* By number. An entry may be NULL until its partition opens. */
-    const bool *is_partner;    /* By node number: whether it shares a partition with this node. */
+    const bool *is_partner; /* By node number: whether it shares a partition with this node. */
     struct cold_monitor *monitor;
     const bool *disk_scarce; /* While it is true, nothing is recalled. */
     size_t memory_bytes;     /* The node's budget. */
@@ -36,6 +35,7 @@ struct mover_config {
 };
 
 struct mover *mover_create(const struct mover_config *config);
+void mover_add_part(struct mover *mover, struct part *part); /* part: borrowed. */
 void mover_stop(struct mover *mover);    /* Cancel requests to the bucket, and start no others. */
 void mover_abandon(struct mover *mover); /* env is gone; mover_destroy follows. */
 void mover_destroy(struct mover *mover); /* The partitions are closed. */

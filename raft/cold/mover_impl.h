@@ -135,16 +135,17 @@ struct peers {
     } questions[NODES_MAX];
     unsigned questions_count;
     struct job_list lookup;
+    unsigned distant_at; /* The position in the map of the next distant node to ask. */
 };
 
 void peers_ask(struct mover *mover); /* Ask those that have not found the round's object yet. */
-/* Whether a majority of the nodes has found it. If not, append what the others said to why. */
+/* Whether enough nodes have found it. If not, append what the others said to why. */
 bool peers_agree(const struct mover *mover, struct buf *why);
 void peers_tick(struct mover *mover);
 
 struct mover {
     struct mover_config config;
-    struct partition *partitions;
+    struct partition **partitions; /* Owned, and each of them. */
     unsigned partitions_count;
     unsigned turn; /* Counts through the passes of all partitions. */
     _Atomic bool stopped;

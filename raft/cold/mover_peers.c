@@ -4,11 +4,17 @@
  * only copies that the others can reach. Comparing URLs would not do: one bucket can have several,
  * and one URL can lead to several buckets.
  *
+ * A majority of this node and its partners must find the object. In a large cluster one distant
+ * node must find it too, because a whole node group may have been given the same wrong bucket.
+ *
  * Format: u8 PEER_SILENT for a question, or the answer; u64 cluster; 16 bytes of the name. */
 #include "log/base/bytes.h"
 #include "raft/cold/mover_impl.h"
 
-enum { LOOKUP_MS = 10 * 1000 };
+enum {
+    LOOKUP_MS = 10 * 1000,
+    DISTANT_ASKED = 2, /* Distant nodes that are asked at a time. Each retry asks the next ones. */
+};
 
 static void message_send(struct mover *mover, uint8_t to, uint8_t what,
                          const struct cold_name *name)
@@ -28,8 +34,16 @@ void peers_ask(struct mover *mover)
     const struct identity *identity = mover->config.identity;
     for (unsigned i = 0; i < identity->nodes_count; i++) {
         uint8_t node = identity->nodes[i].number;
-        if (node != identity->node && mover->peers.answers[node] != PEER_FOUND)
+        if (node != identity->node && mover->config.is_partner[node] &&
+            mover->peers.answers[node] != PEER_FOUND)
             message_send(mover, node, PEER_SILENT, &mover->round.object.name);
+    }
+    for (unsigned i = 0, asked = 0; i < identity->nodes_count && asked < DISTANT_ASKED; i++) {
+        unsigned at = (identity->node + mover->peers.distant_at++) % identity->nodes_count;
+        uint8_t node = identity->nodes[at].number;
+        if (node == identity->node || mover->config.is_partner[node]) continue;
+        message_send(mover, node, PEER_SILENT, &mover->round.object.name);
+        asked++;
     }
 }
 
@@ -40,16 +54,26 @@ bool peers_agree(const struct mover *mover, struct buf *why)
         [PEER_NOT_FOUND] = "does not find this node's objects in its bucket",
         [PEER_FAILED] = "cannot read from its bucket"};
     const struct identity *identity = mover->config.identity;
-    unsigned agreeing = 0;
+    unsigned count = 0, agreeing = 0;
+    bool distant_agrees = false;
     for (unsigned i = 0; i < identity->nodes_count; i++) {
         uint8_t node = identity->nodes[i].number;
-        if (node == identity->node || mover->peers.answers[node] == PEER_FOUND)
+        bool found = node == identity->node || mover->peers.answers[node] == PEER_FOUND;
+        if (node != identity->node && !mover->config.is_partner[node]) {
+            distant_agrees |= found;
+            continue;
+        }
+        count++;
+        if (found)
             agreeing++;
         else
             buf_printf(why, "%s node %u %s", why->len > 0 ? "," : "", node,
                        SAID[mover->peers.answers[node]]);
     }
-    return agreeing > identity->nodes_count / 2;
+    if (count == identity->nodes_count || distant_agrees) return agreeing > count / 2;
+    buf_printf(why, "%s no node of another group has found this node's objects",
+               why->len > 0 ? "," : "");
+    return false;
 }
 
 /* ---- answering ---- */

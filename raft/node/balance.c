@@ -42,8 +42,8 @@ void balance_tick(struct node *node)
     if (node->state != NODE_RUNNING || now_ms < balance->next_ms) return;
     balance->next_ms = now_ms + BALANCE_EVERY_MS;
     unsigned left_count = step_size(&node->identity);
-    for (unsigned i = 0; i < node->identity.parts_count && left_count > 0; i++) {
-        unsigned p = balance->cursor++ % node->identity.parts_count;
+    for (unsigned i = 0; i < node->local.parts_count && left_count > 0; i++) {
+        unsigned p = part_number(node->local.parts[balance->cursor++ % node->local.parts_count]);
         if (now_ms < balance->again_ms[p] || !hand_over(node, p)) continue;
         balance->again_ms[p] = now_ms + BALANCE_AGAIN_MS;
         left_count--;

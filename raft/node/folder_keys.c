@@ -14,28 +14,33 @@ enum { PATH_BYTES = 4096 };
 
 static void part_note(void *arg, const char *name)
 {
-    bool *present = arg;
     struct slice digits;
     uint64_t number;
     if (slice_after(slice_str(name), "part-", &digits) && slice_number(digits, &number) &&
         number < PARTITIONS_MAX)
-        present[number] = true;
+        part_set_add(arg, (unsigned)number);
+}
+
+int folder_list_parts(struct env *env, const char *dir, struct part_set *out, char *why,
+                      size_t why_bytes)
+{
+    *out = (struct part_set){0};
+    int err = env_dir_list(env, dir, part_note, out);
+    if (err != 0) snprintf(why, why_bytes, "%s: %s", dir, err_text(err));
+    return err;
 }
 
 int folder_keys_check(struct env *env, const char *dir, const struct data_keys *keys, char *why,
                       size_t why_bytes)
 {
     char path[PATH_BYTES];
-    bool present[PARTITIONS_MAX] = {0};
-    int err = env_dir_list(env, dir, part_note, present);
-    if (err != 0) {
-        snprintf(why, why_bytes, "%s: %s", dir, err_text(err));
-        return err;
-    }
+    struct part_set present;
+    int err = folder_list_parts(env, dir, &present, why, why_bytes);
+    if (err != 0) return err;
     snprintf(path, sizeof(path), "%s/wal", dir);
     err = wal_check_keys(env, path, keys, why, why_bytes);
     for (unsigned i = 0; i < PARTITIONS_MAX && err == 0; i++) {
-        if (!present[i]) continue;
+        if (!part_set_has(&present, i)) continue;
         snprintf(path, sizeof(path), "%s/part-%03u", dir, i);
         err = store_check_keys(env, path, keys, why, why_bytes);
     }

@@ -6,6 +6,11 @@
 
 #include "log/crypt/data_keys.h"
 #include "log/env/env.h"
+#include "raft/wire/part_set.h"
+
+/* Find the partitions that have a directory in dir. After an error, why has a message. */
+MUST_CHECK int folder_list_parts(struct env *env, const char *dir, struct part_set *out, char *why,
+                                 size_t why_bytes);
 
 /* Check the write-ahead log, the runs of all partitions and `overwritten`. keys may be NULL.
  * ERR_DATA_KEY: why names a file and the key that it needs. Errors that may pass (err_passes) are

@@ -11,6 +11,7 @@
  * Invariants: a connection is in `conns` until its closed(); links are freed after the last one. */
 #include "raft/node/links.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -18,11 +19,12 @@
 #include "raft/node/links_impl.h"
 #include "raft/program/cert.h"
 
+static_assert(NODES_MAX <= 64, "links.unflushed has a bit for each peer");
+
 struct link_peer *link_peer_find(const struct links *links, uint8_t node)
 {
-    for (unsigned i = 0; i < links->peers_count; i++)
-        if (node_of(links->peers[i].who.id) == node) return (struct link_peer *)&links->peers[i];
-    return NULL;
+    unsigned position = links->positions[node];
+    return position == 0 ? NULL : (struct link_peer *)&links->peers[position - 1];
 }
 
 /* ---- connections ---- */
@@ -126,8 +128,9 @@ void link_conn_closed(struct env_conn *conn, void *arg, int err)
 
 /* ---- the end of a turn ---- */
 
-void links_defer(struct links *links)
+void links_defer(struct links *links, const struct link_peer *peer)
 {
+    links->unflushed |= (uint64_t)1 << (peer - links->peers);
     env_defer(links->env, &links->work);
 }
 
@@ -135,8 +138,9 @@ static void links_work(struct env_task *task)
 {
     struct links *links = CONTAINER_OF(task, struct links, work);
     for (unsigned i = 0; i < links->peers_count; i++)
-        for (int class = 0; class < LINK_CLASSES; class ++)
+        for (int class = 0; class < LINK_CLASSES && (links->unflushed >> i & 1) != 0; class ++)
             link_send_flush(links, &links->peers[i].out[class]);
+    links->unflushed = 0;
     links_over(links);
 }
 
@@ -259,11 +263,16 @@ static void peers_match(struct links *links, const struct links_peer *peers, uns
         link_out_placed(&links->peers[kept++]);
     }
     links->peers_count = kept;
+    links->unflushed = UINT64_MAX; /* The indexes have changed. */
+    memset(links->positions, 0, sizeof(links->positions));
+    for (unsigned i = 0; i < kept; i++)
+        links->positions[node_of(links->peers[i].who.id)] = (uint8_t)(i + 1);
     for (unsigned i = 0; i < count; i++) {
         CHECK(node_of(peers[i].id) != node_of(links->self.id));
         if (link_peer_find(links, node_of(peers[i].id)) != NULL) continue;
         struct link_peer *peer = &links->peers[links->peers_count++];
         *peer = (struct link_peer){.who = peers[i]};
+        links->positions[node_of(peer->who.id)] = (uint8_t)links->peers_count;
         link_out_init(peer);
     }
     places_prune(links);
@@ -320,8 +329,9 @@ void links_tick(struct links *links)
     for (unsigned i = 0; i < links->peers_count; i++)
         for (int class = 0; class < LINK_CLASSES; class ++) {
             struct link_out *out = &links->peers[i].out[class];
-            link_out_dial(links, out, now_ms);
-            if (class == LINK_MESSAGES) link_send_places(links, out, now_ms);
+            bool distant = links->peers[i].who.distant;
+            if (class == LINK_MESSAGES || !distant) link_out_dial(links, out, now_ms);
+            if (class == LINK_MESSAGES && !distant) link_send_places(links, out, now_ms);
         }
     links_meet(links);
     if (links_met(links) && level_of(links->self.level) >= LEVEL_COPIES) seen_stamp(links->seen);
@@ -337,6 +347,7 @@ void links_set_peers(struct links *links, const struct links_peer *peers, unsign
         CHECK(peer != NULL);
         bool moved = peer->who.address.port != peers[i].address.port ||
                      strcmp(peer->who.address.host, peers[i].address.host) != 0;
+        if (peer->who.distant && !peers[i].distant) link_out_there(links, peer);
         peer->who = peers[i];
         if (moved) link_out_moved(peer);
         bool old = level > links->level_checked && link_out_knows(peer) < level;
@@ -344,7 +355,8 @@ void links_set_peers(struct links *links, const struct links_peer *peers, unsign
             const struct link_out *out = &peer->out[class];
             const struct link_in *in = &peer->in[class];
             bool past = out->state >= OUT_GREETED && out->peer_id < peer->who.id;
-            if (out->conn != NULL && (moved || past || old)) link_conn_close(out->conn);
+            bool unused = class == LINK_BULK && peer->who.distant;
+            if (out->conn != NULL && (moved || past || old || unused)) link_conn_close(out->conn);
             if (in->conn != NULL && (in->from < peer->who.id || old)) link_conn_close(in->conn);
         }
     }
@@ -360,7 +372,8 @@ void links_close(struct links *links, void (*closed)(void *arg), void *arg)
     env_listener_close(links->env, links->listener);
     for (struct link_conn *c = links->conns; c != NULL; c = c->next)
         link_conn_close(c);
-    links_defer(links); /* Without a connection, the end of this turn calls closed. */
+    env_defer(links->env,
+              &links->work); /* Without a connection, the end of this turn calls closed. */
 }
 
 void links_abandon(struct links *links)

@@ -172,7 +172,9 @@ struct links {
     struct env_listener *listener;
     struct link_peer peers[NODES_MAX];
     unsigned peers_count;
-    struct link_conn *conns; /* All of them. */
+    uint8_t positions[UINT8_MAX + 1]; /* By node number: 1 + the index in peers; 0: no peer. */
+    uint64_t unflushed;               /* A bit for each index in peers that has output this turn. */
+    struct link_conn *conns;          /* All of them. */
     uint64_t bytes_received;
     struct env_task work;
     struct links_sending sending;
@@ -202,8 +204,9 @@ const char *link_conn_impostor(const struct link_conn *c, uint8_t node,
 void link_conn_say_map(struct link_conn *c); /* A frame with our cluster map. */
 void link_conn_close(struct link_conn *c);   /* What it receives is dropped; closed() follows. */
 void link_conn_closed(struct env_conn *conn, void *arg, int err); /* Every connection's closed(). */
-void links_defer(struct links *links); /* Frames end and go out at the end of this turn. */
-void links_meet(struct links *links);  /* Take part, if enough peers have met this node. */
+/* The frames for this peer end and go out at the end of this turn. */
+void links_defer(struct links *links, const struct link_peer *peer);
+void links_meet(struct links *links); /* Take part, if enough peers have met this node. */
 /* A peer says that this node has forgotten. False: that was known. */
 MUST_CHECK bool links_forget(struct links *links);
 
@@ -219,7 +222,7 @@ void link_out_met(struct links *links);                   /* This node takes par
 bool link_out_vouches(const struct link_peer *peer);      /* The peer has met this node. */
 void link_out_moved(struct link_peer *peer);              /* Its address is another one now. */
 unsigned link_out_knows(const struct link_peer *peer);    /* Its build's level; 0: not said yet. */
-/* The peer connected to us: connect to it without a pause. */
+/* The peer connected to us, or is no longer distant: connect to it without a pause. */
 void link_out_there(struct links *links, struct link_peer *peer);
 /* Ask which node is at the peer's address: an answer follows, or the connection's end. */
 void link_out_ask(struct links *links, struct link_peer *peer);

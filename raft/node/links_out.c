@@ -109,9 +109,10 @@ void link_out_closed(struct link_conn *c, int err)
     out->peer_id = 0;
     out->said = (struct link_alive){0};
     link_send_reset(&out->sending);
+    uint32_t limit_ms = out->peer->who.distant ? LINK_BACKOFF_MS_DISTANT : LINK_BACKOFF_MS_MAX;
+    if (out->backoff_ms > limit_ms) out->backoff_ms = limit_ms;
     out->retry_ms = env_now_ms(links->env) + out->backoff_ms;
     out->backoff_ms *= 2;
-    if (out->backoff_ms > LINK_BACKOFF_MS_MAX) out->backoff_ms = LINK_BACKOFF_MS_MAX;
     if (links->closing) return;
     if (before == OUT_DIALING && out->class == LINK_MESSAGES) out_failed(links, out->peer, err);
     if (before != OUT_UP) return;

@@ -85,7 +85,7 @@ static struct buf *send_frame(struct links *links, struct link_out *out)
         struct link_state state = {.wall_ms = env_wall_ms(links->env),
                                    .flags = links->sending.flags};
         link_items_begin(&state, buf);
-        links_defer(links);
+        links_defer(links, out->peer);
     }
     if (sending->unanswered_ms == 0) sending->unanswered_ms = env_now_ms(links->env);
     send_own_place(links, out, buf);
@@ -106,7 +106,11 @@ void link_send_places(struct links *links, struct link_out *out, uint64_t now_ms
     if (sending->told == links->sending.durable && sending->told_version == version) return;
     if (sending->told_ms != 0 && now_ms - sending->told_ms < SEEN_TELL_MS) return;
     struct buf *buf = send_frame(links, out);
-    unsigned count = seen_places(links->seen, places);
+    unsigned count = 0, known_count = seen_places(links->seen, places);
+    for (unsigned i = 0; i < known_count; i++) {
+        const struct link_peer *peer = link_peer_find(links, node_of(places[i].id));
+        if (peer != NULL && !peer->who.distant) places[count++] = places[i];
+    }
     buf_u8(buf, LINK_ITEM_PLACES);
     buf_u32(buf, count * LINK_PLACE_BYTES);
     for (unsigned i = 0; i < count; i++)
@@ -203,7 +207,7 @@ struct buf *links_patient_begin(struct links *links, uint64_t to, uint16_t lane,
 {
     struct link_out *out = out_find(links, to, LINK_MESSAGES);
     if (out == NULL || links_patient_room(links, to) == 0) return NULL;
-    links_defer(links);
+    links_defer(links, out->peer);
     links->sending.queue = &out->sending.patient;
     return item_begin(links, link_queue_add(links->sending.queue, lane), kind);
 }

@@ -14,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "raft/node/folder_keys.h"
 #include "raft/node/node_impl.h"
 #include "raft/node/status.h"
 
@@ -40,6 +39,8 @@ void node_identify(struct node *node, const struct identity *identity)
 {
     CHECK(node->member.parts == NULL || identity->parts_count == node->identity.parts_count);
     node->identity = *identity;
+    local_follow_map(node);
+    local_list_parts(node);
 }
 
 /* ---- clients ---- */

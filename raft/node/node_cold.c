@@ -14,12 +14,14 @@ void node_cold_open(struct node *node)
         mover_create(&(struct mover_config){.env = node->env,
                                             .diag = node->diag,
                                             .identity = &node->identity,
-                                            .parts = node->member.parts,
+                                            .is_partner = node->local.is_partner,
                                             .monitor = node->member.monitor,
                                             .disk_scarce = &node->disk.scarce,
                                             .memory_bytes = node->config.memory_bytes,
                                             .send = mover_wants_send,
                                             .arg = node});
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        mover_add_part(node->member.mover, node->local.parts[i]);
 }
 
 void node_cold_tick(struct node *node)

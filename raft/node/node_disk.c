@@ -51,8 +51,8 @@ static struct part *checkpoint_due(struct node *node)
     struct part *largest = NULL, *longest = NULL;
     size_t largest_bytes = 0, dirty_bytes = 0;
     size_t longest_bytes = node->share.log_bytes;
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
-        struct part *part = node->member.parts[i];
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
+        struct part *part = node->local.parts[i];
         struct part_stats stats;
         part_stats(part, &stats);
         size_t bytes = store_dirty_bytes(part_store(part));
@@ -78,10 +78,10 @@ static struct part *checkpoint_due(struct node *node)
 static void checkpoints_tick(struct node *node)
 {
     unsigned running = 0;
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
-        if (part_checkpointing(node->member.parts[i])) running++;
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        if (part_checkpointing(node->local.parts[i])) running++;
     /* Where there are many partitions, each has little to write. */
-    unsigned most = NODE_CHECKPOINTS_MAX + node->identity.parts_count / 64;
+    unsigned most = NODE_CHECKPOINTS_MAX + node->local.parts_count / 64;
     while (running++ < most) {
         struct part *part = checkpoint_due(node);
         if (part != NULL) part_checkpoint(part);
@@ -93,7 +93,7 @@ static void checkpoints_tick(struct node *node)
 /* The compactions of one tick. */
 struct compactions {
     uint64_t room_bytes;
-    unsigned runs[PARTITIONS_MAX]; /* Runs per partition; 0 once it has had its turn. */
+    unsigned runs[PARTITIONS_MAX]; /* For each active partition; 0 once it has had its turn. */
     unsigned erasing, merging;
 };
 
@@ -104,7 +104,7 @@ static bool has_slot(const struct compactions *tick)
 
 static void compact_step(struct node *node, struct compactions *tick, unsigned i, bool may_erase)
 {
-    struct part *part = node->member.parts[i];
+    struct part *part = node->local.parts[i];
     tick->runs[i] = 0;
     if (!part_compact(part, tick->room_bytes, may_erase)) return;
     if (store_compaction(part_store(part)) == STORE_ERASING)
@@ -120,9 +120,9 @@ static void compact_tick(struct node *node)
 {
     struct compactions tick = {.room_bytes = node_disk_room(node)};
     enum store_compaction states[PARTITIONS_MAX];
-    unsigned count = node->identity.parts_count;
+    unsigned count = node->local.parts_count;
     for (unsigned i = 0; i < count; i++) {
-        const struct store *store = part_store(node->member.parts[i]);
+        const struct store *store = part_store(node->local.parts[i]);
         states[i] = store_compaction(store);
         tick.runs[i] = store_runs_count(store) + 1; /* Runs of files are merged too. */
     }
@@ -146,20 +146,21 @@ static void compact_tick(struct node *node)
 static void scrub_tick(struct node *node)
 {
     uint64_t now_ms = env_now_ms(node->env), bytes = 0;
-    if (now_ms < node->disk.scrub_ms) return;
+    unsigned count = node->local.parts_count;
+    if (now_ms < node->disk.scrub_ms || count == 0) return;
     /* A node that starts often gets round all the same. */
     if (node->disk.scrub_ms == 0)
-        node->disk.scrubbing = (unsigned)env_random_below(node->env, node->identity.parts_count);
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
+        node->disk.scrubbing = (unsigned)env_random_below(node->env, count);
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
         struct store_stats stats;
-        store_stats(part_store(node->member.parts[i]), &stats);
+        store_stats(part_store(node->local.parts[i]), &stats);
         bytes += stats.runs_bytes;
     }
     uint64_t pause_ms = NODE_SCRUB_MS / (bytes / STORE_SCRUB_BYTES + 1);
     if (pause_ms > NODE_SCRUB_STEP_MS_MAX) pause_ms = NODE_SCRUB_STEP_MS_MAX;
     node->disk.scrub_ms = now_ms + pause_ms;
-    if (!store_scrub(part_store(node->member.parts[node->disk.scrubbing])))
-        node->disk.scrubbing = (node->disk.scrubbing + 1) % node->identity.parts_count;
+    if (!store_scrub(part_store(node->local.parts[node->disk.scrubbing % count])))
+        node->disk.scrubbing = (node->disk.scrubbing + 1) % count;
 }
 
 /* Other nodes have the damaged rows. One whose rows are not new enough refuses, so each time
@@ -171,16 +172,14 @@ static void repair_tick(struct node *node)
     if (now_ms < node->disk.repair_ms || node->member.links == NULL || node->state != NODE_RUNNING)
         return;
     node->disk.repair_ms = now_ms + NODE_REPAIR_MS;
-    node->disk.repair_from = (node->disk.repair_from + 1) % node->identity.nodes_count;
-    uint8_t peer = node->identity.nodes[node->disk.repair_from].number;
-    if (peer == identity_node_of(node->member.raft_id)) {
-        node->disk.repair_ms = now_ms;
-        return;
+    if (node->local.partners_count == 0) return;
+    node->disk.repair_from = (node->disk.repair_from + 1) % node->local.partners_count;
+    uint64_t id = links_peer_id(node->member.links, node->local.partners[node->disk.repair_from]);
+    for (unsigned i = 0; i < node->local.parts_count && id != 0; i++) {
+        struct part *part = node->local.parts[i];
+        if (store_damaged(part_store(part), &from, &to))
+            install_repair(node->member.install, part_number(part), id, part_lacks(part));
     }
-    uint64_t id = links_peer_id(node->member.links, peer);
-    for (unsigned i = 0; i < node->identity.parts_count && id != 0; i++)
-        if (store_damaged(part_store(node->member.parts[i]), &from, &to))
-            install_repair(node->member.install, (part_t)i, id, part_lacks(node->member.parts[i]));
 }
 
 /* Whether ms have passed since then; also when the clock was set back. */
@@ -208,9 +207,9 @@ static void wall_tick(struct node *node)
 static bool disk_full(const struct node *node)
 {
     bool full = node->disk.wal_low;
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
         struct part_stats stats;
-        part_stats(node->member.parts[i], &stats);
+        part_stats(node->local.parts[i], &stats);
         if (stats.checkpoint_err == ERR_NO_SPACE && stats.stopped == 0) full = true;
     }
     return full;
@@ -231,9 +230,9 @@ static void scarce_tick(struct node *node)
     uint64_t now_ms = env_now_ms(node->env), spare_bytes = 0;
     if (now_ms < node->disk.scarce_ms + NODE_SPARE_MS) return;
     node->disk.scarce_ms = now_ms;
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
         struct store_stats stats;
-        store_stats(part_store(node->member.parts[i]), &stats);
+        store_stats(part_store(node->local.parts[i]), &stats);
         spare_bytes += stats.runs_bytes / NODE_SPARE_SHARE;
     }
     spare_bytes += NODE_SPARE_FILES * node->config.wal_file_bytes;
@@ -270,9 +269,9 @@ static void stopped_tick(struct node *node)
 static bool rows_full(const struct node *node)
 {
     size_t bytes = 0;
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
-        if (part_can_checkpoint(node->member.parts[i]))
-            bytes += store_dirty_bytes(part_store(node->member.parts[i]));
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        if (part_can_checkpoint(node->local.parts[i]))
+            bytes += store_dirty_bytes(part_store(node->local.parts[i]));
     return bytes > node->budget.limit_bytes + NODE_BURST_BYTES;
 }
 
@@ -294,8 +293,8 @@ static void press_tick(struct node *node)
     bool pressed = node->disk.low || long_log || rows_full(node);
     if (pressed == node->disk.pressed) return;
     node->disk.pressed = pressed;
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
-        part_press(node->member.parts[i], pressed);
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        part_press(node->local.parts[i], pressed);
 }
 
 /* ---- the tick ---- */

@@ -7,6 +7,7 @@
 
 #include "log/env/job.h"
 #include "raft/node/balance.h"
+#include "raft/node/folder_keys.h"
 #include "raft/node/node.h"
 #include "raft/node/overwritten.h"
 #include "raft/node/seen.h"
@@ -25,6 +26,8 @@ enum node_item {
     NODE_ITEM_PONG,
     NODE_ITEM_VOTED, /* u8 node that took part although it had forgotten. From LEVEL_COPIES on. */
     NODE_ITEM_COLD,  /* For mover_receive. From LEVEL_COLD on. */
+    NODE_ITEM_MAP_VERSION, /* u64 version of the sender's map. This and the next: LEVEL_SCALE. */
+    NODE_ITEM_MAP_REQUEST, /* Empty; the response is NODE_ITEM_MAP. */
 };
 
 enum node_state {
@@ -45,7 +48,7 @@ struct member {
     uint64_t raft_id;
     batch_t boot;        /* Which batch the log went on with at this start. */
     struct wal *wal;     /* This and the next: all there from FORMING on. */
-    struct part **parts; /* identity.parts_count of them. */
+    struct part **parts; /* By number; NULL where none is open (node_local.c). */
     struct confirm *confirm;
     struct install *install;
     struct cold_monitor *monitor;
@@ -66,6 +69,32 @@ void member_close(struct node *node); /* Begin to close what is connected to oth
 bool member_closed(const struct node *node);
 void member_shut(struct node *node);    /* and then the rest. */
 void member_abandon(struct node *node); /* env is gone; member_shut follows. */
+
+/* ---- node_local.c: the partitions and peers that this node works with ---- */
+
+struct node_local {
+    struct part_set wanted;             /* The partitions that must be open, by the map. */
+    struct part_set active;             /* Those that are open and not dormant, */
+    struct part *parts[PARTITIONS_MAX]; /* and the same as a list. */
+    unsigned parts_count;
+    bool is_partner[IDENTITY_NODE_MAX + 1]; /* By node number: it shares a partition with us. */
+    uint8_t partners[NODES_MAX];            /* Those nodes, without this one. */
+    unsigned partners_count;
+    struct job_list opening; /* A partition's directory is being created. */
+    unsigned next_part;      /* Where the search for the next one to open continues. */
+    uint64_t again_ms;       /* After a failure, nothing is opened before this time. */
+};
+
+void local_follow_map(struct node *node); /* The identity has changed. */
+void local_list_parts(struct node *node); /* Bring the list of active partitions up to date. */
+/* At the start: open the partitions that are wanted or have a directory. Blocks. */
+MUST_CHECK int local_open_parts(struct node *node, char *why, size_t why_bytes);
+void local_close_dormant(
+    struct node *node); /* They have started, and nothing refers to them yet. */
+struct part *local_part(const struct node *node, part_t part); /* NULL unless it is active. */
+void local_tick(struct node *node);
+void local_close(struct node *node);   /* Waits for the worker. The partitions are closed next. */
+void local_abandon(struct node *node); /* env is gone; local_close follows. */
 
 /* ---- node_cold.c: cold history ---- */
 
@@ -131,6 +160,10 @@ struct node_map {
     bool replaced;        /* The caller was told. */
     uint64_t compared;    /* The map's version that our own addresses were compared with. */
     uint64_t told_ms; /* When links were told to go elsewhere than the map says; 0: they do not. */
+    uint64_t announce_ms;  /* When the next distant node is told the map's version, */
+    unsigned announce_at;  /* and its position in the map. */
+    uint64_t requested;    /* The version that was last requested from a peer, */
+    uint64_t requested_ms; /* and when. */
 };
 
 void map_tick(struct node *node);            /* Look for a newer map. */
@@ -140,17 +173,21 @@ bool map_is_newest(const struct node *node); /* No newer one was heard of, and o
 bool map_awaits_level(const struct node *node);
 void map_close(struct node *node);            /* Waits for a map that is being written. */
 void map_abandon(struct node *node);          /* The same when env is gone. */
-void map_say(struct node *node, uint64_t to); /* Tell one peer. */
+void map_say(struct node *node, uint64_t to); /* Send the map, or to a distant peer its version. */
 /* Somebody knows where the other nodes are now: links go there until a newer map comes. False: this
  * is not our map with other addresses. */
 MUST_CHECK bool map_redirect(struct node *node, struct slice bytes);
 MUST_CHECK int map_receive(struct node *node, struct slice bytes); /* ERR_CORRUPT: no map. */
-void map_replaced(struct node *node, uint64_t by);                 /* Raft id `by` is us now. */
+/* Handle NODE_ITEM_MAP_VERSION from raft id `from`. ERR_CORRUPT: malformed. */
+MUST_CHECK int map_version_received(struct node *node, uint64_t from, struct slice bytes);
+void map_send(struct node *node, uint64_t to);     /* Send the whole map. */
+void map_replaced(struct node *node, uint64_t by); /* Raft id `by` is us now. */
 /* True when our folder is of an incarnation that was replaced or removed; why says so. */
 bool map_is_past(const struct node *node, char *why, size_t why_bytes);
 /* For clients and for links: as our map has them. */
 struct wire_map map_for_clients(const struct identity *map);
-unsigned map_peers(const struct identity *map, struct links_peer out[NODES_MAX]);
+unsigned map_peers(const struct node *node, const struct identity *map,
+                   struct links_peer out[NODES_MAX]);
 
 /* ---- node_place.c: replicas and groups follow the map ---- */
 
@@ -197,10 +234,10 @@ struct node_disk {
     int64_t hour_wall_ms; /* Partitions that changed write a checkpoint after each hour, */
     uint64_t hour_ms;     /* which began then. */
     int64_t log_wall_ms;  /* When the WAL went on in another file because of the old one's age. */
-    unsigned scrubbing;   /* The partition whose runs are checked, */
+    unsigned scrubbing;   /* Which active partition is being checked, */
     uint64_t scrub_ms;    /* and when the next step is due. */
     uint64_t repair_ms;   /* When damaged rows are asked for next, */
-    unsigned repair_from; /* and from whom: a place in identity.nodes. */
+    unsigned repair_from; /* and from whom: a position in local.partners. */
     bool wal_low;         /* The WAL says that the disk is nearly full. */
     bool low;             /* It, or a checkpoint, does. */
     bool scarce;          /* What is left is for messages: no files are taken, */
@@ -243,6 +280,7 @@ struct node {
     uint64_t started_ms;
 
     struct member member;
+    struct node_local local;
     struct forming forming;
     struct ending ending;
     struct node_map map;

@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "raft/node/folder_keys.h"
 #include "raft/node/node_impl.h"
 
 void node_key_usage(const struct node *node, struct key_usage *out)
@@ -15,7 +14,7 @@ void node_key_usage(const struct node *node, struct key_usage *out)
     *out = (struct key_usage){0};
     if (member->wal != NULL) wal_key_usage(member->wal, out);
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++)
-        store_key_usage(part_store(member->parts[i]), out);
+        if (member->parts[i] != NULL) store_key_usage(part_store(member->parts[i]), out);
     if (node->seeding.store != NULL) store_key_usage(node->seeding.store, out);
     if (node->past.overwritten != NULL) overwritten_key_usage(node->past.overwritten, out);
 }

@@ -5,7 +5,12 @@
  * Happy path: partition 0 went on -> look for the attribute -> a worker writes a newer map to disk
  * -> links and clients go by it, and the other nodes are told. Failure modes: it cannot be written
  * (tried again, we go by the old one until then); partition 0 is not here or not up to date, or
- * cannot be reached by the addresses that we know: then a peer tells. */
+ * cannot be reached by the addresses that we know: then a peer tells.
+ *
+ * Only partners (node_local.c) get the whole map unasked. A distant node is told its version, and
+ * requests the map if it is behind. A new version is announced to the nodes 1, 2, 4, ... positions
+ * further on in the map, so it reaches all in a few steps. Each node also announces its version to
+ * one distant node after the other, which makes up for lost announcements and tests idle links. */
 #include <stdio.h>
 
 #include "log/base/mutant.h"
@@ -13,6 +18,8 @@
 #include "raft/wire/map_txn.h"
 
 enum {
+    ANNOUNCE_MS = 500,   /* Between two routine announcements. */
+    REQUEST_MS = 1000,   /* Until the same version is requested again. */
     LOOK_MS = 250,       /* Between two looks, while partition 0 goes on. */
     AGAIN_MS = 1000,     /* After the map could not be written. */
     TOLD_MS = 20 * 1000, /* For so long links go where an operator said: leaders are found within
@@ -34,13 +41,15 @@ struct wire_map map_for_clients(const struct identity *map)
     return out;
 }
 
-unsigned map_peers(const struct identity *map, struct links_peer out[NODES_MAX])
+unsigned map_peers(const struct node *node, const struct identity *map,
+                   struct links_peer out[NODES_MAX])
 {
     unsigned count = 0;
     for (unsigned i = 0; i < map->nodes_count; i++)
         if (map->nodes[i].number != map->node)
             out[count++] = (struct links_peer){.id = identity_id_of(&map->nodes[i]),
-                                               .address = map->nodes[i].peer};
+                                               .address = map->nodes[i].peer,
+                                               !node->local.is_partner[map->nodes[i].number]};
     return count;
 }
 
@@ -75,15 +84,73 @@ static void end_when_past(struct node *node)
     if (node->config.replaced != NULL) node->config.replaced(node->config.arg, why);
 }
 
-void map_say(struct node *node, uint64_t to)
+void map_send(struct node *node, uint64_t to)
 {
-    if (node->identity.version == 1 || node->member.links == NULL)
-        return; /* Everybody began with it. */
     struct buf text = {0};
     identity_put_map(&node->identity, &text);
     /* A lost one is said again when the link is up again. */
     (void)links_send(node->member.links, to, LINK_MESSAGES, NODE_ITEM_MAP, buf_bytes(&text));
     buf_free(&text);
+}
+
+void map_say(struct node *node, uint64_t to)
+{
+    uint8_t version[8];
+    if (to == 0 || node->member.links == NULL) return;
+    if (node->local.is_partner[identity_node_of(to)]) {
+        if (node->identity.version > 1) map_send(node, to); /* Everybody began with the first. */
+        return;
+    }
+    put_u64(version, node->identity.version);
+    (void)links_send(node->member.links, to, LINK_MESSAGES, NODE_ITEM_MAP_VERSION,
+                     (struct slice){version, sizeof(version)});
+}
+
+int map_version_received(struct node *node, uint64_t from, struct slice bytes)
+{
+    struct node_map *map = &node->map;
+    struct reader r = reader_of(bytes);
+    uint64_t version = read_u64(&r), now_ms = env_now_ms(node->env);
+    if (r.failed) return ERR_CORRUPT;
+    if (version <= node->identity.version || version <= map->heard.version) return 0;
+    if (version <= map->requested && now_ms - map->requested_ms < REQUEST_MS) return 0;
+    if (!links_send(node->member.links, from, LINK_MESSAGES, NODE_ITEM_MAP_REQUEST,
+                    (struct slice){NULL, 0}))
+        return 0;
+    map->requested = version;
+    map->requested_ms = now_ms;
+    return 0;
+}
+
+static void map_spread(struct node *node)
+{
+    const struct identity *map = &node->identity;
+    const struct identity_node *self = identity_find(map, map->node);
+    unsigned count = map->nodes_count, own = self == NULL ? 0 : (unsigned)(self - map->nodes);
+    for (unsigned i = 0; i < count; i++) {
+        uint8_t number = map->nodes[i].number;
+        unsigned distance = (i + count - own) % count;
+        if (node->local.is_partner[number] || (distance & (distance - 1)) == 0)
+            map_say(node, links_peer_id(node->member.links, number));
+    }
+}
+
+/* Nodes start at their own positions, so that they do not all announce to the same one. */
+static void announce_tick(struct node *node)
+{
+    const struct identity *map = &node->identity;
+    uint64_t now_ms = env_now_ms(node->env);
+    if (now_ms < node->map.announce_ms) return;
+    node->map.announce_ms = now_ms + ANNOUNCE_MS;
+    for (unsigned i = 0; i < map->nodes_count; i++) {
+        uint8_t number =
+            map->nodes[(map->node + node->map.announce_at++) % map->nodes_count].number;
+        uint64_t id =
+            node->local.is_partner[number] ? 0 : links_peer_id(node->member.links, number);
+        if (id == 0) continue;
+        map_say(node, id);
+        return;
+    }
 }
 
 /* Go by a newer map, which is on disk. */
@@ -93,13 +160,12 @@ static void map_adopt(struct node *node, const struct identity *next)
     diag_info(node->diag, "node", "cluster map version=%llu level=%u",
               (unsigned long long)next->version, next->level);
     struct links_peer peers[NODES_MAX];
-    unsigned count = map_peers(next, peers);
+    unsigned count = map_peers(node, next, peers);
     links_set_peers(node->member.links, peers, count);
     node->map.told_ms = node->map.again_ms = 0;
     struct wire_map map = map_for_clients(next);
     serve_map_changed(node->serve, &map);
-    for (unsigned i = 0; i < count; i++)
-        map_say(node, links_peer_id(node->member.links, (uint8_t)peers[i].id));
+    map_spread(node);
 }
 
 /* Record in map that a later incarnation took our place. False: none did, or map knows it. */
@@ -237,7 +303,7 @@ bool map_redirect(struct node *node, struct slice bytes)
     if (!map.formed && !map_moves(&map, &node->identity)) return false;
     map.node = node->identity.node;
     struct links_peer peers[NODES_MAX];
-    unsigned count = map_peers(&map, peers);
+    unsigned count = map_peers(node, &map, peers);
     links_set_peers(node->member.links, peers, count);
     node->map.told_ms = env_now_ms(node->env);
     diag_info(node->diag, "node", "received new addresses for the other nodes");
@@ -250,7 +316,7 @@ static void redirect_end(struct node *node)
     struct links_peer peers[NODES_MAX];
     if (node->map.told_ms == 0 || env_now_ms(node->env) - node->map.told_ms < TOLD_MS) return;
     node->map.told_ms = 0;
-    links_set_peers(node->member.links, peers, map_peers(&node->identity, peers));
+    links_set_peers(node->member.links, peers, map_peers(node, &node->identity, peers));
 }
 
 /* The others look for us where the map says. */
@@ -296,6 +362,7 @@ static void look_done(struct store_query *query, int err)
 
 static void map_look(struct node *node)
 {
+    if (local_part(node, 0) == NULL) return;
     struct store *store = part_store(node->member.parts[0]);
     index_t index = store_facts(store)->index;
     uint64_t now_ms = env_now_ms(node->env);
@@ -323,6 +390,7 @@ void map_tick(struct node *node)
     if (node->state != NODE_RUNNING) return;
     map_look(node);
     map_keep(node);
+    announce_tick(node);
     map_compare(node);
     redirect_end(node);
 }

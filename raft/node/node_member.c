@@ -11,41 +11,16 @@
 
 enum { PATH_BYTES = 4096 };
 
-static int parts_open(struct node *node, char *why, size_t why_bytes)
-{
-    const struct identity *identity = &node->identity;
-    node->member.parts = mem_zero(identity->parts_count * sizeof(*node->member.parts));
-    for (unsigned i = 0; i < identity->parts_count; i++) {
-        char dir[PATH_BYTES];
-        snprintf(dir, sizeof(dir), "%s/part-%03u", node->dir, i);
-        struct part_config config = {
-            .store = {.dir = dir,
-                      .part = (part_t)i,
-                      .owner = identity->cluster,
-                      .budget = &node->budget,
-                      .bucket = monitor_bucket(node->member.monitor),
-                      .keys = &node->keys,
-                      .level = &identity->level},
-            .self = place_self(node, i),
-            .election_ms = NODE_ELECTION_MS,
-            .heartbeat_ms = NODE_HEARTBEAT_MS,
-            .log_bytes = node->config.memory_bytes / NODE_LOGS_SHARE / identity->parts_count,
-            .unwritten_bytes = node->config.memory_bytes / NODE_UNWRITTEN_SHARE,
-            .diag = node->diag,
-            .election_log = &node->election_log,
-            .host = node_part_host(node)};
-        int err = part_open(node->env, &config, &node->member.parts[i], why, why_bytes);
-        if (err != 0) return err;
-    }
-    return 0;
-}
-
 void member_replayed(void *arg, const struct wal_record *record, batch_t batch)
 {
     struct node *node = arg;
     if (node->member.replay_err != 0) return;
     CHECK(record->part < node->identity.parts_count);
-    node->member.replay_err = part_replayed(node->member.parts[record->part], record, batch);
+    struct part *part = node->member.parts[record->part];
+    if (part != NULL)
+        node->member.replay_err = part_replayed(part, record, batch);
+    else if (record->kind == WAL_ENTRY) /* The partition's directory is missing. */
+        node->member.replay_err = ERR_CORRUPT;
     node->member.replay_part = record->part;
 }
 
@@ -69,36 +44,59 @@ static int log_open(struct node *node, char *why, size_t why_bytes)
     return ERR_CORRUPT;
 }
 
-/* Members of a group that is made now: every node. None when we join groups that there are. */
-static size_t first_members(const struct node *node, struct gate_member out[GATE_MEMBERS_MAX])
+/* The members of a group that is created now, in the same order on every node. There are none if
+ * this node joins an existing cluster, or has no replica of the partition. */
+static size_t first_members(const struct node *node, unsigned part,
+                            struct gate_member out[GATE_MEMBERS_MAX])
 {
-    if (node->identity.incarnation > 1) return 0;
-    for (unsigned i = 0; i < node->identity.nodes_count; i++)
-        out[i] =
-            (struct gate_member){identity_raft_id(1, node->identity.nodes[i].number), GATE_VOTER};
-    return node->identity.nodes_count;
+    const struct identity *map = &node->identity;
+    const struct replicas *row = &map->placement.parts[part];
+    size_t count = 0;
+    if (map->incarnation > 1 || replicas_find(row, map->node) == NULL) return 0;
+    for (unsigned i = 0; i < map->nodes_count; i++) {
+        const struct placed *replica = replicas_find(row, map->nodes[i].number);
+        if (replica == NULL) continue;
+        uint64_t id = replica_id(identity_raft_id(1, replica->node), replica->generation);
+        out[count++] = (struct gate_member){id, GATE_VOTER};
+    }
+    return count;
+}
+
+static int part_begin(struct node *node, unsigned number, bool blank)
+{
+    struct gate_member members[GATE_MEMBERS_MAX];
+    struct part *part = node->member.parts[number];
+    struct wal *wal = node->member.wal;
+    if (part == NULL) {
+        /* A replica that is created later needs a vote too, or its log would count as lost. */
+        struct wal_record vote = {.kind = WAL_VOTE, .part = (part_t)number, .term = 1};
+        if (blank) node->member.formed_with = wal_append(wal, &vote);
+        return 0;
+    }
+    /* What came from a backup has its first member. */
+    bool fresh = blank && store_manifest(part_store(part))->index == 0;
+    int err = part_start(part, wal, members, fresh ? first_members(node, number, members) : 0);
+    /* What it appended is durable with the batch that gathers now. */
+    if (blank) node->member.formed_with = wal_next(wal);
+    return err;
 }
 
 static int parts_start(struct node *node, char *why, size_t why_bytes)
 {
-    struct gate_member members[GATE_MEMBERS_MAX];
-    size_t count = first_members(node, members);
     for (unsigned i = 0; i < node->identity.parts_count; i++) {
-        bool blank = part_blank(node->member.parts[i]);
+        const struct part *part = node->member.parts[i];
+        bool blank =
+            part != NULL ? part_blank(part) : wal_last_vote(node->member.wal, (part_t)i).term == 0;
         if (blank && node->identity.formed) {
             snprintf(why, why_bytes, "%s: partition %u has lost its log", node->dir, i);
             return ERR_CORRUPT;
         }
-        /* What came from a backup has its first member. */
-        bool fresh = blank && store_manifest(part_store(node->member.parts[i]))->index == 0;
-        int err = part_start(node->member.parts[i], node->member.wal, fresh ? members : NULL,
-                             fresh ? count : 0);
-        /* What it appended is durable with the batch that gathers now. */
-        if (blank) node->member.formed_with = wal_next(node->member.wal);
+        int err = part_begin(node, i, blank);
         if (err == 0) continue;
         snprintf(why, why_bytes, "%s: partition %u: %s", node->dir, i, err_text(err));
         return err;
     }
+    local_close_dormant(node);
     return 0;
 }
 
@@ -111,7 +109,7 @@ static bool client_relayed(void *arg, struct env_conn *conn, const struct link_r
 int member_connect(struct node *node, char *why, size_t why_bytes)
 {
     struct links_peer peers[NODES_MAX];
-    unsigned count = map_peers(&node->identity, peers);
+    unsigned count = map_peers(node, &node->identity, peers);
     struct links_config config = {.cluster = node->identity.cluster,
                                   .self = node->member.raft_id,
                                   .boot = node->member.boot,
@@ -141,6 +139,7 @@ int member_open(struct node *node, char *why, size_t why_bytes)
     CHECK(node->member.wal == NULL);
     node->member.raft_id = identity_raft_id(node->identity.incarnation, node->identity.node);
     node->timing = (struct timing){0};
+    local_follow_map(node);
     node->election_log = (struct election_log){.env = node->env, .diag = node->diag};
     struct confirm_host confirm_host = node_confirm_host(node);
     struct install_host install_host = node_install_host(node);
@@ -150,10 +149,10 @@ int member_open(struct node *node, char *why, size_t why_bytes)
     node->member.monitor = monitor_create(node->env, node->diag, node->config.cold_bucket);
     int err = 0;
     if (node->past.seen == NULL) err = past_load(node, why, why_bytes);
-    if (err == 0) err = parts_open(node, why, why_bytes);
-    if (err == 0) node_cold_open(node);
+    if (err == 0) err = local_open_parts(node, why, why_bytes);
     if (err == 0) err = log_open(node, why, why_bytes);
     if (err == 0) err = parts_start(node, why, why_bytes);
+    if (err == 0) node_cold_open(node);
     if (err == 0 && node->identity.formed) err = member_connect(node, why, why_bytes);
     if (err != 0) return err;
     node_move(node, node->identity.formed ? NODE_RUNNING : NODE_FORMING);
@@ -169,6 +168,7 @@ void member_shut(struct node *node)
     struct mover *mover = member->mover;
     member->mover = NULL; /* The simulator calls node_view whenever one of these steps blocks. */
     map_close(node);
+    local_close(node);
     if (member->links != NULL) links_abandon(member->links);
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++)
         if (member->parts[i] != NULL) part_close(member->parts[i]);
@@ -185,6 +185,7 @@ void member_abandon(struct node *node)
 {
     struct member *member = &node->member;
     map_abandon(node);
+    local_abandon(node);
     if (member->links != NULL) links_abandon(member->links);
     if (member->install != NULL) install_abandon(member->install);
     if (member->mover != NULL) mover_abandon(member->mover);
@@ -192,7 +193,7 @@ void member_abandon(struct node *node)
     member->links = NULL;
     member->install = NULL;
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++) {
-        part_abandon(member->parts[i]);
+        if (member->parts[i] != NULL) part_abandon(member->parts[i]);
         member->parts[i] = NULL;
     }
 }

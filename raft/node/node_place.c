@@ -2,10 +2,10 @@
  * map (raft/wire/placement.h).
  *
  * Happy path: the map marks a replica as leaving -> the partition's leader changes its group ->
- * it tells all nodes that the group is as that version of the map wants it -> the leader of
- * partition 0 puts a map without the replica -> its node deletes the data. No operator is needed
- * for that: a replica outside its group would erase nothing, and keep the write-ahead log long.
- * Failure modes: what is told gets lost, or is of another version, or the map was changed
+ * it tells the nodes of partition 0 that the group is as that version of the map wants it -> the
+ * leader of partition 0 puts a map without the replica -> its node deletes the data. No operator is
+ * needed for that: a replica outside its group would erase nothing, and keep the write-ahead log
+ * long. Failure modes: what is told gets lost, or is of another version, or the map was changed
  * meanwhile: it is told again. */
 #include "log/base/level.h"
 #include "raft/node/node_impl.h"
@@ -52,16 +52,17 @@ int place_receive(struct node *node, struct slice bytes)
     return 0;
 }
 
-/* To all: this node may have no replica of partition 0, and not know who leads it. */
+/* To all replicas of partition 0: this node may have none, and not know which one leads. */
 static void left_tell(struct node *node, part_t part)
 {
     const struct identity *map = &node->identity;
     struct buf item = {0};
     buf_u16(&item, part);
     buf_u64(&item, map->version);
-    for (unsigned i = 0; i < map->nodes_count; i++)
-        (void)links_send(node->member.links, identity_id_of(&map->nodes[i]), LINK_MESSAGES,
-                         NODE_ITEM_LEFT, buf_bytes(&item));
+    const struct replicas *row = &map->placement.parts[0];
+    for (unsigned i = 0; i < row->count; i++)
+        (void)links_send(node->member.links, identity_id_of(identity_find(map, row->at[i].node)),
+                         LINK_MESSAGES, NODE_ITEM_LEFT, buf_bytes(&item));
     buf_free(&item);
     left_note(node, map->version, part);
 }
@@ -79,7 +80,7 @@ static void left_drop(struct node *node)
 {
     struct node_place *place = &node->place;
     if (place->version != node->identity.version || place->putting) return;
-    if (!part_leads(node->member.parts[0])) return;
+    if (local_part(node, 0) == NULL || !part_leads(node->member.parts[0])) return;
     struct identity next = node->identity;
     struct buf map = {0}, encoded = {0};
     struct map_txn txn;
@@ -105,8 +106,8 @@ static void left_drop(struct node *node)
 static void log_turn(struct node *node)
 {
     bool empty = true;
-    for (unsigned p = 0; p < node->identity.parts_count && empty; p++)
-        empty = part_vacant(node->member.parts[p]);
+    for (unsigned p = 0; p < node->local.parts_count && empty; p++)
+        empty = part_vacant(node->local.parts[p]);
     node->place.turned = empty && (node->place.turned || wal_turn(node->member.wal));
 }
 
@@ -117,14 +118,15 @@ void place_tick(struct node *node)
     /* By an old map a leader could add a replica again that is leaving. */
     if (node->state != NODE_RUNNING || !map_is_newest(node)) return;
     bool tells = now_ms >= node->place.tell_ms && map->level >= LEVEL_PLACE;
-    for (unsigned p = 0; p < map->parts_count; p++) {
-        struct part *part = node->member.parts[p];
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
+        struct part *part = node->local.parts[i];
+        part_t p = part_number(part);
         part_become(part, place_self(node, p));
         if (!part_leads(part)) continue;
         struct part_members members = members_of(map, p);
         part_set_members(part, &members);
         if (tells && replicas_move(&map->placement.parts[p]) && part_has_members(part, &members))
-            left_tell(node, (part_t)p);
+            left_tell(node, p);
     }
     log_turn(node);
     if (!tells) return;

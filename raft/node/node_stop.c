@@ -33,19 +33,18 @@ static bool leaderships_leave(struct node *node)
     bool leads = false;
     if (!peers_connected(node) || env_now_ms(node->env) - node->ending.since_ms > NODE_HAND_OVER_MS)
         return false;
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
-        if (part_role(node->member.parts[i]) != PART_LEADER) continue;
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
+        if (part_role(node->local.parts[i]) != PART_LEADER) continue;
         leads = true;
-        (void)part_hand_over_planned(
-            node->member.parts[i]); /* Under way already, or tried again. */
+        (void)part_hand_over_planned(node->local.parts[i]); /* Under way already, or tried again. */
     }
     return leads;
 }
 
 static bool parts_idle(const struct node *node)
 {
-    for (unsigned i = 0; node->member.parts != NULL && i < node->identity.parts_count; i++)
-        if (!part_idle(node->member.parts[i])) return false;
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        if (!part_idle(node->local.parts[i])) return false;
     return true;
 }
 
@@ -53,8 +52,8 @@ static void node_end(struct node *node)
 {
     node_move(node, NODE_ENDING);
     if (node->serve != NULL) serve_close(node->serve);
-    for (unsigned i = 0; node->member.parts != NULL && i < node->identity.parts_count; i++)
-        part_end(node->member.parts[i]);
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        part_end(node->local.parts[i]);
 }
 
 void node_stop_tick(struct node *node)

@@ -72,8 +72,8 @@ static void part_wants_fetch(void *arg, part_t part, uint64_t from, index_t inde
 static void part_wants_tell(void *arg, part_t part, index_t index, uint64_t history)
 {
     struct node *node = arg;
-    for (unsigned i = 0; node->member.links != NULL && i < node->identity.nodes_count; i++) {
-        uint64_t to = links_peer_id(node->member.links, node->identity.nodes[i].number);
+    for (unsigned i = 0; node->member.links != NULL && i < node->local.partners_count; i++) {
+        uint64_t to = links_peer_id(node->member.links, node->local.partners[i]);
         struct buf *buf =
             to == 0 ? NULL : links_begin(node->member.links, to, LINK_MESSAGES, NODE_ITEM_TELL);
         if (buf == NULL) continue;
@@ -115,7 +115,10 @@ static void confirm_wants_confirmed(void *arg, part_t part)
 static bool confirm_wants_term(void *arg, part_t part, term_t *term)
 {
     struct node *node = arg;
-    return part_vouch(node->member.parts[part], term);
+    const struct part *replica = local_part(node, part);
+    if (replica != NULL) return part_vouch(replica, term);
+    *term = 0; /* No leader has this term, so the answer does not count. */
+    return true;
 }
 
 static void confirm_wants_send(void *arg, uint64_t to, bool question, struct slice bytes)
@@ -153,7 +156,8 @@ static void install_wants_send(void *arg, uint64_t to, enum install_item kind, s
 static struct store *install_wants_store(void *arg, part_t part)
 {
     struct node *node = arg;
-    return node->state == NODE_RUNNING ? part_store(node->member.parts[part]) : NULL;
+    struct part *replica = node->state == NODE_RUNNING ? local_part(node, part) : NULL;
+    return replica != NULL ? part_store(replica) : NULL;
 }
 
 static void install_meets_damage(void *arg, part_t part)
@@ -198,8 +202,8 @@ static void wal_durable_up_to(void *arg, batch_t durable)
 {
     struct node *node = arg;
     if (node->member.links != NULL) links_set_durable(node->member.links, durable);
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
-        part_durable(node->member.parts[i], durable);
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        part_durable(node->local.parts[i], durable);
     confirm_settled(node->member.confirm);
 }
 
@@ -219,8 +223,10 @@ static int item_raft(struct node *node, struct slice bytes)
     part_t part = read_u16(&r);
     if (r.failed || part >= node->identity.parts_count) return ERR_CORRUPT;
     struct slice message = {r.at, reader_left(&r)};
-    part_receive(node->member.parts[part], message, !map_awaits_level(node));
-    if (message.len > CATCH_UP_BYTES) timing_entries_received(node, node->member.parts[part]);
+    struct part *replica = local_part(node, part);
+    if (replica == NULL) return 0; /* The sender's map is newer or older than ours. */
+    part_receive(replica, message, !map_awaits_level(node));
+    if (message.len > CATCH_UP_BYTES) timing_entries_received(node, replica);
     return 0;
 }
 
@@ -231,7 +237,8 @@ static int item_tell(struct node *node, uint64_t from, struct slice bytes)
     index_t index = read_u64(&r);
     uint64_t history = read_u64(&r);
     if (!reader_done(&r) || part >= node->identity.parts_count) return ERR_CORRUPT;
-    part_heard(node->member.parts[part], from, index, history);
+    struct part *replica = local_part(node, part);
+    if (replica != NULL) part_heard(replica, from, index, history);
     return 0;
 }
 
@@ -248,6 +255,11 @@ static int item_receive(struct node *node, uint64_t from, uint8_t kind, struct s
             return item_tell(node, from, bytes);
         case NODE_ITEM_MAP:
             return map_receive(node, bytes);
+        case NODE_ITEM_MAP_VERSION:
+            return map_version_received(node, from, bytes);
+        case NODE_ITEM_MAP_REQUEST:
+            map_send(node, from);
+            return 0;
         case NODE_ITEM_LEFT:
             return place_receive(node, bytes);
         case NODE_ITEM_VOTED:
@@ -307,10 +319,11 @@ static void links_heard_map(void *arg, struct slice map)
 static bool links_want_votes(void *arg, uint8_t number)
 {
     const struct node *node = arg;
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
         struct gate_member members[GATE_MEMBERS_MAX];
-        const struct gate *gate = part_gate(node->member.parts[i]);
-        const struct replicas *row = &node->identity.placement.parts[i];
+        const struct gate *gate = part_gate(node->local.parts[i]);
+        const struct replicas *row =
+            &node->identity.placement.parts[part_number(node->local.parts[i])];
         size_t count = gate == NULL ? 0 : gate_members(gate, members);
         if (count == 0 && replicas_find(row, number) != NULL) return true;
         for (size_t k = 0; k < count; k++)
@@ -341,7 +354,7 @@ struct links_handlers node_links_handlers(struct node *node)
 static size_t share_of(const struct node *node, unsigned share, size_t used_bytes)
 {
     size_t bytes = node->config.memory_bytes / share;
-    size_t least_bytes = bytes / node->identity.parts_count / 2;
+    size_t least_bytes = bytes / (node->local.parts_count > 0 ? node->local.parts_count : 1) / 2;
     size_t free_bytes = used_bytes < bytes ? bytes - used_bytes : 0;
     return free_bytes > least_bytes ? free_bytes : least_bytes;
 }
@@ -349,9 +362,9 @@ static size_t share_of(const struct node *node, unsigned share, size_t used_byte
 static void share_tick(struct node *node)
 {
     size_t log_bytes = 0, queued_bytes = 0, held_bytes = 0, bulk_count = 0;
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
         struct part_stats stats;
-        part_stats(node->member.parts[i], &stats);
+        part_stats(node->local.parts[i], &stats);
         log_bytes += stats.log_bytes;
         queued_bytes += stats.queued_bytes;
         held_bytes += stats.held_bytes;
@@ -363,8 +376,8 @@ static void share_tick(struct node *node)
                             .queue_bytes = share_of(node, NODE_QUEUES_SHARE, queued_bytes),
                             .held_bytes = share_of(node, NODE_HELD_SHARE, held_bytes),
                             .bulk_bytes = bulk_bytes / (bulk_count == 0 ? 1 : bulk_count)};
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
-        part_share(node->member.parts[i], &node->share);
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        part_share(node->local.parts[i], &node->share);
 }
 
 /* ---- the tick ---- */
@@ -375,12 +388,13 @@ void node_tick(struct env_timer *timer)
     env_timer_start(node->env, timer, NODE_HEARTBEAT_MS);
     form_tick(node);
     if (node->state >= NODE_RUNNING && node->member.parts != NULL) {
+        local_tick(node);
         share_tick(node);
         timing_tick(node);
         election_log_tick(&node->election_log);
         /* All partitions in one turn: their messages share frames. */
-        for (unsigned i = 0; i < node->identity.parts_count; i++)
-            part_tick(node->member.parts[i]);
+        for (unsigned i = 0; i < node->local.parts_count; i++)
+            part_tick(node->local.parts[i]);
         confirm_tick(node->member.confirm);
         if (node->state < NODE_CLOSING) {
             install_tick(node->member.install);

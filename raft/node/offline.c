@@ -98,12 +98,24 @@ int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
     return err;
 }
 
+/* A node of a large cluster has no directory for a partition that it never had a replica of. */
+static bool is_absent(const struct offline *offline, unsigned part, int err)
+{
+    const struct identity *identity = &offline->identity;
+    return err == ERR_NOT_FOUND &&
+           replicas_find(&identity->placement.parts[part], identity->node) == NULL;
+}
+
 int offline_part(struct offline *offline, unsigned part, bool verify, struct store_look *out,
                  char *why, size_t why_bytes)
 {
     char path[PATH_BYTES];
     part_path(offline, part, path);
     int err = store_look(offline->env, path, &offline->keys, verify, out, why, why_bytes);
+    if (is_absent(offline, part, err)) {
+        *out = (struct store_look){.owner = offline->identity.cluster};
+        return 0;
+    }
     if (err != 0 || out->owner == offline->identity.cluster) return err;
     snprintf(why, why_bytes, "%s: %s", path, err_text(ERR_FOREIGN));
     return ERR_FOREIGN;
@@ -114,7 +126,8 @@ int offline_rows(struct offline *offline, unsigned part, struct slice only,
 {
     char path[PATH_BYTES];
     part_path(offline, part, path);
-    return store_look_rows(offline->env, path, &offline->keys, only, rows, why, why_bytes);
+    int err = store_look_rows(offline->env, path, &offline->keys, only, rows, why, why_bytes);
+    return is_absent(offline, part, err) ? 0 : err;
 }
 
 int offline_entries(struct offline *offline, unsigned part,

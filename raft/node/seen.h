@@ -15,6 +15,9 @@
  * have passed. Once refused, its folder takes part no more: `parley cluster replace` gives the node
  * an empty one.
  *
+ * In a large cluster, places are exchanged only among nodes that share a partition. These are the
+ * nodes that could form a majority with it, and the only ones that count as voters here.
+ *
  * Why that is enough. Say an entry was acknowledged by a majority, node N among them, and N is put
  * back without it. That is one lost disk. If a majority of nodes that forgot nothing is up and
  * connected, one of them has the entry. It heard N's place with N's acknowledgement, or within

@@ -60,11 +60,12 @@ const char *status_unready(const struct node_view *view)
         return "the data directory is a copy; waiting for all other nodes";
     if (view->low) return "disk full";
     for (unsigned i = 0; i < view->identity->parts_count; i++) {
-        struct part_stats stats;
-        part_stats(view->parts[i], &stats);
+        struct part_stats stats = {0};
+        if (view->parts[i] != NULL) part_stats(view->parts[i], &stats);
         if (stats.stopped != 0) return "a replica on this node has stopped";
         if (!replicas_stay(&view->identity->placement.parts[i], view->identity->node)) continue;
-        if (stats.fetch_err != 0) return "a replica is waiting for the disk";
+        if (view->parts[i] == NULL || stats.fetch_err != 0)
+            return "a replica is waiting for the disk";
         if (part_leader_node(view->parts[i]) == 0) return "a partition has no leader";
     }
     return NULL;
@@ -185,7 +186,7 @@ static json_t *times_json(const struct node_view *view)
     struct part_times times = {0};
     struct wal_stats stats;
     for (unsigned i = 0; i < view->identity->parts_count; i++)
-        part_times_add(view->parts[i], &times);
+        if (view->parts[i] != NULL) part_times_add(view->parts[i], &times);
     wal_stats(view->wal, &stats);
     json_t *object = json_object();
     set(object, "queue", counts_json(&times.queued));
@@ -334,7 +335,9 @@ static void member_json(const struct node_view *view, json_t *object)
     bool met = view->links != NULL && links_met(view->links);
     json_t *parts = json_array();
     for (unsigned i = 0; i < view->identity->parts_count; i++)
-        json_array_append_new(parts, part_json(view->parts[i], met));
+        json_array_append_new(parts, node_part_active(view->node, (part_t)i)
+                                         ? part_json(view->parts[i], met)
+                                         : json_pack("{s:i, s:i}", "part", (int)i, "id", 0));
     set(object, "partitions", parts);
     set(object, "wal", wal_json(view->wal));
     set(object, "times", times_json(view));

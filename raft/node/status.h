@@ -68,4 +68,8 @@ void status_metrics(const struct node_view *view, struct buf *out);
 /* Whether new files are encrypted. That takes a data key and LEVEL_DATA_KEYS. */
 bool status_encrypts(const struct node_view *view);
 
+/* node_local.c: false if the node has no replica of the partition in a cluster that has node groups
+ * or more than seven nodes. Its status is then only {"part": N, "id": 0}, and it has no metrics. */
+bool node_part_active(const struct node *node, part_t part);
+
 #endif /* RAFT_NODE_STATUS_H_ */

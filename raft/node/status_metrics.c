@@ -169,6 +169,7 @@ static void parts_metrics(const struct node_view *view, struct buf *out)
         for (unsigned i = 0; i < view->identity->parts_count; i++) {
             struct part_stats stats;
             char labels[32];
+            if (!node_part_active(view->node, (part_t)i)) continue;
             if (part_vacant(view->parts[i]) && pm->value != value_leads) continue;
             part_stats(view->parts[i], &stats);
             snprintf(labels, sizeof(labels), "part=\"%u\"", i);
@@ -181,7 +182,7 @@ static void times_metrics(const struct node_view *view, struct buf *out)
 {
     struct part_times times = {0};
     for (unsigned i = 0; i < view->identity->parts_count; i++)
-        part_times_add(view->parts[i], &times);
+        if (view->parts[i] != NULL) part_times_add(view->parts[i], &times);
     ops_histogram(out, "parley_logd_queue_seconds",
                   "Time from the arrival of a transaction until it is proposed.", &times.queued);
     ops_histogram(out, "parley_logd_commit_seconds",

@@ -76,7 +76,7 @@ int timing_pong_received(struct node *node, uint64_t from, struct slice bytes)
     uint64_t ping_ms = read_u64(&r);
     uint32_t sync_ms = read_u32(&r);
     if (r.failed) return ERR_CORRUPT;
-    for (unsigned i = 0; i < node->identity.nodes_count; i++) {
+    for (unsigned i = 0; i < node->local.partners_count; i++) {
         struct timing_peer *peer = &node->timing.peers[i];
         if (peer->id != from || peer->answered || peer->ping_ms != ping_ms) continue;
         peer->answered = true;
@@ -114,8 +114,8 @@ static uint8_t flags_find(const struct node *node)
     uint64_t stall_ms = slow ? 2 * TIMING_SYNC_MS_MAX : NODE_STALL_MS;
     uint8_t flags = slow ? LINK_STATE_SLOW : 0;
     if (timing->stall_us > stall_ms * 1000) flags |= LINK_STATE_STALLED;
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
-        if (part_is_behind(node->member.parts[i])) flags |= LINK_STATE_BEHIND;
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        if (part_is_behind(node->local.parts[i])) flags |= LINK_STATE_BEHIND;
     return flags;
 }
 
@@ -148,7 +148,7 @@ uint8_t timing_flags(const struct timing *timing)
 static void round_trip_set(struct node *node)
 {
     uint64_t ms = 0;
-    for (unsigned i = 0; i < node->identity.nodes_count; i++)
+    for (unsigned i = 0; i < node->local.partners_count; i++)
         ms = larger(ms, samples_median(&node->timing.peers[i].round_trips));
     node->timing.measured_ms = (uint32_t)ms;
     node->timing.round_trip_ms = (uint32_t)larger(ms, node->identity.round_trip_ms);
@@ -188,12 +188,12 @@ static void parts_inform(struct node *node)
         .own_sync_ms = timing->sync_ms,
         .round_trip_ms = timing->round_trip_ms,
         .reluctant = (timing->flags & (LINK_STATE_STALLED | LINK_STATE_SLOW)) != 0};
-    for (unsigned i = 0; i < node->identity.nodes_count; i++)
+    for (unsigned i = 0; i < node->local.partners_count; i++)
         measured.peer_sync_ms = (unsigned)larger(measured.peer_sync_ms, timing->peers[i].sync_ms);
     if (MUTANT(timeouts_fixed)) measured = (struct gate_timing){.election_ms = NODE_ELECTION_MS};
-    for (unsigned i = 0; i < node->identity.parts_count; i++) {
-        measured.turn = balance_turn(&node->identity, i);
-        part_set_timing(node->member.parts[i], &measured);
+    for (unsigned i = 0; i < node->local.parts_count; i++) {
+        measured.turn = balance_turn(&node->identity, part_number(node->local.parts[i]));
+        part_set_timing(node->local.parts[i], &measured);
     }
 }
 
@@ -204,8 +204,8 @@ void timing_tick(struct node *node)
     uint64_t now_ms = env_now_ms(node->env), due_ms = timing->tick_ms + NODE_HEARTBEAT_MS;
     samples_add(&timing->lags, now_ms > due_ms ? now_ms - due_ms : 0);
     timing->tick_ms = now_ms;
-    for (unsigned i = 0; node->member.links != NULL && i < node->identity.nodes_count; i++)
-        peer_ping(node, &timing->peers[i], node->identity.nodes[i].number);
+    for (unsigned i = 0; node->member.links != NULL && i < node->local.partners_count; i++)
+        peer_ping(node, &timing->peers[i], node->local.partners[i]);
     wal_stats(node->member.wal, &stats);
     syncs_measure(timing, &stats, now_ms);
     flags_set(node, flags_find(node));

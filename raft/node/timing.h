@@ -48,7 +48,7 @@ struct timing_peer {
 
 /* All fields are private. */
 struct timing {
-    struct timing_peer peers[NODES_MAX]; /* In the order of the cluster map. */
+    struct timing_peer peers[NODES_MAX]; /* In the order of the partners. */
     struct timing_samples lags;          /* How late the ticks were. */
     uint64_t tick_ms;                    /* When the last one was. */
     uint64_t batches_count, stall_us;    /* The WAL's statistics at that tick. */

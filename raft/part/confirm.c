@@ -12,6 +12,8 @@
 
 #include <stdlib.h>
 
+#include "raft/wire/part_set.h"
+
 enum { PEERS_MAX = 2 * NODES_MAX };
 
 /* One partition's round. */
@@ -27,9 +29,10 @@ struct round {
 
 /* Questions of one peer that wait for our terms to be durable. */
 struct owed {
-    uint64_t to;       /* Raft id; 0: free. */
-    uint64_t *numbers; /* Per partition: the newest round asked; 0: none. */
-    unsigned count;
+    uint64_t to;           /* Raft id. */
+    uint64_t *numbers;     /* Per partition: the newest round asked; 0: none. */
+    struct part_set parts; /* Those whose number is not 0, */
+    unsigned count;        /* and how many they are. */
 };
 
 struct confirm {
@@ -38,12 +41,19 @@ struct confirm {
     unsigned parts_count;
     uint64_t number; /* Of the last round. */
     struct round *rounds;
+    struct part_set busy; /* The rounds that are wanted or open. */
     struct owed owed[PEERS_MAX];
+    unsigned owed_count; /* Entries that have been used. */
     struct env_task begin;
     struct buf out;
 };
 
 static void confirm_begin(struct env_task *task);
+
+static unsigned busy_next(const struct confirm *confirm, unsigned from)
+{
+    return part_set_next(&confirm->busy, from);
+}
 
 struct confirm *confirm_create(struct env *env, unsigned parts_count,
                                const struct confirm_host *host)
@@ -62,7 +72,7 @@ struct confirm *confirm_create(struct env *env, unsigned parts_count,
 void confirm_destroy(struct confirm *confirm)
 {
     env_undefer(confirm->env, &confirm->begin);
-    for (size_t i = 0; i < PEERS_MAX; i++)
+    for (size_t i = 0; i < confirm->owed_count; i++)
         free(confirm->owed[i].numbers);
     buf_free(&confirm->out);
     free(confirm->rounds);
@@ -75,6 +85,7 @@ void confirm_ask(struct confirm *confirm, part_t part)
     struct round *round = &confirm->rounds[part];
     if (round->wanted || round->open) return;
     round->wanted = true;
+    part_set_add(&confirm->busy, part);
     env_defer(confirm->env, &confirm->begin);
 }
 
@@ -89,6 +100,7 @@ void confirm_forget(struct confirm *confirm, part_t part)
     CHECK(part < confirm->parts_count);
     confirm->rounds[part].wanted = false;
     confirm->rounds[part].open = false;
+    part_set_remove(&confirm->busy, part);
 }
 
 static void round_check(struct confirm *confirm, part_t part)
@@ -96,6 +108,7 @@ static void round_check(struct confirm *confirm, part_t part)
     struct round *round = &confirm->rounds[part];
     if (!round->open || round->votes < round->claim.majority) return;
     round->open = false;
+    part_set_remove(&confirm->busy, part);
     confirm->host.confirmed(confirm->host.arg, part);
 }
 
@@ -111,12 +124,12 @@ static bool round_asks(const struct round *round, uint64_t number, uint64_t vote
 static void question_send(struct confirm *confirm, uint64_t number, uint64_t voter)
 {
     unsigned count = 0;
-    for (unsigned p = 0; p < confirm->parts_count; p++)
+    for (unsigned p = busy_next(confirm, 0); p < PARTITIONS_MAX; p = busy_next(confirm, p + 1))
         if (round_asks(&confirm->rounds[p], number, voter)) count++;
     confirm->out.len = 0;
     buf_u64(&confirm->out, number);
     buf_varint(&confirm->out, count);
-    for (unsigned p = 0; p < confirm->parts_count; p++)
+    for (unsigned p = busy_next(confirm, 0); p < PARTITIONS_MAX; p = busy_next(confirm, p + 1))
         if (round_asks(&confirm->rounds[p], number, voter)) buf_varint(&confirm->out, p);
     confirm->host.send(confirm->host.arg, voter, true, buf_bytes(&confirm->out));
 }
@@ -137,7 +150,7 @@ static void questions_send(struct confirm *confirm, uint64_t number)
 {
     uint64_t voters[PEERS_MAX];
     unsigned voters_count = 0;
-    for (unsigned p = 0; p < confirm->parts_count; p++) {
+    for (unsigned p = busy_next(confirm, 0); p < PARTITIONS_MAX; p = busy_next(confirm, p + 1)) {
         struct round *round = &confirm->rounds[p];
         if (!round->open || round->number != number) continue;
         round->asked_ms = env_now_ms(confirm->env);
@@ -151,12 +164,15 @@ static void confirm_begin(struct env_task *task)
 {
     struct confirm *confirm = CONTAINER_OF(task, struct confirm, begin);
     uint64_t number = ++confirm->number;
-    for (unsigned p = 0; p < confirm->parts_count; p++) {
+    for (unsigned p = busy_next(confirm, 0); p < PARTITIONS_MAX; p = busy_next(confirm, p + 1)) {
         struct round *round = &confirm->rounds[p];
         if (!round->wanted) continue;
         round->wanted = false;
         round->open = confirm->host.claim(confirm->host.arg, (part_t)p, &round->claim);
-        if (!round->open) continue;
+        if (!round->open) {
+            part_set_remove(&confirm->busy, p);
+            continue;
+        }
         CHECK(round->claim.voters_count <= CONFIRM_VOTERS_MAX);
         CHECK(round->claim.majority >= 1);
         round->number = number;
@@ -165,7 +181,7 @@ static void confirm_begin(struct env_task *task)
         round->votes = round->claim.self_votes ? 1 : 0;
     }
     questions_send(confirm, number);
-    for (unsigned p = 0; p < confirm->parts_count; p++)
+    for (unsigned p = busy_next(confirm, 0); p < PARTITIONS_MAX; p = busy_next(confirm, p + 1))
         round_check(confirm, (part_t)p); /* A sole voter confirms itself. */
 }
 
@@ -174,11 +190,12 @@ static void confirm_begin(struct env_task *task)
 static struct owed *owed_of(struct confirm *confirm, uint64_t to)
 {
     struct owed *free_one = NULL;
-    for (size_t i = 0; i < PEERS_MAX; i++) {
+    for (size_t i = 0; i < confirm->owed_count; i++) {
         if (confirm->owed[i].to == to) return &confirm->owed[i];
-        if (confirm->owed[i].to == 0 || confirm->owed[i].count == 0) free_one = &confirm->owed[i];
+        if (confirm->owed[i].count == 0) free_one = &confirm->owed[i];
     }
-    if (free_one == NULL) return NULL;
+    if (free_one == NULL && confirm->owed_count == PEERS_MAX) return NULL;
+    if (free_one == NULL) free_one = &confirm->owed[confirm->owed_count++];
     if (free_one->numbers == NULL)
         free_one->numbers = mem_zero(confirm->parts_count * sizeof *free_one->numbers);
     free_one->to = to;
@@ -193,13 +210,14 @@ static void owed_pay(struct confirm *confirm, struct owed *owed)
         uint64_t number = 0;
         unsigned count = 0;
         struct buf items = {0};
-        for (unsigned p = 0; p < confirm->parts_count; p++) {
+        for (unsigned p = part_set_next(&owed->parts, 0); p < PARTITIONS_MAX;
+             p = part_set_next(&owed->parts, p + 1)) {
             term_t term;
-            if (owed->numbers[p] == 0) continue;
             if (number != 0 && owed->numbers[p] != number) continue;
             if (!confirm->host.term(confirm->host.arg, (part_t)p, &term)) continue;
             number = owed->numbers[p];
             owed->numbers[p] = 0;
+            part_set_remove(&owed->parts, p);
             owed->count--;
             count++;
             buf_varint(&items, p);
@@ -228,6 +246,7 @@ static int question_receive(struct confirm *confirm, uint64_t from, struct reade
         if (owed == NULL) continue;
         if (owed->numbers[part] == 0) owed->count++;
         owed->numbers[part] = number;
+        part_set_add(&owed->parts, (unsigned)part);
     }
     if (owed != NULL) owed_pay(confirm, owed);
     return reader_done(r) ? 0 : ERR_CORRUPT;
@@ -267,14 +286,14 @@ int confirm_receive(struct confirm *confirm, uint64_t from, bool question, struc
 
 void confirm_settled(struct confirm *confirm)
 {
-    for (size_t i = 0; i < PEERS_MAX; i++)
+    for (size_t i = 0; i < confirm->owed_count; i++)
         if (confirm->owed[i].count > 0) owed_pay(confirm, &confirm->owed[i]);
 }
 
 void confirm_tick(struct confirm *confirm)
 {
     uint64_t now_ms = env_now_ms(confirm->env);
-    for (unsigned p = 0; p < confirm->parts_count; p++) {
+    for (unsigned p = busy_next(confirm, 0); p < PARTITIONS_MAX; p = busy_next(confirm, p + 1)) {
         struct round *round = &confirm->rounds[p];
         if (!round->open || now_ms - round->asked_ms < CONFIRM_AGAIN_MS) continue;
         if (now_ms - round->begun_ms < CONFIRM_ANEW_MS) {

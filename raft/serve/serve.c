@@ -107,6 +107,12 @@ static void say_map(struct serve_conn *c)
     serve_bound(c);
 }
 
+/* In a large cluster, a node may have given most of its open partitions away. */
+static bool is_listed(const struct serve *serve, const struct part *part)
+{
+    return part != NULL && (serve->map.nodes_count <= LEGACY_NODES_MAX || !part_dormant(part));
+}
+
 /* Of the partitions chosen, or of all when chosen is NULL. */
 static void say_leaders(struct serve_conn *c, const bool *chosen)
 {
@@ -114,7 +120,7 @@ static void say_leaders(struct serve_conn *c, const bool *chosen)
     struct wire_leader leaders[PARTITIONS_MAX];
     unsigned count = 0;
     for (unsigned i = 0; i < serve->map.parts_count; i++)
-        if (serve->parts[i] != NULL && (chosen == NULL || chosen[i]))
+        if (chosen != NULL ? chosen[i] : is_listed(serve, serve->parts[i]))
             leaders[count++] = serve_leader_of(serve, serve->parts[i]);
     struct buf *out = env_conn_out(serve->env, c->conn);
     size_t at = frame_begin(out, WIRE_LEADERS);

@@ -342,6 +342,12 @@ part_t part_number(const struct part *part)
     return part->number;
 }
 
+bool part_dormant(const struct part *part)
+{
+    (void)part;
+    return false;
+}
+
 bool part_leads(const struct part *part)
 {
     const struct log *log = log_of(part);

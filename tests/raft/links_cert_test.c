@@ -95,7 +95,7 @@ static void set_up(void)
     ours = rig_open(uv);
     dir_set_up(&dir);
     cr_assert_eq(seen_open(ours, dir.path, NULL, &seen), 0);
-    struct links_peer peer = {2, {"127.0.0.1", 1}}; /* Nobody is there. */
+    struct links_peer peer = {.id = 2, .address = {"127.0.0.1", 1}}; /* Nobody is there. */
     struct links_config config = {.cluster = CLUSTER,
                                   .self = 1,
                                   .boot = 1,

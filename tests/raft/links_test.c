@@ -107,7 +107,7 @@ static void node_line(void *arg, struct slice line)
 static void node_boot(void *arg, struct env *env)
 {
     struct node *node = arg;
-    struct links_peer peers[NODES];
+    struct links_peer peers[NODES] = {0};
     unsigned count = 0;
     for (unsigned i = 0; i < NODES; i++) {
         if (&nodes[i] == node) continue;
@@ -264,12 +264,12 @@ static void levels_set(unsigned level, unsigned third_max)
 /* The level has risen: what follows from it, as of a new map. */
 static void level_raise(unsigned i)
 {
-    struct links_peer peers[NODES];
+    struct links_peer peers[NODES] = {0};
     unsigned count = 0;
     nodes[i].level = LEVEL_MAX;
     for (unsigned k = 0; k < NODES; k++) {
         if (k == i) continue;
-        peers[count] = (struct links_peer){256 + nodes[k].number, {.port = PORT}};
+        peers[count] = (struct links_peer){.id = 256 + nodes[k].number, .address.port = PORT};
         snprintf(peers[count++].address.host, 8, "%s", nodes[k].name);
     }
     links_set_peers(nodes[i].links, peers, count);
