@@ -51,6 +51,6 @@ MUST_CHECK int restore_run(struct restoring *restoring);
 /* ---- restore_seed.c ---- */
 
 /* Send every partition to the first node: the callback of form_filled. arg: a struct restoring. */
-MUST_CHECK int restore_seed(void *arg, uint64_t cluster, unsigned level);
+MUST_CHECK int restore_seed(void *arg, uint64_t cluster, unsigned level, const uint8_t *places);
 
 #endif /* ADMIN_BACKUP_RESTORE_H_ */

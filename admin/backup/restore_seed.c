@@ -130,9 +130,10 @@ static int part_send(struct restoring *restoring, part_t part, unsigned level)
     return err == 0 ? 0 : node_fail(part, err);
 }
 
-int restore_seed(void *arg, uint64_t cluster, unsigned level)
+int restore_seed(void *arg, uint64_t cluster, unsigned level, const uint8_t *places)
 {
     struct restoring *restoring = arg;
+    (void)places;
     int rv = 0;
     restoring->cluster = cluster;
     for (unsigned i = 0; i < restoring->backup.parts_count && rv == 0; i++)

@@ -35,6 +35,10 @@ static void say(const json_t *nodes, const char *cluster)
     fprintf(stderr, "parley: using cluster %s at", cluster);
     json_array_foreach(nodes, i, node)
     {
+        if (i == 3 && json_array_size(nodes) > REPLICAS_MAX) {
+            fprintf(stderr, " and %zu more addresses", json_array_size(nodes) - i);
+            break;
+        }
         fprintf(stderr, "%s %s", i == 0 ? "" : ",",
                 json_string_value(json_object_get(node, "client")));
     }

@@ -57,9 +57,36 @@ bool survey_holds(const struct said *said, size_t part)
 bool survey_drained(const struct survey *survey, uint64_t number)
 {
     const struct identity_node *node = identity_find(&survey->map, (uint8_t)number);
+    if (node == NULL || !node->drained) return false;
     for (unsigned p = 0; p < survey->map.parts_count; p++)
         if (replicas_find(&survey->map.placement.parts[p], (uint8_t)number) != NULL) return false;
-    return node != NULL && node->drained;
+    return true;
+}
+
+static void answer_index(struct survey *survey, const json_t *tree)
+{
+    uint8_t own = (uint8_t)survey_number(tree, "node");
+    const json_t *item;
+    size_t k;
+    survey->answers[own] = true;
+    json_array_foreach(json_object_get(tree, "nodes"), k, item)
+    {
+        uint8_t number = (uint8_t)survey_number(item, "node");
+        if (number != own && json_is_true(json_object_get(item, "connected")))
+            survey->connected[number] = true;
+    }
+    json_array_foreach(json_object_get(tree, "partitions"), k, item)
+    {
+        if (k < PARTITIONS_MAX && survey->leaders[k] == NULL &&
+            json_is_true(json_object_get(item, "leads")))
+            survey->leaders[k] = item;
+    }
+}
+
+const json_t *survey_leader(const struct survey *survey, unsigned part)
+{
+    CHECK(part < PARTITIONS_MAX);
+    return survey->leaders[part];
 }
 
 static void said_done(struct client_status *request, int err, struct slice text)
@@ -74,6 +101,8 @@ static void said_done(struct client_status *request, int err, struct slice text)
     if (--survey->pending_count > 0) return;
     survey->done = true;
     map_note(survey);
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        answer_index(survey, survey->nodes[i].tree);
     if (survey->answered != NULL) survey->answered(survey);
 }
 
@@ -109,10 +138,12 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
     char address[IDENTITY_ADDRESS_BYTES], list[SURVEY_CONFLICT_BYTES - 400] = "";
     uint64_t most = survey_cluster(survey);
     bool several = false;
+    unsigned most_count = 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         uint64_t cluster = survey->nodes[i].cluster;
         if (cluster == 0) continue;
         several |= cluster != most;
+        if (cluster == most && ++most_count > LEGACY_NODES_MAX) continue; /* Leave room. */
         identity_address_text(&survey->cli->nodes[i], address);
         snprintf(list + strlen(list), sizeof(list) - strlen(list), "%s%s is in %016" PRIx64,
                  list[0] == '\0' ? "" : ", ", address, cluster);
@@ -129,24 +160,12 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
 
 bool survey_connected(const struct survey *survey, uint64_t number)
 {
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *tree = survey->nodes[i].tree, *node;
-        size_t k;
-        json_array_foreach(json_object_get(tree, "nodes"), k, node)
-        {
-            if (survey_number(tree, "node") != number && survey_number(node, "node") == number &&
-                json_is_true(json_object_get(node, "connected")))
-                return true;
-        }
-    }
-    return false;
+    return number <= IDENTITY_NODE_MAX && survey->connected[number];
 }
 
 bool survey_blocked(const struct survey *survey, uint64_t number)
 {
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        if (survey_number(survey->nodes[i].tree, "node") == number) return false;
-    return survey_connected(survey, number);
+    return survey_connected(survey, number) && !survey->answers[number];
 }
 
 bool survey_same(const json_t *a, const json_t *b, const char *key)

@@ -22,6 +22,9 @@ struct survey {
         json_t *mapped;   /* Of one that moved: what answers at its address in the cluster map. */
     } nodes[NODES_MAX];   /* In the order of cli->nodes. */
     struct identity map;  /* The newest; of no partitions when none was told that is understood. */
+    /* Private. Many questions need these, and a large cluster has a lot of answers to search. */
+    bool answers[IDENTITY_NODE_MAX + 1], connected[IDENTITY_NODE_MAX + 1]; /* By node number. */
+    const json_t *leaders[PARTITIONS_MAX];
     void (*answered)(struct survey *survey); /* May be NULL. */
     unsigned pending_count, answers_count;
     bool done;
@@ -60,6 +63,9 @@ bool survey_same(const json_t *a, const json_t *b, const char *key);
 uint64_t survey_version(const json_t *map);
 /* What the member with the newest cluster map said; NULL: no member answered. */
 const json_t *survey_newest(const struct survey *survey);
+
+/* What a node that leads this partition said of it; NULL: none does. */
+const json_t *survey_leader(const struct survey *survey, unsigned part);
 
 /* Whether the node that said it is to have that partition. Without a map, all are. */
 bool survey_holds(const struct said *said, size_t part);

@@ -4,6 +4,7 @@ target_sources(parley PRIVATE
   cold_nodes.c
   cold_options.c
   data_key.c
+  group_report.c
   init.c
   key_report.c
   map.c
@@ -11,6 +12,7 @@ target_sources(parley PRIVATE
   node_version.c
   partitions.c
   plan.c
+  prompt.c
   replace.c
   resize.c
   senders.c

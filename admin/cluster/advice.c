@@ -68,9 +68,10 @@ static unsigned lost_count(const struct survey *survey)
     bool missing = false;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         missing |= !has_data(&survey->nodes[i]);
+    if (!missing || !advice_was_in_use(survey)) return 0;
     for (unsigned i = 0; i < survey->map.parts_count; i++)
         count += part_is_lost(survey, i);
-    return missing && advice_was_in_use(survey) ? count : 0;
+    return count;
 }
 
 static bool needs_backup(const struct survey *survey)
@@ -107,12 +108,13 @@ static const char *numbers_text(const struct survey *survey, bool with_data,
     return out;
 }
 
-/* A new cluster has an odd number of nodes. */
+/* A new cluster without node groups has an odd number of nodes. */
 static const char *addresses_text(const struct cli *cli, char *out, size_t bytes)
 {
     char address[IDENTITY_ADDRESS_BYTES];
+    bool drops = cli->nodes_count % 2 == 0 && cli->nodes_count <= REPLICAS_MAX;
     out[0] = '\0';
-    for (unsigned i = 0; i < cli->nodes_count - (cli->nodes_count % 2 == 0); i++) {
+    for (unsigned i = 0; i < cli->nodes_count - drops; i++) {
         identity_address_text(&cli->nodes[i], address);
         snprintf(out + strlen(out), bytes - strlen(out), "%s%s", i == 0 ? "" : ",", address);
     }

@@ -12,7 +12,7 @@
     "a restore is unfinished, so front-ends cannot serve users. If `parley restore` (or `parley " \
     "cluster recover`) is no longer running, run the same command again"
 
-enum { ADVICE_BYTES = SURVEY_CONFLICT_BYTES };
+enum { ADVICE_BYTES = SURVEY_CONFLICT_BYTES + NODES_MAX * IDENTITY_ADDRESS_BYTES };
 
 /* Whether any log has more than the one entry that an interrupted `parley cluster init` leaves. */
 bool advice_was_in_use(const struct survey *survey);

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 
 #include "admin/cluster/advice.h"
+#include "admin/cluster/group_report.h"
 #include "log/base/level.h"
+#include "raft/client/layout.h"
 
 enum {
     ASK_MS = 3000,
@@ -41,13 +43,27 @@ int form_send(struct cli_link *link, unsigned place, const json_t *map, uint32_t
     return err;
 }
 
+static unsigned machines_count(const struct cli *cli)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        unsigned first = 0;
+        while (first < i && !layout_same_machine(cli->nodes[first].host, cli->nodes[i].host))
+            first++;
+        count += first == i;
+    }
+    return count;
+}
+
+/* Unless there are node groups, every machine votes in every partition. */
 int form_check_nodes(const struct cli *cli)
 {
     if (cli->nodes_count == 0)
         return cli_fail(
             EXIT_USAGE,
             "--nodes HOST:PORT,... is required, and must list every node of the new cluster");
-    if (cli->nodes_count % 2 == 1) return 0;
+    if (cli->nodes_count % 2 == 1 || cli->nodes_count > REPLICAS_MAX) return 0;
+    if (machines_count(cli) >= 3 && machines_count(cli) % 2 == 1) return 0;
     return cli_fail(EXIT_USAGE, "--nodes lists %u nodes, but a cluster needs an odd number",
                     cli->nodes_count);
 }
@@ -112,30 +128,81 @@ static unsigned level_common(const struct fresh *fresh)
     return level < LEVEL_MAX ? level : LEVEL_MAX;
 }
 
-/* The map has them in the order of their numbers. */
-static void node_put(json_t *nodes, const json_t *said)
+/* ---- the first map ---- */
+
+/* The place in cli->nodes of the node with this number, which is there. */
+static unsigned place_of(const struct fresh *fresh, uint8_t number)
 {
-    size_t place = 0;
-    while (place < json_array_size(nodes) &&
-           number_of(json_array_get(nodes, place)) < number_of(said))
+    unsigned place = 0;
+    while (number_of(said_by(fresh, place)) != number)
         place++;
-    json_array_insert_new(
-        nodes, place,
-        json_pack("{s:O, s:O, s:O}", "node", json_object_get(said, "node"), "client",
-                  json_object_get(said, "client"), "peer", json_object_get(said, "peer")));
+    return place;
 }
 
-static json_t *map_make(const struct cli *cli, const struct cli_link *link,
-                        const struct fresh *fresh, unsigned partitions)
+static bool address_read(const json_t *said, const char *key, struct env_address *out)
 {
-    char cluster[17];
-    json_t *nodes = json_array();
-    for (unsigned i = 0; i < cli->nodes_count; i++)
-        node_put(nodes, said_by(fresh, i));
-    snprintf(cluster, 17, "%016llx", (unsigned long long)(env_random(link->env) | 1));
-    return json_pack("{s:s, s:i, s:i, s:o}", "cluster", cluster, "level", level_common(fresh),
-                     "partitions", partitions, "nodes", nodes);
+    const char *allowed, *text = json_string_value(json_object_get(said, key));
+    return text != NULL && option_address(text, out, &allowed) == 0;
 }
+
+/* The map has the nodes in the order of their numbers. */
+static int nodes_list(const struct cli *cli, const struct fresh *fresh, struct identity *map)
+{
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        const json_t *said = said_by(fresh, i);
+        struct identity_node node = {.number = (uint8_t)number_of(said), .incarnation = 1};
+        if (!address_read(said, "client", &node.client) || !address_read(said, "peer", &node.peer))
+            return cli_fail(EXIT_FAILED, "the node at %s:%u did not report its addresses",
+                            cli->nodes[i].host, cli->nodes[i].port);
+        unsigned at = map->nodes_count++;
+        for (; at > 0 && map->nodes[at - 1].number > node.number; at--)
+            map->nodes[at] = map->nodes[at - 1];
+        map->nodes[at] = node;
+    }
+    return 0;
+}
+
+/* Complete a map that has its id and its numbers of partitions and replicas. holder is as in
+ * layout_new_cluster. */
+static int map_make(const struct cli *cli, const struct fresh *fresh, uint8_t holder,
+                    struct identity *map)
+{
+    const char *zones[NODES_MAX];
+    char why[ROLL_WHY_BYTES];
+    map->version = 1;
+    map->level = level_common(fresh);
+    int rv = nodes_list(cli, fresh, map);
+    if (rv != 0) return rv;
+    for (unsigned i = 0; i < map->nodes_count; i++) {
+        const json_t *said = said_by(fresh, place_of(fresh, map->nodes[i].number));
+        zones[i] = json_string_value(json_object_get(said, "zone"));
+    }
+    if (layout_new_cluster(map, zones, holder, why) != 0)
+        return cli_fail(EXIT_FAILED, "no cluster was created: %s", why);
+    if (identity_exceeds_legacy_limits(map)) form_warn_of_old_clients();
+    return 0;
+}
+
+static json_t *map_json(const struct identity *map)
+{
+    struct buf text = {0};
+    identity_put_map(map, &text);
+    json_t *tree = json_loadb((const char *)text.data, text.len, 0, NULL);
+    buf_free(&text);
+    CHECK(tree != NULL);
+    return tree;
+}
+
+void form_warn_of_old_clients(void)
+{
+    if (output_is_json()) return;
+    fprintf(stderr,
+            "parley: warning: front-ends, `parley` commands and C clients of versions 0.1 and 0.2 "
+            "cannot use a cluster with more than %u nodes or %u partitions\n",
+            (unsigned)LEGACY_NODES_MAX, (unsigned)LEGACY_PARTITIONS_MAX);
+}
+
+/* ---- forming ---- */
 
 /* Whether the member's cluster is the one that is to be made: of these nodes, and no others. */
 static bool is_ours(const struct cli *cli, const struct fresh *fresh)
@@ -157,20 +224,14 @@ static bool is_ours(const struct cli *cli, const struct fresh *fresh)
     return found == cli->nodes_count && k == cli->nodes_count;
 }
 
-/* Send the map to every node that belongs to no cluster. */
-static int form_nodes(struct cli *cli, struct cli_link *link, const struct fresh *fresh,
-                      const json_t *map)
+static int form_node(struct cli *cli, struct cli_link *link, unsigned place, const json_t *map)
 {
-    for (unsigned i = 0; i < cli->nodes_count; i++) {
-        const char *answer;
-        if (is_member(said_by(fresh, i))) continue;
-        int err = form_send(link, i, map, FORM_MS, &answer);
-        if (err != 0)
-            return cli_fail(EXIT_FAILED, "the node at %s:%u refused to join the cluster: %s%s%s",
-                            cli->nodes[i].host, cli->nodes[i].port, err_text(err),
-                            answer[0] == '\0' ? "" : ": ", answer);
-    }
-    return 0;
+    const char *answer;
+    int err = form_send(link, place, map, FORM_MS, &answer);
+    if (err == 0) return 0;
+    return cli_fail(EXIT_FAILED, "the node at %s:%u refused to join the cluster: %s%s%s",
+                    cli->nodes[place].host, cli->nodes[place].port, err_text(err),
+                    answer[0] == '\0' ? "" : ": ", answer);
 }
 
 /* Ask the nodes, and fail with the advice if there is any. */
@@ -211,20 +272,33 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
                     number_of(said_by(fresh, i)));
 }
 
-int form_cluster(struct cli *cli, struct cli_link *link, unsigned partitions, bool may_exist,
-                 char cluster[17])
+static int map_new(const struct cli *cli, const struct cli_link *link, const struct fresh *fresh,
+                   const struct form_shape *shape, json_t **out)
+{
+    struct identity *map = mem_zero(sizeof(*map));
+    map->cluster = env_random(link->env) | 1;
+    map->parts_count = shape->partitions;
+    map->replicas_count = shape->replicas;
+    int rv = map_make(cli, fresh, 0, map);
+    if (rv == 0) *out = map_json(map);
+    if (rv == 0 && !output_is_json()) group_report_print_map(map);
+    free(map);
+    return rv;
+}
+
+int form_cluster(struct cli *cli, struct cli_link *link, const struct form_shape *shape,
+                 bool may_exist, char cluster[17])
 {
     struct fresh fresh;
-    json_t *map = NULL;
     int rv = fresh_ask(cli, link, &fresh);
+    json_t *map = json_incref(json_object_get(fresh.member, "map"));
     if (rv == 0) rv = numbers_check(cli, &fresh);
     bool all = rv == 0 && fresh.formed_count == cli->nodes_count;
     if (rv == 0 && fresh.member != NULL && !(all && may_exist)) rv = form_check(cli, &fresh);
-    if (rv == 0)
-        map = fresh.member == NULL ? map_make(cli, link, &fresh, partitions)
-                                   : json_incref(json_object_get(fresh.member, "map"));
+    if (rv == 0 && fresh.member == NULL) rv = map_new(cli, link, &fresh, shape, &map);
     if (rv == 0) snprintf(cluster, 17, "%s", json_string_value(json_object_get(map, "cluster")));
-    if (rv == 0) rv = form_nodes(cli, link, &fresh, map);
+    for (unsigned i = 0; i < cli->nodes_count && rv == 0; i++)
+        if (!is_member(said_by(&fresh, i))) rv = form_node(cli, link, i, map);
     json_decref(map);
     survey_free(&fresh.survey);
     return rv;
@@ -249,42 +323,70 @@ static int filled_check(const struct fresh *fresh, unsigned level)
     return 0;
 }
 
-/* The first node alone has data. The others come as those that lost theirs. */
-static void map_fill(json_t *map, const struct fresh *fresh, uint64_t cluster)
+/* Which nodes get the data, by their places in cli->nodes. */
+struct seeding {
+    uint8_t places[PARTITIONS_MAX];
+    bool seeded[NODES_MAX];
+};
+
+/* The first node of each node group gets that group's data. Without groups, the first node gets all
+ * of it. The other nodes join as if they had lost their disks. */
+static int seeds_choose(const struct fresh *fresh, struct identity *map, struct seeding *out)
 {
-    json_t *node;
-    size_t k;
-    json_object_set_new(map, "cluster", json_sprintf("%016llx", (unsigned long long)cluster));
-    json_array_foreach(json_object_get(map, "nodes"), k, node)
-    {
-        const json_t *said = NULL;
-        for (unsigned i = 1; i < NODES_MAX; i++)
-            if (said_by(fresh, i) != NULL && number_of(said_by(fresh, i)) == number_of(node))
-                said = said_by(fresh, i);
-        if (said == NULL) continue;
-        json_object_set_new(node, "incarnation", json_integer(2));
-        json_object_set(node, "folder", json_object_get(said, "folder"));
+    *out = (struct seeding){0};
+    for (unsigned p = 0; p < map->parts_count; p++) {
+        const struct replicas *row = &map->placement.parts[p];
+        unsigned first = map->nodes_count > REPLICAS_MAX ? NODES_MAX : 0;
+        for (unsigned i = 0; i < row->count && first > 0; i++)
+            if (place_of(fresh, row->at[i].node) < first) first = place_of(fresh, row->at[i].node);
+        out->places[p] = (uint8_t)first;
+        out->seeded[first] = true;
     }
+    if (!out->seeded[0])
+        return cli_fail(EXIT_USAGE, "node %d would be a spare: list another node first in --nodes",
+                        number_of(said_by(fresh, 0)));
+    for (unsigned i = 0; i < map->nodes_count; i++) {
+        unsigned place = place_of(fresh, map->nodes[i].number);
+        if (out->seeded[place]) continue;
+        map->nodes[i].incarnation = 2;
+        map->nodes[i].folder = roll_hex(said_by(fresh, place), "folder");
+    }
+    return 0;
+}
+
+/* The first node goes last among those with data, so all of them are members once it is one. */
+static int seeded_form(struct cli *cli, struct cli_link *link, const struct identity *map,
+                       const struct seeding *seeding)
+{
+    json_t *tree = map_json(map);
+    int rv = 0;
+    for (unsigned i = cli->nodes_count; i-- > 0 && rv == 0;)
+        if (seeding->seeded[i]) rv = form_node(cli, link, i, tree);
+    for (unsigned i = 0; i < cli->nodes_count && rv == 0; i++)
+        if (!seeding->seeded[i]) rv = form_node(cli, link, i, tree);
+    json_decref(tree);
+    return rv;
 }
 
 int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned partitions,
-                int (*fill)(void *arg, uint64_t cluster, unsigned level), void *arg)
+                int (*fill)(void *arg, uint64_t cluster, unsigned level, const uint8_t *places),
+                void *arg)
 {
     struct fresh fresh;
-    json_t *map = NULL;
+    struct seeding seeding;
+    struct identity *map = mem_zero(sizeof(*map));
     /* Even: clients learn from it that it is another one (raft/client/client.h, client_epoch). */
-    const uint64_t number = (env_random(link->env) | 1ull << 63) & ~1ull;
+    map->cluster = (env_random(link->env) | 1ull << 63) & ~1ull;
+    map->parts_count = partitions;
     int rv = fresh_ask(cli, link, &fresh);
+    uint8_t holder = cli->nodes_count > REPLICAS_MAX ? 0 : (uint8_t)number_of(said_by(&fresh, 0));
     if (rv == 0) rv = numbers_check(cli, &fresh);
     if (rv == 0) rv = filled_check(&fresh, level);
-    if (rv == 0) {
-        map = map_make(cli, link, &fresh, partitions);
-        map_fill(map, &fresh, number);
-
-        rv = fill(arg, number, level_common(&fresh));
-    }
-    if (rv == 0) rv = form_nodes(cli, link, &fresh, map);
-    json_decref(map);
+    if (rv == 0) rv = map_make(cli, &fresh, holder, map);
+    if (rv == 0) rv = seeds_choose(&fresh, map, &seeding);
+    if (rv == 0) rv = fill(arg, map->cluster, map->level, seeding.places);
+    if (rv == 0) rv = seeded_form(cli, link, map, &seeding);
+    free(map);
     survey_free(&fresh.survey);
     return rv;
 }

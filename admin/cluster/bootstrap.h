@@ -10,20 +10,30 @@
 
 #include "admin/cli/cli.h"
 
-/* Check that --nodes names an odd number of nodes. 0, or an exit code after its message. */
+/* Check that --nodes names a number of nodes that can form a cluster. 0, or an exit code after its
+ * message. */
 MUST_CHECK int form_check_nodes(const struct cli *cli);
+
+/* Print that the cluster is about to be too large for versions 0.1 and 0.2, except with --json. */
+void form_warn_of_old_clients(void);
+
+struct form_shape {
+    unsigned partitions;
+    unsigned replicas; /* Of each partition. 0: one on every machine, or 3 with node groups. */
+};
 
 /* 0, or an exit code after its message. may_exist: succeed without a change if all nodes belong to
  * a cluster already. cluster gets its id as text. */
-MUST_CHECK int form_cluster(struct cli *cli, struct cli_link *link, unsigned partitions,
+MUST_CHECK int form_cluster(struct cli *cli, struct cli_link *link, const struct form_shape *shape,
                             bool may_exist, char cluster[17]);
 
-/* The same of nodes none of which belongs to a cluster, with data. fill puts them into the first,
- * cli->nodes[0], for the cluster and the level that it is told; 0, or an exit code after its
- * message. The others have them from it. level: the lowest that all must know. */
-MUST_CHECK int form_filled(struct cli *cli, struct cli_link *link, unsigned level,
-                           unsigned partitions,
-                           int (*fill)(void *arg, uint64_t cluster, unsigned level), void *arg);
+/* Like form_cluster, but with data, and none of the nodes may belong to a cluster. fill sends each
+ * partition p to cli->nodes[places[p]], for the given cluster and level, and returns 0 or an exit
+ * code after its message. The other replicas copy it from there. level: the lowest that all nodes
+ * must support. */
+MUST_CHECK int form_filled(
+    struct cli *cli, struct cli_link *link, unsigned level, unsigned partitions,
+    int (*fill)(void *arg, uint64_t cluster, unsigned level, const uint8_t *places), void *arg);
 
 /* Send a cluster map to the node at this place in the link's list. Returns 0 or an ERR_*, and the
  * node's explanation in *answer, which lives as long as the link. */

@@ -16,22 +16,12 @@ static const json_t *node_in(const json_t *list, unsigned number)
 
 static void votes_count(const struct survey *survey, struct change *change)
 {
-    bool counted[PARTITIONS_MAX] = {false};
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *part;
-        size_t p;
-        json_array_foreach(json_object_get(survey->nodes[i].tree, "partitions"), p, part)
-        {
-            if (p >= PARTITIONS_MAX || counted[p] || !json_is_true(json_object_get(part, "leads")))
-                continue;
-            counted[p] = true;
-            if (p >= survey->map.parts_count) continue;
-            bool stays = replicas_stay(&survey->map.placement.parts[p], (uint8_t)change->node);
-            if (!stays && change->kind != CHANGE_LEAVING) continue;
-            change->partitions_count++;
-            if (node_in(json_object_get(part, "voters"), change->node) != NULL)
-                change->voting_count++;
-        }
+    for (unsigned p = 0; p < survey->map.parts_count; p++) {
+        const json_t *part = survey_leader(survey, p);
+        bool stays = replicas_stay(&survey->map.placement.parts[p], (uint8_t)change->node);
+        if (part == NULL || (!stays && change->kind != CHANGE_LEAVING)) continue;
+        change->partitions_count++;
+        if (node_in(json_object_get(part, "voters"), change->node) != NULL) change->voting_count++;
     }
 }
 

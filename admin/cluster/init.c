@@ -1,19 +1,32 @@
 /* admin/cluster/init.c -- parley cluster init: form a cluster from nodes on empty folders. */
 #include <strings.h>
-#include <unistd.h>
 
 #include "admin/cluster/bootstrap.h"
+#include "admin/cluster/prompt.h"
 
 struct init_options {
     bool alone;
-    uint64_t partitions;
+    uint64_t partitions, replicas; /* 0: not given. */
 };
+
+static int set_replicas(void *field, const char *value, const char **why)
+{
+    int rv = option_number(value, 3, 5, field, why);
+    *why = "expected 3 or 5";
+    return rv == 0 && *(uint64_t *)field != 4 ? 0 : -1;
+}
 
 static const struct command_option OPTIONS[] = {
     {"single-node", NULL, "Confirm a single-node cluster, which loses all data if its disk fails",
      OPTION_FLAG(init_options, alone), .alias = "alone"},
-    {"partitions", "N", "Create N partitions; this cannot be changed later",
-     OPTION_NUMBER(init_options, partitions, 1, PARTITIONS_MAX, "partitions", PARTITIONS_DEFAULT)},
+    {"partitions", "N",
+     "Create N partitions; only a restore can raise the number later (default: 16, or 16 per node "
+     "with more than 7 nodes)",
+     OPTION_NUMBER(init_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
+    {"replicas", "3|5",
+     "Store each partition on this many nodes (default: on every machine, or on 3 with more than 7 "
+     "nodes)",
+     OPTION_CUSTOM(init_options, replicas, set_replicas)},
     {0},
 };
 
@@ -36,7 +49,6 @@ static int lone_check(const struct cli *cli)
     static const char HOW[] =
         "list every node of the cluster in --nodes, or add --single-node for a single-node cluster";
     const struct env_address *node = &cli->nodes[0];
-    char answer[16] = "";
     if (named_with_others(node))
         return cli_fail(EXIT_USAGE,
                         "%s:%u is one of several nodes listed in PARLEY_NODES or " CLI_FILE ": %s",
@@ -44,15 +56,22 @@ static int lone_check(const struct cli *cli)
     if (output_is_json()) return 0;
     fprintf(stderr,
             "parley: a single node has no redundancy: if its disk fails, all data is lost. ");
-    if (!isatty(STDIN_FILENO) || !isatty(STDERR_FILENO) || tcgetpgrp(STDIN_FILENO) != getpgrp()) {
+    if (!prompt_possible()) {
         fprintf(stderr, "You can add nodes later with `parley cluster add`.\n");
         return 0;
     }
-    fprintf(stderr, "Continue? [y/N] ");
-    if (fgets(answer, sizeof(answer), stdin) != NULL &&
-        strncasecmp(answer + strspn(answer, " "), "y", 1) == 0)
-        return 0;
+    if (prompt_continue()) return 0;
     return cli_fail(EXIT_USAGE, "no cluster was created: %s", HOW);
+}
+
+static struct form_shape shape_of(const struct cli *cli)
+{
+    const struct init_options *options = cli->options;
+    struct form_shape shape = {(unsigned)options->partitions, (unsigned)options->replicas};
+    if (shape.partitions == 0)
+        shape.partitions =
+            PARTITIONS_DEFAULT * (cli->nodes_count > REPLICAS_MAX ? cli->nodes_count : 1);
+    return shape;
 }
 
 static int run(struct cli *cli)
@@ -67,7 +86,8 @@ static int run(struct cli *cli)
     if (rv == 0 && cli->nodes_count == 1 && !options->alone) rv = lone_check(cli);
     if (rv == 0) rv = cli_open(cli, &link, false);
     if (rv != 0) return rv;
-    rv = form_cluster(cli, &link, (unsigned)options->partitions, false, cluster);
+    const struct form_shape shape = shape_of(cli);
+    rv = form_cluster(cli, &link, &shape, false, cluster);
     if (rv == 0) rv = form_wait_leaders(&link, NULL, NULL);
     cli_close(&link);
     if (rv != 0) return rv;
@@ -80,8 +100,8 @@ const struct command COMMAND_CLUSTER_INIT = {
     .name = "cluster init",
     .summary = "Form a new cluster from nodes that have no data yet",
     .details =
-        "--nodes must list every node, and the number of nodes must be odd. If the command is "
-        "interrupted, run it again.",
+        "--nodes must list every node. Up to seven nodes must be on an odd number of machines. "
+        "More than seven form node groups. If the command is interrupted, run it again.",
     .example = "parley cluster init --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
     .shared = CLI_NODES,
     COMMAND_OPTIONS(init_options, OPTIONS),

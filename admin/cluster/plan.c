@@ -1,6 +1,7 @@
 /* admin/cluster/plan.c -- see plan.h. */
 #include "admin/cluster/plan.h"
 #include "admin/cli/output.h"
+#include "admin/cluster/group_report.h"
 
 /* What one node has afterwards. */
 struct share {
@@ -38,12 +39,14 @@ static uint64_t mib_of(uint64_t bytes)
 static json_t *nodes_table(const struct resize_plan *plan)
 {
     struct output_table table = {0};
-    output_row(&table, NULL, "NODE\tZONE\tTO COPY\tTO DELETE\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS");
+    output_row(&table, NULL,
+               "NODE\t%sZONE\tTO COPY\tTO DELETE\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS",
+               plan->spread.grouped ? "GROUP\t" : "");
     for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
         const struct spread_node *node = &plan->spread.nodes[i];
         const char *zone = node->zone[0] != '\0' ? node->zone : NULL;
         struct share share = share_of(plan, node->number);
-        char copies[48] = "0";
+        char copies[48] = "0", group[8] = "";
         if (share.gets_count > 0)
             snprintf(copies, sizeof(copies), "%u (%" PRIu64 " MiB)", share.gets_count,
                      mib_of(share.gets_bytes));
@@ -52,9 +55,15 @@ static json_t *nodes_table(const struct resize_plan *plan)
             "copies", share.gets_count, "copies_bytes", (json_int_t)share.gets_bytes, "deletes",
             share.gives_count, "partitions", share.count, "bytes", (json_int_t)share.bytes, "per_s",
             (json_int_t)share.per_s, "leads", share.leads_count);
-        output_row(&table, json, "%u\t%s\t%s\t%u\t%u\t%" PRIu64 " MiB\t%" PRIu64 "\t%u",
-                   (unsigned)node->number, zone != NULL ? zone : "-", copies, share.gives_count,
-                   share.count, mib_of(share.bytes), share.per_s, share.leads_count);
+        if (plan->spread.grouped) {
+            snprintf(group, sizeof(group), node->group != 0 ? "%u\t" : "-\t",
+                     (unsigned)node->group);
+            json_object_set_new(json, "group", json_integer(node->group));
+        }
+        output_row(&table, json, "%u\t%s%s\t%s\t%u\t%u\t%" PRIu64 " MiB\t%" PRIu64 "\t%u",
+                   (unsigned)node->number, group, zone != NULL ? zone : "-", copies,
+                   share.gives_count, share.count, mib_of(share.bytes), share.per_s,
+                   share.leads_count);
     }
     return output_table_finish(&table);
 }
@@ -89,9 +98,12 @@ void plan_print(const struct client_resize *request)
         printf("result: 1 node, whose disk holds the only copy of the data\n");
         return;
     }
-    printf("result: %u nodes, of which %u can fail without an outage; each partition has %" PRIu64
+    printf("result: %u nodes, of which %u%s can fail without an outage; each partition has %" PRIu64
            " replica%s\n",
-           count, (replicas - 1) / 2, PLURAL(replicas));
+           count, (replicas - 1) / 2, plan->spread.grouped ? " in each group" : "",
+           PLURAL(replicas));
+    group_report_print(&plan->spread);
+    group_report_print_clash(&plan->spread, &plan->to);
     zones_print(plan);
     if (peak > SPREAD_PEAK_PERCENT)
         printf(

@@ -7,11 +7,14 @@
 #include <strings.h>
 
 #include "admin/cli/audit.h"
+#include "admin/cluster/bootstrap.h"
 #include "admin/cluster/plan.h"
+#include "admin/cluster/prompt.h"
 
 enum {
     STEP_MS = 2000,
     LOOK_MS = 100,
+    NODE_LOOK_MS = 15,     /* Each look costs every node a status, so large clusters get fewer. */
     PLAN_MS = 3000,        /* A leadership may just be moving: a refusal counts after this long. */
     QUIET_MS = 1000,       /* What passes sooner is not worth a line. */
     KEPT_MS = 60000,       /* A node that is down is waited for this long. */
@@ -38,8 +41,8 @@ struct resizing {
     struct client_resize request;
     int err;
     char why[WORDS_BYTES];
-    uint64_t why_ms; /* Since when it is the same. */
-    char object[64]; /* Of the command: "nodes 4, 5", "3", "". */
+    uint64_t why_ms;                /* Since when it is the same. */
+    char object[8 + 5 * NODES_MAX]; /* Of the command: "nodes 4, 5", "3", "". */
 };
 
 static void step_done(struct client_resize *request, int err, const char *why)
@@ -102,6 +105,19 @@ static void plan_tell(const struct resizing *r)
     fflush(stdout);
 }
 
+/* Warn if the plan takes the cluster past what versions 0.1 and 0.2 support. */
+static int old_clients_check(const struct resizing *r, bool dry_run)
+{
+    const struct client_resize *request = &r->request;
+    if (request->kind != RESIZE_ADD || request->begun || request->nodes_count <= LEGACY_NODES_MAX ||
+        request->nodes_count - request->count > LEGACY_NODES_MAX ||
+        request->partitions_count > LEGACY_PARTITIONS_MAX)
+        return 0;
+    form_warn_of_old_clients();
+    if (dry_run || !prompt_possible() || prompt_continue()) return 0;
+    return cli_fail(EXIT_USAGE, "nothing was done: upgrade those programs first");
+}
+
 /* ---- carrying it out ---- */
 
 /* What keeps it, once. */
@@ -120,7 +136,10 @@ static int carry_out(struct resizing *r)
     uint64_t moved_ms = env_now_ms(r->link->env);
     unsigned done_count = 0; /* The most so far: a leader that moves is not counted for a moment. */
     char told[WORDS_BYTES] = "";
-    for (;; cli_sleep(r->link, LOOK_MS)) {
+    unsigned look_ms = r->request.plan.spread.nodes_count > REPLICAS_MAX
+                           ? NODE_LOOK_MS * r->request.plan.spread.nodes_count
+                           : LOOK_MS;
+    for (;; cli_sleep(r->link, look_ms)) {
         step(r);
         uint64_t now_ms = env_now_ms(r->link->env);
         if (r->err == 0 && r->request.done_count > done_count) {
@@ -149,7 +168,9 @@ static void end_tell(const struct resizing *r)
             "the cluster now has %u node%s: list %s in the `nodes` setting of chatd.ini and "
             "parley.ini\n",
             request->nodes_count, request->nodes_count == 1 ? "" : "s",
-            request->nodes_count == 1 ? "it" : "them");
+            request->nodes_count == 1             ? "it"
+            : request->nodes_count > REPLICAS_MAX ? "a few of them"
+                                                  : "them");
     else if (request->kind == RESIZE_DRAIN)
         printf("%s: drained, and can now be stopped, removed or undrained\n", r->object);
     else if (request->kind == RESIZE_UNDRAIN && r->why[0] != '\0')
@@ -184,6 +205,7 @@ static int resize(struct cli *cli, struct resizing *r)
     r->request.done = step_done;
     rv = plan_make(r);
     if (rv == 0 && !output_is_json()) plan_tell(r);
+    if (rv == 0) rv = old_clients_check(r, options->plan);
     if (rv == 0 && !options->plan && !r->request.over) rv = plan_run(cli, r);
     if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_words[r->request.kind]);
     return rv;
@@ -207,7 +229,9 @@ const struct command COMMAND_CLUSTER_ADD = {
     .summary = "Add nodes to the cluster",
     .details =
         "Start logd with an empty data directory on each new machine, and pass their client "
-        "addresses. The cluster stays available while partitions are copied. If the command is "
+        "addresses. The cluster stays available while partitions are copied. More than seven nodes "
+        "form node groups, so add them three at a time, or five with five replicas. If the command "
+        "is "
         "interrupted, run it again.",
     .example = "parley cluster add 10.0.0.4:7001 10.0.0.5:7001 --dry-run",
     .shared = CLI_CLUSTER,
@@ -297,7 +321,9 @@ const struct command COMMAND_CLUSTER_REPLICAS = {
     .name = "cluster replicas",
     .arguments = "3|5|all",
     .summary = "Set the number of nodes that store each partition",
-    .details = "With 3 replicas the cluster tolerates one failed node; with 5 it tolerates two.",
+    .details =
+        "With 3 replicas the cluster tolerates one failed node; with 5 it tolerates two. With more "
+        "than seven nodes, this is also the size of the node groups.",
     .example = "parley cluster replicas 3",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),

@@ -2,9 +2,10 @@
  * from their addresses alone.
  *
  * In the folder: ca.pem and ca.key, and for machine i a folder i that becomes its /etc/parley.
- * Each has a logd, a chatd and an operator's certificate, and a data key. The folder is made here,
- * so that nothing is mixed with what was there and no key is replaced. After a failure it stays,
- * and the next try needs another one. */
+ * Each has one or more logd, a chatd, an operator's certificate and a data key. A single logd reads
+ * logd.ini; with several, node N reads logd-N.ini and runs as logd@N.service. The folder is made
+ * here, so that nothing is mixed with what was there and no key is replaced. After a failure it
+ * stays, and the next try needs another one. */
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -17,12 +18,16 @@
 #include "admin/cli/installed.h"
 #include "admin/cli/key_option.h"
 #include "admin/cluster/cold_options.h"
+#include "log/base/bytes.h"
 #include "raft/program/small_file.h"
+#include "raft/wire/placement.h"
 
 enum {
-    MACHINES_MAX = 5, /* As nodes of a cluster that all have everything. */
+    MACHINES_MAX = NODES_MAX,
+    MACHINES_SHARED_MIN = 3, /* For three replicas, when a machine runs several nodes. */
+    SEEDS_MAX = 7,           /* Addresses in a `nodes` setting; clients discover the others. */
     PATH_BYTES = CLI_PATH_BYTES + 64,
-    CLIENT_PORT = 7001,
+    CLIENT_PORT = 7001, /* Of the first node on a machine. The others follow it. */
     PEER_PORT = 7101,
     LOGD_OPS_PORT = 7201,
     CHATD_PORT = 8001,
@@ -31,12 +36,16 @@ enum {
 
 static const char FOLDER[] = "parley-setup";
 static const char ETC[] = "/etc/parley"; /* Where the machines have it. */
+static const char ZONE_CHARACTERS[] =
+    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -_.";
 static const char ALONE[] =
     "expected one host name or IP address, without https://, a port or commas";
 
 struct setup_options {
     const char *host;
     char dir[CLI_PATH_BYTES];
+    uint64_t per_machine;
+    const char *zones;
     struct cold_options cold;
 };
 
@@ -44,6 +53,11 @@ static const struct command_option OPTIONS[] = {
     {"host", "NAME", "Serve the web client at https://NAME", OPTION_TEXT(setup_options, host)},
     {"dir", "DIR", "Create the folder DIR for the files (default: parley-setup)",
      OPTION_DIR(setup_options, dir)},
+    {"nodes-per-machine", "N", "Run N nodes on each machine; allow two cores for each",
+     OPTION_NUMBER(setup_options, per_machine, 1, NODES_MAX / MACHINES_SHARED_MIN, "nodes", 1)},
+    {"zones", "NAME,...",
+     "Put the machines into these zones in order, repeating the list as needed",
+     OPTION_NONEMPTY(setup_options, zones)},
     {OPTION_GROUP(setup_options, cold, COLD_OPTIONS)},
     {0},
 };
@@ -51,8 +65,11 @@ static const struct command_option OPTIONS[] = {
 struct setup {
     const char *dir, *host;
     struct env_address machines[MACHINES_MAX];
-    unsigned count;
-    char nodes[MACHINES_MAX * 80]; /* "HOST:PORT,...": for whoever is a client. */
+    unsigned count, per_machine;
+    char zones[MACHINES_MAX][ZONE_BYTES];
+    unsigned zones_count;
+    char seeds[SEEDS_MAX * 80]; /* "HOST:PORT,...", for the settings of clients. */
+    char nodes[NODES_MAX * 80]; /* The same of all nodes. */
     int64_t now_ms;
     const struct cold_options *cold;
 };
@@ -79,7 +96,10 @@ static int take_machine(struct setup *setup, const char *word)
                         bytes >= (int)sizeof(text) ? "the name is too long" : why);
     for (unsigned i = 0; i < setup->count; i++)
         if (strcasecmp(setup->machines[i].host, machine->host) == 0)
-            return cli_fail(EXIT_USAGE, "%s is listed twice: each machine runs one node", word);
+            return cli_fail(
+                EXIT_USAGE,
+                "%s is listed twice: use --nodes-per-machine to run several nodes on a machine",
+                word);
     setup->count++;
     return 0;
 }
@@ -97,26 +117,73 @@ static int check_host(const char *host)
     return cli_fail(EXIT_USAGE, "--host %s: %s", host, why);
 }
 
-static int take_machines(struct setup *setup, const char *const words[])
+/* The same names as logd's `zone` setting accepts. */
+static int take_zones(struct setup *setup, const char *list)
 {
-    char one[80];
-    for (unsigned i = 0; i < COMMAND_WORDS_MAX && words[i] != NULL; i++) {
-        int rv = setup->count == MACHINES_MAX
-                     ? cli_fail(EXIT_USAGE, "too many machines: list at most five")
-                     : take_machine(setup, words[i]);
-        if (rv != 0) return rv;
-    }
-    if (setup->count % 2 == 0)
-        return cli_fail(EXIT_USAGE,
-                        "%u machines are listed, but a cluster needs one, three or five, so that a "
-                        "vote cannot be tied",
-                        setup->count);
-    for (unsigned i = 0; i < setup->count; i++) {
-        size_t len = strlen(setup->nodes);
-        address(setup->machines[i].host, CLIENT_PORT, one);
-        snprintf(setup->nodes + len, sizeof(setup->nodes) - len, "%s%s", i == 0 ? "" : ",", one);
+    while (*(list += strspn(list, ", ")) != '\0') {
+        size_t len = strcspn(list, ",");
+        while (list[len - 1] == ' ')
+            len--;
+        if (len >= ZONE_BYTES || strspn(list, ZONE_CHARACTERS) < len)
+            return cli_fail(EXIT_USAGE,
+                            "invalid zone \"%.*s\": a name can have up to 32 characters: letters a "
+                            "to z, digits, spaces and - _ .",
+                            (int)len, list);
+        if (setup->zones_count == setup->count)
+            return cli_fail(EXIT_USAGE, "--zones lists more zones than there are machines");
+        memcpy(setup->zones[setup->zones_count++], list, len);
+        list += len;
     }
     return 0;
+}
+
+static int check_counts(const struct setup *setup)
+{
+    unsigned total = setup->count * setup->per_machine;
+    if (total > NODES_MAX)
+        return cli_fail(EXIT_USAGE, "that makes %u nodes, but a cluster can have at most %u", total,
+                        (unsigned)NODES_MAX);
+    if (setup->per_machine > 1 && setup->count < MACHINES_SHARED_MIN)
+        return cli_fail(EXIT_USAGE,
+                        "--nodes-per-machine needs at least three machines, because a partition "
+                        "never has two replicas on one machine");
+    if (total > REPLICAS_MAX || setup->count % 2 == 1) return 0;
+    return cli_fail(EXIT_USAGE,
+                    "%u machines are listed, but a cluster of up to seven nodes needs an odd "
+                    "number, so that a vote cannot be tied",
+                    setup->count);
+}
+
+static void list_add(char *list, size_t bytes, const char *host, unsigned port)
+{
+    char one[80];
+    size_t len = strlen(list);
+    address(host, port, one);
+    snprintf(list + len, bytes - len, "%s%s", len == 0 ? "" : ",", one);
+}
+
+static int take_machines(struct setup *setup, const char *const words[])
+{
+    int rv = 0;
+    for (unsigned i = 0; i < COMMAND_WORDS_MAX && words[i] != NULL && rv == 0; i++)
+        rv =
+            setup->count == MACHINES_MAX
+                ? cli_fail(EXIT_USAGE, "too many machines: list at most %u", (unsigned)MACHINES_MAX)
+                : take_machine(setup, words[i]);
+    if (rv == 0) rv = check_counts(setup);
+    for (unsigned i = 0; i < setup->count && rv == 0; i++) {
+        const char *host = setup->machines[i].host;
+        if (i < SEEDS_MAX) list_add(setup->seeds, sizeof(setup->seeds), host, CLIENT_PORT);
+        for (unsigned k = 0; k < setup->per_machine; k++)
+            list_add(setup->nodes, sizeof(setup->nodes), host, CLIENT_PORT + k);
+    }
+    return rv;
+}
+
+/* The number of node k, from 0, on machine i, from 1. */
+static unsigned node_number(const struct setup *setup, unsigned i, unsigned k)
+{
+    return (i - 1) * setup->per_machine + k + 1;
 }
 
 /* A new file in machine's folder. */
@@ -138,31 +205,23 @@ static int write_file(const struct setup *setup, unsigned machine, const char *n
 
 static int write_settings(const struct setup *setup, unsigned i)
 {
-    char client[80], peer[80], web[CLI_PATH_BYTES];
+    char web[CLI_PATH_BYTES];
     /* The machines are assumed to install Parley as this one did, or else from the packages. */
     if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
-    const char *host = setup->machines[i - 1].host, *people = setup->host;
-    address(host, CLIENT_PORT, client);
-    address(host, PEER_PORT, peer);
-    int rv = write_file(setup, i, "logd.ini",
-                        "[logd]\nnode = %u\ndir = /var/lib/parley\nclient = %s\npeer = %s\n"
-                        "ops = 127.0.0.1:%u\ncluster-cert = %s/node%u.pem\ncluster-ca = %s/ca.pem\n"
-                        "data-key = " KEY_FILE_DEFAULT "\n",
-                        i, client, peer, LOGD_OPS_PORT, ETC, i, ETC);
-    if (rv == 0)
-        rv = write_file(setup, i, "chatd.ini",
+    const char *people = setup->host;
+    int rv = write_file(setup, i, "chatd.ini",
                         "[chatd]\nlisten = 0.0.0.0:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
                         "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
                         "web = %s\nindex = /var/cache/parley/search\n"
                         "data-key = " KEY_FILE_DEFAULT "\nrestrict-key = *\n%s%s%s",
-                        CHATD_PORT, CHATD_OPS_PORT, setup->nodes, ETC, i, ETC, web,
+                        CHATD_PORT, CHATD_OPS_PORT, setup->seeds, ETC, i, ETC, web,
                         people[0] == '\0' ? "" : "origin = https://", people,
                         people[0] == '\0' ? "" : "\n");
     if (rv == 0)
         rv = write_file(setup, i, "parley.ini",
                         "[parley]\nnodes = %s\ncluster-cert = %s/operator.pem\n"
                         "cluster-ca = %s/ca.pem\n",
-                        setup->nodes, ETC, ETC);
+                        setup->seeds, ETC, ETC);
     return rv;
 }
 
@@ -179,28 +238,51 @@ static int copy_login(const struct setup *setup, unsigned i, const char *from, c
     return cli_fail(EXIT_FAILED, "cannot protect %s: %s", path, strerror(errno));
 }
 
-/* Append the settings for cold history to machine i's logd.ini. */
-static int write_cold(const struct setup *setup, unsigned i)
+static int copy_cold_logins(const struct setup *setup, unsigned i)
 {
-    char path[PATH_BYTES];
     struct cold_setting settings[COLD_SETTINGS];
     int rv = 0;
     cold_options_list(setup->cold, settings);
-    snprintf(path, sizeof(path), "%s/%u/logd.ini", setup->dir, i);
-    FILE *file = fopen(path, "ae");
-    if (file == NULL) return cli_fail(EXIT_FAILED, "cannot write %s: %s", path, strerror(errno));
-    for (const struct cold_setting *one = settings; one < settings + COLD_SETTINGS && rv == 0;
-         one++) {
+    for (unsigned k = 0; k < COLD_SETTINGS && rv == 0; k++)
+        if (settings[k].value[0] != '\0' && settings[k].copy != NULL)
+            rv = copy_login(setup, i, settings[k].value, settings[k].copy);
+    return rv;
+}
+
+/* The settings that are the same for all nodes of machine i. */
+static void shared_settings(const struct setup *setup, unsigned i, struct buf *out)
+{
+    struct cold_setting settings[COLD_SETTINGS];
+    cold_options_list(setup->cold, settings);
+    buf_printf(out, "cluster-ca = %s/ca.pem\ndata-key = " KEY_FILE_DEFAULT "\n", ETC);
+    if (setup->zones_count > 0)
+        buf_printf(out, "zone = %s\n", setup->zones[(i - 1) % setup->zones_count]);
+    for (const struct cold_setting *one = settings; one < settings + COLD_SETTINGS; one++) {
         if (one->value[0] == '\0') continue;
-        if (one->copy != NULL) {
-            rv = copy_login(setup, i, one->value, one->copy);
-            fprintf(file, "%s = %s/%s\n", one->name, ETC, one->copy);
-        } else {
-            fprintf(file, "%s = %s\n", one->name, one->value);
-        }
+        if (one->copy != NULL)
+            buf_printf(out, "%s = %s/%s\n", one->name, ETC, one->copy);
+        else
+            buf_printf(out, "%s = %s\n", one->name, one->value);
     }
-    if (fclose(file) == 0 || rv != 0) return rv;
-    return cli_fail(EXIT_FAILED, "cannot write %s: %s", path, strerror(errno));
+}
+
+static int write_node_settings(const struct setup *setup, unsigned i, unsigned k)
+{
+    char client[80], peer[80], suffix[8] = "", name[24];
+    struct buf shared = {0};
+    unsigned number = node_number(setup, i, k);
+    if (setup->per_machine > 1) snprintf(suffix, sizeof(suffix), "-%u", number);
+    snprintf(name, sizeof(name), "logd%s.ini", suffix);
+    address(setup->machines[i - 1].host, CLIENT_PORT + k, client);
+    address(setup->machines[i - 1].host, PEER_PORT + k, peer);
+    shared_settings(setup, i, &shared);
+    int rv = write_file(setup, i, name,
+                        "[logd]\nnode = %u\ndir = /var/lib/parley%s\nclient = %s\npeer = %s\n"
+                        "ops = 127.0.0.1:%u\ncluster-cert = %s/node%u.pem\n%.*s",
+                        number, suffix, client, peer, LOGD_OPS_PORT + k, ETC, number,
+                        (int)shared.len, (const char *)shared.data);
+    buf_free(&shared);
+    return rv;
 }
 
 /* Sign DIR/i/NAME.pem. */
@@ -227,9 +309,12 @@ static int write_certificates(const struct setup *setup, const struct authority 
                               unsigned i)
 {
     char name[16], alt[32];
-    snprintf(name, sizeof(name), "node%u", i);
-    snprintf(alt, sizeof(alt), "URI:parley:node/%u", i);
-    int rv = sign(setup, authority, i, name, alt);
+    int rv = 0;
+    for (unsigned k = 0; k < setup->per_machine && rv == 0; k++) {
+        snprintf(name, sizeof(name), "node%u", node_number(setup, i, k));
+        snprintf(alt, sizeof(alt), "URI:parley:node/%u", node_number(setup, i, k));
+        rv = sign(setup, authority, i, name, alt);
+    }
     snprintf(name, sizeof(name), "chat%u", i);
     if (rv == 0) rv = sign(setup, authority, i, name, "URI:parley:front-end");
     if (rv == 0) rv = sign(setup, authority, i, "operator", "URI:parley:operator");
@@ -263,7 +348,9 @@ static int write_all(const struct setup *setup)
     for (unsigned i = 1; i <= setup->count && rv == 0; i++) {
         rv = make_folder(setup->dir, i);
         if (rv == 0) rv = write_settings(setup, i);
-        if (rv == 0) rv = write_cold(setup, i);
+        for (unsigned k = 0; k < setup->per_machine && rv == 0; k++)
+            rv = write_node_settings(setup, i, k);
+        if (rv == 0) rv = copy_cold_logins(setup, i);
         if (rv == 0) rv = write_certificates(setup, &authority, i);
         if (rv == 0) rv = write_data_key(setup, i);
     }
@@ -288,8 +375,11 @@ static void tell(const struct setup *setup)
         /* The daemons' user must not have the operator's rights. */
         printf(
             "  ssh root@%s 'cd %s && chown -R parley: . && chown root . operator.pem parley.ini && "
-            "systemctl enable --now logd chatd'\n",
+            "systemctl enable --now",
             machine, ETC);
+        for (unsigned k = 0; k < setup->per_machine; k++)
+            printf(setup->per_machine > 1 ? " logd@%u" : " logd", node_number(setup, i, k));
+        printf(" chatd'\n");
     }
     printf(
         "Then run these commands once, on any of the machines:\n"
@@ -322,11 +412,13 @@ static int run(struct cli *cli)
 {
     const struct setup_options *options = cli->options;
     struct setup setup = {.host = options->host,
+                          .per_machine = (unsigned)options->per_machine,
                           .cold = &options->cold,
                           .dir = options->dir[0] == '\0' ? FOLDER : options->dir,
                           .now_ms = (int64_t)time(NULL) * 1000};
     int rv = check_host(setup.host);
     if (rv == 0) rv = take_machines(&setup, cli->words);
+    if (rv == 0) rv = take_zones(&setup, options->zones);
     if (rv == 0) rv = cold_options_check(setup.cold);
     if (rv == 0) rv = write_all(&setup);
     if (rv == 0) tell(&setup);
@@ -338,9 +430,12 @@ const struct command COMMAND_SETUP = {
     .arguments = "MACHINE ...",
     .summary = "Write the settings, certificates and data keys for a new cluster",
     .details =
-        "List one, three or five machines. The command writes one folder per machine, and prints "
+        "List one, three or five machines, or more for a large cluster of up to 64 nodes. The "
+        "command writes one folder per machine, and prints "
         "the remaining steps. Copy each folder to /etc/parley on its machine.",
-    .example = "parley setup 10.0.0.1 10.0.0.2 10.0.0.3 --host chat.example.org",
+    .example =
+        "parley setup 10.0.0.1 10.0.0.2 10.0.0.3 --host chat.example.org\nparley setup 10.0.0.1 "
+        "10.0.0.2 10.0.0.3 --nodes-per-machine 4 --zones a,b,c",
     COMMAND_OPTIONS(setup_options, OPTIONS),
     .run = run,
 };

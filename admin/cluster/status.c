@@ -4,9 +4,11 @@
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
 #include "admin/cluster/cold_nodes.h"
+#include "admin/cluster/group_report.h"
 #include "admin/cluster/health.h"
 #include "admin/cluster/key_report.h"
 #include "admin/cluster/node_version.h"
+#include "raft/client/layout.h"
 #include "raft/program/cert_watch.h"
 
 enum { LIST_BYTES = 1400 };
@@ -17,8 +19,12 @@ static void parts_list(const struct part_view *views, unsigned count, const char
 {
     size_t used = 0;
     out[0] = '\0';
-    for (unsigned p = 0; p < count && used + 16 < LIST_BYTES; p++) {
+    for (unsigned p = 0; p < count; p++) {
         if (strcmp(views[p].words, words) != 0) continue;
+        if (used + 24 >= LIST_BYTES) {
+            snprintf(out + used, LIST_BYTES - used, ",...");
+            break;
+        }
         unsigned last = p;
         while (last + 1 < count && strcmp(views[last + 1].words, words) == 0)
             last++;
@@ -80,15 +86,29 @@ static void cert_words(const json_t *tree, char out[HEALTH_TEXT_BYTES])
                  PLURAL(json_integer_value(json_object_get(tree, "cert_days"))));
 }
 
-static void renewal_print(const json_t *tree)
+/* A machine with several nodes runs them as instances of logd@.service. */
+static bool shares_machine(const struct identity *map, unsigned number)
 {
+    const struct identity_node *node = identity_find(map, (uint8_t)number);
+    for (unsigned i = 0; node != NULL && i < map->nodes_count; i++)
+        if (&map->nodes[i] != node && layout_same_machine(map->nodes[i].peer.host, node->peer.host))
+            return true;
+    return false;
+}
+
+static void renewal_print(const struct said *said)
+{
+    const json_t *tree = said->tree;
     unsigned node = (unsigned)survey_number(tree, "node");
+    char unit[16];
+    snprintf(unit, sizeof(unit), shares_machine(&said->survey->map, node) ? "logd@%u" : "logd",
+             node);
     if (!cert_expires_soon(tree)) return;
     printf(
         "to renew the certificate of node %u: in the folder with ca.key, delete any node%u.pem and "
         "run `parley cert new node%u --role node --node %u`; copy the new file over the node's "
-        "cluster-cert, and run `systemctl reload logd` there\n",
-        node, node, node, node);
+        "cluster-cert, and run `systemctl reload %s` there\n",
+        node, node, node, node, unit);
 }
 
 /* Its zone, and what it has unless that is all. */
@@ -101,6 +121,7 @@ static void place_print(const struct said *said, unsigned number)
     for (unsigned p = 0; p < map->parts_count; p++)
         count += replicas_stay(&map->placement.parts[p], (uint8_t)number);
     if (zone != NULL) printf("; zone %s", zone);
+    if (node != NULL && node->group != 0) printf("; group %u", (unsigned)node->group);
     if (node != NULL && node->drained)
         printf(survey_drained(said->survey, number) ? "; drained" : "; draining");
     else if (node != NULL && !node->leaving && count < map->parts_count)
@@ -129,6 +150,49 @@ static const char *number_text(const struct survey *survey, unsigned place,
     unsigned number = survey_node(survey, place);
     snprintf(out, HEALTH_TEXT_BYTES, "%u", number);
     return number == 0 ? "?" : out;
+}
+
+/* Print the nodes that are marked, after a text. Returns false, silently, if there are none. */
+static bool nodes_print(const char *before, const bool numbers[IDENTITY_NODE_MAX + 1])
+{
+    struct buf list = {0};
+    group_report_nodes(numbers, &list);
+    bool any = list.len > 0;
+    if (any) printf("%s%.*s", before, (int)list.len, (const char *)list.data);
+    buf_free(&list);
+    return any;
+}
+
+static void encrypted_print_ranges(const struct survey *survey)
+{
+    static const char *const states[] = {"yes", "no", "unknown"};
+    const char *separator = "disk encryption:";
+    for (size_t k = 0; k < ARRAY_COUNT(states); k++) {
+        bool numbers[IDENTITY_NODE_MAX + 1] = {false};
+        char before[32];
+        for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+            const char *said =
+                json_string_value(json_object_get(survey->nodes[i].tree, "encrypted"));
+            numbers[(uint8_t)survey_node(survey, i)] =
+                strcmp(said == NULL ? "unknown" : said, states[k]) == 0;
+        }
+        snprintf(before, sizeof(before), "%s %s on ", separator, states[k]);
+        if (nodes_print(before, numbers)) separator = ";";
+    }
+    putchar('\n');
+}
+
+/* The table of a large cluster has scrolled off the screen by the last line. */
+static void problems_print(const struct survey *survey)
+{
+    bool numbers[IDENTITY_NODE_MAX + 1] = {false};
+    char words[HEALTH_TEXT_BYTES];
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        uint8_t number = (uint8_t)survey_node(survey, i);
+        if (survey->nodes[i].tree != NULL || !survey_drained(survey, number))
+            numbers[number] = health_of_node(&survey->nodes[i], words)[0] != '\0';
+    }
+    if (nodes_print("the table shows problems with ", numbers)) putchar('\n');
 }
 
 /* Earlier builds do not tell. */
@@ -198,8 +262,10 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     }
     for (unsigned p = 0; p < count; p++)
         led += views[p].leader != 0;
-    encrypted_print(survey);
+    bool large = survey->map.nodes_count > REPLICAS_MAX;
+    (large ? encrypted_print_ranges : encrypted_print)(survey);
     key_report_print(keys);
+    group_report_print_map(&survey->map);
     printf("partitions: %u, %u with a leader\n", count, led);
     if (survey_level(survey) > 0)
         printf("cluster level: %u%s\n", survey_level(survey),
@@ -217,10 +283,11 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     cold_nodes_print(survey);
     command_print(survey);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        renewal_print(survey->nodes[i].tree);
+        renewal_print(&survey->nodes[i]);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], list)) printf("%s\n", list);
     if (change_moves(survey, list)) printf("%s\n", list);
+    if (large) problems_print(survey);
     char advice[ADVICE_BYTES];
     if (advice_text(survey, advice)[0] != '\0') printf("%s\n", advice);
     printf("%s\n", healthy ? "healthy" : "UNHEALTHY");

@@ -60,13 +60,13 @@ struct dev_options {
 
 static int set_nodes(void *field, const char *value, const char **why)
 {
-    int rv = option_number(value, 1, 5, field, why);
-    *why = "expected 1, 3 or 5 nodes";
+    int rv = option_number(value, 1, 9, field, why);
+    *why = "expected 1, 3, 5, 7 or 9 nodes";
     return rv == 0 && *(uint64_t *)field % 2 == 1 ? 0 : -1;
 }
 
 static const struct command_option OPTIONS[] = {
-    {"nodes", "1|3|5", "Run this many logd nodes (default: 3)",
+    {"nodes", "N", "Run 1, 3, 5, 7 or 9 logd nodes; 9 form three node groups (default: 3)",
      OPTION_CUSTOM(dev_options, nodes, set_nodes)},
     {"frontends", "N", "Run N chatd front-ends (default: 2)",
      OPTION_NUMBER(dev_options, fronts, 1, CLI_FRONTS_MAX, "front-ends", 0), .alias = "fronts"},
@@ -552,7 +552,9 @@ static int start_nodes(struct dev *dev)
     rv = wait_nodes(dev, &link);
     if (rv == 0 && restore) rv = restore_nodes(dev);
     if (rv == 0 && !restore)
-        rv = form_cluster(dev->cli, &link, (unsigned)dev->partitions_count, true, cluster);
+        rv = form_cluster(dev->cli, &link,
+                          &(struct form_shape){.partitions = (unsigned)dev->partitions_count}, true,
+                          cluster);
     if (rv == 0) rv = form_wait_leaders(&link, some_died, dev);
     int err = rv == 0 && dev->options->no_encryption ? encryption_turn_off(link.task) : 0;
     if (err != 0) rv = cli_fail(EXIT_FAILED, "cannot turn off encryption: %s", err_text(err));
