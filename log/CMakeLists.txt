@@ -69,6 +69,7 @@ add_library(parley_log STATIC
   store/query_answer.c
   store/recent.c
   store/remover.c
+  store/repartition.c
   store/rowcache.c
   store/run_block.c
   store/run_files.c

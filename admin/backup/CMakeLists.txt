@@ -10,6 +10,7 @@ target_sources(parley PRIVATE
   list.c
   recover.c
   remote.c
+  repartition.c
   restore.c
   restore_seed.c
   revocations.c

@@ -1,23 +1,32 @@
 /* admin/backup/feeds.c -- see feeds.h. The streams are those of raft/client/client_feed.c. */
 #include "admin/backup/feeds.h"
 
-#include <stdlib.h>
-
 #include "admin/cli/sync.h"
 #include "chatd/db/schema.h"
 #include "log/base/bytes.h"
 
+bool feed_stream_parse(struct slice stream, struct slice *feed, unsigned *part)
+{
+    struct slice rest;
+    uint64_t number;
+    if (!key_strip(stream, FEED_STREAM, &rest)) return false;
+    const char *slash = memrchr(rest.data, '/', rest.len);
+    if (slash == NULL) return false;
+    *feed = (struct slice){rest.data, (size_t)(slash - (const char *)rest.data)};
+    if (!slice_number((struct slice){slash + 1, rest.len - feed->len - 1}, &number)) return false;
+    *part = (unsigned)number;
+    return number < PARTITIONS_MAX;
+}
+
 static int feed_rewind(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct restoring *restoring = arg;
-    char name[STREAM_NAME_BYTES_MAX + 1];
     struct item_view old;
+    struct slice feed;
+    unsigned part;
     uint8_t cursor[16];
     (void)head;
-    snprintf(name, sizeof(name), "%.*s", (int)stream.len, (const char *)stream.data);
-    if (!starts_with(name, FEED_STREAM)) return 0;
-    unsigned long part = strtoul(strrchr(name, '/') + 1, NULL, 10);
-    if (part >= restoring->backup.parts_count) return 0;
+    if (!feed_stream_parse(stream, &feed, &part) || part >= restoring->backup.parts_count) return 0;
     index_t end = backup_part_end(&restoring->backup.parts[part]);
     int err = db_get(restoring->link.task, stream, slice_str(FEED_CURSOR), &old);
     if (old.value.len != sizeof(cursor) || get_u64(old.value.data) <= end) return err;

@@ -9,6 +9,8 @@
 
 #include "admin/backup/restore.h"
 
+/* Whether the stream holds a feed's cursor for a partition. feed: borrows from stream. */
+bool feed_stream_parse(struct slice stream, struct slice *feed, unsigned *part);
 /* Call it while no front-end runs the feeds. Returns 0 or an ERR_*. */
 MUST_CHECK int feeds_rewind(struct restoring *restoring);
 

@@ -190,8 +190,12 @@ static int coverage_check(const struct restoring *restoring)
 static int plan(struct restoring *restoring, const char *backup, const struct data_keys *keys)
 {
     const struct cli *cli = restoring->cli;
+    unsigned count = 0;
     int rv = 0;
-    for (unsigned i = 0; i < NODES_MAX && cli->words[i] != NULL && rv == 0; i++)
+    while (count < NODES_MAX && cli->words[count] != NULL)
+        count++;
+    restoring->nodes = mem_zero(count * sizeof(restoring->nodes[0]));
+    for (unsigned i = 0; i < count && rv == 0; i++)
         rv = node_open(restoring, cli->words[i], keys);
     if (rv == 0 && backup[0] != '\0') rv = restore_plan_backup(restoring, backup);
     for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++)

@@ -16,6 +16,7 @@
 #include "admin/backup/encryption.h"
 #include "admin/backup/feeds.h"
 #include "admin/backup/hush.h"
+#include "admin/backup/repartition.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/survey.h"
@@ -40,17 +41,21 @@ enum {
 
 /* ---- the other nodes ---- */
 
-/* In how many partitions every node votes, and nobody else. */
-static unsigned parts_whole(const struct survey *survey, unsigned nodes_count)
+/* In how many partitions the voters are exactly the replicas that the cluster map lists. */
+static unsigned parts_whole(const struct survey *survey)
 {
+    bool whole[PARTITIONS_MAX] = {false};
     unsigned count = 0;
-    size_t k;
-    const json_t *part;
-    json_array_foreach(json_object_get(survey->nodes[0].tree, "partitions"), k, part)
-    {
-        if (json_array_size(json_object_get(part, "voters")) == nodes_count &&
-            json_is_false(json_object_get(part, "changing")))
-            count++;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *parts = json_object_get(survey->nodes[i].tree, "partitions");
+        for (unsigned p = 0; p < survey->map.parts_count; p++) {
+            const struct replicas *row = &survey->map.placement.parts[p];
+            const json_t *part = json_array_get(parts, p);
+            if (whole[p] || replicas_move(row)) continue;
+            whole[p] = json_array_size(json_object_get(part, "voters")) == row->count &&
+                       json_is_false(json_object_get(part, "changing"));
+            count += whole[p];
+        }
     }
     return count;
 }
@@ -98,25 +103,24 @@ static int node_admit(struct restoring *restoring, uint64_t node)
 
 static int members_wait(struct restoring *restoring)
 {
-    const struct cli *cli = restoring->cli;
     struct env *env = restoring->link.env;
     uint64_t heard_ms = env_now_ms(env);
     for (;;) {
         struct survey survey;
         int rv = survey_ask(restoring->cli, &survey);
         if (rv != 0) return rv;
-        unsigned count = parts_whole(&survey, cli->nodes_count);
+        unsigned count = parts_whole(&survey);
         uint64_t now_ms = env_now_ms(env);
         uint64_t missed = node_missed(&survey);
         if (survey.nodes[0].tree != NULL) heard_ms = now_ms;
         survey_free(&survey);
-        if (count == restoring->backup.parts_count) return 0;
+        if (count == restoring->parts_count) return 0;
         if (missed != 0 && restoring->cluster == 0) rv = node_admit(restoring, missed);
         if (rv != 0) return rv;
         if (now_ms - heard_ms > SILENT_MS)
             return cli_fail(EXIT_UNHEALTHY, "the first node stopped responding: check its log");
-        output_progress("%u of %" PRIu64 " partition%s on all nodes", count,
-                        PLURAL(restoring->backup.parts_count));
+        output_progress("%u of %" PRIu64 " partition%s fully replicated", count,
+                        PLURAL(restoring->parts_count));
         cli_sleep(&restoring->link, LOOK_MS);
     }
 }
@@ -193,10 +197,15 @@ static int origin_keep(struct restoring *restoring)
     put_u64(origin + 8, restoring->backup.cluster);
     put_u64(origin + 16, plan_id(restoring));
     int rv = mark_read(&restoring->link, RESTORE_OF, &item, &ours);
-    bool same = client_partitions(restoring->link.client) == restoring->backup.parts_count &&
-                (!ours || slice_equal(item.value, (struct slice){origin, sizeof(origin)}));
-
+    bool same = !ours || slice_equal(item.value, (struct slice){origin, sizeof(origin)});
+    unsigned parts_count = client_partitions(restoring->link.client);
     if (rv != 0) return rv;
+    if (same && parts_count != restoring->parts_count)
+        return cli_fail(EXIT_FAILED,
+                        "these nodes hold a partial restore with %" PRIu64
+                        " partition%s, not %u: use the same backup and --partitions as before, or "
+                        "stop the nodes, empty their data directories and start them again",
+                        PLURAL(parts_count), restoring->parts_count);
     if (same)
         return mark_write(&restoring->link, RESTORE_OF, (struct slice){origin, sizeof(origin)});
     if (restoring->mixed)
@@ -256,6 +265,7 @@ static int restore_finish(struct restoring *restoring)
     int rv = record_begin(restoring->cli, link, "cluster.restore", "", how, &audit);
     if (rv != 0) return rv;
     int err = restoring->mixed ? feeds_rewind(restoring) : 0;
+    if (err == 0) err = repartition_inherit(link, restoring->backup.parts_count);
     if (err == 0) err = revocations_apply(restoring);
     if (err == 0) err = encryption_restore(restoring);
     if (err == 0) err = hush(link);
@@ -291,14 +301,15 @@ static json_t *result_json(const struct restoring *restoring)
                                         source_text(restoring, i, source), "index",
                                         (json_int_t)backup_part_end(&backup->parts[i]), "time_ms",
                                         (json_int_t)restoring->sources[i].complete_ms));
-    return json_pack(
-        "{s:o, s:i, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o}", "cluster",
-        json_sprintf("%016" PRIx64, client_cluster(restoring->link.client)), "nodes",
-        restoring->cli->nodes_count, "backup", (json_int_t)backup->number, "time_ms",
-        (json_int_t)backup->time_ms, "revocations_ms", (json_int_t)restoring->revocations.time_ms,
-        "messages", (json_int_t)redone->messages_count, "members",
-        (json_int_t)redone->members_count, "accounts", (json_int_t)redone->accounts_count, "erased",
-        (json_int_t)redone->erased_count, "partitions", parts);
+    return json_pack("{s:o, s:i, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o, s:i}", "cluster",
+                     json_sprintf("%016" PRIx64, client_cluster(restoring->link.client)), "nodes",
+                     restoring->cli->nodes_count, "backup", (json_int_t)backup->number, "time_ms",
+                     (json_int_t)backup->time_ms, "revocations_ms",
+                     (json_int_t)restoring->revocations.time_ms, "messages",
+                     (json_int_t)redone->messages_count, "members",
+                     (json_int_t)redone->members_count, "accounts",
+                     (json_int_t)redone->accounts_count, "erased", (json_int_t)redone->erased_count,
+                     "partitions", parts, "partitions_count", restoring->parts_count);
 }
 
 static void sources_print(const struct restoring *restoring)
@@ -327,6 +338,9 @@ static void result_print(const struct restoring *restoring)
         printf(" is running; writes after these times may be missing\n");
     else
         printf(" is running, with every write acknowledged before %s\n", time);
+    if (restoring->parts_count != restoring->backup.parts_count)
+        printf("the cluster has %u partitions; the backup had %u\n", restoring->parts_count,
+               restoring->backup.parts_count);
     if (restoring->revocations.time_ms == 0)
         printf(
             "no revocations were applied: anything deleted, erased or revoked since the restored "
@@ -458,15 +472,31 @@ static int plan_close(struct restoring *restoring)
     return empty ? cli_fail(EXIT_FAILED, "no partition is readable: nothing can be salvaged") : 0;
 }
 
+static int parts_choose(struct restoring *restoring)
+{
+    unsigned old_count = restoring->backup.parts_count;
+    uint64_t new_count =
+        restoring->options.partitions != 0 ? restoring->options.partitions : old_count;
+    int rv = repartition_check(old_count, new_count);
+    restoring->parts_count = (unsigned)new_count;
+    if (rv == 0 && old_count <= LEGACY_PARTITIONS_MAX && new_count > LEGACY_PARTITIONS_MAX)
+        fprintf(stderr,
+                "parley: warning: front-ends and other clients of Parley 0.1 and 0.2 cannot use a "
+                "cluster with more than %u partitions\n",
+                LEGACY_PARTITIONS_MAX);
+    return rv;
+}
+
 int restore_run(struct restoring *restoring)
 {
     const struct backup *backup = &restoring->backup;
     bool unfinished = false;
     int rv = plan_close(restoring);
+    if (rv == 0) rv = parts_choose(restoring);
     if (rv == 0) rv = revocations_take(restoring);
     if (rv == 0) rv = unfinished_find(restoring, &unfinished);
     if (rv == 0 && !unfinished)
-        rv = form_filled(restoring->cli, &restoring->link, backup->level, backup->parts_count,
+        rv = form_filled(restoring->cli, &restoring->link, backup->level, restoring->parts_count,
                          restore_seed, restoring);
     if (rv == 0) rv = form_wait_leaders(&restoring->link, NULL, NULL);
     if (rv == 0) rv = origin_keep(restoring);
@@ -492,6 +522,7 @@ void restore_close(struct restoring *restoring)
 {
     for (unsigned i = 0; i < restoring->nodes_count; i++)
         offline_close(&restoring->nodes[i]);
+    free(restoring->nodes);
     folder_close(&restoring->folder);
     cli_close(&restoring->link);
     revocations_free(&restoring->revocations);
@@ -502,6 +533,9 @@ static const struct command_option OPTIONS[] = {
     {"until", "DATE",
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(restore_options, until_ms)},
+    {"partitions", "N",
+     "Give the new cluster N partitions, a multiple of the backup's (default: as in the backup)",
+     OPTION_NUMBER(restore_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
     {"revocations", "FOLDER",
      "Reapply the deletions and access revocations that a newer backup folder records; with "
      "'none', data deleted after the backup comes back",

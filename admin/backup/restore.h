@@ -14,7 +14,8 @@ struct restore_options {
     struct folder_options folder;
     const char *revocations; /* Their folder, or "none"; empty: the backup's. */
     bool salvage;
-    int64_t until_ms; /* Only `parley restore` sets it. */
+    int64_t until_ms;    /* Only `parley restore` sets it. */
+    uint64_t partitions; /* In the new cluster; 0: as many as the old one had. */
 };
 
 struct restoring {
@@ -29,11 +30,13 @@ struct restoring {
         int64_t complete_ms;  /* It has every write acknowledged before this time; 0: unknown. */
         index_t committed;    /* A node's entries after this one may not be committed. */
     } sources[PARTITIONS_MAX];
-    bool mixed;                      /* The partitions are not simply those of one backup's list. */
-    struct offline nodes[NODES_MAX]; /* The open folders of surviving nodes. */
+    bool mixed;            /* The partitions are not simply those of one backup's list. */
+    struct offline *nodes; /* The open folders of surviving nodes. Owned. */
     unsigned nodes_count;
     struct revocations revocations; /* time_ms 0: none are wanted. */
     struct redone redone;
+    unsigned parts_count; /* In the new cluster. */
+    unsigned place;       /* In cli->nodes: the node that is being filled. */
     uint64_t sent_bytes;
     uint64_t cluster; /* The new one; 0: an earlier run has formed it. */
 };
@@ -50,7 +53,7 @@ MUST_CHECK int restore_run(struct restoring *restoring);
 
 /* ---- restore_seed.c ---- */
 
-/* Send every partition to the first node: the callback of form_filled. arg: a struct restoring. */
+/* Send every partition to its node: the callback of form_filled. arg: a struct restoring. */
 MUST_CHECK int restore_seed(void *arg, uint64_t cluster, unsigned level, const uint8_t *places);
 
 #endif /* ADMIN_BACKUP_RESTORE_H_ */

@@ -1,10 +1,12 @@
-/* admin/backup/restore_seed.c -- sends the partitions to the first node of a new cluster, in the
+/* admin/backup/restore_seed.c -- sends the partitions to the nodes of a new cluster, in the
  * steps of raft/wire/seed.h; see restore.h. */
 #include <stdlib.h>
 
 #include "admin/backup/restore.h"
 #include "admin/backup/survivor.h"
 #include "admin/cli/sync.h"
+#include "log/base/level.h"
+#include "log/store/repartition.h"
 
 enum { STEP_MS = 30 * 1000, AGAIN_MS = 10 };
 
@@ -16,7 +18,8 @@ SYNC_FUNCTION(ask_seed, client_seed)
 static int step_take(struct restoring *restoring, const struct seed *seed)
 {
     for (;; cli_sleep(&restoring->link, AGAIN_MS)) {
-        struct client_seed request = {.node = 0, .seed = *seed, .deadline_ms = STEP_MS};
+        struct client_seed request = {
+            .node = restoring->place, .seed = *seed, .deadline_ms = STEP_MS};
         int err = ask_seed(restoring->link.task, client_seed, &request);
         if (err != ERR_BUSY) return err;
     }
@@ -46,17 +49,20 @@ static int bytes_send(struct restoring *restoring, part_t part, struct slice byt
     return step_take(restoring, &(struct seed){.step = SEED_BYTES, .bytes = bytes});
 }
 
-static int node_fail(part_t part, int err)
+static int node_fail(const struct restoring *restoring, part_t part, int err)
 {
-    return cli_fail(EXIT_FAILED, "cannot send partition %u to the first node: %s", (unsigned)part,
-                    err_text(err));
+    const struct env_address *node = &restoring->cli->nodes[restoring->place];
+    return cli_fail(EXIT_FAILED, "cannot send partition %u to the node at %s:%u: %s",
+                    (unsigned)part, node->host, node->port, err_text(err));
 }
 
 /* The message about what did not work: a file here, or the node. */
-static int fail(const struct backup_folder *folder, const char *path, int here, int there)
+static int fail(const struct restoring *restoring, const char *path, int here, int there)
 {
-    if (here != 0) return folder_fail_salvage(folder, path, here);
-    return cli_fail(EXIT_FAILED, "cannot send %s to the first node: %s", path, err_text(there));
+    const struct env_address *node = &restoring->cli->nodes[restoring->place];
+    if (here != 0) return folder_fail_salvage(&restoring->folder, path, here);
+    return cli_fail(EXIT_FAILED, "cannot send %s to the node at %s:%u: %s", path, node->host,
+                    node->port, err_text(there));
 }
 
 static int rows_send(struct restoring *restoring, part_t part, const struct backup_link *link)
@@ -70,7 +76,7 @@ static int rows_send(struct restoring *restoring, part_t part, const struct back
     backup_rows_path(path, folder->path, link->number, part);
     int here =
         backup_rows_open(env, folder->path, &folder->key, link->number, part, link, &reader, &rows);
-    if (here != 0) return fail(folder, path, here, 0);
+    if (here != 0) return fail(restoring, path, here, 0);
     if (rows->cluster != restoring->backup.cluster) here = ERR_FOREIGN;
     int there = here == 0 ? link_begin(restoring, link->from, &rows->facts) : 0;
     while (here == 0 && there == 0) {
@@ -80,7 +86,7 @@ static int rows_send(struct restoring *restoring, part_t part, const struct back
     }
     backup_rows_close(reader);
     if (here == 0 && there == 0) there = step_finish(restoring, &(struct seed){.step = SEED_TAKE});
-    return here == 0 && there == 0 ? 0 : fail(folder, path, here, there);
+    return here == 0 && there == 0 ? 0 : fail(restoring, path, here, there);
 }
 
 static int copy_send(struct restoring *restoring, part_t part, const struct survivor_copy *copy)
@@ -96,7 +102,7 @@ static int copy_send(struct restoring *restoring, part_t part, const struct surv
     free(bytes);
     if (here != 0) return cli_fail(EXIT_FAILED, "cannot read %s: %s", copy->dir, err_text(here));
     if (there == 0) there = step_finish(restoring, &(struct seed){.step = SEED_TAKE});
-    return there == 0 ? 0 : node_fail(part, there);
+    return there == 0 ? 0 : node_fail(restoring, part, there);
 }
 
 static int source_send(struct restoring *restoring, part_t number)
@@ -116,27 +122,65 @@ static int source_send(struct restoring *restoring, part_t number)
     return rv;
 }
 
-static int part_send(struct restoring *restoring, part_t part, unsigned level)
+/* Send the old partition `source`, which the node stores as partition `part`. */
+static int part_send(struct restoring *restoring, part_t source, part_t part, unsigned level)
 {
     const struct seed begin = {
         .step = SEED_PART, .cluster = restoring->cluster, .part = part, .from = level};
     const struct seed end = {.step = SEED_END,
-                             .from = restoring->backup.parts[part].links_count == 0};
+                             .from = restoring->backup.parts[source].links_count == 0};
     int err = step_take(restoring, &begin);
-    if (err != 0) return node_fail(part, err);
-    int rv = source_send(restoring, part);
+    if (err != 0) return node_fail(restoring, source, err);
+    int rv = source_send(restoring, source);
     if (rv != 0) return rv;
     err = step_finish(restoring, &end);
-    return err == 0 ? 0 : node_fail(part, err);
+    return err == 0 ? 0 : node_fail(restoring, source, err);
+}
+
+/* parts[0] has the rows of all of them, so it is reduced in the last step. */
+static int part_divide(struct restoring *restoring, const part_t *parts, unsigned count)
+{
+    while (count > 0) {
+        uint8_t targets[2 * REPARTITION_TARGETS_MAX];
+        size_t now = count < REPARTITION_TARGETS_MAX ? count : REPARTITION_TARGETS_MAX;
+        count -= (unsigned)now;
+        for (size_t i = 0; i < now; i++)
+            put_u16(targets + 2 * i, parts[count + i]);
+        int err = step_finish(restoring, &(struct seed){.step = SEED_REPARTITION,
+                                                        .from = restoring->parts_count,
+                                                        .bytes = {targets, 2 * now}});
+        if (err != 0) return node_fail(restoring, parts[count], err);
+    }
+    return 0;
+}
+
+/* Give the node at restoring->place its partitions that descend from the old partition `source`. */
+static int children_send(struct restoring *restoring, part_t source, unsigned level,
+                         const uint8_t *places)
+{
+    const unsigned old_count = restoring->backup.parts_count;
+    part_t parts[PARTITIONS_MAX];
+    unsigned count = 0;
+    for (unsigned part = source; part < restoring->parts_count; part += old_count)
+        if (places[part] == restoring->place) parts[count++] = (part_t)part;
+    if (count == 0) return 0;
+    int rv = part_send(restoring, source, parts[0], level);
+    return rv != 0 || restoring->parts_count == old_count ? rv
+                                                          : part_divide(restoring, parts, count);
 }
 
 int restore_seed(void *arg, uint64_t cluster, unsigned level, const uint8_t *places)
 {
     struct restoring *restoring = arg;
-    (void)places;
     int rv = 0;
+    if (restoring->parts_count != restoring->backup.parts_count && level < LEVEL_SCALE)
+        return cli_fail(EXIT_FAILED,
+                        "--partitions needs Parley 0.3 or later on every node: upgrade them first");
     restoring->cluster = cluster;
     for (unsigned i = 0; i < restoring->backup.parts_count && rv == 0; i++)
-        rv = part_send(restoring, (part_t)i, level);
+        for (unsigned place = 0; place < restoring->cli->nodes_count && rv == 0; place++) {
+            restoring->place = place;
+            rv = children_send(restoring, (part_t)i, level, places);
+        }
     return rv;
 }

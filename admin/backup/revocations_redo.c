@@ -15,6 +15,7 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
+#include "log/base/pack.h"
 
 enum {
     PAGE_ROWS = 1000,
@@ -307,8 +308,7 @@ static int access_redo(struct redoing *redoing, const struct revocation *one)
 static bool is_later(const struct redoing *redoing, const struct revocation *one)
 {
     const struct backup *backup = redoing->backup;
-    const struct backup_part *part =
-        &backup->parts[client_partition_of(redoing->link->client, one->stream)];
+    const struct backup_part *part = &backup->parts[partition_of(one->stream, backup->parts_count)];
     return one->index > backup_part_end(part) ||
            (erased_ms(one) != 0 && erased_ms(one) > backup->time_ms - ERASING_MS);
 }

@@ -23,6 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "admin/backup/repartition.h"
 #include "admin/backup/restore.h"
 #include "admin/backup/verify.h"
 #include "admin/certs/key_file.h"
@@ -526,7 +527,8 @@ static int wait_nodes(const struct dev *dev, struct cli_link *link)
 
 static int restore_nodes(const struct dev *dev)
 {
-    const struct restore_options options = {.folder = dev->options->backup, .revocations = ""};
+    const struct restore_options options = {
+        .folder = dev->options->backup, .revocations = "", .partitions = dev->partitions_count};
     struct restoring restoring;
     int rv = restore_open(dev->cli, &options, &restoring);
     if (rv != 0) return rv;
@@ -818,7 +820,7 @@ static int dev_start(struct dev *dev)
     return rv;
 }
 
-/* Check that --restore can succeed, and take the number of partitions from the backup. */
+/* Check that --restore can succeed, and choose the number of partitions. */
 static int check_backup(struct dev *dev)
 {
     const struct dev_options *options = dev->options;
@@ -832,10 +834,8 @@ static int check_backup(struct dev *dev)
     int rv = backup_verify(dev->cli, &options->backup, options->restore, &backup);
     if (rv == 0 && backup.level > LEVEL_MAX)
         rv = cli_fail(EXIT_FAILED, "%s needs a newer version of Parley", options->restore);
-    if (rv == 0 && options->partitions != 0 && options->partitions != backup.parts_count)
-        rv = cli_fail(EXIT_USAGE, "the backup has %" PRIu64 " partition%s; leave out --partitions",
-                      PLURAL(backup.parts_count));
-    dev->partitions_count = backup.parts_count;
+    dev->partitions_count = options->partitions != 0 ? options->partitions : backup.parts_count;
+    if (rv == 0) rv = repartition_check(backup.parts_count, dev->partitions_count);
     backup_free(&backup);
     return rv;
 }

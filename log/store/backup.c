@@ -17,7 +17,7 @@ static const uint8_t list_magic[8] = "parlback", rows_magic[8] = "parlrows";
 
 enum {
     VERSION = 1,
-    LIST_BYTES_MAX = 64 * 1024 * 1024, /* 256 partitions with 128 links take 1.5 MiB. */
+    LIST_BYTES_MAX = 64 * 1024 * 1024, /* 1,024 partitions with 128 links take 4 MiB. */
     ROWS_HEAD_BYTES_MAX = STORE_CONFIGURATION_BYTES_MAX + 1024,
     NUMBER_DIGITS = 8,
 };
@@ -169,10 +169,11 @@ static enum name_kind name_parse(const char *name, uint64_t *number)
     if (digits < NUMBER_DIGITS || digits > 18) return NAME_OTHER;
     *number = strtoull(name, NULL, 10);
     if (strcmp(rest, ".backup") == 0) return NAME_LIST;
-    bool rows = rest[0] == '-' && strspn(rest + 1, "0123456789") == 3;
-    if (rows && strcmp(rest + 4, ".rows") == 0) return NAME_ROWS;
-    if (strcmp(rest, ".backup.new") == 0 || (rows && strcmp(rest + 4, ".rows.new") == 0))
-        return NAME_HALF;
+    size_t part_digits = rest[0] == '-' ? strspn(rest + 1, "0123456789") : 0;
+    bool rows = part_digits == 3 || part_digits == 4;
+    if (rows) rest += 1 + part_digits;
+    if (rows && strcmp(rest, ".rows") == 0) return NAME_ROWS;
+    if (strcmp(rest, rows ? ".rows.new" : ".backup.new") == 0) return NAME_HALF;
     return NAME_OTHER;
 }
 

@@ -6,6 +6,7 @@
 #define RAFT_NODE_NODE_IMPL_H_
 
 #include "log/env/job.h"
+#include "log/store/repartition.h"
 #include "raft/node/balance.h"
 #include "raft/node/folder_keys.h"
 #include "raft/node/node.h"
@@ -122,6 +123,8 @@ struct seeding {
     struct store_install *install; /* While rows come. */
     struct buf entry;              /* One that is applied behind what came, */
     struct store_fetch fetch;      /* and its rows. */
+    bool whole;                    /* All its rows have come, and it is not reduced yet. */
+    struct repartition split;      /* Owns the targets other than store. */
     bool busy;                     /* The last step goes on. */
     int err;                       /* How it ended. */
 };

@@ -20,15 +20,24 @@ static void part_path(const struct node *node, unsigned part, char out[PATH_BYTE
     CHECK(len > 0 && len < PATH_BYTES);
 }
 
+static void targets_close(struct seeding *seeding)
+{
+    for (unsigned i = 0; i < seeding->split.targets_count; i++)
+        if (seeding->split.targets[i] != seeding->store) store_close(seeding->split.targets[i]);
+    seeding->split.targets_count = 0;
+}
+
 void seed_close(struct node *node)
 {
     struct seeding *seeding = &node->seeding;
     if (seeding->install != NULL) store_install_cancel(seeding->install);
+    /* The store's work may use the targets, so it is closed first. */
     if (seeding->store != NULL) store_close(seeding->store);
+    targets_close(seeding);
     buf_free(&seeding->entry);
     seeding->install = NULL;
     seeding->store = NULL;
-    seeding->busy = false;
+    seeding->whole = seeding->busy = false;
     seeding->err = 0;
 }
 
@@ -56,27 +65,32 @@ static void step_ended(struct node *node, int err)
                    (unsigned)seeding->part, err_text(err));
 }
 
+static int empty_store_open(struct node *node, part_t part, struct store **out)
+{
+    char dir[PATH_BYTES], why[PATH_BYTES + 256];
+    part_path(node, part, dir);
+    int err = past_folder_clear(node->env, dir);
+    if (err != 0) return err;
+    struct store_config config = {.dir = dir,
+                                  .part = part,
+                                  .owner = node->seeding.cluster,
+                                  .budget = &node->budget,
+                                  .keys = &node->keys,
+                                  .level = &node->seeding.level};
+    err = store_open(node->env, &config, out, why, sizeof(why));
+    if (err != 0) diag_error(node->diag, "node", "cannot restore the backup: %s", why);
+    return err;
+}
+
 static int part_begin(struct node *node, const struct seed *seed)
 {
     struct seeding *seeding = &node->seeding;
-    char dir[PATH_BYTES], why[PATH_BYTES + 256];
     int err = seed_clear(node, seed->cluster);
-    if (err != 0) return err;
-    part_path(node, seed->part, dir);
-    err = past_folder_clear(node->env, dir);
     if (err != 0) return err;
     seeding->cluster = seed->cluster;
     seeding->part = seed->part;
     seeding->level = (unsigned)seed->from;
-    struct store_config config = {.dir = dir,
-                                  .part = seed->part,
-                                  .owner = seed->cluster,
-                                  .budget = &node->budget,
-                                  .keys = &node->keys,
-                                  .level = &seeding->level};
-    err = store_open(node->env, &config, &seeding->store, why, sizeof(why));
-    if (err != 0) diag_error(node->diag, "node", "cannot restore the backup: %s", why);
-    return err;
+    return empty_store_open(node, seed->part, &seeding->store);
 }
 
 /* ---- rows ---- */
@@ -130,7 +144,9 @@ static int link_take(struct node *node)
 
 static void end_written(void *arg, int err)
 {
-    step_ended(arg, err);
+    struct node *node = arg;
+    node->seeding.whole = err == 0;
+    step_ended(node, err);
 }
 
 /* Whoever was a member in the old cluster is none here. */
@@ -219,6 +235,46 @@ static int rows_end(struct node *node, bool may_be_empty)
     return 0;
 }
 
+/* ---- more partitions ---- */
+
+static void repartition_done(void *arg, int err)
+{
+    step_ended(arg, err);
+}
+
+/* The partitions must ascend, so that none is opened twice. */
+static bool targets_valid(const struct seed *seed)
+{
+    const uint8_t *at = seed->bytes.data;
+    size_t count = seed->bytes.len / 2;
+    if (count == 0 || count > REPARTITION_TARGETS_MAX || seed->bytes.len % 2 != 0) return false;
+    for (size_t i = 1; i < count; i++)
+        if (get_u16(at + 2 * i) <= get_u16(at + 2 * i - 2)) return false;
+    return seed->from <= PARTITIONS_MAX && get_u16(at + 2 * count - 2) < seed->from;
+}
+
+static int repartition_begin(struct node *node, const struct seed *seed)
+{
+    struct seeding *seeding = &node->seeding;
+    struct repartition *split = &seeding->split;
+    if (!seeding->whole || seeding->install != NULL || !targets_valid(seed)) return ERR_INVAL;
+    targets_close(seeding);
+    *split = (struct repartition){
+        .parts_count = (unsigned)seed->from, .done = repartition_done, .arg = node};
+    for (struct reader r = reader_of(seed->bytes); reader_left(&r) > 0;) {
+        part_t part = read_u16(&r);
+        struct store *store = seeding->store;
+        int err = part == seeding->part ? 0 : empty_store_open(node, part, &store);
+        if (err != 0) return err;
+        /* If this step were repeated, it would leave the other targets empty. */
+        if (part == seeding->part) seeding->whole = false;
+        split->targets[split->targets_count++] = store;
+    }
+    seeding->busy = true;
+    store_repartition(seeding->store, split);
+    return 0;
+}
+
 int seed_asked(void *arg, struct slice text)
 {
     struct node *node = arg;
@@ -239,6 +295,8 @@ int seed_asked(void *arg, struct slice text)
             return link_take(node);
         case SEED_END:
             return rows_end(node, seed.from == 1);
+        case SEED_REPARTITION:
+            return repartition_begin(node, &seed);
         default:
             return seeding->err;
     }

@@ -4,6 +4,9 @@
  * END. Each step begins once the one before has ended, which WAIT tells. Afterwards the node is
  * formed as any other (`parley cluster init` does the same).
  *
+ * To multiply the partitions, an old partition is sent as the lowest of the new ones that this node
+ * gets from it. After END, REPARTITION steps make the others from it, and reduce it last.
+ *
  * Owns: nothing; decoded slices borrow. Thread: any. Errors: ERR_CORRUPT.
  * Format: u8 step, u64 cluster, u16 part, u64 from, slice bytes: the text of a WIRE_SEED. */
 #ifndef RAFT_WIRE_SEED_H_
@@ -20,6 +23,9 @@ enum seed_step {
     SEED_TAKE,  /* That were all of these rows. */
     SEED_END,   /* That was all of this partition. With `from` 1 it may be empty. */
     SEED_WAIT,  /* How the last step ended; ERR_BUSY: it has not yet. */
+    /* From LEVEL_SCALE on. The new cluster has `from` partitions. bytes: a u16 for each partition
+     * that gets its streams from this one, at most REPARTITION_TARGETS_MAX. */
+    SEED_REPARTITION,
     SEED_STEPS
 };
 
