@@ -77,7 +77,8 @@ target_link_options(parley_sim_trial INTERFACE
 add_executable(parley-sim
   parley_sim.c
   runner.c
-  selftest.c)
+  selftest.c
+  work.c)
 target_link_libraries(parley-sim PRIVATE
   parley_sim_raft
   parley_sim_trial

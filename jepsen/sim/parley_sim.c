@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "jepsen/sim/selftest.h"
+#include "jepsen/sim/work.h"
 #include "raft/program/options.h"
 #include "raft/program/version.h"
 
@@ -100,6 +101,14 @@ static int set_selftest(void *config, const char *value, const char **why)
     return 0;
 }
 
+static int set_work(void *config, const char *value, const char **why)
+{
+    (void)value;
+    (void)why;
+    ((struct runner_options *)config)->work = true;
+    return 0;
+}
+
 static int set_help(void *config, const char *value, const char **why)
 {
     (void)value;
@@ -134,6 +143,7 @@ static const struct option options[] = {
     {"mutant", "NAME", "plant this bug", set_mutant},
     {"selftest", NULL, "plant each bug, or the one named next, and check that it is found",
      set_selftest},
+    {"work", NULL, "compare a node's work in a cluster of --nodes and in one of three", set_work},
     {"version", NULL, "print the version and exit", set_version},
     {"help", NULL, "show this help and exit", set_help},
 };
@@ -171,6 +181,19 @@ static bool skip_fits(const struct runner_options *o)
     return false;
 }
 
+static int work_run(const struct runner_options *o)
+{
+    struct plan_size size = o->trial.size;
+    if (size.nodes_count < 9 || size.nodes_count % 3 != 0 ||
+        (size.parts_count != 0 && size.parts_count < size.nodes_count)) {
+        fprintf(
+            stderr,
+            "parley-sim: --work needs --nodes 9, 12, ... or 63, and at least as many partitions\n");
+        return 2;
+    }
+    return work_compare(o->trial.seed, size);
+}
+
 int main(int argc, char **argv)
 {
     struct runner_options o = {.seeds = 1, .trial = {.faults = FAULTS_ALL, .faults_us = 8000000}};
@@ -193,6 +216,7 @@ int main(int argc, char **argv)
         printf("parley-sim %s\n", parley_version);
         return 0;
     }
+    if (o.work) return work_run(&o);
     if (!skip_fits(&o)) return 2;
     return o.selftest ? selftest_run(&o) : runner_run(&o);
 }

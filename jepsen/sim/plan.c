@@ -88,9 +88,8 @@ static bool runs_its_course(enum fault_kind kind)
 
 static void size_choose(struct plan *plan, uint64_t seed, struct plan_size size, uint64_t kinds)
 {
-    plan->nodes_count = size.nodes_count != 0 ? size.nodes_count : 3;
-    (void)seed;
-    (void)kinds;
+    bool any = size.nodes_count == 0 && size.parts_count == 0 && kinds == FAULTS_ALL;
+    plan->nodes_count = size.nodes_count != 0 ? size.nodes_count : any && seed % 23 == 20 ? 9 : 3;
     plan->groups = plan->nodes_count > LEGACY_NODES_MAX;
     plan->parts_count = size.parts_count;
     if (plan->groups && size.parts_count == 0) plan->parts_count = plan->nodes_count / 3 * 4;

@@ -29,6 +29,7 @@ void runner_try(struct runner *r, const struct trial_options *options,
 
 struct runner_options {
     struct trial_options trial;
+    bool work;          /* Compare the work of nodes, and inject no faults. */
     bool seed_given;    /* Otherwise seeds are fresh ones. */
     uint64_t seeds;     /* How many. */
     uint64_t minutes;   /* Of processor time; 0: no limit. */
