@@ -144,6 +144,9 @@ parley_test(spread_test parley_raft
   spread_test.c)
 parley_test(layout_test parley_raft
   layout_test.c)
+parley_test(grid_sparse_test parley_sim_grid
+  grid_sparse_test.c
+  grid_rig.c)
 parley_test(grid_keep_test parley_sim_grid
   grid_keep_test.c
   grid_rig.c)

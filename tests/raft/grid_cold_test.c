@@ -462,6 +462,35 @@ Test(grid_cold, a_leader_with_a_different_bucket_moves_nothing_and_says_why)
     sim_bucket_close(&other);
 }
 
+static void group_restart(const struct replicas *row, struct cold_bucket *bucket)
+{
+    for (unsigned i = 0; i < row->count; i++) {
+        grid.nodes[row->at[i].node - 1].own_bucket = bucket;
+        restart(row->at[i].node - 1u);
+    }
+}
+
+Test(grid_cold, a_node_group_with_a_different_bucket_moves_nothing_and_says_why)
+{
+    struct sim_bucket other;
+    grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,
+                                                   .seed = 1,
+                                                   .nodes_count = 9,
+                                                   .memory_bytes = MEMORY,
+                                                   .has_bucket = true});
+    append(CHAT, 1, RECORDS);
+    struct replicas row = grid_map(&grid)->placement.parts[part_of(CHAT)];
+    sim_bucket_init(&other, grid.world, 2);
+    group_restart(&row, &other.bucket);
+    rule("1");
+    EVENTUALLY(10, says(leader(), "error", "no node of another group"));
+    cr_expect_eq(cold_of(CHAT), 0);
+    group_restart(&row, NULL);
+    EVENTUALLY(10, cold_of(CHAT) == COLD);
+    tear_down();
+    sim_bucket_close(&other);
+}
+
 Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_later)
 {
     static const uint8_t zeros[4096];
