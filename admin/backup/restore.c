@@ -477,14 +477,8 @@ static int parts_choose(struct restoring *restoring)
     unsigned old_count = restoring->backup.parts_count;
     uint64_t new_count =
         restoring->options.partitions != 0 ? restoring->options.partitions : old_count;
-    int rv = repartition_check(old_count, new_count);
     restoring->parts_count = (unsigned)new_count;
-    if (rv == 0 && old_count <= LEGACY_PARTITIONS_MAX && new_count > LEGACY_PARTITIONS_MAX)
-        fprintf(stderr,
-                "parley: warning: front-ends and other clients of Parley 0.1 and 0.2 cannot use a "
-                "cluster with more than %u partitions\n",
-                LEGACY_PARTITIONS_MAX);
-    return rv;
+    return repartition_check(old_count, new_count);
 }
 
 int restore_run(struct restoring *restoring)

@@ -34,6 +34,16 @@ endforeach()
 set_tests_properties(levels_0_2_build PROPERTIES FIXTURES_SETUP release_0_2)
 set_tests_properties(levels_0_2_test PROPERTIES FIXTURES_REQUIRED release_0_2)
 
+# Both releases under load, and their clients at the limits of their cluster size.
+foreach(version 1 2)
+  add_test(NAME levels_0_${version}_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/levels_test soak 0.${version})
+  set_tests_properties(levels_0_${version}_soak PROPERTIES TIMEOUT 1800 SKIP_RETURN_CODE 77)
+  parley_needs(levels_0_${version}_soak release)
+  parley_soak(levels_0_${version}_soak)
+endforeach()
+set_tests_properties(levels_0_1_soak PROPERTIES FIXTURES_REQUIRED release)
+set_tests_properties(levels_0_2_soak PROPERTIES FIXTURES_REQUIRED release_0_2)
+
 python_tests(at_rest_test)
 add_test(NAME at_rest_soak
   COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run cluster/at_rest_test $<TARGET_FILE:parley>)
