@@ -22,8 +22,8 @@ void node_leave(struct node *node)
 
 static bool peers_connected(const struct node *node)
 {
-    for (unsigned i = 0; node->member.links != NULL && i < node->identity.nodes_count; i++)
-        if (links_peer_id(node->member.links, node->identity.nodes[i].number) != 0) return true;
+    for (unsigned i = 0; node->member.links != NULL && i < node->local.partners_count; i++)
+        if (links_peer_id(node->member.links, node->local.partners[i]) != 0) return true;
     return false;
 }
 

@@ -468,6 +468,7 @@ static void group_restart(const struct replicas *row, struct cold_bucket *bucket
         grid.nodes[row->at[i].node - 1].own_bucket = bucket;
         restart(row->at[i].node - 1u);
     }
+    cr_assert_eq(query((struct store_query){.kind = STORE_PIECES}), 0); /* The client is back. */
 }
 
 Test(grid_cold, a_node_group_with_a_different_bucket_moves_nothing_and_says_why)
