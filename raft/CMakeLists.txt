@@ -62,6 +62,7 @@ add_library(parley_raft STATIC
   client/client_tail.c
   client/layout.c
   client/node_groups.c
+  client/regions.c
   client/resize.c
   client/resize_add.c
   client/roll.c

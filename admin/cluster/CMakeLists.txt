@@ -13,6 +13,8 @@ target_sources(parley PRIVATE
   partitions.c
   plan.c
   prompt.c
+  region_report.c
+  regions.c
   replace.c
   resize.c
   senders.c

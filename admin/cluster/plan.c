@@ -2,6 +2,7 @@
 #include "admin/cluster/plan.h"
 #include "admin/cli/output.h"
 #include "admin/cluster/group_report.h"
+#include "admin/cluster/region_report.h"
 
 /* What one node has afterwards. */
 struct share {
@@ -105,6 +106,7 @@ void plan_print(const struct client_resize *request)
     group_report_print(&plan->spread);
     group_report_print_clash(&plan->spread, &plan->to);
     zones_print(plan);
+    region_report_plan(plan);
     if (peak > SPREAD_PEAK_PERCENT)
         printf(
             "one node has %.1f times the average share: its zone has fewer nodes than the others, "

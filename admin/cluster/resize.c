@@ -4,6 +4,8 @@
  * record it -> ask again and again for the next step, until it is over.
  * Failure modes: a refusal before the plan changes nothing. Afterwards, what may pass is waited
  * for; run again, the command goes on where it was. */
+#include "admin/cluster/resize.h"
+
 #include <strings.h>
 
 #include "admin/cli/audit.h"
@@ -24,7 +26,8 @@ enum {
 
 static const char *const kind_words[] = {
     [RESIZE_ADD] = "add",         [RESIZE_REMOVE] = "remove",     [RESIZE_DRAIN] = "drain",
-    [RESIZE_UNDRAIN] = "undrain", [RESIZE_REPLICAS] = "replicas", [RESIZE_BALANCE] = "balance"};
+    [RESIZE_UNDRAIN] = "undrain", [RESIZE_REPLICAS] = "replicas", [RESIZE_BALANCE] = "balance",
+    [RESIZE_REGIONS] = "regions"};
 
 struct resize_options {
     bool plan;
@@ -178,6 +181,8 @@ static void end_tell(const struct resizing *r)
             "%s: undrained, but %s: drain or remove that node, or run `parley cluster balance` "
             "when it is back\n",
             r->object, r->why);
+    else if (request->kind == RESIZE_REGIONS)
+        printf("done: leaders move within a minute\n");
     else
         printf("done\n");
 }
@@ -195,20 +200,30 @@ static int plan_run(const struct cli *cli, struct resizing *r)
     return rv;
 }
 
+static int resize_connected(struct cli *cli, struct resizing *r, bool dry_run)
+{
+    r->link = cli->link;
+    r->request.deadline_ms = STEP_MS;
+    r->request.done = step_done;
+    int rv = plan_make(r);
+    if (rv == 0 && !output_is_json()) plan_tell(r);
+    if (rv == 0) rv = old_clients_check(r, dry_run);
+    if (rv == 0 && !dry_run && !r->request.over) rv = plan_run(cli, r);
+    if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_words[r->request.kind]);
+    return rv;
+}
+
 static int resize(struct cli *cli, struct resizing *r)
 {
     const struct resize_options *options = cli->options;
     int rv = cli_connect_to_change(cli);
-    if (rv != 0) return rv;
-    r->link = cli->link;
-    r->request.deadline_ms = STEP_MS;
-    r->request.done = step_done;
-    rv = plan_make(r);
-    if (rv == 0 && !output_is_json()) plan_tell(r);
-    if (rv == 0) rv = old_clients_check(r, options->plan);
-    if (rv == 0 && !options->plan && !r->request.over) rv = plan_run(cli, r);
-    if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_words[r->request.kind]);
-    return rv;
+    return rv != 0 ? rv : resize_connected(cli, r, options->plan);
+}
+
+int resize_run(struct cli *cli, const struct client_resize *request, bool dry_run)
+{
+    int rv = cli_connect(cli);
+    return rv != 0 ? rv : resize_connected(cli, &(struct resizing){.request = *request}, dry_run);
 }
 
 static int run_add(struct cli *cli)

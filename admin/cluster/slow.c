@@ -56,6 +56,8 @@ struct slow_node slow_measure(const json_t *before, const json_t *after)
         .commit_us = p99_us(before, after, "commit"),
         .sync_us = p99_us(before, after, "sync"),
         .stall_us = number(json_object_get(json_object_get(after, "wal"), "stall_us")),
+        .round_trip_us =
+            1000 * number(json_object_get(json_object_get(after, "map"), "round_trip_ms")),
         .full = json_is_true(json_object_get(after, "disk_low"))};
     json_array_foreach(json_object_get(after, "partitions"), p, part)
     {
@@ -102,6 +104,7 @@ bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
 {
     const struct slow_node *node = &nodes[place];
     bool disks = waits_for_disks(nodes, count, place);
+    uint64_t slow_us = SLOW_US + 2 * node->round_trip_us; /* Percentiles are rounded up. */
     if (!node->known)
         snprintf(why, SLOW_WHY_BYTES,
                  "it is not serving requests, or has just started: see `parley status`");
@@ -112,12 +115,12 @@ bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
                  (unsigned long long)disk_us(node) / 1000);
     else if (node->merges_late)
         snprintf(why, SLOW_WHY_BYTES, "compaction is falling behind, so writes are throttled");
-    else if (!disks && node->commit_us >= SLOW_US)
+    else if (!disks && node->commit_us >= slow_us)
         snprintf(why, SLOW_WHY_BYTES,
                  "commits take up to %llu ms although the disks are fast: check the network and "
                  "the CPU load",
                  (unsigned long long)node->commit_us / 1000);
-    else if (!disks && (node->queue_us >= SLOW_US || node->refused_per_s > 0))
+    else if (!disks && (node->queue_us >= slow_us || node->refused_per_s > 0))
         snprintf(why, SLOW_WHY_BYTES,
                  "it is overloaded; partition %u has the most writes (%llu per second)",
                  node->busiest, (unsigned long long)node->busiest_per_s);

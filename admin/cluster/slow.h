@@ -16,7 +16,8 @@ struct slow_node {
     uint64_t writes_per_s, reads_per_s, refused_per_s; /* Of the partitions that it leads. */
     /* The 99th percentiles, each rounded up by a factor of two at most; 0: nothing happened. */
     uint64_t queue_us, commit_us, sync_us;
-    uint64_t stall_us; /* How long the write under way takes by now. */
+    uint64_t stall_us;      /* How long the write under way takes by now. */
+    uint64_t round_trip_us; /* As configured with `parley cluster regions`. */
     uint64_t elections_count;
     unsigned busiest;       /* The partition with most of its writes, */
     uint64_t busiest_per_s; /* and how many. */

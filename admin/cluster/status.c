@@ -8,6 +8,7 @@
 #include "admin/cluster/health.h"
 #include "admin/cluster/key_report.h"
 #include "admin/cluster/node_version.h"
+#include "admin/cluster/region_report.h"
 #include "raft/client/layout.h"
 #include "raft/program/cert_watch.h"
 
@@ -267,6 +268,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     key_report_print(keys);
     group_report_print_map(&survey->map);
     printf("partitions: %u, %u with a leader\n", count, led);
+    region_report_status(survey);
     if (survey_level(survey) > 0)
         printf("cluster level: %u%s\n", survey_level(survey),
                survey_all_know(survey) > survey_level(survey)

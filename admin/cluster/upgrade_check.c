@@ -33,11 +33,13 @@ static uint64_t node_lagging(const json_t *said, const json_t *part)
     uint64_t own = survey_number(said, "node");
     if (survey_number(part, "applied") + LAG_MAX < survey_number(part, "commit")) return own;
     if (!json_is_true(json_object_get(part, "leads"))) return 0;
+    /* A distant voter also lacks what is on its way, which is at most an entry for each ms. */
+    uint64_t lag_max = LAG_MAX + survey_number(said, "round_trip_ms");
     json_array_foreach(json_object_get(part, "voters"), k, voter)
     {
         uint64_t node = survey_number(voter, "node");
         bool known = json_object_get(voter, "lag") != NULL;
-        if (node != own && (!known || survey_number(voter, "lag") > LAG_MAX)) return node;
+        if (node != own && (!known || survey_number(voter, "lag") > lag_max)) return node;
     }
     return 0;
 }

@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: Some front-ends reach {{ $labels.instance }} only through another node
           description: Open its client port in the firewall. `parley status` shows one of the affected front-ends.
+      - alert: ParleyLeadersFailedOver
+        expr: sum(parley_logd_leads_failed_over) > 0
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} partitions are led from outside the preferred zone"
+          description: Requests from that zone take longer. `parley status` shows what is wrong with its nodes.
       - alert: ParleyGuessing
         expr: sum(rate(chatd_logins_refused_total{t=~"AUTH|RATE"}[5m])) > 1
         for: 10m

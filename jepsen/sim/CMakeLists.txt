@@ -16,7 +16,8 @@ add_library(parley_sim_grid STATIC
   grid.c
   grid_backup.c
   grid_move.c
-  grid_resize.c)
+  grid_resize.c
+  region.c)
 target_link_libraries(parley_sim_grid PUBLIC
   parley_sim
   parley_raft)

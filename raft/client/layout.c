@@ -8,6 +8,7 @@
 
 #include "log/base/level.h"
 #include "raft/client/node_groups.h"
+#include "raft/client/regions.h"
 
 enum { REPLICAS_MIN = 3 }; /* The fewest that tolerate a failure. */
 
@@ -139,6 +140,7 @@ int layout_plan(const struct identity *map, struct spread *spread, uint32_t gene
         return refuse(why, ERR_TOO_BIG,
                       "some partitions are still moving, and cannot take on more replicas: wait "
                       "for them, or use `parley cluster replace` if a node is lost");
+    if (map->lead_zones_count > 0) *differs = regions_order(map, spread, &map->placement, to);
     for (unsigned i = 0; i < spread->nodes_count; i++)
         if (spread->nodes[i].group != map->nodes[i].group) *differs = true;
     return 0;

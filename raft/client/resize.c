@@ -7,6 +7,7 @@
 
 #include "log/base/level.h"
 #include "raft/client/layout.h"
+#include "raft/client/regions.h"
 #include "raft/client/resize_impl.h"
 
 enum { MAP_SPARE_BYTES = 1024 }; /* For longer addresses, and what else a later map may add. */
@@ -51,6 +52,30 @@ static bool replicas_are_leaving(const struct identity *map)
     return false;
 }
 
+struct resize_regions resize_regions_of(const struct identity *map)
+{
+    struct resize_regions regions = {.lead_zones_count = map->lead_zones_count,
+                                     .round_trip_ms = map->round_trip_ms};
+    for (unsigned i = 0; i < map->lead_zones_count; i++)
+        memcpy(regions.lead_zones[i], map->lead_zones[i], strlen(map->lead_zones[i]));
+    return regions;
+}
+
+/* Nodes of lower levels would follow the preference only in part. */
+static int regions_note(struct identity *map, const struct resize_regions *regions,
+                        struct resize_step *step, bool *fresh)
+{
+    if (map->level < LEVEL_SCALE) return resize_refuse(step, ERR_LEVEL, "%s", err_text(ERR_LEVEL));
+    *fresh = map->round_trip_ms != regions->round_trip_ms ||
+             map->lead_zones_count != regions->lead_zones_count;
+    for (unsigned i = 0; i < regions->lead_zones_count; i++)
+        *fresh |= strcmp(map->lead_zones[i], regions->lead_zones[i]) != 0;
+    memcpy(map->lead_zones, regions->lead_zones, sizeof(map->lead_zones));
+    map->lead_zones_count = regions->lead_zones_count;
+    map->round_trip_ms = regions->round_trip_ms;
+    return 0;
+}
+
 /* Put it into roll->map. *fresh: the map did not say it before. */
 static int wish_note(struct roll *roll, struct client_resize *req, struct resize_step *step,
                      bool *fresh)
@@ -71,6 +96,8 @@ static int wish_note(struct roll *roll, struct client_resize *req, struct resize
             *fresh = map->replicas_count != req->replicas_count;
             map->replicas_count = req->replicas_count;
             return 0;
+        case RESIZE_REGIONS:
+            return regions_note(map, &req->regions, step, fresh);
         case RESIZE_BALANCE:
             *fresh = !req->begun && !replicas_are_leaving(map);
             return 0;
@@ -237,6 +264,13 @@ static bool undrains_only(const struct roll *roll, const struct client_resize *r
     return down;
 }
 
+static void leaders_plan(const struct identity *map, struct resize_plan *plan)
+{
+    plan->to = plan->from;
+    plan->to.listed = true;
+    (void)regions_order(map, &plan->spread, &plan->from, &plan->to);
+}
+
 static int change_begin(struct roll *roll, struct client_resize *req, struct resize_step *step)
 {
     struct identity *map = &roll->map;
@@ -257,9 +291,12 @@ static int change_begin(struct roll *roll, struct client_resize *req, struct res
     if (plan->version != map->version) {
         spread_read(roll, req, &plan->spread);
         plan->from = map->placement;
-        bool differs;
-        err = layout_plan(map, &plan->spread, (uint32_t)map->version + 1, &plan->to, &differs,
-                          step->why);
+        bool differs = true;
+        if (req->kind == RESIZE_REGIONS)
+            leaders_plan(map, plan);
+        else
+            err = layout_plan(map, &plan->spread, (uint32_t)map->version + 1, &plan->to, &differs,
+                              step->why);
         if (err != 0) return err;
         req->over = !differs && req->kind == RESIZE_BALANCE;
         if (req->over) return 0;
@@ -335,6 +372,7 @@ int resize_decide(struct roll *roll, struct client_resize *req, struct resize_st
     if (err != 0) return err;
     for (unsigned i = 0; i < roll->map.nodes_count; i++)
         req->nodes_count += !roll->map.nodes[i].leaving;
+    req->plan.regions = resize_regions_of(&roll->map);
     req->begun = !fresh;
     if (fresh) return change_begin(roll, req, step);
     if (step->act == RESIZE_WAIT || req->dry) change_watch(roll, req, step);

@@ -1,5 +1,6 @@
 /* raft/client/resize.h -- changing which nodes a cluster has, and which of them have which
- * partitions: `parley cluster add`, `remove`, `drain`, `undrain`, `replicas` and `balance`.
+ * partitions: `parley cluster add`, `remove`, `drain`, `undrain`, `replicas`, `balance` and
+ * `regions`.
  *
  * One change of the cluster map says what is wanted, with a plan for all replicas
  * (raft/client/spread.h); the cluster carries it out by itself (raft/wire/placement.h). Nodes that
@@ -18,6 +19,7 @@
 
 #include "raft/client/client.h"
 #include "raft/client/spread.h"
+#include "raft/wire/identity.h"
 
 enum resize_kind {
     RESIZE_ADD,      /* Nodes whose logd runs on an empty folder. */
@@ -26,13 +28,22 @@ enum resize_kind {
     RESIZE_UNDRAIN,  /* They get replicas again. */
     RESIZE_REPLICAS, /* How many each partition has. */
     RESIZE_BALANCE,  /* Nothing but a new plan. */
+    RESIZE_REGIONS,  /* The zones that are preferred for leaders. No replica moves. */
 };
+
+/* These are the fields of struct identity. */
+struct resize_regions {
+    char lead_zones[IDENTITY_LEAD_ZONES_MAX][ZONE_BYTES];
+    unsigned lead_zones_count, round_trip_ms;
+};
+struct resize_regions resize_regions_of(const struct identity *map); /* map: borrowed. */
 
 /* Where the replicas are, and where they are to be. */
 struct resize_plan {
     uint64_t version; /* Of the map that it was made for; 0: there is none. */
     struct spread spread;
     struct placement from, to;
+    struct resize_regions regions;
 };
 
 struct client_resize {
@@ -40,9 +51,10 @@ struct client_resize {
     unsigned count;                   /* 0 .. NODES_MAX, */
     struct env_address at[NODES_MAX]; /* of nodes to add: where they serve clients; */
     uint8_t numbers[NODES_MAX];       /* of nodes otherwise. Of those to add it is an answer. */
-    unsigned replicas_count; /* RESIZE_REPLICAS: 3 .. REPLICAS_MAX; 0: one on every node. */
-    bool dry;                /* Answer, and change nothing. */
-    uint32_t deadline_ms;    /* Of each of a few steps. */
+    unsigned replicas_count;       /* RESIZE_REPLICAS: 3 .. REPLICAS_MAX; 0: one on every node. */
+    struct resize_regions regions; /* RESIZE_REGIONS. */
+    bool dry;                      /* Answer, and change nothing. */
+    uint32_t deadline_ms;          /* Of each of a few steps. */
     /* Answers, when err is 0; zeroes before the first call. */
     struct resize_plan plan; /* A dry call's is carried out, unless the map has changed since. */
     unsigned nodes_count;    /* Of the cluster afterwards. */

@@ -85,6 +85,11 @@ parley_test(grid_data_key_test parley_sim_grid
 parley_test(grid_level_test parley_sim_grid
   grid_level_test.c
   grid_rig.c)
+parley_test(grid_regions_test parley_sim_grid
+  grid_regions_test.c
+  grid_rig.c)
+parley_test(regions_test parley_raft
+  regions_test.c)
 parley_test(grid_slow_test parley_sim_grid
   grid_slow_test.c
   grid_rig.c)

@@ -26,6 +26,7 @@ soak(gate_three "./raft_chaos --nodes 3 --steps 30 $seed 60" raft_chaos)
 soak(gate_five "./raft_chaos --nodes 5 --steps 30 $seed 30" raft_chaos)
 soak(gate_members "./raft_chaos --nodes 5 --steps 30 --members $seed 30" raft_chaos)
 soak(grid_tail "GRID_SEED=$seed GRID_SEEDS=30 ./grid_tail_test -j1" grid_tail_test)
+soak(grid_regions "./grid_regions_test -j1" grid_regions_test)
 foreach(name grid_place grid_replace grid_resize) # More crash points, with their own seeds.
   soak(${name} "./${name}_test -j1" ${name}_test)
 endforeach()

@@ -10,7 +10,7 @@ foreach(name init_test status_test)
   target_compile_definitions(${name} PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 endforeach()
 
-foreach(name advice_test copy_test levels_test move_test resize_test)
+foreach(name advice_test copy_test levels_test move_test resize_test zones_test)
   script_test(${name} release)
 endforeach()
 add_test(NAME advice_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/advice_test soak)

@@ -58,6 +58,16 @@ Test(slow, a_slow_disk_is_told_at_its_own_node)
     expect_why(2, "is not serving");
 }
 
+Test(slow, the_configured_round_trip_is_no_bottleneck)
+{
+    nodes[0] = measure("{\"uptime_ms\":1,\"partitions\":[]}",
+                       "{\"uptime_ms\":2,\"partitions\":[],\"map\":{\"round_trip_ms\":80}}");
+    nodes[0].commit_us = 102400;
+    expect_why(0, NULL);
+    nodes[0].commit_us = 409600;
+    expect_why(0, "the network");
+}
+
 Test(slow, too_many_writes_name_their_partition)
 {
     nodes[0].queue_us = 102400;

@@ -272,6 +272,20 @@ tests:
               summary: Some front-ends reach a only through another node
               description: Open its client port in the firewall. `parley status` shows one of the affected front-ends.
   - interval: 1m
+    input_series: # A restart first, then an outage.
+      - series: parley_logd_leads_failed_over{instance="a"}
+        values: 16x2 0x17 16x20
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: ParleyLeadersFailedOver
+      - eval_time: 35m
+        alertname: ParleyLeadersFailedOver
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations:
+              summary: 16 partitions are led from outside the preferred zone
+              description: Requests from that zone take longer. `parley status` shows what is wrong with its nodes.
+  - interval: 1m
     input_series:
       - series: chatd_index_whole{instance="a"}
         values: 0x90

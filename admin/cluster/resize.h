@@ -1,0 +1,13 @@
+/* admin/cluster/resize.h -- plans a change of the cluster, prints the plan, and carries it out.
+ *
+ * Thread: runs the link's loop until it is done. */
+#ifndef ADMIN_CLUSTER_RESIZE_H_
+#define ADMIN_CLUSTER_RESIZE_H_
+
+#include "admin/cli/cli.h"
+#include "raft/client/resize.h"
+
+/* Call cli_acts first. request: copied. Returns an exit code, after its message. */
+MUST_CHECK int resize_run(struct cli *cli, const struct client_resize *request, bool dry_run);
+
+#endif /* ADMIN_CLUSTER_RESIZE_H_ */

@@ -1,0 +1,51 @@
+/* jepsen/sim/region.h -- a simulated cluster that spans three regions, and the loss of one.
+ *
+ * Node i, counted from 0, is in region i % 3, whose zone is "z1", "z2" or "z3". Leaders are to be
+ * in region 0, and otherwise in region 1.
+ *
+ * Borrows: the grid. Thread: one. Units: virtual us. */
+#ifndef JEPSEN_SIM_REGION_H_
+#define JEPSEN_SIM_REGION_H_
+
+#include "jepsen/sim/grid.h"
+
+enum {
+    REGIONS = 3,
+    REGION_FAILOVER_US = 5 * 1000 * 1000, /* Writes resume within this after a region is lost. */
+    REGION_RETURN_US = 60 * 1000 * 1000,  /* Leaders reach their region within this. */
+};
+
+/* Give the nodes their regions and zones, which restarts them. Other machines that exist by now
+ * are spread over the regions too, and the grid's client is in region 1. */
+void regions_assign(struct grid *grid);
+/* round_trips_ms: between regions 0 and 1, 0 and 2, and 1 and 2. late_ppm: see net_distance. */
+void regions_separate(struct grid *grid, const unsigned round_trips_ms[REGIONS], uint32_t late_ppm);
+/* Begin what `parley cluster regions --lead z1,z2 --round-trip N` does; grid_resized goes on. */
+void regions_prefer(struct grid *grid, unsigned round_trip_ms);
+/* Whether every partition has a leader in this region. */
+bool region_leads(struct grid *grid, unsigned region);
+/* Cut every link between this region and the others; net_heal ends that. */
+void region_cut(struct grid *grid, unsigned region);
+
+/* Writers that append numbered records through the grid's client, each to a stream of its own and
+ * each after a random pause. They check that no acknowledged record is lost or stored twice. */
+struct region_writers; /* Opaque. */
+
+struct region_writes {
+    uint64_t count;             /* Acknowledged. */
+    uint64_t median_us, p99_us; /* In whole ms, and at most 1 s. */
+    uint64_t longest_us;        /* Includes retries, and writes that are still open. */
+    unsigned served_count;      /* Writers that began and finished a write. */
+    unsigned wrong_count;       /* Records that did not directly follow the writer's last one. */
+};
+
+/* Writer i uses partition i % parts_count. Call it once for a grid. */
+struct region_writers *region_writers_start(struct grid *grid, unsigned count, unsigned parts_count,
+                                            unsigned pause_ms_max);
+/* What happened since the last reset. */
+struct region_writes region_writers_read(const struct region_writers *writers);
+void region_writers_reset(struct region_writers *writers);
+void region_writers_stop(struct region_writers *writers); /* Open writes end by themselves. */
+void region_writers_free(struct region_writers *writers); /* After the grid is gone. */
+
+#endif /* JEPSEN_SIM_REGION_H_ */
