@@ -70,9 +70,8 @@ static bool places_parse(const struct rig *rig, const char *names, procs_t *set)
     return true;
 }
 
-static void delay(struct rig *rig, procs_t one, procs_t other, uint32_t round_trip_ms)
+static void links_set(struct rig *rig, procs_t one, procs_t other, struct net_link link)
 {
-    const struct net_link link = {.delay_us = round_trip_ms * 1000 / 2};
     for (unsigned a = 0; a <= rig_procs(rig); a++)
         for (unsigned b = 0; b <= rig_procs(rig); b++) {
             if (a == b || !(one >> a & 1) || !(other >> b & 1)) continue;
@@ -98,7 +97,12 @@ static bool execute(struct server *server, const char *line)
     if (strcmp(verb, "delay") == 0) {
         if (count != 3 || *end != '\0' || number > ROUND_TRIP_MS_MAX) return false;
         if (!places_parse(rig, words[1], &other)) return false;
-        delay(rig, set, other, (uint32_t)number);
+        links_set(rig, set, other, (struct net_link){.delay_us = (uint32_t)number * 1000 / 2});
+        return true;
+    }
+    if (strcmp(verb, "cut") == 0) {
+        if (count != 2 || !places_parse(rig, words[1], &other)) return false;
+        links_set(rig, set, other, (struct net_link){.cut = true});
         return true;
     }
     if (count > 1 || (set & ~all) != 0) return false;
@@ -173,8 +177,8 @@ int serve(const struct run_config *config, const char *net)
         if (execute(&server, line)) continue;
         server.err = ERR_INVAL;
         snprintf(server.why, sizeof(server.why),
-                 "expected inject SECONDS, delay NAMES NAMES MS, or kill, wipe or start [NAMES]; "
-                 "NAMES is a list such as n1,f2");
+                 "expected inject SECONDS, delay NAMES NAMES MS, cut NAMES NAMES, or kill, wipe or "
+                 "start [NAMES]; NAMES is a list such as n1,f2");
     }
     rig_destroy(server.rig);
     return EXIT_FINE;

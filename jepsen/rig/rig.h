@@ -9,7 +9,7 @@
  *         same process at once. All of them may block, some for seconds: off a loop that must turn.
  * Errors: 0, or ERR_* with one line for people in why.
  * Folder: dir holds n<i>/ (data of node i), n<i>.log, f<j>.log, tools.log and secret. If
- *         f<j>.ini is added, front-end j reads that configuration from its next start on. */
+ *         n<i>.ini or f<j>.ini is added, that process reads it from its next start on. */
 #ifndef JEPSEN_RIG_RIG_H_
 #define JEPSEN_RIG_RIG_H_
 

@@ -46,6 +46,15 @@ static void arg_address(struct args *args, const char *name, struct env_address 
     arg(args, "%s:%u", address.host, address.port);
 }
 
+static void arg_config(const struct rig *rig, unsigned who, struct args *args)
+{
+    char config[RIG_PATH_BYTES];
+    rig_path(rig, who, ".ini", config);
+    if (access(config, F_OK) != 0) return;
+    arg(args, "--config");
+    arg(args, "%s", config);
+}
+
 /* folder: of its data. ports: what is added to each of its ports. */
 static void args_logd(const struct rig *rig, unsigned who, const char *folder, unsigned ports,
                       struct args *args)
@@ -61,11 +70,12 @@ static void args_logd(const struct rig *rig, unsigned who, const char *folder, u
     arg_address(args, "--peer", rig_port(rig, who, RIG_PORT_PEER + ports));
     arg_address(args, "--ops", rig_port(rig, who, RIG_PORT_OPS + ports));
     if (rig->data_keys) arg(args, "--data-key=%s/secret", rig->dir);
+    arg_config(rig, who, args);
 }
 
 static void args_chatd(const struct rig *rig, unsigned who, struct args *args)
 {
-    char nodes[RIG_LIST_BYTES], config[RIG_PATH_BYTES];
+    char nodes[RIG_LIST_BYTES];
     rig_node_list(rig, rig_all_nodes(rig), nodes);
     arg(args, "%s/chatd", rig->programs);
     arg_address(args, "--listen", rig_port(rig, who, RIG_PORT_CLIENT));
@@ -74,11 +84,7 @@ static void args_chatd(const struct rig *rig, unsigned who, struct args *args)
     arg(args, "%s", nodes);
     arg(args, "--key");
     arg(args, "HS256::%s/secret", rig->dir);
-    rig_path(rig, who, ".ini", config);
-    if (access(config, F_OK) == 0) {
-        arg(args, "--config");
-        arg(args, "%s", config);
-    }
+    arg_config(rig, who, args);
     for (unsigned k = rig->nodes; k < rig_procs(rig); k++) {
         if (k == who) continue;
         struct env_address other = rig_address(rig, k);

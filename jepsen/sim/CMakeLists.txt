@@ -60,6 +60,7 @@ add_library(parley_sim_trial STATIC
   load_tail.c
   load_write.c
   plan.c
+  region_loss.c
   repair.c
   storage/cold.c
   storage/keys.c

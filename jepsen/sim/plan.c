@@ -58,10 +58,11 @@ static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
     plan->firewall = kinds == FAULTS_ALL ? seed % 5 == 4 : (kinds >> FAULT_firewall & 1) != 0;
     plan->outage = kinds == FAULTS_ALL ? seed % 10 == 2 : (kinds >> FAULT_outage & 1) != 0;
     plan->repair = kinds == FAULTS_ALL ? seed % 10 == 8 : (kinds >> FAULT_repair & 1) != 0;
+    plan->regions = kinds == FAULTS_ALL ? seed % 20 == 13 : (kinds >> FAULT_region & 1) != 0;
     kinds = storage_choose(plan, seed, kinds);
     kinds &= ~(resizing | UINT64_C(1) << FAULT_restore | UINT64_C(1) << FAULT_gray);
     kinds &= ~(UINT64_C(1) << FAULT_firewall | UINT64_C(1) << FAULT_outage |
-               UINT64_C(1) << FAULT_repair);
+               UINT64_C(1) << FAULT_repair | UINT64_C(1) << FAULT_region);
     if (plan->resizes || plan->groups) kinds &= ~(UINT64_C(1) << FAULT_move);
     plan->kinds = swarm(seed, kinds) | (plan->resizes ? resizing : 0);
 }

@@ -17,7 +17,8 @@
  * a fifth get a phase of gray failures (jepsen/sim/liveness.h), another fifth one with a firewall
  * (jepsen/sim/firewall.h), a tenth an outage, and another tenth a repair
  * (jepsen/sim/repair.h). Independently of those, three runs in four use encryption at rest, and
- * three in four use cold history (jepsen/sim/storage/).
+ * three in four use cold history (jepsen/sim/storage/). One run in twenty spans three regions
+ * (jepsen/sim/region_loss.h).
  *
  * Owns: nothing. Units: virtual us from the begin of the faults. */
 #ifndef JEPSEN_SIM_PLAN_H_
@@ -65,6 +66,7 @@
     X(firewall, 0, "afterward, a leader's client port or peer port is blocked")                    \
     X(outage, 0, "afterward, all nodes fail the same way for 8 s; `parley status` must notice")    \
     X(repair, 0, "at the end, one node repairs damaged runs, and then a record is erased")         \
+    X(region, 0, "the cluster spans three distant regions; afterward, one of them is lost")        \
     X(wrongkey, 5, "a node is started without a data key that it needs; implies keys")             \
     X(keys, 0, "encryption at rest is turned on and off, and keys are rotated and deleted")        \
     X(cold, 0, "records move to a bucket that is slow, is down, loses answers and alters bytes")
@@ -103,7 +105,8 @@ struct plan {
     bool restores; /* It is no fault that comes at some time, but a way for the run to end. */
     bool gray;     /* The same for the phase that checks liveness. */
     bool firewall, outage, repair; /* And for three more phases. */
-    bool keys, cold;               /* The run uses encryption at rest, or cold history. */
+    bool regions;    /* The nodes are far apart. Unless it resizes, the run then loses a region. */
+    bool keys, cold; /* The run uses encryption at rest, or cold history. */
     unsigned count;
     struct fault_planned faults[PLAN_MAX]; /* By at_us. */
 };

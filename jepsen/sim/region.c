@@ -8,20 +8,11 @@
 
 enum { MS = 1000, LATENCY_MS_MAX = 1000 };
 
-void regions_assign(struct grid *grid)
+void regions_separate(struct grid *grid, const unsigned round_trips_ms[REGIONS], uint32_t late_ppm)
 {
     for (unsigned i = 0; i < world_nodes_count(grid->world); i++)
         net_region_set(world_node(grid->world, i), i % REGIONS);
     net_region_set(grid->client_sim, 1);
-    for (unsigned i = 0; i < grid->nodes_count; i++) {
-        grid->nodes[i].zone = net_region(grid->nodes[i].sim) + 1;
-        grid_crash(grid, i, SIM_KILL);
-        grid_start(grid, i);
-    }
-}
-
-void regions_separate(struct grid *grid, const unsigned round_trips_ms[REGIONS], uint32_t late_ppm)
-{
     for (unsigned a = 0; a < REGIONS; a++)
         for (unsigned b = a + 1; b < REGIONS; b++)
             net_distance_set(grid->world, a, b,
@@ -38,7 +29,7 @@ void regions_prefer(struct grid *grid, unsigned round_trip_ms)
 /* A leader that is cut off may not know yet that it was replaced, so every node is asked. */
 bool region_leads(struct grid *grid, unsigned region)
 {
-    for (part_t p = 0; p < GRID_PARTS; p++) {
+    for (part_t p = 0; p < grid->parts_count; p++) {
         bool led = false;
         for (unsigned i = region; i < grid->nodes_count && !led; i += REGIONS)
             led = grid_part(grid, i, p) != NULL && part_leads(grid_part(grid, i, p));
@@ -133,7 +124,7 @@ struct region_writers *region_writers_start(struct grid *grid, unsigned count, u
         *writer = (struct region_writer){.all = all, .n = 1};
         do
             snprintf(writer->stream, sizeof(writer->stream), "region/%u", name++);
-        while (partition_of(slice_str(writer->stream), GRID_PARTS) != i % parts_count);
+        while (partition_of(slice_str(writer->stream), grid->parts_count) != i % parts_count);
         env_timer_init(&writer->pause, write_send);
         writer_pause(writer);
     }

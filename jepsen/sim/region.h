@@ -1,7 +1,7 @@
 /* jepsen/sim/region.h -- a simulated cluster that spans three regions, and the loss of one.
  *
- * Node i, counted from 0, is in region i % 3, whose zone is "z1", "z2" or "z3". Leaders are to be
- * in region 0, and otherwise in region 1.
+ * The grid has three zones (grid_options), so node i, counted from 0, is in region i % 3. Leaders
+ * are to be in region 0, whose zone is "z1", and otherwise in region 1.
  *
  * Borrows: the grid. Thread: one. Units: virtual us. */
 #ifndef JEPSEN_SIM_REGION_H_
@@ -15,10 +15,8 @@ enum {
     REGION_RETURN_US = 60 * 1000 * 1000,  /* Leaders reach their region within this. */
 };
 
-/* Give the nodes their regions and zones, which restarts them. Other machines that exist by now
- * are spread over the regions too, and the grid's client is in region 1. */
-void regions_assign(struct grid *grid);
-/* round_trips_ms: between regions 0 and 1, 0 and 2, and 1 and 2. late_ppm: see net_distance. */
+/* Spread all machines over the regions, with the grid's client in region 1.
+ * round_trips_ms: between regions 0 and 1, 0 and 2, and 1 and 2. late_ppm: see net_distance. */
 void regions_separate(struct grid *grid, const unsigned round_trips_ms[REGIONS], uint32_t late_ppm);
 /* Begin what `parley cluster regions --lead z1,z2 --round-trip N` does; grid_resized goes on. */
 void regions_prefer(struct grid *grid, unsigned round_trip_ms);

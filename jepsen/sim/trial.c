@@ -16,6 +16,7 @@
 #include "jepsen/sim/grid_backup.h"
 #include "jepsen/sim/health.h"
 #include "jepsen/sim/liveness.h"
+#include "jepsen/sim/region_loss.h"
 #include "jepsen/sim/repair.h"
 #include "jepsen/sim/splitmix.h"
 #include "jepsen/sim/storage/cold.h"
@@ -71,12 +72,13 @@ struct running {
     struct sim_cold *cold; /* NULL: it does not use cold history. */
     struct sim_health health;
     uint64_t look_us;
-    bool judging;               /* Health is no longer sampled. */
-    struct liveness *liveness;  /* NULL: the run has no such phase, or not yet. */
-    struct grid_backup *backup; /* NULL: none is made, or no more. */
-    uint64_t backup_us;         /* When the next one begins. */
-    unsigned backups_count;     /* That are complete. */
-    uint64_t raise_us;          /* When the operator begins to raise the level. */
+    bool judging;                    /* Health is no longer sampled. */
+    struct liveness *liveness;       /* NULL: the run has no such phase, or not yet. */
+    struct region_loss *region_loss; /* The same. */
+    struct grid_backup *backup;      /* NULL: none is made, or no more. */
+    uint64_t backup_us;              /* When the next one begins. */
+    unsigned backups_count;          /* That are complete. */
+    uint64_t raise_us;               /* When the operator begins to raise the level. */
 };
 
 PRINTF_LIKE(3, 4)
@@ -257,14 +259,15 @@ static void cluster_set_up(struct running *run, struct splitmix *chance)
         .nodes_count = plan->machines_count,
         .parts_count = plan->parts_count,
         .spare_count = plan->machines_count - first_members_count(plan, seed, chance),
-        .zones_count = plan->groups && seed % 2 == 0 ? 3 : 0,
+        .zones_count = plan->regions || (plan->groups && seed % 2 == 0) ? 3 : 0,
         .memory_bytes = memory_bytes(plan, seed),
         .has_bucket = plan->cold};
     run->scene = (struct scene){
         .grid = &run->grid, .trace = &run->trial->trace, .counts = &run->trial->storage};
     if (plan->keys) run->keys = sim_keys_create(&run->scene, &grid);
     grid_set_up_with(&run->grid, &grid);
-    for (unsigned i = 0; i < plan->machines_count && plan->resizes && !plan->groups; i++)
+    for (unsigned i = 0;
+         i < plan->machines_count && plan->resizes && !plan->regions && !plan->groups; i++)
         run->grid.nodes[i].zone = (unsigned)splitmix_below(chance, 4);
 }
 
@@ -288,11 +291,13 @@ static void set_up(struct running *run)
         history_about(run->history, "limit linger_s", "4");
     if (run->plan.resizes) run->raise_us /= 4; /* Nodes come and go only afterwards. */
     cluster_set_up(run, &chance);
+    if (run->plan.regions) region_loss_prepare(&run->grid);
     run->raise_us += world_now_us(run->grid.world);
     run->grid.heard = line_heard;
     run->grid.heard_arg = run;
     run->watch = watch_create(&run->grid);
     run->load = load_create(&run->grid, o->seed, run->history, &run->trial->trace);
+    if (run->plan.regions) region_loss_separate(&run->grid, &run->trial->trace, o->seed);
     if (run->plan.cold) run->cold = sim_cold_create(&run->scene, run->load, o->seed);
     if (run->plan.restores) run->backup = grid_backup_create(&run->grid);
     run->trial->planned_count = run->plan.count;
@@ -371,6 +376,18 @@ static void gray_failures(struct running *run)
                                    run->plan.resizes);
     while (run->trial->end == TRIAL_OPEN && !liveness_step(run->liveness)) {
         const char *violation = liveness_violation(run->liveness);
+        if (violation != NULL) end_with(run, TRIAL_VIOLATED, "%s", violation);
+        pass_looking(run, run->look_us);
+    }
+}
+
+static void region_failure(struct running *run)
+{
+    if (!recover(run)) return;
+    run->region_loss =
+        region_loss_begin(&run->grid, run->faults, &run->trial->trace, run->options->seed);
+    while (run->trial->end == TRIAL_OPEN && !region_loss_step(run->region_loss)) {
+        const char *violation = region_loss_violation(run->region_loss);
         if (violation != NULL) end_with(run, TRIAL_VIOLATED, "%s", violation);
         pass_looking(run, run->look_us);
     }
@@ -589,6 +606,7 @@ static void tear_down(struct running *run)
     sim_keys_free(run->keys);
     sim_cold_free(run->cold);
     liveness_free(run->liveness);
+    region_loss_free(run->region_loss);
     CHECK(history_close(run->history) == 0);
 }
 
@@ -600,6 +618,7 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     pass_looking(&run, options->faults_us);
     if (trial->end == TRIAL_OPEN && run.plan.cold && options->seed % HANG_EVERY == 0)
         bucket_outage(&run);
+    if (trial->end == TRIAL_OPEN && run.plan.regions && !run.plan.resizes) region_failure(&run);
     if (trial->end == TRIAL_OPEN && run.plan.firewall) firewall(&run);
     if (trial->end == TRIAL_OPEN && run.plan.outage && !run.plan.gray) outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.gray) gray_failures(&run);

@@ -27,21 +27,15 @@ static bool hand_over(struct node *node, unsigned p)
     return false;
 }
 
-static unsigned step_size(const struct identity *map)
-{
-    unsigned count = 0;
-    for (unsigned p = 0; p < map->parts_count && map->lead_zones_count > 0; p++)
-        count += replicas_stay(&map->placement.parts[p], map->node);
-    return count > BALANCE_STEPS ? (count + BALANCE_STEPS - 1) / BALANCE_STEPS : 1;
-}
-
 void balance_tick(struct node *node)
 {
     struct balance *balance = &node->balance;
     uint64_t now_ms = env_now_ms(node->env);
     if (node->state != NODE_RUNNING || now_ms < balance->next_ms) return;
     balance->next_ms = now_ms + BALANCE_EVERY_MS;
-    unsigned left_count = step_size(&node->identity);
+    unsigned left_count = 1;
+    if (node->identity.lead_zones_count > 0)
+        left_count = (node->local.parts_count + BALANCE_STEPS - 1) / BALANCE_STEPS;
     for (unsigned i = 0; i < node->local.parts_count && left_count > 0; i++) {
         unsigned p = part_number(node->local.parts[balance->cursor++ % node->local.parts_count]);
         if (now_ms < balance->again_ms[p] || !hand_over(node, p)) continue;

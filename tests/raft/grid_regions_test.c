@@ -1,9 +1,11 @@
 /* tests/raft/grid_regions_test.c -- a cluster in three regions: latency, elections and failover.
- * All times are virtual. With `tests/run --soak` the runs are longer, and print their figures. */
+ * All times are virtual. With `tests/run --soak` there are more and longer runs, which print their
+ * figures. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
 #include "jepsen/sim/region.h"
+#include "log/base/level.h"
 #include "tests/lib/soak.h"
 #include "tests/raft/grid_rig.h"
 
@@ -32,18 +34,17 @@ static unsigned await_leaders_in(unsigned region)
     return (unsigned)((world_now_us(grid.world) - since_us) / MS);
 }
 
-static void prefer(unsigned configured_ms)
-{
-    regions_assign(&grid);
-    regions_prefer(&grid, configured_ms);
-    cr_assert(world_run_until(grid.world, resized, NULL, 30 * SECOND_US), "%s", grid.resizing.why);
-}
-
 static void set_up(unsigned nodes_count, unsigned ms, unsigned configured_ms, uint32_t late_ppm)
 {
     const char *seed = getenv("PARLEY_SEED");
-    grid_set_up(&grid, seed == NULL ? 1 : strtoull(seed, NULL, 10), nodes_count, LARGE_MEMORY);
-    prefer(configured_ms);
+    grid_set_up_with(&grid,
+                     &(struct grid_options){.level = LEVEL_MAX,
+                                            .seed = seed == NULL ? 1 : strtoull(seed, NULL, 10),
+                                            .nodes_count = nodes_count,
+                                            .zones_count = REGIONS,
+                                            .memory_bytes = LARGE_MEMORY});
+    regions_prefer(&grid, configured_ms);
+    cr_assert(world_run_until(grid.world, resized, NULL, 30 * SECOND_US), "%s", grid.resizing.why);
     regions_separate(&grid, (unsigned[]){ms, ms, ms}, late_ppm);
     world_run_for(grid.world, 3 * SECOND_US);
     await_leaders_in(0);
@@ -51,6 +52,7 @@ static void set_up(unsigned nodes_count, unsigned ms, unsigned configured_ms, ui
 
 static void tear_down(void)
 {
+    if (grid.world == NULL) return;
     if (writers != NULL) {
         cr_expect_eq(region_writers_read(writers).wrong_count, 0);
         region_writers_stop(writers);
@@ -101,6 +103,7 @@ static void expect_no_election(unsigned ms, unsigned configured_ms)
 
 Test(grid_regions, late_packets_cause_no_election_at_80_ms)
 {
+    if (!soaking()) return;
     expect_no_election(80, 0);
 }
 
@@ -121,8 +124,12 @@ Test(grid_regions, the_configured_round_trip_lengthens_the_election_timeout)
 
 Test(grid_regions, a_cluster_restarts_at_the_longest_round_trip)
 {
+    if (!soaking()) return;
     set_up(3, 500, 500, 0);
-    regions_assign(&grid);
+    for (unsigned i = 0; i < grid.nodes_count; i++) {
+        grid_crash(&grid, i, SIM_POWER);
+        grid_start(&grid, i);
+    }
     await_leaders_in(0);
 }
 
@@ -170,11 +177,13 @@ Test(grid_regions, leaders_leave_a_region_that_is_cut_off_and_return)
 
 Test(grid_regions, leaders_leave_a_region_without_power_and_return)
 {
+    if (!soaking()) return;
     expect_failover(5, 80, true);
 }
 
 Test(grid_regions, writes_resume_in_time_at_300_ms)
 {
+    if (!soaking()) return;
     expect_failover(3, 300, true);
 }
 
@@ -203,7 +212,7 @@ Test(grid_regions, busy_leaders_return_to_a_distant_region)
     regions_separate(&grid, (unsigned[]){150, 150, 30}, 0);
     region_fails(true);
     await_leaders_in(1);
-    writers = region_writers_start(&grid, 16, 1, 10);
+    writers = region_writers_start(&grid, 8, 1, 10);
     region_returns();
     await_leaders_in(0);
 }

@@ -47,6 +47,10 @@ soak(selftest_gray "for bug in late_votes_lost election_interrupted timeouts_fix
   ./parley-sim --selftest --mutant $bug --faults gray --seconds 1; done" parley-sim)
 soak(sim_firewall "./parley-sim --seed $seed --seeds 20 --faults firewall,outage,add,remove,place \
   --seconds 1 && ./parley-sim --selftest --mutant relay_off --faults firewall" parley-sim)
+soak(sim_regions "./parley-sim --seed $seed --seeds 20 --faults region,kill,power,cut,isolate,halves,deaf,\
+lossy,transfer,restart,replace,client && ./parley-sim --seed $seed --seeds 10 --nodes 5 --faults region \
+  --seconds 1 && ./parley-sim --seed $seed --seeds 10 --faults region,add,remove,place" parley-sim)
+soak(regions "${tests}/bench/regions --quiet-seconds 60" release build:parley-jepsen)
 soak(sim_erasure "./parley-sim --seed $seed --seeds 20 --faults repair,restore,place,add,remove,replace \
   --seconds 3 && for bug in erased_stays erased_first_only; do \
   ./parley-sim --selftest --mutant $bug --faults repair --seconds 1; done" parley-sim)
