@@ -27,6 +27,7 @@ add_library(parley_raft STATIC
   wire/map_txn.c
   wire/placement.c
   wire/seed.c
+  wire/window.c
   wire/wire.c
   gate/gate.c
   gate/gate_follow.c
@@ -47,6 +48,7 @@ add_library(parley_raft STATIC
   client/client.c
   client/client_answer.c
   client/client_backup.c
+  client/client_bulk.c
   client/client_call.c
   client/client_claim.c
   client/client_cold.c
@@ -63,6 +65,7 @@ add_library(parley_raft STATIC
   client/layout.c
   client/node_groups.c
   client/regions.c
+  client/read_ahead.c
   client/resize.c
   client/resize_add.c
   client/roll.c
@@ -92,6 +95,7 @@ add_library(parley_raft STATIC
   serve/serve.c
   serve/serve_relay.c
   serve/serve_request.c
+  serve/serve_rows.c
   serve/sessions.c
   serve/tails.c
   serve/tails_point.c

@@ -19,5 +19,6 @@ target_sources(parley PRIVATE
   revocations_redo.c
   rollback.c
   survivor.c
+  transfer.c
   verified.c
   verify.c)

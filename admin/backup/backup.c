@@ -14,6 +14,7 @@
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
+#include "admin/backup/transfer.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
@@ -62,6 +63,7 @@ struct backing {
     uint64_t written_bytes;
     uint64_t since_ms, sent_bytes; /* For the rate. */
     uint64_t copied_bytes;
+    struct window windows[NODES_MAX]; /* By the node's place. */
     const char *broken; /* A file here could not be written: then no other node helps. */
 };
 
@@ -95,27 +97,34 @@ static void rate_keep(struct backing *backing, uint64_t bytes)
     if (due_ms > now_ms) cli_sleep(backing->link, due_ms - now_ms);
 }
 
+struct copying {
+    struct backing *backing;
+    struct backup_writer *writer;
+    part_t part;
+};
+
+static int chunk_write(void *arg, struct slice bytes)
+{
+    const struct copying *copying = arg;
+    struct backing *backing = copying->backing;
+    int err = backup_rows_put(copying->writer, bytes);
+    if (err != 0) {
+        if (err != ERR_CORRUPT) backing->broken = backing->folder.path;
+        return err;
+    }
+    folder_progress(&backing->copied_bytes, bytes.len, copying->part, backing->backup.parts_count);
+    rate_keep(backing, bytes.len);
+    return 0;
+}
+
 static int rows_copy(struct backing *backing, struct client_rows *rows,
                      struct backup_writer *writer)
 {
-    unsigned tries = 0;
-    while (rows->offset < rows->run_bytes) {
-        int err = ask_rows(backing->link->task, client_rows_read, rows);
-        if ((err == ERR_TIMEOUT || err == ERR_BUSY) && ++tries < TURNS_MAX) continue;
-        if (err != 0) return err;
-        tries = 0;
-        err = backup_rows_put(writer, buf_bytes(&rows->answer));
-        if (err != 0) {
-            if (err != ERR_CORRUPT) backing->broken = backing->folder.path;
-            return err;
-        }
-        rows->offset += rows->answer.len;
-        folder_progress(&backing->copied_bytes, rows->answer.len, rows->part,
-                        backing->backup.parts_count);
-        rate_keep(backing, rows->answer.len);
-    }
-    (void)ask_rows(backing->link->task, client_rows_read, rows); /* It may delete them now. */
-    return 0;
+    struct task *task = backing->link->task;
+    int err = transfer_fetch(task, &backing->windows[rows->node], rows, chunk_write,
+                             &(struct copying){backing, writer, rows->part});
+    if (err == 0) (void)ask_rows(task, client_rows_read, rows); /* It may delete them now. */
+    return err;
 }
 
 static int rows_write(struct backing *backing, struct client_rows *rows, struct backup_link *link)

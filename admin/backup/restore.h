@@ -8,6 +8,7 @@
 #define ADMIN_BACKUP_RESTORE_H_
 
 #include "admin/backup/revocations.h"
+#include "admin/backup/transfer.h"
 #include "raft/node/offline.h"
 
 struct restore_options {
@@ -38,7 +39,8 @@ struct restoring {
     unsigned parts_count; /* In the new cluster. */
     unsigned place;       /* In cli->nodes: the node that is being filled. */
     uint64_t sent_bytes;
-    uint64_t cluster; /* The new one; 0: an earlier run has formed it. */
+    struct transfer_sender senders[NODES_MAX]; /* By place. */
+    uint64_t cluster;                          /* The new one; 0: an earlier run has formed it. */
 };
 
 /* out: large; on success restore_close follows. */

@@ -46,7 +46,16 @@ static int link_begin(struct restoring *restoring, index_t from, const struct st
 static int bytes_send(struct restoring *restoring, part_t part, struct slice bytes)
 {
     folder_progress(&restoring->sent_bytes, bytes.len, part, restoring->backup.parts_count);
-    return step_take(restoring, &(struct seed){.step = SEED_BYTES, .bytes = bytes});
+    return transfer_send(restoring->link.task, &restoring->senders[restoring->place],
+                         restoring->place, bytes);
+}
+
+/* Ends a link. complete: all of its bytes were sent, so the node may take them. */
+static int link_end(struct restoring *restoring, bool complete)
+{
+    int err = transfer_flush(restoring->link.task, &restoring->senders[restoring->place]);
+    if (err != 0 || !complete) return err;
+    return step_finish(restoring, &(struct seed){.step = SEED_TAKE});
 }
 
 static int node_fail(const struct restoring *restoring, part_t part, int err)
@@ -85,7 +94,7 @@ static int rows_send(struct restoring *restoring, part_t part, const struct back
         there = bytes_send(restoring, part, bytes);
     }
     backup_rows_close(reader);
-    if (here == 0 && there == 0) there = step_finish(restoring, &(struct seed){.step = SEED_TAKE});
+    if (there == 0) there = link_end(restoring, here == 0);
     return here == 0 && there == 0 ? 0 : fail(restoring, path, here, there);
 }
 
@@ -100,8 +109,8 @@ static int copy_send(struct restoring *restoring, part_t part, const struct surv
         there = bytes_send(restoring, part, (struct slice){bytes, got});
     }
     free(bytes);
+    if (there == 0) there = link_end(restoring, here == 0);
     if (here != 0) return cli_fail(EXIT_FAILED, "cannot read %s: %s", copy->dir, err_text(here));
-    if (there == 0) there = step_finish(restoring, &(struct seed){.step = SEED_TAKE});
     return there == 0 ? 0 : node_fail(restoring, part, there);
 }
 

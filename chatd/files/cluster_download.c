@@ -1,36 +1,33 @@
 /* chatd/files/cluster_download.c -- see cluster_download.h.
  *
- * While the caller consumes one window, the next one is read. */
+ * While the caller consumes one window, the next ones are read. Their number doubles whenever the
+ * caller has to wait, so a slow reader holds little memory. */
 #include "chatd/files/cluster_download.h"
 
 #include <stdlib.h>
 
 #include "chatd/files/cluster_record.h"
+#include "raft/client/bulk.h"
+#include "raft/client/read_ahead.h"
+
+enum { QUERY_BYTES = DOWNLOAD_WINDOW_COUNT * (FILE_CHUNK_BYTES + 1024) };
 
 struct download {
-    struct client *client;
-    const struct download_calls *calls; /* NULL: closed. */
+    const struct download_calls *calls;
     void *arg;
-    struct client_query query;
+    struct read_ahead queue;
+    unsigned depth;  /* How many windows the queue may have. */
     uint64_t at, to; /* The range that is still to be returned. */
-    uint64_t ahead;  /* The end of what has been read. */
-    uint64_t part;   /* The next query reads this part, */
+    uint64_t ahead;  /* The end of the current window; 0 before the first. */
+    uint64_t part;   /* The next window is in this part, */
     seq_t seq;       /* from this record on. */
-    bool reading;    /* A query is in flight. */
+    bool located;    /* The first byte was found, so windows follow each other. */
     bool waits;      /* ready is due. */
     int err;
-    struct buf current, next; /* Rows. */
-    struct reader rows;       /* Over the current window. */
-    char data[FILE_DATA_BYTES], stream[FILE_STREAM_BYTES];
+    struct buf current; /* Rows. */
+    struct reader rows; /* Over them. */
+    char data[FILE_DATA_BYTES];
 };
-
-static void download_free(struct download *download)
-{
-    buf_free(&download->query.query.rows);
-    buf_free(&download->current);
-    buf_free(&download->next);
-    free(download);
-}
 
 /* Find the record that follows these rows. It may be in the next part. */
 static int place_next(struct download *download, struct slice rows)
@@ -42,6 +39,7 @@ static int place_next(struct download *download, struct slice rows)
     uint64_t end = record.at + record.bytes.len;
     if (record.seq == 0 || r.failed || reader_left(&r) > 0) return ERR_CORRUPT;
     download->ahead = end;
+    download->located = end >= download->at;
     download->seq = record.seq + 1;
     /* An interrupted upload leaves short records, so the offset may be further on. */
     if (end < download->at) download->seq += (download->at - end) / FILE_CHUNK_BYTES;
@@ -52,43 +50,67 @@ static int place_next(struct download *download, struct slice rows)
     return 0;
 }
 
-static void rows_read(struct client_query *query, int err)
+/* Records are at most FILE_CHUNK_BYTES long, so a window that starts before the end of the range
+ * and the part by that measure certainly exists. */
+static bool should_read(const struct download *download, struct slice stream)
 {
-    struct download *download = CONTAINER_OF(query, struct download, query);
-    download->reading = false;
-    if (download->calls == NULL) {
-        download_free(download);
-        return;
+    const struct read_ahead *queue = &download->queue;
+    uint64_t from =
+        download->ahead + (uint64_t)queue->count * DOWNLOAD_WINDOW_COUNT * FILE_CHUNK_BYTES;
+    if (from >= download->to) return false;
+    if (queue->count == 0) return true;
+    return download->located && from / FILE_PART_BYTES == download->part &&
+           queue->count < download->depth && read_ahead_has_room(queue) &&
+           client_bulk_has_room(queue->client, stream, CLIENT_BULK_READ, QUERY_BYTES);
+}
+
+static void read_more(struct download *download)
+{
+    char name[FILE_STREAM_BYTES];
+    struct slice stream =
+        file_part_stream(name, (struct slice){download->data, FILE_DATA_BYTES}, download->part);
+    struct store_query query = {.kind = STORE_RECORDS,
+                                .stream = stream,
+                                .limit_count = DOWNLOAD_WINDOW_COUNT,
+                                .limit_bytes = QUERY_BYTES};
+    while (should_read(download, stream)) {
+        query.from = download->seq + (seq_t)download->queue.count * DOWNLOAD_WINDOW_COUNT;
+        read_ahead_add(&download->queue, &query);
     }
-    if (err == 0) err = place_next(download, buf_bytes(&query->query.rows));
-    download->err = err;
-    download->next = query->query.rows;
-    query->query.rows = (struct buf){.data = NULL};
+}
+
+static void window_ready(struct read_ahead *queue)
+{
+    struct download *download = CONTAINER_OF(queue, struct download, queue);
     if (!download->waits) return;
     download->waits = false;
     download->calls->ready(download->arg);
 }
 
-static void read_some(struct download *download)
+/* Make the next window the current one. */
+static int window_take(struct download *download)
 {
-    download->query = (struct client_query){
-        .query = {.kind = STORE_RECORDS,
-                  .stream = file_part_stream(download->stream,
-                                             (struct slice){download->data, FILE_DATA_BYTES},
-                                             download->part),
-                  .from = download->seq,
-                  .limit_count = DOWNLOAD_WINDOW_COUNT,
-                  .limit_bytes = DOWNLOAD_WINDOW_COUNT * (PAYLOAD_BYTES_MAX + 1024)},
-        .done = rows_read};
-    download->reading = true;
-    client_query(download->client, &download->query);
+    struct store_query query;
+    int err = read_ahead_take(&download->queue, &query);
+    buf_free(&download->current);
+    download->current = query.rows;
+    download->rows = reader_of((struct slice){NULL, 0});
+    if (err == 0) err = place_next(download, buf_bytes(&download->current));
+    if (err != 0) return err;
+    download->rows = reader_of(buf_bytes(&download->current));
+    const struct store_query *next = read_ahead_first(&download->queue);
+    if (next != NULL && next->from != download->seq) read_ahead_clear(&download->queue);
+    read_more(download);
+    return 0;
 }
 
 struct download *download_open(struct client *client, const struct file *file, uint64_t from,
                                uint64_t to, const struct download_calls *calls, void *arg)
 {
     struct download *download = mem_zero(sizeof(*download));
-    download->client = client;
+    download->queue =
+        (struct read_ahead){.client = client, .kind = READ_AHEAD_FILE, .ready = window_ready};
+    download->depth = 1;
     download->calls = calls;
     download->arg = arg;
     download->at = from;
@@ -98,7 +120,7 @@ struct download *download_open(struct client *client, const struct file *file, u
     download->waits = true;
     CHECK(file->data.len == FILE_DATA_BYTES);
     memcpy(download->data, file->data.data, FILE_DATA_BYTES);
-    if (from < to) read_some(download);
+    if (from < to) read_more(download);
     return download;
 }
 
@@ -124,15 +146,15 @@ struct slice download_next(struct download *download)
     while (!download_done(download)) {
         struct slice bytes = take(download);
         if (bytes.len > 0) return bytes;
-        download->waits = download->reading;
-        if (download->reading) return none;
-        if (download->err == 0 && download->next.len == 0) download->err = ERR_CORRUPT;
+        if (download->err == 0 && download->queue.count == 0) download->err = ERR_CORRUPT;
         if (download->err != 0) return none;
-        buf_free(&download->current);
-        download->current = download->next;
-        download->next = (struct buf){.data = NULL};
-        download->rows = reader_of(buf_bytes(&download->current));
-        if (download->ahead < download->to) read_some(download);
+        download->waits = !read_ahead_is_ready(&download->queue);
+        if (download->waits) {
+            if (download->queue.count == download->depth) download->depth *= 2;
+            read_more(download);
+            return none;
+        }
+        download->err = window_take(download);
     }
     return none;
 }
@@ -149,8 +171,9 @@ bool download_done(const struct download *download)
 
 void download_close(struct download *download)
 {
-    download->calls = NULL;
-    if (!download->reading) download_free(download);
+    read_ahead_clear(&download->queue);
+    buf_free(&download->current);
+    free(download);
 }
 
 static void wake_task(void *task)

@@ -1,7 +1,8 @@
 /* chatd/files/cluster_download.h -- reading a range of a file from the cluster, at the reader's
  * pace.
  *
- * Owns:   up to two windows of records that were read ahead. Borrows: client.
+ * Owns:   two windows of records, and more within the bounds of raft/client/read_ahead.h.
+ *         Borrows: client.
  * Thread: the loop's. No callback runs from inside a function of this file. */
 #ifndef CHATD_FILES_CLUSTER_DOWNLOAD_H_
 #define CHATD_FILES_CLUSTER_DOWNLOAD_H_

@@ -10,6 +10,11 @@
 #include "chatd/files/cluster_record.h"
 #include "chatd/files/file.h"
 #include "chatd/proto/secret.h"
+#include "raft/client/bulk.h"
+
+/* A producer can repeat only PRODUCER_OUTCOMES_MAX transactions and still learn their outcomes. To
+ * fill a long link, the transactions beyond UPLOAD_WINDOW_MAX therefore carry two chunks. */
+enum { TXN_CHUNKS_MAX = 2, TXNS_MAX = PRODUCER_OUTCOMES_MAX - 2 };
 
 struct chunk {
     struct client_txn txn;
@@ -28,8 +33,8 @@ struct upload {
     seq_t last; /* The part's last record, including those in flight. */
     uint64_t n; /* This producer's last number in the part. */
     struct digest digest;
-    struct buf chunk;
-    unsigned pending_count; /* Chunks or a query in flight. */
+    struct buf chunk;       /* Not sent yet: up to TXN_CHUNKS_MAX chunks of one part. */
+    unsigned pending_count; /* Transactions or a query in flight. */
     bool flushing, waits;
     int err;
     char data[FILE_DATA_BYTES], stream[FILE_STREAM_BYTES];
@@ -134,12 +139,26 @@ uint64_t upload_at(const struct upload *upload)
     return upload->at;
 }
 
-/* Each upload has an equal share of the chunks in flight, and at least one. */
-bool upload_full(const struct upload *upload)
+/* Each upload has an equal share of UPLOAD_CHUNKS_MAX, and at least one. It may have more in flight
+ * while the link to the part's leader has room. */
+static bool is_full(const struct upload *upload)
 {
+    char stream[FILE_STREAM_BYTES];
     unsigned share = UPLOAD_CHUNKS_MAX / upload->uploads->open;
     if (share > UPLOAD_WINDOW_MAX) share = UPLOAD_WINDOW_MAX;
-    return upload->err == 0 && upload->pending_count > 0 && upload->pending_count >= share;
+    if (upload->err != 0 || upload->pending_count == 0 || upload->pending_count < share)
+        return false;
+    struct slice data = {upload->data, FILE_DATA_BYTES};
+    return upload->pending_count >= TXNS_MAX ||
+           !client_bulk_has_room(upload->client, file_part_stream(stream, data, upload->part),
+                                 CLIENT_BULK_WRITE, FILE_CHUNK_BYTES);
+}
+
+/* Other uploads change what is_full returns, but the caller must see only states that end with a
+ * call of `room`. */
+bool upload_full(const struct upload *upload)
+{
+    return upload->waits;
 }
 
 /* Free the upload, or run the callback that is due. */
@@ -150,7 +169,7 @@ static void settle(struct upload *upload)
     } else if (upload->flushing && (upload->pending_count == 0 || upload->err != 0)) {
         upload->flushing = false;
         upload->calls->flushed(upload->arg);
-    } else if (upload->waits && !upload_full(upload)) {
+    } else if (upload->waits && !is_full(upload)) {
         upload->waits = false;
         upload->calls->room(upload->arg);
     }
@@ -171,17 +190,26 @@ static void chunk_done(struct client_txn *txn, int err, const struct outcome *ou
 
 static void chunk_send(struct upload *upload)
 {
-    struct buf payload = {0};
+    struct buf payloads[TXN_CHUNKS_MAX] = {{0}};
+    struct txn_record records[TXN_CHUNKS_MAX];
     struct slice bytes = buf_bytes(&upload->chunk);
     uint64_t from = upload->at - bytes.len, part = from / FILE_PART_BYTES;
     if (part != upload->part) {
         upload->part = part;
         upload->last = upload->n = 0;
     }
-    digest_add(&upload->digest, bytes);
-    part_record_encode(from, &upload->digest, bytes, &payload);
+    unsigned count = 0;
+    for (size_t done = 0; done < bytes.len; count++) {
+        size_t room = FILE_CHUNK_BYTES - (from + done) % FILE_CHUNK_BYTES, left = bytes.len - done;
+        struct slice some = {(const uint8_t *)bytes.data + done, left < room ? left : room};
+        CHECK(count < TXN_CHUNKS_MAX);
+        digest_add(&upload->digest, some);
+        part_record_encode(from + done, &upload->digest, some, &payloads[count]);
+        records[count] =
+            (struct txn_record){.kind = PART_RECORD, .payload = buf_bytes(&payloads[count])};
+        done += some.len;
+    }
     const struct txn_check check = part_ends_at(upload->last);
-    const struct txn_record record = {.kind = PART_RECORD, .payload = buf_bytes(&payload)};
     const struct txn txn = {
         .stream =
             file_part_stream(upload->stream, (struct slice){upload->data, FILE_DATA_BYTES}, part),
@@ -189,17 +217,18 @@ static void chunk_send(struct upload *upload)
         .n = ++upload->n,
         .checks = &check,
         .checks_count = 1,
-        .records = &record,
-        .records_count = 1};
+        .records = records,
+        .records_count = count};
     struct chunk *chunk = mem_zero(sizeof(*chunk));
     chunk->upload = upload;
     chunk->txn =
         (struct client_txn){.txn = &txn, .deadline_ms = UPLOAD_LATE_MS, .done = chunk_done};
-    upload->last++;
+    upload->last += count;
     upload->pending_count++;
     upload->chunk.len = 0;
     client_txn(upload->client, &chunk->txn);
-    buf_free(&payload);
+    for (unsigned i = 0; i < count; i++)
+        buf_free(&payloads[i]);
 }
 
 void upload_write(struct upload *upload, struct slice bytes)
@@ -214,9 +243,11 @@ void upload_write(struct upload *upload, struct slice bytes)
         upload->at += part;
         from += part;
         bytes.len -= part;
-        if (part == room) chunk_send(upload);
+        bool paired = upload->pending_count >= UPLOAD_WINDOW_MAX &&
+                      upload->chunk.len <= FILE_CHUNK_BYTES && upload->at % FILE_PART_BYTES != 0;
+        if (part == room && !paired) chunk_send(upload);
     }
-    upload->waits = upload_full(upload);
+    upload->waits = is_full(upload);
 }
 
 bool upload_flush(struct upload *upload)

@@ -18,6 +18,7 @@
 #include "chatd/db/db.h"
 #include "chatd/search/shelf.h"
 #include "log/stream/piece.h"
+#include "raft/client/read_ahead.h"
 
 enum {
     /* FTS5 sorts all words of a batch, and merges them into the rest: fewer batches cost less. */
@@ -116,6 +117,9 @@ struct scan {
     struct buf after;           /* The last stream of that page. */
     struct stale_chat chats[PAGE_STREAMS];
     unsigned chats_count;
+    struct read_ahead ahead; /* For each chat, its description if needed, and its first page. */
+    unsigned ahead_end;      /* The first chat that is not in there yet. */
+    bool awaits_ahead;
     struct shelf_batch batch;
     index_t since;   /* The entry that it starts from. */
     index_t reached; /* The entry that the next write records, or 0. */
@@ -139,9 +143,47 @@ static int on_disk(struct scan *scan, void (*work)(void *scan))
     return scan->disk_err;
 }
 
-static int read_chat(struct scan *scan, struct store_query *query)
+static void ahead_ready(struct read_ahead *ahead)
 {
-    return interrupted(scan->indexer) ? ERR_CANCELED : db_query(scan->task, query);
+    struct scan *scan = CONTAINER_OF(ahead, struct scan, ahead);
+    if (!scan->awaits_ahead) return;
+    scan->awaits_ahead = false;
+    task_wake(scan->task, 0);
+}
+
+/* Like db_query, for the oldest query that was sent ahead. */
+static int ahead_take(struct scan *scan, struct store_query *query)
+{
+    scan->awaits_ahead = !read_ahead_is_ready(&scan->ahead);
+    if (scan->awaits_ahead) (void)task_wait(scan->task);
+    int err = read_ahead_take(&scan->ahead, query);
+    *task_buf(scan->task) = query->rows;
+    return err;
+}
+
+static bool needs_description(const struct stale_chat *chat)
+{
+    return !chat->known && chat_parse(chat->name, NULL, NULL) == CHAT_GROUP;
+}
+
+/* These reads never wait for the bucket; index_chat repeats those that need it. */
+static int ahead_fill(struct scan *scan)
+{
+    if (interrupted(scan->indexer)) return ERR_CANCELED;
+    while (scan->ahead_end < scan->chats_count && read_ahead_has_room(&scan->ahead)) {
+        const struct stale_chat *chat = &scan->chats[scan->ahead_end++];
+        struct store_query description = {.kind = STORE_ATTRIBUTES,
+                                          .stream = chat->name,
+                                          .after = slice_str(CHAT_DESCRIPTION_START),
+                                          .limit_count = 4,
+                                          .limit_bytes = DESCRIPTION_BYTES};
+        struct store_query page = query_records(chat->name, chat->from, PAGE_RECORDS);
+        page.limit_bytes = READ_AHEAD_PAGE_BYTES;
+        page.hot_only = true;
+        if (needs_description(chat)) read_ahead_add(&scan->ahead, &description);
+        read_ahead_add(&scan->ahead, &page);
+    }
+    return 0;
 }
 
 static void page_read(struct client_changed *page, int err)
@@ -172,7 +214,7 @@ static void find_stale_chats(void *arg)
     struct scan *scan = arg;
     struct reader r = reader_of(buf_bytes(&scan->page.streams));
     CHECK(scan->page.streams_count <= PAGE_STREAMS);
-    scan->chats_count = 0;
+    scan->chats_count = scan->ahead_end = 0;
     for (uint32_t i = 0; i < scan->page.streams_count; i++) {
         struct stream_head head;
         struct shelf_chat chat;
@@ -201,16 +243,23 @@ static void write_batch(void *arg)
     batch->bytes.len = batch->chats_count = 0;
 }
 
-static int index_description(struct scan *scan, struct slice chat)
+static int index_description(struct scan *scan)
 {
-    struct store_query query = {.kind = STORE_ATTRIBUTES,
-                                .stream = chat,
-                                .after = slice_str(CHAT_DESCRIPTION_START),
-                                .limit_count = 4,
-                                .limit_bytes = DESCRIPTION_BYTES};
-    int err = read_chat(scan, &query);
+    struct store_query query;
+    int err = ahead_take(scan, &query);
     if (err == 0) shelf_batch_about(&scan->batch, buf_bytes(&query.rows));
     return err;
+}
+
+/* first: this is the chat's first page, which was requested ahead. */
+static int read_records(struct scan *scan, const struct stale_chat *chat, uint32_t limit,
+                        bool first, struct store_query *query)
+{
+    int err = first ? ahead_take(scan, query) : 0;
+    if (first && (err != ERR_COLD || scan->hot_only)) return err;
+    *query = query_records(chat->name, chat->from, limit);
+    query->hot_only = scan->hot_only;
+    return interrupted(scan->indexer) ? ERR_CANCELED : db_query(scan->task, query);
 }
 
 /* A piece that is lost for good must not keep the chat's later deletions from the index. Once
@@ -241,12 +290,12 @@ static int index_chat(struct scan *scan, struct stale_chat chat)
     size_t read_bytes = 0;
     uint32_t limit = PAGE_RECORDS;
     shelf_batch_chat(&scan->batch, chat.name, chat.first);
-    bool new_group = !chat.known && chat_parse(chat.name, NULL, NULL) == CHAT_GROUP;
-    int err = new_group ? index_description(scan, chat.name) : 0;
-    for (bool more = true; more && err == 0; task_free_since(scan->task, mark)) {
-        struct store_query query = query_records(chat.name, chat.from, limit);
-        query.hot_only = scan->hot_only;
-        err = read_chat(scan, &query);
+    int err = ahead_fill(scan);
+    if (err == 0 && needs_description(&chat)) err = index_description(scan);
+    for (bool first = true, more = true; more && err == 0; task_free_since(scan->task, mark)) {
+        struct store_query query;
+        err = read_records(scan, &chat, limit, first, &query);
+        first = false;
         if (err == ERR_COLD_LOST && pass_lost_piece(scan, &chat, &limit)) {
             err = 0;
             continue;
@@ -348,7 +397,10 @@ static uint64_t scan_partition(struct task *task, struct partition *partition)
 {
     struct scan scan = {.task = task, .indexer = partition->indexer, .partition = partition};
     const struct task_block *mark = task_mark(task);
+    scan.ahead = (struct read_ahead){
+        .client = task->client, .kind = READ_AHEAD_STREAMS, .ready = ahead_ready};
     int err = index_changes(&scan);
+    read_ahead_clear(&scan.ahead);
     task_free_since(task, mark);
     buf_free(&scan.page.streams);
     buf_free(&scan.after);

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "log/base/bulk.h"
 #include "log/base/level.h"
 #include "raft/client/client_impl.h"
 #include "raft/wire/identity.h"
@@ -38,6 +39,7 @@ void client_txn(struct client *client, struct client_txn *req)
                                                            txn->erases_count * TXN_ERASE_ROWS +
                                                            txn->records_count});
     if (txn->producer.len > 0) lane_join(call, txn->stream, txn->producer, txn->n);
+    call->bulk = bulk_is(txn->stream);
     route_submit(call, txn->stream);
 }
 
@@ -54,6 +56,7 @@ void client_query(struct client *client, struct client_query *req)
     int err = wire_query_encode(&m, &call->body);
     if (err == 0) err = level_allows(client, store_query_level(query));
     if (!call_admit(call, err, rows_bytes, req->deadline_ms)) return;
+    call->bulk = bulk_is(query->stream);
     route_submit(call, query->stream);
 }
 
@@ -245,6 +248,7 @@ static void client_free(struct client *client)
 {
     client_nodes_free(client);
     calls_free(client);
+    read_ahead_pools_close(client);
     lanes_free(client);
     client_tails_free(client);
     client_claims_free(client);

@@ -4,7 +4,8 @@
  * SCAN which streams changed after the cursor's entry, and read the RECORDS of each from the
  * cursor's time on; when all that had changed at the first page was given, the owner says that it
  * is done and the cursor moves to there (MOVE). A long scan renews the lease on its way (BEAT), and
- * lets the owner deal with every GIVEN_MAX records. One request is under way at a time.
+ * lets the owner deal with every GIVEN_MAX records. The first page of the next streams is read
+ * ahead, in parallel; apart from that, one request is under way at a time.
  *
  *     READ -> SCAN -> RECORDS -> GIVEN -> MOVE -> SCAN     the lease is ours
  *     READ -> TAKE -> SCAN                                  nobody has it
@@ -81,11 +82,14 @@ struct client_feed {
     struct client_changed changed;
     struct reader streams; /* Of changed.streams: those not read yet. */
     uint32_t streams_left;
-    struct buf after, name; /* The last stream of the page before; the one being read. */
-    seq_t from;             /* Of RECORDS: 0 for by time. */
-    bool first_page;        /* Of the scan. */
-    unsigned given_count;   /* Records since the owner dealt with some. */
-    bool worth;             /* The cursor as written is behind records, or a page of streams. */
+    struct buf after, name;      /* The last stream taken from a page; the one being read. */
+    struct read_ahead ahead;     /* The first pages of the wanted streams up to `after`. */
+    struct env_timer ahead_turn; /* Takes one that has come already, without recursion. */
+    bool awaits_ahead;           /* RECORDS waits for the first of them. */
+    seq_t from;                  /* Of RECORDS: 0 for the first page, which is in `ahead`. */
+    bool first_page;             /* Of the scan. */
+    unsigned given_count;        /* Records since the owner dealt with some. */
+    bool worth; /* The cursor as written is behind records, or a page of streams. */
 };
 
 static void feed_go(struct client_feed *feed, enum feed_step step);
@@ -117,6 +121,8 @@ static void feed_move(struct client_feed *feed, enum feed_step step)
 
 static void feed_free(struct client_feed *feed)
 {
+    read_ahead_clear(&feed->ahead);
+    env_timer_stop(feed->client->env, &feed->ahead_turn);
     buf_free(&feed->query.query.rows);
     buf_free(&feed->changed.streams);
     buf_free(&feed->after);
@@ -323,23 +329,48 @@ static void scan_end(struct client_feed *feed)
     }
 }
 
-/* The next stream of the page that has records, or the next page. */
-static void stream_next(struct client_feed *feed)
+/* from: 0 for the stream's first page, which begins at the cursor's time. */
+static struct store_query records_query(const struct client_feed *feed, struct slice stream,
+                                        seq_t from)
 {
-    while (feed->streams_left > 0) {
+    struct store_query query = {.kind = from == 0 ? STORE_RECORDS_AT : STORE_RECORDS,
+                                .stream = stream,
+                                .from = from == 0 ? (uint64_t)feed->cursor.time_ms : from,
+                                .limit_count = PAGE_RECORDS,
+                                .limit_bytes = from == 0 ? READ_AHEAD_PAGE_BYTES : PAGE_BYTES,
+                                .hot_only = feed->handlers->cold != NULL};
+    if (MUTANT(feed_skips) && from == 0 && feed->cursor.time_ms > 0) query.from++;
+    return query;
+}
+
+/* Start reading the next streams of the page that have records. */
+static void ahead_fill(struct client_feed *feed)
+{
+    while (feed->streams_left > 0 && read_ahead_has_room(&feed->ahead)) {
         struct stream_head head;
         feed->streams_left--;
         struct slice name = read_slice(&feed->streams, STREAM_NAME_BYTES_MAX);
         stream_head_decode(&feed->streams, &head);
-        feed->name.len = 0;
-        buf_put(&feed->name, name.data, name.len);
         feed->after.len = 0;
         buf_put(&feed->after, name.data, name.len);
-        feed->from = 0;
         if (head.last == 0) continue; /* As are the feeds' own streams. */
         feed->worth = true;
         if (feed->handlers->wanted != NULL && !feed->handlers->wanted(feed->arg, name, &head))
             continue;
+        struct store_query query = records_query(feed, name, 0);
+        read_ahead_add(&feed->ahead, &query);
+    }
+}
+
+/* The next stream of the page that has records, or the next page. */
+static void stream_next(struct client_feed *feed)
+{
+    ahead_fill(feed);
+    const struct store_query *next = read_ahead_first(&feed->ahead);
+    if (next != NULL) {
+        feed->name.len = 0;
+        buf_put(&feed->name, next->stream.data, next->stream.len);
+        feed->from = 0;
         scan_on(feed, FEED_RECORDS);
         return;
     }
@@ -449,6 +480,31 @@ static void records_done(struct client_query *query, int err)
     }
 }
 
+static void ahead_ready(struct read_ahead *ahead)
+{
+    struct client_feed *feed = CONTAINER_OF(ahead, struct client_feed, ahead);
+    if (!feed->awaits_ahead) return;
+    feed->awaits_ahead = false;
+    buf_free(&feed->query.query.rows);
+    records_done(&feed->query, read_ahead_take(ahead, &feed->query.query));
+}
+
+static void ahead_turn_fired(struct env_timer *timer)
+{
+    ahead_ready(&CONTAINER_OF(timer, struct client_feed, ahead_turn)->ahead);
+}
+
+static void records_read(struct client_feed *feed)
+{
+    if (feed->from != 0) {
+        struct store_query query = records_query(feed, buf_bytes(&feed->name), feed->from);
+        feed_query(feed, &query, records_done);
+        return;
+    }
+    feed->awaits_ahead = true;
+    if (read_ahead_is_ready(&feed->ahead)) env_timer_start(feed->client->env, &feed->ahead_turn, 0);
+}
+
 static void feed_go(struct client_feed *feed, enum feed_step step)
 {
     struct store_query query = {
@@ -457,6 +513,7 @@ static void feed_go(struct client_feed *feed, enum feed_step step)
     feed_move(feed, step);
     switch (step) {
         case FEED_READ:
+            read_ahead_clear(&feed->ahead);
             query.kind = STORE_ATTRIBUTES;
             feed_query(feed, &query, read_done);
             break;
@@ -476,12 +533,7 @@ static void feed_go(struct client_feed *feed, enum feed_step step)
             feed_scan(feed);
             break;
         case FEED_RECORDS:
-            query.stream = buf_bytes(&feed->name);
-            query.kind = feed->from == 0 ? STORE_RECORDS_AT : STORE_RECORDS;
-            query.from = feed->from == 0 ? (uint64_t)feed->cursor.time_ms : feed->from;
-            query.hot_only = feed->handlers->cold != NULL;
-            if (MUTANT(feed_skips) && feed->from == 0 && feed->cursor.time_ms > 0) query.from++;
-            feed_query(feed, &query, records_done);
+            records_read(feed);
             break;
         case FEED_GIVEN:
         case FEED_STEPS:
@@ -511,6 +563,9 @@ struct client_feed *client_feed_open(struct client *client, struct slice name, p
     feed->owner = env_random(client->env);
     feed_stream(feed->stream, name, part);
     env_timer_init(&feed->timer, timer_fired);
+    env_timer_init(&feed->ahead_turn, ahead_turn_fired);
+    feed->ahead =
+        (struct read_ahead){.client = client, .kind = READ_AHEAD_STREAMS, .ready = ahead_ready};
     feed_go(feed, FEED_READ);
     return feed;
 }

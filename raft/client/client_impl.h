@@ -6,12 +6,15 @@
 #ifndef RAFT_CLIENT_CLIENT_IMPL_H_
 #define RAFT_CLIENT_CLIENT_IMPL_H_
 
+#include "raft/client/bulk.h"
 #include "raft/client/client.h"
 #include "raft/client/meter.h"
+#include "raft/client/read_ahead.h"
 #include "raft/program/table.h"
 #include "raft/wire/deadline.h"
 #include "raft/wire/frame.h"
 #include "raft/wire/part_set.h"
+#include "raft/wire/window.h"
 #include "raft/wire/wire.h"
 
 enum {
@@ -47,8 +50,9 @@ struct call_list {
 /* Of a node. */
 struct node_calls {
     struct call_list sent;
-    struct call_list asks; /* CALL_ASK: until the node is UP. */
-    size_t inflight_bytes; /* Of sent. */
+    struct call_list asks;                      /* CALL_ASK: until the node is UP. */
+    size_t inflight_bytes;                      /* Of sent. */
+    struct window bulk[CLIENT_BULK_DIRECTIONS]; /* client_bulk.c writes them. */
 };
 
 /* Of a client. */
@@ -102,14 +106,16 @@ struct call {
     uint32_t slot; /* Its place in client->calls.all, for good. */
     enum call_kind kind;
     enum call_state state;
-    uint8_t frame;       /* WIRE_TXN ... */
-    void *owner;         /* The caller's struct client_txn, client_query ... */
-    struct buf body;     /* Of the frame; its id is set anew for each send. */
-    uint64_t id;         /* Of the last send. */
-    uint64_t order;      /* Of submission: calls of one partition are sent in this order. */
-    size_t cost;         /* Bytes it counts for on a connection, its answer's included. */
-    void *payer;         /* Retained; see meter.h. */
-    size_t answer_bytes; /* Charged in advance. */
+    uint8_t frame;               /* WIRE_TXN ... */
+    void *owner;                 /* The caller's struct client_txn, client_query ... */
+    struct buf body;             /* Of the frame; its id is set anew for each send. */
+    uint64_t id;                 /* Of the last send. */
+    uint64_t order;              /* Of submission: calls of one partition are sent in this order. */
+    size_t cost;                 /* Bytes it counts for on a connection, its answer's included. */
+    void *payer;                 /* Retained; see meter.h. */
+    size_t answer_bytes;         /* Charged in advance. */
+    bool bulk;                   /* It reads or writes a bulk stream, */
+    struct window_ticket ticket; /* and has this while it is SENT. */
 
     struct call_list *list;   /* Where it is: a queue, sent, ended. */
     struct call *next, *prev; /* In list, by order. */
@@ -155,6 +161,14 @@ void lane_used(struct call *call); /* The call's n has its outcome now. */
  * have closed already? */
 bool lane_closes_gap(const struct call *call, uint64_t last_n);
 void lanes_free(struct client *client);
+
+/* client_bulk.c: for calls whose `bulk` is set. */
+void bulk_call_sent(struct call *call);
+void bulk_call_succeeded(struct call *call); /* While it is still SENT. */
+void bulk_call_returned(struct call *call);  /* It is no longer SENT, for any reason. */
+
+/* read_ahead.c */
+void read_ahead_pools_close(struct client *client);
 
 /* client_cold.c */
 /* A query got ERR_COLD. True if that was only because of no_wait: it will be sent again. */
@@ -350,6 +364,7 @@ struct client {
     struct client_hold hold;
     struct client_tails *tails;
     struct client_claims *claims;
+    struct read_ahead_pool *pools[READ_AHEAD_KINDS]; /* read_ahead.c writes them. */
     struct client_meter *meter; /* NULL: nothing is metered. client_meter.c writes it. */
 };
 

@@ -11,8 +11,9 @@
  * is given up tells the other side, which deletes its delta. Bounds: INSTALL_FETCHES_MAX whole
  * partitions at a time, the others wait, for each takes as much room on the other side again. As
  * many more that are brought up to date: a snapshot grows old while its rows come, and the next one
- * must not wait until all others are copied. INSTALL_CHUNK_BYTES asked for at a time for each,
- * INSTALL_BYTES_PER_S on the whole; INSTALL_LENDS_MAX deltas lent. */
+ * must not wait until all others are copied. Each requests one chunk at a time, and more
+ * as far as its source's window allows (raft/wire/window.h); INSTALL_BYTES_PER_S on the whole;
+ * INSTALL_LENDS_MAX deltas lent. */
 #ifndef RAFT_NODE_INSTALL_H_
 #define RAFT_NODE_INSTALL_H_
 
@@ -23,8 +24,7 @@
 struct install; /* Opaque. Made by install_create, freed by install_close or install_abandon. */
 
 enum {
-    INSTALL_FETCHES_MAX = 2, /* One is made while the other is sent. */
-    INSTALL_CHUNK_BYTES = 256 * 1024,
+    INSTALL_FETCHES_MAX = 2,                /* One is made while the other is sent. */
     INSTALL_BYTES_PER_S = 64 * 1024 * 1024, /* Leaves the disk and the net to the others. */
     INSTALL_LENDS_MAX = 64,
     INSTALL_LEND_MS = 30000,   /* A delta that was not asked for meanwhile is deleted. */
@@ -51,6 +51,7 @@ struct install_host {
      * newer than our manifest. */
     void (*checkpoint)(void *arg, part_t part);
     void *arg;
+    const unsigned *level; /* The cluster's, as for level_of. Borrowed. */
 };
 
 struct install *install_create(struct env *env, unsigned parts_count, struct diag *diag,

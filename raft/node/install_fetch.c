@@ -8,7 +8,11 @@
  * Failure modes: no answer (the request is said again; READ names id and offset, so that a new
  * connection goes on where the old one broke); the delta is gone, or the other side refuses: the
  * fetch ends, and the leader's next message begins it anew.
- * Invariant: one request per partition is open at a time. */
+ * Invariant: the open READs of a partition are for consecutive chunks from `offset` on. A chunk
+ * that comes out of order is dropped, and requested again after the timeout. */
+#include <stdlib.h>
+
+#include "log/base/level.h"
 #include "raft/node/install_impl.h"
 
 enum {
@@ -41,8 +45,11 @@ struct fetch {
     uint64_t bytes, offset;
     struct store_install *staged; /* Owned. */
     index_t staged_index;
-    bool asked; /* A request is open. */
-    uint64_t asked_ms;
+    struct window *window;         /* READING: the source's. */
+    struct window_ticket *tickets; /* READING: INSTALL_READS_MAX of them, by chunk number. Owned. */
+    unsigned reads_count;          /* Open READs. */
+    uint64_t repeated_end; /* Below it, a chunk may answer an earlier READ, so it is not timed. */
+    uint64_t asked_ms;     /* Since then, a request has been open and nothing has come. */
     unsigned tries;
 };
 
@@ -61,48 +68,93 @@ static void fetch_move(struct fetch *fetch, enum fetch_phase phase)
     fetch->phase = phase;
 }
 
-static void fetch_ask(struct fetch *fetch)
+static void request_send(const struct fetch *fetch, uint64_t to, enum install_item kind,
+                         uint64_t first, uint64_t second)
 {
-    struct install *install = fetch->install;
-    struct buf out = {0};
-    buf_u16(&out, fetch->part);
-    fetch->asked = true;
-    fetch->asked_ms = env_now_ms(install->env);
-    fetch->tries++;
-    if (fetch->phase == FETCH_OPENING) {
-        buf_u64(&out, fetch->base);
-        buf_u64(&out, fetch->wanted);
-        install->host.send(install->host.arg, fetch->from, INSTALL_OPEN, buf_bytes(&out));
-    } else {
-        buf_u64(&out, fetch->id);
-        buf_u64(&out, fetch->offset);
-        install->host.send(install->host.arg, fetch->from, INSTALL_READ, buf_bytes(&out));
-    }
-    buf_free(&out);
+    const struct install_host *host = &fetch->install->host;
+    uint8_t bytes[2 + 8 + 8];
+    put_u16(bytes, fetch->part);
+    put_u64(bytes + 2, first);
+    put_u64(bytes + 10, second);
+    host->send(host->arg, to, kind, (struct slice){bytes, sizeof(bytes)});
 }
+
+static void wait_begin(struct fetch *fetch)
+{
+    fetch->asked_ms = env_now_ms(fetch->install->env);
+    fetch->tries++;
+}
+
+static void open_send(struct fetch *fetch)
+{
+    wait_begin(fetch);
+    request_send(fetch, fetch->from, INSTALL_OPEN, fetch->base, fetch->wanted);
+}
+
+/* ---- open READs ---- */
+
+/* The offset of the first chunk that has not been requested. */
+static uint64_t reads_end(const struct fetch *fetch)
+{
+    return fetch->offset + (uint64_t)fetch->reads_count * INSTALL_CHUNK_BYTES;
+}
+
+static struct window_ticket *ticket_at(const struct fetch *fetch, uint64_t offset)
+{
+    return &fetch->tickets[offset / INSTALL_CHUNK_BYTES % INSTALL_READS_MAX];
+}
+
+static void read_send(struct fetch *fetch)
+{
+    uint64_t offset = reads_end(fetch);
+    if (fetch->reads_count++ == 0) wait_begin(fetch);
+    *ticket_at(fetch, offset) =
+        window_send(fetch->window, fetch->install->env, INSTALL_CHUNK_BYTES);
+    request_send(fetch, fetch->from, INSTALL_READ, fetch->id, offset);
+}
+
+static void reads_forget(struct fetch *fetch)
+{
+    if (fetch->repeated_end < reads_end(fetch)) fetch->repeated_end = reads_end(fetch);
+    while (fetch->reads_count > 0) {
+        fetch->reads_count--;
+        window_release(fetch->window, ticket_at(fetch, reads_end(fetch)));
+    }
+}
+
+/* The chunk at `offset` has come. The last one is shorter, and faster, so it is not timed. */
+static void read_answered(struct fetch *fetch, size_t bytes)
+{
+    struct env *env = fetch->install->env;
+    struct window_ticket *ticket = ticket_at(fetch, fetch->offset);
+    if (bytes < INSTALL_CHUNK_BYTES) reads_forget(fetch);
+    if (fetch->offset >= fetch->repeated_end)
+        window_measure(fetch->window, env, ticket, WINDOW_SLACK_PERCENT);
+    window_release(fetch->window, ticket);
+    if (fetch->reads_count > 0) fetch->reads_count--;
+    fetch->offset += bytes;
+    fetch->asked_ms = env_now_ms(env);
+}
+
+/* ---- beginning and ending ---- */
 
 /* A READ at the end lets the other side delete its delta. If that READ is lost, the file stays for
  * INSTALL_LEND_MS. */
 static void delta_give_back(const struct fetch *fetch, uint64_t to, uint64_t id, uint64_t bytes)
 {
-    struct install *install = fetch->install;
-    struct buf out = {0};
-    if (install->closing) return;
-    buf_u16(&out, fetch->part);
-    buf_u64(&out, id);
-    buf_u64(&out, bytes);
-    install->host.send(install->host.arg, to, INSTALL_READ, buf_bytes(&out));
-    buf_free(&out);
+    if (!fetch->install->closing) request_send(fetch, to, INSTALL_READ, id, bytes);
 }
 
 static void fetch_reset(struct fetch *fetch)
 {
     if (fetch->phase == FETCH_READING) delta_give_back(fetch, fetch->from, fetch->id, fetch->bytes);
+    reads_forget(fetch);
+    free(fetch->tickets);
+    fetch->tickets = NULL;
     if (fetch->staged != NULL) store_install_cancel(fetch->staged);
     fetch->staged = NULL;
     fetch_move(fetch, FETCH_NONE);
     fetch->repairs = false;
-    fetch->asked = false;
     fetch->tries = 0;
 }
 
@@ -123,7 +175,7 @@ static void fetch_open(struct fetch *fetch, index_t base)
     fetch_reset(fetch);
     fetch_move(fetch, FETCH_OPENING);
     fetch->base = base;
-    fetch_ask(fetch);
+    open_send(fetch);
 }
 
 void install_fetch(struct install *install, part_t part, uint64_t from, index_t index)
@@ -222,6 +274,20 @@ static void fetch_finished(void *arg, int err)
 
 /* ---- what comes ---- */
 
+/* Before LEVEL_SCALE, a source may drop a READ that comes while it answers another. After a
+ * timeout, only the first chunk is requested until the source answers again. */
+static bool read_allowed(const struct fetch *fetch)
+{
+    struct install *install = fetch->install;
+    if (reads_end(fetch) >= fetch->bytes || install->fetches.tokens < INSTALL_CHUNK_BYTES)
+        return false;
+    if (store_install_backlog(fetch->staged) > BACKLOG_BYTES_MAX) return false;
+    if (fetch->reads_count == 0) return true;
+    return level_of(install->host.level) >= LEVEL_SCALE && fetch->tries <= 1 &&
+           fetch->reads_count < INSTALL_READS_MAX &&
+           window_has_room(fetch->window, install->env, INSTALL_CHUNK_BYTES);
+}
+
 /* Ask for the next bytes when pace and memory allow; otherwise the tick does. */
 static void fetch_go_on(struct fetch *fetch)
 {
@@ -233,10 +299,10 @@ static void fetch_go_on(struct fetch *fetch)
         store_install_finish(fetch->staged, fetch_finished, fetch);
         return;
     }
-    if (install->fetches.tokens < INSTALL_CHUNK_BYTES) return;
-    if (store_install_backlog(fetch->staged) > BACKLOG_BYTES_MAX) return;
-    install->fetches.tokens -= INSTALL_CHUNK_BYTES;
-    fetch_ask(fetch);
+    while (read_allowed(fetch)) {
+        install->fetches.tokens -= INSTALL_CHUNK_BYTES;
+        read_send(fetch);
+    }
 }
 
 static int opened_receive(struct fetch *fetch, uint64_t from, struct reader *r)
@@ -268,7 +334,9 @@ static int opened_receive(struct fetch *fetch, uint64_t from, struct reader *r)
     fetch->bytes = bytes;
     fetch->offset = 0;
     fetch->staged_index = facts.index;
-    fetch->asked = false;
+    fetch->window = &install->fetches.windows[from & UINT8_MAX];
+    fetch->tickets = mem_zero(INSTALL_READS_MAX * sizeof(*fetch->tickets));
+    fetch->repeated_end = 0;
     fetch->tries = 0;
     fetch_go_on(fetch);
     return 0;
@@ -284,8 +352,7 @@ static int data_receive(struct fetch *fetch, struct reader *r)
     if (fetch->phase != FETCH_READING || id != fetch->id || offset != fetch->offset) return 0;
     if (bytes > fetch->bytes - fetch->offset) return ERR_CORRUPT;
     store_install_put(fetch->staged, read_bytes(r, bytes));
-    fetch->offset += bytes;
-    fetch->asked = false;
+    read_answered(fetch, bytes);
     fetch->tries = 0;
     fetch_go_on(fetch);
     return 0;
@@ -320,16 +387,22 @@ int fetch_receive(struct install *install, uint64_t from, part_t part, enum inst
 
 /* ---- all fetches ---- */
 
+static void reads_tick(struct fetch *fetch, uint64_t now_ms)
+{
+    if (fetch->reads_count > 0 && now_ms - fetch->asked_ms >= INSTALL_AGAIN_MS) reads_forget(fetch);
+    fetch_go_on(fetch);
+}
+
 static void fetch_tick(struct fetch *fetch, uint64_t now_ms)
 {
     if (fetch->phase == FETCH_STAGED) repair_tick(fetch);
     if (fetch->phase < FETCH_OPENING || fetch->phase >= FETCH_FINISHING) return;
     if (fetch->tries > (fetch->phase == FETCH_OPENING ? OPEN_TRIES_MAX : READ_TRIES_MAX))
         fetch_fail(fetch, "no response");
-    else if (fetch->asked && now_ms - fetch->asked_ms >= INSTALL_AGAIN_MS)
-        fetch_ask(fetch);
-    else if (!fetch->asked)
-        fetch_go_on(fetch);
+    else if (fetch->phase == FETCH_READING)
+        reads_tick(fetch, now_ms);
+    else if (now_ms - fetch->asked_ms >= INSTALL_AGAIN_MS)
+        open_send(fetch);
 }
 
 /* Begin with those that wait, in turn, as far as there may be more. */

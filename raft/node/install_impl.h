@@ -6,13 +6,15 @@
 #define RAFT_NODE_INSTALL_IMPL_H_
 
 #include "raft/node/install.h"
+#include "raft/wire/window.h"
 
 /* ---- install_fetch.c: the replica that needs rows ---- */
 
 struct install_fetches {
-    struct fetch *all; /* One for each partition. */
-    unsigned next;     /* The partition whose turn it is, when several wait. */
-    uint64_t tokens;   /* Bytes that may be asked for until the next tick. */
+    struct fetch *all;                    /* One for each partition. */
+    unsigned next;                        /* The partition whose turn it is, when several wait. */
+    uint64_t tokens;                      /* Bytes that may be asked for until the next tick. */
+    struct window windows[UINT8_MAX + 1]; /* By the number of the source node. */
 };
 
 void fetches_init(struct install *install);

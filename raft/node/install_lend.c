@@ -1,8 +1,8 @@
 /* raft/node/install_lend.c -- the side that has the rows: makes a delta of its store, and answers
  * from it.
  *
- * Happy path: OPEN -> the store makes the delta -> OPENED; each READ is answered with DATA; a READ
- * at the end gives the delta back.
+ * Happy path: OPEN -> the store makes the delta -> OPENED; each READ is answered with DATA, in
+ * order; a READ at the end gives the delta back.
  *
  * Failure modes: no room, too many deltas, rows that are in no run yet (a checkpoint is begun) or
  * that are damaged: REFUSED. A delta that nobody asks for any more is deleted. */
@@ -23,6 +23,9 @@ struct lend {
     uint64_t used_ms;
     unsigned busy_count; /* Making, or reads under way. */
     bool over;           /* Free it when nothing is under way. */
+    /* The offsets of the READs that are not answered yet. A worker is reading the first. */
+    uint64_t reads[INSTALL_READS_MAX];
+    unsigned reads_count;
     struct lend *next;
 };
 
@@ -195,6 +198,8 @@ static void read_work(struct env_work *work)
         store_delta_read(read->lend->delta, read->offset, read->data, read->bytes, &read->got);
 }
 
+static void read_begin(struct lend *lend);
+
 static void read_done(struct env_work *work)
 {
     struct lend_read *read = CONTAINER_OF(work, struct lend_read, work);
@@ -213,7 +218,20 @@ static void read_done(struct env_work *work)
         lend->over = true; /* The next request gets another one. */
     }
     free(read);
+    memmove(lend->reads, lend->reads + 1, --lend->reads_count * sizeof(lend->reads[0]));
+    if (lend->reads_count > 0 && !lend->over) read_begin(lend);
     lend_rest(lend);
+}
+
+static void read_begin(struct lend *lend)
+{
+    struct lend_read *read = mem_alloc(sizeof(*read) + INSTALL_CHUNK_BYTES);
+    *read = (struct lend_read){.work = {read_work, read_done, .class = ENV_CLASS_LONG},
+                               .lend = lend,
+                               .offset = lend->reads[0],
+                               .bytes = INSTALL_CHUNK_BYTES};
+    lend->busy_count++;
+    env_work_submit(lend->install->env, NULL, &read->work);
 }
 
 static int read_receive(struct install *install, uint64_t from, part_t part, struct reader *r)
@@ -233,14 +251,11 @@ static int read_receive(struct install *install, uint64_t from, part_t part, str
         return 0;
     }
     lend->used_ms = env_now_ms(install->env);
-    if (lend->busy_count > 0) return 0; /* Said again while the first one is being read. */
-    struct lend_read *read = mem_alloc(sizeof(*read) + INSTALL_CHUNK_BYTES);
-    *read = (struct lend_read){.work = {read_work, read_done, .class = ENV_CLASS_LONG},
-                               .lend = lend,
-                               .offset = offset,
-                               .bytes = INSTALL_CHUNK_BYTES};
-    lend->busy_count++;
-    env_work_submit(install->env, NULL, &read->work);
+    for (unsigned i = 0; i < lend->reads_count; i++)
+        if (lend->reads[i] == offset) return 0; /* It was repeated while the first one waits. */
+    if (lend->reads_count == INSTALL_READS_MAX) return 0;
+    lend->reads[lend->reads_count++] = offset;
+    if (lend->reads_count == 1) read_begin(lend);
     return 0;
 }
 

@@ -121,6 +121,7 @@ struct seeding {
     unsigned level;
     struct store *store;           /* Of part, while it is filled. */
     struct store_install *install; /* While rows come. */
+    uint64_t taken_bytes;          /* By install. */
     struct buf entry;              /* One that is applied behind what came, */
     struct store_fetch fetch;      /* and its rows. */
     bool whole;                    /* All its rows have come, and it is not reduced yet. */
@@ -294,6 +295,7 @@ struct node {
     struct balance balance;
     struct timing timing;
     struct election_log election_log;
+    struct window bulk_window; /* The partitions write it. */
 };
 
 void node_move(struct node *node, enum node_state state); /* node.c draws which moves there are. */

@@ -102,14 +102,17 @@ static int link_begin(struct seeding *seeding, const struct seed *seed)
     if (seeding->store == NULL || seeding->install != NULL) return ERR_INVAL;
     facts_decode(&r, &facts);
     if (!reader_done(&r)) return ERR_CORRUPT;
+    seeding->taken_bytes = 0;
     return store_install_begin(seeding->store, &facts, seed->from, &seeding->install);
 }
 
-static int bytes_take(struct seeding *seeding, struct slice bytes)
+static int bytes_take(struct seeding *seeding, uint64_t offset, struct slice bytes)
 {
-    if (seeding->install == NULL) return ERR_INVAL;
+    if (seeding->install == NULL || offset < seeding->taken_bytes) return ERR_INVAL;
+    if (offset > seeding->taken_bytes) return ERR_BUSY;
     if (store_install_backlog(seeding->install) > BACKLOG_BYTES_MAX) return ERR_BUSY;
     store_install_put(seeding->install, bytes);
+    seeding->taken_bytes += bytes.len;
     return 0;
 }
 
@@ -290,7 +293,9 @@ int seed_asked(void *arg, struct slice text)
         case SEED_LINK:
             return link_begin(seeding, &seed);
         case SEED_BYTES:
-            return bytes_take(seeding, seed.bytes);
+            return bytes_take(seeding, seeding->taken_bytes, seed.bytes);
+        case SEED_BYTES_AT:
+            return bytes_take(seeding, seed.from, seed.bytes);
         case SEED_TAKE:
             return link_take(node);
         case SEED_END:

@@ -193,6 +193,7 @@ struct install_host node_install_host(struct node *node)
                                  .done = install_wants_done,
                                  .take = install_wants_take,
                                  .checkpoint = install_wants_checkpoint,
+                                 .level = &node->identity.level,
                                  .arg = node};
 }
 

@@ -21,6 +21,7 @@
 #include "raft/gate/gate.h"
 #include "raft/part/confirm.h"
 #include "raft/part/election_log.h"
+#include "raft/wire/window.h"
 
 struct part;
 
@@ -145,6 +146,7 @@ struct part_config {
     size_t unwritten_bytes; /* What may wait for the node's disk, of all partitions. */
     struct diag *diag;      /* Borrowed. */
     struct election_log *election_log; /* Borrowed. */
+    struct window *bulk_window;        /* Borrowed. For the files of all partitions. */
     struct part_host host;
 };
 
@@ -280,7 +282,8 @@ struct gate *part_gate(struct part *part); /* For status: accessors alone. */
 enum {
     PART_QUEUE_BYTES_MAX = 4 * 1024 * 1024, /* Less where many partitions are busy: part_share. */
     /* Of bulk streams (log/base/bulk.h), in the log and not committed, in all partitions that a
-     * node leads: a message waits for no more than that on its way to the disks, some 3 ms. */
+     * node leads: a message waits for no more than that on its way to the disks, some 3 ms. Between
+     * regions, a window (raft/wire/window.h) allows more. */
     PART_BULK_BYTES = 256 * 1024,
     PART_WAITING_MAX = 16384, /* Reads that wait for a round or its index. */
     PART_LOG_FACTOR = 4,      /* A log in memory of so many budgets takes no more: apply lags. */

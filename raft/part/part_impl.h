@@ -93,6 +93,8 @@ struct proposals {
     struct part_txn *refused, **refused_end; /* Told at the end of the turn. */
     size_t queue_bytes_max;                  /* With more in a queue ERR_BUSY. */
     size_t bulk_bytes_max;                   /* Of bulk streams, proposed and not committed. */
+    struct window *bulk_window;              /* The node's, for what goes beyond that. */
+    unsigned extras_count;                   /* Such entries in inflight. */
     size_t taken_bytes, take_bytes_max;      /* Since the last tick; with more ERR_BUSY. */
     bool slowed;                             /* take_bytes_max is set, for merging is behind. */
     uint64_t busy_count;                     /* Refused with ERR_BUSY. */

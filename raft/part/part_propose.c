@@ -25,6 +25,7 @@ enum {
      * trip before it is even proposed. So more may follow, evenly spaced over a commit. */
     PACED_PER_COMMIT = 8,
     PACED_MAX = UNCOMMITTED_MAX + 2 * PACED_PER_COMMIT,
+    BULK_COST_BYTES_MIN = 32 * 1024, /* In the window, so that it also bounds tiny entries. */
 };
 
 /* ---- batches ---- */
@@ -41,6 +42,8 @@ struct part_batch {
     uint64_t since_us; /* When the first one came; once proposed, when that was. */
     index_t index;     /* Once proposed. */
     term_t term;
+    struct window_ticket ticket; /* Of a proposed entry of files. */
+    bool extra; /* Only the window let it pass, so it takes no other entry's place. */
     struct part_batch *next;
 };
 
@@ -118,6 +121,8 @@ static void batch_fail(struct proposals *p, struct part_batch *batch, int err)
 {
     struct part_txn *req = batch->first;
     if (batch->index == 0) queue_leave(p, batch);
+    if (batch->ticket.bytes > 0) window_release(p->bulk_window, &batch->ticket);
+    p->extras_count -= batch->extra;
     batch_free(batch);
     while (req != NULL) {
         struct part_txn *next = req->next;
@@ -253,21 +258,21 @@ static unsigned uncommitted_count(const struct part *part)
 {
     unsigned count = 0;
     for (const struct part_batch *b = part->proposals.inflight.first; b != NULL; b = b->next)
-        if (b->index > apply_committed(part)) count++;
+        if (!b->extra && b->index > apply_committed(part)) count++;
     return count;
 }
 
 /* Paced entries add to the number in flight, but not to the bytes that may be. */
-static bool window_has_room(const struct part *part)
+static bool entries_have_room(const struct part *part)
 {
     const struct proposals *p = &part->proposals;
-    unsigned uncommitted = uncommitted_count(part);
-    if (uncommitted < UNCOMMITTED_MAX) return p->inflight.count < UNAPPLIED_MAX;
+    unsigned uncommitted = uncommitted_count(part), unapplied = p->inflight.count - p->extras_count;
+    if (uncommitted < UNCOMMITTED_MAX) return unapplied < UNAPPLIED_MAX;
     if (!lead_is_far(part) || env_timer_started(&p->pace) || uncommitted >= PACED_MAX) return false;
     size_t bytes = 0;
     for (const struct part_batch *b = p->inflight.first; b != NULL; b = b->next)
-        bytes += b->bytes;
-    return p->inflight.count - uncommitted < UNAPPLIED_MAX - UNCOMMITTED_MAX &&
+        if (!b->extra) bytes += b->bytes;
+    return unapplied - uncommitted < UNAPPLIED_MAX - UNCOMMITTED_MAX &&
            bytes < (UNCOMMITTED_MAX - 1) * (size_t)ENTRY_BYTES_MAX;
 }
 
@@ -284,7 +289,7 @@ static void pace_start(struct part *part)
 static bool log_is_ready(const struct part *part)
 {
     return lead_settled(part) && gate_ready(part->gate) && !part_disk_lags(part) &&
-           !gate_transferring(part->gate) && window_has_room(part);
+           !gate_transferring(part->gate);
 }
 
 /* Of files, proposed and not committed. */
@@ -317,12 +322,30 @@ static enum part_queue_kind kind_next(const struct part *part)
     return files && under_way <= p->bulk_bytes_max / 2 ? QUEUE_BULK : QUEUES;
 }
 
-/* The entry that is proposed next; NULL: there is none. */
-static struct part_batch *waiting_next(struct part *part)
+static size_t bulk_cost(const struct part_batch *batch)
 {
-    enum part_queue_kind kind = kind_next(part);
-    if (kind == QUEUES) return NULL;
-    struct part_batch *batch = queue_next(&part->proposals.queues[kind]);
+    return batch->bytes < BULK_COST_BYTES_MIN ? BULK_COST_BYTES_MIN : batch->bytes;
+}
+
+/* PART_BULK_BYTES do not fill a link between regions. More may follow while no message waits, and
+ * commits take no longer for it. */
+static bool extra_is_allowed(struct part *part)
+{
+    struct proposals *p = &part->proposals;
+    const struct part_queue *files = &p->queues[QUEUE_BULK];
+    if (files->bytes == 0 || p->queues[QUEUE_PROMPT].bytes > 0 || !lead_is_far(part)) return false;
+    const struct part_batch *next =
+        files->waiting.first != NULL ? files->waiting.first : files->gathering;
+    return window_has_room(p->bulk_window, part->env, bulk_cost(next));
+}
+
+/* The entry that is proposed next; NULL: there is none. */
+static struct part_batch *waiting_next(struct part *part, bool *extra)
+{
+    enum part_queue_kind kind = entries_have_room(part) ? kind_next(part) : QUEUES;
+    *extra = kind == QUEUES;
+    if (*extra && !extra_is_allowed(part)) return NULL;
+    struct part_batch *batch = queue_next(&part->proposals.queues[*extra ? QUEUE_BULK : kind]);
     if (batch->encoded.len == 0) batch_encode(part, batch);
     return batch;
 }
@@ -338,8 +361,9 @@ void propose_run(struct part *part)
 {
     struct proposals *p = &part->proposals;
     struct part_batch *batch;
+    bool extra;
     if (lead_no_space(part)) waiting_fail(part, ERR_NO_SPACE);
-    while (log_is_ready(part) && (batch = waiting_next(part)) != NULL) {
+    while (log_is_ready(part) && (batch = waiting_next(part, &extra)) != NULL) {
         index_t index;
         int err = gate_propose(part->gate, buf_bytes(&batch->encoded), &index);
         if (err != 0) return; /* changed() tells when to try again, or that leadership ended. */
@@ -353,7 +377,11 @@ void propose_run(struct part *part)
         batch->since_us = now_us;
         batch_spare(p, batch);
         inflight_push(p, batch);
-        if (lead_is_far(part)) pace_start(part);
+        batch->extra = extra;
+        p->extras_count += extra;
+        if (batch->kind == QUEUE_BULK)
+            batch->ticket = window_send(p->bulk_window, part->env, bulk_cost(batch));
+        if (lead_is_far(part) && !extra) pace_start(part);
     }
 }
 
@@ -386,6 +414,8 @@ void inflight_end(struct part *part, struct part_batch *batch, int err)
     p->commit_us = took_us;
     if (err == 0 && batch->kind == QUEUE_PROMPT)
         histogram_add(&p->times.committed, took_us, batch->txns_count);
+    if (err == 0 && batch->kind == QUEUE_BULK)
+        window_measure(p->bulk_window, part->env, &batch->ticket, WINDOW_SLACK_PERCENT);
     CHECK(batches_pop(&p->inflight) == batch);
     CHECK(err != 0 || batch->first == NULL); /* Each transaction of the entry was answered. */
     batch_fail(p, batch, ERR_UNKNOWN);
@@ -492,6 +522,7 @@ void propose_init(struct part *part)
     p->take_bytes_max = SIZE_MAX;
     batches_init(&p->inflight);
     p->bulk_bytes_max = PART_BULK_BYTES;
+    p->bulk_window = part->config.bulk_window;
     for (unsigned i = 0; i < QUEUES; i++)
         batches_init(&p->queues[i].waiting);
     p->refused_end = &p->refused;

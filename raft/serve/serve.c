@@ -285,6 +285,7 @@ static void conn_closed(struct env_conn *conn, void *arg, int err)
         serve->conns = c->next;
     serve->stats.connections_count--;
     frame_parser_free(&c->parser);
+    buf_free(&c->rows_open);
     free(c);
 }
 
@@ -482,6 +483,7 @@ void serve_abandon(struct serve *serve)
         if (c->state == CONN_OPEN) tails_conn_end(&c->tails);
         serve_requests_orphan(c);
         frame_parser_free(&c->parser);
+        buf_free(&c->rows_open);
         free(c);
     }
     tails_destroy(serve->tails);

@@ -59,7 +59,7 @@ void serve_map_changed(struct serve *serve, const struct wire_map *map);
 MUST_CHECK bool serve_adopt(struct serve *serve, struct env_conn *conn,
                             const struct link_relay *relay);
 
-/* The answer to what program `whom` asked for last; dropped when it is gone. item: borrowed. */
+/* The answer to a request of program `whom`; dropped when it is gone. item: borrowed. */
 void serve_rows(struct serve *serve, uint64_t whom, uint8_t kind, struct slice item);
 
 /* Stop listening and close all connections; partitions may end afterwards. Requests that a

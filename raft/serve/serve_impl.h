@@ -25,7 +25,7 @@ struct serve_conn {
     enum cert_role role;      /* What it may do, likewise. */
     size_t unread_bytes;      /* Its backlog, as counted last. */
     uint64_t client;          /* As in its hello. */
-    uint64_t rows_id;         /* Its question for rows that has no answer yet; 0: none. */
+    struct buf rows_open;     /* Its requests for rows that have no answer yet. */
     uint64_t heard_ms;        /* When it said something last. */
     struct request *requests; /* Open ones. */
     unsigned requests_count;
@@ -76,6 +76,9 @@ int serve_conn_close(struct serve_conn *c, int err);
 struct serve_conn *serve_connect(struct serve *serve, const struct env_address *address);
 /* After something was appended: a client that does not read is refused. */
 void serve_bound(struct serve_conn *c);
+
+/* text: borrowed until return. */
+void serve_answer_text(struct serve_conn *c, uint64_t id, int err, struct slice text);
 
 /* Each takes the body of such a frame: hands it on, or answers, or refuses the connection. Returns
  * 0, or what stops the reading of frames. body: borrowed until return. */

@@ -98,7 +98,7 @@ static void answer_heads(struct serve_conn *c, struct wire_end end, const struct
     serve_bound(c);
 }
 
-static void answer_text(struct serve_conn *c, uint64_t id, int err, struct slice text)
+void serve_answer_text(struct serve_conn *c, uint64_t id, int err, struct slice text)
 {
     if (text.len > WIRE_TEXT_BYTES_MAX) text.len = WIRE_TEXT_BYTES_MAX;
     struct wire_text_done done = {.end = {.id = id, .err = err}, .text = text};
@@ -450,43 +450,9 @@ int serve_take_ask(struct serve_conn *c, uint8_t kind, struct slice body)
         err = config->seed(config->arg, m.text);
     else
         err = config->form(config->arg, m.text, &text);
-    answer_text(c, m.id, err, buf_bytes(&text));
+    serve_answer_text(c, m.id, err, buf_bytes(&text));
     buf_free(&text);
     return 0;
-}
-
-/* ---- rows for backups ---- */
-
-/* One at a time: a program that asks again has given up what it asked before. */
-int serve_take_rows(struct serve_conn *c, struct slice body)
-{
-    const struct serve_config *config = &c->serve->config;
-    struct wire_ask m;
-    int err = wire_ask_decode(body, &m);
-    if (err != 0) return serve_refuse(c, err, "invalid request for rows");
-    if (!rights_allow(c->role, WIRE_ROWS, no_stream)) {
-        answer_text(c, m.id, ERR_ROLE, (struct slice){NULL, 0});
-        return 0;
-    }
-    c->rows_id = m.id;
-    err = config->rows(config->arg, install_program(c->client), m.text);
-    return err == 0 ? 0 : serve_refuse(c, err, "invalid request for rows");
-}
-
-void serve_rows(struct serve *serve, uint64_t whom, uint8_t kind, struct slice item)
-{
-    struct serve_conn *c = serve->conns;
-    COST(serve->stats.connections_count);
-    while (c != NULL && (c->state != CONN_OPEN || install_program(c->client) != whom))
-        c = c->next;
-    if (c == NULL || c->rows_id == 0) return;
-    struct buf text = {0};
-    uint64_t id = c->rows_id;
-    c->rows_id = 0;
-    buf_u8(&text, kind);
-    buf_put(&text, item.data, item.len);
-    answer_text(c, id, 0, buf_bytes(&text));
-    buf_free(&text);
 }
 
 /* ---- tails, signals, claims ---- */

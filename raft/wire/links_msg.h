@@ -47,6 +47,11 @@ enum link_class { LINK_MESSAGES, LINK_BULK, LINK_CLASSES };
  * ask for them in the same way, in WIRE_ROWS. */
 enum install_item { INSTALL_OPEN = 1, INSTALL_OPENED, INSTALL_READ, INSTALL_DATA, INSTALL_REFUSED };
 
+enum {
+    INSTALL_CHUNK_BYTES = 256 * 1024, /* What a READ returns, except at the end. */
+    INSTALL_READS_MAX = 32,           /* Open READs of one delta; before LEVEL_SCALE, one. */
+};
+
 /* Programs that are no node have names above all raft ids. `client`: as in its hello. */
 static inline uint64_t install_program(uint64_t client)
 {

@@ -26,6 +26,9 @@ enum seed_step {
     /* From LEVEL_SCALE on. The new cluster has `from` partitions. bytes: a u16 for each partition
      * that gets its streams from this one, at most REPARTITION_TARGETS_MAX. */
     SEED_REPARTITION,
+    /* As SEED_BYTES, with their offset in `from`, so that several may be in flight. ERR_BUSY also
+     * if earlier bytes were not taken. Nodes of version 0.2 and earlier answer ERR_CORRUPT. */
+    SEED_BYTES_AT,
     SEED_STEPS
 };
 

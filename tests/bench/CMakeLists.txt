@@ -21,6 +21,11 @@ add_library(turn-times MODULE EXCLUDE_FROM_ALL
   turn_times.c)
 target_link_libraries(turn-times PRIVATE parley_flags)
 
+# For `throughput.py`.
+add_executable(feed-load EXCLUDE_FROM_ALL
+  feed_load.c)
+target_link_libraries(feed-load PRIVATE parley_raft)
+
 # Built by `storage`.
 add_executable(history-load EXCLUDE_FROM_ALL
   history_load.c)

@@ -211,6 +211,11 @@ parley_test(repair_test parley_sim_grid
   groups/repair_test.c
   lib/people.c)
 target_link_libraries(repair_test PRIVATE parley_chat)
+parley_test(throughput_test parley_sim_grid
+  ${PROJECT_SOURCE_DIR}/admin/backup/transfer.c
+  ../raft/grid_rig.c
+  throughput_test.c)
+target_link_libraries(throughput_test PRIVATE parley_chat)
 parley_test(task_test parley_chat
   task/task_test.c)
 parley_test(db_test parley_sim_grid

@@ -19,6 +19,7 @@ set(tests ${PROJECT_SOURCE_DIR}/tests)
 soak(wal_crash "WAL_SEEDS=$seed,1000 ./wal_crash_test -j1 --filter '*/random_*'" wal_crash_test)
 soak(store_model "for s in $(seq $seed $((seed + 99))); do PARLEY_SEED=$s ./store_model_test -j1; done"
   store_model_test)
+soak(throughput "./throughput_test -j1" throughput_test)
 soak(indexer "./indexer_test -j1" indexer_test)
 soak(query "./query_test -j1" query_test)
 soak(erasure "./erasure_test -j1 && ./index_test -j1 --filter '*/no_history_*'" erasure_test index_test)

@@ -1,0 +1,42 @@
+/* raft/client/client_bulk.c -- see bulk.h. */
+#include "raft/client/client_impl.h"
+
+/* A leader confirms its leadership once at a time, so a read may wait for two of its round trips
+ * instead of one even when nothing is queued. */
+enum { READ_SLACK_PERCENT = 100 + WINDOW_SLACK_PERCENT };
+
+static struct window *window_of(const struct call *call)
+{
+    return &call->node->calls.bulk[call->kind == CALL_TXN ? CLIENT_BULK_WRITE : CLIENT_BULK_READ];
+}
+
+bool client_bulk_has_room(struct client *client, struct slice stream,
+                          enum client_bulk_direction direction, size_t bytes)
+{
+    const struct route *route = route_of(client, stream);
+    /* Requests that wait in the route are in no window yet. */
+    struct client_node *node =
+        route == NULL || route->queue.first != NULL ? NULL : route_node(route);
+    if (node == NULL) return false;
+    struct window *windows = node->calls.bulk;
+    size_t both_bytes =
+        windows[CLIENT_BULK_READ].in_flight_bytes + windows[CLIENT_BULK_WRITE].in_flight_bytes;
+    return both_bytes + bytes <= WINDOW_BYTES_MAX &&
+           window_has_room(&windows[direction], client->env, bytes);
+}
+
+void bulk_call_sent(struct call *call)
+{
+    call->ticket = window_send(window_of(call), call->client->env, call->cost);
+}
+
+void bulk_call_succeeded(struct call *call)
+{
+    window_measure(window_of(call), call->client->env, &call->ticket,
+                   call->kind == CALL_TXN ? WINDOW_SLACK_PERCENT : READ_SLACK_PERCENT);
+}
+
+void bulk_call_returned(struct call *call)
+{
+    window_release(window_of(call), &call->ticket);
+}

@@ -1,0 +1,82 @@
+/* raft/serve/serve_rows.c -- the requests of a backup for rows (WIRE_ROWS).
+ *
+ * The node answers them as it answers another node (raft/node/install.h), without request ids. So a
+ * connection keeps a list of its open requests, and a chunk finds its request by the partition,
+ * delta and offset with which both begin. Any other response ends all of them. */
+#include "raft/serve/serve_impl.h"
+
+#include "log/base/cost.h"
+
+enum { KEY_BYTES = 2 + 8 + 8, OPEN_BYTES = KEY_BYTES + 8 }; /* The key, and the request's id. */
+
+/* Where the open request with this key is; rows_open.len if there is none. */
+static size_t open_find(const struct serve_conn *c, const void *key)
+{
+    size_t at = 0;
+    while (at < c->rows_open.len && memcmp(c->rows_open.data + at, key, KEY_BYTES) != 0)
+        at += OPEN_BYTES;
+    return at;
+}
+
+static void open_remove(struct serve_conn *c, size_t at)
+{
+    struct buf *open = &c->rows_open;
+    open->len -= OPEN_BYTES;
+    memmove(open->data + at, open->data + at + OPEN_BYTES, open->len - at);
+}
+
+/* A program has given up a request that it repeats, and all requests if it opens another delta. */
+static void open_add(struct serve_conn *c, uint8_t kind, const void *key, uint64_t id)
+{
+    if (kind != INSTALL_READ) c->rows_open.len = 0;
+    size_t at = open_find(c, key);
+    if (at < c->rows_open.len)
+        open_remove(c, at);
+    else if (c->rows_open.len == (size_t)INSTALL_READS_MAX * OPEN_BYTES)
+        open_remove(c, 0);
+    buf_put(&c->rows_open, key, KEY_BYTES);
+    buf_u64(&c->rows_open, id);
+}
+
+int serve_take_rows(struct serve_conn *c, struct slice body)
+{
+    const struct serve_config *config = &c->serve->config;
+    struct wire_ask m;
+    int err = wire_ask_decode(body, &m);
+    if (err != 0) return serve_refuse(c, err, "invalid request for rows");
+    if (!rights_allow(c->role, WIRE_ROWS, (struct slice){NULL, 0})) {
+        serve_answer_text(c, m.id, ERR_ROLE, (struct slice){NULL, 0});
+        return 0;
+    }
+    const uint8_t *text = m.text.data;
+    if (m.text.len > KEY_BYTES) open_add(c, text[0], text + 1, m.id);
+    err = config->rows(config->arg, install_program(c->client), m.text);
+    return err == 0 ? 0 : serve_refuse(c, err, "invalid request for rows");
+}
+
+static void open_answer(struct serve_conn *c, size_t at, struct slice text)
+{
+    uint64_t id = get_u64(c->rows_open.data + at + KEY_BYTES);
+    open_remove(c, at);
+    serve_answer_text(c, id, 0, text);
+}
+
+void serve_rows(struct serve *serve, uint64_t whom, uint8_t kind, struct slice item)
+{
+    struct serve_conn *c = serve->conns;
+    COST(serve->stats.connections_count);
+    while (c != NULL && (c->state != CONN_OPEN || install_program(c->client) != whom))
+        c = c->next;
+    if (c == NULL) return;
+    struct buf text = {0};
+    buf_u8(&text, kind);
+    buf_put(&text, item.data, item.len);
+    if (kind == INSTALL_DATA) {
+        CHECK(item.len > KEY_BYTES);
+        size_t at = open_find(c, item.data);
+        if (at < c->rows_open.len) open_answer(c, at, buf_bytes(&text));
+    }
+    while (kind != INSTALL_DATA && c->rows_open.len > 0 && c->state == CONN_OPEN)
+        open_answer(c, 0, buf_bytes(&text));
+    buf_free(&text);
+}

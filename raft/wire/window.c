@@ -1,0 +1,66 @@
+/* raft/wire/window.c -- see window.h. */
+#include "raft/wire/window.h"
+
+static void period_check(struct window *window, struct env *env)
+{
+    int64_t period = env_wall_ms(env) / WINDOW_PERIOD_MS;
+    if (period == window->period) return;
+    window->period = period;
+    window->size_bytes = window->peak_bytes = 0;
+    window->base_stale = true;
+}
+
+bool window_has_room(struct window *window, struct env *env, size_t bytes)
+{
+    period_check(window, env);
+    return window->in_flight_bytes + bytes <= window->size_bytes;
+}
+
+struct window_ticket window_send(struct window *window, struct env *env, size_t bytes)
+{
+    CHECK(bytes <= UINT32_MAX);
+    struct window_ticket ticket = {env_now_us(env), (uint32_t)bytes, window->in_flight_bytes == 0};
+    period_check(window, env);
+    window->in_flight_bytes += bytes;
+    if (window->peak_bytes < window->in_flight_bytes) window->peak_bytes = window->in_flight_bytes;
+    return ticket;
+}
+
+/* Only a request that waited behind no other one can show that the link has become longer. */
+static void base_update(struct window *window, const struct window_ticket *ticket, uint64_t took_us)
+{
+    bool replaces = window->base_us == 0 || (window->base_stale && ticket->alone);
+    if (replaces) window->base_stale = false;
+    if (replaces || took_us < window->base_us) window->base_us = took_us;
+}
+
+/* Over one round trip, these steps multiply the window by target_us / took_us. */
+void window_measure(struct window *window, struct env *env, const struct window_ticket *ticket,
+                    unsigned slack_percent)
+{
+    period_check(window, env);
+    /* Nothing was sent in this period yet, so the queue of the last one is still draining. */
+    if (ticket->bytes == 0 || window->peak_bytes == 0) return;
+    uint64_t took_us = env_now_us(env) - ticket->sent_us + 1;
+    base_update(window, ticket, took_us);
+    uint64_t target_us = window->base_us + window->base_us * slack_percent / 100;
+    size_t size = window->size_bytes;
+    if (took_us > target_us) {
+        size_t less = ticket->bytes * (took_us - target_us) / took_us;
+        window->size_bytes = less < size ? size - less : 0;
+        return;
+    }
+    if (size < window->in_flight_bytes) size = window->in_flight_bytes;
+    size += ticket->bytes * (target_us - took_us) / took_us;
+    /* A window that is not used has not been tested, so it must not keep growing. */
+    size_t limit = window->peak_bytes + window->peak_bytes * slack_percent / 100 + ticket->bytes;
+    if (limit > WINDOW_BYTES_MAX) limit = WINDOW_BYTES_MAX;
+    window->size_bytes = size < limit ? size : limit;
+}
+
+void window_release(struct window *window, struct window_ticket *ticket)
+{
+    CHECK(window->in_flight_bytes >= ticket->bytes);
+    window->in_flight_bytes -= ticket->bytes;
+    *ticket = (struct window_ticket){0};
+}
