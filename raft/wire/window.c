@@ -8,6 +8,7 @@ static void period_check(struct window *window, struct env *env)
     window->period = period;
     window->size_bytes = window->peak_bytes = 0;
     window->base_stale = true;
+    window->settled = false;
 }
 
 bool window_has_room(struct window *window, struct env *env, size_t bytes)
@@ -34,7 +35,8 @@ static void base_update(struct window *window, const struct window_ticket *ticke
     if (replaces || took_us < window->base_us) window->base_us = took_us;
 }
 
-/* Over one round trip, these steps multiply the window by target_us / took_us. */
+/* Over one round trip, these steps multiply the window by target_us / took_us. Until it has met a
+ * queue it grows twice as fast, but at most doubles, as in TCP's slow start. */
 void window_measure(struct window *window, struct env *env, const struct window_ticket *ticket,
                     unsigned slack_percent)
 {
@@ -47,13 +49,15 @@ void window_measure(struct window *window, struct env *env, const struct window_
     size_t size = window->size_bytes;
     if (took_us > target_us) {
         size_t less = ticket->bytes * (took_us - target_us) / took_us;
+        window->settled = true;
         window->size_bytes = less < size ? size - less : 0;
         return;
     }
     if (size < window->in_flight_bytes) size = window->in_flight_bytes;
-    size += ticket->bytes * (target_us - took_us) / took_us;
+    size_t more = (window->settled ? 1u : 2u) * (target_us - took_us) * ticket->bytes / took_us;
+    size += more < ticket->bytes ? more : ticket->bytes;
     /* A window that is not used has not been tested, so it must not keep growing. */
-    size_t limit = window->peak_bytes + window->peak_bytes * slack_percent / 100 + ticket->bytes;
+    size_t limit = 2 * window->peak_bytes;
     if (limit > WINDOW_BYTES_MAX) limit = WINDOW_BYTES_MAX;
     window->size_bytes = size < limit ? size : limit;
 }

@@ -29,6 +29,7 @@ struct window {
     size_t peak_bytes; /* The most that was in flight in this period. */
     uint64_t base_us;  /* The response time without a queue; 0: unknown. */
     bool base_stale;   /* It was measured in an earlier period. */
+    bool settled;      /* A response was late in this period, so the window grows more slowly. */
     int64_t period;
 };
 

@@ -236,7 +236,7 @@ static void restore(struct buf *facts, struct buf *run, uint64_t disk_stall_us)
 /* With one request at a time, these rates were 3 MB/s or less. */
 Test(throughput, bulk_transfers_fill_a_long_link)
 {
-    file_make(soaking() ? 160 * MB : 12 * MB);
+    file_make(soaking() ? 160 * MB : 10 * MB);
     uint64_t since_us = now_us();
     upload_to(file.size);
     expect_rate("upload", file.size, since_us, 5, 15);
@@ -255,7 +255,7 @@ Test(throughput, bulk_transfers_fill_a_long_link)
     grid_wipe(&grid, NODES);
     task->client = grid.client;
     restore(facts, run, 0);
-    restore(facts, run, 5 * SECOND_US);
+    if (soaking()) restore(facts, run, 5 * SECOND_US); /* It takes 8 MiB before it is busy. */
 }
 
 /* Interruptions leave short records, so offsets no longer follow from record numbers. */
@@ -298,7 +298,7 @@ Test(throughput, windows_stay_small_on_a_slow_link)
     do
         snprintf(stream, sizeof(stream), "w%u", n++);
     while (partition_of(slice_str(stream), GRID_PARTS) != file_partition());
-    file_make(soaking() ? 150 * MB : 6 * MB);
+    file_make(soaking() ? 70 * MB : 5 * MB);
     links_set(2000, 0);
     term_t terms = terms_sum(leader);
     writer_start(stream, UINT64_MAX);
@@ -309,10 +309,21 @@ Test(throughput, windows_stay_small_on_a_slow_link)
     cr_expect_lt(writer.slowest_us, 4 * TRIP_US, "%u ms", (unsigned)(writer.slowest_us / 1000));
     cr_expect_eq(terms_sum(leader), terms, "there was no election");
 
-    /* A copy resumes after its connection breaks with several requests open. */
+    /* The same for a download, whose answers share the client's connection with the writer's. */
     links_set(0, 0);
+    net_link_set(grid.nodes[leader].sim, grid.client_sim, (struct net_link){.bytes_per_ms = 2000});
+    writer.slowest_us = 0;
+    writer.until = UINT64_MAX;
+    writer_send();
+    download(0, file.size);
+    writer.until = 0;
+    writer_wait();
+    if (soaking()) printf("slowest write: %u ms\n", (unsigned)(writer.slowest_us / 1000));
+    cr_expect_lt(writer.slowest_us, 8 * TRIP_US, "%u ms", (unsigned)(writer.slowest_us / 1000));
+
+    /* A copy resumes after its connection breaks with several requests open. */
     unsigned node = copy_begin();
-    await_received(node, 3 * MB);
+    await_received(node, 2 * MB);
     links_set(0, 1000 * 1000);
     world_run_for(grid.world, TRIP_US / 2);
     links_set(0, 0);

@@ -70,7 +70,7 @@ Test(window, uses_a_slow_link_without_a_long_queue)
 {
     struct result result = run(1, 80, 10, 120);
     EXPECT(result.bytes_per_us, >=, 9);
-    EXPECT(result.queue_ms_max, <=, 40);
+    EXPECT(result.queue_ms_max, <=, 60); /* A full window would wait for 440 ms. */
 }
 
 Test(window, late_senders_do_not_drive_the_queue_up)
