@@ -145,9 +145,11 @@ bool watch_sees(struct watch *watch, bool (*damaged)(void *arg, unsigned node), 
     for (unsigned i = 0; i < watch->grid->nodes_count; i++) {
         incarnation_note(watch, i);
         if (disk_queue_grows(watch, i, out, bytes)) return true;
-        for (part_t p = 0; p < watch->grid->parts_count; p++) {
+        struct node_view view = {0};
+        if (watch->grid->nodes[i].node != NULL) node_view(watch->grid->nodes[i].node, &view);
+        for (part_t p = 0; p < watch->grid->parts_count && view.identity != NULL; p++) {
             struct watched *w = &watch->parts[p];
-            struct part *part = grid_part(watch->grid, i, p);
+            struct part *part = view.parts[p];
             if (part == NULL) continue;
             if (leader_differs(watch, w, part, i + 1, out, bytes)) return true;
             if (term_went_back(w, part, i + 1, out, bytes)) return true;

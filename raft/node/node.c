@@ -256,7 +256,6 @@ void node_view(struct node *node, struct node_view *out)
     out->parts = node->member.parts;
     out->wal = node->member.wal;
     out->links = node->member.links;
-    if (node->member.mover != NULL) out->cold = node_cold_status(node);
     out->seen = node->past.seen;
     out->round_trip_ms = timing_measured_ms(&node->timing);
 }

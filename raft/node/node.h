@@ -125,9 +125,10 @@ struct node_view {
     bool restoring;          /* It has part of a restore's data, and no cluster yet. */
     const struct node *node; /* For node_key_usage. */
     uint64_t backup_ms;      /* Unix time of the last verified backup; 0: none is known here. */
-    struct cold_status cold;
-    uint32_t round_trip_ms; /* To the farthest peer, as measured. */
+    uint32_t round_trip_ms;  /* To the farthest peer, as measured. */
 };
 void node_view(struct node *node, struct node_view *out);
+/* The node must be a member of a cluster. This looks at every partition, unlike node_view. */
+struct cold_status node_cold_status(const struct node *node);
 
 #endif /* RAFT_NODE_NODE_H_ */

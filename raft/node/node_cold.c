@@ -36,6 +36,7 @@ void node_cold_tick(struct node *node)
 
 struct cold_status node_cold_status(const struct node *node)
 {
+    if (node->member.mover == NULL) return (struct cold_status){0};
     struct cold_status status = {.health = monitor_health(node->member.monitor)};
     uint64_t now_ms = env_now_ms(node->env), since_ms = now_ms;
     mover_stats(node->member.mover, &status.mover);

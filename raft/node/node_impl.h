@@ -101,7 +101,6 @@ void local_abandon(struct node *node); /* env is gone; local_close follows. */
 
 void node_cold_open(struct node *node); /* The partitions are open. */
 void node_cold_tick(struct node *node);
-struct cold_status node_cold_status(const struct node *node);
 
 /* ---- node_form.c: coming to take part in a cluster ---- */
 

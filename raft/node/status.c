@@ -301,7 +301,7 @@ static json_t *data_keys_json(const struct node_view *view)
 
 static json_t *cold_json(const struct node_view *view)
 {
-    const struct cold_status *cold = &view->cold;
+    const struct cold_status status = node_cold_status(view->node), *cold = &status;
     const struct cold_bucket *bucket = view->config->cold_bucket;
     char lost[COLD_NAME_TEXT_BYTES];
     cold_name_text(&cold->health->lost_object, lost);

@@ -328,7 +328,8 @@ void status_metrics(const struct node_view *view, struct buf *out)
            "this node has no replica of partition 0.",
            view->backup_ms / 1000);
     regions_metrics(view, out);
-    cold_metrics(&view->cold, out);
+    struct cold_status cold = node_cold_status(view->node);
+    cold_metrics(&cold, out);
     wal_metrics(view->wal, out);
     times_metrics(view, out);
     parts_metrics(view, out);
