@@ -10,12 +10,16 @@ foreach(name init_test status_test)
   target_compile_definitions(${name} PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 endforeach()
 
-foreach(name advice_test copy_test levels_test move_test resize_test zones_test)
+foreach(name advice_test copy_test groups_test levels_test move_test resize_test zones_test)
   script_test(${name} release)
 endforeach()
 add_test(NAME advice_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/advice_test soak)
 parley_needs(advice_soak release)
 parley_soak(advice_soak)
+add_test(NAME groups_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/groups_test soak)
+set_tests_properties(groups_soak PROPERTIES TIMEOUT 900)
+parley_needs(groups_soak release)
+parley_soak(groups_soak)
 
 # An earlier release beside today's: built once from the history; skipped where that is missing.
 add_test(NAME levels_build COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/levels_test build)
