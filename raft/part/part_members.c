@@ -49,11 +49,25 @@ static bool is_well(struct part *part, uint64_t id)
     return id == part->config.self || (caught_up(part, id) && gate_answers(part->gate, id));
 }
 
+/* Like is_well, but it does not turn false between two heartbeats. */
+static bool is_working(struct part *part, uint64_t id)
+{
+    return id == part->config.self ||
+           (caught_up(part, id) && part->host.room(part->host.arg, id) > 0);
+}
+
 static bool has_role(const struct group *group, uint64_t id, enum gate_role role)
 {
     for (size_t i = 0; i < group->count; i++)
         if (group->members[i].id == id) return group->members[i].role == role;
     return false;
+}
+
+static bool is_leaving(const struct part_members *map, uint64_t id)
+{
+    for (unsigned i = 0; i < map->staying_count; i++)
+        if ((uint8_t)map->staying[i] == (uint8_t)id) return false;
+    return replica_generation(id) <= map->version;
 }
 
 /* Of the staying nodes: how many have this role, and are well. */
@@ -69,14 +83,29 @@ static unsigned staying_well(const struct group *group, enum gate_role role)
 
 /* ---- nodes that stay ---- */
 
-/* A sole voter takes a second one only when the third can follow at once. */
+/* Whether three healthy voters are about to be joined by at least two that replace some of them. */
+static bool swaps_several(const struct group *group)
+{
+    unsigned voters_count = 0, leaving_count = 0;
+    for (size_t i = 0; i < group->count; i++) {
+        if (group->members[i].role != GATE_VOTER) continue;
+        if (!is_working(group->part, group->members[i].id)) return false;
+        voters_count++;
+        leaving_count += is_leaving(group->map, group->members[i].id);
+    }
+    return voters_count == 3 && leaving_count >= 2 && group->map->staying_count >= 3;
+}
+
+/* A sole voter takes a second one only when the third can follow at once. In a move, three
+ * voters take a fourth only when the fifth can follow: a new replica often shares a machine or a
+ * zone with an old one, and four voters do not survive the loss of two. */
 static bool may_promote(const struct group *group)
 {
     unsigned voters_count = 0;
     for (size_t i = 0; i < group->count; i++)
         if (group->members[i].role == GATE_VOTER) voters_count++;
-    return voters_count > 1 || group->map->staying_count < 3 ||
-           staying_well(group, GATE_STANDBY) >= 2;
+    bool needs_pair = (voters_count <= 1 && group->map->staying_count >= 3) || swaps_several(group);
+    return !needs_pair || staying_well(group, GATE_STANDBY) >= 2;
 }
 
 /* What is to be done next for the node whose replica is to be `id`; *on: to which raft id. */
@@ -105,13 +134,6 @@ static enum step staying_step(const struct group *group, uint64_t id, uint64_t *
 
 /* ---- nodes that leave ---- */
 
-static bool is_leaving(const struct part_members *map, uint64_t id)
-{
-    for (unsigned i = 0; i < map->staying_count; i++)
-        if ((uint8_t)map->staying[i] == (uint8_t)id) return false;
-    return replica_generation(id) <= map->version;
-}
-
 /* Without it there are as many voters as the map wants, and a majority of them is well. A voter
  * that is down may be back long before its successor has the data. */
 static bool does_without(const struct group *group, uint64_t id)
@@ -136,8 +158,7 @@ static uint64_t leaving_next(const struct group *group)
         uint64_t id = group->members[i].id;
         if (!is_leaving(group->map, id)) continue;
         if (group->members[i].role != GATE_VOTER) return id;
-        bool works = caught_up(part, id) && part->host.room(part->host.arg, id) > 0;
-        if ((spare || !works) && does_without(group, id)) return id;
+        if ((spare || !is_working(part, id)) && does_without(group, id)) return id;
     }
     return 0;
 }

@@ -254,6 +254,24 @@ Test(grid_place, a_leaving_voter_that_is_down_stays_until_its_heir_votes)
     end();
 }
 
+/* Four voters could be on three machines, and would not survive the loss of the shared one. */
+Test(grid_place, two_new_replicas_get_their_votes_together)
+{
+    unsigned node = begin(1, 5);
+    part_t part = part_of_writer();
+    const struct replicas *row = &grid.resizing.req.plan.to.parts[part];
+    unsigned other = node;
+    for (unsigned i = 0; i < row->count; i++)
+        if (!row->at[i].leaving && row->at[i].node != node + 1) other = row->at[i].node - 1u;
+    decide(RESIZE_DRAIN, 1u << node | 1u << other);
+    unsigned next = heir();
+    grid_crash(&grid, next, SIM_KILL);
+    cr_assert_not(world_run_until(grid.world, is_done, NULL, 3 * SECOND_US));
+    cr_expect_eq(voters_count_of(grid_part(&grid, leader_of(part), part)), 3);
+    grid_start(&grid, next);
+    end();
+}
+
 Test(grid_place, an_heir_that_dies_for_good_is_removed)
 {
     unsigned node = begin(1, 5);
