@@ -282,6 +282,7 @@ static int map_new(const struct cli *cli, const struct cli_link *link, const str
     int rv = map_make(cli, fresh, 0, map);
     if (rv == 0) *out = map_json(map);
     if (rv == 0 && !output_is_json()) group_report_print_map(map);
+    fflush(stdout);
     free(map);
     return rv;
 }
