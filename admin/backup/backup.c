@@ -261,6 +261,7 @@ static int chains_check(struct backing *backing)
             rv = chain_extend(&backing->reader, (part_t)i, backup->number + 1, UINT64_MAX,
                               &backup->parts[i]);
     }
+    chain_forget_files(&backing->reader);
     return rv;
 }
 

@@ -126,21 +126,43 @@ static int file_adopt(struct chain_reader *reader, part_t part, uint64_t number,
     return err;
 }
 
+/* The position of the partition's first file, or of where it would be. */
+static size_t files_start(const struct chain_reader *reader, part_t part)
+{
+    size_t low = 0, high = reader->files_count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (reader->files[middle].part < part)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 int chain_extend(struct chain_reader *reader, part_t part, uint64_t first, uint64_t last,
                  struct backup_part *chain)
 {
     char path[BACKUP_PATH_BYTES];
     const struct backup_folder *folder = reader->folder;
-    uint64_t *numbers;
-    unsigned count;
-    int err = backup_rows_numbers(folder->env, folder->path, part, &numbers, &count), rv = 0;
+    int err = reader->files != NULL ? 0
+                                    : backup_rows_files(folder->env, folder->path, &reader->files,
+                                                        &reader->files_count);
     if (err != 0) return folder_fail(folder, folder->path, err);
-    for (unsigned i = 0; i < count && rv == 0; i++) {
-        if (numbers[i] < first || numbers[i] > last) continue;
-        backup_rows_path(path, folder->path, numbers[i], part);
-        err = file_adopt(reader, part, numbers[i], chain);
-        if (err != 0 && !folder_is_damage(folder, err)) rv = folder_fail(folder, path, err);
+    for (size_t i = files_start(reader, part);
+         i < reader->files_count && reader->files[i].part == part; i++) {
+        uint64_t number = reader->files[i].number;
+        if (number < first || number > last) continue;
+        backup_rows_path(path, folder->path, number, part);
+        err = file_adopt(reader, part, number, chain);
+        if (err != 0 && !folder_is_damage(folder, err)) return folder_fail(folder, path, err);
     }
-    free(numbers);
-    return rv;
+    return 0;
+}
+
+void chain_forget_files(struct chain_reader *reader)
+{
+    free(reader->files);
+    reader->files = NULL;
+    reader->files_count = 0;
 }

@@ -15,6 +15,9 @@ struct chain_reader {
     void (*each_row)(void *arg, const struct row *row); /* For chain_verify; may be NULL. */
     void *arg;
     uint64_t read_bytes;
+    /* Private. The folder is listed only once, because it can have a million files. */
+    struct backup_file *files;
+    size_t files_count;
 };
 
 /* Read the whole file and check it against link. Returns 0 or an ERR_*. */
@@ -35,5 +38,7 @@ MUST_CHECK int chain_trim(struct chain_reader *reader, part_t part, struct backu
  * or an exit code after its message. */
 MUST_CHECK int chain_extend(struct chain_reader *reader, part_t part, uint64_t first, uint64_t last,
                             struct backup_part *chain);
+/* Call this after the last chain_extend. The reader can still be used. */
+void chain_forget_files(struct chain_reader *reader);
 
 #endif /* ADMIN_BACKUP_CHAIN_H_ */

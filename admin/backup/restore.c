@@ -438,6 +438,7 @@ int restore_plan_backup(struct restoring *restoring, const char *folder)
         restoring->sources[i].complete_ms = backup->time_ms;
         if (options->salvage) rv = part_salvage(restoring, &reader, (part_t)i);
     }
+    chain_forget_files(&reader);
     return rv;
 }
 

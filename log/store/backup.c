@@ -196,7 +196,6 @@ int backup_numbers(struct env *env, const char *dir, struct backup_numbers *out)
 }
 
 struct lists {
-    const char *suffix; /* What follows the number in the wanted names. */
     uint64_t *numbers;
     unsigned count;
 };
@@ -205,8 +204,7 @@ static void list_gather(void *arg, const char *name)
 {
     struct lists *lists = arg;
     uint64_t number;
-    if (name_parse(name, &number) == NAME_OTHER) return;
-    if (strcmp(name + strspn(name, "0123456789"), lists->suffix) != 0) return;
+    if (name_parse(name, &number) != NAME_LIST) return;
     lists->numbers = mem_resize(lists->numbers, (lists->count + 1) * sizeof(lists->numbers[0]));
     lists->numbers[lists->count++] = number;
 }
@@ -217,10 +215,9 @@ static int number_order(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
-static int numbers_find(struct env *env, const char *dir, const char *suffix, uint64_t **numbers,
-                        unsigned *count)
+int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned *count)
 {
-    struct lists lists = {.suffix = suffix};
+    struct lists lists = {0};
     int err = env_dir_list(env, dir, list_gather, &lists);
     if (err != 0) {
         free(lists.numbers);
@@ -232,17 +229,32 @@ static int numbers_find(struct env *env, const char *dir, const char *suffix, ui
     return 0;
 }
 
-int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned *count)
+static void rows_gather(void *arg, const char *name)
 {
-    return numbers_find(env, dir, ".backup", numbers, count);
+    struct backup_file file = {0};
+    if (name_parse(name, &file.number) != NAME_ROWS) return;
+    file.part = (part_t)strtoul(strchr(name, '-') + 1, NULL, 10);
+    buf_put(arg, &file, sizeof(file));
 }
 
-int backup_rows_numbers(struct env *env, const char *dir, part_t part, uint64_t **numbers,
-                        unsigned *count)
+static int file_order(const void *a, const void *b)
 {
-    char suffix[16];
-    snprintf(suffix, sizeof(suffix), "-%03u.rows", (unsigned)part);
-    return numbers_find(env, dir, suffix, numbers, count);
+    const struct backup_file *x = a, *y = b;
+    return x->part != y->part ? x->part - y->part : number_order(&x->number, &y->number);
+}
+
+int backup_rows_files(struct env *env, const char *dir, struct backup_file **files, size_t *count)
+{
+    struct buf found = {0};
+    int err = env_dir_list(env, dir, rows_gather, &found);
+    if (err == 0) {
+        *count = found.len / sizeof(**files);
+        *files = mem_alloc(found.len + 1);
+        if (*count > 0) memcpy(*files, found.data, found.len);
+        qsort(*files, *count, sizeof(**files), file_order);
+    }
+    buf_free(&found);
+    return err;
 }
 
 static void name_gather(void *arg, const char *name)

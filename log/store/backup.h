@@ -76,9 +76,13 @@ struct backup_numbers {
 MUST_CHECK int backup_numbers(struct env *env, const char *dir, struct backup_numbers *out);
 /* The numbers of all lists, oldest first; the caller frees *numbers. */
 MUST_CHECK int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned *count);
-/* The same for the rows files of one partition. */
-MUST_CHECK int backup_rows_numbers(struct env *env, const char *dir, part_t part,
-                                   uint64_t **numbers, unsigned *count);
+struct backup_file {
+    uint64_t number;
+    part_t part;
+};
+/* All rows files, ordered by partition and then by number; the caller frees *files. */
+MUST_CHECK int backup_rows_files(struct env *env, const char *dir, struct backup_file **files,
+                                 size_t *count);
 /* Delete what was not written to its end. */
 void backup_tidy(struct env *env, const char *dir);
 

@@ -244,15 +244,33 @@ Test(sealed, half_a_file_is_no_backup)
 {
     struct backup_numbers numbers;
     file_put("/data/00000004-000.rows.new", slice_str("half"));
+    file_put("/data/00000005-1023.rows.new", slice_str("half"));
     file_put("/data/notes.txt", slice_str("an operator's"));
     cr_assert_eq(backup_numbers(env, "/data", &numbers), 0);
-    cr_expect(numbers.list == 0 && numbers.any == 4);
+    cr_expect(numbers.list == 0 && numbers.any == 5);
     backup_tidy(env, "/data");
     cr_assert_eq(backup_numbers(env, "/data", &numbers), 0);
     cr_expect_eq(numbers.any, 0);
     struct env_file *file;
     cr_assert_eq(env_file_open(env, "/data/notes.txt", ENV_READ, &file), 0);
     env_file_close(env, file);
+}
+
+Test(sealed, rows_files_are_listed_by_partition_and_number)
+{
+    static const char *const names[] = {"/data/00000002-1023.rows", "/data/00000010-102.rows",
+                                        "/data/00000002-102.rows", "/data/00000002.backup",
+                                        "/data/00000011-102.rows.new"};
+    struct backup_file *files;
+    size_t count;
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
+        file_put(names[i], slice_str("x"));
+    cr_assert_eq(backup_rows_files(env, "/data", &files, &count), 0);
+    cr_assert_eq(count, 3);
+    cr_expect(files[0].part == 102 && files[0].number == 2);
+    cr_expect(files[1].part == 102 && files[1].number == 10);
+    cr_expect(files[2].part == 1023 && files[2].number == 2);
+    free(files);
 }
 
 Test(sealed, an_older_key_opens_its_files_and_is_not_used_for_new_ones)
