@@ -100,7 +100,8 @@ static void answer_heads(struct serve_conn *c, struct wire_end end, const struct
 
 void serve_answer_text(struct serve_conn *c, uint64_t id, int err, struct slice text)
 {
-    if (text.len > WIRE_TEXT_BYTES_MAX) text.len = WIRE_TEXT_BYTES_MAX;
+    /* The status of a node with 1,024 partitions takes about 1 MiB. */
+    if (text.len > FRAME_BYTES_MAX / 2) text.len = FRAME_BYTES_MAX / 2;
     struct wire_text_done done = {.end = {.id = id, .err = err}, .text = text};
     struct buf *out = env_conn_out(c->serve->env, c->conn);
     size_t at = frame_begin(out, WIRE_TEXT_DONE);

@@ -451,7 +451,7 @@ int wire_text_done_decode(struct slice body, struct wire_text_done *m)
 {
     struct reader r = reader_of(body);
     end_decode(&r, &m->end);
-    m->text = read_slice(&r, WIRE_TEXT_BYTES_MAX);
+    m->text = read_slice(&r, FRAME_BYTES_MAX);
     return done(&r);
 }
 
