@@ -57,6 +57,9 @@ parley_test(compact_test parley_sim
 parley_test(bulk_test parley_sim
   bulk_test.c
   store_rig.c)
+parley_test(repartition_test parley_sim
+  repartition_test.c
+  store_rig.c)
 parley_test(trim_test parley_sim
   store_rig.c
   trim_test.c)

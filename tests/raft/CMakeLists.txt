@@ -45,6 +45,9 @@ parley_test(tls_test parley_raft
   tls_test.c)
 parley_test(identity_test parley_raft
   identity_test.c)
+parley_test(map_test parley_sim_grid
+  map_test.c
+  ${CMAKE_SOURCE_DIR}/tests/log/store_rig.c)
 parley_test(wire_test parley_raft
   wire_test.c)
 parley_fuzz(wire_fuzz parley_raft 100000

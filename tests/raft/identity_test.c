@@ -180,9 +180,9 @@ Test(identity, the_first_line_of_a_folder_is_its_level)
     free(text);
     cr_assert_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), 0, "%s", why);
     cr_expect_eq(got.level, 2);
-    dir_put(&dir, "identity", 16, slice_str("9"));
+    dir_put(&dir, "identity", 16, slice_str("99\n"));
     cr_expect_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), ERR_VERSION);
-    cr_expect(strstr(why, "level 9") != NULL, "%s", why);
+    cr_expect(strstr(why, "level 99") != NULL, "%s", why);
 }
 
 Test(identity, fields_of_later_builds_are_passed_on)

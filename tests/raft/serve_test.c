@@ -20,7 +20,7 @@ struct raw {
     bool opened, closed;
     unsigned kinds[256]; /* How many frames of each kind came. */
     int error;           /* Of the last ERROR frame. */
-    char words[128];
+    char words[256];
     struct wire_txn_done txn;
     struct wire_welcome welcome;
     struct wire_end ended; /* The body of the last TAIL_ENDED frame. */
@@ -146,6 +146,35 @@ Test(serve, a_client_of_another_version_is_refused)
     wire_hello_encode(&(struct wire_hello){7, 9, 0, 9}, &body);
     say(WIRE_HELLO, buf_bytes(&body));
     buf_free(&body);
+    expect_refused(ERR_VERSION);
+}
+
+static void grow_to(unsigned nodes_count)
+{
+    struct wire_map map = served.map;
+    map.version += nodes_count;
+    for (; map.nodes_count < nodes_count; map.nodes_count++)
+        map.nodes[map.nodes_count] = (struct wire_node){
+            (uint8_t)(map.nodes_count + 1), {"10.9.9.9", (uint16_t)(map.nodes_count + 1)}};
+    serve_map_changed(served.nodes[0].serve, &map);
+    world_run_for(served.world, 10000);
+}
+
+Test(serve, an_old_client_is_served_until_the_cluster_outgrows_its_limits)
+{
+    greet(0);
+    grow_to(LEGACY_NODES_MAX);
+    cr_expect(raw.kinds[WIRE_MAP] == 2 && !raw.closed);
+    grow_to(LEGACY_NODES_MAX + 1);
+    cr_expect_eq(raw.kinds[WIRE_MAP], 2);
+    expect_refused(ERR_VERSION);
+}
+
+Test(serve, an_old_client_is_not_welcomed_to_a_large_cluster)
+{
+    grow_to(NODES_MAX);
+    greet(0);
+    cr_expect_eq(raw.kinds[WIRE_WELCOME], 0);
     expect_refused(ERR_VERSION);
 }
 

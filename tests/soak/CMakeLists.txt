@@ -72,6 +72,10 @@ set_tests_properties(availability_soak harness_soak harness_gray_soak race_soak
 soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
 soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/run backup/backup_damage_test $PWD/parley"
   release parley)
+foreach(scenario Feeds Large Groups)
+  string(TOLOWER ${scenario} name)
+  soak(restore_${name} "${tests}/admin/run backup/repartition_test $PWD/parley ${scenario}" release parley)
+endforeach()
 soak(seaweedfs "${tests}/admin/run backup/seaweedfs_test $PWD/parley" release parley chatd)
 
 # The chat layer and the web client.
@@ -96,7 +100,7 @@ foreach(name IN LISTS fuzz_targets)
 endforeach()
 
 # Cold history in MinIO, as an operator uses it.
-foreach(scenario Cluster Erasure Losses Restores Sweeps Uploads)
+foreach(scenario Cluster Erasure Losses Restores Repartitions Sweeps Uploads)
   string(TOLOWER ${scenario} name)
   soak(cold_${name} "${tests}/admin/run cold/cold_history_test $PWD/parley ${scenario}" release sanitized parley)
 endforeach()

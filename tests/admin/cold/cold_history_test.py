@@ -446,6 +446,28 @@ class Restores(Scenario):
         self.assert_history()
 
 
+class Repartitions(Scenario):
+    OPTIONS = ["--encrypt-at-rest"]
+
+    def test_new_partitions_read_rewrite_and_recall_the_old_objects(self):
+        status = self.move()
+        parley("backup", WORK / "backup")
+        self.delete(10)
+        parley("backup", "revocations", WORK / "backup")
+        self.dev("--fresh", "--restore", WORK / "backup", "--partitions", 40, "--nodes", 1, "--fronts", 1,
+                 "--port", PORT, *BUCKET, *self.OPTIONS)
+        self.assertEqual(poll("cold", "status")["rules"], status["rules"])
+        self.assert_history()
+        rewritten = self.move(91)
+        self.assertEqual((rewritten["records"], rewritten["pieces"] - rewritten["inherited_pieces"]),
+                         (status["records"], 1))
+        self.verify()
+        parley("cold", "recall")
+        self.stop_store()
+        self.restart()
+        self.assert_history()
+
+
 class Sweeps(Scenario):
     def sweep(self, *options, after="1s"):
         result = json.loads(parley("cold", "sweep", "--after", after, *CREDENTIALS, *options, "--json"))

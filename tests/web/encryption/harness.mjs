@@ -99,11 +99,11 @@ export class World {
     }
 
     /** Replaces the cluster with the last backup. Devices stay offline until their connect(). */
-    async restore() {
+    async restore(options) {
         for (const device of this.devices) device.disconnect();
         await this.cluster.stop();
         this.tokens.clear();
-        this.cluster = await Cluster.start({ ...this.options, restore: this.backupDir });
+        this.cluster = await Cluster.start({ ...this.options, ...options, restore: this.backupDir });
     }
 }
 

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 
 import { World } from './harness.mjs';
 
-test('all messages are readable after a restore', async (t) => {
+test('all messages are readable after a restore into more partitions', async (t) => {
     const world = await World.start();
     t.after(() => world.stop());
     const [alice, bob] = await world.people('alice', 'bob');
@@ -23,7 +23,7 @@ test('all messages are readable after a restore', async (t) => {
     for (const device of [bob, phone])
         assert.deepEqual(await device.read(c), ['kept', 'lost', 'resent']);
 
-    await world.restore();
+    await world.restore({ partitions: 32 });
     for (const device of [alice, phone, carol]) await device.connect();
     const again = await alice.send(c, 'resent', { id: resent.id });
     assert.ok(
