@@ -33,6 +33,8 @@ static const struct row ROWS[] = {
     ROW("rooms", "gauge", rooms, "Chats that clients of this front-end are subscribed to."),
     ROW("people", "gauge", people,
         "Users connected to this front-end, plus users whose presence this front-end watches."),
+    ROW("feeds", "gauge", feeds,
+        "Feeds that this front-end processes for background jobs. Each partition has two."),
     ROW("hellos_total", "counter", hellos, "Connections that authenticated."),
     ROW("refusals_total", "counter", refusals, "Requests and tokens rejected."),
     ROW("put_off_total", "counter", put_off, "Low-priority updates delayed or dropped under load."),

@@ -17,6 +17,7 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/env/lockstep.h"
+#include "raft/client/assignment.h"
 #include "raft/client/restored.h"
 #include "raft/tls/tls.h"
 
@@ -29,6 +30,7 @@ enum {
     SAY_AGAIN_MS = 60 * 1000,
     STOP_MS = 5000,
     STOP_POLL_MS = 50,
+    HANDOVER_MS = 1500, /* A batch of notifications takes at most a second. */
     DRAIN_PER_SECOND_MIN = 100,
 };
 
@@ -97,6 +99,20 @@ static void set_page_policy(struct transport *transport, const struct front_conf
                         config->files.bucket.origin);
 }
 
+static void announce_skills(struct worker *worker)
+{
+    const struct front_config *config = worker->front->config;
+    assignment_set_skills(worker->jobs.assignment,
+                          (config->apps.apns.server != NULL ? SKILL_APNS : 0) |
+                              (config->apps.fcm.server != NULL ? SKILL_FCM : 0) |
+                              (config->mail.server != NULL ? SKILL_MAIL : 0));
+}
+
+static unsigned feeds_held(const struct worker *worker)
+{
+    return worker->jobs.assignment == NULL ? 0 : assignment_feeds_held(worker->jobs.assignment);
+}
+
 static void worker_tick(struct env_timer *timer)
 {
     struct worker *worker = CONTAINER_OF(timer, struct worker, told.tick);
@@ -104,6 +120,7 @@ static void worker_tick(struct env_timer *timer)
     stats.rooms = HASH_COUNT(worker->rooms.by_chat);
     stats.people = HASH_COUNT(worker->people);
     stats.events = worker->rooms.events;
+    stats.feeds = feeds_held(worker);
     stats.s3_failures = worker->jobs.s3.failures;
     stats.transport = transport_stats(worker->transport);
     stats.tick_ms = env_now_ms(worker->env);
@@ -123,6 +140,7 @@ static void worker_tick(struct env_timer *timer)
     transport_origins(worker->transport, (const char *const *)front->config->origins,
                       front->config->origins_count);
     set_page_policy(worker->transport, front->config);
+    if (worker->jobs.assignment != NULL) announce_skills(worker);
     worker->diag.level = front->config->logging.level;
     worker->jobs.s3.bucket = &front->config->files.bucket;
     worker->jobs.s3.quiet_ms = 0; /* Who has mended a setting is told if it is still wrong. */
@@ -163,6 +181,8 @@ static void worker_end(struct worker *worker)
     people_destroy(worker);
     for (unsigned i = 0; i < worker->jobs.count; i++)
         worker->jobs.list[i]->stop(worker->jobs.states[i]);
+    if (worker->jobs.assignment != NULL) assignment_close(worker->jobs.assignment);
+    worker->jobs.assignment = NULL;
     outgoing_destroy(worker->jobs.outgoing);
     worker->jobs.outgoing = worker->jobs.s3.outgoing = NULL;
     org_close(worker);
@@ -177,7 +197,9 @@ static void stop_poll(struct env_timer *timer)
     bool late = env_now_ms(worker->env) >= worker->stop.at_ms;
     bool busy = signins->open + signins->hashing + signins->mailing + worker->stop.searching > 0;
     worker->stop.late = late;
-    if ((worker->sessions != NULL && !late) || busy) {
+    bool handing_over = feeds_held(worker) > 0 && client_is_serving(worker->client) &&
+                        env_now_ms(worker->env) < worker->stop.handover_ms;
+    if ((worker->sessions != NULL && !late) || busy || handing_over) {
         env_timer_start(worker->env, timer, STOP_POLL_MS);
         return;
     }
@@ -222,6 +244,8 @@ static void stop_asked(uv_async_t *async)
     say_drain(worker);
     visits_stop(worker);
     worker->stop.at_ms = env_now_ms(worker->env) + STOP_MS;
+    worker->stop.handover_ms = env_now_ms(worker->env) + HANDOVER_MS;
+    if (worker->jobs.assignment != NULL) assignment_leave(worker->jobs.assignment);
     unsigned rate = transport_conns(worker->transport) * 1000 / (STOP_MS / 2);
     transport_drain(worker->transport, rate < DRAIN_PER_SECOND_MIN ? DRAIN_PER_SECOND_MIN : rate);
     env_timer_start(worker->env, &worker->stop.timer, STOP_POLL_MS);
@@ -254,6 +278,9 @@ static void jobs_begin(struct worker *worker, const struct job *const jobs[], un
     CHECK(count <= JOBS_MAX);
     worker->jobs.list = jobs;
     worker->jobs.count = count;
+    if (count == 0) return;
+    worker->jobs.assignment = assignment_open(worker->client, slice_str(JOBS_STREAM));
+    announce_skills(worker);
     for (unsigned i = 0; i < count; i++)
         worker->jobs.states[i] = jobs[i]->begin(worker);
 }

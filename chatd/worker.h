@@ -30,9 +30,10 @@
 #include "log/env/diag.h"
 #include "log/env/env_uv.h"
 
-struct ledger;  /* chatd/limits/ledger.h */
-struct lookers; /* chatd/search/lookers.h */
-struct oidc;    /* chatd/sso/oidc.h */
+struct assignment; /* raft/client/assignment.h */
+struct ledger;     /* chatd/limits/ledger.h */
+struct lookers;    /* chatd/search/lookers.h */
+struct oidc;       /* chatd/sso/oidc.h */
 
 /* What all workers read and nobody changes: new settings are another one, see worker_renew. */
 struct front {
@@ -55,6 +56,7 @@ struct front {
 struct worker_stats {
     uint64_t hellos, refusals, frames, sends, pushes, lagged, sessions;
     uint64_t rooms, people, s3_failures;
+    uint64_t feeds;               /* Those whose lease it holds. */
     uint64_t put_off;             /* News told late, or typing not at all. load.c writes it. */
     uint64_t limited;             /* Refused for a rate. rates.c writes it. */
     uint64_t work_ns, throttled;  /* Charged to users; times that one waited. budget.c's. */
@@ -94,6 +96,7 @@ struct worker_stop {
     bool under_way;
     atomic_bool late; /* Any thread: what has yet to ask another server does not. */
     uint64_t at_ms;
+    uint64_t handover_ms; /* Until then it waits for its feeds to be released. */
     struct env_timer timer;
     unsigned searching; /* Searches that run elsewhere are waited for. op_search.c writes it. */
 };
@@ -116,12 +119,15 @@ struct job {
     void (*end)(void *state);  /* The client is gone. */
 };
 enum { JOBS_MAX = 8 };
+/* What a front-end has the settings for. Front-ends send each other these numbers. */
+enum job_skill { SKILL_APNS = 1, SKILL_FCM = 2, SKILL_MAIL = 4 };
 struct worker_jobs {
     struct outgoing *outgoing; /* Asks servers that users name. */
     struct s3 s3;
     unsigned links;                /* Previews under way. op_link.c writes it. */
     unsigned index_next;           /* Which front-end is asked to search, */
     uint64_t index_quiet_ms;       /* and until when the log says no more of them: find_remote.c. */
+    struct assignment *assignment; /* Which front-end has which share of the jobs. */
     const struct job *const *list; /* NULL: another worker has them. */
     unsigned count;
     void *states[JOBS_MAX];

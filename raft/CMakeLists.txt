@@ -45,6 +45,7 @@ add_library(parley_raft STATIC
   gate/gate_trim.c
   gate/gate_view.c
   gate/gate_vote.c
+  client/assignment.c
   client/client.c
   client/client_answer.c
   client/client_backup.c

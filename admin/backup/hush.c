@@ -6,6 +6,17 @@
 #include "chatd/bots/relay.h"
 #include "raft/client/restored.h"
 
+static int retries_hush(struct task *task, part_t part)
+{
+    struct slice stream = task_format(task, "%s%u", PUSH_RETRY_STREAM, (unsigned)part);
+    struct stream_head head;
+    int err = db_head(task, stream, &head);
+    if (err != 0 || head.version == 0) return err;
+    struct db_txn *txn = db_txn(task, stream);
+    txn->txn.forget = head.version;
+    return sync_commit(txn);
+}
+
 static int push_hush(struct cli_link *link, part_t part)
 {
     struct client_changed now = {.part = part, .since = INT64_MAX};
@@ -13,7 +24,8 @@ static int push_hush(struct cli_link *link, part_t part)
     int err = sync_changed(link->task, &now, NULL, NULL);
     if (err != 0) return err;
     client_feed_skip(link->client, slice_str(PUSH_FEED), &now, &write.request);
-    return task_wait(link->task);
+    err = task_wait(link->task);
+    return err != 0 ? err : retries_hush(link->task, part);
 }
 
 /* Call each for the attributes with this prefix. What it allocates is freed when it returns. */

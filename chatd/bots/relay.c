@@ -2,8 +2,9 @@
  *
  * A relay does one thing at a time, and relay_step picks the next:
  *
+ *     it is assigned to others           release the lease after the current page
  *     nothing is new                     wait for the group's tail
- *     another front-end holds the lease  wait until it expires
+ *     another front-end holds the lease  wait until it expires, or that front-end is gone
  *     no lease, or it expires soon       write the lease and the progress
  *     no events in memory                read a page
  *     otherwise                          post the first event; on failure, record it and back off
@@ -22,10 +23,12 @@
 #include "chatd/db/watch.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/rpc/rpc.h"
+#include "raft/client/assignment.h"
 
 enum {
     LEASE_MS = 30 * 1000,    /* Longer than a request takes. */
     RENEW_MS = 15 * 1000,    /* How long before its expiry a lease is renewed. */
+    STANDBY_MS = 10 * 1000,  /* The standby leaves a free lease to the primary for this long. */
     BACKOFF_FIRST_MS = 1000, /* It doubles with each failure. */
     BACKOFF_MAX_MS = 10 * 60000,
     RETRY_MS = 1000, /* After a request to the log store has failed. */
@@ -56,6 +59,9 @@ struct relay {
     bool gone; /* The webhook was deleted: it is freed once it is not busy. */
     struct lease lease;
     struct client_txn lease_txn;
+    enum assignment_role role;
+    int64_t noticed_ms; /* When the standby found events waiting; 0: none are. */
+    int64_t keep_ms;    /* A standby that took over keeps the lease until then. */
     unsigned failures_count;
     int64_t backoff_until_ms;
     struct env_timer timer;
@@ -79,6 +85,7 @@ struct relays {
     struct worker *worker;
     uint64_t self; /* Identifies this front-end in leases. */
     struct db_watch watch;
+    struct assignment_watch assignment_watch;
     struct relay *by_id;
     bool loaded; /* The watch has caught up. */
     bool stopped;
@@ -144,20 +151,21 @@ static void lease_written(struct client_txn *txn, int err, const struct outcome 
     (void)after_ms;
     bool written = err == 0 && outcome->status == 0;
     if (written) {
-        relay->lease.version = outcome->version;
+        if (relay->lease.version < outcome->version) relay->lease.version = outcome->version;
         relay->lease.written = relay->lease.done; /* Nothing was posted meanwhile. */
-    } else if (relay->lease.owner == relay->all->self) {
+    } else if (relay->lease.owner == relay->all->self || relay->lease.owner == ASSIGNMENT_NOBODY) {
+        relay->lease.owner = relay->all->self; /* A release that failed is repeated. */
         relay->lease.until_ms = 0; /* The watch reports the holder, if it has not done so yet. */
     }
     relay_idle(relay, written ? 0 : RETRY_MS);
 }
 
-/* Take or renew the lease, for pause_ms plus LEASE_MS. */
-static void lease_write(struct relay *relay, int64_t pause_ms)
+/* The lease lasts for pause_ms plus LEASE_MS. A successor infers the pause from that. */
+static void lease_write_as(struct relay *relay, uint64_t owner, int64_t pause_ms)
 {
     struct lease *lease = &relay->lease;
     struct buf value = {0};
-    lease->owner = relay->all->self;
+    lease->owner = owner;
     lease->until_ms = now_of(relay) + pause_ms + LEASE_MS;
     buf_u64(&value, lease->owner);
     buf_u64(&value, (uint64_t)lease->until_ms);
@@ -177,6 +185,42 @@ static void lease_write(struct relay *relay, int64_t pause_ms)
     buf_free(&value);
 }
 
+/* Take or renew the lease. */
+static void lease_write(struct relay *relay, int64_t pause_ms)
+{
+    lease_write_as(relay, relay->all->self, pause_ms);
+}
+
+static void lease_release(struct relay *relay)
+{
+    int64_t pause_ms = relay->backoff_until_ms - now_of(relay);
+    lease_write_as(relay, ASSIGNMENT_NOBODY, pause_ms > 0 ? pause_ms : 0);
+}
+
+/* When this front-end may take the lease from another. */
+static int64_t lease_free_ms(struct relay *relay)
+{
+    const struct lease *lease = &relay->lease;
+    int64_t free_ms = lease->until_ms;
+    if (assignment_gone(relay->worker->jobs.assignment, lease->owner))
+        free_ms = lease->failing_ms != 0 ? lease->until_ms - LEASE_MS : 0;
+    if (relay->role == ASSIGNED_PRIMARY) return free_ms;
+    if (relay->noticed_ms == 0) relay->noticed_ms = now_of(relay);
+    return (free_ms > relay->noticed_ms ? free_ms : relay->noticed_ms) + STANDBY_MS;
+}
+
+static void lease_take(struct relay *relay)
+{
+    int64_t wait_ms = lease_free_ms(relay) - now_of(relay);
+    if (wait_ms > 0) {
+        relay_wait(relay, wait_ms);
+        return;
+    }
+    if (relay->role == ASSIGNED_STANDBY)
+        relay->keep_ms = now_of(relay) + ASSIGNMENT_STANDBY_HOLD_MS;
+    lease_write(relay, 0);
+}
+
 static void lease_changed(struct relay *relay, const struct item_view *item)
 {
     struct reader r = reader_of(item->value);
@@ -192,6 +236,7 @@ static void lease_changed(struct relay *relay, const struct item_view *item)
     lease.written = lease.done;
     if (lease.done < relay->lease.done) lease.done = relay->lease.done;
     relay->lease = lease;
+    relay->noticed_ms = 0;
     relay->unsent.len = 0;
     relay_step(relay);
 }
@@ -482,17 +527,24 @@ static void relay_step(struct relay *relay)
         return;
     }
     if (!relay->all->loaded || relay->url == NULL) return;
-    if (relay->tail == NULL)
+    enum assignment_role role =
+        assignment_role(relay->worker->jobs.assignment, slice_str(relay->id), 0);
+    if (role != relay->role) relay->keep_ms = 0;
+    relay->role = role;
+    if (ours && role != ASSIGNED_PRIMARY && now_ms >= relay->keep_ms && relay->unsent.len == 0)
+        lease_release(relay);
+    else if (!ours && role == ASSIGNED_NONE)
+        close_tail(relay);
+    else if (relay->tail == NULL)
         relay->tail = client_tail_open(relay->worker->client, relay->to.chat, TAIL_HEADS,
                                        (struct tail_position){0, 0}, false, &CHAT, relay);
     else if (relay->head <= lease->done && !(ours && lease->done > lease->written))
         return;
-    else if (!ours && lease->until_ms > now_ms)
-        relay_wait(relay, lease->until_ms - now_ms +
-                              (int64_t)env_random_below(relay->worker->env, RETRY_MS));
-    else if (ours && relay->backoff_until_ms > now_ms)
+    else if (!ours)
+        lease_take(relay);
+    else if (relay->backoff_until_ms > now_ms)
         relay_wait(relay, relay->backoff_until_ms - now_ms);
-    else if (!ours || lease->until_ms < now_ms + RENEW_MS)
+    else if (lease->until_ms < now_ms + RENEW_MS)
         lease_write(relay, 0);
     else if (relay->unsent.len > 0)
         post_next(relay);
@@ -548,15 +600,25 @@ static void hooks_item(void *watch, const struct item_view *item)
     }
 }
 
+static void step_all(struct relays *relays)
+{
+    struct relay *relay, *next;
+    HASH_ITER(hh, relays->by_id, relay, next) relay_step(relay);
+}
+
+static void assignment_changed(struct assignment_watch *watch)
+{
+    step_all(CONTAINER_OF(watch, struct relays, assignment_watch));
+}
+
 /* The first head follows all attributes that existed when the watch started. */
 static void hooks_head(void *watch, const struct stream_head *head)
 {
     struct relays *relays = CONTAINER_OF(watch, struct relays, watch);
-    struct relay *relay, *next;
     (void)head;
     if (relays->loaded) return;
     relays->loaded = true;
-    HASH_ITER(hh, relays->by_id, relay, next) relay_step(relay);
+    step_all(relays);
 }
 
 static void *relays_begin(struct worker *worker)
@@ -565,12 +627,14 @@ static void *relays_begin(struct worker *worker)
         .item = hooks_item, .head = hooks_head, .ended = db_watch_retry};
     struct relays *relays = mem_alloc(sizeof(*relays));
     *relays = (struct relays){.worker = worker,
-                              .self = env_random(worker->env),
+                              .self = assignment_self(worker->jobs.assignment),
+                              .assignment_watch.changed = assignment_changed,
                               .watch = {.env = worker->env,
                                         .client = worker->client,
                                         .stream = slice_str(HOOKS_STREAM),
                                         .handlers = &HOOKS}};
     db_watch_start(&relays->watch);
+    assignment_watch(worker->jobs.assignment, &relays->assignment_watch);
     return relays;
 }
 
@@ -580,6 +644,7 @@ static void relays_stop(void *state)
     struct relay *relay, *next;
     relays->stopped = true;
     db_watch_stop(&relays->watch);
+    list_remove(&relays->assignment_watch.link);
     HASH_ITER(hh, relays->by_id, relay, next) close_tail(relay);
 }
 

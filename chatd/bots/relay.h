@@ -3,7 +3,7 @@
  * Each webhook is a bot in the group, so members see that it reads there, and removing the bot ends
  * it. Events are posted one at a time and in order, each until the server answers 2xx. Delivery is
  * at least once, with an id that identifies duplicates (chatd/bots/signature.h). The front-end that
- * holds the webhook's lease delivers; another takes over when the lease expires.
+ * holds the webhook's lease delivers. The lease follows the assignment (raft/client/assignment.h).
  * Format: HOOKS_TARGET is a struct relay_to. HOOKS_PROGRESS is u64 the lease's holder, u64 its
  *         expiry, varint the last delivered event, u64 since when deliveries fail.
  * Thread: the worker's.

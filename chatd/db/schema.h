@@ -359,6 +359,11 @@ enum { OIDC_SESSION_LOGIN = 1 };
  * user was listed, in decimal. */
 #define WAITERS_STREAM "sys/push/mail"
 
+/* <partition>: its unfinished notifications, from LEVEL_SCALE on (chatd/notify/retries.h). */
+#define PUSH_RETRY_STREAM "sys/push/retry/"
+#define PUSH_RETRY_FENCE "fence" /* Rewritten with every change. It sorts before the others. */
+#define PUSH_RETRY "r/"          /* <topic as 16 hex digits>: struct retry. */
+
 /* ---- The organization ---- */
 
 #define ORG_STREAM "sys/org"
@@ -414,6 +419,9 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define RULE_STREAMS "keep/"
 
 /* ---- Feeds: durable readers of all that a partition commits (raft/client/client_feed.c) ---- */
+
+/* Stores nothing: front-ends send heartbeats as signals (raft/client/assignment.h). */
+#define JOBS_STREAM "sys/jobs"
 
 #define FEED_STREAM "sys/feed/" /* <feed>/<partition>; written by the log client. */
 #define FEED_CURSOR "cursor"    /* How far the feed has been processed. */

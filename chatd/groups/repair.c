@@ -56,6 +56,7 @@ struct repair_partition {
 
 struct repair {
     struct scheduler scheduler; /* Its own, so that repairs and requests never share stacks. */
+    struct assignment *assignment;
     unsigned partitions_count;
     struct repair_partition *partitions;
     struct env_timer cold_timer; /* Starts the next pass over the cold list. */
@@ -362,16 +363,17 @@ static void open_feeds(void *arg, int err)
     for (unsigned i = 0; i < repair->partitions_count; i++) {
         struct repair_partition *partition = &repair->partitions[i];
         partition->scheduler = &repair->scheduler;
-        partition->feed =
-            client_feed_open(client, slice_str(LISTS_FEED), (part_t)i, &FEED, partition);
+        partition->feed = assignment_feed_open(repair->assignment, slice_str(LISTS_FEED), (part_t)i,
+                                               0, &FEED, partition);
     }
 }
 
 /* ---- starting and stopping ---- */
 
-struct repair *repair_create(struct env *env, struct client *client)
+struct repair *repair_create(struct env *env, struct client *client, struct assignment *assignment)
 {
     struct repair *repair = mem_zero(sizeof(*repair));
+    repair->assignment = assignment;
     repair->scheduler = (struct scheduler){
         .env = env, .client = client, .stacks_max = PARTITIONS_MAX * (1 + PARALLEL_MAX) + 1};
     env_timer_init(&repair->cold_timer, start_cold_pass);
@@ -400,7 +402,7 @@ void repair_destroy(struct repair *repair)
 
 static void *job_begin(struct worker *worker)
 {
-    return repair_create(worker->env, worker->client);
+    return repair_create(worker->env, worker->client, worker->jobs.assignment);
 }
 
 static void job_stop(void *repair)

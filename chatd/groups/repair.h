@@ -8,18 +8,19 @@
  * - A deleted message's files are removed unless another message has them (chatd/files/gc.h).
  * A feed gives each such event to one worker of the cluster, which writes whatever is missing.
  *
- * Borrows: env and client. Thread: the loop's. Errors: a repair is retried until it succeeds.
+ * Borrows: env, client and assignment. Thread: the loop's.
+ * Errors:  a repair is retried until it succeeds.
  * Bounds:  8 repairs at a time for each partition. Tests: repair_test, directory_test. */
 #ifndef CHATD_GROUPS_REPAIR_H_
 #define CHATD_GROUPS_REPAIR_H_
 
-#include "raft/client/client.h"
+#include "raft/client/assignment.h"
 
 extern const struct job REPAIR_JOB; /* See chatd/worker.h. */
 
 struct repair;
 
-struct repair *repair_create(struct env *env, struct client *client);
+struct repair *repair_create(struct env *env, struct client *client, struct assignment *assignment);
 /* Start no more repairs. Call this before client_destroy. */
 void repair_stop(struct repair *repair);
 /* Call this once the client is gone. NULL is allowed. */

@@ -17,6 +17,8 @@ target_sources(parley_chat PRIVATE
   push.c
   reads.c
   recipient.c
+  resume.c
+  retries.c
   service.c
   subscribers.c
   unread.c

@@ -48,6 +48,7 @@ struct delivery {
     } backlog[BACKLOG_MAX];
     unsigned count;
     struct env_timer pause;
+    int64_t due_ms;                    /* When the pause ends, by the wall clock. */
     struct buf value;                  /* The subscription attribute's value. */
     uint64_t version, checked_version; /* Its version now, and at the access check. */
     struct unread *unread;
@@ -86,17 +87,42 @@ static void backlog_remove(struct delivery *delivery, unsigned at)
             (delivery->count - at) * sizeof(delivery->backlog[0]));
 }
 
+/* This must precede the release of a batch, which lets the feed move on. */
+static void note_latest(struct delivery *delivery, bool save)
+{
+    const struct news *news = delivery->backlog[delivery->count - 1].news;
+    int64_t now_ms = env_wall_ms(delivery->deliveries->worker->env);
+    const struct retry retry = {
+        .topic = delivery->topic,
+        .user = delivery->user,
+        .device = slice_from(delivery->key, strlen(USER_PUSH_DEVICE)),
+        .chat = news_chat(news),
+        .seq = news->seq,
+        .withdrawal = news->withdrawal,
+        .tries = delivery->tries,
+        .due_ms = delivery->step == DELIVERY_PAUSED ? delivery->due_ms : now_ms};
+    retries_note(delivery->deliveries->retries, &retry, save);
+}
+
+static void note_finished(struct delivery *delivery)
+{
+    const struct news *news = delivery->backlog[delivery->count - 1].news;
+    retries_finish(delivery->deliveries->retries, news_chat(news), delivery->topic, news->seq);
+}
+
 static void backlog_add(struct delivery *delivery, struct news *news)
 {
     bool paused = delivery->step == DELIVERY_PAUSED;
     if (delivery->count > 0 && delivery->backlog[delivery->count - 1].news->seq > news->seq) return;
-    if (paused || delivery->count == BACKLOG_MAX) backlog_remove(delivery, delivery->count - 1);
-    bool awaited = !news->withdrawal && !paused &&
+    if ((paused && delivery->count > 0) || delivery->count == BACKLOG_MAX)
+        backlog_remove(delivery, delivery->count - 1);
+    bool awaited = news->batch != NULL && news->batch->arg != NULL && !paused &&
                    !service_down(&delivery->place, now_of(delivery->deliveries));
     delivery->backlog[delivery->count].news = news;
     delivery->backlog[delivery->count++].batch = awaited ? news->batch : NULL;
     news_use(news);
     if (awaited) batch_use(news->batch);
+    note_latest(delivery, paused || (!awaited && !news->withdrawal));
 }
 
 /* It must be in no queue or list. */
@@ -110,6 +136,7 @@ static void delivery_free(struct delivery *delivery)
         free(delivery->share);
     }
     service_leave(&deliveries->services, &delivery->place);
+    if (delivery->count > 0) note_finished(delivery);
     while (delivery->count > 0)
         backlog_remove(delivery, 0);
     if (delivery->unread != NULL) unread_release(delivery->unread);
@@ -151,6 +178,7 @@ static void pause_over(struct env_timer *timer)
 /* The first notification in the backlog is done. */
 static void delivery_next(struct delivery *delivery)
 {
+    if (delivery->count == 1) note_finished(delivery);
     backlog_remove(delivery, 0);
     delivery->tries = 0;
     if (delivery->count > 0)
@@ -159,13 +187,21 @@ static void delivery_next(struct delivery *delivery)
         delivery_free(delivery);
 }
 
+static void pause_begin(struct delivery *delivery, uint64_t pause_ms)
+{
+    struct env *env = delivery->deliveries->worker->env;
+    delivery->step = DELIVERY_PAUSED;
+    delivery->due_ms = env_wall_ms(env) + (int64_t)pause_ms;
+    env_timer_start(env, &delivery->pause, pause_ms);
+}
+
 static void pause_for(struct delivery *delivery, uint64_t pause_ms)
 {
+    pause_begin(delivery, pause_ms);
+    note_latest(delivery, true);
     while (delivery->count > 1)
         backlog_remove(delivery, 0);
     backlog_release(delivery, 0);
-    delivery->step = DELIVERY_PAUSED;
-    env_timer_start(delivery->deliveries->worker->env, &delivery->pause, pause_ms);
 }
 
 /* Retry the latest notification after a backoff of at least asked_ms. */
@@ -433,6 +469,23 @@ static struct delivery *delivery_create(struct deliveries *deliveries, struct sl
     return delivery;
 }
 
+/* A new delivery continues the backoff of the front-end that had its topic before. */
+static void inherit_backoff(struct delivery *delivery, const struct retry *saved)
+{
+    int64_t wait_ms = saved->due_ms - env_wall_ms(delivery->deliveries->worker->env);
+    delivery->tries = saved->tries < TRIES_MAX ? saved->tries : TRIES_MAX - 1;
+    if (wait_ms <= 0) return;
+    service_cancel(&delivery->deliveries->services, &delivery->place);
+    pause_begin(delivery, wait_ms < BACKOFF_MS_MAX ? (uint64_t)wait_ms : BACKOFF_MS_MAX);
+}
+
+/* After a takeover, the feed may repeat a message that is older than the saved notification. */
+static bool is_outdated(const struct news *news, const struct retry *saved)
+{
+    return news->seq < saved->seq ||
+           (news->seq == saved->seq && saved->withdrawal && !news->withdrawal);
+}
+
 void delivery_send(struct deliveries *deliveries, const struct addressee *to, struct news *news)
 {
     struct subscription subscription;
@@ -441,7 +494,13 @@ void delivery_send(struct deliveries *deliveries, const struct addressee *to, st
     CHECK(subscription_decode(to->value, &subscription) == 0);
     uint64_t topic = topic_of(to, &subscription, news);
     HASH_FIND(hh, deliveries->by_topic, &topic, sizeof(topic), delivery);
-    if (delivery == NULL) delivery = delivery_create(deliveries, to->user, &subscription, topic);
+    if (delivery == NULL) {
+        struct retry saved;
+        bool inherited = retries_find(deliveries->retries, news_chat(news), topic, &saved);
+        if (inherited && is_outdated(news, &saved)) return;
+        delivery = delivery_create(deliveries, to->user, &subscription, topic);
+        if (inherited && delivery != NULL) inherit_backoff(delivery, &saved);
+    }
     if (delivery == NULL) {
         stats_of(deliveries, subscription.way)->dropped++;
         return;
@@ -456,13 +515,29 @@ void delivery_send(struct deliveries *deliveries, const struct addressee *to, st
     backlog_add(delivery, news);
 }
 
+static void delivery_cancel(struct delivery *delivery)
+{
+    if (delivery->step == DELIVERY_QUEUED)
+        service_cancel(&delivery->deliveries->services, &delivery->place);
+    if (delivery->step == DELIVERY_QUEUED || delivery->step == DELIVERY_PAUSED)
+        delivery_free(delivery);
+}
+
+void delivery_abandon(struct deliveries *deliveries, uint64_t topic)
+{
+    struct delivery *delivery;
+    HASH_FIND(hh, deliveries->by_topic, &topic, sizeof(topic), delivery);
+    if (delivery != NULL) delivery_cancel(delivery);
+}
+
 /* ---- opening and closing ---- */
 
 void deliveries_open(struct deliveries *deliveries, struct worker *worker,
-                     const struct subscribers *subscribers)
+                     const struct subscribers *subscribers, struct retries *retries)
 {
     *deliveries = (struct deliveries){.worker = worker,
                                       .subscribers = subscribers,
+                                      .retries = retries,
                                       .fcm = {.worker = worker, .fetched = token_fetched}};
     env_timer_init(&deliveries->turn, deliveries_turn);
 }
@@ -473,13 +548,7 @@ void deliveries_stop(struct deliveries *deliveries)
     struct delivery *delivery, *next;
     deliveries->stopped = true;
     env_timer_stop(deliveries->worker->env, &deliveries->turn);
-    HASH_ITER(hh, deliveries->by_topic, delivery, next)
-    {
-        if (delivery->step == DELIVERY_QUEUED)
-            service_cancel(&deliveries->services, &delivery->place);
-        if (delivery->step == DELIVERY_QUEUED || delivery->step == DELIVERY_PAUSED)
-            delivery_free(delivery);
-    }
+    HASH_ITER(hh, deliveries->by_topic, delivery, next) delivery_cancel(delivery);
 }
 
 void deliveries_close(struct deliveries *deliveries)

@@ -9,7 +9,8 @@
  * Every attempt begins with a permit (chatd/live/permit.h) for the device and the message, so a
  * retry never reaches someone who lost access meanwhile, and never carries a deleted message.
  * A device needs only the latest notification of a chat, so a later one replaces one that is
- * paused, both here and at the provider (see `topic` in struct notice). Thread: the worker's.
+ * paused, both here and at the provider (see `topic` in struct notice). The latest one is
+ * reported to retries.h, which saves it if it takes long. Thread: the worker's.
  * Bounds: DELIVERIES_MAX, half of that for services that are down, and DELIVERIES_USER_MAX for one
  *         user. Further ones are dropped, and counted. */
 #ifndef CHATD_NOTIFY_DELIVERY_H_
@@ -17,6 +18,7 @@
 
 #include "chatd/notify/apns.h"
 #include "chatd/notify/fcm_access.h"
+#include "chatd/notify/retries.h"
 #include "chatd/notify/service.h"
 #include "chatd/notify/unread.h"
 
@@ -34,6 +36,7 @@ struct worker;
 struct deliveries {
     struct worker *worker;
     const struct subscribers *subscribers;
+    struct retries *retries;
     struct delivery *by_topic;
     struct user_share *shares; /* By user. */
     struct services services;
@@ -46,7 +49,7 @@ struct deliveries {
 };
 
 void deliveries_open(struct deliveries *deliveries, struct worker *worker,
-                     const struct subscribers *subscribers);
+                     const struct subscribers *subscribers, struct retries *retries);
 void deliveries_stop(
     struct deliveries *deliveries); /* Before outgoing_destroy. No new request starts. */
 void deliveries_close(struct deliveries *deliveries); /* After it. */
@@ -62,5 +65,7 @@ struct addressee {
 /* Notify the device. The news's batch waits for the provider's first answer, unless the provider is
  * down. */
 void delivery_send(struct deliveries *deliveries, const struct addressee *to, struct news *news);
+/* Another front-end continues the delivery, so end it here unless an attempt is under way. */
+void delivery_abandon(struct deliveries *deliveries, uint64_t topic);
 
 #endif /* CHATD_NOTIFY_DELIVERY_H_ */

@@ -1,6 +1,7 @@
 /* chatd/notify/digest.c -- see digest.h.
  *
- * Invariant: every user in the queue has a timer, or has the task, which ends by setting it. */
+ * Invariant: every user in the queue has a timer, is parked, or has the task, which ends by
+ * setting the timer. */
 #include "chatd/notify/digest.h"
 
 #include "chatd/accounts/email.h"
@@ -198,6 +199,16 @@ static int64_t send_if_due(struct task *task, struct pending_digest *digest)
     return send_digest(task, digest) ? 0 : state->progress.claimed_ms;
 }
 
+/* The standby checks too, so that it knows when the user was last active if the primary dies. The
+ * claim decides which of them sends. */
+static bool park_unassigned(struct digests *all, struct slice user)
+{
+    if (assignment_role(all->worker->jobs.assignment, user, SKILL_MAIL) != ASSIGNED_NONE)
+        return false;
+    digest_queue_park(&all->queue, user);
+    return true;
+}
+
 static void start_next(void *arg);
 
 static void digest_main(struct task *task, void *arg)
@@ -220,6 +231,7 @@ static void start_next(void *arg)
     while (!all->busy && !worker->stop.under_way &&
            digest_queue_next(&all->queue, next.user, &next.queued_version)) {
         struct slice user = slice_str(next.user);
+        if (park_unassigned(all, user)) continue;
         bool can_send = worker->front->config->mail.server != NULL;
         all->busy = can_send && worker->org.known &&
                     recipient_last_active(all->recipients, user, &next.active_ms);
@@ -239,9 +251,15 @@ static void user_queued(void *arg, struct slice user, int64_t queued_ms)
 {
     struct digests *all = arg;
     int64_t active_ms;
+    if (park_unassigned(all, user)) return;
     if (all->worker->front->config->mail.server != NULL)
         (void)recipient_last_active(all->recipients, user, &active_ms);
     digest_queue_schedule(&all->queue, user, queued_ms + delay_ms(all->worker));
+}
+
+static void assignment_changed(struct assignment_watch *watch)
+{
+    digest_queue_unpark(&CONTAINER_OF(watch, struct digests, watch)->queue);
 }
 
 void digests_open(struct digests *all, struct worker *worker, struct recipients *recipients)
@@ -250,9 +268,12 @@ void digests_open(struct digests *all, struct worker *worker, struct recipients 
     *all = (struct digests){.worker = worker, .recipients = recipients};
     recipients->digests = &all->queue;
     digest_queue_open(&all->queue, worker->env, worker->client, &QUEUE, all);
+    all->watch.changed = assignment_changed;
+    assignment_watch(worker->jobs.assignment, &all->watch);
 }
 
 void digests_stop(struct digests *all)
 {
+    list_remove(&all->watch.link);
     digest_queue_stop(&all->queue);
 }

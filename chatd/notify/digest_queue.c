@@ -13,6 +13,8 @@ struct queued_user {
     struct digest_queue *queue;
     struct queued_user *prev, *next; /* In queue->due. Otherwise prev is NULL. */
     uint64_t version;
+    int64_t queued_ms;
+    bool parked;
     struct env_timer timer;
     char user[ID_BYTES_MAX + 1];
 };
@@ -52,6 +54,20 @@ void digest_queue_schedule(struct digest_queue *queue, struct slice user, int64_
     if (entry == NULL) return;
     unschedule(entry);
     env_timer_start(queue->watch.env, &entry->timer, wait_ms > 0 ? (uint64_t)wait_ms : 0);
+}
+
+void digest_queue_park(struct digest_queue *queue, struct slice user)
+{
+    find(queue, user)->parked = true;
+}
+
+void digest_queue_unpark(struct digest_queue *queue)
+{
+    for (struct queued_user *entry = queue->by_user; entry != NULL; entry = entry->hh.next) {
+        if (!entry->parked) continue;
+        entry->parked = false;
+        queue->handlers->added(queue->arg, slice_str(entry->user), entry->queued_ms);
+    }
 }
 
 bool digest_queue_next(struct digest_queue *queue, char user[ID_BYTES_MAX + 1], uint64_t *version)
@@ -99,11 +115,12 @@ static void list_item(void *watch, const struct item_view *item)
         if (item->dropped) entry_free(entry);
     } else if (!item->dropped && id_valid(item->key)) {
         entry = mem_zero(sizeof(*entry));
-        *entry = (struct queued_user){.queue = queue, .version = item->version};
+        *entry = (struct queued_user){
+            .queue = queue, .version = item->version, .queued_ms = slice_integer(item->value)};
         env_timer_init(&entry->timer, timer_fired);
         memcpy(entry->user, item->key.data, item->key.len);
         HASH_ADD_KEYPTR(hh, queue->by_user, entry->user, item->key.len, entry);
-        queue->handlers->added(queue->arg, item->key, slice_integer(item->value));
+        queue->handlers->added(queue->arg, item->key, entry->queued_ms);
     }
 }
 

@@ -1,5 +1,5 @@
 /* chatd/notify/digest_queue.h -- the users for whom an email digest may become due: a list in the
- * cluster (WAITERS_STREAM), which every front-end watches with a timer for each user.
+ * cluster (WAITERS_STREAM), which every front-end watches, with a timer for each of its users.
  *
  * The list only says whom to check, and digest_due.h decides. So it does no harm if several
  * front-ends check a user, or if one checks too early.
@@ -39,6 +39,9 @@ void digest_queue_drop(struct digest_queue *queue, struct slice user, uint64_t v
 
 /* Set the user's timer to a wall-clock time, if they are in the list. */
 void digest_queue_schedule(struct digest_queue *queue, struct slice user, int64_t at_ms);
+/* Leave the user to other front-ends. digest_queue_unpark reports all such users as added again. */
+void digest_queue_park(struct digest_queue *queue, struct slice user);
+void digest_queue_unpark(struct digest_queue *queue);
 /* Take the next user whose timer has fired, and the version of their entry. False: there is none.
  */
 bool digest_queue_next(struct digest_queue *queue, char user[ID_BYTES_MAX + 1], uint64_t *version);

@@ -97,15 +97,31 @@ static int apply_last_edit(struct task *task, struct news *news)
     return err;
 }
 
-int excerpt_read(struct task *task, struct excerpt *excerpt)
+static int write_notification(struct task *task, struct excerpt *excerpt)
 {
     struct item_view title, name;
-    int err = find_message(task, excerpt);
-    if (err != 0 || excerpt->news == NULL) return err;
     struct slice sender = db_name(task, USER_STREAM, news_by(excerpt->news));
-    err = apply_last_edit(task, excerpt->news);
+    int err = apply_last_edit(task, excerpt->news);
     if (err == 0) err = db_get(task, excerpt->chat, slice_str(CHAT_TITLE), &title);
     if (err == 0) err = db_get(task, sender, slice_str(USER_NAME), &name);
     if (err == 0) news_write(excerpt->news, excerpt->shown, name.value, title.value);
     return err;
+}
+
+int excerpt_read(struct task *task, struct excerpt *excerpt)
+{
+    int err = find_message(task, excerpt);
+    return err != 0 || excerpt->news == NULL ? err : write_notification(task, excerpt);
+}
+
+int excerpt_read_exact(struct task *task, struct excerpt *excerpt)
+{
+    struct slice rows;
+    struct record_view record;
+    int err = pick(task, STORE_PICKED, excerpt->chat, excerpt->from, &rows);
+    if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    if (next_record(&rows, &record)) excerpt->news = news_make(excerpt->chat, &record);
+    if (excerpt->news == NULL) return 0;
+    task_defer(task, release, excerpt->news);
+    return write_notification(task, excerpt);
 }

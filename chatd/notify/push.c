@@ -1,8 +1,8 @@
 /* chatd/notify/push.c -- see push.h.
  *
  * The feed delivers messages in batches. A batch is over when every provider that is not down has
- * answered, or after HOLD_MS. What takes longer goes on alongside the next batch, and is lost if
- * this worker dies. A large group is notified over several turns of the loop. */
+ * answered, or after HOLD_MS. What takes longer is saved (retries.h) before the feed moves on, and
+ * continues alongside the next batch. A large group is notified over several turns of the loop. */
 #include "chatd/notify/push.h"
 
 #include <stdlib.h>
@@ -12,7 +12,9 @@
 #include "chatd/notify/audience.h"
 #include "chatd/notify/digest.h"
 #include "chatd/notify/reads.h"
+#include "chatd/notify/resume.h"
 #include "log/base/pack.h"
+#include "raft/client/assignment.h"
 
 enum {
     READY_MS = 60000,
@@ -31,6 +33,7 @@ struct seen {
 
 struct push_part {
     struct push *push;
+    part_t number;
     struct client_feed *feed;
     struct news *news;   /* Received from the feed, and not started yet. */
     struct batch *batch; /* NULL: none is under way. */
@@ -47,6 +50,8 @@ struct push {
     struct reads reads;
     struct digests digests;
     struct deliveries deliveries;
+    struct retries retries;
+    struct resumer resumer;
     struct fanout *fanouts;
     unsigned parts_count;
     struct push_part *parts;
@@ -176,10 +181,21 @@ static void fanout_create(struct push *push, struct news *news, struct batch *ba
 
 /* ---- the feed ---- */
 
-/* Another worker had the feed, so changes of members may have been missed. */
+static void part_drop_news(struct push_part *part)
+{
+    struct news *news, *next;
+    if (part->news != NULL) memset(part->seen, 0, sizeof(part->seen));
+    DL_FOREACH_SAFE(part->news, news, next) news_release(news);
+    part->news = NULL;
+}
+
 static void part_held(void *arg, bool held)
 {
-    if (held) audiences_forget(&((struct push_part *)arg)->push->audiences);
+    struct push_part *part = arg;
+    /* Another worker had the feed, so changes of members may have been missed. */
+    if (held) audiences_forget(&part->push->audiences);
+    part_drop_news(part); /* The next holder gets these messages from the feed. */
+    retries_hold(&part->push->retries, part->number, held);
 }
 
 static bool part_wanted(void *arg, struct slice stream, const struct stream_head *head)
@@ -224,22 +240,32 @@ static void part_cold(void *arg, struct slice stream, int64_t since_ms, seq_t la
     audience_changed(&((struct push_part *)arg)->push->audiences, stream);
 }
 
-static void batch_over(void *arg)
+static void batch_saved(void *part)
 {
-    struct push_part *part = arg;
+    client_feed_done(((struct push_part *)part)->feed);
+}
+
+static void batch_end(struct push_part *part, bool overdue)
+{
     env_timer_stop(part->push->worker->env, &part->hold);
     part->batch = NULL;
-    if (!part->push->stopped) client_feed_done(part->feed);
+    if (!part->push->stopped)
+        retries_when_saved(&part->push->retries, part->number, overdue, batch_saved, part);
+}
+
+static void batch_over(void *part)
+{
+    batch_end(part, false);
 }
 
 static void hold_over(struct env_timer *timer)
 {
     struct push_part *part = CONTAINER_OF(timer, struct push_part, hold);
     part->batch->arg = NULL;
-    batch_over(part);
+    batch_end(part, true);
 }
 
-static void part_batch(void *arg)
+static void batch_begin(void *arg)
 {
     struct push_part *part = arg;
     struct news *news = part->news, *each, *next;
@@ -255,11 +281,32 @@ static void part_batch(void *arg)
     batch_release(batch);
 }
 
+/* A new message must find the saved notification that it replaces, or that one would come last. */
+static void part_batch(void *arg)
+{
+    struct push_part *part = arg;
+    retries_when_loaded(&part->push->retries, part->number, batch_begin, part);
+}
+
 static const struct feed_handlers FEED = {.held = part_held,
                                           .wanted = part_wanted,
                                           .record = part_record,
                                           .cold = part_cold,
                                           .batch = part_batch};
+
+/* ---- saved notifications ---- */
+
+static void retry_due(struct retries *retries)
+{
+    resume_due(&CONTAINER_OF(retries, struct push, retries)->resumer);
+}
+
+static void retry_handed_over(struct retries *retries, uint64_t topic)
+{
+    delivery_abandon(&CONTAINER_OF(retries, struct push, retries)->deliveries, topic);
+}
+
+static const struct retries_handlers RETRIES = {.due = retry_due, .handed_over = retry_handed_over};
 
 /* ---- starting and stopping ---- */
 
@@ -279,8 +326,9 @@ static void push_ready(void *arg, int err)
         struct push_part *part = &push->parts[i];
         part->push = push;
         env_timer_init(&part->hold, hold_over);
-        part->feed =
-            client_feed_open(push->worker->client, slice_str(PUSH_FEED), (part_t)i, &FEED, part);
+        part->number = (part_t)i;
+        part->feed = assignment_feed_open(push->worker->jobs.assignment, slice_str(PUSH_FEED),
+                                          part->number, SKILL_APNS | SKILL_FCM, &FEED, part);
     }
 }
 
@@ -294,7 +342,10 @@ static void *push_begin(struct worker *worker)
     struct push *push = mem_zero(sizeof(*push));
     push->worker = worker;
     subscribers_open(&push->subscribers, worker->env, worker->client);
-    deliveries_open(&push->deliveries, worker, &push->subscribers);
+    retries_open(&push->retries, &worker->scheduler, &RETRIES);
+    deliveries_open(&push->deliveries, worker, &push->subscribers, &push->retries);
+    push->resumer = (struct resumer){
+        .worker = worker, .retries = &push->retries, .recipients = &push->recipients};
     push->audiences =
         (struct audiences){.subscribers = &push->subscribers, .client = worker->client};
     push->recipients.deliveries = &push->deliveries;
@@ -312,6 +363,7 @@ static void push_stop(void *state)
         env_timer_stop(push->worker->env, &push->parts[i].hold);
         client_feed_close(push->parts[i].feed);
     }
+    retries_stop(&push->retries);
     digests_stop(&push->digests);
     reads_stop(&push->reads);
     recipients_stop(&push->recipients);
@@ -324,10 +376,9 @@ static void push_end(void *state)
     struct push *push = state;
     struct fanout *fanout, *next;
     DL_FOREACH_SAFE(push->fanouts, fanout, next) fanout_end(fanout);
-    for (unsigned i = 0; i < push->parts_count; i++) {
-        struct news *news, *after;
-        DL_FOREACH_SAFE(push->parts[i].news, news, after) news_release(news);
-    }
+    for (unsigned i = 0; i < push->parts_count; i++)
+        part_drop_news(&push->parts[i]);
+    retries_close(&push->retries);
     reads_close(&push->reads);
     deliveries_close(&push->deliveries);
     audiences_close(&push->audiences);

@@ -5,8 +5,9 @@
  * to their providers (delivery.h). Apps show the number of unread chats (unread.h), and withdraw
  * notifications that were read elsewhere (reads.h). What stays unread may be emailed (digest.h).
  *
- * If the worker dies, another takes over and may repeat some notifications. Providers and devices
- * recognize those by their topic and seq.
+ * The partitions are divided among the front-ends (raft/client/assignment.h). If one dies, others
+ * take over, continue its unfinished notifications (retries.h), and may repeat some. Providers and
+ * devices recognize those by their topic and seq.
  * Thread: the worker's. Bounds: those of the parts. Messages older than PUSH_OLD_MS are skipped. */
 #ifndef CHATD_NOTIFY_PUSH_H_
 #define CHATD_NOTIFY_PUSH_H_

@@ -127,19 +127,24 @@ static bool has_app(struct recipient *recipient)
 }
 
 /* Browsers get no withdrawals, because Safari ends a subscription whose pushes show nothing. */
+static void send_one(struct recipient *recipient, const struct device_entry *entry,
+                     struct news *news)
+{
+    enum notice_way way = provider_of(entry);
+    const struct addressee to = {.user = recipient->user,
+                                 .device = buf_bytes(&entry->key),
+                                 .unread = recipient->unread,
+                                 .value = buf_bytes(&entry->value),
+                                 .version = entry->version};
+    if (way != NOTICE_WAYS && (way != NOTICE_WEBPUSH || !news->withdrawal))
+        delivery_send(recipient->all->deliveries, &to, news);
+}
+
 static void send_all(struct recipient *recipient, struct news *news)
 {
     for (const struct device_entry *entry = recipient->subscriptions; entry != NULL;
-         entry = entry->next) {
-        enum notice_way way = provider_of(entry);
-        const struct addressee to = {.user = recipient->user,
-                                     .device = buf_bytes(&entry->key),
-                                     .unread = recipient->unread,
-                                     .value = buf_bytes(&entry->value),
-                                     .version = entry->version};
-        if (way != NOTICE_WAYS && (way != NOTICE_WEBPUSH || !news->withdrawal))
-            delivery_send(recipient->all->deliveries, &to, news);
-    }
+         entry = entry->next)
+        send_one(recipient, entry, news);
 }
 
 static void queue_digest(void *arg, struct batch *batch)
@@ -329,6 +334,21 @@ void recipient_read(struct recipients *all, struct slice user, struct slice chat
     if (all->stopped) return;
     struct recipient *recipient = recipient_of(all, user);
     if (recipient->loaded) unread_read(recipient->unread, chat, seq);
+}
+
+void recipient_load(struct recipients *all, struct slice user)
+{
+    if (!all->stopped) (void)recipient_of(all, user);
+}
+
+bool recipient_resend(struct recipients *all, const struct retry *retry, struct news *news)
+{
+    if (all->stopped) return false;
+    struct recipient *recipient = recipient_of(all, retry->user);
+    if (!recipient->loaded) return false;
+    const struct device_entry *entry = *list_find(&recipient->subscriptions, retry->device);
+    if (entry != NULL) send_one(recipient, entry, news);
+    return true;
 }
 
 bool recipient_last_active(struct recipients *all, struct slice user, int64_t *active_ms)

@@ -27,6 +27,11 @@ struct recipients {
 
 /* Notify user of news, if they want that now. */
 void recipient_notify(struct recipients *recipients, struct slice user, struct news *news);
+/* Begin to load the user, if that has not happened yet. */
+void recipient_load(struct recipients *recipients, struct slice user);
+/* Send news to the one device of a saved notification, if that still has a subscription. False: the
+ * user is not loaded yet. */
+bool recipient_resend(struct recipients *recipients, const struct retry *retry, struct news *news);
 /* The user has read chat up to seq, so their apps withdraw its notifications. */
 void recipient_read(struct recipients *recipients, struct slice user, struct slice chat, seq_t seq);
 /* When the user was last active since this worker began to watch them, or 0. False: it is not known

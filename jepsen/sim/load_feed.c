@@ -5,6 +5,7 @@
  * them for good. So the next record of a stream is, for everybody, at most the one behind those
  * that were dealt with, or that it was given itself while it held the feed. */
 #include "jepsen/sim/load_impl.h"
+#include "raft/client/assignment.h"
 
 enum { READY_MS = 60000, DEAL_US = 50000 };
 
@@ -80,10 +81,16 @@ static void feeds_open(void *arg, int err)
         client_when_ready(client->client, READY_MS, feeds_open, client);
         return;
     }
+    /* The first machine uses plain feeds, as a front-end of version 0.2 does. */
+    if (client != &client->load->clients[0])
+        client->assignment = assignment_open(client->client, slice_str("sys/workers"));
     for (unsigned i = 0; i < client->load->feeds_count; i++) {
         struct worker *w = &client->workers[i];
-        w->feed = client_feed_open(client->client, slice_str("work"), client->load->feeds[i],
-                                   &handlers, w);
+        part_t part = client->load->feeds[i];
+        w->feed = client->assignment == NULL
+                      ? client_feed_open(client->client, slice_str("work"), part, &handlers, w)
+                      : assignment_feed_open(client->assignment, slice_str("work"), part, 0,
+                                             &handlers, w);
     }
 }
 
@@ -104,6 +111,8 @@ void workers_lose(struct load_client *client)
         if (w->feed != NULL) client_feed_close(w->feed);
         w->feed = NULL;
     }
+    if (client->assignment != NULL) assignment_close(client->assignment);
+    client->assignment = NULL;
 }
 
 bool workers_done(const struct load *load, char *out, size_t bytes)

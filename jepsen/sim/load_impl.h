@@ -50,6 +50,7 @@ struct load_client {
     struct sim_node *sim;
     struct client *client; /* NULL: the machine is down. */
     struct worker workers[LOAD_FEEDS_MAX];
+    struct assignment *assignment; /* Of the workers; may be NULL. */
 };
 
 struct load_stream {

@@ -11,6 +11,11 @@
  *     READ -> TAKE -> SCAN                                  nobody has it
  *     READ -> LOOK -> READ or TAKE                          another client has it
  *
+ * With an assignment (assignment.h), only the primary takes a free lease, and the standby LOOKs:
+ *
+ *     SCAN -> RELEASE -> READ                               the feed was assigned to another member
+ *     READ -> PARKED -> READ                                until the assignment changes
+ *
  * A request that failed is followed by READ; BEAT and GIVEN come between any two steps of a scan.
  *
  * Where nothing happens, nothing is written: a lease is renewed while there is work, and who waits
@@ -25,6 +30,7 @@
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
+#include "raft/client/assignment.h"
 #include "raft/client/client_impl.h"
 #include "raft/client/restored.h"
 
@@ -33,6 +39,10 @@ enum {
     WATCH_MS = 2000, /* Somebody else's is looked at so often. */
     IDLE_MS = 500,   /* Nothing changed: look again. */
     PAUSE_MS = 500,  /* A request failed: try again. */
+    STANDBY_WATCH_MS =
+        4000,               /* Heartbeats reveal a dead primary, so its standby looks less often. */
+    HANDOVER_POLL_MS = 200, /* A new primary waits for the lease to be released, */
+    HANDOVER_MS = 3000,     /* for this long. */
     PAGE_STREAMS = 256,
     PAGE_RECORDS = 256,
     PAGE_BYTES = 256 * 1024,
@@ -46,6 +56,8 @@ enum feed_step {
     FEED_TAKE,
     FEED_BEAT,
     FEED_MOVE,
+    FEED_RELEASE,
+    FEED_PARKED,
     FEED_SCAN,
     FEED_RECORDS,
     FEED_GIVEN, /* The owner deals with what it was given. */
@@ -77,6 +89,16 @@ struct client_feed {
     struct cursor cursor, next; /* next: where a scan will have come to. */
     index_t looked;             /* LOOK: up to here nobody left work undone. */
 
+    struct assignment *assignment; /* NULL: it competes for the lease with everybody. */
+    struct assignment_watch watch;
+    uint32_t wanted;
+    enum assignment_role role;
+    uint64_t role_ms;    /* When the role last changed. */
+    uint64_t generation; /* The assignment's, when the lease was last read. */
+    uint64_t holder;     /* The lease's owner, as last read. */
+    uint64_t changed_ms; /* When the lease was last seen to change. */
+    uint64_t keep_ms;    /* A standby that took over keeps the lease until then. */
+
     struct client_txn txn;
     struct client_query query;
     struct client_changed changed;
@@ -98,12 +120,16 @@ static void feed_go(struct client_feed *feed, enum feed_step step);
 static void feed_move(struct client_feed *feed, enum feed_step step)
 {
     static const bool allowed[FEED_STEPS][FEED_STEPS] = {
-        [FEED_READ] = {[FEED_LOOK] = true, [FEED_TAKE] = true, [FEED_SCAN] = true},
+        [FEED_READ] =
+            {[FEED_LOOK] = true, [FEED_TAKE] = true, [FEED_SCAN] = true, [FEED_PARKED] = true},
+        [FEED_PARKED] = {[FEED_READ] = true},
+        [FEED_RELEASE] = {[FEED_READ] = true},
         [FEED_LOOK] = {[FEED_READ] = true, [FEED_TAKE] = true},
         [FEED_TAKE] = {[FEED_READ] = true, [FEED_SCAN] = true},
         [FEED_BEAT] = {[FEED_READ] = true, [FEED_SCAN] = true, [FEED_RECORDS] = true},
         [FEED_MOVE] = {[FEED_READ] = true, [FEED_SCAN] = true},
         [FEED_SCAN] = {[FEED_READ] = true,
+                       [FEED_RELEASE] = true,
                        [FEED_BEAT] = true,
                        [FEED_MOVE] = true,
                        [FEED_RECORDS] = true,
@@ -158,6 +184,7 @@ static bool feed_hold(struct client_feed *feed, bool held)
 {
     if (feed->held == held) return true;
     feed->held = held;
+    if (feed->assignment != NULL) assignment_count_feed(feed->assignment, held);
     feed->busy = true;
     if (feed->handlers->held != NULL) feed->handlers->held(feed->arg, held);
     feed->busy = false;
@@ -192,6 +219,28 @@ static void items_parse(const struct store_query *query, struct lease *lease, st
     }
 }
 
+static bool lease_is_free(const struct client_feed *feed)
+{
+    return !feed->lease_there ||
+           (feed->assignment != NULL && assignment_gone(feed->assignment, feed->holder));
+}
+
+static bool awaits_handover(const struct client_feed *feed)
+{
+    return feed->role == ASSIGNED_PRIMARY && assignment_is_member_id(feed->holder) &&
+           env_now_ms(feed->client->env) - feed->role_ms < HANDOVER_MS;
+}
+
+/* Between two scans nothing is half done, so the next holder repeats nothing. An idle holder writes
+ * nothing, so it must read to find out that it has lost the lease. */
+static enum feed_step step_before_scan(struct client_feed *feed)
+{
+    if (feed->assignment == NULL || feed->after.len > 0 || feed->given_count > 0) return FEED_SCAN;
+    if (feed->role != ASSIGNED_PRIMARY && env_now_ms(feed->client->env) >= feed->keep_ms)
+        return FEED_RELEASE;
+    return feed->generation == assignment_generation(feed->assignment) ? FEED_SCAN : FEED_READ;
+}
+
 /* The lease as it is now: ours, nobody's, or somebody's who lives or not. */
 static void lease_judge(struct client_feed *feed, const struct lease *lease)
 {
@@ -202,13 +251,18 @@ static void lease_judge(struct client_feed *feed, const struct lease *lease)
     feed->lease_version = lease->version;
     feed->epoch = lease->epoch;
     feed->beat = lease->beat;
-    if (!same) feed->seen_ms = now_ms;
+    feed->holder = lease->owner;
+    if (!same) feed->seen_ms = feed->changed_ms = now_ms;
     if (!feed_hold(feed, ours)) return;
     if (ours) {
         feed->after.len = 0;
         feed_go(feed, FEED_SCAN);
+    } else if (feed->role == ASSIGNED_NONE) {
+        feed_move(feed, FEED_PARKED);
+    } else if (feed->role == ASSIGNED_PRIMARY && lease_is_free(feed)) {
+        feed_go(feed, FEED_TAKE);
     } else {
-        feed_go(feed, lease->there ? FEED_LOOK : FEED_TAKE);
+        feed_go(feed, FEED_LOOK);
     }
 }
 
@@ -221,8 +275,10 @@ static void read_done(struct client_query *query, int err)
         feed_later(feed, FEED_READ, PAUSE_MS);
         return;
     }
-    feed->cursor = (struct cursor){0};
-    if (err == 0) items_parse(&query->query, &lease, &feed->cursor);
+    struct cursor stored = {0};
+    if (err == 0) items_parse(&query->query, &lease, &stored);
+    /* A holder's own cursor may be ahead of the one that it wrote. */
+    if (!feed->held || lease.version != feed->lease_version) feed->cursor = stored;
     lease_judge(feed, &lease);
 }
 
@@ -250,6 +306,11 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
     feed->beat_ms = env_now_ms(feed->client->env);
     feed->lease_version = outcome->version;
     feed->lease_there = true;
+    if (feed->step == FEED_RELEASE) {
+        feed->seen_ms = feed->beat_ms;
+        if (feed_hold(feed, false)) feed_go(feed, FEED_READ);
+        return;
+    }
     if (feed->step == FEED_MOVE) {
         feed->cursor = feed->next;
         feed->worth = false;
@@ -257,11 +318,13 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
     if (feed_hold(feed, true)) feed_go(feed, feed->step == FEED_BEAT ? feed->resume : FEED_SCAN);
 }
 
-/* Write the lease, and with MOVE the cursor, if the lease is as we know it. */
+/* Write the lease, and with MOVE and RELEASE the cursor, if the lease is as we know it. */
 static void feed_write(struct client_feed *feed)
 {
     uint8_t lease[24], cursor[16];
-    put_u64(lease, feed->owner);
+    bool release = feed->step == FEED_RELEASE;
+    if (release) feed->next = feed->cursor;
+    put_u64(lease, release ? ASSIGNMENT_NOBODY : feed->owner);
     put_u64(lease + 8, feed->step == FEED_TAKE ? ++feed->epoch : feed->epoch);
     put_u64(lease + 16, ++feed->beat);
     put_u64(cursor, feed->next.index);
@@ -276,7 +339,7 @@ static void feed_write(struct client_feed *feed)
                       .checks = &check,
                       .checks_count = 1,
                       .sets = sets,
-                      .sets_count = feed->step == FEED_MOVE ? 2 : 1};
+                      .sets_count = feed->step == FEED_MOVE || release ? 2 : 1};
     feed->txn = (struct client_txn){.txn = &txn, .done = txn_done};
     feed->open = true;
     client_txn(feed->client, &feed->txn);
@@ -325,8 +388,20 @@ static void scan_end(struct client_feed *feed)
     } else {
         feed->cursor = feed->next; /* Nothing to do up to there: it is written with a later move. */
         feed->after.len = 0;
-        feed_later(feed, FEED_SCAN, IDLE_MS);
+        /* All idle feeds poll on the same ticks, so that their requests travel together. */
+        feed_later(feed, FEED_SCAN, IDLE_MS - env_now_ms(feed->client->env) % IDLE_MS);
     }
+}
+
+/* One partition stores all cursors, so the feeds of one name write about 1,000 a second at most. */
+static void cursor_move(struct client_feed *feed)
+{
+    if (env_now_ms(feed->client->env) - feed->beat_ms >= client_partitions(feed->client)) {
+        feed_write(feed);
+        return;
+    }
+    feed->cursor = feed->next;
+    feed_go(feed, FEED_SCAN);
 }
 
 /* from: 0 for the stream's first page, which begins at the cursor's time. */
@@ -396,10 +471,19 @@ static void look_judge(struct client_feed *feed)
         feed->seen_ms = now_ms;
         feed->looked = feed->changed.index;
     }
-    if (now_ms - feed->seen_ms >= CLIENT_FEED_LEASE_MS)
+    /* A holder without heartbeats never releases its lease. Once it has been idle for BEAT_MS, it
+     * renews the lease before it reads a record, so taking the lease then repeats nothing. */
+    bool idle_stranger = feed->assignment != NULL && !assignment_is_member_id(feed->holder) &&
+                         !work && now_ms - feed->changed_ms >= BEAT_MS;
+    bool stuck = now_ms - feed->seen_ms >= CLIENT_FEED_LEASE_MS;
+    if (stuck && feed->role == ASSIGNED_STANDBY)
+        feed->keep_ms = now_ms + ASSIGNMENT_STANDBY_HOLD_MS;
+    if (stuck || (feed->role == ASSIGNED_PRIMARY && (idle_stranger || lease_is_free(feed))))
         feed_go(feed, FEED_TAKE);
+    else if (awaits_handover(feed))
+        feed_later(feed, FEED_READ, HANDOVER_POLL_MS);
     else
-        feed_later(feed, FEED_READ, WATCH_MS);
+        feed_later(feed, FEED_READ, feed->role == ASSIGNED_STANDBY ? STANDBY_WATCH_MS : WATCH_MS);
 }
 
 static void changed_done(struct client_changed *changed, int err)
@@ -511,18 +595,25 @@ static void feed_go(struct client_feed *feed, enum feed_step step)
         .stream = slice_str(feed->stream), .limit_count = PAGE_RECORDS, .limit_bytes = PAGE_BYTES};
     CHECK(!feed->open);
     feed_move(feed, step);
+    if (step == FEED_SCAN) feed_move(feed, step = step_before_scan(feed));
     switch (step) {
         case FEED_READ:
             read_ahead_clear(&feed->ahead);
+            if (feed->assignment != NULL)
+                feed->generation = assignment_generation(feed->assignment);
             query.kind = STORE_ATTRIBUTES;
             feed_query(feed, &query, read_done);
             break;
         case FEED_TAKE:
-        case FEED_MOVE:
             feed->after.len = 0;
             feed_write(feed);
             break;
+        case FEED_MOVE:
+            feed->after.len = 0;
+            cursor_move(feed);
+            break;
         case FEED_BEAT:
+        case FEED_RELEASE:
             feed_write(feed);
             break;
         case FEED_LOOK:
@@ -536,6 +627,7 @@ static void feed_go(struct client_feed *feed, enum feed_step step)
             records_read(feed);
             break;
         case FEED_GIVEN:
+        case FEED_PARKED:
         case FEED_STEPS:
             break;
     }
@@ -549,8 +641,8 @@ static void feed_stream(char out[STREAM_BYTES_MAX], struct slice name, part_t pa
              (unsigned)part);
 }
 
-struct client_feed *client_feed_open(struct client *client, struct slice name, part_t part,
-                                     const struct feed_handlers *handlers, void *arg)
+static struct client_feed *feed_create(struct client *client, struct slice name, part_t part,
+                                       const struct feed_handlers *handlers, void *arg)
 {
     CHECK(part < client_partitions(client));
     CHECK(name.len > 0);
@@ -560,13 +652,55 @@ struct client_feed *client_feed_open(struct client *client, struct slice name, p
     feed->part = part;
     feed->handlers = handlers;
     feed->arg = arg;
-    feed->owner = env_random(client->env);
     feed_stream(feed->stream, name, part);
     env_timer_init(&feed->timer, timer_fired);
     env_timer_init(&feed->ahead_turn, ahead_turn_fired);
     feed->ahead =
         (struct read_ahead){.client = client, .kind = READ_AHEAD_STREAMS, .ready = ahead_ready};
+    return feed;
+}
+
+struct client_feed *client_feed_open(struct client *client, struct slice name, part_t part,
+                                     const struct feed_handlers *handlers, void *arg)
+{
+    struct client_feed *feed = feed_create(client, name, part, handlers, arg);
+    feed->owner = env_random(client->env);
+    feed->role = ASSIGNED_PRIMARY;
     feed_go(feed, FEED_READ);
+    return feed;
+}
+
+/* A feed that waits goes on at once. One with a request under way sees its role when that ends. */
+static void assignment_changed(struct assignment_watch *watch)
+{
+    struct client_feed *feed = CONTAINER_OF(watch, struct client_feed, watch);
+    enum assignment_role role =
+        assignment_role(feed->assignment, slice_str(feed->stream), feed->wanted);
+    bool can_take = role == ASSIGNED_PRIMARY && !feed->held && lease_is_free(feed);
+    if (role == feed->role && !can_take) return;
+    feed->role = role;
+    feed->role_ms = feed->seen_ms = env_now_ms(feed->client->env);
+    feed->keep_ms = 0;
+    if (feed->step == FEED_PARKED)
+        feed_later(feed, FEED_READ, 0);
+    else if (env_timer_started(&feed->timer))
+        feed_later(feed, feed->step, 0);
+}
+
+struct client_feed *assignment_feed_open(struct assignment *assignment, struct slice name,
+                                         part_t part, uint32_t wanted,
+                                         const struct feed_handlers *handlers, void *arg)
+{
+    struct client_feed *feed =
+        feed_create(assignment_client(assignment), name, part, handlers, arg);
+    feed->assignment = assignment;
+    feed->owner = assignment_self(assignment);
+    feed->wanted = wanted;
+    feed->role = ASSIGNED_NONE;
+    feed->step = FEED_PARKED;
+    feed->watch.changed = assignment_changed;
+    assignment_watch(assignment, &feed->watch);
+    assignment_changed(&feed->watch);
     return feed;
 }
 
@@ -581,6 +715,8 @@ void client_feed_close(struct client_feed *feed)
 {
     CHECK(!feed->closed);
     feed->closed = true;
+    if (feed->assignment != NULL) list_remove(&feed->watch.link);
+    if (feed->assignment != NULL && feed->held) assignment_count_feed(feed->assignment, false);
     env_timer_stop(feed->client->env, &feed->timer);
     if (!feed->open && !feed->busy) feed_free(feed);
 }

@@ -305,6 +305,8 @@ set_tests_properties(slack_property_test PROPERTIES ENVIRONMENT CONVERT=$<TARGET
 parley_needs(slack_property_test convert_lines)
 parley_fuzz(slack_fuzz parley_chat 3000
   bots/slack_fuzz.c)
+parley_fuzz(retry_fuzz parley_chat 10000
+  notify/retry_fuzz.c)
 parley_fuzz(stun_fuzz parley_chat 20000
   doctor/stun_fuzz.c)
 parley_test(words_test parley_chat

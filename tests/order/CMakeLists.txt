@@ -20,6 +20,7 @@ set(waiting
   levels_test
   at_rest_test
   web_push_apps_test
+  web_push_failover_test
   web_push_mail_test
   package_test
   transport_test

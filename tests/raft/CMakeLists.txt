@@ -137,6 +137,8 @@ parley_test(grid_form_test parley_sim_grid
   grid_form_test.c)
 parley_test(window_test parley_sim_grid
   window_test.c)
+parley_test(grid_assignment_test parley_sim_grid
+  grid_assignment_test.c)
 parley_test(grid_feed_test parley_sim_grid
   grid_feed_test.c)
 parley_test(gate_open_test parley_sim_raft

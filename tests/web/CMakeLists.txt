@@ -124,10 +124,13 @@ web_test(web_firefox_soak encryption/firefox release
 parley_soak(web_firefox_soak)
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
 foreach(file auth/oidc notifications/push notifications/push_apps notifications/push_mail
-    server/bolt server/permit server/waiting)
+    notifications/push_failover server/bolt server/permit server/waiting)
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} sanitized)
 endforeach()
+web_test(web_push_failover_soak notifications/push_failover sanitized)
+set_property(TEST web_push_failover_soak APPEND PROPERTY FIXTURES_REQUIRED release_0_2)
+parley_soak(web_push_failover_soak)
 parley_needs(web_bolt_test build:chatd)
 web_test(cold_chats_test server/cold release)
 web_test(cold_chats_soak server/cold sanitized)

@@ -188,7 +188,8 @@ Test(directory, the_latest_title_wins_in_any_order)
 Test(directory, what_was_left_half_done_is_finished)
 {
     bool right = false;
-    repair = repair_create(grid.env, grid.client);
+    struct assignment *assignment = assignment_open(grid.client, slice_str(JOBS_STREAM));
+    repair = repair_create(grid.env, grid.client, assignment);
     for (unsigned i = 0; i < CHANGES; i++) {
         change_one();
         if (i % 40 == 20) grid_crash(&grid, i / 40, SIM_KILL);
@@ -200,6 +201,7 @@ Test(directory, what_was_left_half_done_is_finished)
     }
     cr_expect(right);
     repair_stop(repair);
+    assignment_close(assignment);
 }
 
 static void backfill(struct task *task, void *open)

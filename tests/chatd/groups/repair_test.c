@@ -159,18 +159,32 @@ static bool all_right(void)
     return true;
 }
 
+static struct assignment *assignments[2];
+
+static void start_repair(unsigned i)
+{
+    assignments[i] = assignment_open(grid.client, slice_str(JOBS_STREAM));
+    repairs[i] = repair_create(grid.env, grid.client, assignments[i]);
+}
+
+static void stop_repair(unsigned i)
+{
+    repair_stop(repairs[i]);
+    assignment_close(assignments[i]);
+}
+
 /* Two repair jobs, as two front-ends have them; nodes crash, and one of the two ends half way. */
 Test(lists, what_was_left_half_done_is_finished)
 {
-    repairs[0] = repair_create(grid.env, grid.client);
+    start_repair(0);
     world_run_for(grid.world, SECOND_US);
-    repairs[1] = repair_create(grid.env, grid.client);
+    start_repair(1);
     for (unsigned i = 0; i < CHANGES; i++) {
         change_one(i);
         world_run_for(grid.world, 50000);
         if (i % 40 == 20) grid_crash(&grid, i / 40, SIM_KILL);
         if (i % 40 == 39) grid_start(&grid, i / 40);
-        if (i == CHANGES / 2) repair_stop(repairs[0]);
+        if (i == CHANGES / 2) stop_repair(0);
     }
     cr_assert(world_run_until(grid.world, is_zero, &changes_open, 60 * SECOND_US));
     bool right = false;
@@ -179,7 +193,7 @@ Test(lists, what_was_left_half_done_is_finished)
         right = all_right();
     }
     cr_expect(right);
-    repair_stop(repairs[1]);
+    stop_repair(1);
 }
 
 /* ---- real front-ends ---- */

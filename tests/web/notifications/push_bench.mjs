@@ -14,6 +14,7 @@ import { Site } from '../lib/push_site.mjs';
 const PER_SECOND = 100;
 const PEOPLE = 300;
 const P99_MS_MAX = 3000;
+const FAILOVER_MS_MAX = 5000;
 const DRAIN_MS = 30000; // Then what has not come is missing.
 
 const site = await Site.open({ nodes: 3, partitions: 16 });
@@ -54,8 +55,8 @@ async function load(chats, seconds) {
     return Promise.all(sends);
 }
 
-/* timed: the target for p99 holds. */
-async function report(what, messages, timed) {
+/* The target is the most that this fraction of the messages may be delayed. */
+async function report(what, messages, [fraction, mostMs] = [0.99, P99_MS_MAX]) {
     const end = Date.now() + DRAIN_MS;
     while (Date.now() < end && !messages.every(({ key }) => arrivals.has(key))) await sleep(100);
     await sleep(1000); // For what comes twice.
@@ -70,25 +71,26 @@ async function report(what, messages, timed) {
             `most ${at(1)} ms; ${missing} missing, ${twice.length} twice, ` +
             `${unlike.length} of those with another id`,
     );
-    if (missing > 0 || unlike.length > 0 || (timed && at(0.99) >= P99_MS_MAX)) process.exitCode = 1;
+    if (missing > 0 || unlike.length > 0 || at(fraction) > mostMs) process.exitCode = 1;
 }
 
 try {
     for (const j of [1, 2]) await site.startFront(j, [...apns.options, ...fcm.options], apns.env);
     await site.person('first').ask('push.get'); // It makes the key for WebPush.
-    await report('the leaders are new', await load(await crowd('early'), 15), true);
+    await report('the leaders are new', await load(await crowd('early'), 15));
     const chats = await crowd('user');
-    await report('steady', await load(chats, 30), true);
+    await report('steady', await load(chats, 30));
 
-    /* The first front-end has all feeds. It dies while it waits for an answer. */
+    /* Each front-end has about half of the feeds. The first dies while a request is open. */
     const killed = sleep(5000).then(() =>
         apns.prependOnceListener('told', () => site.killFront(1)),
     );
-    await report('a front-end is killed', (await Promise.all([load(chats, 20), killed]))[0], false);
+    const [around] = await Promise.all([load(chats, 20), killed]);
+    await report('a front-end is killed', around, [1, FAILOVER_MS_MAX]);
 
     apns.hangs = true;
     const others = (await load(chats, 25)).filter(({ provider }) => provider !== apns);
-    await report('APNs hangs, of the others', others, true);
+    await report('APNs hangs, of the others', others);
 } finally {
     await site.close().finally(() => [apns, fcm, web].map((provider) => provider.close()));
 }

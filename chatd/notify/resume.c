@@ -1,0 +1,59 @@
+/* chatd/notify/resume.c -- see resume.h. */
+#include "chatd/notify/resume.h"
+
+#include "chatd/notify/excerpt.h"
+#include "chatd/notify/push.h"
+
+static void release(void *news)
+{
+    news_release(news);
+}
+
+/* *news is NULL if the message was deleted. */
+static int read_news(struct task *task, const struct worker *worker, const struct retry *retry,
+                     struct news **news)
+{
+    if (retry->withdrawal) {
+        *news = news_withdrawal(retry->chat, retry->seq);
+        task_defer(task, release, *news);
+        return 0;
+    }
+    if (!worker->org.known) return ERR_BUSY;
+    struct excerpt excerpt = {
+        .chat = retry->chat, .from = retry->seq, .shown = worker->org.notices};
+    int err = excerpt_read_exact(task, &excerpt);
+    *news = excerpt.news;
+    return err;
+}
+
+/* False: try again later. */
+static bool resume(struct task *task, struct resumer *resumer, const struct retry *retry)
+{
+    struct news *news;
+    if (retry->due_ms + PUSH_OLD_MS <= env_wall_ms(task->env)) return true;
+    recipient_load(resumer->recipients, retry->user); /* It loads while the message is read. */
+    if (read_news(task, resumer->worker, retry, &news) != 0) return false;
+    return news == NULL || !retries_inherited(resumer->retries, retry) ||
+           recipient_resend(resumer->recipients, retry, news);
+}
+
+static void resume_all(struct task *task, void *arg)
+{
+    struct resumer *resumer = arg;
+    const struct task_block *mark = task_mark(task);
+    for (struct retry retry; retries_next(resumer->retries, task, &retry);) {
+        if (!resume(task, resumer, &retry))
+            retries_postpone(resumer->retries, &retry);
+        else if (retries_inherited(resumer->retries, &retry)) /* No delivery has adopted it. */
+            retries_finish(resumer->retries, retry.chat, retry.topic, retry.seq);
+        task_free_since(task, mark);
+    }
+    resumer->tasks_count--;
+}
+
+void resume_due(struct resumer *resumer)
+{
+    if (resumer->tasks_count == RESUME_TASKS_MAX) return;
+    resumer->tasks_count++;
+    task_start(task_create(&resumer->worker->scheduler), resume_all, resumer);
+}

@@ -1,0 +1,461 @@
+/* chatd/notify/retries.c -- see retries.h.
+ *
+ * Each partition has at most one task, which loads its stream and then writes the changed entries.
+ * Every write checks and rewrites PUSH_RETRY_FENCE, so it succeeds only if this worker knows all
+ * that the stream holds. After any failure the task loads the stream again.
+ *
+ * Entries may be freed while the task waits, so it refers to them by topic. */
+#include "chatd/notify/retries.h"
+
+#include <stdlib.h>
+#include <uthash.h>
+
+#include "chatd/db/db.h"
+#include "log/base/level.h"
+
+enum {
+    PAGE_ENTRIES = 512, /* At up to 350 bytes each, they fit into one transaction. */
+    DEADLINE_MS = 2000, /* The feed waits for a request. */
+    PAUSE_MS = 1000,
+    /* A dropped attribute leaves a tombstone until it is forgotten, which costs a merge. */
+    TOMBSTONES_MAX = 10000,
+};
+
+struct retry_entry {
+    UT_hash_handle hh;
+    uint64_t topic;
+    struct retry_part *part;
+    struct buf value;
+    seq_t seq;
+    uint64_t version;  /* Of its attribute; 0: no write has succeeded yet. */
+    seq_t saved_seq;   /* The seq in that attribute. */
+    bool tracked;      /* Each of its changes is written. */
+    bool stored;       /* Its attribute may exist. */
+    bool finished;     /* Its attribute is to be dropped. */
+    bool inherited;    /* It has no delivery on this worker yet. */
+    struct list link;  /* In the partition's `unsaved` or `dirty`, or in neither. */
+    struct list queue; /* In `due`. */
+    struct env_timer timer;
+};
+
+struct retry_part {
+    struct retries *all;
+    part_t number;
+    bool held, loading, loaded, running;
+    bool failing; /* The last request failed, so the feed does not wait for the next. */
+    uint64_t fence_version, tombstones_count;
+    struct retry_entry *by_topic;
+    struct list unsaved; /* The feed still waits for these. */
+    struct list dirty;   /* To be written, oldest first. */
+    unsigned writing_count;
+
+    void (*waiter)(void *arg);
+    void *waiter_arg;
+    unsigned awaited_count; /* The waiter needs this many more entries written. */
+};
+
+void retry_encode(const struct retry *retry, struct buf *out)
+{
+    buf_slice(out, retry->user);
+    buf_slice(out, retry->device);
+    buf_slice(out, retry->chat);
+    buf_varint(out, retry->seq);
+    buf_u8(out, retry->withdrawal);
+    buf_varint(out, retry->tries);
+    buf_varint(out, (uint64_t)retry->due_ms);
+}
+
+int retry_decode(struct slice value, struct retry *out)
+{
+    struct reader r = reader_of(value);
+    struct retry retry = {.user = read_slice(&r, ID_BYTES_MAX)};
+    retry.device = read_slice(&r, ID_BYTES_MAX);
+    retry.chat = read_slice(&r, CHAT_BYTES_MAX);
+    retry.seq = read_varint(&r);
+    retry.withdrawal = read_u8(&r) != 0;
+    uint64_t tries = read_varint(&r), due_ms = read_varint(&r);
+    if (r.failed || tries > UINT8_MAX || due_ms > INT64_MAX / 2 || !id_valid(retry.user) ||
+        !id_valid(retry.device) || chat_parse(retry.chat, NULL, NULL) == CHAT_INVALID)
+        return ERR_CORRUPT;
+    retry.tries = (unsigned)tries;
+    retry.due_ms = (int64_t)due_ms;
+    *out = retry;
+    return 0;
+}
+
+/* ---- entries ---- */
+
+static struct env *env_of(const struct retry_part *part)
+{
+    return part->all->scheduler->env;
+}
+
+static struct retry_entry *entry_find(const struct retry_part *part, uint64_t topic)
+{
+    struct retry_entry *entry;
+    HASH_FIND(hh, part->by_topic, &topic, sizeof(topic), entry);
+    return entry;
+}
+
+static void entry_due(struct env_timer *timer)
+{
+    struct retry_entry *entry = CONTAINER_OF(timer, struct retry_entry, timer);
+    struct retries *retries = entry->part->all;
+    list_append(&retries->due, &entry->queue);
+    retries->handlers->due(retries);
+}
+
+static struct retry_entry *entry_add(struct retry_part *part, uint64_t topic)
+{
+    struct retry_entry *entry = mem_zero(sizeof(*entry));
+    entry->topic = topic;
+    entry->part = part;
+    list_init(&entry->link);
+    list_init(&entry->queue);
+    env_timer_init(&entry->timer, entry_due);
+    HASH_ADD(hh, part->by_topic, topic, sizeof(topic), entry);
+    return entry;
+}
+
+static void entry_unschedule(struct retry_entry *entry)
+{
+    entry->inherited = false;
+    env_timer_stop(env_of(entry->part), &entry->timer);
+    list_remove(&entry->queue);
+}
+
+static void entry_free(struct retry_entry *entry)
+{
+    entry_unschedule(entry);
+    list_remove(&entry->link);
+    HASH_DEL(entry->part->by_topic, entry);
+    buf_free(&entry->value);
+    free(entry);
+}
+
+static bool is_enabled(const struct retry_part *part)
+{
+    return part->held && client_level(part->all->scheduler->client) >= LEVEL_SCALE;
+}
+
+static void wake_if_ready(struct retry_part *part)
+{
+    void (*waiter)(void *arg) = part->waiter;
+    bool written =
+        part->awaited_count == 0 || (part->writing_count == 0 && list_empty(&part->dirty));
+    if (is_enabled(part) && !part->failing && !(part->loaded && written)) return;
+    part->waiter = NULL;
+    if (waiter != NULL) waiter(part->waiter_arg);
+}
+
+/* ---- loading ---- */
+
+static struct slice stream_of(struct task *task, const struct retry_part *part)
+{
+    return task_format(task, "%s%u", PUSH_RETRY_STREAM, (unsigned)part->number);
+}
+
+/* What this worker knows of a topic is newer than what it loads. An entry that is skipped here is
+ * forgotten together with the tombstones. */
+static void load_entry(struct retry_part *part, uint64_t topic, const struct item_view *item)
+{
+    struct retry retry;
+    struct retry_entry *entry = entry_find(part, topic);
+    if (retry_decode(item->value, &retry) != 0 ||
+        client_partition_of(part->all->scheduler->client, retry.chat) != part->number)
+        return;
+    if (entry == NULL) {
+        if (HASH_COUNT(part->by_topic) >= RETRIES_INHERITED_MAX) return;
+        int64_t wait_ms = retry.due_ms - env_wall_ms(env_of(part));
+        entry = entry_add(part, topic);
+        entry->seq = retry.seq;
+        entry->inherited = true;
+        buf_keep(&entry->value, item->value);
+        env_timer_start(env_of(part), &entry->timer, wait_ms > 0 ? (uint64_t)wait_ms : 0);
+    } else if (!entry->tracked) {
+        list_append(&part->dirty, &entry->link);
+    }
+    entry->tracked = entry->stored = true;
+    entry->version = item->version;
+    entry->saved_seq = retry.seq;
+}
+
+/* The fence sorts first, so a write during the scan makes this worker's next write fail. */
+static int load(struct task *task, struct retry_part *part)
+{
+    struct db_scan *scan =
+        db_scan(task, query_attributes(stream_of(task, part), slice_str(""), PAGE_ENTRIES));
+    part->fence_version = part->tombstones_count = 0;
+    part->loading = true; /* retries_hold resets it if the feed moves meanwhile. */
+    for (struct item_view item; db_next_item(scan, &item) && part->loading;) {
+        struct slice topic;
+        if (slice_equal(item.key, slice_str(PUSH_RETRY_FENCE))) {
+            struct reader r = reader_of(item.value);
+            part->fence_version = item.version;
+            part->tombstones_count = read_varint(&r);
+        } else if (key_strip(item.key, PUSH_RETRY, &topic)) {
+            load_entry(part, strtoull(task_copy(task, topic).data, NULL, 16), &item);
+        }
+    }
+    part->loaded = part->loading;
+    return scan->err;
+}
+
+/* ---- writing ---- */
+
+static uint64_t version_before_entries(const struct retry_part *part)
+{
+    uint64_t version = part->fence_version;
+    for (const struct retry_entry *entry = part->by_topic; entry != NULL; entry = entry->hh.next)
+        if (entry->version != 0 && entry->version <= version) version = entry->version - 1;
+    return version;
+}
+
+static void add_fence(struct task *task, struct retry_part *part, struct db_txn *txn)
+{
+    struct buf *value = task_buf(task);
+    if (part->tombstones_count >= TOMBSTONES_MAX) {
+        txn->txn.forget = version_before_entries(part);
+        part->tombstones_count = 0;
+    }
+    buf_varint(value, part->tombstones_count);
+    db_if_version(txn, slice_str(PUSH_RETRY_FENCE), part->fence_version);
+    db_set(txn, slice_str(PUSH_RETRY_FENCE), buf_bytes(value));
+}
+
+struct written {
+    uint64_t topic;
+    seq_t seq; /* 0: the attribute was dropped. */
+};
+
+static struct written add_entry(struct task *task, struct retry_entry *entry, struct db_txn *txn)
+{
+    struct slice key = task_format(task, "%s%016llx", PUSH_RETRY, (unsigned long long)entry->topic);
+    list_remove(&entry->link);
+    entry->stored = true;
+    entry->part->tombstones_count += entry->finished;
+    if (entry->finished)
+        db_drop(txn, key);
+    else
+        db_set(txn, key, task_copy(task, buf_bytes(&entry->value)));
+    return (struct written){entry->topic, entry->finished ? 0 : entry->seq};
+}
+
+static int write_page(struct task *task, struct retry_part *part)
+{
+    struct written page[PAGE_ENTRIES];
+    struct db_txn *txn = db_txn(task, stream_of(task, part));
+    unsigned count = 0;
+    while (count < PAGE_ENTRIES && !list_empty(&part->dirty))
+        page[count++] =
+            add_entry(task, CONTAINER_OF(part->dirty.next, struct retry_entry, link), txn);
+    add_fence(task, part, txn);
+    part->writing_count = count;
+    int err = db_commit(txn);
+    part->writing_count = 0;
+    part->awaited_count -= count < part->awaited_count ? count : part->awaited_count;
+    if (err == 0) part->fence_version = txn->outcome.version;
+    for (unsigned i = 0; i < count; i++) {
+        struct retry_entry *entry = entry_find(part, page[i].topic);
+        if (entry == NULL) continue;
+        if (err != 0) {
+            entry->tracked = true;
+            list_append(&part->dirty, &entry->link);
+        } else if (entry->finished && page[i].seq == 0) {
+            entry_free(entry);
+        } else {
+            entry->version = txn->outcome.version;
+            entry->saved_seq = page[i].seq;
+        }
+    }
+    return err;
+}
+
+static void sync_part(struct task *task, void *arg)
+{
+    struct retry_part *part = arg;
+    const struct task_block *mark = task_mark(task);
+    task->deadline_ms = DEADLINE_MS;
+    while (part->held && (!part->loaded || !list_empty(&part->dirty))) {
+        int err = part->loaded ? write_page(task, part) : load(task, part);
+        task_free_since(task, mark);
+        part->failing = err != 0;
+        if (part->failing) part->loaded = false;
+        wake_if_ready(part);
+        if (part->failing && task_sleep(task, PAUSE_MS) != 0) break;
+    }
+    part->running = false;
+}
+
+static void sync_soon(struct retry_part *part)
+{
+    if (part->running || !is_enabled(part) || (part->loaded && list_empty(&part->dirty))) return;
+    part->running = true;
+    task_start(task_create(part->all->scheduler), sync_part, part);
+}
+
+/* ---- the feed ---- */
+
+void retries_hold(struct retries *retries, part_t number, bool held)
+{
+    if (retries->parts == NULL) {
+        retries->parts_count = client_partitions(retries->scheduler->client);
+        retries->parts = mem_zero(retries->parts_count * sizeof(retries->parts[0]));
+        for (unsigned i = 0; i < retries->parts_count; i++) {
+            retries->parts[i] = (struct retry_part){.all = retries, .number = (part_t)i};
+            list_init(&retries->parts[i].unsaved);
+            list_init(&retries->parts[i].dirty);
+        }
+    }
+    struct retry_part *part = &retries->parts[number];
+    part->held = held;
+    part->loading = part->loaded = false;
+    while (part->by_topic != NULL) {
+        const struct retry_entry *entry = part->by_topic;
+        uint64_t topic = entry->topic;
+        bool saved = !entry->finished && !entry->inherited && entry->saved_seq == entry->seq;
+        entry_free(part->by_topic);
+        if (saved && !retries->stopped) retries->handlers->handed_over(retries, topic);
+    }
+    sync_soon(part);
+}
+
+static void wait_for(struct retry_part *part, unsigned count, void (*done)(void *), void *arg)
+{
+    CHECK(part->waiter == NULL);
+    part->waiter = done;
+    part->waiter_arg = arg;
+    part->awaited_count = count;
+    sync_soon(part);
+    wake_if_ready(part);
+}
+
+void retries_when_loaded(struct retries *retries, part_t part, void (*done)(void *), void *arg)
+{
+    wait_for(&retries->parts[part], 0, done, arg);
+}
+
+void retries_when_saved(struct retries *retries, part_t number, bool overdue, void (*done)(void *),
+                        void *arg)
+{
+    struct retry_part *part = &retries->parts[number];
+    unsigned count = part->writing_count;
+    while (overdue && !list_empty(&part->unsaved)) {
+        CONTAINER_OF(part->unsaved.next, struct retry_entry, link)->tracked = true;
+        list_append(&part->dirty, part->unsaved.next);
+    }
+    for (const struct list *at = part->dirty.next; at != &part->dirty; at = at->next)
+        count++;
+    wait_for(part, count, done, arg);
+}
+
+/* ---- deliveries ---- */
+
+/* NULL: this worker saves nothing for the chat. */
+static struct retry_part *part_of(const struct retries *retries, struct slice chat)
+{
+    if (retries->parts == NULL || retries->stopped) return NULL;
+    struct retry_part *part =
+        &retries->parts[client_partition_of(retries->scheduler->client, chat)];
+    return is_enabled(part) ? part : NULL;
+}
+
+/* An entry that is in `dirty` keeps its place, so that a waiter's count stays right. */
+static void mark_dirty(struct retry_entry *entry)
+{
+    if (!entry->tracked || list_empty(&entry->link)) list_append(&entry->part->dirty, &entry->link);
+    entry->tracked = true;
+    sync_soon(entry->part);
+}
+
+void retries_note(struct retries *retries, const struct retry *retry, bool save)
+{
+    struct retry_part *part = part_of(retries, retry->chat);
+    if (part == NULL) return;
+    struct retry_entry *entry = entry_find(part, retry->topic);
+    if (entry == NULL) entry = entry_add(part, retry->topic);
+    if (entry->inherited && entry->seq > retry->seq) return;
+    entry_unschedule(entry);
+    entry->finished = false;
+    entry->seq = retry->seq;
+    entry->value.len = 0;
+    retry_encode(retry, &entry->value);
+    if (save || entry->tracked)
+        mark_dirty(entry);
+    else
+        list_append(&part->unsaved, &entry->link);
+}
+
+void retries_finish(struct retries *retries, struct slice chat, uint64_t topic, seq_t seq)
+{
+    struct retry_part *part = part_of(retries, chat);
+    struct retry_entry *entry = part == NULL ? NULL : entry_find(part, topic);
+    if (entry == NULL || entry->seq > seq) return;
+    if (!entry->stored) {
+        entry_free(entry);
+        return;
+    }
+    entry_unschedule(entry);
+    entry->finished = true;
+    mark_dirty(entry);
+}
+
+/* ---- inherited notifications ---- */
+
+bool retries_next(struct retries *retries, struct task *task, struct retry *out)
+{
+    if (list_empty(&retries->due)) return false;
+    struct retry_entry *entry = CONTAINER_OF(retries->due.next, struct retry_entry, queue);
+    list_remove(&entry->queue);
+    CHECK(retry_decode(task_copy(task, buf_bytes(&entry->value)), out) == 0);
+    out->topic = entry->topic;
+    return true;
+}
+
+bool retries_find(struct retries *retries, struct slice chat, uint64_t topic, struct retry *out)
+{
+    const struct retry_part *part = part_of(retries, chat);
+    const struct retry_entry *entry = part == NULL ? NULL : entry_find(part, topic);
+    return entry != NULL && entry->inherited && retry_decode(buf_bytes(&entry->value), out) == 0;
+}
+
+static struct retry_entry *find_inherited(struct retries *retries, const struct retry *retry)
+{
+    struct retry_part *part = part_of(retries, retry->chat);
+    struct retry_entry *entry = part == NULL ? NULL : entry_find(part, retry->topic);
+    return entry != NULL && entry->inherited && entry->seq == retry->seq ? entry : NULL;
+}
+
+bool retries_inherited(struct retries *retries, const struct retry *retry)
+{
+    return find_inherited(retries, retry) != NULL;
+}
+
+void retries_postpone(struct retries *retries, const struct retry *retry)
+{
+    struct retry_entry *entry = find_inherited(retries, retry);
+    if (entry != NULL) env_timer_start(env_of(entry->part), &entry->timer, PAUSE_MS);
+}
+
+/* ---- opening and closing ---- */
+
+void retries_open(struct retries *retries, struct scheduler *scheduler,
+                  const struct retries_handlers *handlers)
+{
+    *retries = (struct retries){.scheduler = scheduler, .handlers = handlers};
+    list_init(&retries->due);
+}
+
+void retries_stop(struct retries *retries)
+{
+    retries->stopped = true;
+    for (unsigned i = 0; i < retries->parts_count; i++) {
+        retries->parts[i].waiter = NULL;
+        retries_hold(retries, (part_t)i, false);
+    }
+}
+
+void retries_close(struct retries *retries)
+{
+    free(retries->parts);
+}

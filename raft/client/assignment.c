@@ -1,0 +1,288 @@
+/* raft/client/assignment.c -- see assignment.h.
+ *
+ * Silence is measured in rounds instead of time. A round ends when this member receives its own
+ * heartbeat back from the stream's leader. So no member is dropped because of an election, or
+ * because this member was paused or cut off.
+ *
+ * A member that is alone has nobody to watch, and sends heartbeats only rarely. */
+#include "raft/client/assignment.h"
+
+#include <stdlib.h>
+
+#include "log/base/pack.h"
+#include "raft/client/client_impl.h"
+
+enum {
+    HEARTBEAT_MS = 500,
+    ALONE_MS = 30000,
+    SILENT_ROUNDS = 5, /* A member may miss three heartbeats in a row. */
+};
+
+struct member {
+    uint64_t id;
+    uint64_t heard_round;
+    uint64_t changes_count; /* How many members it has added or dropped. */
+    uint32_t skills;
+    bool leaving;
+};
+
+struct assignment {
+    struct client *client;
+    struct slice stream;
+    struct client_tail *tail; /* NULL: it has ended, and the next heartbeat opens it again. */
+    struct env_timer timer;
+    struct member self;
+    struct member others[ASSIGNMENT_MEMBERS_MAX]; /* Those with the lowest ids. */
+    unsigned others_count;
+    uint64_t round;
+    uint64_t announce_round; /* Until this round, even a lone member sends every heartbeat. */
+    uint64_t generation;
+    struct list watches;
+    unsigned feeds_held;
+};
+
+/* ---- members ---- */
+
+static void notify_watches(struct assignment *assignment)
+{
+    for (struct list *at = assignment->watches.next; at != &assignment->watches; at = at->next) {
+        struct assignment_watch *watch = CONTAINER_OF(at, struct assignment_watch, link);
+        watch->changed(watch);
+    }
+}
+
+/* Returns others_count if the id is unknown. */
+static unsigned find_other(const struct assignment *assignment, uint64_t id)
+{
+    unsigned at = 0;
+    while (at < assignment->others_count && assignment->others[at].id != id)
+        at++;
+    return at;
+}
+
+static unsigned highest_other(const struct assignment *assignment)
+{
+    unsigned highest = 0;
+    for (unsigned i = 1; i < assignment->others_count; i++)
+        if (assignment->others[i].id > assignment->others[highest].id) highest = i;
+    return highest;
+}
+
+/* Every member receives every heartbeat, so their cost grows with the square of the senders. */
+static bool is_surplus(const struct assignment *assignment)
+{
+    return assignment->others_count == ASSIGNMENT_MEMBERS_MAX &&
+           assignment->others[highest_other(assignment)].id < assignment->self.id;
+}
+
+/* ---- sending heartbeats ---- */
+
+static void send_heartbeat(struct assignment *assignment)
+{
+    struct buf payload = {0};
+    buf_u64(&payload, assignment->self.id);
+    buf_varint(&payload, assignment->round);
+    buf_varint(&payload, assignment->self.changes_count);
+    buf_varint(&payload, assignment->self.skills);
+    buf_u8(&payload, assignment->self.leaving);
+    client_signal(assignment->client, assignment->stream, buf_bytes(&payload));
+    buf_free(&payload);
+}
+
+/* Heartbeats go out on the same ticks as the polls of idle feeds, and so share their wakeups. */
+static void schedule_heartbeat(struct assignment *assignment)
+{
+    struct env *env = assignment->client->env;
+    bool alone = assignment->others_count == 0 && assignment->round >= assignment->announce_round;
+    uint64_t period_ms = alone ? ALONE_MS : HEARTBEAT_MS;
+    env_timer_start(env, &assignment->timer, period_ms - env_now_ms(env) % period_ms);
+}
+
+static void announce(struct assignment *assignment)
+{
+    assignment->announce_round = assignment->round + SILENT_ROUNDS;
+    if (!is_surplus(assignment)) send_heartbeat(assignment);
+    schedule_heartbeat(assignment);
+}
+
+/* ---- receiving heartbeats ---- */
+
+static void end_round(struct assignment *assignment)
+{
+    bool changed = ++assignment->round == SILENT_ROUNDS; /* See assignment_gone. */
+    for (unsigned i = assignment->others_count; i-- > 0;) {
+        if (assignment->round - assignment->others[i].heard_round < SILENT_ROUNDS) continue;
+        assignment->others[i] = assignment->others[--assignment->others_count];
+        assignment->self.changes_count++;
+        changed = true;
+    }
+    if (changed) notify_watches(assignment);
+}
+
+static void heard_other(struct assignment *assignment, const struct member *member)
+{
+    unsigned at = find_other(assignment, member->id);
+    bool known = at < assignment->others_count, was_alone = assignment->others_count == 0;
+    if (at == ASSIGNMENT_MEMBERS_MAX) {
+        at = highest_other(assignment);
+        if (assignment->others[at].id < member->id) return;
+    } else if (!known) {
+        assignment->others_count++;
+    }
+    struct member *other = &assignment->others[at];
+    bool changed = !known || other->skills != member->skills || other->leaving != member->leaving;
+    assignment->self.changes_count += !known;
+    assignment->generation += !known || other->changes_count != member->changes_count;
+    *other = *member;
+    if (was_alone) announce(assignment);
+    if (changed) notify_watches(assignment);
+}
+
+static void on_signal(void *arg, struct slice payload)
+{
+    struct assignment *assignment = arg;
+    struct reader r = reader_of(payload);
+    struct member member = {.id = read_u64(&r), .heard_round = assignment->round};
+    uint64_t round = read_varint(&r);
+    member.changes_count = read_varint(&r);
+    member.skills = (uint32_t)read_varint(&r);
+    member.leaving = read_u8(&r) != 0;
+    if (r.failed || !assignment_is_member_id(member.id)) return;
+    if (member.id != assignment->self.id)
+        heard_other(assignment, &member);
+    else if (round == assignment->round) /* Heartbeats that were held up together count once. */
+        end_round(assignment);
+}
+
+static void on_started(void *assignment, const struct stream_head *head)
+{
+    (void)head;
+    announce(assignment);
+}
+
+static void on_ended(void *arg, int err)
+{
+    struct assignment *assignment = arg;
+    (void)err;
+    client_tail_close(assignment->tail);
+    assignment->tail = NULL;
+    announce(assignment);
+}
+
+static void open_tail(struct assignment *assignment)
+{
+    static const struct tail_handlers TAIL = {
+        .started = on_started, .signal = on_signal, .ended = on_ended};
+    assignment->tail = client_tail_open(assignment->client, assignment->stream, TAIL_HEADS,
+                                        (struct tail_position){0, 0}, false, &TAIL, assignment);
+}
+
+/* A surplus member gets no heartbeats of its own back, so its rounds go by the clock. */
+static void timer_fired(struct env_timer *timer)
+{
+    struct assignment *assignment = CONTAINER_OF(timer, struct assignment, timer);
+    if (assignment->tail == NULL)
+        open_tail(assignment);
+    else if (is_surplus(assignment))
+        end_round(assignment);
+    else
+        send_heartbeat(assignment);
+    schedule_heartbeat(assignment);
+}
+
+/* ---- roles ---- */
+
+/* The member with the highest score is the primary. */
+static uint64_t score(const struct member *member, struct slice key, uint32_t wanted)
+{
+    return (uint64_t)__builtin_popcount(member->skills & wanted) << 58 |
+           hash64_seed(key, member->id) >> 6;
+}
+
+enum assignment_role assignment_role(const struct assignment *assignment, struct slice key,
+                                     uint32_t wanted)
+{
+    if (assignment->self.leaving || is_surplus(assignment)) return ASSIGNED_NONE;
+    uint64_t own = score(&assignment->self, key, wanted);
+    unsigned ahead = 0;
+    for (unsigned i = 0; i < assignment->others_count && ahead < ASSIGNED_NONE; i++)
+        ahead += !assignment->others[i].leaving && score(&assignment->others[i], key, wanted) > own;
+    return (enum assignment_role)ahead;
+}
+
+/* A member that has just started does not know yet who else is alive. */
+bool assignment_gone(const struct assignment *assignment, uint64_t owner)
+{
+    if (owner == ASSIGNMENT_NOBODY) return true;
+    return assignment_is_member_id(owner) && owner != assignment->self.id &&
+           assignment->round >= SILENT_ROUNDS &&
+           find_other(assignment, owner) == assignment->others_count;
+}
+
+uint64_t assignment_self(const struct assignment *assignment)
+{
+    return assignment->self.id;
+}
+
+void assignment_watch(struct assignment *assignment, struct assignment_watch *watch)
+{
+    list_init(&watch->link);
+    list_append(&assignment->watches, &watch->link);
+}
+
+struct client *assignment_client(const struct assignment *assignment)
+{
+    return assignment->client;
+}
+
+uint64_t assignment_generation(const struct assignment *assignment)
+{
+    return assignment->generation;
+}
+
+void assignment_count_feed(struct assignment *assignment, bool held)
+{
+    CHECK(held || assignment->feeds_held > 0);
+    assignment->feeds_held = held ? assignment->feeds_held + 1 : assignment->feeds_held - 1;
+}
+
+unsigned assignment_feeds_held(const struct assignment *assignment)
+{
+    return assignment->feeds_held;
+}
+
+/* ---- joining and leaving ---- */
+
+struct assignment *assignment_open(struct client *client, struct slice stream)
+{
+    struct assignment *assignment = mem_zero(sizeof(*assignment));
+    assignment->client = client;
+    assignment->stream = stream;
+    assignment->self.id = ASSIGNMENT_NOBODY | env_random(client->env) >> 24 | 1;
+    list_init(&assignment->watches);
+    env_timer_init(&assignment->timer, timer_fired);
+    open_tail(assignment);
+    return assignment;
+}
+
+void assignment_set_skills(struct assignment *assignment, uint32_t skills)
+{
+    if (assignment->self.skills == skills) return;
+    assignment->self.skills = skills;
+    notify_watches(assignment);
+}
+
+void assignment_leave(struct assignment *assignment)
+{
+    assignment->self.leaving = true;
+    announce(assignment);
+    notify_watches(assignment);
+}
+
+void assignment_close(struct assignment *assignment)
+{
+    CHECK(list_empty(&assignment->watches));
+    env_timer_stop(assignment->client->env, &assignment->timer);
+    if (assignment->tail != NULL) client_tail_close(assignment->tail);
+    free(assignment);
+}

@@ -1,0 +1,192 @@
+/* tests/web/notifications/push_failover.test.mjs -- notifications and webhooks survive the front-end
+ * that was sending them.
+ *
+ * Method: two real front-ends, a mock of APNs, and a server that receives webhooks. Each test uses
+ * enough chats that both front-ends have some of them. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import http from 'node:http';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+import { Apns } from '../lib/push_providers.mjs';
+import { eventually, program, run, Site } from '../lib/push_site.mjs';
+
+const LIMIT = { timeout: 120000 };
+const SOAK = { ...LIMIT, skip: process.env.PARLEY_SEED === undefined };
+const OLD_CHATD = fileURLToPath(new URL('../../../build/594cd2a/chatd', import.meta.url));
+const PARTITIONS = 8;
+const CHATS = 12;
+const busy = (seconds) => [503, { reason: 'ServiceUnavailable' }, { 'retry-after': `${seconds}` }];
+
+let site;
+let apns;
+let wendysPhone;
+
+const start = (j) => site.startFront(j, apns.options, apns.env);
+const feeds = (j) => site.metric('chatd_feeds', j);
+const shared = () =>
+    eventually('both have feeds', async () => {
+        const [first, second] = [await feeds(1), await feeds(2)];
+        return first > 0 && second > 0 && first + second === 2 * PARTITIONS;
+    });
+
+/* Users with a phone, who are notified only of mentions. Each is in a group with `sam` and
+ * `wendy`. All requests go to the second front-end. */
+async function createChats(prefix) {
+    const sam = Object.assign(site.person('sam'), { front: 2 });
+    const create = async (_, i) => {
+        const user = Object.assign(site.person(`${prefix}${i}`), { front: 2 });
+        await user.ask('push.set', { rule: 'mentions' });
+        const group = { key: user.name, title: 'Team', users: [user.name, 'wendy'] };
+        const { c } = await sam.ask('chat.new', group);
+        return { c, user, sam, phone: await apns.register(user) };
+    };
+    return Promise.all(Array.from({ length: CHATS }, create));
+}
+
+const forAll = (chats, action) => Promise.all(chats.map(action));
+
+/* Waits for wendy's notification of a new message. The feed gets there only after it has saved
+ * what earlier messages left unfinished. */
+async function passFeed({ c, sam }) {
+    const { s } = await sam.say(c, 'Two');
+    const isNext = ({ token, data }) => token === wendysPhone && data.c === c && data.s === s;
+    await eventually('the next message', async () => apns.told.some(isNext));
+}
+
+/* Sends a message that APNs refuses, and returns that attempt once it is saved. */
+async function sayAndFail(chat, seconds) {
+    apns.faults.set(chat.phone, busy(seconds));
+    await chat.sam.say(chat.c, 'One', { ment: [chat.user.name] });
+    const attempt = await apns.next(chat.phone);
+    await passFeed(chat);
+    return attempt;
+}
+
+before(async () => {
+    site = await Site.open({ partitions: PARTITIONS });
+    apns = await Apns.open(site);
+    await start(2);
+    await start(1);
+    wendysPhone = await apns.register(site.person('wendy'));
+    await shared();
+});
+
+after(async () => {
+    await site?.close().finally(() => apns?.close());
+});
+
+test('retries and webhooks continue after their front-end is killed', LIMIT, async (t) => {
+    const posts = [];
+    const server = http.createServer(async (request, reply) => {
+        const parts = await request.toArray().catch(() => []);
+        if (parts.length > 0) posts.push([request.url, JSON.parse(Buffer.concat(parts)).data]);
+        reply.end();
+    });
+    t.after(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const chats = await createChats('kim');
+    const [{ sam }] = chats;
+    const { c: group } = await sam.ask('chat.new', { key: 'hooks', title: 'Hooks' });
+    const hooks = Array.from({ length: 8 }, (_, i) => `/${i}`);
+    for (const hook of hooks) {
+        const url = `http://127.0.0.1:${server.address().port}${hook}`;
+        await site.parley('webhook', 'add', 'Hook', '--chat', group, '--to', url);
+    }
+    const postToAll = async () => {
+        const { s } = await sam.say(group, 'Hello');
+        const has = (hook) => posts.some(([url, event]) => url === hook && event.s === s);
+        await eventually('webhooks', async () => hooks.every(has));
+    };
+    await postToAll();
+
+    const firsts = await forAll(chats, (chat) => sayAndFail(chat, 4));
+    await site.killFront(1);
+    const killedAt = Date.now();
+    await postToAll();
+    assert.ok(Date.now() - killedAt < 20000, 'webhooks do not wait for their leases of 30 s');
+
+    await forAll(chats, async ({ phone }, i) => {
+        const retry = await apns.next(phone);
+        assert.deepEqual([retry.status, retry.id, retry.aps], [200, firsts[i].id, firsts[i].aps]);
+        assert.ok(retry.at - firsts[i].at >= 3900, 'Retry-After still counts');
+    });
+});
+
+test('a new front-end inherits retries, but none that is outdated', SOAK, async () => {
+    const chats = await createChats('lee');
+    const seqs = await forAll(chats, async (chat) => (await sayAndFail(chat, 8)).data.s);
+    const [deleted, edited, removed] = chats;
+    const change = ({ sam, c }, fields) => sam.ask('send', { c, key: 'change', ...fields });
+    await change(deleted, { k: 'del', re: seqs[0] });
+    await change(edited, { k: 'edit', re: seqs[1], b: { text: 'Edited' } });
+    await removed.user.ask('push.drop', {}, 'phone');
+    await site.stopFront(2);
+    await start(2);
+    await start(1);
+
+    const text = async ({ phone }) => (await apns.next(phone)).aps.alert.body;
+    assert.equal(await text(edited), 'Edited');
+    await forAll(chats.slice(3), async (chat) => assert.equal(await text(chat), 'One'));
+    await shared();
+    assert.ok(!apns.told.some(({ token }) => [deleted.phone, removed.phone].includes(token)));
+});
+
+test('a front-end of 0.2 shares the feeds, and takes over', SOAK, async (t) => {
+    if (!existsSync(OLD_CHATD)) return t.skip('version 0.2 is not built');
+    const chats = await createChats('old');
+    const notifyAll = () =>
+        forAll(chats, async ({ c, user, sam, phone }) => {
+            const { s } = await sam.say(c, 'One', { ment: [user.name] });
+            while ((await apns.next(phone)).data.s !== s);
+        });
+    await site.stopFront(1);
+    await site.stopFront(2);
+    await site.startFront(2, apns.options, apns.env, OLD_CHATD);
+    await notifyAll();
+    await start(1);
+    await notifyAll();
+    await eventually('idle feeds move', async () => (await feeds(1)) === 2 * PARTITIONS);
+    await notifyAll();
+    await site.killFront(1);
+    await notifyAll();
+    await site.stopFront(2);
+    await start(1);
+    await start(2);
+});
+
+test('a paused front-end gets its feeds back, with the retries saved meanwhile', SOAK, async () => {
+    await shared();
+    const chats = await createChats('max');
+    const { child } = site.running.get('chatd-1');
+    child.kill('SIGSTOP');
+    try {
+        await eventually('a takeover', async () => (await feeds(2)) === 2 * PARTITIONS);
+        await forAll(chats, (chat) => sayAndFail(chat, 4));
+    } finally {
+        child.kill('SIGCONT');
+    }
+    await shared();
+    await forAll(chats, async ({ phone }) => assert.equal((await apns.next(phone)).status, 200));
+    await forAll(chats, passFeed);
+    await forAll(chats, passFeed);
+});
+
+test('nothing stays saved once it is delivered or dropped', SOAK, async () => {
+    await site.stopFront(1);
+    await site.stopFront(2);
+    await site.end('logd-1', 'SIGTERM');
+    const dump = ['log', 'dump', path.join(site.dir, 'logd-1'), '--json'];
+    const { stdout } = await run(program('parley'), dump, { maxBuffer: Infinity });
+    const live = new Set();
+    for (const line of stdout.trim().split('\n')) {
+        const { what, stream = '', key } = JSON.parse(line);
+        if (!stream.startsWith('sys/push/retry/')) continue;
+        if (what === 'attribute' || what === 'txn.set') live.add(key);
+        if (what === 'txn.drop') live.delete(key);
+    }
+    assert.deepEqual([...live], ['fence']);
+});
