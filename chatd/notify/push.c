@@ -17,8 +17,8 @@
 #include "raft/client/assignment.h"
 
 enum {
-    READY_MS = 60000,
-    HOLD_MS = 1000, /* A provider that starts to hang delays a partition once, by this much. */
+    READY_POLL_MS = 50, /* This asks no server. */
+    HOLD_MS = 1000,     /* A provider that starts to hang delays a partition once, by this much. */
     TURN_USERS = 100,
     SEEN_SLOTS = 1024, /* 16 KiB a partition. */
 };
@@ -44,6 +44,7 @@ struct push_part {
 struct push {
     struct worker *worker;
     bool stopped;
+    struct env_timer ready;
     struct subscribers subscribers;
     struct audiences audiences;
     struct recipients recipients;
@@ -310,14 +311,13 @@ static const struct retries_handlers RETRIES = {.due = retry_due, .handed_over =
 
 /* ---- starting and stopping ---- */
 
-static void push_wait(struct push *push);
-
-static void push_ready(void *arg, int err)
+/* A front-end gets its feeds as soon as it opens them. It would skip messages if it did not know
+ * the subscribers yet, and could show text that the organization hides. */
+static void open_feeds(struct env_timer *timer)
 {
-    struct push *push = arg;
-    if (push->stopped || err == ERR_CANCELED) return;
-    if (err != 0) {
-        push_wait(push);
+    struct push *push = CONTAINER_OF(timer, struct push, ready);
+    if (!push->subscribers.loaded || !push->worker->org.known) {
+        env_timer_start(push->worker->env, timer, READY_POLL_MS);
         return;
     }
     push->parts_count = client_partitions(push->worker->client);
@@ -330,11 +330,6 @@ static void push_ready(void *arg, int err)
         part->feed = assignment_feed_open(push->worker->jobs.assignment, slice_str(PUSH_FEED),
                                           part->number, SKILL_APNS | SKILL_FCM, &FEED, part);
     }
-}
-
-static void push_wait(struct push *push)
-{
-    client_when_ready(push->worker->client, READY_MS, push_ready, push);
 }
 
 static void *push_begin(struct worker *worker)
@@ -351,7 +346,8 @@ static void *push_begin(struct worker *worker)
     push->recipients.deliveries = &push->deliveries;
     digests_open(&push->digests, worker, &push->recipients);
     reads_open(&push->reads, &worker->scheduler, &push->subscribers, &push->recipients);
-    push_wait(push);
+    env_timer_init(&push->ready, open_feeds);
+    env_timer_start(worker->env, &push->ready, 0);
     return push;
 }
 
@@ -359,6 +355,7 @@ static void push_stop(void *state)
 {
     struct push *push = state;
     push->stopped = true;
+    env_timer_stop(push->worker->env, &push->ready);
     for (unsigned i = 0; i < push->parts_count; i++) {
         env_timer_stop(push->worker->env, &push->parts[i].hold);
         client_feed_close(push->parts[i].feed);

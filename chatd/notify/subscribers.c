@@ -53,9 +53,22 @@ static void list_item(void *watch, const struct item_view *item)
     if (key_strip(item->key, PUSH_COUNTED, &user)) users_set(&all->counted, user, !item->dropped);
 }
 
+/* The first head follows all attributes that existed when the watch started. */
+static void list_head(void *watch, const struct stream_head *head)
+{
+    (void)head;
+    CONTAINER_OF(watch, struct subscribers, watch)->loaded = true;
+}
+
+static void list_started(void *watch, const struct stream_head *head)
+{
+    if (head->version == 0) list_head(watch, head);
+}
+
 void subscribers_open(struct subscribers *all, struct env *env, struct client *client)
 {
-    static const struct tail_handlers LIST = {.item = list_item, .ended = db_watch_retry};
+    static const struct tail_handlers LIST = {
+        .started = list_started, .head = list_head, .item = list_item, .ended = db_watch_retry};
     *all = (struct subscribers){
         .watch = {
             .env = env, .client = client, .stream = slice_str(PUSH_STREAM), .handlers = &LIST}};

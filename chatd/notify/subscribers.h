@@ -11,6 +11,7 @@
 
 struct subscribers {
     struct db_watch watch;
+    bool loaded;          /* The watch has caught up once. */
     struct table users;   /* The hashes of their ids. */
     uint64_t additions;   /* How often a user was added to those. */
     struct table counted; /* Those whose unread chats are counted. */
