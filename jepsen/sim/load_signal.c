@@ -10,6 +10,7 @@
 enum {
     STEADY_US = 3000000, /* Then everybody found the leader. */
     WAY_COUNT = 4,       /* A signal is there when its device sends the fourth after it. */
+    FAR_WAY_COUNT = 16,  /* The same between regions. */
 };
 
 /* What is sent: whose, and its number from 1. */
@@ -24,6 +25,9 @@ static void signal_miss(const struct device *d, uint64_t number)
     struct load *load = d->load;
     unsigned place = number % LOAD_SIGNALS;
     uint64_t sent_us = d->signals[place].sent_us;
+    /* Between regions it may still be on its way to the leader, or from there. */
+    if (world_now_us(load->grid->world) - sent_us < 2 * net_travel_us_max(load->grid->world))
+        return;
     for (unsigned i = 0; i < load->followers_count; i++) {
         const struct follower *f = &load->followers[i];
         if (f->stream != d->stream || f->tail == NULL) continue;
@@ -44,7 +48,8 @@ void signal_send(struct device *d)
     d->signals[signal.number % LOAD_SIGNALS] =
         (struct sent){.number = signal.number, .sent_us = world_now_us(load->grid->world)};
     load_look_at_leaders(load);
-    if (load->calm_us != 0 && signal.number > WAY_COUNT) signal_miss(d, signal.number - WAY_COUNT);
+    uint64_t age = net_travel_us_max(load->grid->world) == 0 ? WAY_COUNT : FAR_WAY_COUNT;
+    if (load->calm_us != 0 && signal.number > age) signal_miss(d, signal.number - age);
     client_signal(d->client->client, slice_str(d->stream->name),
                   (struct slice){&signal, sizeof(signal)});
 }

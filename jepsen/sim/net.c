@@ -309,6 +309,16 @@ void net_distance_set(struct world *world, unsigned a, unsigned b, struct net_di
     world->distances[a][b] = world->distances[b][a] = distance;
 }
 
+uint64_t net_travel_us_max(const struct world *world)
+{
+    uint64_t us = 0;
+    for (unsigned a = 0; a < NET_REGIONS; a++)
+        for (unsigned b = 0; b < a; b++)
+            if (world->distances[a][b].round_trip_us > us)
+                us = world->distances[a][b].round_trip_us;
+    return us == 0 ? 0 : us / 2 + us + RETRANSMIT_US;
+}
+
 /* ---- with the node ---- */
 
 static void link_init(struct world *world, unsigned from, unsigned to)

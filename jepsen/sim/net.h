@@ -39,6 +39,8 @@ struct net_distance {
 void net_region_set(struct sim_node *node, unsigned region);
 unsigned net_region(const struct sim_node *node);
 void net_distance_set(struct world *world, unsigned a, unsigned b, struct net_distance distance);
+/* The most that any distance adds to a chunk, also if it is late; 0: there are no distances. */
+uint64_t net_travel_us_max(const struct world *world);
 
 /* The look-up of every name that this node connects to takes so long from now on. */
 void net_lookup_slow(struct sim_node *node, uint64_t lookup_us);
