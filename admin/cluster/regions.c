@@ -5,7 +5,7 @@
 
 #include "admin/cluster/region_report.h"
 #include "admin/cluster/resize.h"
-#include "raft/node/timing.h"
+#include "raft/client/regions.h"
 
 struct regions_options {
     const char *lead;
@@ -18,7 +18,7 @@ static const struct command_option OPTIONS[] = {
      "Keep leaders in these zones, in order of preference; `none` clears the list",
      OPTION_NONEMPTY(regions_options, lead)},
     {"round-trip", "MS", "Assume at least this round trip between nodes; 0 relies on measurements",
-     OPTION_NUMBER(regions_options, round_trip_ms, 0, TIMING_ROUND_TRIP_MS_MAX, "ms",
+     OPTION_NUMBER(regions_options, round_trip_ms, 0, REGIONS_ROUND_TRIP_MS_MAX, "ms",
                    OPTION_UNSET)},
     {"dry-run", NULL, "Print the plan without changing anything",
      OPTION_FLAG(regions_options, dry_run), .alias = "plan"},

@@ -12,6 +12,8 @@
 #include "raft/client/spread.h"
 #include "raft/wire/identity.h"
 
+enum { REGIONS_ROUND_TRIP_MS_MAX = 500 }; /* Election timeouts stop growing here. */
+
 /* The zone's position among the map's preferred zones, or their number if it is not one of them.
  * All arguments in this file are borrowed until return. */
 unsigned regions_rank(const struct identity *map, const char *zone);

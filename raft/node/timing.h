@@ -27,7 +27,6 @@ enum {
     /* Round trips in an election timeout, so that a retransmitted packet deposes no leader. */
     TIMING_ROUND_TRIPS = 6,
     TIMING_ELECTION_MS_MAX = 3000,
-    TIMING_ROUND_TRIP_MS_MAX = TIMING_ELECTION_MS_MAX / TIMING_ROUND_TRIPS,
     TIMING_SAMPLES = 5,        /* Their median counts, so a single pause changes no timeout. */
     TIMING_SYNC_MS_MAX = 2500, /* Timeouts stop growing here: syncs of 2 s, with a margin. */
     TIMING_WINDOW_MS = 5000,   /* A slow sync is remembered for one to two such windows. */
