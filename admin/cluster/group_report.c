@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "log/base/bytes.h"
-#include "raft/client/layout.h"
 
 void group_report_nodes(const bool numbers[IDENTITY_NODE_MAX + 1], struct buf *out)
 {

@@ -5,7 +5,7 @@
 #define ADMIN_CLUSTER_GROUP_REPORT_H_
 
 #include "admin/cli/survey.h"
-#include "raft/client/spread.h"
+#include "raft/client/layout.h"
 
 /* The number of groups, and which nodes are spares and why. */
 void group_report_print(const struct spread *spread);

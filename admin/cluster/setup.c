@@ -20,7 +20,7 @@
 #include "admin/cluster/cold_options.h"
 #include "log/base/bytes.h"
 #include "raft/program/small_file.h"
-#include "raft/wire/placement.h"
+#include "raft/wire/identity.h"
 
 enum {
     MACHINES_MAX = NODES_MAX,

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 /* The cost of putting two nodes into one group. Each kind outweighs all costs of the next kind. */
-static const int64_t SAME_MACHINE = 1ll << 40, SAME_ZONE = 1ll << 20, SHARED_PARTITION = -1;
+static const int64_t SAME_MACHINE = 1LL << 40, SAME_ZONE = 1LL << 20, SHARED_PARTITION = -1;
 
 struct forming {
     struct spread *spread;
