@@ -116,7 +116,7 @@ def measure_copy(cluster: Cluster, size: int) -> None:
 
 def measure(cluster: Cluster, round_trip_ms: int, size: int) -> None:
     # The default work budget limits one user to 11 MB/s of uploads.
-    (cluster.folder / "f1.ini").write_text("limit-cpu = 0\n")
+    (cluster.folder / "f1.ini").write_text("[chatd]\nlimit-cpu = 0\n")
     cluster.command("kill f1,f2")
     for i, one in enumerate(REGIONS):
         for other in REGIONS[:i]:
