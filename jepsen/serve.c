@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "jepsen/rig/nemesis.h"
-#include "jepsen/rig/rig_impl.h"
+#include "jepsen/rig/net.h"
 #include "log/base/bytes.h"
 #include "log/env/env_uv.h"
 #include "raft/program/commands.h"
@@ -75,8 +75,8 @@ static void links_set(struct rig *rig, procs_t one, procs_t other, struct net_li
     for (unsigned a = 0; a <= rig_procs(rig); a++)
         for (unsigned b = 0; b <= rig_procs(rig); b++) {
             if (a == b || !(one >> a & 1) || !(other >> b & 1)) continue;
-            net_set(rig->net, a, b, link);
-            net_set(rig->net, b, a, link);
+            net_set(rig_network(rig), a, b, link);
+            net_set(rig_network(rig), b, a, link);
         }
 }
 

@@ -42,6 +42,11 @@ unsigned rig_procs(const struct rig *rig)
     return rig->nodes + rig->fronts;
 }
 
+struct net *rig_network(const struct rig *rig)
+{
+    return rig->net;
+}
+
 procs_t rig_all_nodes(const struct rig *rig)
 {
     return ((procs_t)1 << rig->nodes) - 1;

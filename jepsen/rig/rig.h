@@ -78,7 +78,8 @@ void rig_destroy(struct rig *rig);
 
 unsigned rig_nodes(const struct rig *rig);
 unsigned rig_fronts(const struct rig *rig);
-unsigned rig_procs(const struct rig *rig); /* Nodes and front-ends. */
+unsigned rig_procs(const struct rig *rig);      /* Nodes and front-ends. */
+struct net *rig_network(const struct rig *rig); /* Borrowed; see jepsen/rig/net.h. */
 procs_t rig_all_nodes(const struct rig *rig);
 procs_t rig_all_fronts(const struct rig *rig);
 /* "n1" for the first node, "f1" for the first front-end; lives as long as the rig. */

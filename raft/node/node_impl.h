@@ -81,9 +81,10 @@ struct node_local {
     bool is_partner[IDENTITY_NODE_MAX + 1]; /* By node number: it shares a partition with us. */
     uint8_t partners[NODES_MAX];            /* Those nodes, without this one. */
     unsigned partners_count;
-    struct job_list opening; /* A partition's directory is being created. */
-    unsigned next_part;      /* Where the search for the next one to open continues. */
-    uint64_t again_ms;       /* After a failure, nothing is opened before this time. */
+    struct window bulk_window; /* The partitions share it, and write it. */
+    struct job_list opening;   /* A partition's directory is being created. */
+    unsigned next_part;        /* Where the search for the next one to open continues. */
+    uint64_t again_ms;         /* After a failure, nothing is opened before this time. */
 };
 
 void local_follow_map(struct node *node); /* The identity has changed. */
@@ -294,7 +295,6 @@ struct node {
     struct balance balance;
     struct timing timing;
     struct election_log election_log;
-    struct window bulk_window; /* The partitions write it. */
 };
 
 void node_move(struct node *node, enum node_state state); /* node.c draws which moves there are. */

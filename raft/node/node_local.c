@@ -116,7 +116,7 @@ static int open_store(struct node *node, const struct store_config *store, struc
         .unwritten_bytes = node->config.memory_bytes / NODE_UNWRITTEN_SHARE,
         .diag = node->diag,
         .election_log = &node->election_log,
-        .bulk_window = &node->bulk_window,
+        .bulk_window = &node->local.bulk_window,
         .host = node_part_host(node)};
     return part_open(node->env, &config, out, why, why_bytes);
 }

@@ -309,7 +309,8 @@ Test(throughput, windows_stay_small_on_a_slow_link)
     cr_expect_lt(writer.slowest_us, 4 * TRIP_US, "%u ms", (unsigned)(writer.slowest_us / 1000));
     cr_expect_eq(terms_sum(leader), terms, "there was no election");
 
-    /* The same for a download, whose answers share the client's connection with the writer's. */
+    /* The same for a download, whose answers share the client's connection with the writer's.
+     * Reads are allowed more delay (raft/client/client_bulk.c). */
     links_set(0, 0);
     net_link_set(grid.nodes[leader].sim, grid.client_sim, (struct net_link){.bytes_per_ms = 2000});
     writer.slowest_us = 0;
@@ -319,7 +320,7 @@ Test(throughput, windows_stay_small_on_a_slow_link)
     writer.until = 0;
     writer_wait();
     if (soaking()) printf("slowest write: %u ms\n", (unsigned)(writer.slowest_us / 1000));
-    cr_expect_lt(writer.slowest_us, 8 * TRIP_US, "%u ms", (unsigned)(writer.slowest_us / 1000));
+    cr_expect_lt(writer.slowest_us, SECOND_US, "%u ms", (unsigned)(writer.slowest_us / 1000));
 
     /* A copy resumes after its connection breaks with several requests open. */
     unsigned node = copy_begin();
