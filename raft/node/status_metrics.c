@@ -1,6 +1,7 @@
 /* raft/node/status_metrics.c -- how a node is, as metrics; see status.h. */
 #include <stdio.h>
 
+#include "log/base/bytes.h"
 #include "raft/node/status.h"
 #include "raft/program/ops.h"
 
@@ -268,9 +269,9 @@ static void regions_metrics(const struct node_view *view, struct buf *out)
                  identity_home(map, p) != map->node;
     metric(out, "parley_logd_leads_failed_over", "gauge",
            "Partitions that this node leads in place of a node in the preferred zone.", count);
-    metric(out, "parley_logd_round_trip_ms", "gauge",
-           "Measured round trip to the farthest node that shares a partition with this one.",
-           view->round_trip_ms);
+    ops_metric(out, "parley_logd_round_trip_seconds", "gauge",
+               "Measured round trip to the farthest node that shares a partition with this one.");
+    buf_printf(out, "parley_logd_round_trip_seconds %.3f\n", view->round_trip_ms / 1000.0);
 }
 
 void status_metrics(const struct node_view *view, struct buf *out)

@@ -17,6 +17,7 @@ set(waiting
   copy_test
   advice_test
   resize_test
+  zones_test
   levels_test
   at_rest_test
   web_push_apps_test

@@ -178,7 +178,7 @@ class OnACluster(unittest.TestCase):
                    ["user", "show", "alice"], ["bot", "list"], ["org", "people"], ["org", "notices"],
                    ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
-                   ["backup", f"{new}-backup"], ["cold", "status"]]
+                   ["backup", f"{new}-backup"], ["cold", "status"], ["cluster", "regions"]]
         changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url],
                     ["user", "add", new, *url], ["user", "reset", new, *url],
                     ["user", "role", new, "member"],
@@ -188,7 +188,8 @@ class OnACluster(unittest.TestCase):
                     ["bot", "remove", f"{new}bot"], ["hook", "add", f"{new}hook", *hook],
                     ["command", "add", new, "--to", "https://bot.example", *hook],
                     ["org", "people", "all"], ["org", "notices", "text"], ["org", "keep", "--forever"],
-                    ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"]]
+                    ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
+                    ["cluster", "regions", "--round-trip", 0]]
         return [(words, False) for words in looking] + [(words, True) for words in changing]
 
     def test_what_changes_a_cluster_says_which(self):
