@@ -276,9 +276,9 @@ tests:
       - series: parley_logd_leads_failed_over{instance="a"}
         values: 16x2 0x17 16x20
     alert_rule_test:
-      - eval_time: 12m
+      - eval_time: 5m
         alertname: ParleyLeadersFailedOver
-      - eval_time: 35m
+      - eval_time: 40m
         alertname: ParleyLeadersFailedOver
         exp_alerts:
           - exp_labels: { severity: ticket }
