@@ -307,8 +307,10 @@ Test(grid_sparse, a_client_asks_only_the_replicas_for_a_missing_leader)
     for (unsigned round = 0; round < 2; round++) {
         struct links_stats before, after;
         const struct sim_costs *costs = sim_node_costs(grid.nodes[bystander].sim);
-        if (round == 1) crash(down);
-        world_run_for(grid.world, 4 * SECOND_US);
+        if (round == 1) {
+            crash(down);
+            world_run_for(grid.world, 9 * SECOND_US); /* The client notices the silence. */
+        }
         uint64_t sent_bytes = costs->sent_bytes, began_us = world_now_us(grid.world);
         links_stats(view_of(bystander).links, &before);
         while (world_now_us(grid.world) - began_us < 2 * SECOND_US) {
