@@ -1,13 +1,13 @@
 /* admin/backup/restore.c -- parley restore: a new cluster with everything that a backup has; see
  * restore.h.
  *
- * Happy path: the first node gets the rows, partition by partition, in the steps of
- * raft/wire/seed.h -> it becomes the only member of a new cluster -> the other nodes join, as those
- * do that lost their disk, and have all from the first -> what was revoked since the backup is
- * revoked again -> encryption keys are made safe to use -> notifications are moved behind it all ->
- * RESTORE_DONE lets front-ends in. Failure modes: run it again. Until the first node is formed
- * nothing counts; afterwards it goes on with that cluster, and brings in the nodes that were
- * missed. */
+ * Happy path: the first node (of each node group, if there are any) gets the rows, partition by
+ * partition, in the steps of raft/wire/seed.h -> it becomes the only member of a new cluster -> the
+ * other nodes join, as those do that lost their disk, and have all from the first -> what was
+ * revoked since the backup is revoked again -> encryption keys are made safe to use ->
+ * notifications are moved behind it all -> RESTORE_DONE lets front-ends in. Failure modes: run it
+ * again. Until the first node is formed nothing counts; afterwards it goes on with that cluster,
+ * and brings in the nodes that were missed. */
 #include "admin/backup/restore.h"
 
 #include <stdlib.h>

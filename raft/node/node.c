@@ -85,6 +85,7 @@ static int clients_open(struct node *node, char *why, size_t why_bytes)
                                   .rows = serve_wants_rows,
                                   .seed = seed_asked,
                                   .relay = serve_wants_relay,
+                                  .diag = node->diag,
                                   .arg = node};
     int err = serve_create(node->env, &config, &node->serve);
     if (err != 0) {

@@ -41,12 +41,23 @@ int serve_conn_close(struct serve_conn *c, int err)
     return err;
 }
 
+/* Refused clients keep reconnecting, so their warnings are rate limited. */
+static enum diag_level warning_level(struct serve *serve)
+{
+    const uint64_t interval_ms = 10000, now_ms = env_now_ms(serve->env);
+    if (now_ms < serve->next_warning_ms) return DIAG_DEBUG;
+    serve->next_warning_ms = now_ms + interval_ms;
+    return DIAG_WARN;
+}
+
 int serve_refuse(struct serve_conn *c, int err, const char *text)
 {
     if (c->state == CONN_CLOSED) return err;
     struct serve *serve = c->serve;
-    diag_info(serve->config.diag, "serve", "client refused peer=%s why=\"%s\" error=%s",
-              env_conn_peer(serve->env, c->conn), text, err_name(err));
+    /* Old clients do not show the text, so the operator needs it here. */
+    enum diag_level level = err == ERR_VERSION ? warning_level(serve) : DIAG_DEBUG;
+    diag_write(serve->config.diag, level, "serve", "client refused peer=%s why=\"%s\" error=%s",
+               env_conn_peer(serve->env, c->conn), text, err_name(err));
     struct buf *out = env_conn_out(serve->env, c->conn);
     size_t at = frame_begin(out, WIRE_ERROR);
     wire_error_encode(&(struct wire_error){err, slice_str(text)}, out);
@@ -325,8 +336,8 @@ static void conn_accepted(void *arg, struct env_conn *conn)
 {
     struct serve *serve = arg;
     if (serve->stats.connections_count >= SERVE_CONNECTIONS_MAX) {
-        diag_warn(serve->config.diag, "serve", "too many clients refused=%s",
-                  env_conn_peer(serve->env, conn));
+        diag_write(serve->config.diag, warning_level(serve), "serve", "too many clients refused=%s",
+                   env_conn_peer(serve->env, conn));
         serve->stats.closed_count++;
         env_conn_close(serve->env, conn);
         return;

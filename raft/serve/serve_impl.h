@@ -62,6 +62,7 @@ struct serve {
     struct request *orphans;       /* Open ones whose connection closed. */
     struct txn_request *free_txns; /* Kept for the next ones. */
     struct serve_stats stats;
+    uint64_t next_warning_ms; /* Until then, refused clients are logged only at level debug. */
     bool closed;
 };
 
