@@ -90,9 +90,9 @@ static int set_alerts(void *arg, const char *value, const char **why)
 static int set_nodes(void *arg, const char *value, const char **why)
 {
     uint64_t nodes;
-    int rv = option_number(value, 3, 5, &nodes, why);
-    *why = "expected 3 or 5 nodes";
-    if (rv != 0 || nodes % 2 == 0) return -1;
+    int rv = option_number(value, 3, 9, &nodes, why);
+    *why = "expected 3, 5 or 9 nodes";
+    if (rv != 0 || nodes % 2 == 0 || nodes == 7) return -1;
     ((struct cli *)arg)->run.nodes = (unsigned)nodes;
     return 0;
 }
@@ -199,7 +199,7 @@ static const struct command_option RUN[] = {
     {"faults", "F,...", "choose the faults to inject, or none (default all)", .set = set_faults},
     {"schedule", "FILE", "inject the faults that FILE lists, such as a run's schedule.edn",
      .set = set_schedule},
-    {"nodes", "3|5", "set the number of logd nodes (default 3)", .set = set_nodes},
+    {"nodes", "3|5|9", "set the number of logd nodes (default 3)", .set = set_nodes},
     {"minutes", "M", "inject faults for this many minutes; fractions are allowed (default 1)",
      .set = set_minutes},
     {"seed", "S", "repeat a run, as closely as real processes allow (default random)",
@@ -241,7 +241,7 @@ static const struct command_option YEAR[] = {
 
 static const struct command_option SERVE[] = {
     {"faults", "F,...", "choose the faults to inject, or none (default all)", .set = set_faults},
-    {"nodes", "3|5", "set the number of logd nodes (default 3)", .set = set_nodes},
+    {"nodes", "3|5|9", "set the number of logd nodes (default 3)", .set = set_nodes},
     {"net", "proxy|tap",
      "connect through a TCP proxy, or through network namespaces (default proxy)", .set = set_net},
     {"seed", "S", "set the seed of the faults (default random)", .set = set_seed},

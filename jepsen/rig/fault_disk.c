@@ -13,10 +13,10 @@ enum {
     APART_SETTLE_MS = 10000, /* Other faults may keep them from it. */
 };
 
-/* Neither hit nor suffering with them. */
+/* The nodes of the victim's group that are neither hit nor paused with it. */
 static procs_t rest_of(const struct rig *rig, const struct fault_hit *hit)
 {
-    return rig_all_nodes(rig) & ~hit->set & ~hit->other;
+    return rig_group(rig, (unsigned)__builtin_ctz(hit->set)) & ~hit->set & ~hit->other;
 }
 
 /* "apart": a minority stands still first, so that the others alone keep what is acknowledged. Then
@@ -28,8 +28,9 @@ int fault_power(struct rig *rig, const struct blow *fault, struct fault_hit *hit
     fault_pick(rig, fault, hit);
     if (strcmp(fault->how, "apart") == 0) {
         unsigned one = (unsigned)__builtin_ctz(hit->set);
-        for (unsigned i = 1; i <= nodes / 2; i++)
-            hit->other |= (procs_t)1 << (one + i) % nodes;
+        procs_t group = rig_group(rig, one);
+        for (unsigned i = 1; __builtin_popcount(hit->other) < __builtin_popcount(group) / 2; i++)
+            hit->other |= group & (procs_t)1 << (one + i) % nodes;
         rig_pause(rig, hit->other, true);
         (void)poll(NULL, 0, APART_MS);
     }

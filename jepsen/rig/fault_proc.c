@@ -8,7 +8,7 @@ enum { SETTLE_MS = 30000 };
 
 unsigned fault_leader(struct rig *rig, struct fault_hit *hit)
 {
-    unsigned leads[NODES_MAX], nodes = rig_nodes(rig);
+    unsigned leads[RIG_NODES_MAX], nodes = rig_nodes(rig);
     unsigned best = (unsigned)splitmix_below(&hit->chance, nodes); /* Also when nobody leads. */
     rig_leads(rig, leads);
     for (unsigned i = 0; i < nodes; i++)
@@ -16,16 +16,13 @@ unsigned fault_leader(struct rig *rig, struct fault_hit *hit)
     return best;
 }
 
-/* A majority drawn at random; without the leader they would hardly notice. */
+/* A random majority of the leader's group; without the leader they would hardly notice. */
 procs_t fault_majority(struct rig *rig, struct fault_hit *hit)
 {
-    unsigned nodes = rig_nodes(rig);
-    procs_t set = (procs_t)1 << fault_leader(rig, hit);
-    for (unsigned count = 1; count <= nodes / 2;) {
-        procs_t more = (procs_t)1 << splitmix_below(&hit->chance, nodes);
-        count += !(set & more);
-        set |= more;
-    }
+    unsigned leader = fault_leader(rig, hit);
+    procs_t set = (procs_t)1 << leader, group = rig_group(rig, leader);
+    while (2 * __builtin_popcount(set) <= __builtin_popcount(group))
+        set |= group & (procs_t)1 << splitmix_below(&hit->chance, rig_nodes(rig));
     return set;
 }
 

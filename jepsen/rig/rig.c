@@ -21,7 +21,8 @@
 
 enum {
     FORM_MS = 120000,
-    PORT_FIRST = 10000, /* Below those that the kernel gives to connections. */
+    PROXY_PROCS_MAX = 15, /* The last byte of an address names both ends (shim.h). */
+    PORT_FIRST = 10000,   /* Below those that the kernel gives to connections. */
 };
 
 /* A folder with this file was made by a rig, which may remove all in it. */
@@ -55,6 +56,12 @@ procs_t rig_all_nodes(const struct rig *rig)
 procs_t rig_all_fronts(const struct rig *rig)
 {
     return (((procs_t)1 << rig->fronts) - 1) << rig->nodes;
+}
+
+procs_t rig_group(const struct rig *rig, unsigned node)
+{
+    CHECK(node < rig->nodes);
+    return rig->nodes > LEGACY_NODES_MAX ? rig->groups[node] : rig_all_nodes(rig);
 }
 
 const char *rig_name(const struct rig *rig, unsigned who)
@@ -310,11 +317,16 @@ unsigned rig_can(const struct rig_config *config)
 
 int rig_create(const struct rig_config *config, struct rig **out, char why[RIG_WHY_BYTES])
 {
-    CHECK(config->nodes >= 1 && config->nodes <= NODES_MAX && config->nodes % 2 == 1);
+    CHECK(config->nodes >= 1 && config->nodes <= RIG_NODES_MAX && config->nodes % 2 == 1);
     CHECK(config->fronts <= RIG_FRONTS_MAX && config->dir[0] == '/');
     if (strlen(config->dir) >= RIG_DIR_BYTES_MAX) {
         snprintf(why, RIG_WHY_BYTES, "the directory's path is longer than %d bytes",
                  RIG_DIR_BYTES_MAX - 1);
+        return ERR_TOO_BIG;
+    }
+    if (config->net == RIG_NET_PROXY && config->nodes + config->fronts > PROXY_PROCS_MAX) {
+        snprintf(why, RIG_WHY_BYTES, "--net proxy supports at most %d nodes and front-ends in all",
+                 PROXY_PROCS_MAX);
         return ERR_TOO_BIG;
     }
     struct rig *rig = mem_zero(sizeof(*rig));
@@ -340,6 +352,7 @@ int rig_create(const struct rig_config *config, struct rig **out, char why[RIG_W
     if (err == 0 && config->disk == RIG_DISK_FUSE) err = rig_disks_make(rig, why);
     if (err == 0) err = rig_start(rig, rig_all_nodes(rig), why);
     if (err == 0) err = cluster_form(rig, why);
+    if (err == 0 && rig->nodes > LEGACY_NODES_MAX) err = rig_groups_find(rig, why);
     if (err == 0) err = rig_start(rig, rig_all_fronts(rig), why);
     if (err == 0)
         *out = rig;

@@ -20,10 +20,11 @@
 #include "log/env/env.h"
 
 enum {
+    RIG_NODES_MAX = 9,
     RIG_FRONTS_MAX = 8,
-    RIG_PROCS_MAX = NODES_MAX + RIG_FRONTS_MAX,
+    RIG_PROCS_MAX = RIG_NODES_MAX + RIG_FRONTS_MAX,
     RIG_WHY_BYTES = 512,
-    RIG_LIST_BYTES = NODES_MAX * 32,
+    RIG_LIST_BYTES = RIG_NODES_MAX * 32,
 };
 
 struct rig; /* Opaque. Made by rig_create, freed by rig_destroy. */
@@ -52,7 +53,7 @@ struct rig_config {
     const char *programs; /* The folder of logd, chatd and parley; NULL: this program's own. */
     const char *dir;      /* Absolute. Made when absent; what an earlier rig left there is removed,
                              anything else is refused. */
-    unsigned nodes;       /* 1, 3, 5 or 7 logd. */
+    unsigned nodes;       /* 1, 3, 5, 7 or 9 logd. */
     unsigned fronts;      /* 0 .. RIG_FRONTS_MAX chatd. */
     enum rig_net net;     /* See rig_choose. */
     enum rig_disk disk;
@@ -82,6 +83,9 @@ unsigned rig_procs(const struct rig *rig);      /* Nodes and front-ends. */
 struct net *rig_network(const struct rig *rig); /* Borrowed; see jepsen/rig/net.h. */
 procs_t rig_all_nodes(const struct rig *rig);
 procs_t rig_all_fronts(const struct rig *rig);
+/* The nodes that hold the same partitions as this one, itself included. Up to seven nodes, that is
+ * all of them. */
+procs_t rig_group(const struct rig *rig, unsigned node);
 /* "n1" for the first node, "f1" for the first front-end; lives as long as the rig. */
 const char *rig_name(const struct rig *rig, unsigned who);
 /* Where clients reach it: raft/client/client.h those of nodes, WebSockets at /ws those of
@@ -137,14 +141,14 @@ MUST_CHECK int rig_copy_start(struct rig *rig, unsigned who, char why[RIG_WHY_BY
 void rig_copy_stop(struct rig *rig);
 
 /* ---- what the cluster says of itself ---- */
-/* A majority of the nodes is well (runs, is not paused), each of them connected to each, and to a
+/* A majority of every group is well (runs, is not paused), each of them connected to each, and to a
  * front-end that the clients reach, if there are any: they should be served. */
 bool rig_majority(struct rig *rig);
-/* Wait until those nodes lead every partition among them and have all applied what any of them knew
- * to be committed by then. False: not within ms. */
+/* Wait until those nodes lead every partition that they hold, and have all applied what any of them
+ * knew to be committed by then. False: not within ms. */
 bool rig_settled(struct rig *rig, procs_t set, int ms);
 /* How many partitions each node leads as it believes; 0 for one that does not answer. */
-void rig_leads(struct rig *rig, unsigned leads[NODES_MAX]);
+void rig_leads(struct rig *rig, unsigned leads[RIG_NODES_MAX]);
 /* Start Prometheus with the alerts in this file, sped up; it ends with the rig. *at: its address.
  * ERR_INVAL: the file cannot be read. */
 MUST_CHECK int rig_alerts_start(struct rig *rig, const char *rules_path, struct env_address *at,

@@ -50,6 +50,7 @@ struct rig_proc {
 struct rig {
     char programs[RIG_DIR_BYTES_MAX], dir[RIG_DIR_BYTES_MAX];
     unsigned nodes, fronts;
+    procs_t groups[RIG_NODES_MAX]; /* For each node, if there are more than seven. */
     char secret[2 * RIG_SECRET_BYTES + 1];
     bool data_keys;
     struct keeper *keeper;
@@ -98,5 +99,8 @@ bool rig_ends(struct rig *rig, unsigned who, int ms);
 
 /* The last line that is not empty, for why something failed. */
 void rig_last_line(const char *path, char out[RIG_WHY_BYTES / 2]);
+
+/* Asks the nodes of a new cluster which partitions they hold, and fills in `groups`. */
+MUST_CHECK int rig_groups_find(struct rig *rig, char why[RIG_WHY_BYTES]);
 
 #endif /* JEPSEN_RIG_RIG_IMPL_H_ */

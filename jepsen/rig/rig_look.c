@@ -15,6 +15,7 @@ enum {
     ASK_MS = 500,                    /* A node that is paused or cut off does not answer. */
     METRICS_BYTES_MAX = 1024 * 1024, /* 256 partitions, some 20 lines each. */
     LINE_BYTES = 1024,
+    GROUP_TRIES = 20,
     SETTLE_POLL_MS = 50,
     GOOD_DELAY_US = 75000, /* Half a round: an election timeout is 300 ms. */
     GOOD_LOSS_PERMILLE = 100,
@@ -61,24 +62,31 @@ static bool all_connected(const struct rig *rig, procs_t set)
     return true;
 }
 
-/* Clients reach a front-end that runs and is connected to all of nodes. */
-static bool served(const struct rig *rig, procs_t nodes, procs_t well)
+/* Whether a majority of the group is well, and connected to each other and to all of `with`. */
+static bool group_works(const struct rig *rig, procs_t group, procs_t well, procs_t with)
 {
-    if (rig->fronts == 0) return true;
-    for (unsigned who = rig->nodes; who < rig_procs(rig); who++)
-        if ((well >> who & 1) && connected(rig, who, rig_procs(rig)) &&
-            all_connected(rig, nodes | (procs_t)1 << who))
+    for (procs_t nodes = group & well; nodes != 0; nodes = (nodes - 1) & group & well)
+        if (2 * __builtin_popcount(nodes) > __builtin_popcount(group) &&
+            all_connected(rig, nodes | with))
             return true;
     return false;
 }
 
+static bool groups_work(const struct rig *rig, procs_t well, procs_t with)
+{
+    for (unsigned node = 0; node < rig->nodes; node++)
+        if (!group_works(rig, rig_group(rig, node), well, with)) return false;
+    return true;
+}
+
+/* If there are front-ends, clients must reach one that runs and reaches every majority. */
 static bool majority_of(const struct rig *rig, procs_t well)
 {
-    for (procs_t nodes = 1; nodes <= rig_all_nodes(rig); nodes++)
-        if ((nodes & well) == nodes && (unsigned)__builtin_popcount(nodes) == rig->nodes / 2 + 1 &&
-            all_connected(rig, nodes) && served(rig, nodes, well))
+    for (unsigned who = rig->nodes; who < rig_procs(rig); who++)
+        if ((well >> who & 1) && connected(rig, who, rig_procs(rig)) &&
+            groups_work(rig, well, (procs_t)1 << who))
             return true;
-    return false;
+    return rig->fronts == 0 && groups_work(rig, well, 0);
 }
 
 bool rig_majority(struct rig *rig)
@@ -123,43 +131,95 @@ static bool ops_get(const struct rig *rig, unsigned who, const char *path, struc
     return got == 0;
 }
 
-/* One metric of all partitions, as they stand in the text, into out; returns how many there are. */
-static unsigned metric_read(const char *metrics, const char *name, uint64_t out[PARTITIONS_MAX])
+/* One metric of the partitions that a node has replicas of, in the order of the text. */
+struct series {
+    unsigned count;
+    part_t parts[PARTITIONS_MAX];
+    uint64_t values[PARTITIONS_MAX];
+};
+
+static unsigned metric_read(const struct buf *metrics, const char *name, struct series *out)
 {
     char wanted[64];
-    unsigned count = 0;
     size_t len = (size_t)snprintf(wanted, sizeof(wanted), "\nparley_logd_part_%s{part=\"", name);
-    for (const char *at = metrics; (at = strstr(at, wanted)) != NULL; at++) {
+    out->count = 0;
+    for (const char *at = (const char *)metrics->data; (at = strstr(at, wanted)) != NULL; at++) {
         char *end;
         unsigned long part = strtoul(at + len, &end, 10);
-        if (part >= PARTITIONS_MAX || strncmp(end, "\"} ", 3) != 0) break;
-        out[part] = strtoull(end + 3, NULL, 10);
-        count++;
+        if (part >= PARTITIONS_MAX || out->count == PARTITIONS_MAX) break;
+        if (strncmp(end, "\"} ", 3) != 0) break;
+        out->parts[out->count] = (part_t)part;
+        out->values[out->count++] = strtoull(end + 3, NULL, 10);
     }
-    return count;
+    return out->count;
 }
 
-void rig_leads(struct rig *rig, unsigned leads[NODES_MAX])
+/* Reads whether the node leads each of its partitions. It has none if it does not answer. */
+static void leads_read(const struct rig *rig, unsigned node, struct series *out)
+{
+    struct buf text = {0};
+    out->count = 0;
+    if (ops_get(rig, node, "/metrics", &text)) (void)metric_read(&text, "leads", out);
+    buf_free(&text);
+}
+
+void rig_leads(struct rig *rig, unsigned leads[RIG_NODES_MAX])
 {
     procs_t up = rig_up(rig);
     for (unsigned i = 0; i < rig->nodes; i++) {
-        struct buf text = {0};
-        uint64_t is[PARTITIONS_MAX] = {0};
+        struct series series = {0};
+        if (up >> i & 1) leads_read(rig, i, &series);
         leads[i] = 0;
-        if ((up >> i & 1) && ops_get(rig, i, "/metrics", &text))
-            for (unsigned p = metric_read((const char *)text.data, "leads", is); p > 0; p--)
-                leads[i] += is[p - 1] != 0;
-        buf_free(&text);
+        for (unsigned k = 0; k < series.count; k++)
+            leads[i] += series.values[k] != 0;
     }
+}
+
+int rig_groups_find(struct rig *rig, char why[RIG_WHY_BYTES])
+{
+    part_t firsts[RIG_NODES_MAX];
+    for (unsigned i = 0; i < rig->nodes; i++) {
+        struct series series = {0};
+        for (int tries = 0; tries < GROUP_TRIES && series.count == 0; tries++)
+            leads_read(rig, i, &series);
+        if (series.count == 0) {
+            snprintf(why, RIG_WHY_BYTES, "the metrics of %s name no partition", rig_name(rig, i));
+            return ERR_IO;
+        }
+        firsts[i] = series.parts[0];
+    }
+    for (unsigned i = 0; i < rig->nodes; i++)
+        for (unsigned k = 0; k < rig->nodes; k++)
+            if (firsts[k] == firsts[i]) rig->groups[i] |= (procs_t)1 << k;
+    return 0;
 }
 
 /* What some nodes know of each partition. */
 struct known {
-    unsigned parts;
+    unsigned parts; /* How many they hold. */
+    bool held[PARTITIONS_MAX];
     uint64_t leaders[PARTITIONS_MAX];
     uint64_t commit[PARTITIONS_MAX];  /* The highest. */
     uint64_t applied[PARTITIONS_MAX]; /* The lowest. */
 };
+
+static bool known_add(struct known *known, const struct buf *metrics)
+{
+    struct series leads, commit, applied;
+    unsigned count = metric_read(metrics, "leads", &leads);
+    if (count == 0 || metric_read(metrics, "commit_index", &commit) != count ||
+        metric_read(metrics, "applied_index", &applied) != count)
+        return false;
+    for (unsigned k = 0; k < count; k++) {
+        part_t p = leads.parts[k];
+        known->parts += !known->held[p];
+        known->held[p] = true;
+        known->leaders[p] += leads.values[k];
+        if (commit.values[k] > known->commit[p]) known->commit[p] = commit.values[k];
+        if (applied.values[k] < known->applied[p]) known->applied[p] = applied.values[k];
+    }
+    return true;
+}
 
 /* False: one of them does not answer. */
 static bool known_read(struct rig *rig, procs_t set, struct known *known)
@@ -169,19 +229,8 @@ static bool known_read(struct rig *rig, procs_t set, struct known *known)
     memset(known->applied, 0xff, sizeof(known->applied));
     for (unsigned i = 0; i < rig->nodes && good; i++) {
         struct buf text = {0};
-        uint64_t leads[PARTITIONS_MAX], commit[PARTITIONS_MAX], applied[PARTITIONS_MAX];
         if (!(set >> i & 1)) continue;
-        good = ops_get(rig, i, "/metrics", &text);
-        const char *metrics = (const char *)text.data;
-        unsigned parts = good ? metric_read(metrics, "leads", leads) : 0;
-        good = good && parts > 0 && metric_read(metrics, "commit_index", commit) == parts &&
-               metric_read(metrics, "applied_index", applied) == parts;
-        for (unsigned p = 0; p < parts && good; p++) {
-            known->leaders[p] += leads[p];
-            if (commit[p] > known->commit[p]) known->commit[p] = commit[p];
-            if (applied[p] < known->applied[p]) known->applied[p] = applied[p];
-        }
-        known->parts = parts;
+        good = ops_get(rig, i, "/metrics", &text) && known_add(known, &text);
         buf_free(&text);
     }
     return good;
@@ -195,7 +244,8 @@ bool rig_settled(struct rig *rig, procs_t set, int ms)
         (void)poll(NULL, 0, SETTLE_POLL_MS);
         if (!known_read(rig, set, now)) continue;
         unsigned led = 0, reached = 0;
-        for (unsigned p = 0; p < now->parts; p++) {
+        for (unsigned p = 0; p < PARTITIONS_MAX; p++) {
+            if (!now->held[p]) continue;
             led += now->leaders[p] > 0;
             reached += first->parts > 0 && now->applied[p] >= first->commit[p];
         }
