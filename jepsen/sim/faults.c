@@ -146,6 +146,8 @@ struct faults *faults_begin(struct grid *grid, const struct plan *plan, const ui
     struct faults *faults = mem_zero(sizeof(*faults));
     *faults = (struct faults){.grid = grid, .trace = trace, .history = history, .keys = keys};
     faults->count = plan->count;
+    faults->moves_groups =
+        plan->groups && (plan->kinds >> FAULT_add & 1) && (plan->kinds >> FAULT_remove & 1);
     for (unsigned i = 0; i < plan->count; i++) {
         faults->all[i] = (struct act){.faults = faults, .plan = &plan->faults[i], .id = i + 1};
         if (skip != NULL && (skip[i / 8] >> i % 8 & 1)) continue;

@@ -36,6 +36,9 @@ const char *faults_wrong(const struct faults *faults);
 /* No node is lost: those that lost their disks vote again, all know of those that moved, and none
  * is being added or removed. */
 bool faults_mended(const struct faults *faults);
+/* The run is to add a node group and remove one, and has not finished both yet. The next fault add,
+ * remove or place begins what is missing. */
+bool faults_owe_group_move(const struct faults *faults);
 unsigned faults_count(const struct faults *faults); /* That began. */
 void faults_free(struct faults *faults);            /* After the grid is gone. */
 

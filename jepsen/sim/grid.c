@@ -320,7 +320,7 @@ bool grid_replaced(struct grid *grid, unsigned n)
     uint64_t now_us = world_now_us(grid->world);
     if (!node->replacing || node->asking || now_us < node->ask_us) return !node->replacing;
     node->asking = true;
-    node->ask_us = now_us + (grid->parts_count > 64 ? SECOND_US : SECOND_US / 10);
+    node->ask_us = now_us + (uint64_t)SECOND_US / 10 * (1 + grid_status_size(grid) / 4096);
     node->replace = (struct client_replace){
         .node = (uint8_t)node->number, .deadline_ms = 2000, .done = replace_done};
     if (grid->moved) node->replace.at = grid_address(node, GRID_CLIENT_PORT);

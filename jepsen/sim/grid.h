@@ -159,10 +159,14 @@ bool grid_resized(struct grid *grid);
 nodes_t grid_members(const struct grid *grid);
 /* How many disks may be lost now: a minority of the smaller groups, while their size changes. */
 unsigned grid_bears(const struct grid *grid);
-/* Some nodes to add, remove, drain or undrain, that leave a size which is allowed; 0: none do. */
+/* Some nodes to add, remove, drain or undrain, that leave a size which is allowed; 0: none do.
+ * In a large grid they are a whole node group if dice is a multiple of 4. */
 nodes_t grid_pick(const struct grid *grid, enum resize_kind kind, uint64_t dice);
 /* Whether the grid has more machines than a cluster without node groups can have. */
 bool grid_is_large(const struct grid *grid);
+/* Status documents grow with nodes times partitions, and take most of a large run's time. Returns
+ * that product, so that those who poll the nodes can slow down. */
+unsigned grid_status_size(const struct grid *grid);
 /* The newest cluster map that any member has; NULL: none is up. */
 const struct identity *grid_map(const struct grid *grid);
 /* Whether a member is to have a replica of the partition, by its own map. */

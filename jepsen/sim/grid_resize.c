@@ -9,13 +9,18 @@
 
 enum {
     ASK_MS = 500,
-    AGAIN_US = 50000, /* For every 64 partitions: each step reads the status of all nodes. */
+    AGAIN_US = 50000, /* For every 1,024 of grid_status_size. */
     UNUSED_MAX = 7,   /* A large grid keeps all but this many machines in use. */
 };
 
 bool grid_is_large(const struct grid *grid)
 {
     return grid->nodes_count > LEGACY_NODES_MAX;
+}
+
+unsigned grid_status_size(const struct grid *grid)
+{
+    return grid->nodes_count * grid->parts_count;
 }
 
 nodes_t grid_members(const struct grid *grid)
@@ -167,7 +172,7 @@ bool grid_resized(struct grid *grid)
     if (resizing->asking || now_us < resizing->ask_us) return false;
     if (client_partitions(grid->client) == 0) return false;
     resizing->asking = true;
-    resizing->ask_us = now_us + (uint64_t)AGAIN_US * (1 + grid->parts_count / 64);
+    resizing->ask_us = now_us + (uint64_t)AGAIN_US * (1 + grid_status_size(grid) / 1024);
     resizing->req.deadline_ms = ASK_MS;
     resizing->req.done = resize_done;
     client_resize(grid->client, &resizing->req);

@@ -38,8 +38,10 @@ void health_sample(struct sim_health *health, struct grid *grid, struct load *lo
     health->grid = grid;
     health->history = history;
     health->trace = load->trace;
-    if (!status_probe_busy(&health->probe))
+    if (!status_probe_busy(&health->probe) && now_us >= health->status_due_us) {
+        health->status_due_us = now_us + (uint64_t)SAMPLE_US * (1 + grid_status_size(grid) / 4096);
         status_probe_ask(&health->probe, grid->client, grid_members(grid), status_told);
+    }
     for (unsigned i = 0; i < LOAD_CLIENTS; i++) {
         const struct load_client *client = &load->clients[i];
         bool ready = client->client != NULL && client_is_serving(client->client);

@@ -1,5 +1,6 @@
 /* jepsen/sim/health.h -- records once a second what `parley status` says of a simulated cluster,
  * and whether each client library would make its front-end ready, for jepsen/check/check_health.c.
+ * Very large clusters are asked less often, which is too seldom to find undetected outages.
  *
  * Borrows: all that it is given. It must outlive the grid's client. Thread: one. */
 #ifndef JEPSEN_SIM_HEALTH_H_
@@ -19,7 +20,7 @@ struct sim_health {
     struct grid *grid;
     struct history *history;
     struct trace *trace;
-    uint64_t due_us;
+    uint64_t due_us, status_due_us;
 };
 
 /* Call it often: it takes the samples that are due. */

@@ -33,6 +33,7 @@ enum {
     CHANCE_LEVEL = 0x1e,
     CHANCE_RESTORE = 0x5e,
     CHANCE_FIREWALL = 0xf1,
+    CHANCE_GROUPS = 0x69,
     CHANCE_OUTAGE = 0x07,
     CHANCE_REPAIR = 0x4e,
     REPAIR_US = 3 * GRID_MACHINES * NODE_REPAIR_MS * MS, /* Each peer is asked three times. */
@@ -340,6 +341,28 @@ static bool recover(struct running *run)
     return true;
 }
 
+/* A change begins only while all nodes are up, which the planned faults may never allow. So this
+ * begins it first, and then one of the nodes that move loses power, and another one is isolated. */
+static void group_move(struct running *run, unsigned round)
+{
+    struct splitmix chance = splitmix_stream(run->options->seed, CHANCE_GROUPS, round);
+    const struct grid_resizing *resizing = &run->grid.resizing;
+    if (!faults_owe_group_move(run->faults) || !recover(run)) return;
+    if (!faults_owe_group_move(run->faults)) return;
+    faults_inject(run->faults, FAULT_add, 0, splitmix_next(&chance));
+    for (uint64_t us = 0; resizing->on && (resizing->asking || !resizing->req.begun);
+         us += run->look_us) {
+        if (us >= CALM_US || run->trial->end != TRIAL_OPEN) return;
+        pass_looking(run, run->look_us);
+    }
+    pass_looking(run, splitmix_below(&chance, 200 * MS));
+    if (!resizing->on) return;
+    faults_inject(run->faults, FAULT_power, (unsigned)__builtin_ctzll(resizing->nodes), 0);
+    faults_inject(run->faults, FAULT_isolate,
+                  (unsigned)splitmix_below(&chance, run->grid.nodes_count), 0);
+    pass_looking(run, AFTER_US);
+}
+
 static void firewall(struct running *run)
 {
     struct splitmix chance = splitmix_stream(run->options->seed, CHANCE_FIREWALL, 0);
@@ -616,6 +639,8 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     *trial = (struct trial){.trace = {.out = options->out}};
     set_up(&run);
     pass_looking(&run, options->faults_us);
+    for (unsigned round = 0; round < 2 && trial->end == TRIAL_OPEN; round++)
+        group_move(&run, round);
     if (trial->end == TRIAL_OPEN && run.plan.cold && options->seed % HANG_EVERY == 0)
         bucket_outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.regions && !run.plan.resizes) region_failure(&run);

@@ -35,6 +35,11 @@ endforeach()
 # Whole clusters, simulated and real, and the checker of their histories.
 soak(sim_seeds "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
+soak(sim_groups "${PROJECT_SOURCE_DIR}/build/parley-sim --seed $seed --seeds 30 --nodes 9"
+  build:parley-sim)
+soak(sim_63_nodes "${PROJECT_SOURCE_DIR}/build/parley-sim --seed $seed --nodes 63 --partitions 1024 \
+  --seconds 30" build:parley-sim)
+soak(sim_work "./parley-sim --work --seed $seed --nodes 63 --partitions 1024" parley-sim)
 soak(selftest "${tests}/jepsen/selftest_test ./parley-sim duplicate_admitted cursor_last_wins \
   apply_unstable resume_skips GATE_F17" parley-sim)
 soak(selftest_keys "for bug in claim_unchecked claimed_revived enqueued_twice fence_skipped \
@@ -61,6 +66,8 @@ soak(selftest_storage "for bug in salt_reused delta_plain wrong_key_damage; do \
   ./parley-sim --selftest --mutant $bug --faults cold; done" parley-sim)
 soak(harness_gray "${PROJECT_SOURCE_DIR}/build/parley-jepsen run --faults slowkill,crawl --minutes 6 \
   --rate 100 --seed $seed --out jepsen-gray && rm -r jepsen-gray" release build:parley-jepsen)
+soak(harness_nine "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build 5 $seed 200 --nodes 9"
+  release build:parley-jepsen)
 soak(availability "${tests}/jepsen/availability_test 10 $seed" release build:parley-jepsen)
 soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed 300 \
   --alerts ${PROJECT_SOURCE_DIR}/admin/package/alerts.yml" sanitized parley-jepsen)

@@ -9,7 +9,7 @@
 #include "raft/node/seen.h"
 #include "raft/part/part.h"
 
-enum { INJECTED_MAX = GRID_NODES_MAX + 8 };
+enum { INJECTED_MAX = GRID_NODES_MAX + 16 };
 
 /* Ends of links, besides the nodes. */
 enum { ALL_CLIENTS = GRID_NODES_MAX, LAST_CLIENT, ENDS };
@@ -36,6 +36,7 @@ struct faults {
     struct history *history;
     struct sim_keys *keys;
     bool over;
+    bool moves_groups; /* A node group is to be added, and one removed. */
     unsigned on_count;
     bool deaf; /* Some leader is. */
     unsigned begun_count;

@@ -7,10 +7,9 @@ bool fault_is_resizing(const struct faults *faults)
     return faults->grid->resizing.on;
 }
 
-static void add_begin(struct act *f)
+static void nodes_add(struct faults *faults, uint64_t dice)
 {
-    struct faults *faults = f->faults;
-    nodes_t nodes = grid_pick(faults->grid, RESIZE_ADD, f->plan->dice);
+    nodes_t nodes = grid_pick(faults->grid, RESIZE_ADD, dice);
     if (nodes == 0 || fault_is_resizing(faults) || faults->swapped) return;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++) {
         if ((nodes >> i & 1) == 0) continue;
@@ -22,16 +21,47 @@ static void add_begin(struct act *f)
 
 /* The smaller cluster must bear all that is lost, also at nodes that leave: one whose damage does
  * not show yet may be the last but one voter when its disk is wiped. */
-static void remove_begin(struct act *f)
+static void nodes_remove(struct faults *faults, uint64_t dice)
 {
-    struct faults *faults = f->faults;
-    nodes_t nodes = grid_pick(faults->grid, RESIZE_REMOVE, f->plan->dice);
+    nodes_t nodes = grid_pick(faults->grid, RESIZE_REMOVE, dice);
     unsigned left_count = nodes_size(grid_members(faults->grid) & ~nodes & ~faults->grid->drained);
     if (nodes == 0 || fault_is_resizing(faults) || faults->swapped) return;
     if (2 * nodes_size(fault_lost_nodes(faults)) >= left_count) return;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++)
         if (nodes >> i & 1) fault_note(faults, faults->grid->nodes[i].name, "is being removed");
     grid_remove(faults->grid, nodes);
+}
+
+bool faults_owe_group_move(const struct faults *faults)
+{
+    const struct grid_resizing *resizing = &faults->grid->resizing;
+    return faults->moves_groups && (resizing->added_count == 0 || resizing->removed_count == 0);
+}
+
+/* A run has time for only a few changes, so the first two add and remove a whole node group.
+ * Returns false once both are done. */
+static bool group_move(struct act *f)
+{
+    const struct grid *grid = f->faults->grid;
+    uint64_t dice = f->plan->dice << 2; /* For grid_pick, this means a whole group. */
+    bool adds = grid->resizing.added_count == 0, removes = grid->resizing.removed_count == 0;
+    if (!faults_owe_group_move(f->faults)) return false;
+    bool can_add = nodes_size(grid_pick(grid, RESIZE_ADD, dice)) == grid->replicas_count;
+    if (adds && can_add && (!removes || f->plan->kind != FAULT_remove))
+        nodes_add(f->faults, dice);
+    else
+        nodes_remove(f->faults, dice);
+    return true;
+}
+
+static void add_begin(struct act *f)
+{
+    if (!group_move(f)) nodes_add(f->faults, f->plan->dice);
+}
+
+static void remove_begin(struct act *f)
+{
+    if (!group_move(f)) nodes_remove(f->faults, f->plan->dice);
 }
 
 /* Groups of three must bear all that is lost. */
@@ -41,6 +71,7 @@ static void place_begin(struct act *f)
                                              RESIZE_DRAIN,    RESIZE_UNDRAIN,  RESIZE_BALANCE};
     struct faults *faults = f->faults;
     struct grid *grid = faults->grid;
+    if (group_move(f)) return;
     enum resize_kind kind = kinds[f->plan->dice % ARRAY_COUNT(kinds)];
     if (kind == RESIZE_DRAIN && grid->drained != 0) kind = RESIZE_UNDRAIN;
     if (kind == RESIZE_REPLICAS && grid_is_large(grid)) kind = RESIZE_BALANCE;
