@@ -394,6 +394,7 @@ int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned
 
 int form_wait_leaders(struct cli_link *link, int (*failed)(const void *arg), const void *arg)
 {
+    cli_sleep(link, 0); /* The link's clock stands still while its loop is idle, as in a restore. */
     uint64_t until = env_now_ms(link->env) + LEADERS_MS;
     for (;;) {
         unsigned partitions = client_partitions(link->client);
