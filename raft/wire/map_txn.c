@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "log/stream/record.h"
+#include "log/store/store.h"
 
 struct slice map_piece_key(unsigned piece)
 {

@@ -1,6 +1,7 @@
 /* tests/raft/map_test.c -- the cluster map at its limits, and its way through several attributes.
  */
 #include <criterion/criterion.h>
+#include <stdio.h>
 
 #include "log/base/level.h"
 #include "raft/wire/map_txn.h"
@@ -49,8 +50,8 @@ static int round_trip(void)
 Test(map, the_largest_cluster_fits_while_all_its_partitions_move)
 {
     map_make(NODES_MAX, PARTITIONS_MAX, 5, 5);
-    strcpy(map.lead_zones[map.lead_zones_count++], "eu");
-    strcpy(map.lead_zones[map.lead_zones_count++], "us");
+    snprintf(map.lead_zones[map.lead_zones_count++], ZONE_BYTES, "eu");
+    snprintf(map.lead_zones[map.lead_zones_count++], ZONE_BYTES, "us");
     map.round_trip_ms = 80;
     cr_assert_eq(round_trip(), 0, "%s", why);
     cr_expect_eq(parsed.nodes[NODES_MAX - 1].group, 13);
