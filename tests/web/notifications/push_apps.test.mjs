@@ -287,13 +287,13 @@ test('another front-end repeats with the same id, and knows the badge', LIMIT, a
     const phone = await apns.register(rosa);
     await sam.say('d/rosa/sam', 'Zero');
     await apns.next(phone);
-    await start(2);
     apns.hangs = true;
-    sam.front = 2;
     await sam.say('d/rosa/sam', 'One');
     const first = await apns.next(phone);
     await site.killFront(1);
     apns.hangs = false;
+    await start(2);
+    sam.front = 2;
     const { s } = await sam.say('d/rosa/sam', 'Two');
     for (let one = first; one.data.s !== s; one = await apns.next(phone))
         if (one.data.s === first.data.s)
