@@ -177,7 +177,8 @@ struct feed_handlers {
     /* This one holds the lease from now on, or no longer. May be NULL. */
     void (*held)(void *arg, bool held);
     /* Whether anything of this stream, which changed, is wanted; otherwise its records are not
-     * read. May be NULL: all is. Not the place to close the feed. */
+     * read. It may be called before earlier streams' records are given. May be NULL: all is. Not
+     * the place to close the feed. */
     bool (*wanted)(void *arg, struct slice stream, const struct stream_head *head);
     /* Both borrowed until return. */
     void (*record)(void *arg, struct slice stream, const struct record_view *record);
@@ -265,7 +266,8 @@ struct client_point {
 void client_point(struct client *client, struct client_point *req); /* The map is known. */
 
 /* The rows of a partition that changed after entry `from`, as one run, from a node's disk: opened
- * once, then read from the first byte to the last, and once more to give them back. */
+ * once, then read from the first byte to the last, and once more to give them back. From
+ * level 9 on, copies of an opened request may read up to 32 chunks of 256 KiB at once. */
 struct client_rows {
     unsigned node; /* Place in the config's list. It has a replica; a follower is busy less. */
     part_t part;

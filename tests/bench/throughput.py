@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measure files, feeds, backups and replica copies between real processes in distant regions.
 
-Three nodes and a front-end each get a region of their own, and the clients are next to the front-end.
+Each of three nodes gets a region. The front-end and the clients are in the leaders' region, or in a fourth one.
 It needs root for network namespaces, and these programs:
 ninja -C build logd chatd parley parley-jepsen feed-load
 """
@@ -16,7 +16,6 @@ import time
 from pathlib import Path
 
 CLONE_NEWNET = 0x40000000
-REGIONS = ["n1", "n2", "n3", "f1,f2,clients"]
 CHATS = 2000
 
 
@@ -88,7 +87,7 @@ def measure_file(cluster: Cluster, size: int) -> None:
 
 def stored_bytes(node: Path) -> int:
     total = 0
-    for path in node.glob("part-*/*"):
+    for path in node.glob("**/part-*/*"):
         try:
             total += path.stat().st_size
         except FileNotFoundError:
@@ -114,15 +113,22 @@ def measure_copy(cluster: Cluster, size: int) -> None:
     report("the whole replacement", size, started)
 
 
-def measure(cluster: Cluster, round_trip_ms: int, size: int) -> None:
+def measure(cluster: Cluster, round_trip_ms: int, size: int, remote: bool) -> None:
     # The default work budget limits one user to 11 MB/s of uploads.
     (cluster.folder / "f1.ini").write_text("[chatd]\nlimit-cpu = 0\n")
-    cluster.command("kill f1,f2")
-    for i, one in enumerate(REGIONS):
-        for other in REGIONS[:i]:
+    for node in "n1", "n2", "n3":
+        (cluster.folder / f"{node}.ini").write_text(f"[logd]\nzone = {node}\n")
+    cluster.command("kill")
+    cluster.command("start n1,n2,n3")
+    time.sleep(3)  # The nodes elect leaders, and report their zones.
+    cluster.parley("cluster", "regions", "--lead", "n1,n2")
+    time.sleep(5)  # The leaders move.
+    regions = ["n1", "n2", "n3", "f1,clients"] if remote else ["n1,f1,clients", "n2", "n3"]
+    for i, one in enumerate(regions):
+        for other in regions[:i]:
             cluster.command(f"delay {one} {other} {round_trip_ms}")
     cluster.command("start f1")
-    time.sleep(5)  # The nodes measure their round trips, and balance the leaders.
+    time.sleep(3)  # The nodes measure their round trips.
     measure_file(cluster, size)
     host, port = cluster.nodes.split(",")[0].split(":")
     print(f"feed: {cluster.run('feed-load', host, port, CHATS).strip()} chats/s", flush=True)
@@ -138,11 +144,12 @@ def main() -> None:
                         help="the folder of the programs (default build)")
     parser.add_argument("--round-trip", type=int, default=80, metavar="MS", help="between regions (default 80)")
     parser.add_argument("--megabytes", type=int, default=400, help="the size of the file (default 400)")
+    parser.add_argument("--remote", action="store_true", help="put the front-end and the clients in a fourth region")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
         cluster = Cluster(options.build.resolve(), Path(folder))
         with cluster.process:
-            measure(cluster, options.round_trip, options.megabytes * 1000 * 1000)
+            measure(cluster, options.round_trip, options.megabytes * 1000 * 1000, options.remote)
 
 
 if __name__ == "__main__":
