@@ -103,7 +103,11 @@ export class World {
         for (const device of this.devices) device.disconnect();
         await this.cluster.stop();
         this.tokens.clear();
-        this.cluster = await Cluster.start({ ...this.options, ...options, restore: this.backupDir });
+        this.cluster = await Cluster.start({
+            ...this.options,
+            ...options,
+            restore: this.backupDir,
+        });
     }
 }
 
