@@ -55,8 +55,7 @@ struct front {
 /* Numbers since the start, except sessions; copied for metrics once a second. */
 struct worker_stats {
     uint64_t hellos, refusals, frames, sends, pushes, lagged, sessions;
-    uint64_t rooms, people, s3_failures;
-    uint64_t feeds;               /* Those whose lease it holds. */
+    uint64_t rooms, people, feeds, s3_failures;
     uint64_t put_off;             /* News told late, or typing not at all. load.c writes it. */
     uint64_t limited;             /* Refused for a rate. rates.c writes it. */
     uint64_t work_ns, throttled;  /* Charged to users; times that one waited. budget.c's. */
