@@ -4,7 +4,9 @@
 
 #include <utlist.h>
 
+#include "chatd/proto/out.h"
 #include "chatd/worker.h"
+#include "log/base/level.h"
 
 enum {
     READ_MS = 3000,       /* A chat that was only looked at gives up its seat after that, */
@@ -113,6 +115,12 @@ void inbox_resume(struct session *session)
 void inbox_from(struct session *session, struct slice iv)
 {
     if (position_read(iv, &session->inbox.told) != 0) position_free(&session->inbox.told);
+}
+
+void inbox_cursor_write(const struct session *session, struct buf *out)
+{
+    out_key(out, "iv");
+    position_write(&session->inbox.told, client_level(session->worker->client) >= LEVEL_SCALE, out);
 }
 
 void inbox_paged(struct session *session, struct position *position, bool last)

@@ -66,6 +66,8 @@ void inbox_soon(struct session *session);
 
 /* The client knows its inbox as of iv, which an earlier session told it. Other text is ignored. */
 void inbox_from(struct session *session, struct slice iv);
+/* Append "iv" and the cursor of what the client knows. */
+void inbox_cursor_write(const struct session *session, struct buf *out);
 /* The client gets a page of its list: after the last one it knows its inbox as of position, which
  * is taken over. */
 void inbox_paged(struct session *session, struct position *position, bool last);

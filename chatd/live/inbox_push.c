@@ -100,8 +100,7 @@ static void inbox_push(struct session *session)
     out_object(&out);
     out_key(&out, "inbox");
     out_object(&out);
-    out_key(&out, "iv");
-    position_write(&session->inbox.told, &out);
+    inbox_cursor_write(session, &out);
     out_key(&out, "chats");
     out_array(&out);
     for (; seat != NULL; seat = next) {

@@ -1,9 +1,13 @@
 /* chatd/proto/position.h -- how far a client knows its inbox: what the protocol calls iv.
  *
- * For the user's list the version of u/<user>, for the chats the commit index of each partition: a
- * chat changed since when its stream's last change has a larger one. All zeroes is "knows nothing".
- * Owns:   its indexes, until position_free. Thread: any, one at a time.
- * Format: text, opaque to clients: "2.", then the numbers in hex, with points between. */
+ * It has the version of u/<user> for the user's list, and a commit index for each partition that
+ * holds one of the user's chats. A chat has changed since the position if its stream's last change
+ * has a larger index. All zeroes is "knows nothing".
+ * Owns:   its parts, until position_free. Thread: any, one at a time.
+ * Format: text, opaque to clients: the format version, the list's version and the indexes, in hex,
+ *         with points between them. Version 2 has an index for each partition from 0 on, as in
+ *         "2.5.0.0.14.9". Version 3 may skip partitions, by naming the one at which it continues:
+ *         "3.5.2-14.9". */
 #ifndef CHATD_PROTO_POSITION_H_
 #define CHATD_PROTO_POSITION_H_
 
@@ -14,8 +18,11 @@ enum { POSITION_BYTES_MAX = 20 * 1024 }; /* The protocol's: PARTITIONS_MAX numbe
 
 struct position {
     uint64_t listed; /* Of the list. */
-    index_t *indexes;
-    unsigned parts_count; /* Of the others nothing is known. */
+    struct position_part {
+        part_t part;
+        index_t index;
+    } * parts; /* In ascending order. Other partitions have the index 0. */
+    unsigned parts_count;
 };
 
 index_t position_of(const struct position *position, part_t part);
@@ -23,10 +30,10 @@ void position_set(struct position *position, part_t part, index_t index);
 void position_copy(struct position *to, const struct position *from); /* to is freed first. */
 void position_free(struct position *position);
 
-/* Append it as a JSON string. */
-void position_write(const struct position *position, struct buf *out);
-/* ERR_INVAL: it is none; *out is untouched. One of another form, of an earlier server, is read as
- * "knows nothing". */
+/* Append it as a JSON string. It has version 3 only if may_skip is set and there is a gap. */
+void position_write(const struct position *position, bool may_skip, struct buf *out);
+/* ERR_INVAL: it is malformed; *out is untouched. Any other format version is read as "knows
+ * nothing". */
 MUST_CHECK int position_read(struct slice text, struct position *out);
 
 #endif /* CHATD_PROTO_POSITION_H_ */

@@ -149,8 +149,10 @@ static void position_cut(struct inbox_call *inbox)
         inbox->to.listed = listed;
         return;
     }
-    for (part_t part = next->part; part < inbox->to.parts_count; part++)
-        position_set(&inbox->to, part, position_of(&inbox->from, part));
+    for (unsigned i = 0; i < inbox->to.parts_count; i++) {
+        struct position_part *one = &inbox->to.parts[i];
+        if (one->part >= next->part) one->index = position_of(&inbox->from, one->part);
+    }
     if (last->listed == 0 && last->part == next->part)
         position_set(&inbox->to, next->part, last->index);
 }
@@ -186,7 +188,8 @@ static void page_choose(struct inbox_call *inbox)
 
 /* ---- asking ---- */
 
-/* Each partition's position is that of its earliest answer; without one of them it stays. */
+/* Each partition's position is that of its earliest answer; without one of them it stays.
+ * Partitions that no longer have a chat of the user drop out. */
 static void positions_set(struct inbox_call *inbox)
 {
     for (unsigned i = 0, next; i < inbox->parts_count; i = next) {
@@ -197,10 +200,11 @@ static void positions_set(struct inbox_call *inbox)
             if (inbox->chats[other->first].part != part) break;
             if (other->index < index) index = other->index;
         }
-        if (index != 0)
-            position_set(&inbox->to, part, index);
-        else
+        if (index == 0) {
+            index = position_of(&inbox->from, part);
             inbox->to.listed = inbox->from.listed;
+        }
+        if (index != 0) position_set(&inbox->to, part, index);
     }
 }
 
@@ -331,14 +335,15 @@ static void heads_ask(struct inbox_call *inbox, size_t first, size_t end)
 static void chats_copy(struct inbox_call *inbox, const struct person *person)
 {
     const struct client *client = inbox->call.worker->client;
-    size_t begins[PARTITIONS_MAX + 1] = {0}, bytes = 0;
+    size_t begins[PARTITIONS_MAX + 1], bytes = 0, partitions = client_partitions(client);
     const struct person_chat *known = NULL;
+    memset(begins, 0, (partitions + 1) * sizeof(begins[0]));
     while ((known = person_chat_next(person, known)) != NULL) {
         struct slice name = person_chat_name(known);
         begins[client_partition_of(client, name) + 1]++;
         bytes += name.len;
     }
-    for (size_t part = 1; part < ARRAY_COUNT(begins); part++)
+    for (size_t part = 1; part < partitions; part++)
         begins[part] += begins[part - 1];
     inbox->chats_count = person->list.chats.count;
     inbox->chats = mem_alloc((inbox->chats_count + 1) * sizeof(inbox->chats[0]));
@@ -366,9 +371,8 @@ static void inbox_ask(struct inbox_call *inbox)
     chats_copy(inbox, person);
     size_t count = inbox->chats_count;
     call_holds(&inbox->call, count * (sizeof(inbox->chats[0]) + GROUP_BYTES));
-    inbox->parts =
-        mem_zero((client_partitions(client) + count / HEADS_MAX + 1) * sizeof(inbox->parts[0]));
-    position_copy(&inbox->to, &inbox->from);
+    size_t partitions = count < client_partitions(client) ? count : client_partitions(client);
+    inbox->parts = mem_zero((partitions + count / HEADS_MAX + 1) * sizeof(inbox->parts[0]));
     inbox->to.listed = person->version;
     inbox->phase = INBOX_ASKING;
     env_timer_stop(inbox->call.worker->env, &inbox->deadline);
@@ -437,8 +441,7 @@ static void inbox_answer(struct inbox_call *inbox)
     inbox_gone_write(session, buf_bytes(&inbox->gone), &ok);
     bool last = inbox->changes || (!inbox->more && known.parts_count > 0);
     inbox_paged(session, &known, last);
-    out_key(&ok, "iv");
-    position_write(&session->inbox.told, &ok);
+    inbox_cursor_write(session, &ok);
     if (inbox->more && !inbox->changes) out_key_uint(&ok, "before", page_end(inbox));
     out_key_bool(&ok, "more", inbox->more);
     out_object_end(&ok);

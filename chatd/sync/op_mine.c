@@ -98,8 +98,7 @@ static int op_chat_mine(struct rpc *rpc)
         err = store(rpc, KEY(USER_CHAT_PREFS, chat), &want);
     if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
     if (rpc_session(rpc) == NULL) return 0;
-    out_key(rpc->reply, "iv");
-    position_write(&rpc_session(rpc)->inbox.told, rpc->reply);
+    inbox_cursor_write(rpc_session(rpc), rpc->reply);
     return 0;
 }
 

@@ -19,9 +19,9 @@ enum {
     EVERY_MS = 500,
     CHANGE_MS = 2000, /* In each chat somebody is added or removed. */
     SENDS_PER_S = 4,
-    PAGE_ROWS = 2,           /* The list has pages. */
-    ANEW = 4,                /* One of so many connections knows nothing. */
-    IV_BYTES = 5 * 1024 + 1, /* The protocol's limit. */
+    PAGE_ROWS = 2,            /* The list has pages. */
+    ANEW = 4,                 /* One of so many connections knows nothing. */
+    IV_BYTES = 20 * 1024 + 1, /* The protocol's limit. */
     AGAIN_MS = 300,
     LOOK_MS = 500,
     QUIET_MS = 30000, /* Another front-end finishes what one that died left half done. */

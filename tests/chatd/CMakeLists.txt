@@ -1,5 +1,7 @@
 parley_test(ids_test parley_chat
   proto/ids_test.c)
+parley_test(position_test parley_chat
+  proto/position_test.c)
 parley_test(chat_frame_test parley_chat
   proto/frame_test.c)
 parley_test(front_config_test parley_chat
