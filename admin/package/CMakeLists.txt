@@ -40,7 +40,8 @@ manual_page(logd 8 "one node of Parley's log store" logd)
 manual_page(chatd 8 "Parley's chat front-end" chatd)
 install(DIRECTORY ${CMAKE_BINARY_DIR}/web/ DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/web
   COMPONENT chatd)
-install(FILES haproxy.cfg nginx.conf DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/proxy
+install(FILES haproxy.cfg nginx.conf nginx-cache.conf
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/proxy
   COMPONENT chatd)
 install(TARGETS parley RUNTIME COMPONENT parley)
 manual_page(parley 1 "manage a Parley cluster" parley)

@@ -259,7 +259,8 @@ void request_go(struct request *request, struct slice address);
 void *request_stream(struct request *request);
 /* A field of the answer that comes, which has none of its name yet. value: without line ends. */
 void request_field(struct request *request, const char *name, struct slice value);
-/* What browsers may keep of it: the value of Cache-Control. Static storage. */
+/* What browsers may keep of it: the value of Cache-Control. Static storage. Without this
+ * call, no cache may store the response. */
 void request_cache(struct request *request, const char *cache);
 
 /* ---- HTTP: long bodies, piece by piece (transport_pieces.c) ---- */

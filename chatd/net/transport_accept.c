@@ -68,10 +68,10 @@ void handshake_done(struct conn *conn)
  * expects TLS cannot read it. */
 static void refuse(struct transport *t, int fd, const char *status)
 {
-    char answer[128];
+    char answer[160];
     int len = snprintf(answer, sizeof(answer),
                        "HTTP/1.1 %s\r\ncontent-length: 0\r\nretry-after: 5\r\n"
-                       "connection: close\r\n\r\n",
+                       "cache-control: private, no-store\r\nconnection: close\r\n\r\n",
                        status);
     t->stats.refused++;
     t->stats.failed++;

@@ -14,6 +14,10 @@ enum {
     RETRY_MS = 5000, /* When a status asks to come back, and nothing better is known. */
 };
 
+/* The default, so that a new route cannot leak through a CDN. `no-cache` would let it store the
+ * response, and some CDNs obey only `private`. */
+static const char CACHE_NONE[] = "private, no-store";
+
 struct status {
     int code;
     const char *reason;
@@ -96,7 +100,7 @@ void answer_head(struct http *http, int code, const char *type, const char *etag
     if (retry_ms > 0) buf_printf(out, "retry-after: %u\r\n", (retry_ms + 999) / 1000);
     if (etag != NULL) buf_printf(out, "etag: %s\r\n", etag);
     buf_put(out, http->fields.data, http->fields.len);
-    buf_printf(out, "cache-control: %s\r\n", http->cache != NULL ? http->cache : "no-cache");
+    buf_printf(out, "cache-control: %s\r\n", http->cache != NULL ? http->cache : CACHE_NONE);
     struct slice csp = http->csp.len > 0 ? http->csp : slice_str(CSP_SELF);
     buf_str(out, "x-content-type-options: nosniff\r\ncontent-security-policy: ");
     buf_put(out, csp.data, csp.len);

@@ -220,6 +220,7 @@ static void answer_file(struct conn *conn, const struct http_head *head, const s
     const struct webform *form = form_for(head, file);
     struct buf *fields = &conn->http->fields;
     bool framed = strcmp(file->path, "/frame.html") == 0;
+    conn->http->cache = "no-cache";
     bool whole = csp_choose(conn, file) || framed;
     if (file->lasting && !whole) conn->http->cache = "public, max-age=31536000, immutable";
     if (framed) conn->http->frames = buf_bytes(&conn->t->frames);

@@ -79,6 +79,15 @@ def minio(later, port, bucket):
                "MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "HOME": WORK})
 
 
+def nginx(later, port, config):
+    """nginx, with the file config as its http block."""
+    kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+    (WORK / "around.conf").write_text(
+        "daemon off; master_process off; pid nginx.pid; events { } http { access_log off;" +
+        "".join(f"{kind}_temp_path {kind};" for kind in kinds) + f"include {config}; }}")
+    serve(later, port, None, "nginx", "-p", WORK, "-e", "error.log", "-c", WORK / "around.conf")
+
+
 def tinyproxy(later, port):
     """A forward proxy; proxy.login has its password. Returns the path of its log."""
     (WORK / "proxy.login").write_text("alice:secret\n")

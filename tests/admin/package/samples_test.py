@@ -10,7 +10,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from rig import PORT, WORK, User, helper, serve
+from rig import PORT, WORK, User, helper, nginx, serve
 
 PACKAGE = Path(__file__).resolve().parents[3] / "admin/package"
 PROXY, FRONT, NOBODY = PORT + 9, PORT + 1002, PORT + 8
@@ -18,7 +18,7 @@ ORIGIN = f"https://localhost:{PROXY}"
 PLACES = {"192.0.2.1:8001": f"127.0.0.1:{NOBODY}", "192.0.2.2:8001": f"127.0.0.2:{NOBODY}",
           "192.0.2.3:8001": f"127.0.0.1:{FRONT}", "listen 443": f"listen 127.0.0.1:{PROXY}",
           "bind :443": f"bind 127.0.0.1:{PROXY}", "fullchain": "web", "privkey": "web",
-          "/etc/parley": str(WORK)}
+          "/etc/parley": str(WORK), "/var/lib/nginx/parley": str(WORK / "cache")}
 
 
 def setUpModule():
@@ -93,13 +93,12 @@ class Samples(unittest.TestCase):
         self.send_file(User(f"sender.{name}"))
 
     def test_nginx(self):
-        kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-        (WORK / "around.conf").write_text(
-            "daemon off; master_process off; pid nginx.pid; events { } http { access_log off;" +
-            "".join(f"{kind}_temp_path {kind};" for kind in kinds) + f"include {sample('nginx.conf')}; }}")
-        serve(self.addCleanup, PROXY, None, "nginx", "-p", WORK, "-e", "error.log",
-              "-c", WORK / "around.conf")
+        nginx(self.addCleanup, PROXY, sample("nginx.conf"))
         self.use("nina")
+
+    def test_nginx_with_a_cache(self):
+        nginx(self.addCleanup, PROXY, sample("nginx-cache.conf"))
+        self.use("cora")
 
     def test_haproxy(self):
         serve(self.addCleanup, PROXY, None, "haproxy", "-db", "-f", sample("haproxy.cfg"))
