@@ -95,6 +95,8 @@ struct room_event *events_add(struct events *events, struct slice chat,
     if (full && events->capacity == EVENTS_MAX) drop_first(events);
     if (events->capacity == 0 || (full && events->capacity < EVENTS_MAX))
         ring_resize(events, events->capacity == 0 ? RING_FIRST : events->capacity * 2);
+    /* Live followers have had the previous event, and others can make its frames again. */
+    if (events->first != 0) frames_free(ring_at(events, events->last));
     struct room_event *event = ring_at(events, record->seq);
     event_fill(event, chat, record);
     if (events->first == 0) events->first = record->seq;
@@ -139,17 +141,30 @@ size_t events_memory(const struct events *events)
     return COPIES * events->bytes + events->capacity * sizeof(events->ring[0]);
 }
 
+static void ring_fit(struct events *events)
+{
+    unsigned capacity = events->capacity;
+    while (capacity > RING_FIRST && events->last - events->first < capacity / 2)
+        capacity /= 2;
+    if (capacity < events->capacity) ring_resize(events, capacity);
+}
+
+void events_expire(struct events *events, seq_t through)
+{
+    if (events->first == 0) return;
+    while (events->first <= through && events->first < events->last)
+        drop_first(events);
+    ring_fit(events);
+}
+
 void events_shrink(struct events *events, size_t memory_bytes)
 {
     if (events->first == 0 || events_memory(events) <= memory_bytes) return;
-    unsigned capacity = events->capacity;
     size_t slot_bytes = 2 * sizeof(events->ring[0]); /* The ring may be half empty. */
     while (events->first < events->last &&
            COPIES * events->bytes + (events->last - events->first + 1) * slot_bytes > memory_bytes)
         drop_first(events);
-    while (capacity > RING_FIRST && events->last - events->first < capacity / 2)
-        capacity /= 2;
-    ring_resize(events, capacity);
+    ring_fit(events);
     if (events_memory(events) <= memory_bytes) return;
     struct room_event *last = ring_at(events, events->last);
     event_erase(events, last);

@@ -52,6 +52,8 @@ void events_erase(struct events *events, seq_t message);
 void events_clear(struct events *events);
 /* An upper bound of the memory that they take, with all frames that may be made of them. */
 size_t events_memory(const struct events *events);
+/* Drop the events up to and including `through`, except for the latest. */
+void events_expire(struct events *events, seq_t through);
 /* Drop the oldest events, and then the body of the latest, until they take at most memory_bytes. */
 void events_shrink(struct events *events, size_t memory_bytes);
 

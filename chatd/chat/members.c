@@ -9,9 +9,12 @@ enum { MEMBER_BYTES = sizeof(struct room_member) + 32 }; /* Without the id. */
 
 struct room_member *room_member_find(struct room *room, struct slice user)
 {
-    struct room_member *member;
-    HASH_FIND(hh, room->members, user.data, user.len, member);
-    return member;
+    struct table_link *link = table_find(&room->members_by_user, hash64(user));
+    for (; link != NULL; link = table_find_next(link)) {
+        struct room_member *member = CONTAINER_OF(link, struct room_member, link);
+        if (slice_equal((struct slice){member->user, member->user_len}, user)) return member;
+    }
+    return NULL;
 }
 
 /* Who leaves stays in the table: members_free alone takes any out. */
@@ -29,7 +32,9 @@ static struct room_member *member_take(struct room *room, struct slice user)
     memcpy(member->user, user.data, user.len);
     member->user_len = (uint8_t)user.len;
     room_grow(room, MEMBER_BYTES + user.len);
-    HASH_ADD_KEYPTR(hh, room->members, member->user, member->user_len, member);
+    table_add(&room->members_by_user, &member->link, hash64(user));
+    *(room->members == NULL ? &room->members : &room->members_last->next) = member;
+    room->members_last = member;
     return member;
 }
 
@@ -146,13 +151,13 @@ bool members_item(struct room *room, const struct item_view *item)
 
 void members_free(struct room *room)
 {
-    struct room_member *member, *next;
-    HASH_ITER(hh, room->members, member, next)
-    {
-        HASH_DELETE(hh, room->members, member);
+    while (room->members != NULL) {
+        struct room_member *member = room->members;
+        room->members = member->next;
         free(member->positions);
         free(member);
     }
+    table_free(&room->members_by_user);
     for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
         seat->own = NULL;
     room->members_count = room->usage.bots_count = 0;

@@ -43,6 +43,27 @@ static void events_count(struct room *room)
     room->usage.events_bytes = bytes;
 }
 
+static void expiry_start(struct room *room)
+{
+    const struct events *events = &room->events;
+    if (events->first == 0 || events->first == events->last) return;
+    if (env_timer_started(&room->expiry.timer)) return;
+    room->expiry.through = events->last;
+    env_timer_start(room->rooms->env, &room->expiry.timer, ROOM_EVENTS_MS);
+}
+
+/* With thousands of chats, old events would soon take more memory than the connections. Slow mode
+ * learns from them who wrote lately. */
+static void expiry_fired(struct env_timer *timer)
+{
+    struct room *room = CONTAINER_OF(timer, struct room, expiry.timer);
+    if (room->rooms->events_bytes > ROOMS_EVENTS_BYTES && room->about.rules.pace_s == 0) {
+        events_expire(&room->events, room->expiry.through);
+        events_count(room);
+    }
+    expiry_start(room);
+}
+
 /* Caps every room at ever smaller sizes until a quarter of the cache is free. The largest rooms
  * lose the most, so one user's chats do not push everybody else's out. */
 static void events_fit(struct room *changed)
@@ -50,6 +71,7 @@ static void events_fit(struct room *changed)
     struct rooms *rooms = changed->rooms;
     size_t max = rooms->events_bytes_max;
     events_count(changed);
+    expiry_start(changed);
     /* What cannot be dropped has been counted in ROOM_BYTES. */
     size_t kept = (size_t)HASH_COUNT(rooms->by_chat) * EVENTS_KEPT_BYTES;
     if (max == 0 || rooms->events_bytes <= max + kept) return;
@@ -116,7 +138,7 @@ static void settings_item(struct room *room, const struct item_view *item)
     text_replace(&room->about.settings, item);
     room->about.rules = chat_rules_of(room->about.settings);
     if (!room->loaded || room->about.rules.history_all == history_all) return;
-    for (struct room_member *member = room->members; member != NULL; member = member->hh.next)
+    for (struct room_member *member = room->members; member != NULL; member = member->next)
         if (member->value.joined > 1) member_marked(room, member);
 }
 
@@ -370,6 +392,7 @@ static struct room *room_take(struct rooms *rooms, struct slice chat)
     room->chat_len = (uint8_t)chat.len;
     env_timer_init(&room->loading.timer, room_timer);
     env_timer_init(&room->change.later, room_later);
+    env_timer_init(&room->expiry.timer, expiry_fired);
     HASH_ADD_KEYPTR(hh, rooms->by_chat, room->chat, room->chat_len, room);
     room_load(room);
     return room;
@@ -381,6 +404,7 @@ static void room_free(struct room *room)
     if (room->loading.load != NULL) room->loading.load->room = NULL;
     env_timer_stop(room->rooms->env, &room->loading.timer);
     env_timer_stop(room->rooms->env, &room->change.later);
+    env_timer_stop(room->rooms->env, &room->expiry.timer);
     HASH_DELETE(hh, room->rooms->by_chat, room);
     events_clear(&room->events);
     pace_free(room);

@@ -21,25 +21,31 @@
 #include "chatd/net/transport.h"
 #include "log/base/histogram.h"
 #include "raft/client/client.h"
+#include "raft/program/table.h"
 
 enum {
     ROOM_LOAD_EVENTS = 16,        /* Loaded at the start. */
     ROOM_LOAD_MS = 10000,         /* As long as a request may wait for its leader. */
     ROOM_MARKS_MEMBERS_MAX = 256, /* Marks are pushed in rooms up to this size. */
+    /* Once all rooms together cache more than ROOMS_EVENTS_BYTES, each event but the latest is
+     * dropped after one to two times ROOM_EVENTS_MS. That still covers a client that reconnects. */
+    ROOMS_EVENTS_BYTES = 4 * 1024 * 1024,
+    ROOM_EVENTS_MS = 10000,
 };
 
-/* A user who is a member, or was one and has marks still; or who is banned. */
+/* A user who is a member, or was one and has marks still; or who is banned. Each worker has a copy
+ * for every chat that it follows, so the fields are ordered to avoid padding. */
 struct room_member {
-    UT_hash_handle hh;
-    bool member;
-    bool banned;
-    bool marked; /* Its marks changed in the transaction under way. */
-    struct room_member *marked_next;
+    struct table_link link; /* In the room's members_by_user. */
+    struct room_member *next, *marked_next;
     struct member_value value;
     seq_t recv, read;
     uint64_t read_ordinal;
     uint8_t *positions; /* In threads: the value of their attribute; NULL: there is none. */
     uint16_t positions_bytes;
+    bool member;
+    bool banned;
+    bool marked; /* Its marks changed in the transaction under way. */
     uint8_t user_len;
     char user[];
 };
@@ -116,6 +122,12 @@ struct room_loading {
     struct env_timer timer; /* It takes too long, or is to be tried again. */
 };
 
+/* Private. */
+struct room_expiry {
+    struct env_timer timer;
+    seq_t through; /* The last event that was cached when the timer was started. */
+};
+
 /* What limits are checked against. Only room.c and members.c write it. */
 struct room_usage {
     size_t bytes;        /* Roughly the room's memory, without events. */
@@ -131,9 +143,10 @@ struct room {
     uint8_t chat_len;
     bool loaded; /* LIVE. */
     struct stream_head head;
-    struct room_member *members; /* By user. */
-    unsigned members_count;      /* Those with member set. */
-    struct room_member *owner;   /* One of them; NULL in a direct chat, or when they were erased. */
+    struct room_member *members, *members_last; /* In the order in which they became known. */
+    struct table members_by_user;
+    unsigned members_count;    /* Those with member set. */
+    struct room_member *owner; /* One of them; NULL in a direct chat, or when they were erased. */
     struct room_about about;
     uint64_t trimmed_ordinal;  /* The last ordinal that retention removed. */
     uint64_t bans;             /* Version of the last ban; 0: there was none. */
@@ -150,6 +163,7 @@ struct room {
     struct client_tail *tail;
     struct room_loading loading;
     struct room_change change;
+    struct room_expiry expiry;
 };
 
 static inline struct slice room_chat(const struct room *room)

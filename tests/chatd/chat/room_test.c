@@ -389,6 +389,33 @@ Test(room, nobody_sees_the_middle_of_a_transaction)
     cr_expect_eq(waiter.version, 21);
 }
 
+/* The room gets events up to last, and then its cache is looked at once. */
+static void events_come(seq_t first, seq_t last)
+{
+    for (seq_t seq = first; seq <= last; seq++)
+        tell_event(seq, EVENT_JOIN);
+    tell_head(last, 20 + last);
+    world_run_for(world, ROOM_EVENTS_MS * 1000 + 1000);
+}
+
+Test(room, old_events_are_dropped_only_while_the_cache_is_large)
+{
+    struct seat *seat = seat_take(&session, slice_str("c/g"));
+    seat_hold(seat);
+    room_learns(3, 20);
+    events_come(10, 40);
+    cr_expect_not_null(room_event_find(seat->room, 10));
+
+    worker.rooms.events_bytes += ROOMS_EVENTS_BYTES; /* Other rooms fill it. */
+    events_come(41, 43);
+    cr_expect_null(room_event_find(seat->room, 40));
+    cr_expect_not_null(room_event_find(seat->room, 41), "a client that reconnects may need it");
+    world_run_for(world, ROOM_EVENTS_MS * 1000);
+    cr_expect_null(room_event_find(seat->room, 42));
+    cr_expect_not_null(room_event_find(seat->room, 43), "the inbox shows the latest");
+    cr_expect_lt(worker.rooms.events_bytes - ROOMS_EVENTS_BYTES, EVENTS_KEPT_BYTES);
+}
+
 /* ---- calls ---- */
 
 /* Alice is in the group's call, with her laptop. */
@@ -928,20 +955,33 @@ Test(room, who_leaves_costs_what_their_list_is_worth)
     cr_expect_lt(cost_now().steps - before.steps, CHATS * STEPS_EACH);
 }
 
-/* What it leaves out would be told again, and again. */
-Test(room, a_position_holds_all_partitions)
+/* Version 0.2 would take the newer format for "knows nothing", and send the whole list. */
+Test(room, the_cursor_skips_partitions_only_from_its_level)
 {
-    struct position position = {.listed = UINT64_MAX}, again = {0};
-    struct buf text = {0};
-    for (unsigned part = 0; part < PARTITIONS_MAX; part++)
-        position_set(&position, (part_t)part, UINT64_MAX - part);
-    position_write(&position, &text);
-    cr_assert_eq(position_read((struct slice){text.data + 1, text.len - 2}, &again), 0);
-    cr_expect_eq(again.parts_count, PARTITIONS_MAX);
-    cr_expect_eq(position_of(&again, PARTITIONS_MAX - 1), UINT64_MAX - (PARTITIONS_MAX - 1));
-    position_free(&position);
-    position_free(&again);
-    buf_free(&text);
+    struct buf out = {0};
+    inbox_begins();
+    inbox_from(&session, slice_str("2.5.0.14"));
+    level = LEVEL_SCALE - 1;
+    inbox_cursor_write(&session, &out);
+    level = LEVEL_SCALE;
+    inbox_cursor_write(&session, &out);
+    cr_expect(slice_equal(buf_bytes(&out), slice_str("\"iv\":\"2.5.0.14\",\"iv\":\"3.5.1-14\"")));
+    buf_free(&out);
+    mentions_are(0, 9);
+    inbox_ends();
+}
+
+Test(room, the_cursor_drops_partitions_that_have_no_chat_of_the_user)
+{
+    inbox_begins();
+    mentions_are(0, 9);
+    ask("{\"i\":1,\"inbox\":{\"iv\":\"3.5.14.7-99\"}}");
+    world_run_for(world, 300000);
+    heads->index = 0x20;
+    heads->done(heads, 0);
+    world_run_for(world, 300000);
+    cr_expect(heard("\"iv\":\"2.5.20\""));
+    inbox_ends();
 }
 
 /* Bob left c/x at version 6 of his list; he is in c/g since 5. */
