@@ -14,5 +14,6 @@ target_sources(parley PRIVATE
   load_clients.c
   login.c
   measure.c
+  online.c
   raw_sockets.c
   search.c)

@@ -32,6 +32,14 @@ void latency_add(struct latency *latency, uint64_t us)
     if (us > latency->max_us) latency->max_us = us;
 }
 
+void latency_merge(struct latency *into, const struct latency *other)
+{
+    for (size_t i = 0; i < LATENCY_BUCKETS; i++)
+        into->counts[i] += other->counts[i];
+    into->count += other->count;
+    if (other->max_us > into->max_us) into->max_us = other->max_us;
+}
+
 uint64_t latency_at(const struct latency *latency, double part)
 {
     uint64_t seen = 0, want = (uint64_t)((double)latency->count * part);
@@ -90,6 +98,29 @@ void cpu_end(struct cpu *cpu)
 {
     for (unsigned i = 0; i < cpu->count; i++)
         cpu->all[i].used_s = process_cpu_s(cpu->all[i].pid) - cpu->all[i].begin_s;
+}
+
+/* The second number in statm counts the resident pages. */
+static uint64_t resident_sum(const char *dir, const char *name, uint64_t count)
+{
+    uint64_t pages = 0;
+    for (uint64_t i = 1; i <= count; i++) {
+        char path[64], text[256];
+        struct slice statm;
+        snprintf(path, sizeof(path), "/proc/%ld/statm", process_pid(dir, name, i));
+        if (!small_file_read(path, text, sizeof(text) - 1, &statm)) continue;
+        text[statm.len] = '\0';
+        pages += strtoull(text + strcspn(text, " "), NULL, 10);
+    }
+    return pages * (uint64_t)sysconf(_SC_PAGESIZE);
+}
+
+struct resident resident_read(const char *dir)
+{
+    struct cli_cluster cluster;
+    if (dir[0] == '\0' || cli_cluster_read(dir, &cluster) != 0) return (struct resident){0};
+    return (struct resident){.logd_bytes = resident_sum(dir, "logd", cluster.nodes_count),
+                             .chatd_bytes = resident_sum(dir, "chatd", cluster.fronts_count)};
 }
 
 static int order(const void *a, const void *b)
@@ -153,6 +184,18 @@ static json_t *print_cpu(const struct cpu *cpu, uint64_t done)
     return json;
 }
 
+static json_t *print_memory(const char *name, uint64_t idle, uint64_t loaded, uint64_t users)
+{
+    uint64_t added = loaded > idle ? (loaded - idle) / users : 0;
+    output_text("memory    %s %" PRIu64 " MiB (%" PRIu64
+                " MiB before): %.2f KiB per user, "
+                "of which %.2f KiB added\n",
+                name, loaded >> 20, idle >> 20, (double)loaded / 1024 / (double)users,
+                (double)added / 1024);
+    return json_pack("{s:I, s:I, s:I}", "bytes", (json_int_t)loaded, "before_bytes",
+                     (json_int_t)idle, "per_user_bytes", (json_int_t)added);
+}
+
 void result_print(const struct result *r, const struct cpu *cpu)
 {
     char key[32];
@@ -174,6 +217,11 @@ void result_print(const struct result *r, const struct cpu *cpu)
         json_object_set_new(json, key, json_of_real(r->beside_per_s, 0));
     }
     json_object_set_new(json, "cpu_s", print_cpu(cpu, r->done));
+    if (r->loaded.chatd_bytes > 0) {
+        json_t *chatd = print_memory("chatd", r->idle.chatd_bytes, r->loaded.chatd_bytes, r->users);
+        json_t *logd = print_memory("logd", r->idle.logd_bytes, r->loaded.logd_bytes, r->users);
+        json_object_set_new(json, "memory", json_pack("{s:o, s:o}", "chatd", chatd, "logd", logd));
+    }
     if (r->sync_us > 0)
         output_text("disk      4 KiB write + fdatasync %" PRIu64 " us (median)\n", r->sync_us);
     output_json(json);

@@ -10,12 +10,14 @@
 #include "admin/cli/cli.h"
 
 enum { LATENCY_BUCKETS = 64 * 40 };
+enum { BENCH_PROCESSES_MAX = 64 }; /* Of the load generator. */
 
 struct latency {
     uint64_t counts[LATENCY_BUCKETS];
     uint64_t count, max_us;
 };
 void latency_add(struct latency *latency, uint64_t us);
+void latency_merge(struct latency *into, const struct latency *other);
 uint64_t latency_at(const struct latency *latency, double part); /* 0.99: p99. 0 when empty. */
 
 /* CPU seconds that the cluster's processes and this one used since cpu_begin. */
@@ -24,12 +26,18 @@ struct cpu {
         char name[16];
         long pid;
         double begin_s, used_s;
-    } all[NODES_MAX + CLI_FRONTS_MAX + 1];
+    } all[NODES_MAX + CLI_FRONTS_MAX + BENCH_PROCESSES_MAX];
     unsigned count;
 };
 void cpu_begin(const char *dir, struct cpu *cpu);          /* dir: of `parley dev`, or empty. */
 void cpu_add(struct cpu *cpu, const char *name, long pid); /* One more, from now on. */
 void cpu_end(struct cpu *cpu);
+
+/* The resident memory of all nodes and of all front-ends. */
+struct resident {
+    uint64_t logd_bytes, chatd_bytes;
+};
+struct resident resident_read(const char *dir); /* dir: as above. Without one, all zeroes. */
 
 uint64_t median(uint64_t values[], size_t count); /* Sorts them. */
 
@@ -50,6 +58,8 @@ struct result {
     uint64_t sync_us;
     const char *beside_name; /* The same work without Parley; NULL: there is none. */
     double beside_per_s;
+    uint64_t users;               /* Memory is reported per user, if `loaded` is known. */
+    struct resident idle, loaded; /* Before they connected, and at the end. */
 };
 void result_print(const struct result *result, const struct cpu *cpu);
 

@@ -97,6 +97,10 @@ soak(transport_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_CLIENTS=10000 ./trans
   transport_chaos_test)
 soak(slack "./slack_test -j1 && CONVERT=./convert_lines ROUNDS=10000 \
   ${NODE} ${tests}/chatd/slack/property.test.mjs" slack_test convert_lines)
+soak(inbox_cursor "PARTITIONS=1024 ${tests}/admin/run cluster/inbox_cursor_test $PWD/parley"
+  release parley)
+soak(connections "PROGRAMS=${PROJECT_SOURCE_DIR}/build ${tests}/bench/connections" release)
+set_tests_properties(connections_soak PROPERTIES RUN_SERIAL ON)
 soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test ${tests}/web/sdk/losses.test.mjs" web)
 set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
 
