@@ -9,7 +9,7 @@ enum { MEMBER_BYTES = sizeof(struct room_member) + 32 }; /* Without the id. */
 
 struct room_member *room_member_find(struct room *room, struct slice user)
 {
-    struct table_link *link = table_find(&room->members_by_user, hash64(user));
+    struct table_link *link = table_find(&room->members.by_user, hash64(user));
     for (; link != NULL; link = table_find_next(link)) {
         struct room_member *member = CONTAINER_OF(link, struct room_member, link);
         if (slice_equal((struct slice){member->user, member->user_len}, user)) return member;
@@ -32,9 +32,9 @@ static struct room_member *member_take(struct room *room, struct slice user)
     memcpy(member->user, user.data, user.len);
     member->user_len = (uint8_t)user.len;
     room_grow(room, MEMBER_BYTES + user.len);
-    table_add(&room->members_by_user, &member->link, hash64(user));
-    *(room->members == NULL ? &room->members : &room->members_last->next) = member;
-    room->members_last = member;
+    table_add(&room->members.by_user, &member->link, hash64(user));
+    *(room->members.first == NULL ? &room->members.first : &room->members.last->next) = member;
+    room->members.last = member;
     return member;
 }
 
@@ -87,9 +87,9 @@ static void member_item(struct room *room, struct slice user, const struct item_
     struct member_value value;
     bool present = !item->dropped && member_decode(item->value, &value) == 0;
     if (present && value.role == ROLE_OWNER)
-        room->owner = member;
-    else if (room->owner == member)
-        room->owner = NULL;
+        room->members.owner = member;
+    else if (room->members.owner == member)
+        room->members.owner = NULL;
     if (present != member->member && id_is_bot(user))
         room->usage.bots_count = present ? room->usage.bots_count + 1 : room->usage.bots_count - 1;
     if (present && !member->member) room->members_count++;
@@ -151,18 +151,18 @@ bool members_item(struct room *room, const struct item_view *item)
 
 void members_free(struct room *room)
 {
-    while (room->members != NULL) {
-        struct room_member *member = room->members;
-        room->members = member->next;
+    while (room->members.first != NULL) {
+        struct room_member *member = room->members.first;
+        room->members.first = member->next;
         free(member->positions);
         free(member);
     }
-    table_free(&room->members_by_user);
+    table_free(&room->members.by_user);
     for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
         seat->own = NULL;
     room->members_count = room->usage.bots_count = 0;
     room_grow(room, ROOM_BYTES - room->usage.bytes);
-    room->owner = NULL;
+    room->members.owner = NULL;
     room->change.marked = NULL;
 }
 

@@ -138,7 +138,7 @@ static void settings_item(struct room *room, const struct item_view *item)
     text_replace(&room->about.settings, item);
     room->about.rules = chat_rules_of(room->about.settings);
     if (!room->loaded || room->about.rules.history_all == history_all) return;
-    for (struct room_member *member = room->members; member != NULL; member = member->next)
+    for (struct room_member *member = room->members.first; member != NULL; member = member->next)
         if (member->value.joined > 1) member_marked(room, member);
 }
 

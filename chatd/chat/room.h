@@ -36,7 +36,7 @@ enum {
 /* A user who is a member, or was one and has marks still; or who is banned. Each worker has a copy
  * for every chat that it follows, so the fields are ordered to avoid padding. */
 struct room_member {
-    struct table_link link; /* In the room's members_by_user. */
+    struct table_link link; /* In the room's members.by_user. */
     struct room_member *next, *marked_next;
     struct member_value value;
     seq_t recv, read;
@@ -48,6 +48,13 @@ struct room_member {
     bool marked; /* Its marks changed in the transaction under way. */
     uint8_t user_len;
     char user[];
+};
+
+/* Only members.c writes it. */
+struct room_members {
+    struct room_member *first, *last; /* In the order in which they became known. */
+    struct table by_user;
+    struct room_member *owner; /* NULL in a direct chat, or when they were erased. */
 };
 
 /* A place in a room; embedded in struct seat (chatd/live/seat.h). */
@@ -143,10 +150,8 @@ struct room {
     uint8_t chat_len;
     bool loaded; /* LIVE. */
     struct stream_head head;
-    struct room_member *members, *members_last; /* In the order in which they became known. */
-    struct table members_by_user;
-    unsigned members_count;    /* Those with member set. */
-    struct room_member *owner; /* One of them; NULL in a direct chat, or when they were erased. */
+    struct room_members members;
+    unsigned members_count; /* Those with member set. */
     struct room_about about;
     uint64_t trimmed_ordinal;  /* The last ordinal that retention removed. */
     uint64_t bans;             /* Version of the last ban; 0: there was none. */

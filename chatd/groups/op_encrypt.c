@@ -45,7 +45,7 @@ static int check_encrypt(struct rpc *rpc, struct change *change, struct room *ro
 
     struct slice users[ENCRYPTED_MEMBERS_MAX];
     size_t count = 0;
-    for (const struct room_member *at = room->members; at != NULL; at = at->next)
+    for (const struct room_member *at = room->members.first; at != NULL; at = at->next)
         if (at->member && (enrollment->version == 0 || at->value.joined > enrollment->seq))
             users[count++] = task_copy(rpc->task, (struct slice){at->user, at->user_len});
     return count == 0 ? CHANGE_COMMIT : encrypted_enroll(rpc, enrollment, room, users, count);

@@ -17,8 +17,8 @@ struct takeover {
 
 static struct slice owner_of(const struct room *room)
 {
-    if (room->owner == NULL) return slice_str("");
-    return (struct slice){room->owner->user, room->owner->user_len};
+    if (room->members.owner == NULL) return slice_str("");
+    return (struct slice){room->members.owner->user, room->members.owner->user_len};
 }
 
 static int look_up(struct rpc *rpc, struct takeover *takeover, struct slice owner)
@@ -33,7 +33,7 @@ static int look_up(struct rpc *rpc, struct takeover *takeover, struct slice owne
 /* A user who became the owner after the lookup is not gone. */
 static bool owner_gone(const struct takeover *takeover, const struct room *room)
 {
-    return room->owner == NULL ||
+    return room->members.owner == NULL ||
            (takeover->owner_deactivated && slice_equal(owner_of(room), takeover->owner));
 }
 
@@ -70,7 +70,7 @@ static void write_owner(const struct change *change, struct room *room, struct d
 {
     struct slice successor = change->targets[0].user;
     if (room_role(room, change->user) != ROLE_NONE) group_if_same_role(txn, room, change->user);
-    if (room->owner != NULL)
+    if (room->members.owner != NULL)
         group_set_role(txn, room, owner_of(room), ROLE_ADMIN);
     else
         db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = room->head.last});

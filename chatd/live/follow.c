@@ -217,7 +217,8 @@ void follow_marks(struct seat *seat)
 {
     struct room *room = seat->room;
     if (room->members_count > ROOM_MARKS_MEMBERS_MAX) return;
-    for (struct room_member *m = room->members; m != NULL && seat->following.on; m = m->next) {
+    for (struct room_member *m = room->members.first; m != NULL && seat->following.on;
+         m = m->next) {
         struct message *message = NULL;
         if (m->member) follow_mark(seat, m, &message);
         if (message != NULL) message_unref(message);

@@ -12,7 +12,7 @@ static void out_marks(struct buf *out, struct room *room)
     out_key(out, "marks");
     out_array(out);
     if (room->members_count <= ROOM_MARKS_MEMBERS_MAX) {
-        for (struct room_member *m = room->members; m != NULL; m = m->next) {
+        for (struct room_member *m = room->members.first; m != NULL; m = m->next) {
             if (!m->member) continue;
             out_object(out);
             room_mark_write(room, m, out);
