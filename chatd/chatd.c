@@ -24,7 +24,7 @@
 
 enum {
     FILES_MAX = 20000, /* See transport.h: more costs at each close, for nothing. */
-    FILES_OWN = 256,   /* Of them for listeners, loops and connections to the log store. */
+    FILES_OWN = 256,   /* Reserved for listeners, loops, the search index and outgoing requests. */
 };
 
 /* Settings as they were read once. Workers may look at them until they end: a few KB each. */
@@ -80,8 +80,10 @@ static unsigned limit_files(uint64_t workers, unsigned files_each)
     rlim_t files = limit.rlim_max < FILES_MAX ? limit.rlim_max : FILES_MAX;
     struct rlimit wanted = {files, limit.rlim_max};
     if (setrlimit(RLIMIT_NOFILE, &wanted) != 0) files = limit.rlim_cur;
-    return files <= 2 * FILES_OWN ? FILES_OWN
-                                  : (unsigned)((files - FILES_OWN) / workers / files_each);
+    /* Each worker connects to every node, and the cluster may grow while we run. */
+    rlim_t own = FILES_OWN + workers * NODES_MAX;
+    if (own > files / 2) own = files / 2;
+    return files <= 2 * FILES_OWN ? FILES_OWN : (unsigned)((files - own) / workers / files_each);
 }
 
 static void settings_free(struct settings *settings)
