@@ -282,10 +282,15 @@ static void post_done(struct outgoing_request *request)
     int64_t now_ms = now_of(relay);
     buf_free(&request->answer);
     if (relay->all->stopped) return;
+    if (lease->owner != relay->all->self) {
+        /* The lease moved during the request, and its new holder may be further along. */
+        relay_idle(relay, 0);
+        return;
+    }
     if (request->status >= 200 && request->status < 300) {
         if (relay->mention_follows)
             relay->mention_due = relay->posted;
-        else
+        else if (lease->done < relay->posted)
             lease->done = relay->posted;
         lease->failing_ms = 0;
         relay->failures_count = 0;
