@@ -4,6 +4,10 @@
 #include "admin/cluster/group_report.h"
 #include "admin/cluster/region_report.h"
 
+/* Only tabs in a format separate cells, so the optional last column needs formats of its own. */
+#define COLUMNS "NODE\tZONE\tTO COPY\tTO DELETE\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS"
+#define ROW "%u\t%s\t%s\t%u\t%u\t%" PRIu64 " MiB\t%" PRIu64 "\t%u"
+
 /* What one node has afterwards. */
 struct share {
     unsigned count, leads_count;
@@ -40,14 +44,15 @@ static uint64_t mib_of(uint64_t bytes)
 static json_t *nodes_table(const struct resize_plan *plan)
 {
     struct output_table table = {0};
-    output_row(&table, NULL,
-               "NODE\t%sZONE\tTO COPY\tTO DELETE\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS",
-               plan->spread.grouped ? "GROUP\t" : "");
+    if (plan->spread.grouped)
+        output_row(&table, NULL, COLUMNS "\tGROUP");
+    else
+        output_row(&table, NULL, COLUMNS);
     for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
         const struct spread_node *node = &plan->spread.nodes[i];
         const char *zone = node->zone[0] != '\0' ? node->zone : NULL;
         struct share share = share_of(plan, node->number);
-        char copies[48] = "0", group[8] = "";
+        char copies[48] = "0";
         if (share.gets_count > 0)
             snprintf(copies, sizeof(copies), "%u (%" PRIu64 " MiB)", share.gets_count,
                      mib_of(share.gets_bytes));
@@ -56,15 +61,18 @@ static json_t *nodes_table(const struct resize_plan *plan)
             "copies", share.gets_count, "copies_bytes", (json_int_t)share.gets_bytes, "deletes",
             share.gives_count, "partitions", share.count, "bytes", (json_int_t)share.bytes, "per_s",
             (json_int_t)share.per_s, "leads", share.leads_count);
-        if (plan->spread.grouped) {
-            snprintf(group, sizeof(group), node->group != 0 ? "%u\t" : "-\t",
-                     (unsigned)node->group);
-            json_object_set_new(json, "group", json_integer(node->group));
+        if (!plan->spread.grouped) {
+            output_row(&table, json, ROW, (unsigned)node->number, zone != NULL ? zone : "-", copies,
+                       share.gives_count, share.count, mib_of(share.bytes), share.per_s,
+                       share.leads_count);
+            continue;
         }
-        output_row(&table, json, "%u\t%s%s\t%s\t%u\t%u\t%" PRIu64 " MiB\t%" PRIu64 "\t%u",
-                   (unsigned)node->number, group, zone != NULL ? zone : "-", copies,
-                   share.gives_count, share.count, mib_of(share.bytes), share.per_s,
-                   share.leads_count);
+        char group[8];
+        snprintf(group, sizeof(group), "%u", (unsigned)node->group);
+        json_object_set_new(json, "group", json_integer(node->group));
+        output_row(&table, json, ROW "\t%s", (unsigned)node->number, zone != NULL ? zone : "-",
+                   copies, share.gives_count, share.count, mib_of(share.bytes), share.per_s,
+                   share.leads_count, node->group != 0 ? group : "-");
     }
     return output_table_finish(&table);
 }
