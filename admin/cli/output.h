@@ -39,7 +39,7 @@ PRINTF_LIKE(1, 2) void output_progress(const char *format, ...);
 
 /* Rows in columns that are as wide as their longest cell, or with --json an array. Start with {0}.
  */
-enum { TABLE_COLUMNS_MAX = 8 };
+enum { TABLE_COLUMNS_MAX = 9 };
 struct output_table {
     size_t widths[TABLE_COLUMNS_MAX]; /* Private, as are the others. */
     struct buf cells;
