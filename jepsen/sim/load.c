@@ -14,6 +14,12 @@ int64_t load_now_ns(const struct load *load)
     return (int64_t)world_now_us(load->grid->world) * 1000;
 }
 
+unsigned load_all_streams_count(const struct load *load)
+{
+    unsigned parts_count = load->grid->parts_count;
+    return load->streams_count + (parts_count > GRID_PARTS ? parts_count : 0);
+}
+
 void load_saw(struct load_stream *stream, seq_t seq)
 {
     if (seq > stream->acked) stream->acked = seq;
@@ -191,25 +197,13 @@ static void streams_name(struct load *load)
         stream_name(load, &load->streams[i], i % 2 == 0 ? 's' : 'f', (uint16_t)(i + 1));
         load->streams[i].log = history_word(load->history, load->streams[i].name);
     }
-    load->all_streams_count = load->streams_count;
-}
-
-/* A small grid has workers on all partitions, and a larger one on those of the busy streams. */
-static void feeds_choose(struct load *load)
-{
-    for (part_t p = 0; p < load->grid->parts_count; p++) {
-        bool used = load->grid->parts_count <= GRID_PARTS;
-        for (unsigned i = 0; i < load->streams_count; i++)
-            used |= load->streams[i].part == p;
-        if (used) load->feeds[load->feeds_count++] = p;
-    }
 }
 
 /* The busy streams are in a few partitions. These writers make a fault visible in any other. */
 static void slow_writers_begin(struct load *load)
 {
     for (part_t p = 0; p < load->grid->parts_count; p++) {
-        struct load_stream *stream = &load->streams[load->all_streams_count++];
+        struct load_stream *stream = &load->streams[load->streams_count + p];
         uint16_t number = LOAD_STREAMS_MAX;
         do
             stream_name(load, stream, 's', ++number);
@@ -244,7 +238,6 @@ struct load *load_create(struct grid *grid, uint64_t seed, struct history *histo
     load->streams = mem_zero((LOAD_STREAMS_MAX + grid->parts_count) * sizeof(*load->streams));
     load->writers = mem_zero((LOAD_WRITERS_MAX + grid->parts_count) * sizeof(*load->writers));
     streams_name(load);
-    feeds_choose(load);
     load_clients_open(load);
     writers_begin(load);
     askers_begin(load);

@@ -120,7 +120,7 @@ bool load_read_back(struct load *load)
 {
     struct grid *grid = load->grid;
     load_leave(load);
-    for (unsigned s = 0; s < load->all_streams_count; s++) {
+    for (unsigned s = 0; s < load_all_streams_count(load); s++) {
         struct load_stream *stream = &load->streams[s];
         part_t number = stream->part;
         if (!stream_read(load, stream, 0, NULL)) return false;
@@ -142,7 +142,7 @@ bool load_read_back(struct load *load)
 /* Whether retention or an acknowledged erasure has removed this record. */
 static bool is_removed(const struct load *load, const struct map *erasures, name_t log, seq_t seq)
 {
-    for (unsigned s = 0; s < load->all_streams_count; s++)
+    for (unsigned s = 0; s < load_all_streams_count(load); s++)
         if (load->streams[s].log == log && seq < load->streams[s].first) return true;
     return map_get(erasures, map_pair(log, seq)) != 0;
 }

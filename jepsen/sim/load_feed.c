@@ -73,6 +73,14 @@ static void on_batch(void *arg)
 static const struct feed_handlers handlers = {
     .held = on_held, .wanted = is_wanted, .record = on_record, .batch = on_batch};
 
+/* A small grid has workers on all partitions, and a larger one on those of the busy streams. */
+static bool has_workers(const struct load *load, part_t part)
+{
+    for (unsigned i = 0; i < load->streams_count; i++)
+        if (load->streams[i].part == part) return true;
+    return load->grid->parts_count <= GRID_PARTS;
+}
+
 static void feeds_open(void *arg, int err)
 {
     struct load_client *client = arg;
@@ -84,9 +92,10 @@ static void feeds_open(void *arg, int err)
     /* The first machine uses plain feeds, as a front-end of version 0.2 does. */
     if (client != &client->load->clients[0])
         client->assignment = assignment_open(client->client, slice_str("sys/workers"));
-    for (unsigned i = 0; i < client->load->feeds_count; i++) {
-        struct worker *w = &client->workers[i];
-        part_t part = client->load->feeds[i];
+    unsigned count = 0;
+    for (part_t part = 0; part < client->load->grid->parts_count; part++) {
+        if (!has_workers(client->load, part)) continue;
+        struct worker *w = &client->workers[count++];
         w->feed = client->assignment == NULL
                       ? client_feed_open(client->client, slice_str("work"), part, &handlers, w)
                       : assignment_feed_open(client->assignment, slice_str("work"), part, 0,

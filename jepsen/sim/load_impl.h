@@ -188,11 +188,8 @@ struct load {
     unsigned streams_count, writers_count, askers_count, followers_count, devices_count;
     /* With more than GRID_PARTS partitions, each has one more stream with a single slow writer.
      * They come after the first streams_count streams, and their writers count in writers_count. */
-    unsigned all_streams_count;
     struct load_stream *streams;
     struct writer *writers;
-    part_t feeds[LOAD_FEEDS_MAX]; /* The partitions that have workers. */
-    unsigned feeds_count;
     struct asker askers[LOAD_ASKERS_MAX];
     struct follower followers[LOAD_TAILS_MAX];
     struct device devices[LOAD_DEVICES_MAX];
@@ -201,7 +198,8 @@ struct load {
 
 /* ---- load.c ---- */
 int64_t load_now_ns(const struct load *load);
-void load_saw(struct load_stream *stream, seq_t seq); /* Somebody was told of it. */
+unsigned load_all_streams_count(const struct load *load); /* With those of the slow writers. */
+void load_saw(struct load_stream *stream, seq_t seq);     /* Somebody was told of it. */
 PRINTF_LIKE(2, 3)
 void load_say_wrong(struct load *load, const char *format, ...); /* The first counts. */
 /* Note which streams have another leader than before. */
