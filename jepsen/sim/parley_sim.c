@@ -181,14 +181,15 @@ static bool skip_fits(const struct runner_options *o)
     return false;
 }
 
+/* With fewer partitions, the luck of hashing decides which node is the busiest. */
 static int work_run(const struct runner_options *o)
 {
     struct plan_size size = o->trial.size;
     if (size.nodes_count < 9 || size.nodes_count % 3 != 0 ||
-        (size.parts_count != 0 && size.parts_count < size.nodes_count)) {
-        fprintf(
-            stderr,
-            "parley-sim: --work needs --nodes 9, 12, ... or 63, and at least as many partitions\n");
+        (size.parts_count != 0 && size.parts_count < 4 * size.nodes_count)) {
+        fprintf(stderr,
+                "parley-sim: --work needs --nodes 9, 12, ... or 63, and at least 4 partitions per "
+                "node\n");
         return 2;
     }
     return work_compare(o->trial.seed, size);

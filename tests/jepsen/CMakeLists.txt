@@ -90,7 +90,7 @@ add_test(NAME same_run_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test ${
 add_test(NAME sim_place_test COMMAND ${fast_sim} --seed 17 --seeds 2)
 add_test(NAME sim_region_test COMMAND ${fast_sim} --seed 13)
 add_test(NAME sim_groups_test COMMAND ${fast_sim} --seed 43)
-add_test(NAME sim_work_test COMMAND ${fast_sim} --work --nodes 9 --partitions 12)
+add_test(NAME sim_work_test COMMAND ${fast_sim} --work --nodes 9 --partitions 36)
 add_test(NAME sim_five_test COMMAND ${fast_sim} --seed 7 --seeds 2 --nodes 5)
 # Single seeds that something was found with.
 add_test(NAME sim_seed_8102301_test COMMAND ${fast_sim} --seed 8102301)
