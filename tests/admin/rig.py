@@ -23,10 +23,10 @@ def command(*words, program="PARLEY"):
     return [os.environ[program], *map(str, words), *HERE]
 
 
-def parley(*words, code=0, program="PARLEY", **how):
+def parley(*words, code=0, program="PARLEY", timeout=300, **how):
     """What it printed; of one that fails as it shall, what it said, too."""
     done = subprocess.run(command(*words, program=program), capture_output=True, text=True,
-                          timeout=300, **how)
+                          timeout=timeout, **how)
     assert done.returncode == code, (words, done.returncode, done.stdout, done.stderr)
     assert "Sanitizer" not in done.stderr, done.stderr
     return done.stdout + (done.stderr if code else "")

@@ -12,6 +12,7 @@ from pathlib import Path
 from rig import PORT, WORK, User, helper, serve, until
 
 BACKUP = WORK / "backup"
+SLOW_S = 900  # With 1,024 partitions, a command takes minutes on a busy machine.
 
 
 def run(*words):
@@ -26,7 +27,7 @@ def result(*words):
 
 def restore(folder, partitions, *options, nodes=1, code=0):
     return helper("dev", "--detach", "--fresh", "--restore", folder, "--partitions", partitions, "--nodes", nodes,
-                  "--fronts", 1, "--port", PORT, *options, code=code)
+                  "--fronts", 1, "--port", PORT, *options, code=code, timeout=SLOW_S)
 
 
 class Scenario(unittest.TestCase):
@@ -106,7 +107,7 @@ class Large(Scenario):
         helper("dev", "--detach")
         self.assert_restored(1024)
         for _ in range(2):
-            helper("backup", WORK / "large")
+            helper("backup", WORK / "large", timeout=SLOW_S)
         self.assertTrue(list(WORK.glob("large/*-1023.rows")))
         helper("backup", "verify", WORK / "large")
         restore(WORK / "large", 1024)
