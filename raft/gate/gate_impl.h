@@ -89,6 +89,7 @@ struct gate_ballot { /* As last given to the WAL. */
     uint64_t vote;
     batch_t batch;        /* Both are durable with it. */
     uint64_t unsynced_ms; /* When they were last seen not to be durable; 0: long ago. */
+    bool yields;          /* Our current round of pre-votes is abandoned in favor of a rival. */
     uint32_t granted;     /* While we campaign in this term, a bit for each voter that is for us. */
 };
 

@@ -164,6 +164,9 @@ bool gate_vote_tick(struct gate *gate)
     if (r->state != RAFT_CANDIDATE) gate->ballot.granted = 0;
     if (!gate_settled(gate)) gate->ballot.unsynced_ms = now_ms;
     if (election_pending(gate) && gate_leader(gate) == 0) r->election_timer_start = now_ms;
+    if (r->state != RAFT_CANDIDATE ||
+        now_ms - r->election_timer_start >= r->candidate_state.randomized_election_timeout)
+        gate->ballot.yields = false; /* The next round of pre-votes starts afresh. */
     if (lets_others_campaign(gate)) return false;
     raise_sole_voter(gate);
     ask_again(gate);
@@ -226,16 +229,32 @@ bool gate_vote_twice(const struct gate *gate, const struct raft_message *message
            r->voted_for != v->candidate_id;
 }
 
+/* Two candidates with equal logs whose pre-vote requests cross would grant each other's, and split
+ * the vote. With slow disks each such term takes seconds, and with a slow peer it can recur. So the
+ * one with the higher id gives up its round. The rival's request arrives before its answer. */
+static bool yields_to(const struct gate *gate, const struct raft_message *message)
+{
+    const struct raft *r = &gate->raft;
+    const struct raft_request_vote *v = &message->request_vote;
+    index_t last = gate_last_index(gate);
+    return r->state == RAFT_CANDIDATE && r->candidate_state.in_pre_vote &&
+           message->server_id < r->id && v->term == r->current_term + 1 &&
+           v->last_log_index == last && v->last_log_term == gate_term_of(gate, last);
+}
+
 bool gate_vote_intercept(struct gate *gate, const struct raft_message *message)
 {
     const struct raft *r = &gate->raft;
     if (message->type == RAFT_IO_REQUEST_VOTE && message->request_vote.pre_vote) {
         /* If the candidate that we voted for asks again, it is no longer waiting for its disk. */
         if (message->server_id == r->voted_for) gate->ballot.unsynced_ms = 0;
-        return election_pending(gate);
+        if (election_pending(gate)) return true;
+        if (yields_to(gate, message)) gate->ballot.yields = true;
+        return false;
     }
     if (message->type != RAFT_IO_REQUEST_VOTE_RESULT) return false;
     const struct raft_request_vote_result *result = &message->request_vote_result;
+    if (result->pre_vote == raft_tribool_true && result->vote_granted) return gate->ballot.yields;
     if (result->pre_vote != raft_tribool_false || !result->vote_granted) return false;
     if (r->state != RAFT_CANDIDATE || result->term != r->current_term) return false;
     if (MUTANT(late_votes_lost) && r->candidate_state.in_pre_vote) return true;

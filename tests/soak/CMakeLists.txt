@@ -37,6 +37,7 @@ soak(sim_seeds "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
 soak(sim_groups "${PROJECT_SOURCE_DIR}/build/parley-sim --seed $seed --seeds 30 --nodes 9"
   build:parley-sim)
+soak(sim_split_votes "${PROJECT_SOURCE_DIR}/build/parley-sim --seed 106 --nodes 9" build:parley-sim)
 soak(sim_63_nodes "${PROJECT_SOURCE_DIR}/build/parley-sim --seed $seed --nodes 63 --partitions 1024 \
   --seconds 30" build:parley-sim)
 soak(sim_work "./parley-sim --work --seed $seed --nodes 63 --partitions 1024" parley-sim)
