@@ -2,7 +2,9 @@
  *
  *     FINDING --the last record was read--> WRITING --upload_flush--> FLUSHING --> flushed
  *          `---------- an error is reported once, and ends the writing ----------'
- */
+ *
+ * Invariant: a part is written only after the one before it is complete. Parts are in different
+ * partitions, and a resumed upload continues in the last one, so it would never fill a gap. */
 #include "chatd/files/cluster_upload.h"
 
 #include <stdlib.h>
@@ -34,6 +36,7 @@ struct upload {
     uint64_t n; /* This producer's last number in the part. */
     struct digest digest;
     struct buf chunk;       /* Not sent yet: up to TXN_CHUNKS_MAX chunks of one part. */
+    struct buf held;        /* The bytes after `at`, while the part before them is in flight. */
     unsigned pending_count; /* Transactions or a query in flight. */
     bool flushing, waits;
     int err;
@@ -49,6 +52,7 @@ static void upload_free(struct upload *upload)
 {
     upload->uploads->open--;
     buf_free(&upload->chunk);
+    buf_free(&upload->held);
     buf_free(&upload->query.query.rows);
     free(upload);
 }
@@ -136,7 +140,7 @@ struct upload *upload_open(struct client *client, struct uploads *uploads, const
 
 uint64_t upload_at(const struct upload *upload)
 {
-    return upload->at;
+    return upload->at + upload->held.len;
 }
 
 /* Each upload has an equal share of UPLOAD_CHUNKS_MAX, and at least one. It may have more in flight
@@ -146,8 +150,9 @@ static bool is_full(const struct upload *upload)
     char stream[FILE_STREAM_BYTES];
     unsigned share = UPLOAD_CHUNKS_MAX / upload->uploads->open;
     if (share > UPLOAD_WINDOW_MAX) share = UPLOAD_WINDOW_MAX;
-    if (upload->err != 0 || upload->pending_count == 0 || upload->pending_count < share)
-        return false;
+    if (upload->err != 0 || upload->pending_count == 0) return false;
+    if (upload->held.len > 0) return true;
+    if (upload->pending_count < share) return false;
     struct slice data = {upload->data, FILE_DATA_BYTES};
     return upload->pending_count >= TXNS_MAX ||
            !client_bulk_has_room(upload->client, file_part_stream(stream, data, upload->part),
@@ -175,6 +180,8 @@ static void settle(struct upload *upload)
     }
 }
 
+static void held_send(struct upload *upload);
+
 static void chunk_done(struct client_txn *txn, int err, const struct outcome *outcome,
                        uint32_t after_ms)
 {
@@ -185,6 +192,7 @@ static void chunk_done(struct client_txn *txn, int err, const struct outcome *ou
     upload->pending_count--;
     if (err == 0) err = outcome->status;
     if (upload->err == 0) upload->err = err;
+    if (upload->pending_count == 0 && upload->held.len > 0 && upload->err == 0) held_send(upload);
     settle(upload);
 }
 
@@ -231,11 +239,14 @@ static void chunk_send(struct upload *upload)
         buf_free(&payloads[i]);
 }
 
-void upload_write(struct upload *upload, struct slice bytes)
+static void bytes_add(struct upload *upload, struct slice bytes)
 {
     const uint8_t *from = bytes.data;
-    CHECK(bytes.len <= upload->size - upload->at);
     while (bytes.len > 0 && upload->err == 0) {
+        if (upload->at % FILE_PART_BYTES == 0 && upload->pending_count > 0) {
+            buf_put(&upload->held, from, bytes.len);
+            return;
+        }
         /* Chunks end at multiples of their size, so none crosses the end of a part. */
         size_t room = FILE_CHUNK_BYTES - upload->at % FILE_CHUNK_BYTES;
         size_t part = bytes.len < room ? bytes.len : room;
@@ -247,6 +258,21 @@ void upload_write(struct upload *upload, struct slice bytes)
                       upload->chunk.len <= FILE_CHUNK_BYTES && upload->at % FILE_PART_BYTES != 0;
         if (part == room && !paired) chunk_send(upload);
     }
+}
+
+static void held_send(struct upload *upload)
+{
+    struct buf held = upload->held;
+    upload->held = (struct buf){0};
+    bytes_add(upload, buf_bytes(&held));
+    buf_free(&held);
+    if (upload->flushing && upload->chunk.len > 0) chunk_send(upload);
+}
+
+void upload_write(struct upload *upload, struct slice bytes)
+{
+    CHECK(bytes.len <= upload->size - upload_at(upload));
+    bytes_add(upload, bytes);
     upload->waits = is_full(upload);
 }
 
@@ -272,5 +298,6 @@ void upload_digest(const struct upload *upload, uint8_t out[SHA_BYTES])
 void upload_close(struct upload *upload)
 {
     upload->calls = NULL;
+    buf_free(&upload->held);
     settle(upload);
 }

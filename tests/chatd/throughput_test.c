@@ -5,9 +5,11 @@
  * default run moves little, so it requires only a rate that one request at a time cannot reach. */
 #include <criterion/criterion.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "admin/backup/transfer.h"
 #include "chatd/files/cluster_download.h"
+#include "chatd/files/cluster_record.h"
 #include "chatd/files/cluster_upload.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
@@ -89,13 +91,19 @@ static void upload_opened(void *arg, int err, uint64_t at)
     task_wake(arg, err);
 }
 
+static struct upload *upload_resume(void)
+{
+    static const struct upload_calls CALLS = {upload_opened, woken, woken};
+    static struct uploads uploads;
+    struct upload *upload = upload_open(grid.client, &uploads, &file, &CALLS, task);
+    cr_assert_eq(task_wait(task), 0);
+    return upload;
+}
+
 /* Resumes the upload, and interrupts it at `to`. */
 static void upload_to(uint64_t to)
 {
-    static const struct upload_calls CALLS = {upload_opened, woken, woken};
-    struct uploads uploads = {0};
-    struct upload *upload = upload_open(grid.client, &uploads, &file, &CALLS, task);
-    cr_assert_eq(task_wait(task), 0);
+    struct upload *upload = upload_resume();
     for (uint64_t at; (at = upload_at(upload)) < to && upload_err(upload) == 0;) {
         upload_write(upload, (struct slice){content + at, to - at < 50000 ? to - at : 50000});
         if (upload_full(upload)) (void)task_wait(task);
@@ -270,6 +278,42 @@ Test(throughput, ranges_of_a_resumed_upload_are_exact)
     download(base, file.size);
     for (uint64_t from = base + 5; from < file.size; from += 1000003)
         download(from, from + MB < file.size ? from + MB : file.size);
+}
+
+/* Store only the byte before `end`, which is all that a resumed upload reads. */
+static void upload_skip_to(uint64_t end)
+{
+    char stream[FILE_STREAM_BYTES];
+    struct digest digest;
+    struct buf *payload = task_buf(task);
+    struct db_txn *txn = db_txn(task, file_part_stream(stream, file.data, 0));
+    digest_begin(&digest);
+    digest.bytes = end;
+    part_record_encode(end - 1, &digest, slice_str("x"), payload);
+    db_append(txn, (struct txn_record){.kind = PART_RECORD, .payload = buf_bytes(payload)});
+    cr_assert_eq(db_commit(txn), 0);
+}
+
+/* The end of the first part fails, because a second upload gets there first and is interrupted. */
+Test(throughput, a_failure_at_the_end_of_a_part_leaves_no_gap)
+{
+    const uint64_t start = FILE_PART_BYTES - 1024, stored = start + 10;
+    file.size = FILE_PART_BYTES + FILE_CHUNK_BYTES + 100;
+    content = mem_zero(file.size);
+    upload_skip_to(start);
+    struct upload *upload = upload_resume();
+    upload_to(stored);
+    for (int expected = ERR_REJECTED, round = 0; round < 2; round++, expected = 0) {
+        uint64_t at = upload_at(upload);
+        upload_write(upload, (struct slice){content + at, file.size - at});
+        if (!upload_flush(upload)) (void)task_wait(task);
+        cr_assert_eq(upload_err(upload), expected);
+        upload_close(upload);
+        upload = upload_resume();
+        cr_assert_eq(upload_at(upload), expected == 0 ? file.size : stored);
+    }
+    upload_close(upload);
+    free(content);
 }
 
 static void links_set(uint32_t bytes_per_ms, uint32_t loss_ppm)
