@@ -22,7 +22,8 @@
  * for it LOOKs whether there is any that its holder leaves undone.
  *
  * Records do not tell their entry, but entries have times that never go back: the records of
- * entries after the cursor's are among those that are not older than it.
+ * entries after the cursor's are among those that are not older than it. A feed with an
+ * assignment skips those that it has delivered already (feed_overlap.h).
  *
  * Failure: a transaction that failed, or whose outcome is unknown, is followed by READ: the lease's
  * value says whether it is ours. A lease that another took ends the work at the next MOVE. */
@@ -32,6 +33,7 @@
 #include "log/base/mutant.h"
 #include "raft/client/assignment.h"
 #include "raft/client/client_impl.h"
+#include "raft/client/feed_overlap.h"
 #include "raft/client/restored.h"
 
 enum {
@@ -98,6 +100,7 @@ struct client_feed {
     uint64_t holder;     /* The lease's owner, as last read. */
     uint64_t changed_ms; /* When the lease was last seen to change. */
     uint64_t keep_ms;    /* A standby that took over keeps the lease until then. */
+    struct buf overlap;
 
     struct client_txn txn;
     struct client_query query;
@@ -106,9 +109,9 @@ struct client_feed {
     uint32_t streams_left;
     struct buf after, name;      /* The last stream taken from a page; the one being read. */
     struct read_ahead ahead;     /* The first pages of the wanted streams up to `after`. */
-    struct env_timer ahead_turn; /* Takes one that has come already, without recursion. */
+    struct env_timer ahead_turn; /* Avoids recursion when a page has already arrived. */
     bool awaits_ahead;           /* RECORDS waits for the first of them. */
-    seq_t from;                  /* Of RECORDS: 0 for the first page, which is in `ahead`. */
+    seq_t from;                  /* Where RECORDS continues; 0: the first page, in `ahead`. */
     bool first_page;             /* Of the scan. */
     unsigned given_count;        /* Records since the owner dealt with some. */
     bool worth; /* The cursor as written is behind records, or a page of streams. */
@@ -153,6 +156,7 @@ static void feed_free(struct client_feed *feed)
     buf_free(&feed->changed.streams);
     buf_free(&feed->after);
     buf_free(&feed->name);
+    buf_free(&feed->overlap);
     free(feed);
 }
 
@@ -198,11 +202,13 @@ static bool feed_hold(struct client_feed *feed, bool held)
 struct lease {
     bool there;
     uint64_t version, owner, epoch, beat;
+    struct slice overlap; /* Only a released lease has one. */
 };
 
 static void items_parse(const struct store_query *query, struct lease *lease, struct cursor *cursor)
 {
     struct reader r = reader_of(buf_bytes(&query->rows));
+    uint64_t cursor_version = 0;
     for (uint32_t i = 0; i < query->rows_count; i++) {
         struct item_view item;
         item_decode(&r, &item);
@@ -212,11 +218,15 @@ static void items_parse(const struct store_query *query, struct lease *lease, st
             lease->owner = read_u64(&value);
             lease->epoch = read_u64(&value);
             lease->beat = read_u64(&value);
+            lease->overlap = (struct slice){value.at, reader_left(&value)};
         } else if (slice_equal(item.key, slice_str("cursor"))) {
             cursor->index = read_u64(&value);
             cursor->time_ms = (int64_t)read_u64(&value);
+            cursor_version = item.version;
         }
     }
+    /* A restore may have moved the cursor back, so that records are repeated. */
+    if (cursor_version != lease->version) lease->overlap.len = 0;
 }
 
 static bool lease_is_free(const struct client_feed *feed)
@@ -278,7 +288,10 @@ static void read_done(struct client_query *query, int err)
     struct cursor stored = {0};
     if (err == 0) items_parse(&query->query, &lease, &stored);
     /* A holder's own cursor may be ahead of the one that it wrote. */
-    if (!feed->held || lease.version != feed->lease_version) feed->cursor = stored;
+    if (!feed->held || lease.version != feed->lease_version) {
+        feed->cursor = stored;
+        overlap_load(&feed->overlap, lease.overlap);
+    }
     lease_judge(feed, &lease);
 }
 
@@ -321,19 +334,21 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
 /* Write the lease, and with MOVE and RELEASE the cursor, if the lease is as we know it. */
 static void feed_write(struct client_feed *feed)
 {
-    uint8_t lease[24], cursor[16];
+    struct buf lease = {0};
+    uint8_t cursor[16];
     bool release = feed->step == FEED_RELEASE;
     if (release) feed->next = feed->cursor;
-    put_u64(lease, release ? ASSIGNMENT_NOBODY : feed->owner);
-    put_u64(lease + 8, feed->step == FEED_TAKE ? ++feed->epoch : feed->epoch);
-    put_u64(lease + 16, ++feed->beat);
+    buf_u64(&lease, release ? ASSIGNMENT_NOBODY : feed->owner);
+    buf_u64(&lease, feed->step == FEED_TAKE ? ++feed->epoch : feed->epoch);
+    buf_u64(&lease, ++feed->beat);
+    if (release) buf_put(&lease, feed->overlap.data, feed->overlap.len);
     put_u64(cursor, feed->next.index);
     put_u64(cursor + 8, (uint64_t)feed->next.time_ms);
     struct slice lease_key = slice_str("lease");
     struct txn_check check = {.kind = feed->lease_there ? TXN_IF_VERSION : TXN_IF_ABSENT,
                               .key = lease_key,
                               .number = feed->lease_there ? feed->lease_version : 0};
-    struct txn_set sets[2] = {{.key = lease_key, .value = {lease, sizeof(lease)}},
+    struct txn_set sets[2] = {{.key = lease_key, .value = buf_bytes(&lease)},
                               {.key = slice_str("cursor"), .value = {cursor, sizeof(cursor)}}};
     struct txn txn = {.stream = slice_str(feed->stream),
                       .checks = &check,
@@ -343,6 +358,7 @@ static void feed_write(struct client_feed *feed)
     feed->txn = (struct client_txn){.txn = &txn, .done = txn_done};
     feed->open = true;
     client_txn(feed->client, &feed->txn);
+    buf_free(&lease);
 }
 
 /* ---- what there is to do ---- */
@@ -393,7 +409,8 @@ static void scan_end(struct client_feed *feed)
     }
 }
 
-/* One partition stores all cursors, so the feeds of one name write about 1,000 a second at most. */
+/* Partition 0 stores all cursors. To protect it, the feeds of one name together write at most about
+ * 1,000 cursors a second. */
 static void cursor_move(struct client_feed *feed)
 {
     if (env_now_ms(feed->client->env) - feed->beat_ms >= client_partitions(feed->client)) {
@@ -511,6 +528,7 @@ static void feed_scan(struct client_feed *feed)
     index_t since = feed->cursor.index;
     if (feed->step == FEED_LOOK && feed->looked > since) since = feed->looked;
     feed->first_page = feed->after.len == 0;
+    overlap_prune(&feed->overlap, feed->cursor.time_ms);
     feed->changed = (struct client_changed){.part = feed->part,
                                             .since = since,
                                             .after = buf_bytes(&feed->after),
@@ -526,15 +544,21 @@ static bool records_give(struct client_feed *feed)
 {
     const struct store_query *query = &feed->query.query;
     struct reader r = reader_of(buf_bytes(&query->rows));
+    struct slice name = buf_bytes(&feed->name);
+    struct overlap_end known = overlap_find(&feed->overlap, name), end = {0};
     feed->busy = true;
     for (uint32_t i = 0; i < query->rows_count && !feed->closed; i++) {
         struct record_view record;
         record_decode(&r, &record);
         if (r.failed) break;
         feed->from = record.seq + 1;
+        if (record.seq <= known.seq && record.time_ms <= known.time_ms) continue;
+        end = (struct overlap_end){record.seq, record.time_ms};
         feed->given_count++;
-        feed->handlers->record(feed->arg, buf_bytes(&feed->name), &record);
+        feed->handlers->record(feed->arg, name, &record);
     }
+    if (feed->assignment != NULL && end.seq != 0 && end.time_ms >= feed->next.time_ms)
+        overlap_note(&feed->overlap, name, end);
     feed->busy = false;
     if (!feed->closed) return true;
     feed_free(feed);

@@ -33,7 +33,7 @@ struct member {
 static struct grid grid;
 static struct member members[MEMBERS_MAX];
 
-/* Each write goes to a stream of its own. */
+static unsigned streams_count = WRITES_MAX; /* The writes go to them in turn. */
 static struct client_txn writes[WRITES_MAX];
 static uint64_t written_us[WRITES_MAX], longest_us;
 static unsigned writes_count, given[WRITES_MAX][NAMES], given_count, repeats_count;
@@ -129,12 +129,12 @@ static void write_for(unsigned seconds)
         uint8_t payload[4];
         unsigned i = writes_count++;
         cr_assert_lt(i, WRITES_MAX);
-        snprintf(name, sizeof(name), "s/%u", i);
+        snprintf(name, sizeof(name), "s/%u", i % streams_count);
         put_u32(payload, i);
         const struct txn_record record = {.payload = {payload, sizeof(payload)}};
         const struct txn txn = {.stream = slice_str(name),
                                 .producer = slice_str("w"),
-                                .n = 1,
+                                .n = i / streams_count + 1,
                                 .records = &record,
                                 .records_count = 1};
         writes[i] = (struct client_txn){.txn = &txn, .done = write_done};
@@ -172,6 +172,7 @@ TestSuite(grid_assignment, .init = set_up, .fini = tear_down, .timeout = 120);
 
 Test(grid_assignment, feeds_move_without_repeats_or_delay_when_members_join_and_leave)
 {
+    streams_count = 9; /* A stream that changes again is read from the cursor's time. */
     start(0);
     write_for(1);
     start(1);
