@@ -218,6 +218,7 @@ static void lease_take(struct relay *relay)
     }
     if (relay->role == ASSIGNED_STANDBY)
         relay->keep_ms = now_of(relay) + ASSIGNMENT_STANDBY_HOLD_MS;
+    relay->noticed_ms = 0; /* After releasing the lease, it must wait for the primary again. */
     lease_write(relay, 0);
 }
 

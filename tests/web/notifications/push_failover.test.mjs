@@ -175,6 +175,52 @@ test('a paused front-end gets its feeds back, with the retries saved meanwhile',
     await forAll(chats, passFeed);
 });
 
+test('a late response does not make a webhook repeat later events', SOAK, async (t) => {
+    const posts = [];
+    let held = [];
+    const server = http.createServer(async (request, reply) => {
+        const parts = await request.toArray().catch(() => []);
+        if (parts.length > 0) posts.push([request.url, JSON.parse(Buffer.concat(parts)).data.s]);
+        if (held === null || held.some(([url]) => url === request.url)) reply.end();
+        else held.push([request.url, reply]);
+    });
+    t.after(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const sam = Object.assign(site.person('sam'), { front: 2 });
+    const hooks = Array.from({ length: 8 }, (_, i) => `/${i}`);
+    const groups = await forAll(hooks, async (hook) => {
+        const { c } = await sam.ask('chat.new', { key: `late${hook}`, title: 'Hooks' });
+        const url = `http://127.0.0.1:${server.address().port}${hook}`;
+        await site.parley('webhook', 'add', 'Hook', '--chat', c, '--to', url);
+        return c;
+    });
+    const sayToAll = () => forAll(groups, async (c) => (await sam.say(c, 'Hello')).s);
+    const count = (i, seq) => posts.filter(([url, s]) => url === hooks[i] && s === seq).length;
+    const arrived = (seqs) => seqs.filter((seq, i) => count(i, seq) > 0).length;
+
+    // Each webhook's first request stays open while the second front-end takes over and goes on.
+    await sayToAll();
+    await eventually('open requests', async () => held.length === hooks.length);
+    const { child } = site.running.get('chatd-1');
+    child.kill('SIGSTOP');
+    let later;
+    try {
+        later = await sayToAll();
+        await eventually('a takeover', async () => arrived(later) > 0);
+    } finally {
+        child.kill('SIGCONT');
+    }
+    await shared();
+    for (const [, reply] of held) reply.end();
+    held = null;
+    const last = await sayToAll();
+    await eventually('the last events', async () => arrived(last) === hooks.length);
+    assert.deepEqual(
+        later.map((seq, i) => count(i, seq)),
+        hooks.map(() => 1),
+    );
+});
+
 test('nothing stays saved once it is delivered or dropped', SOAK, async () => {
     await site.stopFront(1);
     await site.stopFront(2);
