@@ -63,7 +63,7 @@ struct backing {
     uint64_t written_bytes;
     uint64_t since_ms, sent_bytes; /* For the rate. */
     uint64_t copied_bytes;
-    struct window windows[NODES_MAX]; /* By the node's place. */
+    struct window windows[NODES_MAX]; /* Indexed like cli->nodes. */
     const char *broken; /* A file here could not be written: then no other node helps. */
 };
 

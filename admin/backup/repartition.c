@@ -30,7 +30,7 @@ static int attributes_copy(struct task *task, struct slice from, struct slice to
     return sync_commit(txn);
 }
 
-/* The parent's stream of rules is now in any one of its children, and is that child's own. */
+/* One child has received the parent's stream of rules, and needs no copy. */
 static int rules_inherit(struct cli_link *link, unsigned old_count, part_t part)
 {
     char from_name[SYNC_STREAM_BYTES], to_name[SYNC_STREAM_BYTES];

@@ -41,7 +41,7 @@ enum {
 
 /* ---- the other nodes ---- */
 
-/* In how many partitions the voters are exactly the replicas that the cluster map lists. */
+/* Count the partitions whose voters are exactly the replicas that the cluster map lists. */
 static unsigned parts_whole(const struct survey *survey)
 {
     bool whole[PARTITIONS_MAX] = {false};

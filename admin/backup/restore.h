@@ -39,7 +39,7 @@ struct restoring {
     unsigned parts_count; /* In the new cluster. */
     unsigned place;       /* In cli->nodes: the node that is being filled. */
     uint64_t sent_bytes;
-    struct transfer_sender senders[NODES_MAX]; /* By place. */
+    struct transfer_sender senders[NODES_MAX]; /* Indexed like cli->nodes. */
     uint64_t cluster;                          /* The new one; 0: an earlier run has formed it. */
 };
 

@@ -20,7 +20,7 @@ struct transfer_chunk {
         struct client_rows read;
         struct client_seed write;
     };
-    struct buf bytes; /* Of a write. */
+    struct buf bytes; /* The data that was read, or is to be written. */
     struct task *task;
     struct window *window;
     struct window_ticket ticket;

@@ -31,7 +31,7 @@ struct transfer_queue {
 struct transfer_sender {
     struct transfer_queue queue;
     struct window window;
-    uint64_t offset; /* Of the next chunk. */
+    uint64_t offset; /* Where the next chunk starts. */
     enum { TRANSFER_UNKNOWN, TRANSFER_OFFSETS, TRANSFER_NO_OFFSETS } support;
 };
 

@@ -10,7 +10,7 @@
 #include "admin/cli/cli.h"
 
 enum { LATENCY_BUCKETS = 64 * 40 };
-enum { BENCH_PROCESSES_MAX = 64 }; /* Of the load generator. */
+enum { BENCH_PROCESSES_MAX = 64 }; /* The load generator's. */
 
 struct latency {
     uint64_t counts[LATENCY_BUCKETS];

@@ -52,7 +52,7 @@ struct plan {
 
 struct user {
     struct crowd_user as;
-    uint64_t last_seq; /* Of the last message that it received. */
+    uint64_t last_seq; /* The last message that it received. */
 };
 
 struct group {

@@ -143,7 +143,7 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
         uint64_t cluster = survey->nodes[i].cluster;
         if (cluster == 0) continue;
         several |= cluster != most;
-        if (cluster == most && ++most_count > LEGACY_NODES_MAX) continue; /* Leave room. */
+        if (cluster == most && ++most_count > LEGACY_NODES_MAX) continue; /* Keep the list short. */
         identity_address_text(&survey->cli->nodes[i], address);
         snprintf(list + strlen(list), sizeof(list) - strlen(list), "%s%s is in %016" PRIx64,
                  list[0] == '\0' ? "" : ", ", address, cluster);

@@ -22,7 +22,7 @@ struct survey {
         json_t *mapped;   /* Of one that moved: what answers at its address in the cluster map. */
     } nodes[NODES_MAX];   /* In the order of cli->nodes. */
     struct identity map;  /* The newest; of no partitions when none was told that is understood. */
-    /* Private. Many questions need these, and a large cluster has a lot of answers to search. */
+    /* Private. These indexes avoid searching the responses of a large cluster repeatedly. */
     bool answers[IDENTITY_NODE_MAX + 1], connected[IDENTITY_NODE_MAX + 1]; /* By node number. */
     const json_t *leaders[PARTITIONS_MAX];
     void (*answered)(struct survey *survey); /* May be NULL. */
@@ -64,7 +64,7 @@ uint64_t survey_version(const json_t *map);
 /* What the member with the newest cluster map said; NULL: no member answered. */
 const json_t *survey_newest(const struct survey *survey);
 
-/* What a node that leads this partition said of it; NULL: none does. */
+/* The leader's status of this partition, or NULL if no node leads it. */
 const json_t *survey_leader(const struct survey *survey, unsigned part);
 
 /* Whether the node that said it is to have that partition. Without a map, all are. */

@@ -130,7 +130,7 @@ static unsigned level_common(const struct fresh *fresh)
 
 /* ---- the first map ---- */
 
-/* The place in cli->nodes of the node with this number, which is there. */
+/* The index in cli->nodes of the node with this number, which must be listed. */
 static unsigned place_of(const struct fresh *fresh, uint8_t number)
 {
     unsigned place = 0;
@@ -355,7 +355,7 @@ static int seeds_choose(const struct fresh *fresh, struct identity *map, struct 
     return 0;
 }
 
-/* The first node goes last among those with data, so all of them are members once it is one. */
+/* The first node joins after the others with data, so a rerun needs to check only that one. */
 static int seeded_form(struct cli *cli, struct cli_link *link, const struct identity *map,
                        const struct seeding *seeding)
 {

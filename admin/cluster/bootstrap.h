@@ -19,7 +19,7 @@ void form_warn_of_old_clients(void);
 
 struct form_shape {
     unsigned partitions;
-    unsigned replicas; /* Of each partition. 0: one on every machine, or 3 with node groups. */
+    unsigned replicas; /* Per partition. 0: one on every machine, or 3 with node groups. */
 };
 
 /* 0, or an exit code after its message. may_exist: succeed without a change if all nodes belong to

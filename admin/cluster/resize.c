@@ -16,7 +16,7 @@
 enum {
     STEP_MS = 2000,
     LOOK_MS = 100,
-    NODE_LOOK_MS = 15,     /* Each look costs every node a status, so large clusters get fewer. */
+    NODE_LOOK_MS = 15,     /* Per node: large clusters are polled less often. */
     PLAN_MS = 3000,        /* A leadership may just be moving: a refusal counts after this long. */
     QUIET_MS = 1000,       /* What passes sooner is not worth a line. */
     KEPT_MS = 60000,       /* A node that is down is waited for this long. */

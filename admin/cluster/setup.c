@@ -27,7 +27,7 @@ enum {
     MACHINES_SHARED_MIN = 3, /* For three replicas, when a machine runs several nodes. */
     SEEDS_MAX = 7,           /* Addresses in a `nodes` setting; clients discover the others. */
     PATH_BYTES = CLI_PATH_BYTES + 64,
-    CLIENT_PORT = 7001, /* Of the first node on a machine. The others follow it. */
+    CLIENT_PORT = 7001, /* For a machine's first node. Further nodes count up from it. */
     PEER_PORT = 7101,
     LOGD_OPS_PORT = 7201,
     CHATD_PORT = 8001,
@@ -69,7 +69,7 @@ struct setup {
     char zones[MACHINES_MAX][ZONE_BYTES];
     unsigned zones_count;
     char seeds[SEEDS_MAX * 80]; /* "HOST:PORT,...", for the settings of clients. */
-    char nodes[NODES_MAX * 80]; /* The same of all nodes. */
+    char nodes[NODES_MAX * 80]; /* The same for all nodes. */
     int64_t now_ms;
     const struct cold_options *cold;
 };

@@ -16,7 +16,7 @@ struct excerpt {
     uint64_t unread_count; /* Messages after the user's read position. */
 };
 MUST_CHECK int excerpt_read(struct task *task, struct excerpt *excerpt);
-/* The message at `from` itself, whoever has read it. news is NULL if it was deleted. */
+/* Read the message at `from`, even if the user has read it. news is NULL if it was deleted. */
 MUST_CHECK int excerpt_read_exact(struct task *task, struct excerpt *excerpt);
 
 #endif /* CHATD_NOTIFY_EXCERPT_H_ */

@@ -17,7 +17,7 @@
 #include "raft/client/assignment.h"
 
 enum {
-    READY_POLL_MS = 50, /* This asks no server. */
+    READY_POLL_MS = 50, /* Polling sends no request. */
     HOLD_MS = 1000,     /* A provider that starts to hang delays a partition once, by this much. */
     TURN_USERS = 100,
     SEEN_SLOTS = 1024, /* 16 KiB a partition. */

@@ -27,7 +27,7 @@ struct retry_entry {
     struct retry_part *part;
     struct buf value;
     seq_t seq;
-    uint64_t version;  /* Of its attribute; 0: no write has succeeded yet. */
+    uint64_t version;  /* Its attribute's version; 0: no write has succeeded yet. */
     seq_t saved_seq;   /* The seq in that attribute. */
     bool tracked;      /* Each of its changes is written. */
     bool stored;       /* Its attribute may exist. */

@@ -1,7 +1,7 @@
 /* raft/client/client_bulk.c -- see bulk.h. */
 #include "raft/client/client_impl.h"
 
-/* A leader confirms its leadership once at a time, so a read may wait for two of its round trips
+/* A leader runs one confirmation round at a time, so a read may wait for two of its round trips
  * instead of one even when nothing is queued. */
 enum { READ_SLACK_PERCENT = 100 + WINDOW_SLACK_PERCENT };
 

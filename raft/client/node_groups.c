@@ -21,11 +21,11 @@ struct forming {
     unsigned usable_count;               /* In order. */
     uint8_t machines[NODES_MAX];         /* For each node, the first one on its machine, */
     uint8_t zones[NODES_MAX];            /* and the first one in its zone. */
-    bool members[NODES_MAX];             /* The nodes that are to be in a group. */
+    bool members[NODES_MAX];             /* The nodes that get a place in a group. */
     int64_t costs[NODES_MAX][NODES_MAX]; /* Symmetric, and 0 on the diagonal. */
 };
 
-/* ---- what there is ---- */
+/* ---- the current layout ---- */
 
 /* If the nodes of a machine name different zones, the first name counts for all of them. */
 static const char *machine_zone(const struct spread *spread, unsigned i)

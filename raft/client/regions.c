@@ -18,7 +18,7 @@ enum {
 /* Both arrays are indexed by node number. */
 struct ordering {
     unsigned ranks[IDENTITY_NODE_MAX + 1];
-    uint64_t loads[IDENTITY_NODE_MAX + 1]; /* Of the partitions that the node leads. */
+    uint64_t loads[IDENTITY_NODE_MAX + 1]; /* Summed over the partitions that it leads. */
 };
 
 unsigned regions_rank(const struct identity *map, const char *zone)

@@ -32,7 +32,7 @@ struct search {
     uint64_t has[PARTITIONS_MAX];   /* Those that would not have to copy it, */
     uint64_t allow[PARTITIONS_MAX]; /* that may get it, */
     uint64_t sets[PARTITIONS_MAX];  /* and that are to have it. */
-    unsigned swaps_count;           /* Weighed so far. */
+    unsigned swaps_count;           /* Swaps evaluated so far. */
     double weights[PARTITIONS_MAX][MEASURES];
     double sums[NODES_MAX][MEASURES];
 };
@@ -198,7 +198,7 @@ static void step_weigh(const struct search *s, struct step step, struct step *be
     if (is_better(&step, best)) *best = step;
 }
 
-/* The partitions that a node is to have, in ascending order. */
+/* The partitions that are planned for a node, in ascending order. */
 struct held {
     uint16_t parts[PARTITIONS_MAX];
     unsigned count;
