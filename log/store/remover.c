@@ -98,6 +98,11 @@ void remover_retry(struct remover *remover)
     buf_free(&remover->failed);
 }
 
+bool remover_is_busy(const struct remover *remover)
+{
+    return remover->jobs.first != NULL || remover->failed.len > 0;
+}
+
 void remover_close(struct remover *remover)
 {
     if (remover->env != NULL) jobs_close(remover->env, &remover->jobs);

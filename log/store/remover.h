@@ -29,6 +29,7 @@ void remover_open(struct remover *remover, struct env *env);
 void remove_file(struct remover *remover, const char *path);
 /* Retry the files that could not be deleted, if that is due. Call it regularly. */
 void remover_retry(struct remover *remover);
+bool remover_is_busy(const struct remover *remover); /* Some file has yet to be deleted. */
 /* Waits for one step at most; files that were not gone by then stay. */
 void remover_close(struct remover *remover);
 void remover_abandon(struct remover *remover); /* The same when env is gone: touches no file. */

@@ -246,6 +246,14 @@ void store_key_usage(const struct store *store, struct key_usage *usage)
     key_ledger_usage(&store->folder.ledger, usage);
 }
 
+/* A leftover file whose header is unreadable has no key, so only the remover knows it. */
+bool store_has_files(const struct store *store)
+{
+    struct key_usage usage = {0};
+    store_key_usage(store, &usage);
+    return usage.count > 0 || remover_is_busy(&store->folder.remover);
+}
+
 unsigned store_runs_count(const struct store *store)
 {
     return store->view->runs_count - store->view->bulk_count;

@@ -388,6 +388,8 @@ struct store_stats {
 void store_stats(const struct store *store, struct store_stats *out);
 /* Add the store's files to usage, including those that are being written or await removal. */
 void store_key_usage(const struct store *store, struct key_usage *usage);
+/* Whether it has any run or delta, including those that are being written or await removal. */
+bool store_has_files(const struct store *store);
 /* Those that merges are to make fewer: all but the runs of bulk streams (log/base/bulk.h). */
 unsigned store_runs_count(const struct store *store);
 

@@ -27,6 +27,14 @@ void node_disk_space(void *arg, bool low)
     node->disk.wal_low = low; /* The next tick acts on it. */
 }
 
+/* The partition whose entries keep the oldest file of the write-ahead log, or NULL. After a crash,
+ * the log may name a deleted replica that is no longer open, until its truncation is written. */
+static struct part *oldest_pin(const struct node *node)
+{
+    part_t pin;
+    return wal_oldest_pin(node->member.wal, &pin) ? local_part(node, pin) : NULL;
+}
+
 /* ---- checkpoints ---- */
 
 /* A checkpoint that failed is not tried again at once. One that would hold nothing new would be due
@@ -43,11 +51,9 @@ static bool checkpoint_may(struct node *node, struct part *part)
 /* Which partition should write a checkpoint next; NULL: none has to. */
 static struct part *checkpoint_due(struct node *node)
 {
-    part_t pin;
     bool long_log = wal_live_bytes(node->member.wal) > node->config.wal_file_bytes;
-    if ((long_log || node->disk.rekeying) && wal_oldest_pin(node->member.wal, &pin) &&
-        checkpoint_may(node, node->member.parts[pin]))
-        return node->member.parts[pin];
+    struct part *pin = long_log || node->disk.rekeying ? oldest_pin(node) : NULL;
+    if (pin != NULL && checkpoint_may(node, pin)) return pin;
     struct part *largest = NULL, *longest = NULL;
     size_t largest_bytes = 0, dirty_bytes = 0;
     size_t longest_bytes = node->share.log_bytes;
@@ -247,11 +253,10 @@ static void scarce_tick(struct node *node)
 /* The replica that stopped and keeps the log from getting shorter; NULL: none does. */
 static struct part *stopped_pin(const struct node *node)
 {
-    part_t pin;
-    struct part_stats stats;
-    if (!wal_oldest_pin(node->member.wal, &pin)) return NULL;
-    part_stats(node->member.parts[pin], &stats);
-    return stats.stopped != 0 ? node->member.parts[pin] : NULL;
+    struct part *pin = oldest_pin(node);
+    struct part_stats stats = {0};
+    if (pin != NULL) part_stats(pin, &stats);
+    return stats.stopped != 0 ? pin : NULL;
 }
 
 /* A replica that stopped writes no checkpoint any more. It keeps its part of the log, for a start
@@ -280,11 +285,9 @@ static bool rows_full(const struct node *node)
  * replica that stopped, that gets a snapshot, or whose last entries nobody can commit. */
 static void press_tick(struct node *node)
 {
-    part_t pin;
     uint64_t live_max = NODE_WAL_FILES_MAX * node->config.wal_file_bytes;
-    bool long_log = wal_live_bytes(node->member.wal) > live_max &&
-                    wal_oldest_pin(node->member.wal, &pin) &&
-                    part_can_checkpoint(node->member.parts[pin]);
+    struct part *pin = wal_live_bytes(node->member.wal) > live_max ? oldest_pin(node) : NULL;
+    bool long_log = pin != NULL && part_can_checkpoint(pin);
     if (long_log != node->disk.long_log)
         diag_warn(node->diag, "node",
                   long_log ? "write-ahead log is too long, delaying writes"

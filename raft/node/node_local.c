@@ -6,8 +6,9 @@
  *
  * Happy path: the map gives this node a replica -> a worker creates its directory -> the partition
  * opens with the term and vote from the write-ahead log. When the map takes the replica away, its
- * data is deleted (raft/part/part_move.c) and the partition becomes dormant: it gets no ticks and
- * no messages. It stays in memory until the next start, because clients may still refer to it.
+ * data is deleted (raft/part/part_move.c). Once the last file is gone, the partition becomes
+ * dormant: it gets no ticks and no messages. It stays in memory until the next start, because
+ * clients may still refer to it.
  * Failure modes: the directory cannot be created, which is retried. After a crash, the next start
  * opens what the map lists.
  * Invariant: a partition that is not open has no data, and has a vote in the write-ahead log. */

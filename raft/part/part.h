@@ -248,8 +248,10 @@ bool part_has_members(const struct part *part, const struct part_members *map);
  */
 void part_become(struct part *part, uint64_t self);
 uint64_t part_self(const struct part *part); /* Its raft id now. */
-bool part_vacant(const struct part *part);  /* There is no replica here, and nothing left of one. */
-bool part_dormant(const struct part *part); /* It is vacant, and no replica is being created. */
+bool part_vacant(const struct part *part); /* There is no replica here, and nothing left of one. */
+/* Whether it needs no more ticks: it is vacant, the files of its last replica have been deleted,
+ * and no new replica is being created. */
+bool part_dormant(const struct part *part);
 
 struct part_stats {
     index_t commit, last;                            /* last: also of a replica that stopped. */

@@ -45,7 +45,7 @@ bool part_vacant(const struct part *part)
 
 bool part_dormant(const struct part *part)
 {
-    return part_vacant(part) && !moving_is(part);
+    return part_vacant(part) && !moving_is(part) && !store_has_files(part->store);
 }
 
 void part_become(struct part *part, uint64_t self)

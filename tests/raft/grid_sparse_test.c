@@ -24,15 +24,20 @@ enum { PARTS = 8, STEP_US = SECOND_US / 20 };
 
 TestSuite(grid_sparse, .timeout = 120);
 
-static void set_up(unsigned nodes_count)
+static void set_up_with(unsigned nodes_count, unsigned parts_count)
 {
     grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,
                                                    .seed = 1,
                                                    .nodes_count = nodes_count,
-                                                   .parts_count = PARTS,
+                                                   .parts_count = parts_count,
                                                    .memory_bytes = MEMORY});
     writer_start("s", 10);
     writer_wait();
+}
+
+static void set_up(unsigned nodes_count)
+{
+    set_up_with(nodes_count, PARTS);
 }
 
 static void write_more(unsigned count)
@@ -72,7 +77,7 @@ static nodes_t holders_of(unsigned part)
 
 static nodes_t writer_group(void)
 {
-    return holders_of(partition_of(slice_str(writer.stream), PARTS));
+    return holders_of(partition_of(slice_str(writer.stream), grid.parts_count));
 }
 
 static unsigned first_of(nodes_t nodes)
@@ -211,6 +216,65 @@ Test(grid_sparse, a_partition_that_was_given_up_comes_back_with_and_without_a_re
     write_more(5);
     crash(grid_members(&grid));
     start(grid_members(&grid));
+    tear_down();
+}
+
+static unsigned failing;
+
+/* At this line the manifest is empty, but the second run and the log are still on disk. */
+static void deletion_disturb(void *arg, const struct grid_node *node, struct slice line)
+{
+    char text[32];
+    snprintf(text, sizeof(text), "replica deleted part=%u", (unsigned)part_number(arg));
+    if (memmem(line.data, line.len, text, strlen(text)) == NULL) return;
+    if (node == &grid.nodes[failing])
+        disk_fail_dir_syncs(sim_node_disk(node->sim), 1);
+    else
+        sim_node_crash(node->sim, SIM_KILL);
+}
+
+static bool has_payload(unsigned node)
+{
+    return disk_holds(sim_node_disk(grid.nodes[node].sim),
+                      (struct slice){writer.payload, DISK_SOUGHT_MAX});
+}
+
+/* The disk is slow, so the node ticks before it has written its log. */
+static void expect_deletion_after_restart(unsigned node)
+{
+    EVENTUALLY(60, !sim_node_up(grid.nodes[node].sim));
+    cr_assert(has_payload(node));
+    sim_node_slow_syncs(grid.nodes[node].sim, SECOND_US / 5, SECOND_US / 5);
+    grid_start(&grid, node);
+    EVENTUALLY(30, !has_payload(node));
+    sim_node_slow_syncs(grid.nodes[node].sim, 0, 0);
+}
+
+/* Two nodes are killed, of which one has runs. The third fails to delete its run. */
+Test(grid_sparse, a_deletion_that_was_interrupted_or_failed_is_completed)
+{
+    set_up_with(9, 3);
+    nodes_t group = writer_group(), killed = group & (group - 1);
+    part_t part = partition_of(slice_str(writer.stream), grid.parts_count);
+    unsigned with_runs = first_of(killed), without_runs = first_of(killed & (killed - 1));
+    failing = first_of(group);
+    struct part *kept = grid_part(&grid, failing, part);
+    for (unsigned run = 0; run < 2; run++) {
+        EVENTUALLY(5, grid_settled(&grid));
+        part_checkpoint(kept);
+        part_checkpoint(grid_part(&grid, with_runs, part));
+        write_more(5);
+    }
+    grid.heard = deletion_disturb;
+    grid.heard_arg = kept;
+    grid_place(&grid, RESIZE_DRAIN, group, 3);
+    EVENTUALLY(60, grid_resized(&grid) || part_vacant(kept));
+    world_run_for(grid.world, SECOND_US);
+    cr_assert(store_has_files(part_store(kept)));
+    expect_deletion_after_restart(without_runs);
+    expect_deletion_after_restart(with_runs);
+    EVENTUALLY(15, !store_has_files(part_store(kept)));
+    EVENTUALLY(30, grid_resized(&grid));
     tear_down();
 }
 
