@@ -6,6 +6,7 @@
  *
  * A majority of this node and its partners must find the object. In a large cluster one distant
  * node must find it too, because a whole node group may have been given the same wrong bucket.
+ * Distant nodes that are drained or leaving do not count, because they may be switched off.
  *
  * Format: u8 PEER_SILENT for a question, or the answer; u64 cluster; 16 bytes of the name. */
 #include "log/base/bytes.h"
@@ -29,6 +30,12 @@ static void message_send(struct mover *mover, uint8_t to, uint8_t what,
 
 /* ---- asking ---- */
 
+static bool is_distant_witness(const struct mover *mover, const struct identity_node *node)
+{
+    return node->number != mover->config.identity->node &&
+           !mover->config.is_partner[node->number] && !node->drained && !node->leaving;
+}
+
 void peers_ask(struct mover *mover)
 {
     const struct identity *identity = mover->config.identity;
@@ -40,9 +47,8 @@ void peers_ask(struct mover *mover)
     }
     for (unsigned i = 0, asked = 0; i < identity->nodes_count && asked < DISTANT_ASKED; i++) {
         unsigned at = (identity->node + mover->peers.distant_at++) % identity->nodes_count;
-        uint8_t node = identity->nodes[at].number;
-        if (node == identity->node || mover->config.is_partner[node]) continue;
-        message_send(mover, node, PEER_SILENT, &mover->round.object.name);
+        if (!is_distant_witness(mover, &identity->nodes[at])) continue;
+        message_send(mover, identity->nodes[at].number, PEER_SILENT, &mover->round.object.name);
         asked++;
     }
 }
@@ -55,11 +61,12 @@ bool peers_agree(const struct mover *mover, struct buf *why)
         [PEER_FAILED] = "cannot read from its bucket"};
     const struct identity *identity = mover->config.identity;
     unsigned count = 0, agreeing = 0;
-    bool distant_agrees = false;
+    bool has_distant = false, distant_agrees = false;
     for (unsigned i = 0; i < identity->nodes_count; i++) {
         uint8_t node = identity->nodes[i].number;
         bool found = node == identity->node || mover->peers.answers[node] == PEER_FOUND;
         if (node != identity->node && !mover->config.is_partner[node]) {
+            has_distant |= is_distant_witness(mover, &identity->nodes[i]);
             distant_agrees |= found;
             continue;
         }
@@ -70,7 +77,7 @@ bool peers_agree(const struct mover *mover, struct buf *why)
             buf_printf(why, "%s node %u %s", why->len > 0 ? "," : "", node,
                        SAID[mover->peers.answers[node]]);
     }
-    if (count == identity->nodes_count || distant_agrees) return agreeing > count / 2;
+    if (!has_distant || distant_agrees) return agreeing > count / 2;
     buf_printf(why, "%s no node of another group has found this node's objects",
                why->len > 0 ? "," : "");
     return false;

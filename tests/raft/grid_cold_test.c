@@ -492,6 +492,29 @@ Test(grid_cold, a_node_group_with_a_different_bucket_moves_nothing_and_says_why)
     sim_bucket_close(&other);
 }
 
+Test(grid_cold, history_moves_while_all_other_groups_are_drained_and_off)
+{
+    grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,
+                                                   .seed = 1,
+                                                   .nodes_count = 9,
+                                                   .memory_bytes = MEMORY,
+                                                   .has_bucket = true});
+    const struct replicas *row = &grid_map(&grid)->placement.parts[0];
+    nodes_t others = grid_members(&grid);
+    for (unsigned i = 0; i < row->count; i++)
+        others &= ~nodes_one(row->at[i].node - 1u);
+    grid_place(&grid, RESIZE_DRAIN, others, 3);
+    EVENTUALLY(60, grid_resized(&grid));
+    for (unsigned i = 0; i < grid.nodes_count; i++)
+        if (others & nodes_one(i)) grid_crash(&grid, i, SIM_KILL);
+    append(CHAT, 1, RECORDS);
+    rule("1");
+    EVENTUALLY(10, cold_of(CHAT) == COLD);
+    for (unsigned i = 0; i < grid.nodes_count; i++)
+        if (others & nodes_one(i)) grid_start(&grid, i);
+    tear_down();
+}
+
 Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_later)
 {
     static const uint8_t zeros[4096];
