@@ -145,7 +145,7 @@ void peers_tick(struct mover *mover);
 
 struct mover {
     struct mover_config config;
-    struct partition **partitions; /* Owned, and each of them. */
+    struct partition **partitions; /* The array and its elements are owned. */
     unsigned partitions_count;
     unsigned turn; /* Counts through the passes of all partitions. */
     _Atomic bool stopped;

@@ -11,9 +11,9 @@
  * is given up tells the other side, which deletes its delta. Bounds: INSTALL_FETCHES_MAX whole
  * partitions at a time, the others wait, for each takes as much room on the other side again. As
  * many more that are brought up to date: a snapshot grows old while its rows come, and the next one
- * must not wait until all others are copied. Each requests one chunk at a time, and more
- * as far as its source's window allows (raft/wire/window.h); INSTALL_BYTES_PER_S on the whole;
- * INSTALL_LENDS_MAX deltas lent. */
+ * must not wait until all others are copied. Each fetch has one chunk in flight, or more if its
+ * source's window allows (raft/wire/window.h). All fetches together take at most
+ * INSTALL_BYTES_PER_S, and at most INSTALL_LENDS_MAX deltas are lent. */
 #ifndef RAFT_NODE_INSTALL_H_
 #define RAFT_NODE_INSTALL_H_
 

@@ -49,7 +49,7 @@ struct fetch {
     struct window_ticket *tickets; /* READING: INSTALL_READS_MAX of them, by chunk number. Owned. */
     unsigned reads_count;          /* Open READs. */
     uint64_t repeated_end; /* Below it, a chunk may answer an earlier READ, so it is not timed. */
-    uint64_t asked_ms;     /* Since then, a request has been open and nothing has come. */
+    uint64_t asked_ms;     /* When the current wait for a response began. */
     unsigned tries;
 };
 

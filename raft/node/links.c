@@ -372,8 +372,8 @@ void links_close(struct links *links, void (*closed)(void *arg), void *arg)
     env_listener_close(links->env, links->listener);
     for (struct link_conn *c = links->conns; c != NULL; c = c->next)
         link_conn_close(c);
-    env_defer(links->env,
-              &links->work); /* Without a connection, the end of this turn calls closed. */
+    /* If there is no connection, the end of this turn calls closed. */
+    env_defer(links->env, &links->work);
 }
 
 void links_abandon(struct links *links)

@@ -24,7 +24,7 @@
  * own. The two exchange their maps, and the one with the older map learns which it is.
  *
  * A large cluster has distant peers, which share no partition with this node. They get no bulk
- * connection and hear no places of other nodes, so their links stay idle unless the caller sends.
+ * connection and no log positions of other nodes, so their links are idle unless the caller sends.
  *
  * Owns:   its listener and connections. Borrows: env, diag.
  * Thread: the loop's. Handlers run from the loop, never from inside a call.
@@ -47,7 +47,7 @@ enum {
     LINK_PROMPT_BYTES = 64 * 1024,            /* With more unsent, patient items wait. */
     LINK_BACKOFF_MS_MIN = 50,
     LINK_BACKOFF_MS_MAX = 1000,
-    LINK_BACKOFF_MS_DISTANT = 8000, /* The limit for a distant peer. One that starts calls us. */
+    LINK_BACKOFF_MS_DISTANT = 8000, /* The limit for a distant peer, which dials us on restart. */
     LINK_GREET_MS = 250,      /* Mostly it takes less; a peer that is there is then tried anew. */
     LINK_OPEN_MS = 2000,      /* From an open connection to the end of the greeting. */
     LINK_SILENT_MS = 3000,    /* Sent something, heard nothing for so long: made anew. */

@@ -2,9 +2,9 @@
  *
  * Happy path: items are appended to one open frame at the end of the connection's buffer, which
  * ends with the turn. Patient items wait in a queue (links_queue.h), and follow while the
- * connection has less than LINK_PROMPT_BYTES to send. Invariants: no frame is open at the end of a
- * turn; while patient items wait, their connection has something to send, and calls drained() when
- * it has not. */
+ * connection has less than LINK_PROMPT_BYTES to send.
+ * Invariants: no frame is open at the end of a turn. While patient items wait, their connection has
+ * something to send, and calls drained() once it has sent it. */
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 

@@ -81,7 +81,7 @@ struct node_local {
     bool is_partner[IDENTITY_NODE_MAX + 1]; /* By node number: it shares a partition with us. */
     uint8_t partners[NODES_MAX];            /* Those nodes, without this one. */
     unsigned partners_count;
-    struct window bulk_window; /* The partitions share it, and write it. */
+    struct window bulk_window; /* Shared by all partitions, which update it. */
     struct job_list opening;   /* A partition's directory is being created. */
     unsigned next_part;        /* Where the search for the next one to open continues. */
     uint64_t again_ms;         /* After a failure, nothing is opened before this time. */
@@ -91,8 +91,8 @@ void local_follow_map(struct node *node); /* The identity has changed. */
 void local_list_parts(struct node *node); /* Bring the list of active partitions up to date. */
 /* At the start: open the partitions that are wanted or have a directory. Blocks. */
 MUST_CHECK int local_open_parts(struct node *node, char *why, size_t why_bytes);
-void local_close_dormant(
-    struct node *node); /* They have started, and nothing refers to them yet. */
+/* At the start: close the dormant partitions, before anything else refers to them. */
+void local_close_dormant(struct node *node);
 struct part *local_part(const struct node *node, part_t part); /* NULL unless it is active. */
 void local_tick(struct node *node);
 void local_close(struct node *node);   /* Waits for the worker. The partitions are closed next. */
@@ -124,7 +124,7 @@ struct seeding {
     uint64_t taken_bytes;          /* By install. */
     struct buf entry;              /* One that is applied behind what came, */
     struct store_fetch fetch;      /* and its rows. */
-    bool whole;                    /* All its rows have come, and it is not reduced yet. */
+    bool whole;                    /* store is complete, and has not been repartitioned. */
     struct repartition split;      /* Owns the targets other than store. */
     bool busy;                     /* The last step goes on. */
     int err;                       /* How it ended. */

@@ -7,7 +7,7 @@
  * (tried again, we go by the old one until then); partition 0 is not here or not up to date, or
  * cannot be reached by the addresses that we know: then a peer tells.
  *
- * Only partners (node_local.c) get the whole map unasked. A distant node is told its version, and
+ * Only partners (node_local.c) are sent the whole map. A distant node is sent its version, and
  * requests the map if it is behind. A new version is announced to the nodes 1, 2, 4, ... positions
  * further on in the map, so it reaches all in a few steps. Each node also announces its version to
  * one distant node after the other, which makes up for lost announcements and tests idle links. */
@@ -98,7 +98,7 @@ void map_say(struct node *node, uint64_t to)
     uint8_t version[8];
     if (to == 0 || node->member.links == NULL) return;
     if (node->local.is_partner[identity_node_of(to)]) {
-        if (node->identity.version > 1) map_send(node, to); /* Everybody began with the first. */
+        if (node->identity.version > 1) map_send(node, to); /* Every node has version 1. */
         return;
     }
     put_u64(version, node->identity.version);
@@ -354,7 +354,7 @@ static void look_done(struct store_query *query, int err)
         err == 0 ? map_pieces_join(buf_bytes(&query->rows), query->rows_count, &map) : 0;
     if (version > node->map.seen) {
         node->map.seen = version;
-        (void)!map_receive(node, buf_bytes(&map)); /* It said why. */
+        (void)!map_receive(node, buf_bytes(&map)); /* It logs any error. */
     }
     buf_free(&map);
     buf_free(&query->rows);

@@ -5,8 +5,9 @@
  * it tells the nodes of partition 0 that the group is as that version of the map wants it -> the
  * leader of partition 0 puts a map without the replica -> its node deletes the data. No operator is
  * needed for that: a replica outside its group would erase nothing, and keep the write-ahead log
- * long. Failure modes: what is told gets lost, or is of another version, or the map was changed
- * meanwhile: it is told again. */
+ * long.
+ * Failure modes: the leader repeats its report, because it may be lost or be for another version of
+ * the map. */
 #include "log/base/level.h"
 #include "raft/node/node_impl.h"
 #include "raft/wire/map_txn.h"
@@ -52,7 +53,7 @@ int place_receive(struct node *node, struct slice bytes)
     return 0;
 }
 
-/* To all replicas of partition 0: this node may have none, and not know which one leads. */
+/* Every replica of partition 0 gets the report, since this node may not know which one leads. */
 static void left_tell(struct node *node, part_t part)
 {
     const struct identity *map = &node->identity;

@@ -257,7 +257,7 @@ static void cold_metrics(const struct cold_status *cold, struct buf *out)
            cold->health->failures_count);
 }
 
-/* A partition that has no replica in the preferred zone is at home on the first of its row. */
+/* A partition with no replica in the preferred zone has not failed over if its first one leads. */
 static void regions_metrics(const struct node_view *view, struct buf *out)
 {
     const struct identity *map = view->identity;

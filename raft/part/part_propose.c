@@ -42,8 +42,8 @@ struct part_batch {
     uint64_t since_us; /* When the first one came; once proposed, when that was. */
     index_t index;     /* Once proposed. */
     term_t term;
-    struct window_ticket ticket; /* Of a proposed entry of files. */
-    bool extra; /* Only the window let it pass, so it takes no other entry's place. */
+    struct window_ticket ticket; /* Set once an entry of a bulk stream is proposed. */
+    bool extra; /* The window admitted it, so it does not count toward the entry limits. */
     struct part_batch *next;
 };
 
@@ -262,7 +262,7 @@ static unsigned uncommitted_count(const struct part *part)
     return count;
 }
 
-/* Paced entries add to the number in flight, but not to the bytes that may be. */
+/* Pacing raises the limit on entries in flight, but not the limit on their bytes. */
 static bool entries_have_room(const struct part *part)
 {
     const struct proposals *p = &part->proposals;
@@ -327,8 +327,8 @@ static size_t bulk_cost(const struct part_batch *batch)
     return batch->bytes < BULK_COST_BYTES_MIN ? BULK_COST_BYTES_MIN : batch->bytes;
 }
 
-/* PART_BULK_BYTES do not fill a link between regions. More may follow while no message waits, and
- * commits take no longer for it. */
+/* PART_BULK_BYTES is too little to fill a link between regions. More file data may be proposed as
+ * long as no message is waiting and the window shows that commits are not slowed down. */
 static bool extra_is_allowed(struct part *part)
 {
     struct proposals *p = &part->proposals;

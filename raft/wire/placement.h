@@ -32,7 +32,7 @@ struct placed {
     bool leaving;
 };
 
-/* Of one partition: one of a node at most. At most REPLICAS_MAX are not leaving. */
+/* A partition's replicas, each on a different node. At most REPLICAS_MAX of them are staying. */
 struct replicas {
     unsigned count;
     struct placed at[REPLICAS_MOVING_MAX];

@@ -5,7 +5,8 @@
  * formed as any other (`parley cluster init` does the same).
  *
  * To multiply the partitions, an old partition is sent as the lowest of the new ones that this node
- * gets from it. After END, REPARTITION steps make the others from it, and reduce it last.
+ * gets from it. After END, REPARTITION steps create the others from it. The last step removes
+ * their streams from it.
  *
  * Owns: nothing; decoded slices borrow. Thread: any. Errors: ERR_CORRUPT.
  * Format: u8 step, u64 cluster, u16 part, u64 from, slice bytes: the text of a WIRE_SEED. */
