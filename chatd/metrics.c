@@ -40,7 +40,7 @@ static const struct row ROWS[] = {
     ROW("put_off_total", "counter", put_off, "Low-priority updates delayed or dropped under load."),
     ROW("limited_total", "counter", limited,
         "Requests rejected by the rate limit of a user, chat or IP address."),
-    ROW("throttled_total", "counter", throttled,
+    ROW("throttled_total", "counter", budget.throttled,
         "Number of times a request was delayed because the user had used up their CPU budget or "
         "their share of a resource pool."),
     ROW("evicted_total", "counter", evicted,
@@ -94,7 +94,8 @@ static void sums_write(const struct page *page)
         single_write(page->text, row->name, row->type, row->help, total_at(page, row->offset));
     ops_metric(page->text, "chatd_work_seconds_total", "counter",
                "Estimated CPU time charged to users.");
-    buf_printf(page->text, "chatd_work_seconds_total %.6f\n", (double)TOTAL(page, work_ns) / 1e9);
+    buf_printf(page->text, "chatd_work_seconds_total %.6f\n",
+               (double)TOTAL(page, budget.work_ns) / 1e9);
 }
 
 /* Count refusals by the code and the name that clients get. offset is that of an array. */

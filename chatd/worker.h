@@ -52,13 +52,18 @@ struct front {
     struct lockstep *lockstep;   /* Runs the loop of the worker; NULL: a thread does. */
 };
 
+struct budget_stats {
+    uint64_t work_ns;   /* Charged to users. */
+    uint64_t throttled; /* How often a user had to wait. */
+};
+
 /* Numbers since the start, except sessions; copied for metrics once a second. */
 struct worker_stats {
     uint64_t hellos, refusals, frames, sends, pushes, lagged, sessions;
     uint64_t rooms, people, feeds, s3_failures;
     uint64_t put_off;             /* News told late, or typing not at all. load.c writes it. */
     uint64_t limited;             /* Refused for a rate. rates.c writes it. */
-    uint64_t work_ns, throttled;  /* Charged to users; times that one waited. budget.c's. */
+    struct budget_stats budget;   /* budget.c writes it. */
     uint64_t evicted;             /* Connections closed for memory. memory.c writes it. */
     uint64_t quotas[QUOTA_KINDS]; /* Requests refused, by limit. */
     uint64_t faults[FAULT_KINDS]; /* Requests refused, by why; */

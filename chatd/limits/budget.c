@@ -52,8 +52,8 @@ static void charge(struct budget *budget, int64_t work_ns)
     int64_t ms_per_s = (int64_t)worker->front->config->limits.work_ms;
     worker->budgets.work_ns += (uint64_t)work_ns;
     /* A counter must not go back after a refund. */
-    if (worker->budgets.work_ns > worker->stats.work_ns)
-        worker->stats.work_ns = worker->budgets.work_ns;
+    if (worker->budgets.work_ns > worker->stats.budget.work_ns)
+        worker->stats.budget.work_ns = worker->budgets.work_ns;
     if (ms_per_s > 0) ledger_charge(budget->entry, work_ns / ms_per_s, env_now_us(worker->env));
 }
 
@@ -229,7 +229,7 @@ static void wait_for(struct budget *budget, enum pool pool, struct budget_waiter
     }
     DL_APPEND(budget->pools[pool].waiting, waiter);
     budget->pools[pool].waiting_count++;
-    budget->worker->stats.throttled++;
+    budget->worker->stats.budget.throttled++;
     schedule(budget);
 }
 

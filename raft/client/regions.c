@@ -1,13 +1,7 @@
 /* raft/client/regions.c -- see regions.h. */
 #include "raft/client/regions.h"
 
-#include <assert.h>
 #include <limits.h>
-
-#include "raft/node/timing.h"
-
-static_assert(REGIONS_ROUND_TRIP_MS_MAX * TIMING_ROUND_TRIPS == TIMING_ELECTION_MS_MAX,
-              "the longest round trip gives the longest election timeout");
 
 enum {
     PER_S_MIN = 10,    /* Added to each partition's load, so that idle ones are spread too. */

@@ -2,8 +2,14 @@
  */
 #include "raft/client/regions.h"
 
+#include <assert.h>
 #include <criterion/criterion.h>
 #include <stdio.h>
+
+#include "raft/node/timing.h"
+
+static_assert(REGIONS_ROUND_TRIP_MS_MAX * TIMING_ROUND_TRIPS == TIMING_ELECTION_MS_MAX,
+              "the longest round trip gives the longest election timeout");
 
 enum { PARTS = 24 };
 
