@@ -10,7 +10,7 @@
 int repartition_check(unsigned old_count, uint64_t new_count)
 {
     if (new_count % old_count == 0) return 0;
-    uint64_t above = (new_count / old_count + 1) * old_count;
+    uint64_t above = (new_count < old_count ? 2 : new_count / old_count + 1) * old_count;
     return cli_fail(EXIT_USAGE,
                     "--partitions %" PRIu64
                     ": the backup has %u partitions, and a restore can only "

@@ -64,7 +64,9 @@ int form_check_nodes(const struct cli *cli)
             "--nodes HOST:PORT,... is required, and must list every node of the new cluster");
     if (cli->nodes_count % 2 == 1 || cli->nodes_count > REPLICAS_MAX) return 0;
     if (machines_count(cli) >= 3 && machines_count(cli) % 2 == 1) return 0;
-    return cli_fail(EXIT_USAGE, "--nodes lists %u nodes, but a cluster needs an odd number",
+    return cli_fail(EXIT_USAGE,
+                    "--nodes lists %u nodes, but a cluster needs an odd number at first; "
+                    "`parley cluster add` can add one more later",
                     cli->nodes_count);
 }
 

@@ -261,7 +261,8 @@ static int resize_numbered(struct cli *cli, enum resize_kind kind)
         const char *word = cli->words[r.request.count];
         uint64_t node;
         if (option_number(word, 1, UINT8_MAX, &node, &allowed) != 0)
-            return cli_fail(EXIT_USAGE, "invalid node number \"%s\": expected 1 to 255", word);
+            return cli_fail(EXIT_USAGE, "invalid node number \"%s\": expected 1 to 255%s", word,
+                            strchr(word, ',') != NULL ? "; separate the numbers with spaces" : "");
         if (memchr(r.request.numbers, (int)node, r.request.count) != NULL)
             return cli_fail(EXIT_USAGE, "node %s is listed twice", word);
         r.request.numbers[r.request.count] = (uint8_t)node;

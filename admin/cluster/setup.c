@@ -68,8 +68,8 @@ struct setup {
     unsigned count, per_machine;
     char zones[MACHINES_MAX][ZONE_BYTES];
     unsigned zones_count;
-    char seeds[SEEDS_MAX * 80]; /* "HOST:PORT,...", for the settings of clients. */
-    char nodes[NODES_MAX * 80]; /* The same for all nodes. */
+    char seeds[SEEDS_MAX * 80]; /* "HOST:PORT,...", for the settings of front-ends. */
+    char nodes[NODES_MAX * 80]; /* All nodes, because `cluster init` and `restore` need them. */
     int64_t now_ms;
     const struct cold_options *cold;
 };
@@ -134,6 +134,25 @@ static int take_zones(struct setup *setup, const char *list)
         memcpy(setup->zones[setup->zones_count++], list, len);
         list += len;
     }
+    return 0;
+}
+
+static int check_zones(const struct setup *setup)
+{
+    unsigned distinct = 0;
+    for (unsigned i = 0; i < setup->zones_count; i++) {
+        unsigned first = 0;
+        while (strcmp(setup->zones[first], setup->zones[i]) != 0)
+            first++;
+        distinct += first == i;
+    }
+    /* With `--zones a b c`, the shell passes b and c as machines. */
+    if (distinct == 1 && setup->count > 1)
+        return cli_fail(EXIT_USAGE,
+                        "--zones puts all machines into one zone: separate the zones with commas, "
+                        "as in --zones a,b,c, or leave the option out");
+    if (distinct == 2)
+        fprintf(stderr, "warning: a cluster needs three zones to survive the loss of any one\n");
     return 0;
 }
 
@@ -221,7 +240,7 @@ static int write_settings(const struct setup *setup, unsigned i)
         rv = write_file(setup, i, "parley.ini",
                         "[parley]\nnodes = %s\ncluster-cert = %s/operator.pem\n"
                         "cluster-ca = %s/ca.pem\n",
-                        setup->seeds, ETC, ETC);
+                        setup->nodes, ETC, ETC);
     return rv;
 }
 
@@ -419,6 +438,7 @@ static int run(struct cli *cli)
     int rv = check_host(setup.host);
     if (rv == 0) rv = take_machines(&setup, cli->words);
     if (rv == 0) rv = take_zones(&setup, options->zones);
+    if (rv == 0) rv = check_zones(&setup);
     if (rv == 0) rv = cold_options_check(setup.cold);
     if (rv == 0) rv = write_all(&setup);
     if (rv == 0) tell(&setup);

@@ -78,12 +78,16 @@ int command_option_set(const struct command_option *option, const char *flag, vo
     const char *allowed = NULL;
     int flag_bytes = (int)strcspn(flag, "=");
     if (parse(option, field, value, &allowed) == 0) return 0;
-    if (option->kind == OPTION_IS_NUMBER)
-        snprintf(why, OPTIONS_WHY_BYTES, "%.*s %.80s: expected %" PRIu64 " to %" PRIu64 " %s",
-                 flag_bytes, flag, value, option->min, option->max, option->unit);
-    else
+    if (option->kind == OPTION_IS_NUMBER) {
+        bool has_suffix = value[strspn(value, "0123456789")] != '\0';
+        bool takes_suffix = strcmp(option->value, "BYTES") == 0;
+        snprintf(why, OPTIONS_WHY_BYTES, "%.*s %.80s: expected %" PRIu64 " to %" PRIu64 " %s%s",
+                 flag_bytes, flag, value, option->min, option->max, option->unit,
+                 has_suffix && !takes_suffix ? ", written with digits only" : "");
+    } else {
         snprintf(why, OPTIONS_WHY_BYTES, "%.*s %.80s: %s", flag_bytes, flag, value ? value : "",
                  allowed);
+    }
     return -1;
 }
 

@@ -61,7 +61,7 @@ enum {
     WIRE_ROWS_BYTES_MAX = 1024 * 1024,   /* Rows of one answer: the node stops there. */
     WIRE_ROWS_COUNT_MAX = 65536,         /* Likewise. */
     WIRE_CHECKS_MAX = 16,                /* Checks of one query. */
-    WIRE_TEXT_BYTES_MAX = 512 * 1024,    /* Status or map as JSON; an error's words. */
+    WIRE_TEXT_BYTES_MAX = 512 * 1024,    /* The text of a request or an error. */
     WIRE_EVENTS_BYTES_MAX = 1024 * 1024, /* Rows of one TAIL_EVENTS frame. */
 };
 
