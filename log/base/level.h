@@ -39,6 +39,7 @@ enum {
     LEVEL_DATA_KEYS = 8,     /* Runs and the write-ahead log may be encrypted. */
     LEVEL_COLD = 8,          /* Old records may be stored in a bucket. */
     LEVEL_SCALE = 9,         /* More than 7 nodes or 256 partitions, and maps above 16 KiB. */
+    LEVEL_WORKPLACE = 9,     /* Channel settings, second factors and more (chatd/db/schema.h). */
     LEVEL_MAX = 9,           /* Of this build. */
 };
 
