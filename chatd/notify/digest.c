@@ -1,6 +1,6 @@
 /* chatd/notify/digest.c -- see digest.h.
  *
- * Invariant: every user in the queue has a timer, is parked, or has the task, which ends by
+ * Invariant: every user in the queue has a timer, is parked, or has a task, which ends by
  * setting the timer. */
 #include "chatd/notify/digest.h"
 
@@ -19,6 +19,9 @@ enum {
     RETRY_MS = 1000,      /* Something is not known yet, or another front-end was faster. */
     WRITE_TRIES = 6,      /* To record the result. Each takes up to CLIENT_DEADLINE_MS. */
 };
+
+/* One slow email must not hold up other digests, and a thread stays free for password resets. */
+enum { TASKS_MAX = EMAIL_THREADS - 1 };
 
 struct pending_digest {
     struct digests *all;
@@ -219,7 +222,7 @@ static void digest_main(struct task *task, void *arg)
     int64_t again_ms = send_if_due(task, digest);
     digest_queue_schedule(&digest->all->queue, slice_str(digest->user),
                           again_ms != 0 ? again_ms : env_wall_ms(task->env) + RETRY_MS);
-    digest->all->busy = false;
+    digest->all->tasks_count--;
     start_next(digest->all);
 }
 
@@ -228,14 +231,14 @@ static void start_next(void *arg)
     struct digests *all = arg;
     struct worker *worker = all->worker;
     struct pending_digest next = {.all = all, .worker = worker};
-    while (!all->busy && !worker->stop.under_way &&
+    while (all->tasks_count < TASKS_MAX && !worker->stop.under_way &&
            digest_queue_next(&all->queue, next.user, &next.queued_version)) {
         struct slice user = slice_str(next.user);
         if (park_unassigned(all, user)) continue;
         bool can_send = worker->front->config->mail.server != NULL;
-        all->busy = can_send && worker->org.known &&
-                    recipient_last_active(all->recipients, user, &next.active_ms);
-        if (all->busy) {
+        if (can_send && worker->org.known &&
+            recipient_last_active(all->recipients, user, &next.active_ms)) {
+            all->tasks_count++;
             struct task *task = task_create(&worker->scheduler);
             task_start(task, digest_main,
                        memcpy(task_alloc(task, sizeof(next)), &next, sizeof(next)));

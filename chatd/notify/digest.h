@@ -6,7 +6,7 @@
  * renews the claim for as long as the mail server takes. If it dies, or the mail server refuses,
  * the claim expires and the digest is retried. An email that was accepted just before a crash is
  * sent twice, with the same Message-ID.
- * Borrows: the worker and the recipients. Thread: the worker's. Bounds: one task at a time. */
+ * Borrows: the worker and the recipients. Thread: the worker's. Bounds: two tasks at a time. */
 #ifndef CHATD_NOTIFY_DIGEST_H_
 #define CHATD_NOTIFY_DIGEST_H_
 
@@ -19,12 +19,12 @@ struct digests {
     struct recipients *recipients;
     struct digest_queue queue;
     struct assignment_watch watch;
-    bool busy;
+    unsigned tasks_count;
 };
 
 /* From now on, recipients adds users to digests->queue. */
 void digests_open(struct digests *digests, struct worker *worker, struct recipients *recipients);
-/* Call it before client_destroy, which ends the task. No email may be on its way. */
+/* Call it before client_destroy, which ends the tasks. No email may be on its way. */
 void digests_stop(struct digests *digests);
 
 #endif /* CHATD_NOTIFY_DIGEST_H_ */

@@ -290,6 +290,7 @@ test(
             await read(quinn, direct(anna, quinn), s);
             assert.deepEqual(mailbox.mails, []);
         };
+        await waitForDigest(); // Only the front-end with the slow email can send this one.
         await startSender(3, 3);
         await waitForDigest();
         await site.stopFront(2);
