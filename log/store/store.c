@@ -42,6 +42,7 @@ void store_replace(struct store *store, struct view *view, const struct manifest
     folder_written(store, manifest);
     checkpoints_open(store);
     erased_uncounted(store);
+    compaction_retry(store); /* The damaged run that made it fail may be gone. */
     applier_open(store);
     applying_drop(store);
     answers_go_on(store);

@@ -280,6 +280,34 @@ static void compact(void)
     }
 }
 
+Test(scrub, erasure_resumes_when_a_snapshot_has_replaced_the_damaged_run)
+{
+    uint8_t secret[64];
+    struct slice payload = {secret, sizeof(secret)};
+    for (size_t i = 0; i < sizeof(secret); i += 8)
+        put_u64(secret + i, env_random(rig.env));
+    append(0, payload);
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    seq_t seq = 1;
+    struct txn txn = {.stream = slice_str("c/0000"), .erases = &seq, .erases_count = 1};
+    rig_txn(&rig, &txn, 1000);
+    rig_txn(&peer, &txn, 1000);
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    cr_assert_eq(rig_checkpoint(&peer), 0);
+    cr_assert_eq(disk_flip(sim_node_disk(rig.node), "/data/store/0000000000000003.run", 60, 1), 0);
+    compact();
+    cr_assert(rig_holds(&rig, payload));
+
+    index_t from = 0, to = 0;
+    struct told taken = {0};
+    cr_assert(store_damaged(rig.store, &from, &to));
+    store_install_commit(rows_fetch(from), store_manifest(rig.store)->wal_from, told, &taken);
+    rig_wait(&rig, &taken.done);
+    cr_assert_eq(taken.err, 0);
+    compact();
+    cr_expect_not(rig_holds(&rig, payload));
+}
+
 /* A peer's checkpoint is older than an erasure, whose payload had left our disk already.
  * Method: the run that held it is damaged, and had anew from there. */
 Test(scrub, a_payload_that_returns_with_a_repair_goes_again)
