@@ -58,7 +58,7 @@ static int replace(struct cli_link *link, struct replacing *r)
 {
     const struct client_replace *now = &r->request;
     uint64_t moved_ms = env_now_ms(link->env);
-    unsigned node = now->node, voting_count = UINT32_MAX;
+    unsigned node = now->node, missing_count = UINT32_MAX;
     char printed[WORDS_BYTES] = ""; /* Each reason for waiting is printed once. */
     for (;; cli_sleep(link, LOOK_MS)) {
         client_replace(link->client, &r->request);
@@ -69,16 +69,16 @@ static int replace(struct cli_link *link, struct replacing *r)
         if (r->err != 0 && strcmp(r->why, printed) != 0) {
             output_text("node %u: waiting: %s\n", node, r->why);
             memcpy(printed, r->why, WORDS_BYTES);
-        } else if (r->err == 0 && now->voting_count != voting_count) {
-            voting_count = now->voting_count;
+        } else if (r->err == 0 && now->partitions_count - now->voting_count != missing_count) {
+            missing_count = now->partitions_count - now->voting_count;
             moved_ms = now_ms;
             output_text("node %u (incarnation %u) is a voter in %u of %" PRIu64 " partition%s\n",
-                        node, (unsigned)now->incarnation, voting_count,
+                        node, (unsigned)now->incarnation, now->voting_count,
                         PLURAL(now->partitions_count));
         }
         fflush(stdout);
         if (r->err != 0 && now_ms - moved_ms > REFUSED_MS) return refused(r);
-        if (r->err == 0 && voting_count == now->partitions_count) return EXIT_FINE;
+        if (r->err == 0 && missing_count == 0) return EXIT_FINE;
         if (now_ms - moved_ms > STUCK_MS)
             return cli_fail(
                 EXIT_UNHEALTHY,

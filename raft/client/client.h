@@ -243,7 +243,7 @@ struct client_replace {
     /* Answers, when err is 0. */
     uint32_t incarnation;
     unsigned voting_count;     /* Partitions in which it votes, and no earlier incarnation of it. */
-    unsigned partitions_count; /* That it is to have. */
+    unsigned partitions_count; /* That it is to have, or has yet to leave. */
     /* err tells what kept it, why in words (borrowed until return). For an operator to mend:
      * ERR_NOT_FOUND, the cluster has no such node; ERR_EXISTS, what runs there has a folder that is
      * not empty; ERR_VERSION, it does not know the cluster's level. Whatever else passes, or may.

@@ -42,8 +42,9 @@ static void end(struct replacing *r, int err, const char *why)
     if (err == 0) {
         req->incarnation = identity_find(&r->map, req->node)->incarnation;
         req->partitions_count = 0;
+        /* A replica that is leaving counts too: the lost disk is a voter until it has left. */
         for (unsigned p = 0; p < r->map.parts_count; p++)
-            req->partitions_count += replicas_stay(&r->map.placement.parts[p], req->node);
+            req->partitions_count += replicas_find(&r->map.placement.parts[p], req->node) != NULL;
     }
     snprintf(text, sizeof(text), "%s", why[0] != '\0' ? why : err_text(err));
     free(r);

@@ -254,6 +254,28 @@ Test(grid_place, a_leaving_voter_that_is_down_stays_until_its_heir_votes)
     end();
 }
 
+static bool is_replaced(void *node)
+{
+    return grid_replaced(&grid, *(unsigned *)node);
+}
+
+/* Until then, the partition does not survive the loss of another disk. */
+Test(grid_place, a_replacement_is_not_done_while_the_lost_disk_is_a_leaving_voter)
+{
+    unsigned node = begin(1, 4);
+    writer_end();
+    decide(RESIZE_DRAIN, 1u << node);
+    grid_replace(&grid, node);
+    cr_assert(world_run_until(grid.world, is_replaced, &node, CHANGE_US));
+    for (part_t p = 0; p < GRID_PARTS; p++) {
+        struct gate_member members[GATE_MEMBERS_MAX];
+        for (size_t i = gate_members(part_gate(grid_part(&grid, leader_of(p), p)), members);
+             i-- > 0;)
+            cr_expect_neq(members[i].id & 0xff, node + 1, "partition %u", (unsigned)p);
+    }
+    end();
+}
+
 /* Four voters could be on three machines, and would not survive the loss of the shared one. */
 Test(grid_place, two_new_replicas_get_their_votes_together)
 {
