@@ -355,6 +355,10 @@ int disk_dir_sync(struct disk *disk, const char *path)
         return ERR_NO_SPACE;
     }
     folder_fold(disk, dir, disk->now_us);
+    /* The sync covers all changes so far, so it waits for those that a slower job has dated later.
+     */
+    for (const struct name_change *c = dir->name_changes; c != NULL && disk->timed; c = c->next)
+        if (disk->at_us < c->at_us) disk->at_us = c->at_us;
     inode_syncing(disk, dir);
     folder_fold(disk, dir, disk->now_us);
     return 0;

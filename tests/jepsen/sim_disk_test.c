@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "jepsen/sim/disk_impl.h"
 #include "jepsen/sim/world.h"
 
 enum { SECTOR = DISK_SECTOR_BYTES, PATH_BYTES = 64 };
@@ -430,4 +431,24 @@ Test(sim_disk, a_cut_leaves_what_was_there_at_some_moment)
         file = must_open(path);
         expect_possible(file);
     }
+}
+
+/* A job runs to its end at once, so its later steps are dated in the future. */
+Test(sim_disk, a_quick_folder_sync_does_not_keep_a_rename_that_a_slow_job_has_yet_to_make)
+{
+    enum { STALL_US = 1000000 };
+    env_file_close(env, must_make(path, 'x', 1));
+    struct env_file *file = must_open("/data/file.new");
+    uint64_t now_us = disk->now_us;
+    disk_enter(disk, now_us, true);
+    disk_spend(disk, STALL_US);
+    cr_assert_eq(disk_file_write(disk, file, "y", 1, 0), 0);
+    cr_assert_eq(disk_file_sync(disk, file), 0);
+    cr_assert_eq(disk_rename(disk, "/data/file.new", path), 0);
+
+    disk_enter(disk, now_us, true);
+    cr_assert_eq(disk_dir_sync(disk, "/data"), 0);
+    world_run_for(world, STALL_US / 2);
+    sim_node_crash(node, SIM_POWER);
+    cr_expect_eq(disk_find(disk, path)->size, SECTOR);
 }
