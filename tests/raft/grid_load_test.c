@@ -127,14 +127,14 @@ Test(grid_load, a_follower_whose_disk_stalls_keeps_no_more_than_its_budget)
     flood_begin(16, BYTES, GRID_PARTS);
     world_run_for(grid.world, SECOND_US);
     size_t most_bytes = 0;
-    uint64_t before_count = appended_count;
-    disk_stall(sim_node_disk(grid.nodes[0].sim), 2 * SECOND_US);
-    for (unsigned i = 0; i < 200; i++) {
+    uint64_t until_count = appended_count + 10 * MEMORY / BYTES;
+    disk_stall(sim_node_disk(grid.nodes[0].sim), 5 * SECOND_US);
+    for (unsigned i = 0; i < 500 && appended_count < until_count; i++) {
         world_run_for(grid.world, SECOND_US / 100);
         size_t bytes = held_bytes(0);
         if (bytes > most_bytes) most_bytes = bytes;
     }
-    cr_expect_gt((appended_count - before_count) * BYTES, 8 * MEMORY, "the others went on");
+    cr_expect_geq(appended_count, until_count, "the others went on");
     cr_expect_lt(most_bytes, 2 * MEMORY);
     flood_end();
     cr_expect_lt(held_bytes(0), MEMORY);
