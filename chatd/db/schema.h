@@ -174,6 +174,8 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_AVATAR "p/avatar"
 #define USER_STATUS "p/status"
 #define USER_TIME_ZONE "p/tz"
+#define USER_JOB_TITLE "p/title"
+#define USER_PHOTO "p/photo" /* The URL path of the uploaded photo (chatd/db/photo.h). */
 #define USER_QUIET "p/dnd" /* Until when notifications are paused, in decimal. */
 #define USER_PROFILE_VERSION \
     "p/ver" /* Rewritten with every change: its version is the profile's. */
@@ -309,6 +311,12 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define DIRECTORY_WORD "w/"       /* <word> <words of the title> <subject>: the title. */
 #define DIRECTORY_NAMELESS "n/"   /* <subject>: a user who has no name. */
 
+/* ---- A profile photo or the logo (LEVEL_WORKPLACE, chatd/db/photo.h) ---- */
+
+#define PHOTO_STREAM "photo/" /* <hash of the name of its owner's stream> */
+#define PHOTO_PATH "a"        /* Its URL path, which has a secret. */
+#define PHOTO_PART "b/"       /* <digit>: a part of the image. */
+
 /* ---- Files (chatd/files/file.h) ---- */
 
 #define FILE_STREAM "file/"  /* <file id>: the metadata of one file. */
@@ -381,6 +389,13 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same thr
 #define ENCRYPTION_DEFAULT "default" /* or clients turn it on in new chats. */
 #define ORG_ENCRYPTED "encrypted"    /* Empty. Set before the first chat is encrypted. */
 #define ORG_TRACE "trace"            /* Whom `parley trace` follows: u64 until when, slice user. */
+
+/* The organization's profile (LEVEL_WORKPLACE, chatd/db/org_profile.h). Each field is text. */
+#define ORG_PROFILE "p/"
+#define ORG_NAME "p/name"
+#define ORG_LOGO "p/logo"         /* The URL path of the logo (chatd/db/photo.h). */
+#define ORG_CHANNELS "p/channels" /* The groups that new members join, separated by spaces. */
+#define ORG_SAMPLE "p/sample"     /* When `parley dev --demo` added sample data, in decimal. */
 
 #define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */
 
