@@ -91,6 +91,9 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 #define CHAT_THREAD_READS                                                  \
     "p/" /* <user>: read positions in threads (chatd/chat/thread_reads.h). \
           */
+/* <user>: the user has turned read receipts off. The value is the u64 read position that other
+ * members still see (LEVEL_WORKPLACE). */
+#define CHAT_PRIVATE_READ "q/"
 /* A u64 hash of the chat's key in the export, then eight zeroes (0.2: a hash of its events). */
 #define CHAT_IMPORT "import"
 #define CHAT_IMPORT_WHOLE "import/whole"   /* Empty; the first import has written all events. */
@@ -176,7 +179,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_TIME_ZONE "p/tz"
 #define USER_JOB_TITLE "p/title"
 #define USER_PHOTO "p/photo" /* The URL path of the uploaded photo (chatd/db/photo.h). */
-#define USER_QUIET "p/dnd" /* Until when notifications are paused, in decimal. */
+#define USER_QUIET "p/dnd"   /* Until when notifications are paused, in decimal. */
 #define USER_PROFILE_VERSION \
     "p/ver" /* Rewritten with every change: its version is the profile's. */
 
@@ -227,6 +230,13 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_DIGEST_SENT "mailed" /* The state of the last digest (chatd/notify/digest_due.h). */
 #define USER_UNREAD "n/"          /* <chat>: its first unread message (chatd/notify/unread.h). */
 
+/* Preferences for all devices, as JSON (chatd/notify/op_prefs.c, LEVEL_WORKPLACE). */
+#define USER_PREFS "prefs/"
+#define USER_KEYWORDS "prefs/keywords" /* The words that notify like a mention. */
+#define USER_RECEIPTS "prefs/receipts" /* Present, as false, while read receipts are off. */
+#define USER_SECTIONS "prefs/sections" /* The sections of the sidebar. */
+#define USER_SAVED "saved" /* Rewritten after each change of SAVED_STREAM, to notify devices. */
+
 /* Record kinds. The payload is the other user's id, so that any front-end can finish the change in
  * the direct chat of the two (chatd/groups/repair.c). */
 enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
@@ -235,6 +245,12 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
  * Keys are <chat>/<seq of the thread's message>; the value describes the last reply. */
 
 #define FOLLOWED_STREAM "ut/" /* <user> */
+
+/* ---- The messages that a user has saved (chatd/db/saved.h, LEVEL_WORKPLACE) ---- */
+
+#define SAVED_STREAM "us/"  /* <user> */
+#define SAVED_MESSAGE "m/"  /* <chat>/<seq>: when it was saved, and its thread. */
+#define SAVED_FENCE "fence" /* Rewritten with every addition, so that the limit holds. */
 
 /* ---- A user's encryption keys (LEVEL_ENCRYPTION). Values: chatd/db/keys.h. ----
  * A <slot> is two digits. Unless a comment says otherwise, it is the slot of a device. */
@@ -396,6 +412,11 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same thr
 #define ORG_LOGO "p/logo"         /* The URL path of the logo (chatd/db/photo.h). */
 #define ORG_CHANNELS "p/channels" /* The groups that new members join, separated by spaces. */
 #define ORG_SAMPLE "p/sample"     /* When `parley dev --demo` added sample data, in decimal. */
+
+/* The notification rule of users who have not chosen one (LEVEL_WORKPLACE): */
+#define ORG_NOTIFY_RULE "notify"
+#define NOTIFY_ALL "all"           /* every message (the default), */
+#define NOTIFY_MENTIONS "mentions" /* or direct messages, mentions and keywords. */
 
 #define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */
 
