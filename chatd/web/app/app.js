@@ -28,6 +28,8 @@ import { toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { composes } from '../ui/keyboard.js';
+import { ViewHost } from '../ui/view_host.js';
+import { PAGES } from './pages.js';
 
 const TICK_MS = 1000; // Countdowns, typing that ends, relative times.
 
@@ -73,7 +75,10 @@ export class App {
         this.replies = new RepliesView(this);
         this.live = h('div.unseen', { 'aria-live': 'polite' });
         this.over = h('div');
-        const panes = [this.list, this.thread, this.details, this.person, this.replies];
+        this.page = new ViewHost('page', () => this.close());
+        this.panel = new ViewHost('panel', () => this.openPanel(null));
+        const { list, thread, page, details, person, replies, panel } = this;
+        const panes = [list, thread, page, details, person, replies, panel];
         this.root = h('div.app', {}, ...panes.map(({ root }) => root));
         document.body.append(this.call.root, this.root, this.live, this.over);
 
@@ -192,10 +197,11 @@ export class App {
 
     draw() {
         const { session } = this.client;
-        this.root.classList.toggle('has-chat', this.active !== null);
+        this.root.classList.toggle('has-chat', this.active !== null || this.page.view !== null);
+        this.thread.root.hidden = this.page.view !== null;
         const { replies } = this.replies;
         const beside = this.detailsShown || replies !== null;
-        this.root.classList.toggle('has-details', beside && this.active !== null);
+        this.root.classList.toggle('has-details', beside || this.panel.view !== null);
         this.root.classList.toggle('has-replies', replies !== null);
         this.trust.update(this.active);
         this.call.draw();
@@ -206,6 +212,8 @@ export class App {
         this.details.draw();
         this.person.draw();
         this.replies.draw();
+        this.page.draw();
+        this.panel.draw();
         const unread = this.client.inbox.unread(this.client.now());
         document.title = unread > 0 ? `(${unread > 99 ? '99+' : unread}) Parley` : 'Parley';
         this.root.inert = session.state === 'over';
@@ -255,7 +263,8 @@ export class App {
     }
 
     back() {
-        if (this.replies.replies) this.openThread(0);
+        if (this.panel.view) this.openPanel(null);
+        else if (this.replies.replies) this.openThread(0);
         else if (this.detailsShown) this.toggleDetails();
         else this.close();
     }
@@ -269,6 +278,8 @@ export class App {
     show(c) {
         const before = this.active;
         this.detailsShown = false;
+        this.page.show(null);
+        this.panel.show(null);
         if (before) before.reading = false;
         this.active = c === null ? null : this.client.open(c);
         this.thread.show(this.active);
@@ -280,6 +291,7 @@ export class App {
 
     toggleDetails() {
         this.detailsShown = !this.detailsShown;
+        this.panel.show(null);
         this.replies.show(0);
         this.active?.refreshInfo();
         this.draw();
@@ -291,10 +303,34 @@ export class App {
     /** Show the thread of a message of the open chat, beside it. @param {number} root - 0: none */
     openThread(root) {
         this.detailsShown = false;
+        this.panel.show(null);
         this.replies.show(root);
         this.draw();
         if (root > 0) this.replies.focus();
         else this.thread.focus();
+    }
+
+    /** Shows a view in the side panel. @param {import('../ui/view_host.js').View | null} view - null closes it */
+    openPanel(view) {
+        this.detailsShown = false;
+        this.replies.show(0);
+        this.panel.show(view);
+        this.draw();
+        if (view) this.panel.focus();
+        else this.thread.focus();
+    }
+
+    /** Shows a page of pages.js in place of the chat. @param {string} name @param {Record<string, string>} params */
+    openPage(name, params = {}) {
+        this.show(null);
+        this.page.show(PAGES[name].create(this, params));
+        this.draw();
+        this.page.focus();
+    }
+
+    /** Records the open page's state in the address. @param {Record<string, string>} params */
+    setPageParams(params) {
+        this.pageParams = params;
     }
 
     newChat() {

@@ -83,7 +83,9 @@ export function sheet(title, ...children) {
     const head = dialogHead(title, () => dialog.close());
     const dialog = h('dialog', { 'aria-label': title });
     dialog.append(h('div.dialog-body', {}, head, ...children));
-    return openDialog(dialog);
+    openDialog(dialog);
+    dialog.querySelector('input[type=text]:not([readonly])')?.focus();
+    return dialog;
 }
 
 /* Before what cannot be taken back: resolves to whether the person wants it. */

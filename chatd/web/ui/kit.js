@@ -1,0 +1,108 @@
+/* kit.js -- the lit-html templates that screens are made of. kit.css styles them. */
+
+import { html, nothing, render } from 'lit-html';
+import { guard } from 'lit-html/directives/guard.js';
+import { live } from 'lit-html/directives/live.js';
+
+import { t } from '../i18n/i18n.js';
+import { avatar } from './avatar.js';
+import { openDialog } from './dialogs.js';
+import { ICONS } from './icons.js';
+
+/** @param {string} name - a key of ICONS */
+export const glyph = (name) =>
+    html`<svg viewBox="0 0 24 24" aria-hidden="true" class="icon icon-${name}">
+        <path d=${ICONS[name]}></path>
+    </svg>`;
+
+/**
+ * A button that shows only an icon.
+ * @param {string} name
+ * @param {string} label
+ * @param {(event: MouseEvent) => unknown} onclick
+ */
+export const iconAction = (name, label, onclick, classes = '') =>
+    html`<button
+        type="button"
+        class="round ${classes}"
+        aria-label=${label}
+        title=${label}
+        @click=${onclick}
+    >
+        ${glyph(name)}
+    </button>`;
+
+/** @param {import('../../js/users/people.js').Face} face */
+export const portrait = (face) => guard([JSON.stringify(face)], () => avatar(face));
+
+/** @param {string} label @param {string} value @param {(value: string) => void} oninput */
+export const searchBox = (label, value, oninput) =>
+    html`<label class="search">
+        ${glyph('search')}
+        <input
+            type="search"
+            autocomplete="off"
+            spellcheck="false"
+            aria-label=${label}
+            placeholder=${label}
+            .value=${live(value)}
+            @input=${(/** @type {any} */ event) => oninput(event.target.value)}
+        />
+    </label>`;
+
+/**
+ * A row of buttons, one of which is pressed.
+ * @param {string} label
+ * @param {Record<string, string>} choices - labels by key
+ * @param {string} chosen
+ * @param {(key: string) => void} choose
+ */
+export const tabs = (label, choices, chosen, choose) =>
+    html`<div class="tabs" role="group" aria-label=${label}>
+        ${Object.entries(choices).map(
+            ([key, text]) =>
+                html`<button
+                    type="button"
+                    aria-pressed=${key === chosen}
+                    @click=${() => choose(key)}
+                >
+                    ${text}
+                </button>`,
+        )}
+    </div>`;
+
+/** @param {string} name - an icon @param {string} title @param {unknown} [more] - text or a template */
+export const emptyState = (name, title, more) =>
+    html`<div class="empty-state">
+        ${glyph(name)}
+        <p class="empty-title">${title}</p>
+        ${more ? html`<div>${more}</div>` : nothing}
+    </div>`;
+
+/** @typedef {{element: HTMLDialogElement, draw(): void, close(): void}} Dialog */
+
+/**
+ * Opens a modal dialog. The element with `autofocus` gets the focus.
+ * @param {string} title
+ * @param {(dialog: Dialog) => unknown} body - returns the template; draw() calls it again
+ * @param {() => void} [closed]
+ * @returns {Dialog}
+ */
+export function showDialog(title, body, closed) {
+    const element = document.createElement('dialog');
+    element.setAttribute('aria-label', title);
+    const close = () => element.close();
+    const template = () =>
+        html`<div class="dialog-body">
+            <div class="dialog-head">
+                <h2>${title}</h2>
+                ${iconAction('close', t('Close'), close)}
+            </div>
+            ${body(dialog)}
+        </div>`;
+    /** @type {Dialog} */
+    const dialog = { element, close, draw: () => void render(template(), element) };
+    dialog.draw();
+    openDialog(element, closed);
+    return dialog;
+}

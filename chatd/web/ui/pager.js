@@ -1,0 +1,88 @@
+/* pager.js -- a list that loads one page at a time, and the line below it that shows its state. */
+
+import { html, nothing } from 'lit-html';
+
+import { t } from '../i18n/i18n.js';
+import { whyNot } from './errors.js';
+
+/** @template Item */
+export class Pager {
+    /** @type {Item[]} */
+    items = [];
+    loading = false;
+    error = '';
+    /** @type {any} The cursor of the next page, or undefined at the end. */
+    next = undefined;
+    #requests = 0;
+    #timer = 0;
+    #retry = () => {};
+
+    /**
+     * Call reload() to fetch the first page.
+     * @param {(cursor: any) => Promise<{items: Item[], next?: any}>} fetchPage - the first cursor is
+     *     undefined, and so is `next` of the last page
+     * @param {() => void} changed - redraws the view
+     */
+    constructor(fetchPage, changed) {
+        this.fetchPage = fetchPage;
+        this.changed = changed;
+    }
+
+    /**
+     * Replaces the items with the first page. Responses to earlier requests are ignored.
+     * @param {number} delayMs - debounces a search box
+     */
+    reload(delayMs = 0) {
+        this.stop();
+        this.loading = true;
+        this.#timer = setTimeout(() => this.#load(undefined), delayMs);
+        this.changed();
+    }
+
+    more() {
+        if (!this.loading && this.next !== undefined) this.#load(this.next);
+    }
+
+    stop() {
+        clearTimeout(this.#timer);
+        this.#requests++;
+        this.loading = false;
+    }
+
+    /** @param {unknown} cursor */
+    async #load(cursor) {
+        const request = ++this.#requests;
+        this.loading = true;
+        this.changed();
+        /** @type {{items: Item[], next?: any}} */
+        let page = { items: [], next: cursor };
+        let error = '';
+        try {
+            page = await this.fetchPage(cursor);
+        } catch (refusal) {
+            error = whyNot(refusal);
+        }
+        if (request !== this.#requests) return;
+        this.items = cursor === undefined ? page.items : [...this.items, ...page.items];
+        this.next = page.next;
+        this.error = error;
+        this.#retry = () => this.#load(cursor);
+        this.loading = false;
+        this.changed();
+    }
+
+    /** Renders what follows the items. @param {unknown} empty - shown if there are none */
+    footer(empty) {
+        const { loading, error, items, next } = this;
+        const ended = next === undefined && !error;
+        const onclick = () => (error ? this.#retry() : this.more());
+        const button = html`<button type="button" class="secondary" @click=${onclick}>
+            ${error ? t('Try again') : t('Show more')}
+        </button>`;
+        const note = loading ? (items.length === 0 ? t('Loading\u2026') : '') : error;
+        return html`<div class="pager">
+            <div role="status">${note || (ended && items.length === 0 ? empty : nothing)}</div>
+            ${ended ? nothing : button}
+        </div>`;
+    }
+}
