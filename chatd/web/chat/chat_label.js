@@ -1,0 +1,27 @@
+/* chat_label.js -- how lists and titles name a chat, and the icon or avatar beside the name. */
+
+import { html } from 'lit-html';
+
+import { isDirect, peerOf } from '../../js/base/ids.js';
+import { glyph, portrait } from '../ui/kit.js';
+
+/** @import { Client } from '../../js/client.js' */
+
+/** @param {Client} client @param {string} c @returns {'direct' | 'group' | 'public' | 'private'} */
+export function kindOf(client, c) {
+    if (isDirect(c)) return 'direct';
+    return 'public';
+}
+
+/** Returns "#general" for a channel, and names for a direct message. @param {Client} client @param {string} c */
+export function chatLabel(client, c) {
+    const title = client.title(c) ?? '\u2026';
+    return ['public', 'private'].includes(kindOf(client, c)) ? `#${title}` : title;
+}
+
+/** @param {Client} client @param {string} c */
+export function chatIcon(client, c) {
+    const kind = kindOf(client, c);
+    if (kind === 'direct') return html`${portrait(client.people.face(peerOf(c, client.me)))}`;
+    return glyph({ group: 'people', public: 'hash', private: 'lock' }[kind]);
+}

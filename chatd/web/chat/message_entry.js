@@ -1,0 +1,48 @@
+/* message_entry.js -- a message in a list outside its chat, such as search results or pins. */
+
+import { html, nothing } from 'lit-html';
+
+import { t } from '../i18n/i18n.js';
+import { portrait } from '../ui/kit.js';
+import { exactTime, listTime } from '../ui/time.js';
+import { chatLabel } from './chat_label.js';
+
+/**
+ * @typedef {object} Options
+ * @property {boolean} [unread]
+ * @property {boolean} [here] - the list is about one chat, so the row does not name it
+ * @property {string} [note] - a line below the text
+ * @property {string} [tag] - a label at the end of the row
+ * @property {unknown} [action] - a button at the end of the row
+ * @property {() => void} [open] - by default, a click jumps to the message
+ */
+
+/**
+ * Renders a row of a `ul.entries`.
+ * @param {import('../app/app.js').App} app
+ * @param {{c: string, s: number, th?: number, ts: number, u: string}} message
+ * @param {unknown} text - a string or a template
+ * @param {Options} options
+ */
+export function messageEntry(app, { c, s, th, ts, u }, text, options = {}) {
+    const { client } = app;
+    const { unread, here, note, tag, action, open = () => app.goTo({ c, s, th }) } = options;
+    const where = here || c === client.direct(u) ? '' : chatLabel(client, c);
+    return html`<li class="message-entry ${unread ? 'is-new' : ''}">
+        <button type="button" class="entry" @click=${open}>
+            ${portrait(client.people.face(u))}
+            <span class="entry-text">
+                <span class="entry-head">
+                    <strong dir="auto">${client.people.name(u)}</strong>
+                    ${where ? html`<bdi>${where}</bdi>` : nothing}
+                    <time title=${exactTime(ts)}>${listTime(ts, client.now())}</time>
+                </span>
+                <span class="text" dir="auto">${text}</span>
+                ${note ? html`<span class="quiet-text" dir="auto">${note}</span>` : nothing}
+            </span>
+            ${tag ? html`<span class="role">${tag}</span>` : nothing}
+            ${unread ? html`<span class="badge" role="img" aria-label=${t('Unread')}></span>` : nothing}
+        </button>
+        ${action}
+    </li>`;
+}
