@@ -180,6 +180,8 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_JOB_TITLE "p/title"
 #define USER_PHOTO "p/photo" /* The URL path of the uploaded photo (chatd/db/photo.h). */
 #define USER_QUIET "p/dnd"   /* Until when notifications are paused, in decimal. */
+/* Who last created a reset link for the user, and when, as JSON. Only the user sees it. */
+#define USER_RESET_NOTICE "p/reset"
 #define USER_PROFILE_VERSION \
     "p/ver" /* Rewritten with every change: its version is the profile's. */
 
