@@ -5,7 +5,7 @@ import { html, nothing } from 'lit-html';
 import { t } from '../i18n/i18n.js';
 import { portrait } from '../ui/kit.js';
 import { exactTime, listTime } from '../ui/time.js';
-import { chatLabel } from './chat_label.js';
+import { chatLabel } from '../users/chat_label.js';
 
 /**
  * @typedef {object} Options
