@@ -119,7 +119,9 @@ static void description_clear(struct room *room)
 {
     free(room->about.title);
     free(room->about.settings);
-    room->about.title = room->about.settings = NULL;
+    free(room->about.topic);
+    room->about.title = room->about.topic = room->about.settings = NULL;
+    room->about.archived = false;
     room->about.rules = (struct chat_rules){0};
     room->about.roster = (struct roster){0};
     room->about.version = room->bans = room->replies_since = 0;
@@ -142,6 +144,12 @@ static void settings_item(struct room *room, const struct item_view *item)
         if (member->value.joined > 1) member_marked(room, member);
 }
 
+static void kind_item(struct room *room, const struct item_view *item)
+{
+    room->about.version = item->version;
+    room->about.archived = slice_equal(item->value, slice_str(KIND_ARCHIVED));
+}
+
 static void room_item(void *arg, const struct item_view *item)
 {
     struct room *room = arg;
@@ -156,7 +164,7 @@ static void room_item(void *arg, const struct item_view *item)
     else if (slice_equal(item->key, slice_str(CHAT_MENTIONS_ALL)))
         room->alls = true;
     else if (slice_equal(item->key, slice_str(CHAT_KIND)))
-        room->about.version = item->version;
+        kind_item(room, item);
     else if (slice_equal(item->key, slice_str(TXN_TRIMMED)) && item->value.len >= TXN_STAMP_BYTES)
         room->trimmed_ordinal = get_u64((const uint8_t *)item->value.data + 8);
     else if (slice_equal(item->key, slice_str(MEETING_KEY)))
@@ -165,6 +173,8 @@ static void room_item(void *arg, const struct item_view *item)
         room->about.roster = roster_decode(item);
     else if (slice_equal(item->key, slice_str(CHAT_TITLE)))
         text_replace(&room->about.title, item);
+    else if (slice_equal(item->key, slice_str(CHAT_TOPIC)))
+        text_replace(&room->about.topic, item);
     else if (slice_equal(item->key, slice_str(CHAT_SETTINGS)))
         settings_item(room, item);
 }

@@ -109,9 +109,11 @@ struct room_waiter {
 /* What a chat says about itself. */
 struct room_about {
     char *title;             /* NULL: none. */
+    char *topic;             /* NULL: none. */
     char *settings;          /* JSON text; NULL: none. */
     struct chat_rules rules; /* What the settings say. */
-    uint64_t version;        /* Of the last change of title or settings. */
+    bool archived;           /* Nobody may write. */
+    uint64_t version;        /* Of the last change of any of the above. */
     struct roster roster;
 };
 

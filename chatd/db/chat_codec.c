@@ -94,7 +94,9 @@ struct chat_rules chat_rules_of(const char *settings)
     json_t *tree = json_loads(settings, JSON_REJECT_DUPLICATES, NULL);
     struct chat_rules rules = {.history_all = setting_is(tree, "history", "all"),
                                .open = setting_is(tree, "join", "open"),
-                               .admins_write = setting_is(tree, "send", "admins")};
+                               .admins_write = setting_is(tree, "send", "admins"),
+                               .members_add = setting_is(tree, "add", "members")};
+    rules.preview = rules.open && rules.history_all && setting_is(tree, "preview", "open");
     json_int_t pace_s = json_integer_value(json_object_get(tree, "pace"));
     if (pace_s > 0 && pace_s <= PACE_S_MAX) rules.pace_s = (unsigned)pace_s;
     json_decref(tree);

@@ -54,6 +54,8 @@ struct chat_rules {
     bool history_all;  /* "history":"all": members read what was before they joined, too. */
     bool open;         /* "join":"open": whoever finds the group may join. */
     bool admins_write; /* "send":"admins": others only read and react. */
+    bool members_add;  /* "add":"members": members may add people, too. */
+    bool preview;      /* "preview":"open", with open and history_all: see chatd/db/preview.h. */
     unsigned pace_s;   /* "pace":60: members wait that long between two messages. */
 };
 struct chat_rules chat_rules_of(const char *settings); /* JSON text, or NULL: none. */

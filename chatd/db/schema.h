@@ -62,12 +62,18 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 #define GROUP_STREAM "c/"  /* <hash>: a group. */
 #define DIRECT_STREAM "d/" /* <user>/<user>: a direct chat. */
 
-/* One of the KIND_ values. It is rewritten with every change of the title or the settings, so its
- * version covers all three. */
+/* One of the KIND_ values. It is rewritten with every change of the title, the topic or the
+ * settings, so its version covers them all. */
 #define CHAT_KIND "kind"
 #define KIND_DIRECT "direct"
 #define KIND_GROUP "group"
 #define KIND_QUIET "group, admins write" /* A group in which only owners and admins may write. */
+#define KIND_ARCHIVED "group, archived"  /* A group in which nobody may (LEVEL_WORKPLACE). */
+
+/* These three are stored from LEVEL_WORKPLACE on. */
+#define CHAT_TOPIC "topic"     /* Text. */
+#define CHAT_PREVIEW "preview" /* Users may read without joining (chatd/db/preview.h). */
+#define CHAT_DELETED "deleted" /* Stamped: the group is deleted (chatd/db/group_state.h). */
 
 #define CHAT_TITLE "title"       /* Text. */
 #define CHAT_SETTINGS "settings" /* JSON text (struct chat_rules). */
@@ -117,24 +123,28 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 };         /* For reading all of these in one sc
     "@at/" /* <time>: an imported record that is out of order, or in a live chat. */
 
 /* Record kinds: X(number, constant, name in the protocol). */
-#define EVENT_TABLE(X)          \
-    X(1, MSG, "msg")            \
-    X(2, EDIT, "edit")          \
-    X(3, DEL, "del")            \
-    X(4, REACT, "react")        \
-    X(5, PIN, "pin")            \
-    X(10, JOIN, "join")         \
-    X(11, LEAVE, "leave")       \
-    X(12, KICK, "kick")         \
-    X(13, TITLE, "title")       \
-    X(14, SETTINGS, "settings") \
-    X(15, ROLE, "role")         \
-    X(16, OWNER, "owner")       \
-    X(17, BAN, "ban")           \
-    X(18, UNBAN, "unban")       \
-    X(19, ENCRYPT, "encrypt")   \
-    X(20, CALL, "call")         \
-    X(21, TOLD, "told")
+#define EVENT_TABLE(X)            \
+    X(1, MSG, "msg")              \
+    X(2, EDIT, "edit")            \
+    X(3, DEL, "del")              \
+    X(4, REACT, "react")          \
+    X(5, PIN, "pin")              \
+    X(10, JOIN, "join")           \
+    X(11, LEAVE, "leave")         \
+    X(12, KICK, "kick")           \
+    X(13, TITLE, "title")         \
+    X(14, SETTINGS, "settings")   \
+    X(15, ROLE, "role")           \
+    X(16, OWNER, "owner")         \
+    X(17, BAN, "ban")             \
+    X(18, UNBAN, "unban")         \
+    X(19, ENCRYPT, "encrypt")     \
+    X(20, CALL, "call")           \
+    X(21, TOLD, "told")           \
+    X(22, TOPIC, "topic")         \
+    X(23, ARCHIVE, "archive")     \
+    X(24, UNARCHIVE, "unarchive") \
+    X(25, GROUP_DELETED, "delete")
 
 enum event_kind {
     EVENT_NONE,
@@ -328,6 +338,11 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define DIRECTORY_SUBJECT "c/"    /* <group's or user's stream>: whether listed, version, title. */
 #define DIRECTORY_WORD "w/"       /* <word> <words of the title> <subject>: the title. */
 #define DIRECTORY_NAMELESS "n/"   /* <subject>: a user who has no name. */
+#define DIRECTORY_PREVIEW "p/"    /* <group>: empty; its settings allow reading without joining. */
+
+/* Locks on the titles that open groups are about to get (chatd/groups/unique_title.h). A key is the
+ * hash of a title, and its value is the u64 time at which the lock expires, then the group. */
+#define TITLE_LOCKS_STREAM "open/locks"
 
 /* ---- A profile photo or the logo (LEVEL_WORKPLACE, chatd/db/photo.h) ---- */
 

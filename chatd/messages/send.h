@@ -35,6 +35,7 @@ enum send_refused {
 
 struct send_sender {
     enum role role;
+    bool archived;      /* The group is, as last known. */
     bool announcements; /* Only owners and admins write in the chat. */
     bool paced;         /* This send counts against the group's slow mode. */
     bool internal;      /* It is the server itself, and a task may be waiting for the answer. */
@@ -64,10 +65,11 @@ struct send_commit {
     struct client_txn request;
     struct client_query query;                  /* Afterwards, for a duplicate or a gap. */
     unsigned role_checks_at, role_checks_count; /* Their place among the checks. */
-    uint64_t roster;          /* The request's. 0 unless the body is ciphertext. */
-    unsigned roster_check_at; /* Its place among the checks, or 0. */
-    unsigned tagged_count;    /* The mentions that fitted into the record. */
-    unsigned key_attempts;    /* 0 unless it has a key in place of n. */
+    uint64_t roster;           /* The request's. 0 unless the body is ciphertext. */
+    unsigned roster_check_at;  /* Its place among the checks, or 0. */
+    unsigned archive_check_at; /* The same. */
+    unsigned tagged_count;     /* The mentions that fitted into the record. */
+    unsigned key_attempts;     /* 0 unless it has a key in place of n. */
     uint64_t proposed_us;
     bool has_outcome;
     bool trimmed; /* It is a duplicate whose record has expired. */

@@ -29,7 +29,10 @@ struct permission {
     ALLOW(MEMBER, ADMIN, MEMBER, "your role does not allow you to write in this chat")
 #define ALLOW_GROUP_ADMINS(why) ALLOW(ADMIN, ADMIN, NOBODY, why)
 
-/* Whether user has the permission, as the chat is now. If not, *fault is the refusal. */
+#define WHY_ARCHIVED "this group is archived: unarchive it first"
+
+/* Whether user has the permission, as the chat is now. If not, *fault is the refusal. In an
+ * archived group, nobody may do what members may and readers may not. */
 MUST_CHECK bool permission_held(const struct permission *permission, struct room *room,
                                 struct slice user, struct fault *fault);
 

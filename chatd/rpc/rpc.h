@@ -74,6 +74,17 @@ MUST_CHECK int rpc_permit(struct rpc *rpc, struct room **room);
  * where cold history begins. */
 MUST_CHECK int rpc_read_chat(struct rpc *rpc, struct store_query *query);
 
+#define PREVIEW_FIELD                                                            \
+    OPTIONAL("preview", BOOL,                                                    \
+             "`true`: also works for a group that the caller may [read without " \
+             "joining](PROTOCOL.md#reading-before-joining)")
+/* If the request sets PREVIEW_FIELD and the user may preview the chat (chatd/db/preview.h), then
+ * rpc_read_chat requires that from now on, instead of membership. */
+MUST_CHECK int rpc_try_preview(struct rpc *rpc, struct slice chat);
+bool rpc_previewing(const struct rpc *rpc);
+/* room_first_visible for the user, who sees everything in a preview. */
+seq_t rpc_first_visible(const struct rpc *rpc, struct room *room);
+
 /* rpc_await_room and rpc_read_chat for a task that is a step of a `start` handler. The call has a
  * seat in the chat. */
 MUST_CHECK int call_await_room(struct task *task, struct call *call, uint64_t version,

@@ -20,7 +20,8 @@ struct rpc_impl {
     struct call call;
     struct budget *budget; /* The user's. The task retains it, as its payer. */
     struct queued queued;
-    bool has_turn; /* In the connection's queue of large answers. */
+    bool has_turn;   /* In the connection's queue of large answers. */
+    bool previewing; /* See rpc_try_preview. */
 };
 
 static inline struct rpc_impl *rpc_impl(const struct rpc *rpc)
