@@ -3,7 +3,7 @@
  * Joins the pure parts (chat.js, outbox.js) to the session. phase:
  *   'closed'   not followed now; open() follows      'opening'  asked, no answer yet
  *   'open'     followed: events, marks, typing come   'absent'   nobody has written here yet
- *   'gone'     I am no member (any more), or it never was */
+ *   'gone'     I am no member (any more), or it never was; see also `previewing` */
 
 import { idBefore, isDirect, peerOf } from '../base/ids.js';
 import { wireOf } from '../base/wire_event.js';
@@ -24,7 +24,7 @@ const HELD_MS = 10000; // So long messages wait for the files of one before them
 const MARKS_MEMBERS_MAX = 256; // The server pushes marks in groups up to this size.
 const MEMBERS_PAGE = 200;
 const MEMBERS_MAX = 1000; // Shown; a larger group's list ends there.
-const TOLD = new Set(['join', 'leave', 'kick', 'ban', 'role', 'owner', 'title', 'settings']);
+const TOLD = new Set(['join', 'leave', 'kick', 'ban', 'role', 'owner', 'title', 'settings', 'topic', 'archive', 'unarchive']);
 
 export class Conversation {
     /* client: {me, dev, session, limits, changed(c), marked(c), watch(c, users), now()};
@@ -47,7 +47,7 @@ export class Conversation {
         this.heldTo = 0; // What waits is sent then, by the server's clock: it said so.
         this.typedAt = -Infinity; // When typing was last said.
         this.typingTimer = 0;
-        this.info = null; // {title, role, settings}
+        this.info = null; // {title, role, settings, topic?, archived?, users?}
         this.members = null; // [{u, role}]
         this.infoTimer = 0;
         this.checked = false; // The server was asked whether the chat is encrypted.
@@ -73,8 +73,19 @@ export class Conversation {
 
     /* Whether I may write here, as far as known. */
     get writes() {
-        const { role, settings } = this.info ?? {};
+        const { role, settings, archived } = this.info ?? {};
+        if (archived || this.previewing) return false;
         return role !== 'reader' && (settings?.send !== 'admins' || this.manages);
+    }
+
+    /* Whether I read an open group without having joined it. No new events arrive meanwhile. */
+    get previewing() {
+        return this.phase !== 'open' && this.info?.role === 'none';
+    }
+
+    /* The fields that name this chat in `hist` (with `fold` or `th`), `pins` and `chat.members`. */
+    get readFields() {
+        return this.previewing ? { c: this.c, preview: true } : { c: this.c };
     }
 
     get mine() {
@@ -118,6 +129,7 @@ export class Conversation {
             const from = this.fresh ? -1 : this.chat.last;
             this.opened(await session.request('open', { c: this.c, from, what: FOLLOWED }));
         } catch (refusal) {
+            if (refusal.code === 404 && this.phase === 'opening') await this.preview();
             if (this.phase !== 'opening') return;
             if (refusal.code === 404 && !listed && this.client.inbox.rows.has(this.c)) {
                 // The chat was created, or this user joined it, while the request was under way.
@@ -135,6 +147,25 @@ export class Conversation {
             if (!refusal.lost && refusal.code !== 404) this.later(() => this.open(), refusal);
             this.client.changed(this.c);
         }
+    }
+
+    /* Show the group as it is now, if it may be read without joining. All of it is in `past`. */
+    async preview() {
+        const { session, feat } = this.client;
+        if (this.direct || !feat.has('chat.archive')) return;
+        const fields = { c: this.c, preview: true };
+        const reply = await session.request('chat.get', fields).catch(() => null);
+        if (this.phase !== 'opening') return;
+        if (reply?.role !== 'none' && !this.previewing) return;
+        this.chat = new Chat(this.c);
+        this.past.clear();
+        this.members = null;
+        this.info = reply && infoOf(reply);
+        this.fresh = !this.previewing;
+        if (this.fresh) return;
+        this.chat.begin(reply);
+        this.past.before();
+        this.loadMembers().catch(() => {}); // The list is optional.
     }
 
     opened(reply) {
@@ -210,6 +241,10 @@ export class Conversation {
             if (TOLD.has(ev.k) && this.info) this.refreshInfo();
             // A reaction or pin was deleted that the server had folded into an older message.
             if (ev.k === 'del' && ev.b?.of < this.chat.lo) this.past.clear();
+            if (ev.k === 'delete') {
+                this.chat.forget(ev.s);
+                this.past.clear();
+            }
         }
         this.outbox.covered(this.chat.last);
         if (ours) this.save();
@@ -256,6 +291,7 @@ export class Conversation {
     /* One page further back. */
     async older() {
         const { chat } = this;
+        if (this.previewing) return this.past.before();
         if (this.loading || chat.whole || this.fresh || !this.client.session.online) return;
         if (chat.lo <= this.hotFrom) return;
         this.loading = true;
@@ -574,10 +610,9 @@ export class Conversation {
 
     async loadInfo() {
         const reply = await this.client.session.request('chat.get', { c: this.c });
-        const { title = '', role = 'member', settings = {} } = reply;
-        this.info = { title, role, settings };
+        this.info = infoOf(reply);
         // An admin has opened the history since this member joined.
-        if (settings.history === 'all' && reply.first < this.chat.first) {
+        if (this.info.settings.history === 'all' && reply.first < this.chat.first) {
             this.chat.first = Math.max(1, reply.first);
             if (this.chat.events.length < PAGE) this.older();
         }
@@ -588,7 +623,7 @@ export class Conversation {
     async loadMembers() {
         const members = [];
         for (let from = '', more = true; more && members.length < MEMBERS_MAX;) {
-            const page = { c: this.c, limit: MEMBERS_PAGE, ...(from ? { from } : {}) };
+            const page = { ...this.readFields, limit: MEMBERS_PAGE, ...(from ? { from } : {}) };
             const reply = await this.client.session.request('chat.members', page);
             members.push(...asList(reply.members ?? []));
             more = Boolean(reply.more) && reply.members.length > 0;
@@ -597,7 +632,7 @@ export class Conversation {
         const seen = new Set();
         this.members = members.filter(({ u }) => !seen.has(u) && seen.add(u));
         this.client.changed(this.c);
-        this.client.watch(this.c, this.others().slice(0, 100));
+        if (!this.previewing) this.client.watch(this.c, this.others().slice(0, 100));
     }
 
     /** Whether somebody is in the group, whose list of members may end before them. @param {string} user */
@@ -609,6 +644,11 @@ export class Conversation {
         const { members: next } = await this.client.session.request('chat.members', page);
         return asList(next)[0]?.u === user;
     }
+}
+
+function infoOf({ title = '', role = 'member', settings = {}, topic, archived, users }) {
+    const optional = Object.entries({ topic, archived, users }).filter(([, value]) => value);
+    return { title, role, settings, ...Object.fromEntries(optional) };
 }
 
 /* Lists of users come as [{u, ...}], ['u', ...] or {u: {...}}: make the first of all. */

@@ -8,7 +8,20 @@ const BANS_MAX = 1000; // Shown; a longer list ends there.
  * @property {'added' | 'open'} [join]
  * @property {'members' | 'admins'} [send]
  * @property {'joined' | 'all'} [history]
+ * @property {'admins' | 'members'} [add]
+ * @property {'members' | 'open'} [preview]
  * @property {number} [pace] - seconds
+ */
+
+/**
+ * @typedef {object} OpenGroup
+ * @property {string} c
+ * @property {string} title
+ * @property {boolean} member
+ * @property {string} [topic]
+ * @property {number} [count] - of members; 100 means 100 or more
+ * @property {boolean} [preview] - the user may read it without joining
+ * @property {boolean} [archived]
  */
 
 export class Groups {
@@ -27,17 +40,35 @@ export class Groups {
      * @param {string} key - asking twice with one key makes one group
      * @param {string} title
      * @param {string[]} users
-     * @param {{encrypt?: boolean}} [options] - by default, the organization's policy decides
+     * @param {{encrypt?: boolean, settings?: Settings, topic?: string, unique?: boolean}} [options] -
+     *     encrypt: by default the organization's policy decides, unless the group is open; unique:
+     *     reject with TAKEN if the group is open, and another open group has this title
      * @returns {Promise<string>} its id
      */
-    async make(key, title, users, { encrypt } = {}) {
-        const { c, n } = await this.client.session.request('chat.new', { key, title, users });
+    async make(key, title, users, { encrypt, settings, topic, unique } = {}) {
+        const fields = { key, title, users, settings, topic: topic || undefined, unique };
+        const { c, n } = await this.client.session.request('chat.new', fields);
         this.client.conversation(c).outbox.floor(n ?? 0);
         const { encryption, me } = this.client;
         if (encrypt) await encryption.enable(c);
-        else if (encrypt === undefined)
+        else if (encrypt === undefined && settings?.join !== 'open')
             await encryption.applyPolicy(c, new Set([me, ...users]).size);
         return c;
+    }
+
+    /**
+     * The settings of a public or a private channel, as far as the server has them.
+     * @param {boolean} open
+     * @returns {Settings}
+     */
+    channelSettings(open) {
+        const recent = this.client.feat.has('chat.archive');
+        return {
+            history: 'all',
+            ...(open && { join: 'open' }),
+            ...(recent && { add: 'members' }),
+            ...(recent && open && { preview: 'open' }),
+        };
     }
 
     /** @param {string} c @param {string} user @param {{shareHistory?: boolean}} [options] - if it is encrypted */
@@ -88,24 +119,54 @@ export class Groups {
         return this.change('chat.owner', c, { user });
     }
 
-    /** @param {string} c @param {string} title */
-    rename(c, title) {
-        return this.change('chat.set', c, { title });
+    /** @param {string} c @param {string} title @param {{unique?: boolean}} [options] - as for make */
+    rename(c, title, { unique } = {}) {
+        return this.change('chat.set', c, { title, unique });
+    }
+
+    /** @param {string} c @param {string} topic - empty: remove it */
+    setTopic(c, topic) {
+        return this.change('chat.set', c, { topic });
+    }
+
+    /** Make a group read-only, and hide it from `find`. @param {string} c */
+    archive(c) {
+        return this.change('chat.archive', c, {});
+    }
+
+    /** @param {string} c */
+    unarchive(c) {
+        return this.change('chat.unarchive', c, {});
+    }
+
+    /** Delete a group with all its messages, for good. @param {string} c */
+    async delete(c) {
+        await this.client.session.request('chat.delete', { c });
     }
 
     /**
-     * Change one setting. The server takes all at once, so somebody else's change between our reading
-     * and writing makes us begin anew.
+     * Change one setting.
      * @param {string} c
      * @param {keyof Settings} name
      * @param {string | number | undefined} value - undefined: as if it was never set
      */
-    async set(c, name, value) {
+    set(c, name, value) {
+        return this.update(c, { [name]: value });
+    }
+
+    /**
+     * Change some settings. The server replaces all of them at once, so this starts again if somebody
+     * else changes the group in between.
+     * @param {string} c
+     * @param {Settings} changes
+     * @param {{unique?: boolean}} [options] - as for make
+     */
+    async update(c, changes, { unique } = {}) {
         for (let tries = 1; ; tries++) {
             const { settings, ver } = await this.client.session.request('chat.get', { c });
-            const wanted = { ...settings, [name]: value };
+            const wanted = { ...settings, ...changes };
             try {
-                return await this.change('chat.set', c, { settings: wanted, if_ver: ver });
+                return await this.change('chat.set', c, { settings: wanted, if_ver: ver, unique });
             } catch (/** @type {any} */ refusal) {
                 if (refusal.t !== 'VER' || tries === 3) throw refusal;
             }
@@ -125,6 +186,17 @@ export class Groups {
      */
     async find(q, limit) {
         return (await this.client.session.request('chat.find', { q, limit })).groups;
+    }
+
+    /**
+     * A page of the open groups, with their details.
+     * @param {string} q - words of their titles; empty: all of them
+     * @param {{from?: string, limit?: number, archived?: boolean}} [options] - from: the `next` of
+     *     the previous page; archived: include archived groups
+     * @returns {Promise<{groups: OpenGroup[], next?: string, more: boolean}>}
+     */
+    browse(q, options) {
+        return this.client.session.request('chat.find', { q, details: true, ...options });
     }
 
     /** What one can write behind a slash there. @param {string} c @returns {Promise<{name: string, help: string}[]>} */
