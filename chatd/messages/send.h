@@ -99,6 +99,7 @@ struct send {
     struct target target;
     struct buf file_tags; /* One slice for each attached file. */
     struct send_reply reply;
+    struct audit *audit; /* An administrator deletes the message of another user. */
 
     struct send_commit commit;
     struct buf answer;

@@ -150,13 +150,18 @@ void rpc_leave_pool(struct rpc *rpc)
 
 int rpc_audit(struct rpc *rpc, struct slice on, struct slice how)
 {
+    return rpc_audit_as(rpc, rpc->op->name, on, how);
+}
+
+int rpc_audit_as(struct rpc *rpc, const char *action, struct slice on, struct slice how)
+{
     struct rpc_impl *impl = rpc_impl(rpc);
     char from[SOCK_HOST_BYTES];
     CHECK(impl->audit == NULL);
     sock_host_text(rpc->address, from);
     impl->audit = audit_make(&(struct audit_act){.by = rpc->user,
                                                  .from = slice_str(from),
-                                                 .what = slice_str(rpc->op->name),
+                                                 .what = slice_str(action),
                                                  .on = on,
                                                  .how = how});
     audit_begin(impl->audit, rpc->task->client, task_wake, rpc->task);

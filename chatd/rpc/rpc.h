@@ -102,6 +102,8 @@ void rpc_leave_pool(struct rpc *rpc); /* Give up the place in the row's pool ear
 /* Record in the audit log what the user is about to do, and wait for that. On an error, do not do
  * it. The handler's result completes the record. on: a user or a chat; how: in words. */
 MUST_CHECK int rpc_audit(struct rpc *rpc, struct slice on, struct slice how);
+/* The same, under another action than the operation's name. */
+MUST_CHECK int rpc_audit_as(struct rpc *rpc, const char *action, struct slice on, struct slice how);
 void rpc_audit_end(struct rpc *rpc, int err); /* Complete the record with another result. */
 
 /* On a route: the handler sends its own response, to the request that this returns. */
