@@ -19,6 +19,7 @@ import { Uploads } from './files/uploads.js';
 import { Drafts } from './storage/drafts.js';
 import { Account } from './users/account.js';
 import { Blocks } from './users/blocks.js';
+import { Organization } from './users/org.js';
 import { People } from './users/people.js';
 import { Reports } from './users/reports.js';
 
@@ -69,6 +70,7 @@ export class Client {
         });
         this.encryption = new Encryption(this);
         this.people = new People(this);
+        this.org = new Organization(this);
         this.groups = new Groups(this);
         this.account = new Account(this);
         this.blocks = new Blocks(this);
@@ -205,6 +207,7 @@ export class Client {
         this.titles.ask();
         this.people.changedMine(); // Perhaps, while we were away.
         this.people.ask();
+        this.org.load();
         this.account.ask();
         this.blocks.load();
         this.reports.load();

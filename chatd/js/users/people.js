@@ -13,13 +13,18 @@ const SAVED_MAX = 300;
 const OLD_MS = 60 * 60000;
 const FRESH_MS = 60000; // Who is looked at closely is asked for again after this time.
 const SAVE_MS = 2000;
+const PAGE = 50;
 const PAGES_MAX = 5; // Of one search: where people see few others, pages may be short.
 
 /**
  * @typedef {object} Profile
  * @property {string} name - what to call them; their id when they gave no name
  * @property {string} status
- * @property {string} picture - an https address, or ''
+ * @property {string} title - their job title, or ''
+ * @property {string} picture - the photo to show: `photo`, or else `avatar`
+ * @property {string} photo - the URL path of their uploaded photo, or ''
+ * @property {string} avatar - the https URL of a photo on another server, or ''
+ * @property {boolean} [deactivated]
  * @property {string} zone - a time zone, or ''
  * @property {number} quiet - do not disturb until then; 0: it was never said
  * @property {number} ver - its version; 0: nothing was ever told
@@ -174,11 +179,7 @@ export class People {
         );
         const rows = told
             .slice(-SAVED_MAX)
-            .map(([user, { name, picture, status, zone, ver, at }]) => [
-                user,
-                { name, avatar: picture, status, tz: zone, ver },
-                at,
-            ]);
+            .map(([user, profile]) => [user, fieldsOf(profile), profile.at]);
         this.client.store.set('people', rows);
     }
 
@@ -189,9 +190,18 @@ export class People {
      * @returns {Promise<{user: string, name: string}[]>}
      */
     async find(q, limit) {
+        return (await this.page(q, undefined, limit)).users;
+    }
+
+    /**
+     * One page of the directory, sorted by name. Pass `next`, if there is one, to get the next page.
+     * @param {string} q - words of the name; '' lists everybody
+     * @param {string} [from]
+     * @returns {Promise<{users: {user: string, name: string}[], next?: string}>}
+     */
+    async page(q, from = undefined, limit = PAGE) {
         /** @type {{user: string, name: string}[]} */
         const found = [];
-        let from;
         for (let pages = 0; pages < PAGES_MAX; pages++) {
             const fields = { q, from, limit: limit - found.length };
             const { users, next, more } = await this.client.session.request('user.find', fields);
@@ -201,10 +211,10 @@ export class People {
                     name: oneLine(name) || u,
                 })),
             );
+            from = more ? next : undefined;
             if (!more || found.length === limit) break;
-            from = next;
         }
-        return found;
+        return { users: found, next: from };
     }
 
     /** Whether all of them told something of themselves, as everybody with an account did.
@@ -217,29 +227,52 @@ export class People {
 
     /**
      * Tell others about me; what is not given stays.
-     * @param {{name?: string, status?: string, avatar?: string, tz?: string, dnd?: number}} fields
+     * @param {{name?: string, title?: string, status?: string, avatar?: string, tz?: string, dnd?: number}} fields
      */
     async setMine(fields) {
         const { me, session } = this.client;
         const { ver } = await session.request('me.set', fields);
-        const { name, status, picture, zone, quiet } = this.of(me);
-        const before = { name, status, avatar: picture, tz: zone, dnd: quiet };
-        this.learn(me, { ...before, ...fields, ver });
+        const before = this.of(me);
+        this.learn(me, { ...fieldsOf(before), dnd: before.quiet, ...fields, ver });
+    }
+
+    /** @param {string} data - a small PNG, JPEG or WebP image in base64; '' removes the photo */
+    async setPhoto(data) {
+        const { me, session } = this.client;
+        const { photo, ver } = await session.request('me.photo', { data });
+        const before = this.of(me);
+        this.learn(me, { ...fieldsOf(before), dnd: before.quiet, photo, ver });
     }
 }
 
+/** @param {unknown} path @returns {string} the path if it is that of an uploaded photo, or '' */
+export const photoPath = (path) =>
+    typeof path === 'string' && /^\/v1\/photo\/[\w-]+$/.test(path) ? path : '';
+
+/** The inverse of profileOf, for the fields that are worth saving. @param {Profile} profile */
+function fieldsOf({ name, title, status, photo, avatar, zone, ver, deactivated }) {
+    return { name, title, status, photo, avatar, tz: zone, ver, deactivated };
+}
+
 /** @param {string} user @param {any} fields @param {number} at @returns {Profile} */
-function profileOf(user, { name, status, avatar, tz, dnd, ver, suspended }, at) {
-    const picture = typeof avatar === 'string' && avatar.startsWith('https://') ? avatar : '';
+function profileOf(user, fields, at) {
+    const { name, title, status, tz, dnd, ver, suspended, deactivated } = fields;
+    const photo = photoPath(fields.photo);
+    const linked = typeof fields.avatar === 'string' && fields.avatar.startsWith('https://');
+    const avatar = linked ? fields.avatar : '';
     const zone = typeof tz === 'string' ? tz : '';
     return {
         name: oneLine(name) || user,
         status: oneLine(status),
-        picture,
+        title: oneLine(title),
+        picture: photo || avatar,
+        photo,
+        avatar,
         zone,
         quiet: Number(dnd) || 0,
         ver: Number(ver) || 0,
         ...(suspended ? { suspended } : {}),
+        ...(deactivated ? { deactivated } : {}),
         at,
     };
 }

@@ -1,0 +1,50 @@
+/* org.js -- the organization's name, logo and default channels. They are read once per connection,
+ * and saved so that a reload shows them at once. */
+
+import { oneLine, photoPath } from './people.js';
+
+export class Organization {
+    /** @param {import('../client.js').Client} client */
+    constructor(client) {
+        this.client = client;
+        this.name = '';
+        this.logo = ''; // A URL path.
+        this.sample = false; // The cluster has the sample data of `parley dev --demo`.
+        /** @type {string[]} The groups that new members join. */
+        this.channels = [];
+        this.take(client.store.get('org') ?? {});
+    }
+
+    get editable() {
+        return this.client.rank === 'admin' && this.client.feat.has('org.set');
+    }
+
+    async load() {
+        if (!this.client.feat.has('org.get')) return;
+        const profile = await this.client.session.request('org.get', {}).catch(() => null);
+        if (profile !== null) this.learn(profile); // Otherwise the next connection tries again.
+    }
+
+    /**
+     * Changes the given fields. `logo` is a small PNG, JPEG or WebP image in base64.
+     * @param {{name?: string, logo?: string, channels?: string[]}} fields
+     */
+    async set(fields) {
+        this.learn(await this.client.session.request('org.set', fields));
+    }
+
+    /** @param {object} profile - as `org.get` returns it */
+    learn(profile) {
+        this.take(profile);
+        this.client.store.set('org', profile);
+        this.client.emit('people');
+    }
+
+    /** @param {Record<string, any>} profile */
+    take({ name, logo, sample, channels }) {
+        this.name = oneLine(name);
+        this.logo = photoPath(logo);
+        this.sample = sample === true;
+        this.channels = Array.isArray(channels) ? channels : [];
+    }
+}
