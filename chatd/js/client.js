@@ -134,7 +134,10 @@ export class Client {
         this.inbox = inbox;
         this.epochs.set(this.dev, list.epoch);
         this.feat = new Set(list.feat);
-        for (const [c, title] of list.titles) this.titles.known.set(c, title);
+        for (const [c, title, kind] of list.titles) {
+            this.titles.known.set(c, title);
+            if (kind) this.titles.kinds.set(c, kind);
+        }
         this.emit('inbox');
     }
 

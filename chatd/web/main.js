@@ -58,8 +58,8 @@ async function run(user, chat) {
     window.addEventListener('pageshow', (event) => event.persisted && location.reload());
     await client.ready(); // The first drawing has it.
     const signOut = leaving(client, login, tab, logOutSteps(client, storeName));
-    const app = new App(client, { chat, login, signOut });
     const place = login.takePlace();
+    const app = new App(client, { chat: chat ?? place?.c, login, signOut });
     if (place) app.goTo(place);
     client.start();
     client.encryption.start();

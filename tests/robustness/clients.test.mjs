@@ -14,7 +14,7 @@ import { Client } from '../../chatd/js/client.js';
 import { Parley } from '../../chatd/js/parley.js';
 import { Memory, Store } from '../../chatd/js/storage/store.js';
 import { PARLEY } from '../web/lib/cluster.mjs';
-import { PATIENCE_MS, startBrowser, until } from '../web/lib/pages.mjs';
+import { PATIENCE_MS, searchFor, startBrowser, until } from '../web/lib/pages.mjs';
 import { PushService } from '../web/lib/push_service.mjs';
 import { eventually, program, run, Site } from '../web/lib/push_site.mjs';
 import { attempt, inBatches, LAST_TEXT, openLanes } from './corpus.mjs';
@@ -96,16 +96,16 @@ async function expectChat({ c, name, messages }) {
     return messages.filter(({ th }) => th === undefined).length;
 }
 
-async function expectChatDialog(item, { name }) {
+async function expectPanel(item, { name }) {
     await reader.click('.thread .bar [aria-label="More"]');
     await reader.click('[role=menuitem]', item);
-    await reader.expectDialog(name);
+    await reader.expectList(name, '.panel');
 }
 
 /* Opens what else shows the lane's events. */
 const LOOKS = {
-    files: (lane) => expectChatDialog('Photos and files', lane),
-    pins: (lane) => expectChatDialog('Pinned messages', lane),
+    files: (lane) => expectPanel('Photos and files', lane),
+    pins: (lane) => expectPanel('Pinned messages', lane),
     details: () => reader.click('.thread .bar [aria-label="Members"]'),
     person: () => reader.click('.thread .bar [aria-label="User profile"]'),
     async thread({ name, accepted }) {
@@ -133,15 +133,16 @@ test('reports, followed threads and search results are listed', async () => {
             .reduce((sum, { accepted }) => sum + accepted, 0);
     await reader.click('button.notice', 'reported message');
     assert.equal(await reader.expectDialog('reports'), acceptedOf('report', 'reported'));
-    await reader.click('button.place', 'Threads');
-    assert.equal(await reader.expectDialog('threads'), acceptedOf('thread root'));
+    await reader.click('a.place', 'Threads');
+    assert.equal(await reader.expectList('threads', '.page'), acceptedOf('thread root'));
     for (const words of ['needle', 'a', 'http', 'script']) {
         const find = () => site.person('reader').ask('find', { q: words });
         await eventually(words, async () => (await find()).hits.length > 0);
-        await reader.page.locator('.list input[type=search]').fill(words);
-        await reader.page.locator('.found .member').first().waitFor();
+        const box = await searchFor(reader.page, words);
+        await reader.page.locator('.found .entry').first().waitFor();
         await reader.expectIntact(`search for ${words}`);
-        await reader.page.locator('.list input[type=search]').fill('');
+        await box.fill('');
+        await reader.page.locator('.found').waitFor({ state: 'detached' });
     }
 });
 
@@ -259,7 +260,7 @@ test('a message that fails to render spoils only its row, and can be reported an
         prepare: injectFault,
     });
     await member.say('d/member/moderator', 'faulty');
-    await page.locator('.chat-preview', { hasText: UNSHOWABLE }).waitFor();
+    await page.locator('.chat-preview', { hasText: UNSHOWABLE }).waitFor({ state: 'attached' });
     await page.locator(`[data-chat="${c}"]`).click();
     const row = page.locator('.thread .row.msg', { hasText: UNSHOWABLE });
     await row.waitFor();

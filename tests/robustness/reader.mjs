@@ -76,21 +76,28 @@ export class Reader {
         return this.click(`[data-chat="${c}"]`);
     }
 
-    /* Waits until the open dialog has loaded its list, checks it, and closes it. */
-    async expectDialog(what) {
-        await this.until(what, () => {
-            const dialog = document.querySelector('dialog[open]');
-            const loaded = dialog && !dialog.textContent.includes('Loading\u2026');
-            const more = [...(dialog?.querySelectorAll('button.link:not([hidden])') ?? [])].find(
-                ({ textContent }) => textContent === 'Show older',
+    /* Waits until an element has loaded all pages of its list, checks it, and counts its rows. */
+    async expectList(what, selector) {
+        const check = (within) => {
+            const box = document.querySelector(`${within}:not([hidden])`);
+            const loaded = box && !box.textContent.includes('Loading\u2026');
+            const more = [...(box?.querySelectorAll('button:not([hidden])') ?? [])].find(
+                ({ textContent }) => /^\s*Show (older|more)\s*$/.test(textContent),
             );
-            const lines = dialog?.querySelectorAll('li, .media-cell').length;
-            if (loaded && more && more.asked !== lines) more.click();
+            // A Pager ignores clicks while it loads, but the dialogs do not.
+            const lines = box?.querySelectorAll('li, .media-cell').length;
+            if (loaded && more && (more.asked !== lines || more.closest('.pager'))) more.click();
             if (loaded && more) more.asked = lines;
-            return Boolean(loaded && !more) || dialog?.textContent.slice(0, 200);
-        });
+            return Boolean(loaded && !more) || box?.textContent.slice(0, 200);
+        };
+        await this.until(what, check, selector);
         await this.expectIntact(what);
-        const lines = await this.page.locator('dialog[open] li').count();
+        return this.page.locator(`${selector} li`).count();
+    }
+
+    /* Does the same for the open dialog, and closes it. */
+    async expectDialog(what) {
+        const lines = await this.expectList(what, 'dialog[open]');
         await this.page.evaluate(() => document.querySelector('dialog[open]').close());
         return lines;
     }

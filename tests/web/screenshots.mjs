@@ -8,7 +8,7 @@ import path from 'node:path';
 import { SCENES, Stage } from './lib/scenes.mjs';
 
 const [folder = '/tmp/parley-screenshots', pattern = ''] = process.argv.slice(2);
-const WIDTHS = [1280, 390];
+const WIDTHS = [1440, 390];
 const SCHEMES = /** @type {const} */ (['light', 'dark']);
 
 async function shoot(stage, scene, width) {

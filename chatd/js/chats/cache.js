@@ -170,7 +170,9 @@ function listOf({ epoch, inbox, titles, feat }) {
         epoch,
         iv: rows.length > LIST_MAX ? undefined : inbox.iv,
         chats,
-        titles: chats.filter(({ c }) => !isDirect(c)).map(({ c }) => [c, titles.seen(c)]),
+        titles: chats
+            .filter(({ c }) => !isDirect(c))
+            .map(({ c }) => [c, titles.seen(c), titles.kind(c)]),
         feat: [...feat],
     };
 }

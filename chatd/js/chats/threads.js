@@ -136,12 +136,19 @@ export class Threads {
      * What a message says now, and in which thread, if in one; null: I cannot read it.
      * @param {string} c
      * @param {number} s
-     * @returns {Promise<{b?: object, th?: number, media?: object[]} | null>}
+     * @returns {Promise<{u: string, ts: number, b?: object, th?: number, media?: object[]} | null>}
      */
     async message(c, s) {
-        const page = { c, from: s, limit: 1, fold: true };
+        const fields = this.client.conversations.get(c)?.readFields;
+        const page = { c, ...fields, from: s, limit: 1, fold: true };
         const [ev] = (await this.client.session.request('hist', page)).ev;
         if (ev?.s !== s) return null;
-        return { th: ev.th, b: ev.x ? undefined : (ev.e?.b ?? ev.b), media: ev.media };
+        return {
+            u: ev.u,
+            ts: ev.at ?? ev.ts,
+            th: ev.th,
+            b: ev.x ? undefined : (ev.e?.b ?? ev.b),
+            media: ev.media,
+        };
     }
 }

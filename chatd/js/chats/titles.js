@@ -2,6 +2,18 @@
 
 import { t } from '../base/translate.js';
 
+/**
+ * @typedef {object} Kind - what lists need to know about a group besides its title
+ * @property {boolean} [open] - anyone can join
+ * @property {string[]} [users] - the members of a group without a title, which is a group direct message
+ */
+
+/** @param {{settings?: {join?: string}, users?: string[]}} info @returns {Kind} */
+const kindOf = ({ settings, users }) => ({
+    ...(settings?.join === 'open' && { open: true }),
+    ...(users && { users }),
+});
+
 const AT_ONCE = 16; // Questions without an answer.
 
 export class Titles {
@@ -10,6 +22,8 @@ export class Titles {
         this.client = client;
         /** @type {Map<string, string>} */
         this.known = new Map();
+        /** @type {Map<string, Kind>} */
+        this.kinds = new Map();
         /** @type {Set<string>} */
         this.asked = new Set();
         /** @type {Set<string>} */
@@ -22,15 +36,29 @@ export class Titles {
         return this.client.conversations.get(c)?.info?.title ?? this.known.get(c);
     }
 
-    /** The name of a group; null while it is being asked for. @param {string} c */
+    /** As far as it is known. @param {string} c @returns {Kind | undefined} */
+    kind(c) {
+        const info = this.client.conversations.get(c)?.info;
+        return info ? kindOf(info) : this.kinds.get(c);
+    }
+
+    /** Requests a group's title and kind, unless they are up to date. @param {string} c */
+    want(c) {
+        if (this.asked.has(c) || this.client.conversations.get(c)?.info) return;
+        this.asked.add(c);
+        this.queue.add(c);
+        this.ask();
+    }
+
+    /** The name of a group, or of its other members; null while it is being asked for. @param {string} c */
     of(c) {
-        if (!this.client.conversations.get(c)?.info && !this.asked.has(c)) {
-            this.asked.add(c);
-            this.queue.add(c);
-            this.ask();
-        }
+        this.want(c);
         const title = this.seen(c);
-        return title === undefined ? null : title || t('Group');
+        if (title !== '') return title ?? null;
+        const { me, people } = this.client;
+        const others = (this.kind(c)?.users ?? []).filter((user) => user !== me);
+        const names = others.map((user) => people.name(user));
+        return names.sort().join(', ') || t('Group');
     }
 
     /** It may have another name by now: ask again when it is shown. @param {string} c */
@@ -51,8 +79,12 @@ export class Titles {
     async askOne(c) {
         this.open++;
         try {
-            const { title = '' } = await this.client.session.request('chat.get', { c });
-            this.known.set(c, title);
+            const { session, inbox, feat } = this.client;
+            // A search also finds messages in open groups that the user has not joined.
+            const preview = !inbox.rows.has(c) && feat.has('chat.archive');
+            const info = await session.request('chat.get', preview ? { c, preview } : { c });
+            this.known.set(c, info.title ?? '');
+            this.kinds.set(c, kindOf(info));
             this.client.emit('inbox');
         } catch {
             this.asked.delete(c);

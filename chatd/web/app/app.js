@@ -1,7 +1,9 @@
 /* app.js -- the layout: list of chats, the open chat, its details; which chat is shown.
  *
  * Views draw themselves from the client when told to; changes are gathered and drawn once a frame.
- * The open chat is in the browser's history, so that Back on a phone leads to the list. */
+ * The address and the browser's history follow the open chat or page: see navigation.js. */
+
+import { html } from 'lit-html';
 
 import { isDirect, peerOf } from '../../js/base/ids.js';
 import { overView } from '../auth/signin.js';
@@ -23,15 +25,23 @@ import { Attention } from '../notifications/idle.js';
 import { pressed } from '../settings/shortcuts.js';
 import { ListView } from '../sidebar/chat_list.js';
 import { newChatDialog } from '../sidebar/new_chat.js';
+import { badgeOf, isListed } from '../sidebar/sections.js';
 import { RepliesView } from '../threads/replies_view.js';
 import { toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { composes } from '../ui/keyboard.js';
 import { ViewHost } from '../ui/view_host.js';
+import { chatLabel } from '../users/chat_label.js';
+import { Navigation } from './navigation.js';
 import { PAGES } from './pages.js';
 
 const TICK_MS = 1000; // Countdowns, typing that ends, relative times.
+
+const LAST_CHAT = 'last chat';
+
+/* Whether the screen shows one pane at a time, as in layout.css. */
+const isNarrow = () => matchMedia('(max-width: 720px)').matches;
 
 /* A letter that no field takes: whoever types means to say something. */
 function writesNowhere({ key, target, altKey, ctrlKey, metaKey }) {
@@ -54,7 +64,13 @@ export class App {
         this.login = login;
         this.signOut = signOut;
         this.active = null; // The conversation shown.
-        this.detailsShown = false;
+        this.pages = PAGES;
+        this.pageRoute = null; // The open page: {page, params}.
+        this.pageWaits = false; // It is created once the client is connected.
+        this.landing = false; // A chat is opened as soon as it is known which.
+        this.opener = null; // The element that had the focus before the panel opened.
+        // A frame shares its history with the page around it.
+        this.navigation = login && new Navigation(client.me, (route) => this.restore(route));
         this.scheduled = false;
         this.attention = new Attention();
         this.trust = new ChatTrust(this);
@@ -70,15 +86,12 @@ export class App {
         this.meet = new Meet(this);
         this.list = new ListView(this);
         this.thread = new ThreadView(this);
-        this.details = new DetailsView(this);
-        this.person = new PersonView(this);
         this.replies = new RepliesView(this);
         this.live = h('div.unseen', { 'aria-live': 'polite' });
         this.over = h('div');
         this.page = new ViewHost('page', () => this.close());
         this.panel = new ViewHost('panel', () => this.openPanel(null));
-        const { list, thread, page, details, person, replies, panel } = this;
-        const panes = [list, thread, page, details, person, replies, panel];
+        const panes = [this.list, this.thread, this.page, this.replies, this.panel];
         this.root = h('div.app', {}, ...panes.map(({ root }) => root));
         document.body.append(this.call.root, this.root, this.live, this.over);
 
@@ -88,14 +101,16 @@ export class App {
             this.draw();
         });
         window.addEventListener('focus', () => this.draw());
-        window.addEventListener('popstate', (event) => this.show(event.state?.chat ?? null));
         document.addEventListener('keydown', (event) => this.key(event));
         for (const what of ['dragover', 'drop']) window.addEventListener(what, stay);
         setInterval(() => this.tick(), TICK_MS);
         shareLooks(client.store);
 
-        if (chat) this.go(chat);
-        else this.show(history.state?.chat ?? null); // The page was loaded again.
+        /** @type {import('./navigation.js').Route} */
+        const route = chat ? { c: chat } : (this.navigation?.route ?? {});
+        this.landing = Boolean(login) && !route.c && !route.page && !isNarrow();
+        this.navigation?.replace(route);
+        this.restore(route);
     }
 
     tick() {
@@ -197,27 +212,34 @@ export class App {
 
     draw() {
         const { session } = this.client;
+        if (this.landing && this.land()) return;
+        if (this.pageWaits && session.online && !this.createPage()) return;
         this.root.classList.toggle('has-chat', this.active !== null || this.page.view !== null);
+        this.root.classList.toggle('has-details', this.hasPanel);
         this.thread.root.hidden = this.page.view !== null;
-        const { replies } = this.replies;
-        const beside = this.detailsShown || replies !== null;
-        this.root.classList.toggle('has-details', beside || this.panel.view !== null);
-        this.root.classList.toggle('has-replies', replies !== null);
         this.trust.update(this.active);
         this.call.draw();
         this.meet.draw();
         this.thread.draw();
         this.readWhatIsSeen();
         this.list.draw();
-        this.details.draw();
-        this.person.draw();
         this.replies.draw();
         this.page.draw();
         this.panel.draw();
-        const unread = this.client.inbox.unread(this.client.now());
-        document.title = unread > 0 ? `(${unread > 99 ? '99+' : unread}) Parley` : 'Parley';
+        this.drawTitle();
         this.root.inert = session.state === 'over';
         arrange(this.over, session.state === 'over' ? [this.overNow(session.why)] : []);
+    }
+
+    /* For example "(2) #general - Acme". Only mentions and direct messages count. */
+    drawTitle() {
+        const { client, active, page } = this;
+        let count = 0;
+        for (const row of client.inbox.rows.values()) if (isListed(row)) count += badgeOf(client, row);
+        const place = active ? chatLabel(client, active.c) : page.view?.title;
+        const name = [place, client.org?.name || 'Parley'].filter(Boolean).join(' - ');
+        const title = count > 0 ? `(${count > 99 ? '99+' : count}) ${name}` : name;
+        if (document.title !== title) document.title = title;
     }
 
     overNow(why) {
@@ -235,20 +257,50 @@ export class App {
             this.client.read(this.active.c, this.thread.seen, { badgeOnly: !this.trust.readable });
     }
 
-    /* Open chat c, with a place in the history. */
-    go(c) {
-        if (this.client.inbox.rows.get(c)?.unseen) this.client.readAll(c);
-        if (this.active?.c === c) {
-            this.thread.focus();
-            return;
-        }
-        this.remember(c);
-        this.show(c);
+    get hasPanel() {
+        return this.replies.replies !== null || this.panel.view !== null;
     }
 
-    remember(c) {
-        if (history.state?.chat) history.replaceState({ chat: c }, '');
-        else history.pushState({ chat: c }, '');
+    /* What is on the screen, as a Route of navigation.js. */
+    get route() {
+        if (this.pageRoute) return this.pageRoute;
+        return this.active ? { c: this.active.c, th: this.replies.replies?.root } : {};
+    }
+
+    /** Shows a route without adding to the history. @param {import('./navigation.js').Route} route */
+    restore({ c = null, th = 0, page, params = {} }) {
+        if (page) {
+            this.showPage(page, params);
+            return;
+        }
+        if (c !== (this.active?.c ?? null) || c === null) this.show(c);
+        if (th !== (this.replies.replies?.root ?? 0) || this.panel.view) this.showPanel(th, null);
+    }
+
+    /* The chat that was open last, or else a default channel. Hidden chats and `except` are skipped. */
+    homeChat(except) {
+        const { store, org, inbox } = this.client;
+        const listed = (c) => c !== except && inbox.rows.has(c) && isListed(inbox.rows.get(c));
+        return [store.get(LAST_CHAT), ...(org?.channels ?? [])].find(listed);
+    }
+
+    /* Returns whether there was a chat to start in. */
+    land() {
+        const c = this.homeChat();
+        if (!c) return false;
+        this.show(c);
+        this.navigation.replace({ c });
+        return true;
+    }
+
+    /* Open chat c, with a place in the history. */
+    go(c) {
+        const opens = this.active?.c !== c;
+        if (opens) this.navigation?.push({ c });
+        else this.navigation?.replace(this.route); // A pasted link has emptied the address.
+        if (opens) this.show(c);
+        else this.thread.focus();
+        if (this.client.inbox.rows.get(c)?.unseen) this.client.readAll(c);
     }
 
     /** Open a message. @param {{c: string, s: number, th?: number}} place - th: in whose thread it is */
@@ -263,25 +315,32 @@ export class App {
     }
 
     back() {
-        if (this.panel.view) this.openPanel(null);
-        else if (this.replies.replies) this.openThread(0);
-        else if (this.detailsShown) this.toggleDetails();
+        if (this.hasPanel) this.openPanel(null);
         else this.close();
     }
 
-    /* No chat is shown any more. */
+    /* Leaves the open chat or page: for the list on a phone, and otherwise for another chat. */
     close() {
-        if (history.state?.chat) history.back();
-        else this.show(null);
+        const c = isNarrow() ? undefined : this.homeChat(this.active?.c);
+        if (c) {
+            this.go(c);
+            return;
+        }
+        this.show(null);
+        if (isNarrow()) this.navigation?.up({});
+        else this.navigation?.push({});
     }
 
     show(c) {
         const before = this.active;
-        this.detailsShown = false;
+        this.landing &&= c === null && before === null && this.pageRoute === null;
+        this.pageRoute = null;
+        this.pageWaits = false;
         this.page.show(null);
         this.panel.show(null);
         if (before) before.reading = false;
         this.active = c === null ? null : this.client.open(c);
+        if (c !== null) this.client.store.set(LAST_CHAT, c);
         this.thread.show(this.active);
         this.replies.show(0);
         this.draw();
@@ -290,51 +349,85 @@ export class App {
     }
 
     toggleDetails() {
-        this.detailsShown = !this.detailsShown;
-        this.panel.show(null);
-        this.replies.show(0);
-        this.active?.refreshInfo();
-        this.draw();
-        const pane = isDirect(this.active.c) ? this.person : this.details;
-        if (this.detailsShown) pane.focus();
-        else this.thread.focus();
+        const Details = isDirect(this.active.c) ? PersonView : DetailsView;
+        this.active.refreshInfo();
+        this.openPanel(this.panel.view instanceof Details ? null : new Details(this, this.active));
     }
 
     /** Show the thread of a message of the open chat, beside it. @param {number} root - 0: none */
     openThread(root) {
-        this.detailsShown = false;
-        this.panel.show(null);
-        this.replies.show(root);
-        this.draw();
-        if (root > 0) this.replies.focus();
-        else this.thread.focus();
+        this.changePanel(root, null);
     }
 
     /** Shows a view in the side panel. @param {import('../ui/view_host.js').View | null} view - null closes it */
     openPanel(view) {
-        this.detailsShown = false;
-        this.replies.show(0);
+        this.changePanel(0, view);
+    }
+
+    /* On a phone a panel covers the chat, so it has a history entry of its own and Back closes it. */
+    changePanel(th, view) {
+        const had = this.hasPanel;
+        this.showPanel(th, view);
+        if (!isNarrow() || had === this.hasPanel) this.navigation?.replace(this.route);
+        else if (had) this.navigation?.up(this.route);
+        else this.navigation?.push(this.route);
+    }
+
+    showPanel(th, view) {
+        const { opener } = this;
+        this.opener = view && /** @type {HTMLElement} */ (document.activeElement);
+        this.replies.show(th);
         this.panel.show(view);
         this.draw();
-        if (view) this.panel.focus();
+        if (th > 0) this.replies.focus();
+        else if (view) this.panel.focus();
+        else if (opener?.isConnected && opener !== document.body) opener.focus();
         else this.thread.focus();
     }
 
-    /** Shows a page of pages.js in place of the chat. @param {string} name @param {Record<string, string>} params */
-    openPage(name, params = {}) {
+    /** Shows a page of pages.js in place of the chat. @param {string} page @param {Record<string, string>} params */
+    openPage(page, params = {}) {
+        if (this.pageRoute?.page === page) this.navigation?.replace({ page, params });
+        else this.navigation?.push({ page, params });
+        this.showPage(page, params);
+    }
+
+    showPage(page, params) {
+        this.landing = false;
         this.show(null);
-        this.page.show(PAGES[name].create(this, params));
+        this.pageRoute = { page, params };
+        this.pageWaits = true;
+        const waiting = () => html`<p class="list-note">${t('Connecting\u2026')}</p>`;
+        this.page.show({ title: 'Parley', render: waiting });
         this.draw();
+    }
+
+    /* Returns false, and leaves, if the address names no page that this user has. */
+    createPage() {
+        const { page, params } = this.pageRoute;
+        this.pageWaits = false;
+        if (!Object.hasOwn(PAGES, page) || PAGES[page].available?.(this.client) === false) {
+            this.navigation?.replace({});
+            this.show(null);
+            return false;
+        }
+        this.page.show(PAGES[page].create(this, params));
+        this.root.classList.add('has-chat'); // Only a visible page can take the focus.
+        this.page.draw();
         this.page.focus();
+        return true;
     }
 
     /** Records the open page's state in the address. @param {Record<string, string>} params */
     setPageParams(params) {
-        this.pageParams = params;
+        if (!this.pageRoute) return;
+        this.pageRoute = { ...this.pageRoute, params };
+        this.navigation?.replace(this.pageRoute);
     }
 
-    newChat() {
-        newChatDialog(this.client, (c) => this.go(c));
+    /** @param {'direct' | 'channel'} kind */
+    newChat(kind = 'direct') {
+        newChatDialog(this.client, (c) => this.go(c), kind);
     }
 
     key(event) {
@@ -345,7 +438,9 @@ export class App {
         if (writesNowhere(event) && this.active) pane.focus(); // The letter arrives there.
         if (key !== 'Escape' || target.value) return; // What one writes stays open.
         event.preventDefault();
-        this.back();
+        if (this.hasPanel || this.pageRoute || isNarrow()) this.back();
+        else if (this.client.inbox.rows.has(this.active?.c) && this.trust.readable)
+            this.client.readAll(this.active.c);
     }
 
     /**

@@ -38,8 +38,6 @@ class FramedApp extends App {
         this.show(home);
     }
 
-    remember() {}
-
     close() {
         this.show(this.home);
     }

@@ -1,5 +1,10 @@
 /* pages.js -- the pages that take the place of a chat. The address of one is `#page=NAME&PARAM=...`. */
 
+import { t } from '../i18n/i18n.js';
+import { BrowseView, mayBrowse } from '../search/browse_view.js';
+import { SearchView } from '../search/search_view.js';
+import { ThreadsView } from '../threads/threads_view.js';
+
 /** @import { Client } from '../../js/client.js' */
 /** @import { View } from '../ui/view_host.js' */
 /** @import { App } from './app.js' */
@@ -14,4 +19,16 @@
  */
 
 /** @type {Record<string, Page>} */
-export const PAGES = {};
+export const PAGES = {
+    threads: {
+        create: (app) => new ThreadsView(app),
+        available: ({ feat }) => feat.has('threads'),
+        link: { icon: 'thread', label: () => t('Threads'), count: ({ threads }) => threads.unread },
+    },
+    channels: {
+        create: (app, params) => new BrowseView(app, params),
+        available: mayBrowse,
+        link: { icon: 'compass', label: () => t('Channels') },
+    },
+    search: { create: (app, params) => new SearchView(app, params) },
+};

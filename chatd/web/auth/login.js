@@ -18,6 +18,7 @@ export class Login {
      * one that asks something stays with the tab until it is answered, however often that loads. */
     takeLink(location, history) {
         const link = readFragment(location.hash);
+        if (link?.place && history.state?.route) return null; // The app wrote this address.
         if (link) history.replaceState(history.state, '', location.pathname + location.search);
         if (link?.join) this.takeInvitation(link.join);
         if (link?.reset) this.tab.set('reset', link.reset);

@@ -3,14 +3,13 @@
 
 import { exportChat } from '../encryption/chat_export.js';
 import { mayTurnOn, turnOnFromMenu } from '../encryption/chat_switch.js';
-import { filesDialog } from '../files/files_dialog.js';
+import { FilesView } from '../files/files_view.js';
 import { t } from '../i18n/i18n.js';
-import { searchDialog } from '../search/search.js';
-import { toast } from '../ui/dialogs.js';
+import { attempt, textDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
 import { pauses } from '../ui/time.js';
-import { pinsDialog } from './pins.js';
+import { PinsView } from './pins.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { InboxRow } from '../../js/base/types.js' */
@@ -38,8 +37,17 @@ export function chatMenu(app, c, event) {
         client.readAll(c);
         client.threads.readAll(c).catch((/** @type {unknown} */ refusal) => toast(whyNot(refusal)));
     };
+    /** @param {typeof PinsView | typeof FilesView} View */
+    const panel = (View) => () => {
+        if (app.active?.c !== c) app.go(c);
+        app.openPanel(new View(app));
+    };
     showMenu(client.title(c) ?? t('Chat'), event, [
         { label: row.pin ? t('Unpin') : t('Pin to top'), act: set({ pin: !row.pin }) },
+        client.prefs?.available && {
+            label: t('Move to section\u2026'),
+            act: (chosen) => moveMenu(client, row, chosen),
+        },
         muted
             ? { label: t('Unmute'), act: set({ mute: false }) }
             : { label: t('Mute\u2026'), act: (chosen) => muteMenu(client, c, chosen) },
@@ -55,19 +63,38 @@ export function chatMenu(app, c, event) {
             ? { label: t('Mark as read'), act: readAll }
             : { label: t('Mark as unread'), act: away({ unseen: true }) },
         ...(client.feat.has('find') || encrypted
-            ? [{ label: t('Search in this chat'), act: () => searchDialog(app, c) }]
+            ? [{ label: t('Search in this chat'), act: () => app.openPage('search', { c }) }]
             : []),
-        ...(client.feat.has('pins')
-            ? [{ label: t('Pinned messages'), act: () => pinsDialog(app, c) }]
-            : []),
-        ...(client.uploads.able
-            ? [{ label: t('Photos and files'), act: () => filesDialog(app, c) }]
-            : []),
+        ...(client.feat.has('pins') ? [{ label: t('Pinned messages'), act: panel(PinsView) }] : []),
+        ...(client.uploads.able ? [{ label: t('Photos and files'), act: panel(FilesView) }] : []),
         ...(encrypted ? [{ label: t('Export chat\u2026'), act: () => exportChat(app, c) }] : []),
         ...(mayTurnOn(app, c)
             ? [{ label: t('Turn on encryption\u2026'), act: () => turnOnFromMenu(app) }]
             : []),
         { label: t('Hide until the next message'), act: away({ hide: true }) },
+    ]);
+}
+
+/** Asks for a name. Resolves to the new section's id, or to null. @param {Client} client */
+export async function addSection(client) {
+    const name = await textDialog(t('Section name'), '', t('Create'));
+    return name === null ? null : client.prefs.addSection(name);
+}
+
+/** @param {Client} client @param {{c: string, section?: number}} row @param {Event} event */
+function moveMenu(client, { c, section: now }, event) {
+    /** @param {number | null} section */
+    const move = async (section) => {
+        if (section !== null) await change(client, c, { section, pin: false });
+    };
+    const { sections } = client.prefs;
+    showMenu(t('Move to section\u2026'), event, [
+        ...sections.map(({ id, name }) => id !== now && { label: name, act: () => move(id) }),
+        sections.some(({ id }) => id === now) && {
+            label: t('Remove from section'),
+            act: () => move(0),
+        },
+        { label: t('Create a section\u2026'), act: () => attempt(addSection(client).then(move)) },
     ]);
 }
 

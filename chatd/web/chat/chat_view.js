@@ -1,19 +1,18 @@
 /* chat_view.js -- the open chat: its head, its messages, the way back to the latest, the composer. */
 
-import { isDirect, peerOf } from '../../js/base/ids.js';
-import { callMenu } from '../calls/call_view.js';
-import { Composer, whyClosed } from '../composer/composer.js';
+import { render } from 'lit-html';
+
+import { isDirect } from '../../js/base/ids.js';
+import { Composer } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
 import { MessagesView } from '../messages/message_list.js';
 import { rowsOf } from '../messages/rows.js';
-import { avatar } from '../ui/avatar.js';
-import { h, icon, iconButton, setText } from '../ui/dom.js';
+import { h, icon, setText } from '../ui/dom.js';
 import { dayName } from '../ui/time.js';
 import { listNames } from '../users/names.js';
-import { presenceOf, presenceText } from '../users/presence.js';
-import { chatMenu } from './chat_menu.js';
-import { troubleText } from './connection_status.js';
+import { chatHeader } from './chat_header.js';
 import { PinBar } from './pin_bar.js';
+import { footerNotice, welcome } from './placeholders.js';
 
 const DAY_PX = 40; // Of the screen's top, where the day stands.
 const DAY_MS = 1500; // It is shown while one scrolls, and so much longer.
@@ -29,7 +28,8 @@ export class ThreadView {
         this.seenTo = 0; // Last seq that was on the screen's end.
         /** @type {WeakMap<object, import('../messages/message_list.js').Place | null>} */
         this.places = new WeakMap(); // Where conversations were left.
-        this.makeHead();
+        this.head = h('header.bar');
+        this.footer = h('div.chat-footer'); // Takes the place of the composer.
         this.pins = new PinBar(app);
         this.note = h('div.thread-note');
         this.composer = new Composer(app);
@@ -62,52 +62,12 @@ export class ThreadView {
             h('div.messages-box', {}, this.messages.root, this.day, this.jump),
             this.typing,
             this.composer.root,
+            this.footer,
         );
-        this.empty = h(
-            'div.nothing',
-            {},
-            icon('bubble'),
-            h('p', {}, t('Select a chat or start a new one.')),
-        );
+        this.empty = h('div.nothing');
         this.root = h('main.thread', {}, this.pane, this.empty);
         composer.tray.listen(this.pane, () => composer.takesFiles);
         new ResizeObserver(() => this.composer.grow()).observe(this.messages.root);
-    }
-
-    makeHead() {
-        const { app } = this;
-        this.face = h('span.face');
-        this.title = h('h1.bar-title', { dir: 'auto' });
-        const label = t('Encryption details');
-        const onclick = () => app.toggleDetails();
-        const lock = { type: 'button', 'aria-label': label, title: label, hidden: true, onclick };
-        this.lock = h('button.round.title-lock', lock, h('span.lock-mark', {}, icon('lock')));
-        this.sub = h('div.bar-sub');
-        this.infoButton = iconButton('people', t('Members'), () => app.toggleDetails());
-        this.aboutButton = iconButton('info', t('User profile'), () => app.toggleDetails());
-        this.callButton = iconButton('phone', t('Call'), (event) =>
-            callMenu(event, (video) => this.call(video)),
-        );
-        this.more = iconButton('more', t('More'), (event) => chatMenu(app, this.one.c, event));
-        this.head = h(
-            'header.bar',
-            {},
-            iconButton('back', t('Back to chats'), () => app.back(), 'back'),
-            this.face,
-            h('div.bar-text', {}, h('div.title-line', {}, this.title, this.lock), this.sub),
-            this.callButton,
-            this.infoButton,
-            this.aboutButton,
-            this.more,
-        );
-    }
-
-    /** @param {boolean} video */
-    call(video) {
-        const { calls, client, meet } = this.app;
-        const { c } = this.one;
-        if (isDirect(c)) calls.start(c, peerOf(c, client.me), video);
-        else meet.join(c, video);
     }
 
     show(one) {
@@ -115,11 +75,11 @@ export class ThreadView {
         this.one = one;
         const place = one ? (this.places.get(one) ?? null) : null;
         this.messages.show(one?.past ?? null, place);
-        this.drawn = ''; // The face in the head.
         this.changed = true;
         this.seenTo = 0;
         const row = one ? this.app.client.inbox.rows.get(one.c) : null;
         this.unreadFrom = row?.unread > 0 ? (row.read ?? 0) + 1 : 0;
+        if (row?.unseen && row.unread_from) this.unreadFrom = row.unread_from;
         this.toUnread = this.unreadFrom > 0 && place === null;
         this.composer.show(one);
         this.pins.show(one);
@@ -132,8 +92,15 @@ export class ThreadView {
     draw() {
         this.pane.hidden = this.one === null;
         this.empty.hidden = this.one !== null;
-        if (!this.one) return;
-        this.drawHead();
+        if (!this.one) {
+            render(welcome(this.app), this.empty);
+            return;
+        }
+        render(chatHeader(this.app, this.one), this.head);
+        const notice = footerNotice(this.app, this.one);
+        render(notice, this.footer);
+        this.footer.hidden = notice === null;
+        this.pane.classList.toggle('has-footer', notice !== null);
         if (this.changed || this.today !== this.dayNow()) this.drawRows();
         this.drawEnd();
         this.drawTyping();
@@ -147,49 +114,6 @@ export class ThreadView {
     /* The last seq on the screen: what may be marked as read. */
     get seen() {
         return this.atEnd ? this.one.chat.last : this.messages.seen;
-    }
-
-    drawHead() {
-        const { c } = this.one;
-        const face = this.app.face(c);
-        if (this.drawn !== JSON.stringify(face)) {
-            this.drawn = JSON.stringify(face);
-            this.face.replaceChildren(avatar(face));
-            setText(this.title, face.name);
-        }
-        this.infoButton.hidden = !face.group;
-        const { client } = this.app;
-        this.lock.hidden = !client.encryption.isEncrypted(c);
-        this.more.hidden = !client.feat.has('chat.mine') || !client.inbox.rows.has(c);
-        this.aboutButton.hidden = face.group || face.id === client.me;
-        const { calls, meet } = this.app;
-        const sure = client.session.trouble === '';
-        const able = face.group ? meet.able && meet.there(c).length === 0 : calls.able;
-        const open = whyClosed(this.one) === '' && !this.app.trust.notice?.blocks;
-        const callable = sure && able && !calls.busy && open;
-        this.callButton.hidden = !callable || (!face.group && this.aboutButton.hidden);
-        const peer = isDirect(c) ? peerOf(c, client.me) : client.me;
-        const there = presenceOf(client, peer).state === 'online';
-        setText(this.sub, this.subtitle());
-        this.sub.classList.toggle('is-online', sure && there);
-    }
-
-    subtitle() {
-        const { client } = this.app;
-        const trouble = troubleText(client.session);
-        if (trouble) return trouble;
-        if (isDirect(this.one.c)) {
-            const peer = peerOf(this.one.c, client.me);
-            if (peer === client.me) return '';
-            client.people.look(peer);
-            const { status } = client.people.of(peer);
-            return [presenceText(client, peer), status].filter(Boolean).join(' \u00b7 ');
-        }
-        const { members } = this.one;
-        if (!members) return '';
-        const online = members.filter(({ u }) => client.presence.get(u)?.on && u !== client.me);
-        const count = tn('{n} member', '{n} members', members.length);
-        return online.length > 0 ? `${count}, ${t('{n} online', { n: online.length })}` : count;
     }
 
     /* The rows name days by what today is. */
@@ -228,6 +152,7 @@ export class ThreadView {
         const { phase, loading, chat, past } = this.one;
         let text = '';
         if (loading) text = t('Loading\u2026');
+        else if (this.one.previewing) text = '';
         else if (phase === 'gone' && count === 0) text = t('You are not a member of this chat.');
         else if (count === 0 && (phase === 'absent' || (phase === 'open' && chat.whole)))
             text = t('No messages yet. Say hello.');

@@ -2,6 +2,7 @@
 
 import { html, nothing } from 'lit-html';
 
+import { isDirect } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { portrait } from '../ui/kit.js';
 import { exactTime, listTime } from '../ui/time.js';
@@ -17,6 +18,14 @@ import { chatLabel } from '../users/chat_label.js';
  * @property {() => void} [open] - by default, a click jumps to the message
  */
 
+/** @param {import('../../js/client.js').Client} client @param {string} c @param {string} author */
+function placeText(client, c, author) {
+    if (!isDirect(c) || c === client.direct(client.me)) return chatLabel(client, c);
+    return author === client.me
+        ? t('to {who}', { who: chatLabel(client, c) })
+        : t('Direct message');
+}
+
 /**
  * Renders a row of a `ul.entries`.
  * @param {import('../app/app.js').App} app
@@ -27,7 +36,7 @@ import { chatLabel } from '../users/chat_label.js';
 export function messageEntry(app, { c, s, th, ts, u }, text, options = {}) {
     const { client } = app;
     const { unread, here, note, tag, action, open = () => app.goTo({ c, s, th }) } = options;
-    const where = here || c === client.direct(u) ? '' : chatLabel(client, c);
+    const where = here ? '' : placeText(client, c, u);
     return html`<li class="message-entry ${unread ? 'is-new' : ''}">
         <button type="button" class="entry" @click=${open}>
             ${portrait(client.people.face(u))}

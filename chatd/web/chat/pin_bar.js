@@ -3,10 +3,9 @@
 import { t } from '../i18n/i18n.js';
 import { excerptOf, textOf } from '../messages/rows.js';
 import { h, icon, iconButton, setText } from '../ui/dom.js';
-import { pinsDialog } from './pins.js';
+import { pinsVersion, PinsView } from './pins.js';
 
 /** @import { Conversation } from '../../js/chats/conversation.js' */
-/** @import { WireEvent } from '../../js/base/types.js' */
 
 const TEXT_MAX = 200;
 const COLD_PAUSE_MS = 30000; // Or every new message would ask the bucket again.
@@ -21,7 +20,7 @@ export class PinBar {
         this.text = h('span.pin-text', { dir: 'auto' });
         const go = () => this.app.thread.goTo(this.s);
         const label = { type: 'button', title: t('Go to pinned message'), onclick: go };
-        const all = () => this.one && pinsDialog(app, this.one.c);
+        const all = () => app.openPanel(new PinsView(app));
         this.all = iconButton('more', t('Pinned messages'), all);
         this.root = h('div.pin-bar', { hidden: true }, h('button', label, icon('pin'), this.text));
         this.root.append(this.all);
@@ -39,9 +38,7 @@ export class PinBar {
         const { one, app } = this;
         if (one?.phase !== 'open' || !app.client.session.online || !app.client.feat.has('pins'))
             return;
-        /** @param {WireEvent} event */
-        const changes = ({ k }) => k === 'pin' || k === 'del' || k === 'edit';
-        const asOf = one.chat.events.findLast(changes)?.s ?? 0;
+        const asOf = pinsVersion(one);
         if (asOf !== this.asOf) this.load(one, asOf);
         this.asOf = asOf;
     }

@@ -1,52 +1,82 @@
-/* pins.js -- the pinned messages of a chat: a dialog that leads to each. */
+/* pins.js -- the side panel that lists a chat's pinned messages. */
+
+import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { textOf } from '../messages/rows.js';
-import { sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
-import { exactTime, listTime } from '../ui/time.js';
+import { excerptOf, textOf } from '../messages/rows.js';
+import { emptyState } from '../ui/kit.js';
+import { Pager } from '../ui/pager.js';
+import { listTime } from '../ui/time.js';
+import { messageEntry } from './message_entry.js';
 
-/** @param {import('../app/app.js').App} app @param {string} c */
-export async function pinsDialog(app, c) {
-    const { client } = app;
-    const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
-    const list = h('ul.members.messages-list', { 'aria-label': t('Pinned messages') });
-    const dialog = sheet(t('Pinned messages'), note, list);
-    /** @param {number} s */
-    const open = (s) => () => {
-        dialog.close();
-        app.go(c);
-        app.thread.goTo(s);
-    };
-    try {
-        const { pins } = await client.session.request('pins', { c });
-        for (const { s, ts, u } of pins) {
-            const message = await client.threads.message(c, s);
-            const said = { who: client.people.name(u), time: listTime(ts, client.now()) };
-            const told =
-                u === client.me
-                    ? t('pinned by you, {time}', said)
-                    : t('pinned by {who}, {time}', said);
-            list.append(line(textOf(message?.b, message?.media), told, exactTime(ts), '', open(s)));
-        }
-        note.textContent = pins.length > 0 ? '' : t('No pinned messages.');
-    } catch (refusal) {
-        note.textContent = whyNot(refusal);
+/** @typedef {{pin: {s: number, ts: number, u: string}, message: any, text: string}} Item */
+
+const TEXT_MAX = 300;
+const PAGE = 20;
+
+/** Returns the last event that may have changed the pins. @param {import('../../js/chats/conversation.js').Conversation} one */
+export const pinsVersion = ({ chat }) =>
+    chat.events.findLast((/** @type {{k: string}} */ { k }) => ['pin', 'del', 'edit'].includes(k))
+        ?.s ?? 0;
+
+export class PinsView {
+    title = t('Pinned messages');
+    version = -1;
+
+    /** @param {import('../app/app.js').App} app - lists the open chat's pins */
+    constructor(app) {
+        this.app = app;
+        this.one = app.active;
+        /** @type {Pager<Item>} */
+        this.pager = new Pager(
+            (rest) => this.load(rest),
+            () => app.schedule(),
+        );
     }
-}
 
-/**
- * A message in a list: what it says, something about it, and perhaps a word at the end.
- * @param {string} text
- * @param {string} about
- * @param {string} title
- * @param {string} mark
- * @param {() => void} onclick
- */
-export function line(text, about, title, mark, onclick) {
-    const says = h('span.text', { dir: 'auto' }, text);
-    const below = h('span.quiet-text', { dir: 'auto', title }, about);
-    const parts = [h('span.member-text', {}, says, below), h('span.role', {}, mark)];
-    return h('li', {}, h('button.member', { type: 'button', onclick }, ...parts));
+    close() {
+        this.pager.stop();
+    }
+
+    /** @param {Item['pin'][] | undefined} rest - the pins whose messages are not loaded yet */
+    async load(rest) {
+        const { session, threads } = this.app.client;
+        const { c } = this.one;
+        /** @type {Item['pin'][]} */
+        const pins = rest ?? (await session.request('pins', this.one.readFields)).pins;
+        const items = pins.slice(0, PAGE).map(async (pin) => {
+            const message = await threads.message(c, pin.s);
+            return { pin, message, text: excerptOf(textOf(message?.b, message?.media), TEXT_MAX) };
+        });
+        return {
+            items: await Promise.all(items),
+            next: pins.length > PAGE ? pins.slice(PAGE) : undefined,
+        };
+    }
+
+    render() {
+        const version = pinsVersion(this.one);
+        if (version !== this.version) this.pager.reload();
+        this.version = version;
+        return html`<ul class="entries" aria-label=${this.title}>
+                ${this.pager.items.map((item) => this.line(item))}
+            </ul>
+            ${this.pager.footer(emptyState('pin', t('No pinned messages.')))}`;
+    }
+
+    /** @param {Item} item */
+    line({ pin, message, text }) {
+        const { app } = this;
+        const { client } = app;
+        const said = { who: client.people.name(pin.u), time: listTime(pin.ts, client.now()) };
+        const note =
+            pin.u === client.me
+                ? t('pinned by you, {time}', said)
+                : t('pinned by {who}, {time}', said);
+        const { u = pin.u, ts = pin.ts, th } = message ?? {};
+        return messageEntry(app, { c: this.one.c, s: pin.s, th, ts, u }, text, {
+            here: true,
+            note,
+        });
+    }
 }

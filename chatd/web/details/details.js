@@ -1,126 +1,111 @@
-/* details.js -- the right pane of a group: its name, members and settings, and leaving it. */
+/* details.js -- the side panel of a group: its name, topic, members and settings, and leaving it. */
 
-import { isDirect } from '../../js/base/ids.js';
-import { hookDialog } from '../admin/webhook.js';
+import { html, nothing } from 'lit-html';
+
 import { checkMembers, EncryptionSwitch } from '../encryption/chat_switch.js';
-import { filesButton } from '../files/files_dialog.js';
 import { t, tn } from '../i18n/i18n.js';
-import { avatar } from '../ui/avatar.js';
-import { confirmDialog, textDialog, toast } from '../ui/dialogs.js';
-import { h, iconButton, paneHeader, setText } from '../ui/dom.js';
+import { attempt, confirmDialog, textDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { glyph, iconAction } from '../ui/kit.js';
+import { TOPIC_BYTES_MAX } from '../ui/length_limit.js';
+import { chatIcon, isChannel, kindOf } from '../users/chat_label.js';
 import { NamesField } from '../users/user_picker.js';
-import { SettingsView } from './group_settings.js';
-import { MembersView } from './members.js';
+import { groupSettings, lifecycleCommands } from './group_settings.js';
+import { memberList } from './members.js';
+import { command, contentLinks } from './parts.js';
+
+const MEMBERS_PAGE = 50;
 
 export class DetailsView {
-    /** @param {import('../app/app.js').App} app */
-    constructor(app) {
+    /** @param {import('../app/app.js').App} app @param {import('../../js/chats/conversation.js').Conversation} one */
+    constructor(app, one) {
         this.app = app;
-        this.members = new MembersView(app);
-        this.settings = new SettingsView(app);
-        this.face = h('span.face.large');
-        this.title = h('h2', { dir: 'auto' });
-        this.count = h('p.quiet-text');
-        this.names = new NamesField(app, 'add-names', {
-            placeholder: t('Add someone by name or ID'),
-            'aria-label': t('Add someone by name or ID'),
-        });
-        this.form = h(
-            'form.add',
-            { onsubmit: (event) => this.add(event) },
-            this.names.input,
-            iconButton('plus', t('Add'), null, 'accent'),
-        );
-        this.renameButton = iconButton('pen', t('Rename group'), () => this.rename());
-        this.closeButton = iconButton('close', t('Close'), () => app.toggleDetails());
-        this.leaveButton = h(
-            'button.danger',
-            { type: 'button', onclick: () => this.leave() },
-            t('Leave group'),
-        );
-        const addHook = () => hookDialog(app.client, app.active.c);
-        this.hook = h('button.link', { type: 'button', onclick: addHook }, t('Add a webhook'));
-        this.files = filesButton(app);
+        this.one = one;
+        this.title = t('Details');
+        this.membersShown = MEMBERS_PAGE;
+        this.sharesHistory = false;
+        const label = t('Add people by name');
+        this.names = new NamesField(app, 'add-names', { placeholder: label, 'aria-label': label });
         this.encryption = new EncryptionSwitch(app, 'group-encryption');
-        this.share = h('input', { type: 'checkbox' });
-        this.shareLine = h(
-            'label.check.share-history',
-            {},
-            this.share,
-            h('span', {}, t('Share earlier messages with them')),
-        );
-        this.root = h(
-            'aside.details',
-            { 'aria-label': t('Members') },
-            paneHeader(t('Members'), this.closeButton),
-            h(
-                'div.scroll',
-                {},
-                h(
-                    'div.details-head',
-                    {},
-                    this.face,
-                    h('div.details-title', {}, this.title, this.renameButton),
-                    this.count,
-                ),
-                this.encryption.root,
-                this.files,
-                this.form,
-                this.names.note,
-                this.names.list,
-                this.shareLine,
-                this.hook,
-                this.members.root,
-                this.settings.root,
-                this.leaveButton,
-            ),
-        );
     }
 
-    focus() {
-        this.closeButton.focus();
+    /* Whether the user may change the group. */
+    get edits() {
+        const { manages, phase, info } = this.one;
+        return manages && phase !== 'gone' && !info.archived;
     }
 
-    draw() {
-        const { app } = this;
-        const one = app.active;
-        this.root.hidden = !app.detailsShown || !one || isDirect(one.c);
-        if (this.root.hidden) return;
-        const face = app.face(one.c);
-        if (this.drawn !== face.name) {
-            this.drawn = face.name;
-            this.face.replaceChildren(avatar(face));
-            setText(this.title, face.name);
-        }
-        setText(this.count, this.countText(one));
-        this.form.hidden = this.renameButton.hidden = !one.manages || one.phase === 'gone';
-        const { feat, isGuest } = app.client;
-        const encrypted = app.client.encryption.isEncrypted(one.c);
-        this.hook.hidden = this.form.hidden || !feat.has('hook.new') || isGuest || encrypted;
-        this.shareLine.hidden =
-            this.form.hidden || !encrypted || one.info?.settings.history !== 'all';
-        if (this.shareFor !== one.c || this.shareLine.hidden) this.share.checked = false;
-        this.shareFor = one.c;
+    get addsPeople() {
+        const { phase, info } = this.one;
+        const allowed = info?.settings.add === 'members' && info.role === 'member' && !info.archived;
+        return this.edits || (allowed && phase !== 'gone' && !this.app.client.isGuest);
+    }
+
+    render() {
+        const { app, one } = this;
         this.encryption.draw(one);
-        this.files.hidden = !app.client.uploads.able;
-        // An owner may not leave.
-        this.leaveButton.hidden = one.phase === 'gone' || one.info?.role === 'owner';
-        this.members.draw(one);
-        this.settings.draw(one);
+        const leaves = one.phase !== 'gone' && one.info?.role !== 'owner'; // An owner may not leave.
+        const leave = isChannel(app.client, one.c) ? t('Leave channel') : t('Leave conversation');
+        return html`${this.about()} ${contentLinks(app)} ${this.encryption.root} ${this.members()}
+            ${this.edits ? groupSettings(app, one) : nothing}
+            <div class="commands">
+                ${command(leaves, 'leave', leave, () => attempt(this.leave()), 'bad')}
+                ${lifecycleCommands(app, one)}
+            </div>`;
     }
 
-    countText({ members, info }) {
-        if (!members) return t('Loading\u2026');
-        const count = tn('{n} member', '{n} members', members.length);
-        const open = info?.settings.join === 'open';
-        return open ? `${count} \u00b7 ${t('open to everyone')}` : count;
+    about() {
+        const { client } = this.app;
+        const { c, info } = this.one;
+        const kinds = { public: t('Public channel'), private: t('Private channel'), group: t('Group direct message') };
+        const setsTopic = this.edits && client.feat.has('chat.archive');
+        const topic = html`<div class="details-line">
+            <p class="entry-text">
+                <span class="quiet-text">${t('Topic')}</span>
+                <bdi>${info?.topic ?? t('No topic yet')}</bdi>
+            </p>
+            ${setsTopic ? iconAction('pen', t('Edit topic'), () => attempt(this.setTopic())) : nothing}
+        </div>`;
+        return html`<div class="details-line">
+                <span class="channel-icon">${chatIcon(client, c)}</span>
+                <div class="entry-text">
+                    <h3 dir="auto">${client.title(c) ?? '\u2026'}</h3>
+                    <p class="quiet-text">${info?.archived ? t('Archived') : kinds[kindOf(client, c)]}</p>
+                </div>
+                ${this.edits ? iconAction('pen', t('Rename'), () => attempt(this.rename())) : nothing}
+            </div>
+            ${info?.topic || setsTopic ? topic : nothing}`;
+    }
+
+    members() {
+        const { app, one, names } = this;
+        const count = one.members?.length;
+        const encrypted = app.client.encryption.isEncrypted(one.c);
+        const share = html`<label class="check">
+            <input type="checkbox" .checked=${this.sharesHistory} @change=${({ target }) => (this.sharesHistory = target.checked)} />
+            <span>${t('Share earlier messages with them')}</span>
+        </label>`;
+        this.sharesHistory &&= one.info?.settings.history === 'all';
+        const form = html`<form class="add" @submit=${(event) => this.add(event)}>
+                ${names.input}
+                <button type="submit" class="round accent" aria-label=${t('Add')} title=${t('Add')}>${glyph('plus')}</button>
+            </form>
+            ${names.note} ${names.list} ${encrypted && one.info?.settings.history === 'all' ? share : nothing}`;
+        const showMore = () => {
+            this.membersShown += MEMBERS_PAGE;
+            app.schedule();
+        };
+        return html`<section class="details-section">
+            <h3>${count === undefined ? t('Loading\u2026') : tn('{n} member', '{n} members', count)}</h3>
+            ${this.addsPeople ? form : nothing} ${memberList(app, one, this.membersShown)}
+            ${command(count > this.membersShown, 'more', t('Show more'), showMore)}
+        </section>`;
     }
 
     async add(event) {
         event.preventDefault();
         const { client } = this.app;
-        const { c } = this.app.active;
+        const { c } = this.one;
         const typed = this.names.input.value.trim();
         try {
             const users = await this.names.users();
@@ -136,35 +121,29 @@ export class DetailsView {
         const { client } = this.app;
         if (users.length === 0) return;
         await checkMembers(client, users);
-        await client.encryption.add(c, users, { shareHistory: this.share.checked });
+        await client.encryption.add(c, users, { shareHistory: this.sharesHistory });
     }
 
     async rename() {
-        const { client, active } = this.app;
-        const before = client.title(active.c) ?? '';
-        const title = await textDialog(t('Group name'), before, t('Rename'));
-        if (title === null || title === before) return;
-        try {
-            await client.groups.rename(active.c, title);
-        } catch (refusal) {
-            toast(whyNot(refusal));
-        }
+        const { groups, feat } = this.app.client;
+        const { c, info } = this.one;
+        const title = await textDialog(t('Channel name'), info.title, t('Rename'));
+        const unique = feat.has('chat.archive') || undefined;
+        if (title !== null && title !== info.title) await groups.rename(c, title, { unique });
+    }
+
+    async setTopic() {
+        const { c, info } = this.one;
+        const options = { bytes: TOPIC_BYTES_MAX, required: false };
+        const topic = await textDialog(t('Topic'), info.topic ?? '', t('Save'), options);
+        if (topic !== null && topic !== (info.topic ?? '')) await this.app.client.groups.setTopic(c, topic);
     }
 
     async leave() {
-        const one = this.app.active;
-        if (
-            !(await confirmDialog(
-                t('Leave this group? You will no longer receive its messages.'),
-                t('Leave'),
-            ))
-        )
-            return;
-        try {
-            await this.app.client.groups.leave(one.c);
-            this.app.close();
-        } catch (refusal) {
-            toast(whyNot(refusal));
-        }
+        const { app, one } = this;
+        const question = t('Leave {chat}? You will no longer receive its messages.', { chat: app.client.title(one.c) });
+        if (!(await confirmDialog(question, t('Leave')))) return;
+        await app.client.groups.leave(one.c);
+        if (app.active === one) app.close();
     }
 }

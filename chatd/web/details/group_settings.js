@@ -1,92 +1,134 @@
 /* group_settings.js -- how a group is: open or by invitation, who writes, who is banned. */
 
+import { html, nothing } from 'lit-html';
+import { live } from 'lit-html/directives/live.js';
+
+import { hookDialog } from '../admin/webhook.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
-import { busy, sheet } from '../ui/dialogs.js';
+import { attempt, busy, confirmDialog, sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { chatLabel, isChannel } from '../users/chat_label.js';
 import { nameAndId } from '../users/names.js';
-import { PaceView } from './slow_mode_setting.js';
+import { command } from './parts.js';
+import { paceSelect } from './slow_mode_setting.js';
 
-/* feat: what the server must know; on, off: the two values. */
-const SETTINGS = [
-    {
-        name: 'join',
-        text: () => t('Anyone can find and join this group'),
-        feat: 'chat.join',
-        on: 'open',
-        off: 'added',
-    },
-    {
-        name: 'send',
-        text: () => t('Only admins can post'),
-        feat: 'settings.send',
-        on: 'admins',
-        off: 'members',
-    },
-    {
-        name: 'history',
-        text: () => t('New members can see earlier messages'),
-        feat: null,
-        on: 'all',
-        off: 'joined',
-    },
-];
+/** @import { Conversation } from '../../js/chats/conversation.js' */
+/** @import { App } from '../app/app.js' */
 
-export class SettingsView {
-    /** @param {import('../app/app.js').App} app */
-    constructor(app) {
-        this.app = app;
-        this.switches = SETTINGS.map((setting) => this.makeSwitch(setting));
-        this.pace = new PaceView(app);
-        this.invite = h(
-            'button.link',
-            { type: 'button', onclick: () => inviteDialog(app.client, app.active.c) },
-            t('Invite with a link'),
+/** @typedef {{name: string, on: string, off: string, text: string, shown: boolean}} Switch */
+
+/** @param {App} app @param {Conversation} one @returns {Switch[]} */
+function switchesOf({ client }, { c, info }) {
+    const { feat, encryption } = client;
+    const recent = feat.has('chat.archive');
+    const mayOpen = feat.has('chat.join') && !encryption.isEncrypted(c) && isChannel(client, c);
+    const mayPreview = recent && info.settings.join === 'open' && info.settings.history === 'all';
+    /** @type {[string, string, string, string, boolean][]} */
+    const rows = [
+        ['join', 'open', 'added', t('Anyone can find and join this channel'), mayOpen],
+        ['history', 'all', 'joined', t('New members can see earlier messages'), true],
+        ['preview', 'open', 'members', t('Anyone can read it before joining'), mayPreview],
+        ['add', 'members', 'admins', t('Any member can add people'), recent],
+        ['send', 'admins', 'members', t('Only admins can post'), feat.has('settings.send')],
+    ];
+    return rows.map(([name, on, off, text, shown]) => ({ name, on, off, text, shown }));
+}
+
+/** The settings that are being saved, whose controls keep the user's choice. @type {WeakMap<Conversation, object>} */
+const saving = new WeakMap();
+
+/** For those who manage the group. @param {App} app @param {Conversation} one */
+export function groupSettings(app, one) {
+    const { client } = app;
+    const { c } = one;
+    const encrypted = client.encryption.isEncrypted(c);
+    const settings = { ...one.info.settings, ...saving.get(one) };
+    /** @param {any} control @param {Record<string, unknown>} changes */
+    const save = async (control, changes) => {
+        const unique = (changes.join === 'open' && client.feat.has('chat.archive')) || undefined;
+        const pending = { ...saving.get(one), ...changes };
+        saving.set(one, pending);
+        await busy(control, async () => {
+            await client.groups.update(c, changes, { unique });
+            await one.loadInfo();
+        });
+        if (saving.get(one) === pending) saving.delete(one);
+        app.schedule();
+    };
+    /** @param {Switch} setting */
+    const toggle = ({ name, on, off, text, shown }) => {
+        const change = (/** @type {any} */ { target }) =>
+            save(target, { [name]: target.checked ? on : off });
+        if (!shown) return nothing;
+        return html`<label class="check">
+            <input
+                type="checkbox"
+                role="switch"
+                .checked=${live(settings[name] === on)}
+                @change=${change}
+            />
+            <span>${text}</span>
+        </label>`;
+    };
+    const hooks = client.feat.has('hook.new') && !client.isGuest && !encrypted;
+    return html`<section class="details-section">
+            <h3>${t('Settings')}</h3>
+            ${switchesOf(app, one).map(toggle)}
+            ${client.feat.has('settings.pace') ? paceSelect(settings, save) : nothing}
+        </section>
+        <div class="commands">
+            ${command(mayInvite(client) && !encrypted, 'link', t('Invite with a link'), () => inviteDialog(client, c))}
+            ${command(hooks, 'plus', t('Add a webhook'), () => hookDialog(client, c))}
+            ${command(client.feat.has('chat.bans'), 'ban', t('Banned users'), () => bansDialog(client, c))}
+        </div>`;
+}
+
+/** Archive, unarchive and delete. @param {App} app @param {Conversation} one */
+export function lifecycleCommands(app, one) {
+    const { client } = app;
+    const { c, info } = one;
+    if (!info || !client.feat.has('chat.archive') || !isChannel(client, c)) return nothing;
+    const admin = client.rank === 'admin';
+    const manages = admin || (one.manages && one.phase !== 'gone');
+    const channel = chatLabel(client, c);
+    const archive = async () => {
+        const question = t(
+            'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.',
+            { channel },
         );
-        this.bans = h(
-            'button.link',
-            { type: 'button', onclick: () => bansDialog(app.client, app.active.c) },
-            t('Banned users'),
+        if (await confirmDialog(question, t('Archive'))) await client.groups.archive(c);
+    };
+    const remove = async () => {
+        const question = t(
+            'Delete {channel} and all its messages for everyone? This cannot be undone.',
+            { channel },
         );
-        this.root = h(
-            'fieldset.settings',
-            { 'aria-label': t('Group settings') },
-            ...this.switches.map(({ root }) => root),
-            this.pace.root,
-            this.invite,
-            this.bans,
-        );
-    }
-
-    /** @param {import('../../js/chats/conversation.js').Conversation} one */
-    draw(one) {
-        const { feat, encryption } = this.app.client;
-        const encrypted = encryption.isEncrypted(one.c);
-        this.root.hidden = !one.manages || one.phase === 'gone';
-        for (const { setting, input, root } of this.switches) {
-            root.hidden = setting.feat !== null && !feat.has(setting.feat);
-            if (encrypted && setting.name === 'join') root.hidden = true;
-            if (!input.disabled) input.checked = one.info?.settings[setting.name] === setting.on;
-        }
-        this.pace.draw(one);
-        this.invite.hidden = !mayInvite(this.app.client) || encrypted;
-        this.bans.hidden = !feat.has('chat.bans');
-    }
-
-    /** @param {(typeof SETTINGS)[number]} setting */
-    makeSwitch(setting) {
-        const input = h('input', { type: 'checkbox', role: 'switch' });
-        const change = async () => {
-            const { client, active } = this.app;
-            const value = input.checked ? setting.on : setting.off;
-            await client.groups.set(active.c, setting.name, value);
-            await active.loadInfo();
-        };
-        input.addEventListener('change', () => busy(input, change).then(() => this.app.schedule()));
-        return { setting, input, root: h('label.check', {}, input, h('span', {}, setting.text())) };
-    }
+        if (!(await confirmDialog(question, t('Delete')))) return;
+        await client.groups.delete(c);
+        if (app.active === one) app.close();
+    };
+    return [
+        command(
+            manages && !info.archived,
+            'archive',
+            t('Archive channel'),
+            () => attempt(archive()),
+            'bad',
+        ),
+        command(manages && info.archived, 'archive', t('Unarchive channel'), () =>
+            attempt(client.groups.unarchive(c)),
+        ),
+        command(
+            admin || (manages && info.role === 'owner'),
+            'bin',
+            t('Delete channel'),
+            () => attempt(remove()),
+            'bad',
+        ),
+    ];
 }
 
 /**

@@ -1,20 +1,22 @@
 /* members.js -- the members of a group, and what I may do with each. */
 
+import { html, nothing } from 'lit-html';
+import { repeat } from 'lit-html/directives/repeat.js';
+
 import { isBot } from '../../js/base/ids.js';
 import { adoptBot, mayAdoptBot } from '../admin/bots.js';
 import { verifyUser } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
-import { avatar } from '../ui/avatar.js';
-import { confirmDialog, toast } from '../ui/dialogs.js';
-import { arrange, h, iconButton, setText } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
-import { onMenuAsked, showMenu } from '../ui/menu.js';
+import { attempt, confirmDialog } from '../ui/dialogs.js';
+import { iconAction, portrait } from '../ui/kit.js';
+import { showMenu } from '../ui/menu.js';
 import { nameAndId } from '../users/names.js';
-import { drawDot, presenceOf } from '../users/presence.js';
+import { presenceOf } from '../users/presence.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { Conversation } from '../../js/chats/conversation.js' */
 /** @import { Member } from '../../js/base/types.js' */
+/** @import { App } from '../app/app.js' */
 /** @import { Item } from '../ui/menu.js' */
 
 /** @type {Record<string, number>} */
@@ -23,109 +25,81 @@ const RANK = { owner: 0, admin: 1, member: 2, reader: 3 };
 /** @returns {Record<string, string>} */
 const roles = () => ({ owner: t('owner'), admin: t('admin'), reader: t('read-only') });
 
-export class MembersView {
-    /** @param {import('../app/app.js').App} app */
-    constructor(app) {
-        this.app = app;
-        this.c = ''; // Whose members the lines are.
-        /** @type {Map<string, any>} user -> {root, ...parts} */
-        this.lines = new Map();
-        this.root = h('ul.members', { 'aria-label': t('Members') });
-    }
-
-    /** @param {import('../../js/chats/conversation.js').Conversation} one */
-    draw(one) {
-        if (this.c !== one.c) this.lines.clear();
-        this.c = one.c;
-        /** @param {Member} member */
-        const name = ({ u }) => this.app.client.people.name(u);
-        const sorted = this.app.trust
-            .withHidden(one.members ?? [])
-            .sort(
-                (a, b) =>
-                    rankOf(a) - rankOf(b) || name(a).localeCompare(name(b)) || (a.u < b.u ? -1 : 1),
-            );
-        arrange(
-            this.root,
-            sorted.map((member) => this.line(member)),
-        );
-    }
-
+/** @param {App} app @param {Conversation} one @param {number} limit - how many are shown */
+export function memberList(app, one, limit) {
+    const { compare } = new Intl.Collator();
     /** @param {Member} member */
-    line({ u, role }) {
-        const { client } = this.app;
-        const part = this.lines.get(u) ?? this.makeLine(u);
-        this.lines.set(u, part);
-        const face = client.people.face(u);
-        if (part.drawn !== JSON.stringify(face)) {
-            part.drawn = JSON.stringify(face);
-            part.face.replaceChildren(avatar(face), part.online);
-            setText(part.name, face.name);
-            part.more.setAttribute('aria-label', t('More actions for {who}', { who: face.name }));
-        }
-        const presence = presenceOf(client, u);
-        const about = u === client.me ? t('You') : presence.text;
-        const id = face.name === u ? '' : u;
-        setText(part.sub, [id, about].filter(Boolean).join(' \u00b7 '));
-        drawDot(part.online, presence);
-        if (isBot(u)) client.people.look(u); // No push reports that a bot was suspended.
-        const suspended = client.people.of(u).suspended && t('suspended');
-        const labels = [isBot(u) && t('bot'), suspended, roles()[role], this.trustIn(u)];
-        setText(part.role, labels.filter(Boolean).join(' \u00b7 '));
-        part.more.hidden = u === client.me;
-        return part.root;
-    }
+    const name = ({ u }) => app.client.people.name(u);
+    const sorted = app.trust
+        .withHidden(one.members ?? [])
+        .sort((a, b) => rankOf(a) - rankOf(b) || compare(name(a), name(b)) || (a.u < b.u ? -1 : 1));
+    // A warning about an identity is shown however long the list is.
+    const warned = app.trust.members.filter(({ unaccepted, changed }) => unaccepted || changed);
+    const shown = sorted.filter(({ u }, at) => at < limit || warned.some((other) => other.u === u));
+    return html`<ul class="members" aria-label=${t('Members')}>
+        ${repeat(
+            shown,
+            ({ u }) => u,
+            (member) => line(app, one, member),
+        )}
+    </ul>`;
+}
 
-    /** What an encrypted chat knows about a member's identity. @param {string} user */
-    trustIn(user) {
-        const { unaccepted, changed, verified } =
-            this.app.trust.members.find(({ u }) => u === user) ?? {};
-        if (user === this.app.client.me) return '';
-        if (unaccepted) return t('added by the server');
-        return changed ? t('identity changed') : verified && t('verified');
-    }
+/** @param {App} app @param {Conversation} one @param {Member} member */
+function line(app, one, { u, role }) {
+    const { client } = app;
+    if (isBot(u)) client.people.look(u); // No push reports that a bot was suspended.
+    const { name, title, suspended, deactivated } = client.people.of(u);
+    const { state, text } = presenceOf(client, u);
+    const about = u === client.me ? t('You') : title || text;
+    const labels = [
+        isBot(u) && t('bot'),
+        suspended && t('suspended'),
+        deactivated && t('Deactivated'),
+        roles()[role],
+        trustIn(app, u),
+    ];
+    /** @param {Event} event */
+    const menu = (event) => {
+        event.preventDefault();
+        memberMenu(app, one, { user: u, role }, event);
+    };
+    return html`<li class="member" @contextmenu=${u === client.me ? null : menu}>
+        <span class="face">
+            ${portrait(client.people.face(u))}${state ? html`<span class="presence ${state}"></span>` : nothing}
+        </span>
+        <span class="member-text">
+            <span dir="auto">${name}</span>
+            <span class="quiet-text">${about}</span>
+        </span>
+        ${labels.filter(Boolean).map((label) => html`<span class="tag">${label}</span>`)}
+        ${u === client.me ? nothing : iconAction('more', t('More actions for {who}', { who: name }), menu)}
+    </li>`;
+}
 
-    /** @param {string} u */
-    makeLine(u) {
-        /** @param {Event} event */
-        const menu = (event) => u !== this.app.client.me && this.menu(u, event);
-        const part = {
-            face: h('span.face'),
-            name: h('span', { dir: 'auto' }),
-            sub: h('span.quiet-text'),
-            online: h('span.presence', { hidden: true }),
-            role: h('span.role'),
-            more: iconButton('more', t('More'), menu),
-            root: h('li.member'),
+/** What an encrypted chat knows about a member's identity. @param {App} app @param {string} user */
+function trustIn({ trust, client }, user) {
+    const { unaccepted, changed, verified } = trust.members.find(({ u }) => u === user) ?? {};
+    if (user === client.me) return '';
+    if (unaccepted) return t('added by the server');
+    return changed ? t('identity changed') : verified && t('verified');
+}
+
+/** @param {App} app @param {Conversation} one @param {{user: string, role: string}} member @param {Event} event */
+function memberMenu(app, one, member, event) {
+    const { client } = app;
+    const { user } = member;
+    /** @type {Item[]} */
+    const items = [{ label: t('Send a direct message'), act: () => app.go(client.direct(user)) }];
+    if (client.encryption.isEncrypted(one.c) && !isBot(user))
+        items.push({ label: t('Verify'), act: () => verifyUser(app, user) });
+    for (const { label, may, ask, act, danger } of deeds(client, one, member)) {
+        const confirmed = async () => {
+            if (!ask || (await confirmDialog(ask, label))) attempt(act());
         };
-        const text = h('span.member-text', {}, part.name, part.sub);
-        part.root.append(part.face, text, part.role, part.more);
-        onMenuAsked(part.root, menu);
-        return part;
+        if (may) items.push({ label, act: confirmed, danger });
     }
-
-    /** @param {string} user @param {Event} event */
-    menu(user, event) {
-        const { app } = this;
-        const { client } = app;
-        const one = app.active;
-        const role = one.members.find((/** @type {Member} */ { u }) => u === user)?.role;
-        /** @type {Item[]} */
-        const items = [
-            { label: t('Send a direct message'), act: () => app.go(client.direct(user)) },
-        ];
-        if (client.encryption.isEncrypted(one.c) && !isBot(user))
-            items.push({ label: t('Verify'), act: () => verifyUser(app, user) });
-        for (const { label, may, ask, act, danger } of deeds(client, one, { user, role })) {
-            if (!may) continue;
-            const doIt = async () => {
-                if (ask && !(await confirmDialog(ask, label))) return;
-                act().catch((refusal) => toast(whyNot(refusal)));
-            };
-            items.push({ label, act: doIt, danger });
-        }
-        showMenu(client.people.name(user), event, items);
-    }
+    showMenu(client.people.name(user), event, items);
 }
 
 /** @param {{role: string}} member */

@@ -1,46 +1,34 @@
 /* slow_mode_setting.js -- slow mode: how long members wait between two messages, chosen by who runs the group. */
 
+import { html } from 'lit-html';
+
 import { paceOf } from '../composer/slow_mode.js';
 import { t, tn } from '../i18n/i18n.js';
-import { busy } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
 
 const MINUTE = 60;
 const HOUR = 60 * MINUTE;
 const OFFERED = [0, 10, 30, MINUTE, 5 * MINUTE, 15 * MINUTE, HOUR, 6 * HOUR, 24 * HOUR];
 
-export class PaceView {
-    /** @param {import('../app/app.js').App} app */
-    constructor(app) {
-        this.app = app;
-        this.select = h('select', { onchange: () => this.change() }, ...OFFERED.map(option));
-        this.root = h('label.check', {}, h('span', {}, t('Slow mode')), this.select);
-    }
-
-    /** @param {import('../../js/chats/conversation.js').Conversation} one */
-    draw(one) {
-        this.root.hidden = !this.app.client.feat.has('settings.pace');
-        if (this.select.disabled || document.activeElement === this.select) return;
-        const pace = paceOf(one.info?.settings);
-        const other = !OFFERED.includes(pace) && this.select.value !== String(pace);
-        if (other) this.select.append(option(pace)); // Another client's.
-        this.select.value = String(pace);
-    }
-
-    async change() {
-        const { client, active } = this.app;
-        const pace = Number(this.select.value);
-        await busy(this.select, async () => {
-            await client.groups.set(active.c, 'pace', pace || undefined);
-            await active.loadInfo();
-        });
-        this.app.schedule();
-    }
-}
-
-/** @param {number} seconds */
-function option(seconds) {
-    return h('option', { value: seconds }, seconds === 0 ? t('Off') : say(seconds));
+/**
+ * @param {import('../../js/chats/groups.js').Settings} settings
+ * @param {(control: HTMLElement, changes: {pace?: number}) => unknown} save
+ */
+export function paceSelect(settings, save) {
+    const pace = paceOf(settings);
+    const offered = OFFERED.includes(pace) ? OFFERED : [...OFFERED, pace]; // Another client's.
+    const change = (/** @type {any} */ { target }) =>
+        save(target, { pace: Number(target.value) || undefined });
+    /** @param {number} seconds */
+    const option = (seconds) =>
+        html`<option value=${seconds} .selected=${seconds === pace}>
+            ${seconds === 0 ? t('Off') : say(seconds)}
+        </option>`;
+    return html`<label class="check">
+        <span>${t('Slow mode')}</span>
+        <select @change=${change}>
+            ${offered.map(option)}
+        </select>
+    </label>`;
 }
 
 /** @param {number} seconds */

@@ -96,7 +96,7 @@ export const turnOnFromMenu = (app) =>
 /** The section of a chat's details. */
 export class EncryptionSwitch {
     root = h('section.encryption-switch');
-    lock = icon('lock');
+    lock = icon('shield');
     /** Why the last attempt failed, and in which chat. */
     failure = { c: '', text: '' };
 

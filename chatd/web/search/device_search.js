@@ -3,7 +3,7 @@
 import { plain } from '../../js/base/words.js';
 
 /** @import { Client } from '../../js/client.js' */
-/** @import { Hit } from './search.js' */
+/** @import { Hit } from './message_search.js' */
 
 const DEVICE_HITS_MAX = 200;
 const BEFORE_MAX = 40; // Characters shown before the first match.

@@ -8,7 +8,7 @@ import { h } from '../ui/dom.js';
 import { command, composes, MAC } from '../ui/keyboard.js';
 
 const told = () => [
-    [MAC ? '\u2318 K' : 'Ctrl K', t('Search chats, people and groups')],
+    [MAC ? '\u2318 K' : 'Ctrl K', t('Search channels, people and messages')],
     [MAC ? '\u2325 \u2191 \u2193' : 'Alt \u2191 \u2193', t('Previous or next chat')],
     [
         MAC ? '\u2325 \u21e7 \u2191 \u2193' : 'Alt Shift \u2191 \u2193',
@@ -25,6 +25,7 @@ const told = () => [
     [':', t('Insert an emoji by name')],
     ['F6', t('Go to an incoming call')],
     ['Esc', t('Close the current dialog or panel')],
+    ['Shift Esc', t('Mark all as read')],
     ['?', t('Show keyboard shortcuts')],
 ];
 
@@ -48,9 +49,10 @@ export function pressed(app, event) {
     const { key, altKey, shiftKey, target } = event;
     if (event.defaultPrevented || composes(event) || document.querySelector('dialog[open]'))
         return false;
-    if (command(event) === 'k') app.list.searchBegin();
+    if (command(event) === 'k') app.list.openSwitcher();
     else if (altKey && key === 'ArrowUp') app.list.step(-1, shiftKey);
     else if (altKey && key === 'ArrowDown') app.list.step(1, shiftKey);
+    else if (shiftKey && key === 'Escape') app.list.markAllRead();
     else if (key === '?' && !writes(target)) keysDialog();
     else return false;
     event.preventDefault();

@@ -1,366 +1,248 @@
-/* chat_list.js -- the left pane: who I am and whether connected, the search, the list of chats. */
+/* chat_list.js -- the sidebar: the rail of pages, the organization and the connection, and the chats. */
 
-import { isDirect, peerOf } from '../../js/base/ids.js';
-import { plain } from '../../js/base/words.js';
-import { mentionsOf, timeOf } from '../../js/chats/inbox.js';
+import { html, nothing, render } from 'lit-html';
+import { repeat } from 'lit-html/directives/repeat.js';
+
 import { reportsDialog } from '../admin/reports.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { passwordReminder } from '../auth/password.js';
 import { chatMenu } from '../chat/chat_menu.js';
 import { TroubleLine } from '../chat/connection_status.js';
 import { KeyNotices } from '../encryption/key_notices.js';
-import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
-import { previewOf } from '../messages/rows.js';
 import { Bell } from '../notifications/bell.js';
 import { PushOffer } from '../notifications/push_settings.js';
-import { FindView } from '../search/open_groups.js';
-import { SearchView } from '../search/search.js';
+import { openSwitcher } from '../search/switcher.js';
 import { preferencesDialog } from '../settings/preferences.js';
-import { threadsDialog } from '../threads/threads_dialog.js';
-import { avatar } from '../ui/avatar.js';
-import { arrange, h, icon, iconButton, setText } from '../ui/dom.js';
-import { composes } from '../ui/keyboard.js';
+import { attempt } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { MAC } from '../ui/keyboard.js';
+import { glyph, iconAction, portrait } from '../ui/kit.js';
 import { onMenuAsked } from '../ui/menu.js';
-import { listTime } from '../ui/time.js';
-import { listNames } from '../users/names.js';
-import { drawDot, presenceOf } from '../users/presence.js';
-import { Filters } from './filters.js';
+import { chatRow } from './chat_row.js';
+import { channelsMenu, mainMenu, sectionMenu } from './list_menus.js';
+import { rail } from './rail.js';
+import { isUnread, sectionsOf } from './sections.js';
 
-const SHOWN_MAX = 500; // Lines drawn; the search reaches all.
+const DIRECT_PAGE = 25; // Direct messages listed before "Show more".
+const COLLAPSED = 'collapsed sections';
+
+const chatOf = (element) => element.closest?.('.chat')?.dataset.chat;
+
+/* A row that leads somewhere else than to a listed chat. */
+const shortcut = (icon, label, onclick) =>
+    html`<button type="button" class="list-shortcut" @click=${onclick}>
+        <span class="face">${glyph(icon)}</span>${label}
+    </button>`;
 
 export class ListView {
     constructor(app) {
-        this.app = app;
-        this.lines = new Map(); // c -> {root, ...parts}
         const { client } = app;
-        this.dot = h('span.dot');
-        this.state = h('span.state-text');
+        this.app = app;
         this.trouble = new TroubleLine(client.session);
-        this.drawnMe = ''; // My face as it is drawn.
-        this.me = h('button.me', {
-            type: 'button',
-            'aria-label': t('Your profile'),
-            title: t('Your profile'),
-            onclick: () => preferencesDialog(app),
-        });
-        this.name = h('div.bar-title', { dir: 'auto' });
-        this.search = h('input', {
-            type: 'search',
-            placeholder: t('Search chats and groups'),
-            'aria-label': t('Search chats'),
-            autocomplete: 'off',
-            spellcheck: 'false',
-            oninput: () => this.draw(),
-        });
-        this.find = new FindView(app);
-        this.messages = new SearchView(app);
         this.bell = new Bell(client);
         this.offer = new PushOffer(client, this.bell.push);
         this.reminder = passwordReminder(client);
         this.keyNotices = new KeyNotices(app);
-        this.filters = new Filters(() => this.draw());
-        const place = (name, label, onclick) =>
-            h('button.place', { type: 'button', onclick }, icon(name), h('span', {}, label));
-        this.threads = place('thread', t('Threads'), () => threadsDialog(app));
-        this.threadsUnread = h('span.badge', { hidden: true });
-        this.threads.append(this.threadsUnread);
-        const notes = place('note', t('Notes to self'), () => app.go(client.direct(client.me)));
-        this.places = h('div.places', {}, this.threads, notes);
-        this.reports = h('button.notice', {
-            type: 'button',
-            onclick: () => reportsDialog(client),
-        });
-        this.invite = h(
-            'button.notice',
-            { type: 'button', onclick: () => inviteDialog(client) },
-            t('Invite others'),
-        );
-        this.items = h('ul.chats', { 'aria-label': t('Chats') });
-        this.note = h('div.list-note');
-        this.root = h(
-            'aside.list',
-            { 'aria-label': t('Chats'), onkeydown: (event) => this.key(event) },
-            h('h1.unseen', {}, t('Chats')),
-            h(
-                'header.bar',
-                {},
-                this.me,
-                h('div.bar-text', {}, this.name, h('div.bar-sub', {}, this.dot, this.state)),
-                this.bell.root,
-                iconButton('settings', t('Settings'), () => preferencesDialog(app)),
-                iconButton('plus', t('New chat'), () => app.newChat(), 'accent'),
-            ),
-            this.trouble.root,
-            h('label.search', {}, icon('search'), this.search),
-            this.offer.root,
-            this.reminder,
-            this.keyNotices.root,
-            this.reports,
-            this.invite,
-            this.filters.root,
-            h(
-                'div.scroll',
-                {},
-                this.places,
-                this.items,
-                this.messages.root,
-                this.find.root,
-                this.note,
-            ),
-        );
+        this.collapsed = client.store.get(COLLAPSED, []);
+        this.unreadOnly = false;
+        this.directMax = DIRECT_PAGE;
+        this.rows = []; // As they are listed.
+        this.scrolledTo = undefined; // The open chat, once its row was brought into view.
+        this.root = h('aside.list', { 'aria-label': t('Chats') });
+        onMenuAsked(this.root, (event) => chatMenu(app, chatOf(event.target), event), '.chat');
     }
 
-    /* The arrows walk through the chats, from the search on; Enter there opens the first. */
+    openSwitcher() {
+        openSwitcher(this.app);
+    }
+
+    markAllRead() {
+        attempt(this.app.client.markAllRead());
+    }
+
+    /* The list is one tab stop, and the arrow keys move through it. */
     key(event) {
-        const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-        const chats = [...this.root.querySelectorAll('.chat, .found .member')];
+        const chats = [...this.root.querySelectorAll('.chat')];
         const at = chats.indexOf(event.target);
-        if (event.key === 'Enter' && event.target === this.search && !composes(event)) {
-            event.preventDefault(); // Or it breaks a line in the composer, which has the focus then.
-            if (chats.length === 0) {
-                this.messages.enter().then((opened) => {
-                    if (opened) this.searchEnd();
-                });
-                return;
-            }
-            chats[0].click();
-            this.searchEnd();
-        }
-        if (!step || (at < 0 && event.target !== this.search)) return;
+        const next = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: chats.length - 1 }[event.key];
+        if (at < 0 || next === undefined || event.altKey) return;
         event.preventDefault();
-        (chats[at + step] ?? (at === 0 ? this.search : null))?.focus();
-    }
-
-    searchBegin() {
-        this.search.focus();
-        this.search.select();
+        chats[next]?.focus();
     }
 
     /* Open the chat above or below the open one. @param {number} step @param {boolean} unread */
     step(step, unread) {
-        const { inbox } = this.app.client;
-        const open = this.app.active?.c;
-        const chats = [...this.items.querySelectorAll('[data-chat]')]
-            .map((one) => /** @type {HTMLElement} */ (one).dataset.chat)
-            .filter((c) => c === open || !unread || inbox.rows.get(c)?.unread > 0);
-        const at = chats.indexOf(open);
-        const next = chats[at < 0 && step < 0 ? -1 : at + step];
-        if (next) this.app.go(next);
+        const { client, active } = this.app;
+        const rows = this.rows.filter((row) => row.c === active?.c || !unread || isUnread(client, row));
+        const at = rows.findIndex(({ c }) => c === active?.c);
+        const next = rows.at(at < 0 && step < 0 ? -1 : (at + step) % rows.length);
+        if (next) this.app.go(next.c);
     }
 
-    searchEnd() {
-        this.search.value = '';
-        this.draw();
+    buttonOf(c) {
+        return this.root.querySelector(`[data-chat="${CSS.escape(c)}"]`);
     }
 
     focus(c) {
-        this.lines.get(c)?.button.focus();
+        this.buttonOf(c)?.focus();
+    }
+
+    toggle({ id, collapsed }) {
+        const { client } = this.app;
+        if (typeof id === 'number') {
+            attempt(client.prefs.changeSection(id, { collapsed: !collapsed }));
+            return;
+        }
+        this.collapsed = collapsed ? this.collapsed.filter((one) => one !== id) : [...this.collapsed, id];
+        client.store.set(COLLAPSED, this.collapsed);
+        this.draw();
     }
 
     draw() {
-        this.drawMe();
-        this.drawState();
-        this.bell.draw();
-        this.offer.draw();
-        this.keyNotices.draw();
-        this.threads.hidden = !this.app.client.feat.has('threads');
-        const { unread } = this.app.client.threads;
-        setText(this.threadsUnread, unread > 99 ? '99+' : String(unread));
-        this.threadsUnread.hidden = unread === 0;
-        const { open } = this.app.client.reports;
-        this.reports.hidden = open === 0;
-        setText(this.reports, tn('{n} reported message', '{n} reported messages', open));
-        this.reminder.hidden = !this.app.client.account.stranded;
-        if (this.app.client.feat.has('find'))
-            this.search.placeholder = t('Search chats and messages');
-        const wanted = plain(this.search.value.trim());
-        this.find.search(this.search.value.trim());
-        this.messages.search(this.search.value.trim());
-        const all = this.rows(wanted !== '');
-        this.filters.draw(all.length);
-        const rows = all.filter(
-            (row) =>
-                (!wanted || this.words(row.c).includes(wanted)) &&
-                (this.filters.lets(row) || row.c === this.app.active?.c),
+        const { app, collapsed, unreadOnly, directMax } = this;
+        const open = app.active?.c;
+        for (const part of [this.bell, this.trouble, this.offer, this.keyNotices]) part.draw();
+        this.reminder.hidden = !app.client.account.stranded;
+        const sections = sectionsOf(app.client, { open, collapsed, unreadOnly, directMax });
+        this.rows = sections.flatMap(({ rows }) => rows);
+        const focused = this.root.contains(document.activeElement) && chatOf(document.activeElement);
+        const click = ({ target }) => chatOf(target) && app.go(chatOf(target));
+        render(
+            html`${this.header()} ${this.own()}
+                <div class="list-body">
+                    ${this.trouble.root} ${this.searchRow()} ${this.notices()}
+                    <div class="scroll" @click=${click} @keydown=${(event) => this.key(event)}>
+                        ${repeat(sections, ({ id }) => id, (section) => this.section(section))}
+                        ${this.note()}
+                    </div>
+                </div>
+                ${rail(app)}`,
+            this.root,
         );
-        this.places.hidden = wanted !== '' || this.filters.chosen !== 'all';
-        const shown = rows.slice(0, SHOWN_MAX);
-        arrange(
-            this.items,
-            shown.map((row) => this.line(row)),
-        );
-        const kept = new Set(shown.map((row) => row.c));
-        for (const c of this.lines.keys()) if (!kept.has(c)) this.lines.delete(c);
-        this.drawNote(rows.length, wanted !== '' || this.filters.chosen !== 'all');
+        if (focused && document.activeElement === document.body) this.focus(focused); // Its row moved.
+        if (open && open !== this.scrolledTo) this.buttonOf(open)?.scrollIntoView({ block: 'nearest' });
+        this.scrolledTo = open;
     }
 
-    /* What the search looks at: the name, and of a person the id, too. */
-    words(c) {
-        const { client } = this.app;
-        const id = isDirect(c) ? peerOf(c, client.me) : '';
-        return plain(`${client.title(c) ?? ''} ${id}`);
+    header() {
+        const { app } = this;
+        const { session, org } = app.client;
+        return html`<header class="bar">
+            <h1 class="unseen">${t('Chats')}</h1>
+            ${org?.logo ? html`<img class="org-logo" alt="" src=${org.logo} />` : nothing}
+            <div class="bar-text">
+                <button type="button" class="org" aria-haspopup="menu" @click=${(event) => mainMenu(app, event)}>
+                    <span class="bar-title" dir="auto">${org?.name || 'Parley'}</span>${glyph('down')}
+                </button>
+                <div class="bar-sub">
+                    <span class="dot ${session.trouble || session.state}"></span>
+                    <span class="state-text" dir="auto">${this.stateText()}</span>
+                    ${org?.sample ? html`<span class="tag">${t('Sample data')}</span>` : nothing}
+                </div>
+            </div>
+            ${iconAction('compose', t('New chat'), () => app.newChat())}
+        </header>`;
     }
 
-    /* The inbox, and above it what was begun here but is not yet in it. */
-    rows(hidden) {
-        const { client, active } = this.app;
-        const rows = client.inbox.list(hidden);
-        const listed = client.inbox.rows;
-        for (const [c, one] of client.conversations) {
-            const begun =
-                one.outbox.items.length > 0 || one.outbox.refused.length > 0 || one === active;
-            if (begun && !listed.has(c)) rows.unshift({ c, unread: 0, head: 0 });
-        }
-        return rows;
-    }
-
-    drawMe() {
-        const { people, me } = this.app.client;
-        const face = people.face(me);
-        if (this.drawnMe === JSON.stringify(face)) return;
-        this.drawnMe = JSON.stringify(face);
-        this.me.replaceChildren(avatar(face));
-        setText(this.name, face.name);
-    }
-
-    drawState() {
-        const { session } = this.app.client;
+    /* The user's name, unless there is something to say about the connection. */
+    stateText() {
+        const { session, people, me } = this.app.client;
+        if (session.trouble) return session.trouble === 'busy' ? t('Waiting\u2026') : t('Offline');
+        if (!session.online) return t('Connecting\u2026');
         const { quiet } = this.bell;
-        const online = quiet
-            ? t('Notifications paused until {time}', { time: quiet })
-            : t('Online');
-        const state = session.online ? online : t('Connecting\u2026');
-        const troubled = session.trouble === 'busy' ? t('Waiting\u2026') : t('Offline');
-        setText(this.state, session.trouble ? troubled : state);
-        this.dot.className = `dot ${session.trouble || session.state}`;
-        this.trouble.draw();
+        return quiet ? t('Notifications paused until {time}', { time: quiet }) : people.name(me);
     }
 
-    /* chosen: only some of the chats are looked for. */
-    drawNote(count, chosen) {
+    own() {
+        const { people, me } = this.app.client;
+        const open = () => preferencesDialog(this.app);
+        const label = t('Your profile');
+        return html`<div class="own">
+            ${this.bell.root} ${iconAction('settings', t('Settings'), open)}
+            <button type="button" class="me" aria-label=${label} title=${label} @click=${open}>
+                ${portrait(people.face(me))}
+            </button>
+        </div>`;
+    }
+
+    searchRow() {
+        const label = t('Show only unread');
+        const filter = () => {
+            this.unreadOnly = !this.unreadOnly;
+            this.draw();
+        };
+        return html`<div class="list-tools">
+            <button type="button" class="jump-to" aria-haspopup="dialog" @click=${() => this.openSwitcher()}>
+                ${glyph('search')}<span>${t('Search')}</span>
+                <kbd aria-hidden="true" dir="ltr">${MAC ? '\u2318K' : 'Ctrl K'}</kbd>
+            </button>
+            <button type="button" class="round" aria-label=${label} title=${label}
+                aria-pressed=${this.unreadOnly} @click=${filter}>
+                ${glyph('filter')}
+            </button>
+        </div>`;
+    }
+
+    notices() {
         const { client } = this.app;
-        let text = '';
-        if (this.find.any || this.messages.any) text = '';
-        else if (count === 0 && chosen)
-            text = this.search.value
-                ? t('No chats match your search.')
-                : t('No chats match this filter.');
-        else if (count === 0 && client.inboxLoaded)
-            text = t('No chats yet. Use the + button above to start one.');
-        else if (count === 0) text = t('Loading your chats\u2026');
-        // Who starts alone has nobody to write to.
-        this.invite.hidden = !mayInvite(client) || !client.inboxLoaded || count > 0 || chosen;
-        setText(this.note, text);
-        this.note.hidden = text === '';
+        const { open } = client.reports;
+        const reports = html`<button type="button" class="notice" @click=${() => reportsDialog(client)}>
+            ${tn('{n} reported message', '{n} reported messages', open)}
+        </button>`;
+        return [this.offer.root, this.reminder, this.keyNotices.root, open > 0 ? reports : nothing];
     }
 
-    line(row) {
-        const part = this.lines.get(row.c) ?? this.makeLine(row.c);
-        this.lines.set(row.c, part);
+    section(section) {
+        const { client, active } = this.app;
+        const { name, collapsed, rows } = section;
+        const tabStop = active?.c ?? this.rows[0]?.c;
+        const line = (row) =>
+            chatRow(client, row, { current: row.c === active?.c, tabStop: row.c === tabStop });
+        return html`<div class="list-section">
+            <div class="section-head">
+                <button type="button" class="section-name" aria-expanded=${!collapsed}
+                    @click=${() => this.toggle(section)}>
+                    <span class="face">${glyph('down')}</span><bdi>${name}</bdi>
+                </button>
+                ${this.sectionAction(section)}
+            </div>
+            <ul class="chats" aria-label=${name}>${repeat(rows, ({ c }) => c, line)}</ul>
+            ${collapsed || this.unreadOnly ? nothing : this.shortcuts(section)}
+        </div>`;
+    }
+
+    sectionAction({ id, name }) {
+        const { app } = this;
+        if (id === 'direct') return iconAction('plus', t('New direct message'), () => app.newChat());
+        if (id === 'channels' && !app.client.isGuest)
+            return iconAction('plus', t('Add channels'), (event) => channelsMenu(app, event));
+        if (typeof id !== 'number') return nothing;
+        const label = t('More actions for {who}', { who: name });
+        return iconAction('more', label, (event) => sectionMenu(app, id, event));
+    }
+
+    shortcuts({ id, more }) {
         const { app } = this;
         const { client } = app;
-        const direct = isDirect(row.c);
-        const title = client.title(row.c);
-        const one = client.conversations.get(row.c);
-        const nameOf = (user) => client.people.name(user);
-        const typists = (one?.chat.typists(performance.now()) ?? []).map(nameOf);
-        const face = app.face(row.c);
-        if (part.drawn !== JSON.stringify(face)) {
-            part.drawn = JSON.stringify(face);
-            part.face.replaceChildren(avatar(face), part.online);
-        }
-        setText(part.title, title ?? '\u2026');
-        const pending =
-            one?.outbox.items.findLast(({ k }) => k === 'msg') ?? one?.outbox.refused.at(-1);
-        const last = pending ? { ...pending, u: client.me } : row.last;
-        const names = listNames(typists, 2);
-        let typing = '';
-        if (typists.length > 0)
-            typing = direct ? t('typing\u2026') : t('{names} typing\u2026', { names });
-        // The open chat shows it itself.
-        const text = app.active?.c === row.c ? '' : client.drafts.get(row.c);
-        setText(
-            part.preview,
-            typing ||
-                (text && t('Draft: {text}', { text })) ||
-                previewOf(last, client.me, direct, nameOf) ||
-                (row.head > 0 ? '' : t('Say hello')),
-        );
-        part.preview.classList.toggle('typing', typing !== '');
-        const time = timeOf(row);
-        setText(part.time, time ? listTime(time, client.now()) : '');
-        const marks = this.drawMarks(part, row);
-        const presence = presenceOf(client, direct ? peerOf(row.c, client.me) : client.me);
-        drawDot(part.online, presence);
-        const current = app.active?.c === row.c;
-        part.button.setAttribute('aria-current', String(current));
-        setText(part.told, [presence.state && presence.text, ...marks].filter(Boolean).join(', '));
-        return part.root;
-    }
-
-    /* What is unread, and whether the chat is pinned or muted; returns it in words. */
-    drawMarks(part, { unread = 0, pin = false, unseen = false, ...row }) {
-        const { client } = this.app;
-        const ment = mentionsOf(row);
-        const muted = client.inbox.muted(row, client.now());
-        part.lock.hidden = !client.encryption.isEncrypted(row.c);
-        part.pinned.hidden = !pin;
-        part.muted.hidden = !muted;
-        part.named.hidden = ment === 0;
-        setText(part.badge, unread > 999 ? '999+' : unread > 0 ? String(unread) : '');
-        part.badge.hidden = unread === 0 && !unseen;
-        part.badge.classList.toggle('quiet', muted);
-        part.button.classList.toggle('is-new', (unread > 0 && !muted) || unseen || ment > 0);
-        part.more.hidden = !client.feat.has('chat.mine');
+        if (id !== 'direct') return nothing;
+        const notes = client.direct(client.me);
+        const showMore = () => {
+            this.directMax += DIRECT_PAGE;
+            this.draw();
+        };
         return [
-            unread > 0 && tn('{n} unread', '{n} unread', unread),
-            unread === 0 && unseen && t('marked as unread'),
-            ment > 0 && t('mentions you'),
-            pin && t('pinned'),
-            muted && t('muted'),
+            more ? shortcut('more', t('Show more'), showMore) : nothing,
+            this.rows.some(({ c }) => c === notes) ? nothing : shortcut('note', t('Notes to self'), () => app.go(notes)),
+            mayInvite(client) ? shortcut('invite', t('Invite others'), () => inviteDialog(client)) : nothing,
         ];
     }
 
-    makeLine(c) {
-        const mark = { hidden: true, 'aria-hidden': 'true' };
-        const part = {
-            face: h('span.face'),
-            online: h('span.presence', { hidden: true }),
-            title: h('span.chat-title', { dir: 'auto' }),
-            told: h('span.unseen'), // What the marks say.
-            preview: h('span.chat-preview', { dir: 'auto' }),
-            time: h('span.chat-time'),
-            lock: lockMark(),
-            pinned: h('span.chat-mark', { ...mark, title: t('Pinned') }, icon('pin')),
-            muted: h('span.chat-mark', { ...mark, title: t('Muted') }, icon('mute')),
-            named: h('span.mention', { ...mark, title: t('Mentions you') }, '@'),
-            badge: h('span.badge', mark),
-        };
-        const menu = (event) => chatMenu(this.app, c, event);
-        part.more = iconButton('more', t('More'), menu, 'chat-more');
-        part.button = h(
-            'button.chat',
-            { type: 'button', 'data-chat': c, onclick: () => this.app.go(c) },
-            part.face,
-            h(
-                'span.chat-text',
-                {},
-                h(
-                    'span.chat-row',
-                    {},
-                    part.title,
-                    part.told,
-                    part.lock,
-                    part.muted,
-                    part.pinned,
-                    part.time,
-                ),
-                h('span.chat-row', {}, part.preview, part.named, part.badge),
-            ),
-        );
-        onMenuAsked(part.button, menu);
-        part.root = h('li', {}, part.button, part.more);
-        return part;
+    note() {
+        const { inbox, inboxLoaded } = this.app.client;
+        if (this.rows.length > 0 || (inbox.rows.size > 0 && !this.unreadOnly)) return nothing;
+        let text = inboxLoaded ? t('No chats yet.') : t('Loading your chats\u2026');
+        if (this.unreadOnly) text = t('Nothing is unread.');
+        return html`<p class="list-note">${text}</p>`;
     }
 }

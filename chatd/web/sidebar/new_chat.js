@@ -1,152 +1,239 @@
-/* new_chat.js -- the dialog that starts a direct chat or creates a group. */
+/* new_chat.js -- the dialog that starts a direct message or creates a channel. */
+
+import { html, nothing } from 'lit-html';
 
 import { checkMembers, mayEncrypt } from '../encryption/chat_switch.js';
 import { ensureRecovery, isRecoverable } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
-import { busy, dialogHead, inPlaceOf, openDialog } from '../ui/dialogs.js';
+import { busy, inPlaceOf } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
-import { limited, TITLE_BYTES_MAX } from '../ui/length_limit.js';
+import { glyph, showDialog } from '../ui/kit.js';
+import { limited, TITLE_BYTES_MAX, TOPIC_BYTES_MAX } from '../ui/length_limit.js';
 import { NamesField } from '../users/user_picker.js';
 
-/**
- * @param {import('../../js/client.js').Client} client
- * @param {(c: string) => void} go - opens the new chat
- */
-export function newChatDialog(client, go) {
-    const key = client.newKey(); // Trying again makes no second group.
-    const people = new NamesField({ client }, 'new-chat-names', { required: true, name: 'people' });
-    const title = h('input', {
+/** @import { Client } from '../../js/client.js' */
+
+const GROUP_OTHERS_MAX = 8; // The server names up to nine members of a group without a title.
+
+/** Returns the group direct message of exactly these users, if there is one. @param {Client} client @param {string[]} users */
+function existingGroup({ inbox, titles }, users) {
+    /** @param {string[]} all */
+    const keyOf = (all) => [...all].sort().join(' ');
+    return [...inbox.rows.keys()].find((c) => keyOf(titles.kind(c)?.users ?? []) === keyOf(users));
+}
+
+class NewChat {
+    isChannel = false;
+    isPublic = true;
+    why = '';
+    title = h('input', {
         type: 'text',
         name: 'title',
-        placeholder: t('Weekend plans'),
+        placeholder: t('e.g. marketing'),
         autocomplete: 'off',
     });
-    limited(title, TITLE_BYTES_MAX);
-    const why = h('p.why', { role: 'alert' });
-    const label = h('span');
-    const titleLine = h('label.field', { hidden: true }, h('span', {}, t('Group name')), title);
-    const byDefault = client.encryption.policy === 'default';
-    const encrypt = h('input', { type: 'checkbox', role: 'switch', checked: byDefault });
-    const encryptLine = h('label.check', {}, encrypt, h('span', {}, t('End-to-end encryption')));
-    const encryptNote = h('p.quiet-text');
-    const encrypts = () => !encryptLine.hidden && encrypt.checked;
-    const drawEncryption = () => {
-        // Under this policy the first message encrypts a new direct chat, and an old one stays as it is.
-        const automatic = byDefault && titleLine.hidden;
-        encryptLine.hidden = !mayEncrypt(client) || automatic;
-        encryptNote.hidden = !automatic && !encrypts();
-        encryptNote.textContent = automatic
-            ? t('New direct messages are end-to-end encrypted if both people have opened Parley.')
-            : t(
-                  'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.',
-              );
-    };
-    encrypt.addEventListener('change', drawEncryption);
-    /** Resolves to false if the user gives up. @param {string[]} users */
-    const prepare = async (users) => {
-        await checkMembers(client, users);
-        if (!dialog.open) return false; // The user has closed it meanwhile.
-        return isRecoverable(client) || inPlaceOf(dialog, () => ensureRecovery({ client }));
-    };
-    const button = h('button.primary', { type: 'submit' }, t('Start chat'));
-    /** @param {boolean} group */
-    const choose = (group) => {
-        titleLine.hidden = !group;
-        label.textContent = group ? t('Member names, separated by commas') : t('Name or user ID');
-        people.input.required = !group;
-        people.take(group);
-        drawEncryption();
-        button.textContent = group ? t('Create group') : t('Start chat');
-        (group ? title : people.input).focus();
-    };
-    /** @param {boolean} group @param {string} text */
-    const kind = (group, text) =>
-        h(
-            'label.choice',
-            {},
-            h('input', {
-                type: 'radio',
-                name: 'kind',
-                checked: !group,
-                onchange: () => choose(group),
-            }),
-            h('span', {}, text),
-        );
-    /** @param {string} text */
-    const refuse = (text) => (why.textContent = text);
-    /** @param {Event} event */
-    const submit = (event) => {
+    topic = h('input', { type: 'text', name: 'topic', autocomplete: 'off' });
+
+    /** @param {Client} client @param {(c: string) => void} go */
+    constructor(client, go) {
+        this.client = client;
+        this.go = go;
+        this.key = client.newKey(); // Trying again makes no second channel.
+        this.byDefault = client.encryption.policy === 'default';
+        this.encrypt = this.byDefault;
+        this.hasGroups = client.feat.has('chat.archive') && !client.isGuest;
+        this.people = new NamesField({ client }, 'new-chat-names', { name: 'people' });
+        limited(this.title, TITLE_BYTES_MAX);
+        limited(this.topic, TOPIC_BYTES_MAX);
+        this.dialog = showDialog(t('New chat'), () => this.form());
+    }
+
+    /** Under this policy the first message encrypts a new direct chat, and an old one stays as it is. */
+    get isAutomatic() {
+        return this.byDefault && !this.isChannel;
+    }
+
+    get offersEncryption() {
+        return mayEncrypt(this.client) && !this.isAutomatic && !(this.isChannel && this.isPublic);
+    }
+
+    get encrypts() {
+        return this.offersEncryption && this.encrypt;
+    }
+
+    /** @param {{isChannel?: boolean, isPublic?: boolean, encrypt?: boolean, why?: string}} changes */
+    set(changes) {
+        Object.assign(this, changes);
+        this.dialog.draw();
+    }
+
+    /** @param {boolean} isChannel */
+    choose(isChannel) {
+        this.set({ isChannel, why: '' });
+        this.people.input.required = !isChannel;
+        this.people.take(isChannel || this.hasGroups);
+        (isChannel ? this.title : this.people.input).focus();
+    }
+
+    /** @param {SubmitEvent} event */
+    submit(event) {
         event.preventDefault();
-        refuse('');
-        busy(button, async () => start(await people.users()), refuse);
-    };
-    /** @param {string[]} users */
-    const start = async (users) => {
-        if (titleLine.hidden) {
-            if (users.length !== 1) why.textContent = t('Choose one person for a direct message.');
-            else await openDirect(client.direct(users[0]), users);
-        } else if (title.value.trim() === '') {
-            why.textContent = t('Enter a group name.');
-        } else {
-            await makeGroup(users);
-        }
-    };
-    /** @param {string} c @param {string[]} users */
-    const openDirect = async (c, users) => {
-        if (encrypts() && !client.encryption.isEncrypted(c)) {
-            if (!(await prepare(users))) return;
+        this.set({ why: '' });
+        const start = async () => {
+            const users = await this.people.users();
+            const c = await (this.isChannel ? this.makeChannel(users) : this.makeDirect(users));
+            if (c === null) return;
+            this.dialog.close();
+            this.go(c);
+        };
+        busy(this.dialog.element.querySelector('.primary'), start, (why) => this.set({ why }));
+    }
+
+    /** Resolves to false if the user gives up. @param {string[]} users */
+    async prepare(users) {
+        const { client, dialog } = this;
+        if (!this.encrypts) return true;
+        await checkMembers(client, users);
+        if (!dialog.element.open) return false; // The user has closed it meanwhile.
+        return isRecoverable(client) || inPlaceOf(dialog.element, () => ensureRecovery({ client }));
+    }
+
+    /** @param {string[]} users @returns {Promise<string | null>} */
+    async makeDirect(users) {
+        const { client } = this;
+        const others = users.filter((user) => user !== client.me);
+        if (users.length === 0 || (others.length > 1 && !this.hasGroups))
+            throw new Error(t('Choose one person for a direct message.'));
+        if (others.length > GROUP_OTHERS_MAX)
+            throw new Error(
+                t('Choose at most {n} people, or create a channel.', { n: GROUP_OTHERS_MAX }),
+            );
+        const c =
+            others.length > 1
+                ? existingGroup(client, [client.me, ...others])
+                : client.direct(others[0] ?? client.me);
+        if (!c) return this.make('', others, { settings: { add: 'members' } });
+        if (this.encrypts && !client.encryption.isEncrypted(c)) {
+            if (!(await this.prepare(users))) return null;
             await client.encryption.enable(c);
         }
-        finish(c);
-    };
+        return c;
+    }
+
     /** @param {string[]} users */
-    const makeGroup = async (users) => {
-        if (encrypts() && !(await prepare(users))) return;
-        try {
-            finish(
-                await client.groups.make(
-                    key,
-                    title.value.trim(),
-                    users.filter((user) => user !== client.me),
-                    { encrypt: encryptLine.hidden ? undefined : encrypt.checked },
-                ),
-            );
-        } catch (refusal) {
-            why.textContent = whyNot(refusal);
-        }
-    };
-    /** @param {string} c */
-    const finish = (c) => {
-        dialog.close();
-        go(c);
-    };
-    const dialog = h(
-        'dialog',
-        { 'aria-label': t('New chat') },
-        h(
-            'form.dialog-body',
-            { onsubmit: submit, oninput: () => refuse('') },
-            dialogHead(t('New chat'), () => dialog.close()),
-            client.isGuest
-                ? null
-                : h(
-                      'div.choices',
-                      { role: 'radiogroup', 'aria-label': t('Chat type') },
-                      kind(false, t('Direct message')),
-                      kind(true, t('Group')),
-                  ),
-            titleLine,
-            h('label.field', {}, label, people.input),
-            people.note,
-            people.list,
-            encryptLine,
-            encryptNote,
-            why,
-            h('div.buttons', {}, button),
-        ),
-    );
-    openDialog(dialog);
-    choose(false);
-    people.proposeKnown();
+    async makeChannel(users) {
+        const { groups, feat } = this.client;
+        const title = this.title.value.replace(/^\s*#/, '').trim();
+        if (title === '') throw new Error(t('Enter a channel name.'));
+        const settings = groups.channelSettings(this.isPublic);
+        const unique = (this.isPublic && feat.has('chat.archive')) || undefined;
+        return this.make(title, users, { settings, unique, topic: this.topic.value.trim() });
+    }
+
+    /** @param {string} title @param {string[]} users @param {object} options */
+    async make(title, users, options) {
+        const { groups, me } = this.client;
+        if (!(await this.prepare(users))) return null;
+        const encrypt = this.offersEncryption ? this.encrypt : undefined;
+        const others = users.filter((user) => user !== me);
+        return groups.make(this.key, title, others, { ...options, encrypt });
+    }
+
+    form() {
+        const { people, isChannel } = this;
+        const to = this.hasGroups ? t('To (one or more people)') : t('To');
+        return html`<form
+            class="fields"
+            @submit=${(/** @type {SubmitEvent} */ event) => this.submit(event)}
+            @input=${() => this.why && this.set({ why: '' })}
+        >
+            ${this.client.isGuest ? nothing : this.kinds()}
+            ${isChannel ? this.channelFields() : nothing}
+            <label class="field"
+                ><span>${isChannel ? t('Add people (optional)') : to}</span>${people.input}</label
+            >
+            ${people.note} ${people.list} ${this.encryption()}
+            <p class="why" role="alert">${this.why || nothing}</p>
+            <div class="buttons">
+                <button type="submit" class="primary">
+                    ${isChannel ? t('Create channel') : t('Start chat')}
+                </button>
+            </div>
+        </form>`;
+    }
+
+    kinds() {
+        /** @param {boolean} isChannel @param {string} text */
+        const kind = (isChannel, text) =>
+            html`<label class="choice">
+                <input
+                    type="radio"
+                    name="kind"
+                    .checked=${this.isChannel === isChannel}
+                    @change=${() => this.choose(isChannel)}
+                />
+                <span>${text}</span>
+            </label>`;
+        return html`<div class="choices" role="radiogroup" aria-label=${t('Chat type')}>
+            ${kind(false, t('Direct message'))} ${kind(true, t('Channel'))}
+        </div>`;
+    }
+
+    channelFields() {
+        /** @param {boolean} isPublic @param {string} name @param {string} about */
+        const option = (isPublic, name, about) =>
+            html`<label class="visibility">
+                <input
+                    type="radio"
+                    name="visibility"
+                    .checked=${this.isPublic === isPublic}
+                    @change=${() => this.set({ isPublic })}
+                />
+                <span class="entry-text">
+                    <strong>${glyph(isPublic ? 'hash' : 'lock')}${name}</strong>
+                    <span class="quiet-text">${about}</span>
+                </span>
+            </label>`;
+        const topic = html`<label class="field"
+            ><span>${t('Topic (optional)')}</span>${this.topic}</label
+        >`;
+        return html`<label class="field"><span>${t('Channel name')}</span>${this.title}</label>
+            ${this.client.feat.has('chat.archive') ? topic : nothing}
+            <div class="amounts" role="radiogroup" aria-label=${t('Visibility')}>
+                ${option(true, t('Public'), t('Anyone can read and join'))}
+                ${option(false, t('Private'), t('Only people who are added'))}
+            </div>`;
+    }
+
+    encryption() {
+        if (this.isAutomatic)
+            return html`<p class="quiet-text">
+                ${t('New direct messages are end-to-end encrypted if both people have opened Parley.')}
+            </p>`;
+        if (!this.offersEncryption) return nothing;
+        const note = t(
+            'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.',
+        );
+        return html`<label class="check">
+                <input
+                    type="checkbox"
+                    role="switch"
+                    .checked=${this.encrypt}
+                    @change=${(/** @type {any} */ event) => this.set({ encrypt: event.target.checked })}
+                />
+                <span>${t('End-to-end encryption')}</span>
+            </label>
+            ${this.encrypt ? html`<p class="quiet-text">${note}</p>` : nothing}`;
+    }
+}
+
+/**
+ * @param {Client} client
+ * @param {(c: string) => void} go - opens the new chat
+ * @param {'direct' | 'channel'} kind
+ */
+export function newChatDialog(client, go, kind) {
+    const form = new NewChat(client, go);
+    form.choose(kind === 'channel');
+    form.people.proposeKnown();
 }

@@ -51,12 +51,12 @@ export class Replies {
     /* A page further up. */
     async before() {
         const { one, root, from } = this;
-        const { client, c, chat } = one;
+        const { client, c, chat, readFields } = one;
         if (this.whole || this.loading || this.unavailable || !client.session.online) return;
         this.loading = true;
         client.changed(c);
         try {
-            const page = { c, th: root, fold: true, back: true, limit: PAGE, from };
+            const page = { ...readFields, th: root, fold: true, back: true, limit: PAGE, from };
             const { ev, head, prev } = await client.session.request('hist', page);
             for (const message of ev)
                 if (message.s < chat.lo)

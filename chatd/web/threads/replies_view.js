@@ -1,11 +1,15 @@
 /* replies_view.js -- the right pane with a thread: its message, what was said about it, a composer. */
 
+import { html, render } from 'lit-html';
+
 import { Composer } from '../composer/composer.js';
 import { t } from '../i18n/i18n.js';
 import { MessagesView } from '../messages/message_list.js';
 import { rowsOf } from '../messages/rows.js';
 import { isLookedAt } from '../notifications/desktop.js';
-import { h, iconButton, paneHeader, setText } from '../ui/dom.js';
+import { h, setText } from '../ui/dom.js';
+import { iconAction } from '../ui/kit.js';
+import { chatLabel } from '../users/chat_label.js';
 import { FollowButton } from './follow.js';
 import { Replies } from './replies.js';
 
@@ -25,11 +29,11 @@ export class RepliesView {
         const options = { label: t('Thread'), composer: this.composer, moved };
         this.messages = new MessagesView(app, options, this.note);
         this.follow = new FollowButton(app);
-        this.closeButton = iconButton('close', t('Close'), () => app.openThread(0));
+        this.head = h('header.bar');
         this.root = h(
             'aside.details.replies',
             { 'aria-label': t('Thread') },
-            paneHeader(t('Thread'), this.follow.root, this.closeButton),
+            this.head,
             h('div.messages-box', {}, this.messages.root),
             this.composer.root,
         );
@@ -52,6 +56,13 @@ export class RepliesView {
     draw() {
         this.root.hidden = this.replies === null;
         if (this.replies === null) return;
+        const { app } = this;
+        const head = html`<div class="bar-text">
+                <h2 class="bar-title">${t('Thread')}</h2>
+                <bdi class="bar-sub">${chatLabel(app.client, this.replies.one.c)}</bdi>
+            </div>
+            ${this.follow.root} ${iconAction('close', t('Close'), () => app.openThread(0))}`;
+        render(head, this.head);
         if (this.changed) this.drawRows();
         this.composer.draw();
         this.markSoon();

@@ -1,4 +1,4 @@
-/* avatar.js -- round pictures of people and groups: their own, or initials on a colour. */
+/* avatar.js -- pictures of people and groups: their own, or initials on a colour. */
 
 import { h } from './dom.js';
 
@@ -12,9 +12,11 @@ export function avatar({ name, id = name, picture = '', group = false }) {
     const words = letters.split(/[\s._@+=|:~-]+/).filter(Boolean);
     const [first, second] = words.map((word) => [...word][0]);
     const initials = (first ?? '?') + (second ?? '');
-    const look = group ? 'span.avatar.group' : 'span.avatar';
     // Not as text: it is copied with a message.
-    const element = h(look, { 'aria-hidden': 'true', 'data-initials': initials.toUpperCase() });
+    const element = h('span.avatar', {
+        'aria-hidden': 'true',
+        'data-initials': initials.toUpperCase(),
+    });
     element.style.setProperty('--hue', String(hueOf(id)));
     if (picture) element.append(photo(picture));
     return element;

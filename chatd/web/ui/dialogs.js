@@ -15,6 +15,9 @@ export function toast(text) {
     setTimeout(() => element.remove(), TOAST_MS);
 }
 
+/* Shows the error in a toast if the work fails. */
+export const attempt = (work) => work.catch((refusal) => toast(whyNot(refusal)));
+
 /**
  * Let a control do its work, once at a time; a refusal is told. The focus stays there, or goes to the
  * next row when the control's own is gone.
@@ -121,14 +124,14 @@ export function chooseDialog(text, yes, no, look = 'primary') {
 }
 
 /* Resolves to the text that the person gave for label, or to null. */
-export function textDialog(label, value, yes) {
+export function textDialog(label, value, yes, { bytes = TITLE_BYTES_MAX, required = true } = {}) {
     return new Promise((resolve) => {
         let answer = null;
-        const input = h('input', { type: 'text', required: true, value });
-        limited(input, TITLE_BYTES_MAX);
+        const input = h('input', { type: 'text', required, value });
+        limited(input, bytes);
         const submit = (event) => {
             event.preventDefault();
-            answer = input.value.trim() || null;
+            answer = input.value.trim() || (required ? null : '');
             dialog.close();
         };
         const dialog = h(

@@ -54,11 +54,6 @@ export function iconButton(name, label, onclick = null, more = '') {
     return h(`button.${classes}`, attributes, icon(name));
 }
 
-/** Returns the title bar of a side pane. @param {string} title @param {...Node} buttons */
-export function paneHeader(title, ...buttons) {
-    return h('header.bar', {}, h('div.bar-text', {}, h('div.bar-title', {}, title)), ...buttons);
-}
-
 /* Make parent's children exactly nodes, moving as little as possible. */
 export function arrange(parent, nodes) {
     const wanted = new Set(nodes);

@@ -6,6 +6,7 @@ export const NAME_BYTES_MAX = 256; // As the server takes them, as the next.
 export const LOGIN_BYTES_MAX = 256;
 export const PASSKEY_NAME_BYTES_MAX = 128;
 export const TITLE_BYTES_MAX = 256;
+export const TOPIC_BYTES_MAX = 1000;
 
 /**
  * The form it stands in is not sent while it is too long.

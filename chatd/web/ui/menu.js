@@ -18,9 +18,10 @@ const PRESS_MS = 500; // As long as phones take for it.
  * Show items at the pointer, or below the element when the event came from the keyboard.
  * @param {string} label
  * @param {Event} event
- * @param {Item[]} items
+ * @param {(Item | false | null | undefined)[]} entries - only the items are shown
  */
-export function showMenu(label, event, items) {
+export function showMenu(label, event, entries) {
+    const items = /** @type {Item[]} */ (entries.filter(Boolean));
     if (items.length === 0 || document.querySelector('dialog[open]')) return;
     /** @param {Item['act']} act */
     const choose =
@@ -71,10 +72,10 @@ export function openAt(dialog, event) {
 }
 
 /** @param {any} event */
-function placeOf({ clientX = 0, clientY = 0, currentTarget, under }) {
+function placeOf({ clientX = 0, clientY = 0, currentTarget, target, under }) {
     if (under) return { x: under.left, y: under.bottom, above: under.top };
     if (clientX > 0 || clientY > 0) return { x: clientX, y: clientY };
-    const { left, bottom } = currentTarget.getBoundingClientRect();
+    const { left, bottom } = (target ?? currentTarget).getBoundingClientRect();
     return { x: left, y: bottom };
 }
 
@@ -83,18 +84,20 @@ function placeOf({ clientX = 0, clientY = 0, currentTarget, under }) {
  * `contextmenu`, so the finger is timed here; showMenu() takes the first of the two.
  * @param {HTMLElement} element
  * @param {(event: Event) => void} open
+ * @param {string} selector - only the descendants that match have a menu
  */
-export function onMenuAsked(element, open) {
+export function onMenuAsked(element, open, selector = '*') {
+    const hasMenu = (/** @type {any} */ { target }) => target.closest(selector) !== null;
     let timer = 0;
     let opened = false;
     /** @param {PointerEvent} event */
     const begin = (event) => {
         opened = false;
-        if (event.pointerType !== 'touch') return;
-        const { clientX, clientY } = event;
+        if (event.pointerType !== 'touch' || !hasMenu(event)) return;
+        const { clientX, clientY, target } = event;
         timer = setTimeout(() => {
             opened = true;
-            open(/** @type {any} */ ({ clientX, clientY, currentTarget: element }));
+            open(/** @type {any} */ ({ clientX, clientY, target, currentTarget: element }));
         }, PRESS_MS);
     };
     const end = () => clearTimeout(timer);
@@ -104,6 +107,7 @@ export function onMenuAsked(element, open) {
     // Lifting the finger would be a click, outside of the menu.
     element.addEventListener('touchend', (event) => opened && event.preventDefault());
     element.addEventListener('contextmenu', (event) => {
+        if (!hasMenu(event)) return;
         event.preventDefault();
         open(event);
     });

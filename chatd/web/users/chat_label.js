@@ -10,13 +10,19 @@ import { glyph, portrait } from '../ui/kit.js';
 /** @param {Client} client @param {string} c @returns {'direct' | 'group' | 'public' | 'private'} */
 export function kindOf(client, c) {
     if (isDirect(c)) return 'direct';
-    return 'public';
+    client.titles.want(c);
+    const { open, users } = client.titles.kind(c) ?? { open: true };
+    if (open) return 'public';
+    return users ? 'group' : 'private';
 }
+
+/** @param {Client} client @param {string} c */
+export const isChannel = (client, c) => ['public', 'private'].includes(kindOf(client, c));
 
 /** Returns "#general" for a channel, and names for a direct message. @param {Client} client @param {string} c */
 export function chatLabel(client, c) {
     const title = client.title(c) ?? '\u2026';
-    return ['public', 'private'].includes(kindOf(client, c)) ? `#${title}` : title;
+    return isChannel(client, c) ? `#${title}` : title;
 }
 
 /** @param {Client} client @param {string} c */

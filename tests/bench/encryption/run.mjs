@@ -198,8 +198,8 @@ async function history(world, browser) {
     await press(page.locator('.thread header'), 'More');
     await page.getByRole('menuitem', { name: 'Search in this chat' }).click();
     const seconds = await browser.measure(async () => {
-        await page.locator('dialog[open]').getByRole('searchbox').fill('needle');
-        await page.locator('dialog[open] mark').waitFor();
+        await page.getByRole('searchbox').fill('needle');
+        await page.locator('.found mark').waitFor();
     });
     printTime(`search ${HISTORY} messages`, seconds, 15);
 }

@@ -40,7 +40,7 @@ test('an administrator invites a guest, who is not offered groups', async () => 
         await page.getByRole('button', { name: 'New chat' }).click();
         await page.getByRole('button', { name: 'Start chat' }).waitFor();
         assert.equal(
-            await page.locator('dialog').getByText('Group', { exact: true }).count(),
+            await page.locator('dialog').getByText('Channel', { exact: true }).count(),
             offered,
         );
         await page.getByRole('button', { name: 'Close' }).click();

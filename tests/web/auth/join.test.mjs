@@ -57,7 +57,7 @@ test('people find each other by name, by keyboard, too; nobody writes to nobody'
     assert.equal(await option.locator('.avatar').getAttribute('data-initials'), 'Z');
     await alice.keyboard.press('ArrowDown');
     await alice.keyboard.press('Enter');
-    assert.equal(await alice.locator('input[name=people]').inputValue(), 'Zo\u00eb');
+    assert.match(await alice.locator('input[name=people]').inputValue(), /^Zo\u00eb(, )?$/);
     await alice.keyboard.press('Enter');
     await alice.locator('.thread .bar-title', { hasText: 'Zo\u00eb' }).waitFor();
 

@@ -107,7 +107,7 @@ test('a dialog gives the focus back, and a menu that led to it, too', async () =
     await page.locator('.thread header').getByRole('button', { name: 'More' }).focus();
     await page.keyboard.press('Enter');
     await page.getByRole('menuitem', { name: 'Pinned messages' }).click();
-    await page.getByRole('dialog', { name: 'Pinned messages' }).waitFor();
+    await page.getByRole('complementary', { name: 'Pinned messages' }).waitFor();
     await page.keyboard.press('Escape');
     assert.equal(await focused(), 'More');
 });

@@ -96,7 +96,7 @@ test('in slow mode the page says when one can post again; admins need not wait',
 
 test('who makes a group picks from the people they know, one after the other', async () => {
     await alice.getByRole('button', { name: 'New chat' }).click();
-    await alice.getByText('Group', { exact: true }).click();
+    await alice.getByText('Channel', { exact: true }).click();
     const dialog = alice.getByRole('dialog', { name: 'New chat' });
     const names = dialog.locator('input[name=people]');
     await dialog.getByRole('option', { name: 'bob' }).click();
@@ -129,7 +129,7 @@ test('a thread is left and followed again, which decides what is news', async ()
     await reply(bob, 'and a dictionary');
     await say(bob, 'and you?');
     await alice.getByRole('button', { name: /^Books 1 unread\b/ }).waitFor(); // It mentions nobody.
-    const threadsBadge = alice.locator('.places .badge');
+    const threadsBadge = alice.locator('[href="#page=threads"] .badge');
     await threadsBadge.waitFor({ state: 'hidden' });
     await chat(alice, 'Books');
     await alice.getByRole('button', { name: '2 replies' }).click();

@@ -7,7 +7,17 @@ import http from 'node:http';
 import net from 'node:net';
 import { after, before, test } from 'node:test';
 
-import { has, makeGroup, Pages, say, until, writeMany, writeTo } from '../lib/pages.mjs';
+import {
+    has,
+    jumpTo,
+    makeGroup,
+    Pages,
+    say,
+    searchFor,
+    until,
+    writeMany,
+    writeTo,
+} from '../lib/pages.mjs';
 
 let pages;
 let alice;
@@ -21,12 +31,12 @@ before(async () => {
 
 after(() => pages?.close());
 
-test('a name stands where the id stood; the id stays where it matters', async () => {
+test('a name stands where the id stood', async () => {
     await alice.getByRole('button', { name: 'Your profile' }).click();
     await alice.getByLabel('Name', { exact: true }).fill('Alice <b>Liddell</b>');
     await alice.getByLabel('Status').fill('on holiday');
     await alice.getByRole('button', { name: 'Save' }).click();
-    await alice.locator('.list .bar-title', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
+    await alice.locator('.list .state-text', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
     await makeGroup(alice, 'Tea', ['bob']);
     await say(alice, 'who pours?');
     await writeTo(alice, 'bob');
@@ -38,7 +48,7 @@ test('a name stands where the id stood; the id stays where it matters', async ()
     await bob.locator('.thread .bar-title', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
     await bob.locator('.thread .bar-sub', { hasText: 'on holiday' }).waitFor();
     await bob.getByRole('button', { name: 'User profile' }).click();
-    assert.equal(await bob.locator('.facts dd').first().textContent(), 'alice');
+    await bob.locator('.details-head', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
 });
 
 test('a picture is asked for where its address says', async () => {
@@ -63,11 +73,11 @@ test('a picture is asked for where its address says', async () => {
 
 test('my name changes on my other devices, too', async () => {
     const phone = await pages.visit(2, 'alice', { viewport: { width: 380, height: 700 } });
-    await phone.locator('.list .bar-title', { hasText: 'Liddell' }).waitFor();
+    await phone.locator('.list .state-text', { hasText: 'Liddell' }).waitFor();
     await alice.getByRole('button', { name: 'Your profile' }).click();
     await alice.getByLabel('Name', { exact: true }).fill('Alice L.');
     await alice.keyboard.press('Enter');
-    await phone.locator('.list .bar-title', { hasText: 'Alice L.' }).waitFor();
+    await phone.locator('.list .state-text', { hasText: 'Alice L.' }).waitFor();
     await phone.context().close();
 });
 
@@ -75,7 +85,7 @@ test('the list tells what one began to write', async () => {
     const area = alice.locator('.thread .composer textarea');
     await area.fill('half a thought');
     await alice.locator('.chat', { hasText: 'Tea' }).click();
-    await alice.locator('.chat', { hasText: 'Draft: half a thought' }).click();
+    await alice.locator('.chat', { hasText: 'Draft: half a thought' }).getByTitle('Draft').click();
     await area.fill('');
 });
 
@@ -94,15 +104,16 @@ test('a chat is pinned, muted, marked as unread and hidden, on all devices', asy
     const phone = await pages.visit(2, 'bob', { viewport: { width: 380, height: 700 } });
     await bob.getByRole('button', { name: 'Close' }).click();
     await phone.locator('.chat', { hasText: 'Tea' }).waitFor();
-    assert.deepEqual(await titles(phone), ['Alice L.', 'Tea']);
     await choose(bob, 'Tea', 'Pin to top');
-    await until('it is on top', async () => (await titles(phone))[0] === 'Tea' || titles(phone));
+    await phone.getByRole('list', { name: 'Pinned' }).getByText('Tea').waitFor();
+    assert.equal((await titles(phone))[0], 'Tea');
 
     await choose(bob, 'Tea', 'Mute', 'Until I unmute it');
     await phone.getByRole('button', { name: /Tea.*muted/ }).waitFor();
     await alice.locator('.chat', { hasText: 'Tea' }).click();
     await say(alice, 'no noise, please');
-    await phone.locator('.badge.quiet', { hasText: '1' }).waitFor();
+    await phone.getByRole('button', { name: /Tea 1 unread/ }).waitFor();
+    assert.equal(await phone.locator('.chat.is-new, .chat .badge').count(), 0);
     assert.equal(await phone.title(), 'Parley');
 
     await say(alice, 'not even you, @bob');
@@ -110,9 +121,9 @@ test('a chat is pinned, muted, marked as unread and hidden, on all devices', asy
     await until('that counts', async () => (await phone.title()) === '(1) Parley');
 
     await choose(bob, 'Tea', 'Mark as read');
-    await phone.locator('.badge.quiet').waitFor({ state: 'hidden' });
+    await phone.locator('.chat .badge').waitFor({ state: 'hidden' });
     await choose(bob, 'Alice', 'Mark as unread'); // The one that is open: it closes.
-    await bob.getByText('Select a chat').waitFor();
+    await bob.locator('.thread .bar-title', { hasText: 'Alice' }).waitFor({ state: 'hidden' });
     await phone.getByRole('button', { name: /Alice L..*marked as unread/ }).waitFor();
     await until('one waits', async () => (await phone.title()) === '(1) Parley');
     await chat(bob, 'Alice').click();
@@ -126,8 +137,8 @@ test('a chat is pinned, muted, marked as unread and hidden, on all devices', asy
 });
 
 test('the menu of a chat opens by keyboard, and by a finger that stays', async () => {
-    await bob.getByLabel('Search chats').fill('té');
-    await bob.keyboard.press('ArrowDown');
+    await chat(bob, 'Alice').focus();
+    await bob.keyboard.press('Home');
     await bob.keyboard.press('Shift+F10');
     await bob.keyboard.press('ArrowDown');
     assert.match(await bob.locator(':focus').textContent(), /mute/i);
@@ -157,11 +168,12 @@ async function member(page, name, label, asks = false) {
 test('an open group is found and joined; only admins write, until one becomes an admin', async () => {
     await makeGroup(alice, 'Chess club', []);
     await alice.getByRole('button', { name: 'Members' }).click();
-    await alice.getByLabel('Anyone can find and join this group').check();
+    await alice.getByLabel('Anyone can find and join this channel').check();
     await alice.getByLabel('Only admins can post').check();
-    await alice.locator('.details', { hasText: 'open to everyone' }).waitFor();
+    await alice.locator('.details', { hasText: 'Public channel' }).waitFor();
 
-    await bob.getByLabel('Search chats').fill('chess');
+    await bob.getByRole('link', { name: 'Channels' }).click();
+    await bob.getByLabel('Search channels').fill('chess');
     await bob.getByRole('button', { name: 'Join Chess club' }).click();
     await bob.getByText('Only admins can post here.').waitFor();
     await member(alice, 'bob', 'Make admin');
@@ -176,7 +188,7 @@ test('a group is handed over; who is banned stays out until that is lifted', asy
     await bob.locator('.member', { hasText: 'you' }).getByText('owner').waitFor();
     await member(bob, 'Alice', 'Ban', true);
     await alice.getByText('You are no longer a member of this chat.').waitFor();
-    await alice.getByLabel('Search chats').fill('chess');
+    await (await jumpTo(alice, 'chess')).filter({ hasText: 'Not joined' }).click();
     await alice.getByRole('button', { name: 'Join Chess club' }).click();
     await alice.locator('.toast', { hasText: 'Could not join' }).waitFor();
 
@@ -275,9 +287,9 @@ test('a thread is whole, though its message is further up than what is loaded', 
 
 test('the threads that one follows are listed, and lead there', async () => {
     await chat(alice, 'bob').click();
-    await alice.getByRole('button', { name: 'Threads' }).click();
-    const dialog = alice.getByRole('dialog', { name: 'Followed threads' });
-    await dialog.getByRole('button', { name: 'who has the board?' }).click();
+    await alice.getByRole('link', { name: 'Threads' }).click();
+    const list = alice.getByRole('main', { name: 'Threads' });
+    await list.getByRole('button', { name: 'who has the board?' }).click();
     await alice.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
     await alice.locator('.replies .msg .text', { hasText: 'good' }).waitFor();
     await alice.keyboard.press('Escape');
@@ -291,8 +303,8 @@ test('what is pinned is found in the menu of the chat', async () => {
     await message.getByRole('button', { name: 'Pin', exact: true }).click();
     await alice.locator('.thread .msg', { hasText: 'pinned' }).waitFor();
     await choose(bob, 'Tea', 'Pinned messages');
-    const dialog = bob.getByRole('dialog', { name: 'Pinned messages' });
-    await dialog.getByRole('button', { name: 'move 1 pinned by Alice L.' }).click();
+    const panel = bob.getByRole('complementary', { name: 'Pinned messages' });
+    await panel.getByRole('button', { name: 'move 1 pinned by Alice L.' }).click();
     await bob.locator('.thread .text', first).waitFor();
     await bob.getByRole('button', { name: 'Jump to latest' }).click();
     await has(bob, 'move 50');
@@ -302,24 +314,22 @@ test('what is pinned is found in the menu of the chat', async () => {
 
 test('a message is found by its words, in all chats or in one, and leads to where it was said', async () => {
     await chat(bob, 'Alice').click();
-    await bob.keyboard.press('Control+k');
-    await bob.keyboard.type('“who has” the boa OR zebra');
-    const found = bob.locator('.list .found');
+    await searchFor(bob, '“who has” the boa OR zebra');
+    const found = bob.getByRole('main', { name: 'Search' });
     await found.locator('mark', { hasText: 'board' }).waitFor();
     await found.getByText('1 message found').waitFor();
     await found.getByRole('button', { name: 'Search tips' }).click();
     await bob.getByRole('dialog', { name: 'Search tips' }).getByText('has:image').waitFor();
     await bob.keyboard.press('Escape');
-    await bob.keyboard.press('Control+k');
-    await bob.keyboard.press('Enter');
+    await found.locator('mark', { hasText: 'board' }).click();
     await bob.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
     await bob.locator('.thread .msg .text', { hasText: 'who has the board?' }).waitFor();
     await found.waitFor({ state: 'hidden' });
 
     await choose(bob, 'Tea', 'Search in this chat');
-    const dialog = bob.getByRole('dialog', { name: 'Search in this chat' });
+    await found.getByRole('button', { name: 'In #Tea', exact: true }).waitFor();
     await bob.keyboard.type('"not me"');
-    await dialog.getByRole('button', { name: /^not me You/ }).click();
+    await found.getByRole('button', { name: /^bob .* not me/ }).click();
     await bob.locator('.replies .msg .text', { hasText: 'not me' }).waitFor(); // It was said there.
     await bob.keyboard.press('Escape');
     await bob.locator('.replies').waitFor({ state: 'hidden' });
@@ -472,8 +482,7 @@ test('keys do what their list says, and what one writes stays as written', async
     await alice.keyboard.type('tea');
     await alice.keyboard.press('Enter');
     await title('Tea');
-    assert.equal(await area.inputValue(), ''); // Enter broke no line there,
-    assert.equal(await alice.locator('.list input[type=search]').inputValue(), ''); // and all are listed.
+    assert.equal(await area.inputValue(), ''); // Enter broke no line there.
     const titles = await alice.locator('.list .chat .chat-title').allTextContents();
     const at = titles.indexOf('Tea');
     const [there, back] =

@@ -14,6 +14,7 @@ import { promisify } from 'node:util';
 import { PARLEY } from '../lib/cluster.mjs';
 import {
     has,
+    jumpTo,
     makeGroup,
     newContext,
     onScreen,
@@ -53,8 +54,8 @@ const types = (writer, reader) =>
     });
 
 test('the token leaves the address at once', () => {
-    assert.equal(alice.url(), cluster.url(1));
-    assert.equal(bob.url(), cluster.url(2));
+    assert.equal(alice.url().replace(/#chat=[\w/]+$/, ''), cluster.url(1));
+    assert.equal(bob.url().replace(/#chat=[\w/]+$/, ''), cluster.url(2));
 });
 
 test('a first message arrives, counts as unread, and is read', async () => {
@@ -325,16 +326,16 @@ test('a group is made, members are added and leave', async () => {
     await theirs.hover();
     await theirs.getByRole('button', { name: 'Delete' }).waitFor(); // An owner may.
     await alice.getByRole('button', { name: 'Members' }).click();
-    await alice.getByLabel('Add someone by name or ID').fill('carol');
+    await alice.getByLabel('Add people by name').fill('carol');
     await alice.keyboard.press('Enter');
     await bob.locator('.system', { hasText: 'alice added carol' }).waitFor();
-    await alice.getByRole('button', { name: 'Rename group' }).click();
+    await alice.getByRole('button', { name: 'Rename' }).click();
     await alice.locator('dialog input').fill('Climbers');
     await alice.keyboard.press('Enter');
     await bob.locator('.thread .bar-title', { hasText: 'Climbers' }).waitFor();
     await bob.locator('.system', { hasText: 'Climbers' }).waitFor();
     await bob.getByRole('button', { name: 'Members' }).click();
-    await bob.getByRole('button', { name: 'Leave group' }).click();
+    await bob.getByRole('button', { name: 'Leave channel' }).click();
     await bob.locator('dialog').getByRole('button', { name: 'Leave' }).click();
     await alice.locator('.system', { hasText: 'bob left' }).waitFor();
     await until(
@@ -452,8 +453,7 @@ test('no node answers: the page says that it waits, and no message is lost', asy
     }
     await alice.locator('.dot.online').waitFor();
     await until('it is sent', async () => (await alice.locator('.tick.sending').count()) === 0);
-    await bob.getByLabel('Search chats').fill('alic'); // By keyboard alone.
-    await bob.keyboard.press('ArrowDown');
+    await jumpTo(bob, 'alic'); // By keyboard alone.
     await bob.keyboard.press('Enter');
     await has(bob, 'left by a closed tab');
     const order = await texts(bob);

@@ -12,7 +12,17 @@ import { after, before, test } from 'node:test';
 
 import { violationsIn } from '../lib/axe.mjs';
 import { PARLEY } from '../lib/cluster.mjs';
-import { has, makeGroup, newContext, Pages, say, texts, until, writeTo } from '../lib/pages.mjs';
+import {
+    has,
+    makeGroup,
+    newContext,
+    Pages,
+    say,
+    searchFor,
+    texts,
+    until,
+    writeTo,
+} from '../lib/pages.mjs';
 import { byRelay, CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 import { World } from './harness.mjs';
 
@@ -362,16 +372,14 @@ soak('an encrypted chat opens offline', async () => {
 
 soak('the device searches and exports the chat', async () => {
     await useChatMenu(alice, 'Search in this chat');
-    await dialog(alice).getByRole('searchbox').fill('killed');
+    await alice.getByRole('searchbox').fill('killed');
     await scene(alice, 'search', '1 message found');
-    assert.equal(await dialog(alice).locator('mark').textContent(), 'killed');
-    await alice.keyboard.press('Enter');
-    await dialog(alice).waitFor({ state: 'detached' });
+    assert.equal(await alice.locator('.found mark').textContent(), 'killed');
+    await alice.locator('.found mark').click();
 
-    await alice.getByLabel('Search chats').fill('killed');
+    await searchFor(alice, 'killed');
     await press(alice, 'Search encrypted chats too');
-    await alice.locator('.list .found mark', { hasText: 'killed' }).waitFor();
-    await alice.getByLabel('Search chats').fill('');
+    await alice.locator('.found mark', { hasText: 'killed' }).click();
 
     await useChatMenu(alice, 'Export chat');
     await scene(alice, 'export', 'which is not encrypted');
@@ -414,14 +422,15 @@ soak('a call is encrypted, and an unencrypted offer does not ring', async () => 
 
 soak('a new group is encrypted, and hides what it cannot do', async () => {
     await press(alice, 'New chat');
-    await alice.getByText('Group', { exact: true }).click();
+    await alice.getByText('Channel', { exact: true }).click();
+    await alice.getByRole('radio', { name: 'Private' }).check();
     await alice.locator('input[name=title]').fill('Secret plans');
     await alice.locator('input[name=people]').fill('bob dora');
     await encryptionSwitch(dialog(alice)).check();
-    await press(alice, 'Create group');
+    await press(alice, 'Create channel');
     await scene(alice, 'new-group', 'Encryption is not set up for dora');
     await alice.locator('input[name=people]').fill('bob');
-    await press(alice, 'Create group');
+    await press(alice, 'Create channel');
     await alice.locator('.thread .bar-title', { hasText: 'Secret plans' }).waitFor();
     group = await alice.locator('.chat[aria-current=true]').getAttribute('data-chat');
     for (const text of [`/deploy ${MARKER}`, `@bob ${MARKER} first`, `${MARKER} second`])
@@ -431,14 +440,14 @@ soak('a new group is encrypted, and hides what it cannot do', async () => {
     await has(bob, '/deploy');
 
     await press(alice, 'Members');
-    await alice.getByRole('switch', { name: 'New members can see earlier messages' }).check();
+    assert.ok(await alice.getByRole('switch', { name: 'New members can see' }).isChecked());
     await scene(alice, 'group-details', 'Share earlier messages with them');
     for (const text of ['Add a webhook', 'Invite with a link', 'Anyone can find and join'])
         assert.equal(await alice.getByText(text).isVisible(), false, text);
 });
 
 async function add(user) {
-    await alice.getByLabel('Add someone by name or ID').fill(user);
+    await alice.getByLabel('Add people by name').fill(user);
     await press(alice, 'Add');
     await alice.locator('.members .member', { hasText: user }).waitFor();
 }

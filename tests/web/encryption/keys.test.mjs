@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { after, before, test as nodeTest } from 'node:test';
 
 import { violationsIn } from '../lib/axe.mjs';
-import { comeIn, has, Pages, say, writeTo } from '../lib/pages.mjs';
+import { comeIn, has, Pages, say, searchFor, writeTo } from '../lib/pages.mjs';
 
 const SOAKING = process.env.PARLEY_SEED !== undefined;
 const PASSWORD = 'correct horse battery';
@@ -199,21 +199,16 @@ test('a user with an encrypted chat is reminded to save a recovery key', async (
 });
 
 test('a search says that it skipped encrypted chats, and includes them on request', async () => {
-    const box = laptop.getByLabel('Search chats');
-    const hit = (text) => laptop.locator('.found mark', { hasText: text }).waitFor();
-    await box.fill('launch');
+    const hit = (text) => laptop.locator('.found mark', { hasText: text });
+    const box = await searchFor(laptop, 'launch');
     await step(laptop, 'search-skipped', 'Encrypted chats were not searched');
     await press(laptop, 'Search encrypted chats too');
-    await hit('launch');
+    await hit('launch').waitFor();
     await box.fill('friday');
-    await hit('Friday');
-    await box.fill('');
-    await laptop.locator('.list .found').waitFor({ state: 'hidden' });
-
-    await box.fill('launch');
-    await shows(laptop, 'Encrypted chats were not searched');
-    await box.press('Enter');
-    await laptop.locator('.list .found').waitFor({ state: 'hidden' }); // It opened the hit.
+    await hit('Friday').waitFor();
+    assert.doesNotMatch(laptop.url(), /friday/, 'the query stays out of the history');
+    await hit('Friday').click();
+    await laptop.locator('.thread .msg', { hasText: 'Friday' }).waitFor();
 });
 
 test('a new device is approved by emoji, with the keyboard, and reads the history', async () => {
@@ -431,7 +426,7 @@ soak('a theft replaces the keys although both devices used the same login link',
     };
     const stolen = await pages.newcomer(link, 1100);
     await press(stolen, 'New chat');
-    await dialog(stolen).getByLabel('Name or user ID').fill('bob');
+    await dialog(stolen).locator('input[name=people]').fill('bob');
     await dialog(stolen).getByRole('switch').check();
     await press(dialog(stolen), 'Start chat');
     const oldKey = await saveKey(stolen);

@@ -196,7 +196,12 @@ export async function writeMany(pages, page, user, c, texts) {
                 }
             };
         });
-    await page.evaluate(write, { url: page.url().replace('http', 'ws') + 'ws', tok, c, texts });
+    await page.evaluate(write, {
+        url: new URL('/ws', page.url()).href.replace('http', 'ws'),
+        tok,
+        c,
+        texts,
+    });
 }
 
 /* Open a direct chat with somebody, by their id. */
@@ -211,12 +216,26 @@ export async function writeTo(page, user) {
     });
 }
 
-/* Make a group of oneself and others, and open it. */
+/* Types into the Ctrl+K switcher, and returns the options. */
+export async function jumpTo(page, text) {
+    await page.keyboard.press('Control+k');
+    await page.locator('.picker input').fill(text);
+    return page.locator('.picker').getByRole('option');
+}
+
+/* Opens the search page with a query, and returns the page's search box. */
+export async function searchFor(page, text) {
+    await (await jumpTo(page, text)).filter({ hasText: 'Search messages for' }).click();
+    return page.getByRole('searchbox', { name: 'Search messages' });
+}
+
+/* Make a private channel of oneself and others, and open it. */
 export async function makeGroup(page, title, users) {
     await page.getByRole('button', { name: 'New chat' }).click();
-    await page.getByText('Group', { exact: true }).click();
+    await page.getByText('Channel', { exact: true }).click();
+    await page.getByRole('radio', { name: 'Private' }).check();
     await page.locator('input[name=title]').fill(title);
     await page.locator('input[name=people]').fill(users.join(' '));
-    await page.getByRole('button', { name: 'Create group' }).click();
+    await page.getByRole('button', { name: 'Create channel' }).click();
     await page.locator('.thread .bar-title', { hasText: title }).waitFor();
 }

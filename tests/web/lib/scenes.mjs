@@ -1,6 +1,6 @@
 /* tests/web/lib/scenes.mjs -- every screen of the page and its states, each with the way there, in a
  * place full of talk. */
-import { comeIn, newContext, PATIENCE_MS, Pages } from './pages.mjs';
+import { comeIn, jumpTo, newContext, PATIENCE_MS, Pages, searchFor } from './pages.mjs';
 import { fill } from './town.mjs';
 
 const NAME = 'Ada Lindqvist'; // Whoever comes in first administers: the page has everything then.
@@ -66,7 +66,8 @@ export class Stage {
 
     /** Loads the client again in an open page, and shows a scene there. @param {Scene} scene */
     async playIn(page, scene) {
-        await page.evaluate(() => history.replaceState(null, '')); // It names the open chat.
+        // The address and the history name the open chat.
+        await page.evaluate(() => location.host && history.replaceState(null, '', '/'));
         await page.goto(scene.at?.(this) ?? this.home);
         if (!scene.out) await page.locator('.dot.online').waitFor();
         await scene.go?.(page, this);
@@ -84,6 +85,12 @@ const inChat =
         await page.locator('.thread :is(.row, .thread-note.alone)').first().waitFor();
         await then(page, stage);
     };
+
+/* Open a page of the rail, and wait for its first row. */
+const onPage = (name, row) => async (page) => {
+    await page.getByRole('link', { name }).click();
+    await page.locator(row).first().waitFor();
+};
 
 /* From the menu of the open chat. */
 const ofChat =
@@ -169,25 +176,28 @@ export const SCENES = [
     },
     { name: 'list', alike: true, go: (page) => page.locator('.chat').nth(8).waitFor() },
     {
-        name: 'list-search',
-        alike: true,
-        async go(page) {
-            await page.getByLabel('Search chats').fill('be');
-        },
+        name: 'switcher',
+        go: async (page) => (await jumpTo(page, 'e')).filter({ hasText: 'Emeka' }).waitFor(),
     },
     {
-        name: 'list-found-nothing',
-        alike: true,
+        name: 'search',
         async go(page) {
-            await page.getByLabel('Search chats').fill('submarine');
-        },
-    },
-    {
-        name: 'list-messages',
-        async go(page) {
-            await page.getByLabel('Search chats').fill('ship');
+            await searchFor(page, 'pier');
             await page.locator('.found mark').first().waitFor();
         },
+    },
+    {
+        name: 'search-found-nothing',
+        alike: true,
+        async go(page) {
+            await searchFor(page, 'submarine');
+            await page.getByText('0 messages found').waitFor();
+        },
+    },
+    {
+        name: 'channels',
+        alike: true,
+        go: onPage('Channels', '.channel-entry'),
     },
     {
         name: 'chat',
@@ -292,13 +302,13 @@ export const SCENES = [
     { name: 'chat-menu', alike: true, go: inChat('harbour', ofChat()) },
     { name: 'chat-mute', alike: true, go: inChat('harbour', ofChat('Mute')) },
     { name: 'chat-pins', alike: true, go: inChat('harbour', ofChat('Pinned messages')) },
-    { name: 'threads', alike: true, go: (page) => press(page, 'Threads') },
+    { name: 'threads', alike: true, go: onPage('Threads', '.message-entry') },
     { name: 'new-chat', alike: true, go: (page) => press(page, 'New chat') },
     {
         name: 'new-group',
         async go(page) {
             await press(page, 'New chat');
-            await page.getByText('Group', { exact: true }).click();
+            await page.getByText('Channel', { exact: true }).click();
             await page.locator('input[name=people]').fill('an');
         },
     },

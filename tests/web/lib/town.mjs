@@ -177,7 +177,8 @@ export async function fill(cluster, me, token, name) {
         await talk(chats[user], lines);
     }
     for (const [key, title, users, lines] of GROUPS) {
-        chats[key] = (await ask('me', 'chat.new', { key, title, users })).c;
+        const settings = key === 'quiet' ? {} : { join: 'open', history: 'all' };
+        chats[key] = (await ask('me', 'chat.new', { key, title, users, settings })).c;
         await talk(chats[key], lines);
     }
     chats.alarms = (

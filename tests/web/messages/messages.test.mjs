@@ -35,7 +35,7 @@ const gone = (locator) => locator.waitFor({ state: 'hidden' });
 test('a mention in a thread stays unread until the thread is read', async () => {
     const c = await openGroup();
     const mention = page.locator(`[data-chat="${c}"] .mention`);
-    const badge = page.locator('.place .badge');
+    const badge = page.locator('[href="#page=threads"] .badge');
     const { s: th } = await ben.say(c, 'the root');
     await ben.say(c, 'for Ann', { th, ment: ['ann'] });
     const { s } = await ben.say(c, 'later');
@@ -46,8 +46,8 @@ test('a mention in a thread stays unread until the thread is read', async () => 
     await badge.getByText('1').waitFor();
 
     await until('it is listed', async () => (await ann.ask('threads')).threads[0]?.unread === true);
-    await page.getByRole('button', { name: 'Threads' }).click();
-    await page.locator('dialog .member', { hasText: 'Mentions you' }).click();
+    await page.getByRole('link', { name: 'Threads' }).click();
+    await page.locator('.page .entry', { hasText: 'Mentions you' }).click();
     await page.locator('.replies').getByText('for Ann').waitFor();
     await gone(mention);
     await gone(badge);

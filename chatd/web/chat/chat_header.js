@@ -1,0 +1,98 @@
+/* chat_header.js -- the title bar of the open chat. */
+
+import { html, nothing } from 'lit-html';
+
+import { peerOf } from '../../js/base/ids.js';
+import { callMenu } from '../calls/call_view.js';
+import { whyClosed } from '../composer/composer.js';
+import { t, tn } from '../i18n/i18n.js';
+import { glyph, iconAction, portrait } from '../ui/kit.js';
+import { chatIcon } from '../users/chat_label.js';
+import { presenceOf } from '../users/presence.js';
+import { chatMenu } from './chat_menu.js';
+import { troubleText } from './connection_status.js';
+
+/** @import { Conversation } from '../../js/chats/conversation.js' */
+/** @import { App } from '../app/app.js' */
+
+const FACES_MAX = 3;
+
+/** A channel's topic, or what the other person is doing. @param {App} app @param {Conversation} one */
+function subtitle({ client }, { c, direct, info }) {
+    const trouble = troubleText(client.session);
+    if (trouble) return trouble;
+    if (!direct) return info?.topic ?? '';
+    const peer = peerOf(c, client.me);
+    if (peer === client.me) return '';
+    client.people.look(peer);
+    const { status, deactivated } = client.people.of(peer);
+    if (deactivated) return t('Deactivated');
+    return [presenceOf(client, peer).text, status].filter(Boolean).join(' \u00b7 ');
+}
+
+/** @param {App} app @param {Conversation} one */
+function callButton({ calls, client, meet, trust }, one) {
+    const { c, direct } = one;
+    const peer = direct ? peerOf(c, client.me) : '';
+    const able = direct
+        ? calls.able && peer !== client.me
+        : meet.able && meet.there(c).length === 0;
+    const open = whyClosed(one) === '' && !trust.notice?.blocks;
+    if (!able || !open || calls.busy || client.session.trouble) return nothing;
+    /** @param {boolean} video */
+    const call = (video) => (direct ? calls.start(c, peer, video) : meet.join(c, video));
+    return iconAction('phone', t('Call'), (event) => callMenu(event, call));
+}
+
+/** @param {App} app @param {Conversation} one */
+function detailsButton(app, { c, direct, members }) {
+    const { client } = app;
+    const open = () => app.toggleDetails();
+    if (c === client.direct(client.me)) return nothing;
+    if (direct) return iconAction('info', t('User profile'), open);
+    const label = t('Members');
+    /** @param {{u: string}} member */
+    const face = ({ u }) => portrait(client.people.face(u));
+    return html`<button
+        type="button"
+        class="secondary facepile"
+        aria-label=${label}
+        title=${members ? tn('{n} member', '{n} members', members.length) : label}
+        @click=${open}
+    >
+        <span class="faces">${members?.slice(0, FACES_MAX).map(face)}</span>${glyph('people')}
+        <span data-count=${members?.length ?? ''}></span>
+    </button>`;
+}
+
+/** @param {App} app @param {Conversation} one */
+export function chatHeader(app, one) {
+    const { client } = app;
+    const { c } = one;
+    const { state } = presenceOf(client, one.direct ? peerOf(c, client.me) : client.me);
+    const sub = subtitle(app, one);
+    const label = t('Encryption details');
+    const lock = html`<button
+        type="button"
+        class="round title-lock"
+        aria-label=${label}
+        title=${label}
+        @click=${() => app.toggleDetails()}
+    >
+        <span class="lock-mark">${glyph('shield')}</span>
+    </button>`;
+    const hasMenu = client.feat.has('chat.mine') && client.inbox.rows.has(c);
+    return html`${iconAction('back', t('Back to chats'), () => app.back(), 'back')}
+        <span class="face">
+            ${chatIcon(client, c)}${state ? html`<span class="presence ${state}"></span>` : nothing}
+        </span>
+        <div class="bar-text">
+            <div class="title-line">
+                <h1 class="bar-title" dir="auto">${client.title(c) ?? '\u2026'}</h1>
+                ${client.encryption.isEncrypted(c) ? lock : nothing}
+            </div>
+            <bdi class="bar-sub" title=${sub}>${sub}</bdi>
+        </div>
+        ${detailsButton(app, one)} ${callButton(app, one)}
+        ${hasMenu ? iconAction('more', t('More'), (event) => chatMenu(app, c, event)) : nothing}`;
+}

@@ -1,0 +1,129 @@
+/* message_search.js -- one search for messages: the server's pages of hits, and those found on this device. */
+
+import { t, tn } from '../i18n/i18n.js';
+import { whyNot } from '../ui/errors.js';
+import { Pager } from '../ui/pager.js';
+import { encryptedChats, searchOnDevice } from './device_search.js';
+
+/**
+ * @typedef {object} Hit - a message, as the operation `find` returns it
+ * @property {string} c
+ * @property {number} s
+ * @property {number} ts
+ * @property {string} u
+ * @property {number} [th] - the thread that it is in
+ * @property {string[]} text - every second piece is a match
+ */
+
+/**
+ * @typedef {object} Query - the fields of `find`
+ * @property {string} q
+ * @property {string} [c]
+ * @property {string} [u]
+ * @property {string[]} [has]
+ * @property {number} [from]
+ * @property {boolean} [best]
+ */
+
+// Words, and phrases in any of the quotes that the server accepts.
+const PIECES = /[^\s"“-‟«»＂]*["“-‟«»＂][^"“-‟«»＂]*["“-‟«»＂]?|\S+/g;
+const WORD = /^[\p{L}\p{M}\p{N}]{2,}$/u;
+
+/** @param {string} piece */
+const isWord = (piece) =>
+    WORD.test(piece.replace(/\p{Cf}/gu, '')) && piece.normalize('NFKC') !== 'OR';
+
+/** A user who types "picnic" also wants to find picnics. @param {string} text */
+const begun = (text) => text.replaceAll(PIECES, (piece) => (isWord(piece) ? `${piece}*` : piece));
+
+export class MessageSearch {
+    /** @type {Hit[]} */
+    deviceHits = [];
+    deviceNote = ''; // The state of the search on this device; '' until it starts.
+    complete = true; // The server's index covered everything.
+    #abort = new AbortController();
+
+    /** @param {import('../../js/client.js').Client} client @param {Query} query @param {() => void} changed */
+    constructor(client, query, changed) {
+        this.client = client;
+        this.query = query;
+        this.changed = changed;
+        /** @type {Pager<Hit>} */
+        this.pager = new Pager((next) => this.#page(next), changed);
+    }
+
+    /** Whether it searches one encrypted chat, which only this device can read. */
+    get isLocal() {
+        return this.query.c !== undefined && this.client.encryption.isEncrypted(this.query.c);
+    }
+
+    get skipsEncrypted() {
+        return !this.query.c && !this.deviceNote && encryptedChats(this.client).length > 0;
+    }
+
+    /** The server also finds what was sent before a chat was encrypted. */
+    get hits() {
+        const { items } = this.pager;
+        const listed = new Set(items.map(({ c, s }) => `${c} ${s}`));
+        return [...items, ...this.deviceHits.filter(({ c, s }) => !listed.has(`${c} ${s}`))];
+    }
+
+    get status() {
+        const { pager, deviceNote, complete } = this;
+        if (deviceNote && deviceNote !== 'done') return deviceNote;
+        if (pager.loading && pager.items.length === 0) return t('Searching\u2026');
+        if (pager.error) return '';
+        if (!complete)
+            return t('Some messages may be missing because indexing is not complete yet.');
+        const n = this.hits.length;
+        if (pager.next !== undefined) return t('Showing the latest {n}', { n });
+        return tn('{n} message found', '{n} messages found', n);
+    }
+
+    /** @param {boolean} withEncrypted - also search all encrypted chats */
+    start(withEncrypted) {
+        if (!this.isLocal && this.client.feat.has('find')) this.pager.reload();
+        if (this.isLocal || (withEncrypted && !this.query.c)) this.searchDevice();
+    }
+
+    stop() {
+        this.pager.stop();
+        this.#abort.abort();
+    }
+
+    /** @param {string | undefined} next */
+    async #page(next) {
+        const zone = -new Date().getTimezoneOffset();
+        const open = this.client.feat.has('chat.archive') || undefined; // Also channels not joined.
+        const fields = { ...this.query, q: begun(this.query.q) || undefined, open, zone, next };
+        try {
+            const page = await this.client.session.request('find', fields);
+            this.complete &&= page.whole;
+            return { items: page.hits, next: page.more ? page.next : undefined };
+        } catch (/** @type {any} */ refusal) {
+            // A query that is still being typed, such as an opening quote, is no mistake.
+            if (refusal.t === 'FIELD') return { items: [] };
+            throw refusal;
+        }
+    }
+
+    async searchDevice() {
+        const { q, c, u, has = [], from = 0 } = this.query;
+        const filters = [...has.map((kind) => `has:${kind}`), ...(u ? [`from:${u}`] : [])];
+        const chats = c ? [c] : encryptedChats(this.client);
+        const search = { chats, query: [...filters, q].join(' '), signal: this.#abort.signal };
+        this.deviceNote = t('Searching on this device\u2026');
+        this.changed();
+        try {
+            const all = await searchOnDevice(this.client, search, (hit) => {
+                if (hit.ts >= from && (!u || hit.u === u)) this.deviceHits.push(hit);
+                this.changed();
+            });
+            const cut = t('There are more results. Add words to narrow your search.');
+            this.deviceNote = all ? 'done' : cut;
+        } catch (refusal) {
+            this.deviceNote = whyNot(refusal);
+        }
+        this.changed();
+    }
+}

@@ -1,0 +1,208 @@
+/* search_view.js -- the search page: a query, filters, and the messages that match. */
+
+import { html, nothing } from 'lit-html';
+import { guard } from 'lit-html/directives/guard.js';
+import { repeat } from 'lit-html/directives/repeat.js';
+
+import { isChat, isUser } from '../../js/base/ids.js';
+import { messageEntry } from '../chat/message_entry.js';
+import { t } from '../i18n/i18n.js';
+import { unmarkedPieces } from '../markdown/markdown.js';
+import { emptyState, glyph, iconAction, searchBox } from '../ui/kit.js';
+import { chatLabel } from '../users/chat_label.js';
+import { MessageSearch } from './message_search.js';
+import { Picker } from './picker.js';
+import { searchTipsDialog } from './search_tips.js';
+import { chatOptions, findPeople, personOption } from './switcher.js';
+
+const PAUSE_MS = 250; // After the last key.
+const PEOPLE_MAX = 8;
+
+/** The options of the filters that are menus. @returns {Record<string, [string, [string, string][]]>} */
+const menus = () => ({
+    has: [
+        t('Content'),
+        [
+            ['', t('Any content')],
+            ['link', t('Has a link')],
+            ['file', t('Has a file')],
+            ['image', t('Has an image')],
+        ],
+    ],
+    days: [
+        t('Date'),
+        [
+            ['', t('Any time')],
+            ['1', t('Today')],
+            ['7', t('Last 7 days')],
+            ['30', t('Last 30 days')],
+            ['365', t('Last 12 months')],
+        ],
+    ],
+    sort: [
+        t('Sort by'),
+        [
+            ['', t('Newest')],
+            ['best', t('Most relevant')],
+        ],
+    ],
+});
+
+/** Drops what the page would not have put into the address. @param {Record<string, string>} params */
+function validated({ q = '', c = '', u = '', ...chosen }) {
+    /** @type {Record<string, string>} */
+    const params = { q, c: isChat(c) ? c : '', u: isUser(u) ? u : '' };
+    for (const [name, [, options]] of Object.entries(menus()))
+        params[name] = options.some(([value]) => value === chosen[name]) ? chosen[name] : '';
+    return params;
+}
+
+export class SearchView {
+    title = t('Search');
+    /** @type {MessageSearch | null} */
+    search = null;
+    withEncrypted = false;
+    timer = 0;
+
+    /** @param {import('../app/app.js').App} app @param {Record<string, string>} params */
+    constructor(app, params) {
+        this.app = app;
+        this.params = validated(params);
+        this.run();
+    }
+
+    close() {
+        clearTimeout(this.timer);
+        this.search?.stop();
+    }
+
+    /** @param {string} name @param {string} value */
+    set(name, value) {
+        this.params = { ...this.params, [name]: value };
+        // The address of an encrypted chat's search stays out of the browser's history.
+        const secret = this.withEncrypted || this.app.client.encryption.isEncrypted(this.params.c);
+        this.app.setPageParams(secret ? { ...this.params, q: '' } : this.params);
+        clearTimeout(this.timer);
+        this.timer = setTimeout(() => this.run(), name === 'q' ? PAUSE_MS : 0);
+    }
+
+    run() {
+        const { app } = this;
+        const { q, c, u, has, days, sort } = this.params;
+        this.close();
+        this.search = null;
+        app.schedule();
+        if (!q.trim() && !u && !has) return;
+        const today = new Date(app.client.now());
+        today.setHours(0, 0, 0, 0);
+        const query = {
+            q: q.trim(),
+            c: c || undefined,
+            u: u || undefined,
+            has: has ? [has] : undefined,
+            from: days ? today.setDate(today.getDate() + 1 - Number(days)) : undefined,
+            best: sort === 'best' || undefined,
+        };
+        this.search = new MessageSearch(app.client, query, () => app.schedule());
+        this.search.start(this.withEncrypted);
+    }
+
+    pickPerson() {
+        const { client } = this.app;
+        /** @param {string} user */
+        const choose = (user) => this.set('u', user);
+        const authors = [client.me, ...(this.search?.hits.map(({ u }) => u) ?? [])];
+        const known = [...new Set(authors)].slice(0, PEOPLE_MAX);
+        return new Picker(t('Search people'), {
+            local: (text) => (text ? [] : known.map((user) => personOption(client, user, choose))),
+            remote: (text) => findPeople(client, text, choose, PEOPLE_MAX),
+        });
+    }
+
+    pickChat() {
+        return new Picker(t('Search chats'), {
+            local: (text) => chatOptions(this.app.client, text, (c) => this.set('c', c)),
+        });
+    }
+
+    actions() {
+        return html`<button type="button" class="link" @click=${searchTipsDialog}>
+            ${t('Search tips')}
+        </button>`;
+    }
+
+    render() {
+        const { client } = this.app;
+        const { q, c, u } = this.params;
+        const from = u ? t('From {who}', { who: client.people.name(u) }) : t('From anyone');
+        const where = c ? t('In {chat}', { chat: chatLabel(client, c) }) : t('In all chats');
+        return html`${searchBox(t('Search messages'), q, (value) => this.set('q', value))}
+            <div class="toolbar">
+                ${this.chip('u', from, () => this.pickPerson())}
+                ${this.chip('c', where, () => this.pickChat())}
+                ${Object.entries(menus()).map(([name, [label, options]]) => this.menu(name, label, options))}
+            </div>
+            ${this.search ? this.results(this.search) : emptyState('search', t('Search messages'), t('Type a few words, or choose a filter.'))}`;
+    }
+
+    /** @param {string} name @param {string} label @param {() => unknown} pick */
+    chip(name, label, pick) {
+        const set = this.params[name] !== '';
+        const clear = () => this.set(name, '');
+        return html`<span class="chip">
+            <button
+                type="button"
+                class="secondary ${set ? 'is-set' : ''}"
+                aria-haspopup="dialog"
+                @click=${pick}
+            >
+                <bdi>${label}</bdi>${glyph('down')}
+            </button>
+            ${set ? iconAction('close', t('Remove filter: {filter}', { filter: label }), clear) : nothing}
+        </span>`;
+    }
+
+    /** @param {string} name @param {string} label @param {[string, string][]} options */
+    menu(name, label, options) {
+        const chosen = this.params[name];
+        const change = (/** @type {any} */ event) => this.set(name, event.target.value);
+        return html`<select class=${chosen ? 'is-set' : ''} aria-label=${label} @change=${change}>
+            ${options.map(([value, text]) => html`<option value=${value} ?selected=${value === chosen}>${text}</option>`)}
+        </select>`;
+    }
+
+    /** @param {MessageSearch} search */
+    results(search) {
+        const { hits, pager } = search;
+        const include = () => {
+            this.withEncrypted = true;
+            this.app.setPageParams({ ...this.params, q: '' });
+            this.app.page.focus(); // The button goes away.
+            search.searchDevice();
+        };
+        const skipped = html`<p class="quiet-text">
+            ${t('Encrypted chats were not searched.')}
+            <button type="button" class="link" @click=${include}>
+                ${t('Search encrypted chats too')}
+            </button>
+        </p>`;
+        return html`<p class="quiet-text" role="status">${search.status}</p>
+            ${search.skipsEncrypted ? skipped : nothing}
+            <ul class="entries found" aria-label=${t('Messages')}>
+                ${repeat(
+                    hits,
+                    ({ c, s }) => `${c} ${s}`,
+                    (hit) => this.line(hit),
+                )}
+            </ul>
+            ${pager.next !== undefined || pager.error ? pager.footer(nothing) : nothing}`;
+    }
+
+    /** @param {import('./message_search.js').Hit} hit */
+    line(hit) {
+        /** @param {string} piece @param {number} at */
+        const marked = (piece, at) => (at % 2 === 1 ? html`<mark>${piece}</mark>` : piece);
+        const text = guard([hit], () => unmarkedPieces(hit.text).map(marked));
+        return messageEntry(this.app, hit, text, { tag: hit.th ? t('Thread') : '' });
+    }
+}

@@ -1,0 +1,119 @@
+/* chat_row.js -- one chat in the sidebar. */
+
+import { html, nothing } from 'lit-html';
+import { guard } from 'lit-html/directives/guard.js';
+
+import { isDirect, peerOf } from '../../js/base/ids.js';
+import { mentionsOf } from '../../js/chats/inbox.js';
+import { t, tn } from '../i18n/i18n.js';
+import { previewOf } from '../messages/rows.js';
+import { glyph } from '../ui/kit.js';
+import { chatIcon, isChannel, kindOf } from '../users/chat_label.js';
+import { presenceOf } from '../users/presence.js';
+import { badgeOf, isUnread } from './sections.js';
+
+/** @import { Client } from '../../js/client.js' */
+/** @import { Row } from './sections.js' */
+
+/** The second line of a direct message, which only phones show. @param {Client} client @param {Row} row @param {string} draft */
+function previewText(client, { c, last }, draft) {
+    const one = client.conversations.get(c);
+    if (one?.chat.typists(performance.now()).length > 0) return t('typing\u2026');
+    if (draft) return t('Draft: {text}', { text: draft });
+    const pending = one?.outbox.items.findLast((/** @type {{k: string}} */ { k }) => k === 'msg');
+    const shown = pending ? { ...pending, u: client.me } : last;
+    return previewOf(shown, client.me, isDirect(c), (user) => client.people.name(user));
+}
+
+/** All that the row shows. @param {Client} client @param {Row} row @param {boolean} current */
+function stateOf(client, row, current) {
+    const { c } = row;
+    const draft = current ? '' : client.drafts.get(c);
+    const peer = isDirect(c) ? peerOf(c, client.me) : '';
+    return {
+        title: client.title(c) ?? '\u2026',
+        kind: kindOf(client, c),
+        face: peer && client.people.face(peer),
+        presence: peer ? presenceOf(client, peer) : null,
+        preview: isChannel(client, c) ? '' : previewText(client, row, draft),
+        bold: isUnread(client, row),
+        count: badgeOf(client, row),
+        unread: row.unread,
+        unseen: row.unseen,
+        mentioned: mentionsOf(row) > 0,
+        pinned: row.pin,
+        muted: client.inbox.muted(row, client.now()),
+        draft: Boolean(draft),
+        failed: client.conversations.get(c)?.outbox.refused.length > 0,
+        encrypted: client.encryption.isEncrypted(c),
+    };
+}
+
+/** What a screen reader says in place of the marks. @param {ReturnType<typeof stateOf>} state */
+function spoken({ presence, unread, unseen, mentioned, pinned, muted, draft, failed }) {
+    const words = [
+        presence?.state && presence.text,
+        unread > 0 ? tn('{n} unread', '{n} unread', unread) : unseen && t('marked as unread'),
+        mentioned && t('mentions you'),
+        pinned && t('pinned'),
+        muted && t('muted'),
+        draft && t('Draft'),
+        failed && t('Sending failed'),
+    ];
+    return words.filter(Boolean).join(', ');
+}
+
+/** @param {string} name @param {string} title */
+const mark = (name, title) =>
+    html`<span class="chat-mark" aria-hidden="true" title=${title}>${glyph(name)}</span>`;
+
+const lock = () => {
+    const label = t('End-to-end encrypted');
+    return html`<span class="lock-mark" role="img" aria-label=${label} title=${label}>
+        ${glyph('shield')}
+    </span>`;
+};
+
+/** @param {number} count */
+export const badge = (count, classes = '') =>
+    count > 0
+        ? html`<span class="badge ${classes}" aria-hidden="true"
+              >${count > 99 ? '99+' : count}</span
+          >`
+        : nothing;
+
+/**
+ * The list handles the row's events.
+ * @param {Client} client
+ * @param {Row} row
+ * @param {{current: boolean, tabStop: boolean}} place
+ */
+export function chatRow(client, row, { current, tabStop }) {
+    const state = stateOf(client, row, current);
+    const { title, presence, preview, bold, muted } = state;
+    const template = () =>
+        html`<li>
+            <button
+                type="button"
+                class="chat ${bold ? 'is-new' : ''} ${muted ? 'is-muted' : ''}"
+                data-chat=${row.c}
+                aria-current=${current}
+                tabindex=${tabStop ? 0 : -1}
+            >
+                <span class="face">
+                    ${chatIcon(client, row.c)}
+                    ${presence?.state ? html`<span class="presence ${presence.state}"></span>` : nothing}
+                </span>
+                <span class="chat-text">
+                    <span class="chat-title" dir="auto">${title}</span>
+                    <span class="unseen">${spoken(state)}</span>
+                    ${preview ? html`<span class="chat-preview" dir="auto">${preview}</span>` : nothing}
+                </span>
+                ${state.failed ? mark('failed', t('Sending failed')) : nothing}
+                ${state.draft ? mark('pen', t('Draft')) : nothing}
+                ${muted ? mark('mute', t('Muted')) : nothing} ${state.encrypted ? lock() : nothing}
+                ${badge(state.count, state.mentioned ? 'mention' : '')}
+            </button>
+        </li>`;
+    return guard([JSON.stringify(state), current, tabStop], template);
+}

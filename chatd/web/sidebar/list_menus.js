@@ -1,0 +1,53 @@
+/* list_menus.js -- the menus of the sidebar's title and of its sections. */
+
+import { inviteDialog, mayInvite } from '../auth/invite.js';
+import { addSection } from '../chat/chat_menu.js';
+import { t } from '../i18n/i18n.js';
+import { mayBrowse } from '../search/browse_view.js';
+import { preferencesDialog } from '../settings/preferences.js';
+import { attempt, textDialog } from '../ui/dialogs.js';
+import { showMenu } from '../ui/menu.js';
+
+/** @import { App } from '../app/app.js' */
+
+/** @param {App} app */
+const channelItems = (app) => [
+    !app.client.isGuest && { label: t('Create a channel'), act: () => app.newChat('channel') },
+    mayBrowse(app.client) && { label: t('Browse channels'), act: () => app.openPage('channels') },
+];
+
+/** @param {App} app @param {Event} event */
+export const channelsMenu = (app, event) => showMenu(t('Channels'), event, channelItems(app));
+
+/** @param {App} app @param {Event} event */
+export function mainMenu(app, event) {
+    const { client } = app;
+    showMenu(t('Menu'), event, [
+        mayInvite(client) && { label: t('Invite people'), act: () => inviteDialog(client) },
+        ...channelItems(app),
+        client.prefs?.available && {
+            label: t('Create a section\u2026'),
+            act: () => attempt(addSection(client)),
+        },
+        { label: t('Mark all as read'), act: () => app.list.markAllRead() },
+        { label: t('Settings'), act: () => preferencesDialog(app) },
+        app.signOut && { label: t('Log out'), act: () => app.signOut() },
+    ]);
+}
+
+/** The menu of one of the user's own sections. @param {App} app @param {number} id @param {Event} event */
+export function sectionMenu({ client: { prefs } }, id, event) {
+    const at = prefs.sections.findIndex((/** @type {{id: number}} */ section) => section.id === id);
+    const rename = async () => {
+        const name = await textDialog(t('Section name'), prefs.sections[at].name, t('Rename'));
+        if (name !== null) await prefs.changeSection(id, { name });
+    };
+    /** @param {number} to */
+    const move = (to) => () => attempt(prefs.moveSection(id, to));
+    showMenu(prefs.sections[at].name, event, [
+        { label: t('Rename'), act: () => attempt(rename()) },
+        at > 0 && { label: t('Move up'), act: move(at - 1) },
+        at < prefs.sections.length - 1 && { label: t('Move down'), act: move(at + 1) },
+        { label: t('Delete section'), act: () => attempt(prefs.removeSection(id)), danger: true },
+    ]);
+}

@@ -1,0 +1,97 @@
+/* sections.js -- sorts the chats into the sidebar's sections, and counts what needs attention.
+ *
+ * Rows are in alphabetical order, so that nothing moves when a message arrives. */
+
+import { mentionsOf, timeOf } from '../../js/chats/inbox.js';
+import { locale, t } from '../i18n/i18n.js';
+import { isChannel } from '../users/chat_label.js';
+
+/** @import { Client } from '../../js/client.js' */
+
+/**
+ * @typedef {import('../../js/base/types.js').InboxRow & {unread: number, unseen?: boolean, pin?: boolean,
+ *     hide?: boolean, archived?: boolean, section?: number, ment?: number}} Row
+ */
+
+/**
+ * @typedef {object} Section
+ * @property {'pinned' | 'channels' | 'direct' | number} id - the user's own sections have numbers
+ * @property {string} name
+ * @property {boolean} collapsed
+ * @property {Row[]} rows
+ * @property {boolean} [more] - some rows were left out
+ */
+
+/**
+ * @typedef {object} Choices
+ * @property {string | undefined} open - the open chat, which is always listed
+ * @property {string[]} collapsed - ids of built-in sections
+ * @property {boolean} unreadOnly
+ * @property {number} directMax - how many of the latest direct messages are listed when they are read
+ */
+
+const SECTION_MAX = 1000; // Rows. The switcher finds the others.
+
+/** @type {Intl.Collator | undefined} */
+let collator;
+
+/** @param {Row} row */
+export const isListed = ({ hide, archived }) => !hide && !archived;
+
+/** The number beside a chat: unread direct messages, or else mentions. @param {Client} client @param {Row} row */
+export function badgeOf(client, row) {
+    if (isChannel(client, row.c) || client.inbox.muted(row, client.now())) return mentionsOf(row);
+    return row.unread || mentionsOf(row) || Number(row.unseen ?? false);
+}
+
+/** Whether a chat is shown in bold. @param {Client} client @param {Row} row */
+export function isUnread(client, row) {
+    if (row.unseen || mentionsOf(row) > 0) return true;
+    return row.unread > 0 && !client.inbox.muted(row, client.now());
+}
+
+/** The inbox, and the chats that were started here but are not in it yet. @param {Client} client @param {string} [open] */
+function rowsOf({ inbox, conversations }, open) {
+    /** @type {Row[]} */
+    const rows = [...inbox.rows.values()].filter((row) => isListed(row) || row.c === open);
+    for (const [c, { outbox }] of conversations) {
+        const started = outbox.items.length > 0 || outbox.refused.length > 0 || c === open;
+        if (started && !inbox.rows.has(c)) rows.push({ c, unread: 0, head: 0 });
+    }
+    return rows;
+}
+
+/** Chats whose titles are still loading come last. @param {Client} client @param {Row[]} rows */
+function byTitle(client, rows) {
+    const { compare } = (collator ??= new Intl.Collator(locale(), { numeric: true }));
+    return rows
+        .map((row) => ({ row, title: client.title(row.c) ?? '\uffff' }))
+        .sort((a, b) => compare(a.title, b.title) || (a.row.c < b.row.c ? -1 : 1))
+        .map(({ row }) => row);
+}
+
+/** @param {Client} client @param {Choices} choices @returns {Section[]} */
+export function sectionsOf(client, { open, collapsed, unreadOnly, directMax }) {
+    /** @param {'pinned' | 'channels' | 'direct'} id @param {string} name @returns {Section} */
+    const builtIn = (id, name) => ({ id, name, collapsed: collapsed.includes(id), rows: [] });
+    const pinned = builtIn('pinned', t('Pinned'));
+    const channels = builtIn('channels', t('Channels'));
+    const direct = builtIn('direct', t('Direct messages'));
+    /** @type {Section[]} */
+    const own = (client.prefs?.sections ?? []).map((section) => ({ ...section, rows: [] }));
+    for (const row of rowsOf(client, open)) {
+        const chosen = row.pin ? pinned : own.find(({ id }) => id === row.section);
+        (chosen ?? (isChannel(client, row.c) ? channels : direct)).rows.push(row);
+    }
+    /** @param {Row} row */
+    const stays = (row) => row.c === open || isUnread(client, row);
+    const latest = direct.rows.sort((a, b) => timeOf(b) - timeOf(a));
+    direct.rows = latest.filter((row, at) => at < directMax || stays(row));
+    direct.more = direct.rows.length < latest.length;
+    const sections = [...(pinned.rows.length > 0 ? [pinned] : []), ...own, channels, direct];
+    for (const section of sections) {
+        const rows = section.collapsed || unreadOnly ? section.rows.filter(stays) : section.rows;
+        section.rows = byTitle(client, rows).filter((row, at) => at < SECTION_MAX || stays(row));
+    }
+    return sections;
+}

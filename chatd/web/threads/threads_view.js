@@ -1,0 +1,78 @@
+/* threads_view.js -- the page that lists the threads that the user follows, in all chats. */
+
+import { html } from 'lit-html';
+
+import { messageEntry } from '../chat/message_entry.js';
+import { t } from '../i18n/i18n.js';
+import { excerptOf, textOf } from '../messages/rows.js';
+import { emptyState } from '../ui/kit.js';
+import { Pager } from '../ui/pager.js';
+
+/** @typedef {import('../../js/chats/threads.js').Followed & {s: number}} Followed */
+/** @typedef {Followed & {about: string, reply: string}} Item */
+
+const TEXT_MAX = 300;
+const ROOT_MAX = 120;
+const REFRESH_MS = 500; // The server updates its list shortly after the inbox.
+
+export class ThreadsView {
+    title = t('Threads');
+
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        this.unread = app.client.threads.unread;
+        /** @type {Pager<Item>} */
+        this.pager = new Pager(
+            (from) => this.load(from),
+            () => app.schedule(),
+        );
+        this.pager.reload();
+    }
+
+    close() {
+        this.pager.stop();
+    }
+
+    /** @param {string} [from] */
+    async load(from = '') {
+        const page = await this.app.client.threads.list(from);
+        const items = await Promise.all(
+            page.threads.map((/** @type {Followed} */ thread) => this.describe(thread)),
+        );
+        return { items, next: page.more ? page.next : undefined };
+    }
+
+    /** Adds the text of the first message and of the latest reply. @param {Followed} thread */
+    async describe(thread) {
+        const { c, s, th, root, cold } = thread;
+        const unavailable = t('This message is temporarily unavailable.');
+        const missing = cold ? unavailable : t('A message from before you joined');
+        const about = root ? excerptOf(textOf(root.b, root.media), ROOT_MAX) : missing;
+        const last = s > th ? await this.app.client.threads.message(c, s).catch(() => null) : null;
+        const reply = last ? excerptOf(textOf(last.b, last.media), TEXT_MAX) : '';
+        return { ...thread, about, reply };
+    }
+
+    render() {
+        const { unread } = this.app.client.threads;
+        if (unread !== this.unread) this.pager.reload(REFRESH_MS);
+        this.unread = unread;
+        const help = t('You follow the threads that you post in or are mentioned in.');
+        return html`<ul class="entries" aria-label=${this.title}>
+                ${this.pager.items.map((item) => this.line(item))}
+            </ul>
+            ${this.pager.footer(emptyState('thread', t('No threads yet'), help))}`;
+    }
+
+    /** @param {Item} item */
+    line(item) {
+        const { c, th, about, reply, isNew, mentions = 0 } = item;
+        return messageEntry(this.app, item, reply || about, {
+            unread: isNew,
+            note: reply && t('In reply to: {text}', { text: about }),
+            tag: mentions > 0 ? t('Mentions you') : '',
+            open: () => this.app.goTo({ c, th, s: 0 }),
+        });
+    }
+}
