@@ -26,13 +26,13 @@ static const struct {
 
 /* The routes that need no login, from each feature that has some. */
 extern const struct op_row LOGIN_ROUTES[], PASSKEY_ROUTES[], JOIN_ROUTES[], CONFIRM_ROUTES[],
-    RESET_ROUTES[];
+    RESET_ROUTES[], FACTOR_ROUTES[];
 extern const struct op_row OIDC_LOGIN_ROUTES[], OIDC_LINK_ROUTES[], OIDC_SESSION_ROUTES[];
 extern const struct op_row UNSUBSCRIBE_ROUTES[], RESPONSE_ROUTES[], SLACK_API_ROUTES[],
     HOOK_ROUTES[], CONNECTION_ROUTES[];
 static const struct op_row *const ROUTES[] = {
     LOGIN_ROUTES,       PASSKEY_ROUTES,   JOIN_ROUTES,
-    CONFIRM_ROUTES,     RESET_ROUTES,                          /* accounts/ */
+    CONFIRM_ROUTES,     RESET_ROUTES,     FACTOR_ROUTES,       /* accounts/ */
     OIDC_LOGIN_ROUTES,  OIDC_LINK_ROUTES, OIDC_SESSION_ROUTES, /* sso/ */
     UNSUBSCRIBE_ROUTES,                                        /* notify/ */
     CONNECTION_ROUTES,                                         /* doctor/ */

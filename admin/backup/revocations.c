@@ -47,6 +47,7 @@ enum access_rule access_rule_of(struct slice stream, struct slice key)
         {USER_ERASED, ACCESS_BAR},        {USER_BLOCK, ACCESS_BAR},
         {USER_FLOOR, ACCESS_BAR},         {USER_GUEST, ACCESS_BAR},
         {USER_RESET_CUT, ACCESS_BAR},     {USER_BOT, ACCESS_OWNER},
+        {USER_TOTP, ACCESS_BAR},          {USER_FACTOR, ACCESS_BAR},
     };
     /* The value of an invitation says how many uses are left. */
     if (slice_equal(stream, slice_str(INVITES_STREAM))) return ACCESS_SECRET;

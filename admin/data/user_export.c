@@ -35,6 +35,16 @@ static void write_device(struct buf *out, struct slice name, struct slice value)
     out_object_end(out);
 }
 
+/* Only the time of the setup is exported: the secret is a credential. */
+static void write_authenticator(struct buf *out, struct slice name, struct slice value)
+{
+    struct reader r = reader_of(value);
+    (void)name;
+    out_object(out);
+    out_key_uint(out, "made", read_u64(&r));
+    out_object_end(out);
+}
+
 static void write_chat(struct buf *out, struct slice name, struct slice value)
 {
     struct listing listing;
@@ -61,6 +71,7 @@ static const struct {
     {"provider", LOGIN_OIDC, write_login, false},
     {"devices", USER_DEVICE, write_device, false},
     {"browsers", USER_BROWSER, write_device, false},
+    {"authenticators", USER_FACTOR, write_authenticator, false},
     {"chats", USER_CHAT, write_chat, false},
     {"blocked", USER_BLOCK, write_block, false},
     {"provider_emails", LOGIN_EMAIL, write_login, false},

@@ -120,7 +120,7 @@ static int find_earlier(struct task *task, struct slice id, struct match *match)
 }
 
 /* These bar an account from getting an address. */
-static const char *const CLAIMED[] = {USER_PASSWORD, USER_PASSKEYS, USER_ERASED};
+static const char *const CLAIMED[] = {USER_PASSWORD, USER_PASSKEYS, USER_TOTP, USER_ERASED};
 
 /* *open: nobody can log in to the account, and it was not erased. */
 static int check_unclaimed(struct task *task, struct slice user, bool *open)

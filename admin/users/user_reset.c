@@ -5,12 +5,19 @@
 #include "admin/users/page_url.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/reset_link.h"
+#include "log/base/level.h"
 
 struct link_options {
     const char *url;
+    bool factor;
 };
 
 static const struct command_option OPTIONS[] = {PAGE_URL_OPTION(link_options), {0}};
+static const struct command_option RESET_OPTIONS[] = {
+    PAGE_URL_OPTION(link_options),
+    {"second-factor", NULL, "Make the link also remove a lost authenticator app or passkey",
+     OPTION_FLAG(link_options, factor)},
+    {0}};
 
 static int print_link(struct task *task, const char *page, const struct reset_link *link)
 {
@@ -30,11 +37,15 @@ static int user_reset(struct cli *cli)
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
     struct person_view *user = person_new(task);
+    bool factor = options->factor && client_level(task->client) >= LEVEL_WORKPLACE;
     rv = people_find(cli->link, cli->words[0], false, user);
-    if (rv == 0) rv = record_begin(cli, cli->link, "user.reset", user->id, "", &audit);
+    if (rv == 0)
+        rv = record_begin(cli, cli->link, "user.reset", user->id, factor ? RESET_WITH_FACTOR : "",
+                          &audit);
     if (rv != 0) return rv;
 
-    struct reset_link link = {.kind = RESET_OPERATOR, .user = slice_str(user->id)};
+    struct reset_link link = {
+        .kind = RESET_OPERATOR, .user = slice_str(user->id), .factor = factor};
     int err = reset_link_create(task, &link);
     record_end(cli->link, audit, err);
     if (err == 0) return print_link(task, page, &link);
@@ -73,10 +84,12 @@ const struct command COMMAND_USER_RESET = {
     .name = "user reset",
     .arguments = "USER",
     .summary = "Print a password reset link for a user",
-    .details = "The link is valid for a day. " USER_ARGUMENT_HELP,
+    .details =
+        "The link is valid for a day. Without --second-factor, a user who has a second factor "
+        "still needs it to use the link. " USER_ARGUMENT_HELP,
     .example = "parley user reset anna@example.org --url https://chat.example.org",
     .shared = CLI_CLUSTER,
-    COMMAND_OPTIONS(link_options, OPTIONS),
+    COMMAND_OPTIONS(link_options, RESET_OPTIONS),
     .run = user_reset,
 };
 

@@ -18,7 +18,10 @@ target_sources(parley_chat PRIVATE
   reauth.c
   reset_link.c
   route_confirm.c
+  route_factor.c
   route_join.c
   route_login.c
   route_passkey.c
-  text.c)
+  second_factor.c
+  text.c
+  totp.c)

@@ -1,12 +1,14 @@
 /* chatd/accounts/browser_session.c -- see browser_session.h. */
 #include "chatd/accounts/browser_session.h"
 
+#include "chatd/accounts/second_factor.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/db/rank.h"
 #include "chatd/live/access.h"
 #include "chatd/live/key_logins.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 static int read_sessions(struct db_txn *txn, struct slice *rows)
 {
@@ -111,7 +113,8 @@ static int commit_session(struct rpc *rpc, struct db_txn *txn, struct slice secr
     int64_t now_ms = env_wall_ms(task->env);
     if (agent.len > AGENT_BYTES_MAX) agent.len = AGENT_BYTES_MAX;
     agent.len = utf8_valid_bytes(agent);
-    device_encode(&(struct device_value){now_ms, now_ms, login->via, agent}, value);
+    bool by_passkey = login->by_passkey && client_level(task->client) >= LEVEL_WORKPLACE;
+    device_encode(&(struct device_value){now_ms, now_ms, login->via, agent, by_passkey}, value);
     account_if_active(txn);
     db_set(txn, db_name(task, USER_BROWSER, hash), buf_bytes(value));
     db_drop(txn, slice_str(USER_TRIES));
@@ -145,12 +148,26 @@ static int audit_login(struct rpc *rpc, const struct txn *txn, struct slice user
     return account_audit(rpc->task, rpc->address, act, audit);
 }
 
+static int check_second_factor(struct rpc *rpc, struct db_txn *txn, struct browser_login *login)
+{
+    const char *how = ", which also removed the second factor";
+    int err = 0;
+    if (login->by_passkey || login->via.len > 0) return 0;
+    if (login->reset_factor)
+        second_factor_drop(txn);
+    else
+        err = second_factor_verify(rpc, txn, login->otp, &how);
+    if (err == 0) login->how = task_format(rpc->task, "%s%s", login->how, how).data;
+    return err;
+}
+
 int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login login)
 {
     struct slice user = slice_from(txn->txn.stream, strlen(USER_STREAM));
     struct audit *audit = NULL;
     struct slice secret = account_secret(rpc->task);
-    int err = audit_login(rpc, &txn->txn, user, login.how, &audit);
+    int err = check_second_factor(rpc, txn, &login);
+    if (err == 0) err = audit_login(rpc, &txn->txn, user, login.how, &audit);
     if (err == 0) err = commit_session(rpc, txn, secret, &login);
     audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
     if (err == 0 && login.exclusive) err = key_logins_expire(rpc->task, rpc->worker, user);

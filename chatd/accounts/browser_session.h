@@ -19,10 +19,16 @@ struct browser_login {
     const char *how;  /* For the audit log: "by a passkey". */
     struct slice via; /* The hash of the session at the identity provider, if it came that way. */
     bool exclusive;   /* Log out all other browsers. */
+    /* Unless the login came through the provider, or one of the flags below is set, a user who has
+     * a second factor is refused without it. */
+    struct slice otp;  /* The request's OTP_FIELD, if it has one. */
+    bool by_passkey;   /* The user has presented a passkey. */
+    bool reset_factor; /* Remove the authenticator app instead of asking for its code. */
 };
 /* On a route: commit txn with a new session, and give the browser its cookie. This resets the login
  * throttle. It is audited first if the user is an administrator, or if txn changes that.
- * ERR_NOT_FOUND: the account does not exist or is deactivated, or a check of txn failed. */
+ * ERR_NOT_FOUND: the account does not exist or is deactivated, or a check of txn failed.
+ * ERR_PERM: the request has been refused because of the second factor (second_factor.h). */
 MUST_CHECK int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login login);
 
 #define BROWSER_VIA_ANY "*"

@@ -1,31 +1,31 @@
 /* chatd/accounts/op_passkey.c -- me.passkey.new, me.passkeys and me.passkey.drop: managing the keys
  * that log a user in without a password. Tests: passkey_test. */
+#include "chatd/accounts/op_passkey.h"
+
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/cose.h"
-#include "chatd/accounts/passkey.h"
-#include "chatd/accounts/password.h"
-#include "chatd/accounts/reauth.h"
+#include "chatd/accounts/second_factor.h"
 #include "chatd/accounts/text.h"
 #include "log/base/level.h"
 
 /* ERR_NOT_FOUND: the user has no account. */
-static int read_passkeys(struct rpc *rpc, struct slice *rows)
+static int read_passkeys(struct rpc *rpc, struct slice user, struct slice *rows)
 {
-    struct db_txn *account = db_txn(rpc->task, rpc->user_stream);
+    struct db_txn *account = account_txn(rpc->task, user);
     db_if_present(account, slice_str(USER_ACCOUNT));
     return account_read(account, USER_PASSKEY, PASSKEYS_MAX, rows);
 }
 
 /* *version: that of USER_PASSKEYS, read before counting, so that the limit holds for concurrent
  * requests. */
-static int check_limit(struct rpc *rpc, uint64_t *version)
+static int check_limit(struct rpc *rpc, struct slice user, uint64_t *version)
 {
     struct item_view item;
     struct slice rows;
     unsigned count = 0;
-    int err = db_get(rpc->task, rpc->user_stream, slice_str(USER_PASSKEYS), &item);
+    int err = db_get(rpc->task, KEY(USER_STREAM, user), slice_str(USER_PASSKEYS), &item);
     *version = item.version;
-    if (err == 0) err = read_passkeys(rpc, &rows);
+    if (err == 0) err = read_passkeys(rpc, user, &rows);
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_DENIED, WHY_NO_ACCOUNT) : err;
     while (next_item(&rows, &item))
         count++;
@@ -34,19 +34,63 @@ static int check_limit(struct rpc *rpc, uint64_t *version)
                     PASSKEYS_MAX);
 }
 
-static int add_passkey(struct rpc *rpc, struct slice browser, struct slice key, struct slice value)
+/* The attribute of a passkey that is being added. */
+struct new_passkey {
+    char challenge[CHALLENGE_BYTES + 1];
+    struct slice key, value;
+};
+
+/* This does not wait, so origin only has to be valid now. */
+static int parse_passkey(struct rpc *rpc, struct slice origin, struct new_passkey *added)
 {
-    enum { LOGGED_IN, IS_NEW, SAME_PASSWORD, SAME_COUNT }; /* The checks, in order. */
-    struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
+    struct task *task = rpc->task;
+    int64_t now_ms = env_wall_ms(task->env);
+    struct passkey passkey = {
+        .made_ms = now_ms, .last_ms = now_ms, .name = text_trim(arg_text(rpc->args, "name"))};
+    const char *why =
+        passkey_client(arg_text(rpc->args, "client"), PASSKEY_MADE, origin, added->challenge);
+    if (why == NULL)
+        why = passkey_take(arg_text(rpc->args, "data"), origin, &passkey, task_buf(task));
+    if (why != NULL) return rpc_fail(rpc, FAULT_FIELD, "%s", why);
+    if (passkey.key.len > COSE_SHORT_KEY_BYTES_MAX &&
+        client_level(task->client) < LEVEL_LONG_PASSKEYS)
+        return rpc_bad_field(rpc, "data",
+                             "has an RSA key of more than 2048 bits, which requires an operator to "
+                             "run `parley cluster upgrade`");
+    struct buf *value = task_buf(task);
+    passkey_encode(&passkey, value);
+    added->key = passkey_key(passkey.id, task_alloc(task, PASSKEY_KEY_BYTES));
+    added->value = buf_bytes(value);
+    return 0;
+}
+
+/* A new passkey is not signed (passkey.c), so a replay proves no more than a fresh request, and the
+ * challenge is not remembered. */
+static int check_challenge(struct rpc *rpc, const struct new_passkey *added)
+{
+    uint8_t id[CHALLENGE_ID_BYTES];
+    int err = challenge_verify(rpc->task, added->challenge, id);
+    if (err != ERR_NOT_FOUND) return err;
+    return rpc_bad_field(rpc, "client",
+                         "has a challenge that has expired or was not issued by this server");
+}
+
+static int add_passkey(struct rpc *rpc, struct slice user, struct slice browser,
+                       const struct new_passkey *added, bool reauthenticated)
+{
+    enum { LOGGED_IN, IS_NEW, SAME_COUNT, SAME_PASSWORD }; /* The checks, in order. */
+    struct db_txn *txn = account_txn(rpc->task, user);
     uint64_t version;
     /* The browser may be logged out while the password waits to be verified. */
     db_if_present(txn, db_name(rpc->task, USER_BROWSER, browser));
-    db_if_absent(txn, key);
-    int err = check_limit(rpc, &version);
-    if (err == 0) err = reauthenticate(rpc, txn, browser);
+    db_if_absent(txn, added->key);
+    int err = check_challenge(rpc, added);
+    if (err == 0) err = check_limit(rpc, user, &version);
     if (err != 0) return err;
     db_if_version(txn, slice_str(USER_PASSKEYS), version);
-    db_set(txn, key, value);
+    err = reauthenticated ? 0 : reauthenticate(rpc, txn, browser);
+    if (err != 0) return err;
+    db_set(txn, added->key, added->value);
     db_set(txn, slice_str(USER_PASSKEYS), slice_str(""));
     err = account_commit(txn);
     if (err != ERR_NOT_FOUND) return err;
@@ -63,37 +107,20 @@ static int add_passkey(struct rpc *rpc, struct slice browser, struct slice key, 
     }
 }
 
-/* A new passkey is not signed (passkey.c), so a replay proves no more than a fresh request, and the
- * challenge is not remembered. */
 static int op_me_passkey_new(struct rpc *rpc)
 {
-    struct task *task = rpc->task;
-    struct slice browser, origin = conn_origin(rpc_session(rpc)->conn);
-    int64_t now_ms = env_wall_ms(task->env);
-    struct passkey passkey = {
-        .made_ms = now_ms, .last_ms = now_ms, .name = text_trim(arg_text(rpc->args, "name"))};
-    char challenge[CHALLENGE_BYTES + 1], key[PASSKEY_KEY_BYTES];
-    uint8_t challenge_id[CHALLENGE_ID_BYTES];
-    const char *why =
-        passkey_client(arg_text(rpc->args, "client"), PASSKEY_MADE, origin, challenge);
-    if (why == NULL)
-        why = passkey_take(arg_text(rpc->args, "data"), origin, &passkey, task_buf(task));
-    if (why != NULL) return rpc_fail(rpc, FAULT_FIELD, "%s", why);
-    if (passkey.key.len > COSE_SHORT_KEY_BYTES_MAX &&
-        client_level(task->client) < LEVEL_LONG_PASSKEYS)
-        return rpc_bad_field(rpc, "data",
-                             "has an RSA key of more than 2048 bits, which requires an operator to "
-                             "run `parley cluster upgrade`");
-    struct buf *value = task_buf(task);
-    passkey_encode(&passkey, value); /* Before the first wait, because it borrows from origin. */
+    struct new_passkey added;
+    struct slice browser;
+    int err = parse_passkey(rpc, conn_origin(rpc_session(rpc)->conn), &added);
+    if (err == 0) err = reauth_browser(rpc, &browser);
+    return err != 0 ? err : add_passkey(rpc, rpc->user, browser, &added, false);
+}
 
-    int err = reauth_browser(rpc, &browser);
-    if (err == 0) err = challenge_verify(task, challenge, challenge_id);
-    if (err == ERR_NOT_FOUND)
-        return rpc_bad_field(rpc, "client",
-                             "has a challenge that has expired or was not issued by this server");
-    return err != 0 ? err
-                    : add_passkey(rpc, browser, passkey_key(passkey.id, key), buf_bytes(value));
+int passkey_add_on_route(struct rpc *rpc, struct slice user, struct slice browser)
+{
+    struct new_passkey added;
+    int err = parse_passkey(rpc, rpc->http->origin, &added);
+    return err != 0 ? err : add_passkey(rpc, user, browser, &added, true);
 }
 
 static int op_me_passkeys(struct rpc *rpc)
@@ -101,7 +128,7 @@ static int op_me_passkeys(struct rpc *rpc)
     struct buf *out = rpc->reply;
     struct passkey passkey;
     struct slice rows;
-    int err = read_passkeys(rpc, &rows);
+    int err = read_passkeys(rpc, rpc->user, &rows);
     if (err != 0 && err != ERR_NOT_FOUND) return err;
     out_key(out, "passkeys");
     out_array(out);
@@ -119,6 +146,20 @@ static int op_me_passkeys(struct rpc *rpc)
     return 0;
 }
 
+/* If the user needs a second factor, add the check that they have one besides this passkey. */
+static int keep_a_factor(struct rpc *rpc, struct db_txn *txn, struct slice key)
+{
+    struct slice rows = {0}, other = slice_str(USER_FACTOR);
+    bool required;
+    int err = second_factor_required(rpc->task, rpc->user, &required);
+    if (err != 0 || !required) return err;
+    err = db_list(rpc->task, rpc->user_stream, slice_str(USER_PASSKEY), 2, &rows);
+    for (struct item_view item; err == 0 && next_item(&rows, &item);)
+        if (!slice_equal(item.key, key)) other = item.key;
+    db_if_present(txn, other);
+    return err;
+}
+
 /* This succeeds if there is no such passkey. */
 static int op_me_passkey_drop(struct rpc *rpc)
 {
@@ -127,7 +168,12 @@ static int op_me_passkey_drop(struct rpc *rpc)
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     db_if_present(txn, key);
     db_drop(txn, key);
-    int err = account_commit(txn);
+    int err = keep_a_factor(rpc, txn, key);
+    if (err == 0) err = account_commit(txn);
+    if (txn->outcome.status == ERR_REJECTED && txn->outcome.failed > 0)
+        return rpc_fail(rpc, FAULT_FACTOR,
+                        "your organization requires a second factor: add another passkey or set up "
+                        "an authenticator app first");
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
@@ -138,14 +184,7 @@ const struct op_row PASSKEY_OPS[] = {
              "the current page's host, using a `challenge` from `/v1/challenge`: see [Logging "
              "in](PROTOCOL.md#logging-in). The request fails with 403 if the user authenticated "
              "with another application's token, because such a user has no Parley account.",
-     .fields =
-         FIELDS(REQUIRED("name", STRING, "a label for the passkey", .max = PASSKEY_NAME_BYTES_MAX),
-                REQUIRED("client", STRING, "`clientDataJSON`, in base64url",
-                         .max = PASSKEY_SAID_BYTES_MAX),
-                REQUIRED("data", STRING, "`getAuthenticatorData()`, in base64url",
-                         .max = PASSKEY_SAID_BYTES_MAX),
-                OPTIONAL("old", STRING, "the current password, if there is one",
-                         .max = PASSWORD_BYTES_MAX)),
+     .fields = FIELDS(NEW_PASSKEY_FIELDS),
      .answers = NO_FIELDS,
      .example = "{\"name\":\"My phone\",\"client\":\"eyJ0eXBlIjoi...\","
                 "\"data\":\"SZYN5YgOjGh0...\",\"old\":\"correct horse\"}",
@@ -163,7 +202,10 @@ const struct op_row PASSKEY_OPS[] = {
 
     {.name = "me.passkey.drop",
      .run = op_me_passkey_drop,
-     .does = "Removes a passkey. Browsers that logged in with that passkey stay logged in.",
+     .does =
+         "Removes a passkey. Browsers that logged in with that passkey stay logged in. The request "
+         "fails with 403 `FACTOR` if the organization requires a second factor and the user has "
+         "no other one.",
      .fields = FIELDS(REQUIRED("id", STRING, "the passkey", .max = PASSKEY_ID_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"id\":\"kf3tYQ\"}",

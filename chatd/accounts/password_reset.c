@@ -3,17 +3,19 @@
  * The user gets a link (reset_link.h) by email from POST /v1/forgot, from an administrator
  * (user.reset), or from an operator (`parley user reset`). POST /v1/reset redeems it. One
  * transaction then sets the password, deletes all links and passkeys, logs out all other browsers
- * and logs in this one.
- * Tests: signin_test, account_test. */
+ * and logs in this one. A user who has a second factor needs it for that, unless an administrator
+ * or an operator created the link to remove it. Tests: signin_test, account_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reset_link.h"
+#include "chatd/accounts/second_factor.h"
 #include "chatd/accounts/text.h"
 #include "chatd/limits/rates.h"
 #include "chatd/mail/mail.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/level.h"
 
 /* ---- POST /v1/forgot ---- */
 
@@ -91,8 +93,12 @@ static int op_user_reset(struct rpc *rpc)
 {
     struct reset_link link = {
         .kind = RESET_ADMIN, .user = arg_text(rpc->args, "user"), .by = rpc->user};
-    const struct audit_act act = {
-        .by = rpc->user, .what = slice_str(rpc->op->name), .on = link.user};
+    link.factor =
+        arg_flag(rpc->args, "factor") && client_level(rpc->task->client) >= LEVEL_WORKPLACE;
+    const struct audit_act act = {.by = rpc->user,
+                                  .what = slice_str(rpc->op->name),
+                                  .on = link.user,
+                                  .how = slice_str(link.factor ? RESET_WITH_FACTOR : "")};
     struct audit *audit;
     int err = account_audit(rpc->task, rpc->address, act, &audit);
     if (err == 0) err = reset_link_create(rpc->task, &link);
@@ -123,10 +129,11 @@ static int drop_passkeys(struct db_txn *txn)
 }
 
 /* *login: the account's. An account without one has no password either, and gets both at once. */
-static int set_password(struct rpc *rpc, struct db_txn *txn, struct slice user, struct slice *login)
+static int set_password(struct rpc *rpc, struct db_txn *txn, const struct reset_link *link,
+                        struct slice *login)
 {
     struct task *task = rpc->task;
-    struct slice password = arg_text(rpc->args, "password"), hash, stream;
+    struct slice user = link->user, password = arg_text(rpc->args, "password"), hash, stream;
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     bool new_login = login->len == 0;
     if (new_login) *login = text_trim(arg_text(rpc->args, "login"));
@@ -149,27 +156,31 @@ static int set_password(struct rpc *rpc, struct db_txn *txn, struct slice user, 
         db_set(txn, stream, *login);
         db_put(txn, login_confirm(stream, *login, confirm));
     }
-    return browser_log_in(
-        rpc, txn,
-        (struct browser_login){.how = "by a link that sets a password", .exclusive = true});
+    return browser_log_in(rpc, txn,
+                          (struct browser_login){.how = "by a link that sets a password",
+                                                 .exclusive = true,
+                                                 .otp = arg_text(rpc->args, "otp"),
+                                                 .reset_factor = link->factor});
 }
 
 /* Without a password this only validates the link: the page asks before it shows its form. */
 static int route_reset(struct rpc *rpc)
 {
-    struct slice user, rows = {0};
+    struct reset_link link = {0};
+    struct slice rows = {0};
     struct item_view login;
     struct db_txn *txn;
-    int err = reset_link_redeem(rpc->task, arg_text(rpc->args, "code"), &user, &txn);
+    int err = reset_link_redeem(rpc->task, arg_text(rpc->args, "code"), &link, &txn);
     if (err == 0) err = drop_passkeys(txn);
     if (err == 0) err = db_list(rpc->task, txn->txn.stream, slice_str(LOGIN_NAMES), 1, &rows);
     (void)next_item(&rows, &login);
     if (err == 0 && arg_text(rpc->args, "password").len > 0)
-        err = set_password(rpc, txn, user, &login.value);
+        err = set_password(rpc, txn, &link, &login.value);
     if (err == ERR_NOT_FOUND) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RESET});
     if (err == ERR_EXISTS) return rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN});
     if (err != 0) return err;
-    out_key_string(rpc->reply, "user", user);
+    out_key_string(rpc->reply, "user", link.user);
+    if (link.factor) out_key_bool(rpc->reply, "factor", true);
     if (login.value.len > 0) out_key_string(rpc->reply, "login", login.value);
     return 0;
 }
@@ -184,7 +195,7 @@ const struct op_row RESET_ROUTES[] = {
          REQUIRED("code", STRING, "from the link", .max = COOKIE_BYTES_MAX),
          OPTIONAL("login", STRING, "a login name for the account, if the account has none yet",
                   .max = LOGIN_BYTES_MAX),
-         OPTIONAL("password", STRING, "the new password", .max = PASSWORD_BYTES_MAX))},
+         OPTIONAL("password", STRING, "the new password", .max = PASSWORD_BYTES_MAX), OTP_FIELD)},
     {0},
 };
 
@@ -196,7 +207,10 @@ const struct op_row RESET_OPS[] = {
              "web client's URL followed by `#reset=` and the returned `code`. The link works once, "
              "and expires after a day. Only for administrators of the organization. Only an "
              "operator can create a link for an administrator's account.",
-     .fields = FIELDS(REQUIRED("user", USER, "the user whose password to reset")),
+     .fields = FIELDS(REQUIRED("user", USER, "the user whose password to reset"),
+                      OPTIONAL("factor", BOOL,
+                               "`true`: the user has lost their second factor, so the link removes "
+                               "it instead of asking for it")),
      .answers = FIELDS(
          ALWAYS("code", "string",
                 "the reset code; it is returned only once, because the server keeps only a hash"),

@@ -7,7 +7,11 @@
 #ifndef CHATD_ACCOUNTS_REAUTH_H_
 #define CHATD_ACCOUNTS_REAUTH_H_
 
+#include "chatd/accounts/password.h"
 #include "chatd/rpc/rpc.h"
+
+#define OLD_PASSWORD_FIELD \
+    OPTIONAL("old", STRING, "the current password, if there is one", .max = PASSWORD_BYTES_MAX)
 
 /* Before an operation's first wait: get the hash of the session's cookie. A session with another
  * application's token is refused, even if the token names an account. */

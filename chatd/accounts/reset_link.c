@@ -21,14 +21,15 @@ static int read_links(struct task *task, struct slice user, struct slice *rows, 
     return err;
 }
 
-/* *by: the administrator who created it, or empty. */
+/* This also decodes the link. */
 static bool link_valid(struct task *task, const struct item_view *item, uint64_t cut,
-                       struct slice *by)
+                       struct reset_link *link)
 {
     struct reader value = reader_of(item->value);
-    int64_t until_ms = (int64_t)read_u64(&value);
-    *by = read_slice(&value, ID_BYTES_MAX);
-    return !value.failed && until_ms > env_wall_ms(task->env) && item->version > cut;
+    link->until_ms = (int64_t)read_u64(&value);
+    link->by = read_slice(&value, ID_BYTES_MAX);
+    link->factor = reader_left(&value) > 0 && read_u8(&value) == 1;
+    return !value.failed && link->until_ms > env_wall_ms(task->env) && item->version > cut;
 }
 
 /* Delete the links that are no longer valid, and at the limit also the oldest. Returns whether the
@@ -36,11 +37,11 @@ static bool link_valid(struct task *task, const struct item_view *item, uint64_t
 static bool make_room(struct db_txn *txn, struct slice rows, uint64_t cut)
 {
     struct item_view item, oldest = {.version = UINT64_MAX};
-    struct slice by;
+    struct reset_link link;
     unsigned valid_count = 0;
     while (next_item(&rows, &item)) {
         if (!slice_starts(item.key, USER_RESET)) continue;
-        if (!link_valid(txn->task, &item, cut, &by)) {
+        if (!link_valid(txn->task, &item, cut, &link)) {
             db_drop(txn, item.key);
             continue;
         }
@@ -69,6 +70,7 @@ int reset_link_create(struct task *task, struct reset_link *link)
     struct buf *value = task_buf(task);
     buf_u64(value, (uint64_t)link->until_ms);
     buf_slice(value, link->by);
+    if (link->factor) buf_u8(value, 1);
     db_set(txn, account_key(task, USER_RESET, secret), buf_bytes(value));
     account_if_active(txn);
     unsigned rank_check = txn->txn.checks_count;
@@ -79,26 +81,27 @@ int reset_link_create(struct task *task, struct reset_link *link)
     return err == ERR_NOT_FOUND && is_admin ? ERR_PERM : err;
 }
 
-int reset_link_redeem(struct task *task, struct slice code, struct slice *user, struct db_txn **txn)
+int reset_link_redeem(struct task *task, struct slice code, struct reset_link *link,
+                      struct db_txn **txn)
 {
-    struct slice secret, rows, by;
+    struct slice secret, rows;
     uint64_t cut;
     bool by_admin;
-    if (!cookie_read(code, user, &secret)) return ERR_NOT_FOUND;
-    int err = read_links(task, *user, &rows, &cut);
+    if (!cookie_read(code, &link->user, &secret)) return ERR_NOT_FOUND;
+    int err = read_links(task, link->user, &rows, &cut);
     if (err != 0) return err;
-    struct item_view link = find_item(rows, account_key(task, USER_RESET, secret));
-    if (!link_valid(task, &link, cut, &by)) return ERR_NOT_FOUND;
-    if (by.len > 0) {
-        err = rank_is_admin(task, by, &by_admin);
+    struct item_view stored = find_item(rows, account_key(task, USER_RESET, secret));
+    if (!link_valid(task, &stored, cut, link)) return ERR_NOT_FOUND;
+    if (link->by.len > 0) {
+        err = rank_is_admin(task, link->by, &by_admin);
         if (err != 0) return err;
         if (!by_admin) return ERR_NOT_FOUND;
     }
 
-    *txn = account_txn(task, *user);
-    db_if_present(*txn, link.key);
+    *txn = account_txn(task, link->user);
+    db_if_present(*txn, stored.key);
     db_if_version(*txn, slice_str(USER_RESET_CUT), cut);
-    if (by.len > 0) db_if_absent(*txn, slice_str(USER_RANK));
+    if (link->by.len > 0) db_if_absent(*txn, slice_str(USER_RANK));
     for (struct item_view item; next_item(&rows, &item);)
         if (slice_starts(item.key, USER_RESET)) db_drop(*txn, item.key);
     return 0;

@@ -14,6 +14,8 @@
 
 enum { RESETS_MAX = 5 };
 
+#define RESET_WITH_FACTOR "with the second factor" /* For the audit log. */
+
 enum reset_kind {
     RESET_MAIL,     /* Valid for an hour. */
     RESET_ADMIN,    /* From user.reset: a day. */
@@ -26,6 +28,7 @@ struct reset_link {
     struct slice user;
     struct slice by;    /* For RESET_ADMIN: the administrator. */
     struct slice login; /* Optional: the stream of a login that the user must still have. */
+    bool factor;        /* It also removes the second factor (LEVEL_WORKPLACE). */
     struct slice code;  /* Set by reset_link_create, as is until_ms. It is also a C string. */
     int64_t until_ms;
 };
@@ -34,8 +37,9 @@ struct reset_link {
 MUST_CHECK int reset_link_create(struct task *task, struct reset_link *link);
 
 /* Validate a code, and start a transaction on its user's stream that deletes all their links and
- * commits only if this one is still valid. ERR_NOT_FOUND: it is used, expired or unknown. */
-MUST_CHECK int reset_link_redeem(struct task *task, struct slice code, struct slice *user,
+ * commits only if this one is still valid. This fills in the user, by, factor and until_ms of
+ * *link. ERR_NOT_FOUND: it is used, expired or unknown. */
+MUST_CHECK int reset_link_redeem(struct task *task, struct slice code, struct reset_link *link,
                                  struct db_txn **txn);
 
 /* The change to a user's stream that voids all links created before it. It goes with a new password

@@ -9,6 +9,7 @@
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/login_throttle.h"
 #include "chatd/accounts/password.h"
+#include "chatd/accounts/second_factor.h"
 #include "chatd/limits/rates.h"
 #include "chatd/live/key_logins.h"
 #include "chatd/rpc/rpc.h"
@@ -85,9 +86,12 @@ static int log_in(struct rpc *rpc, struct slice login)
 
     struct db_txn *txn = account_txn(rpc->task, guess.user);
     db_if_equals(txn, slice_str(USER_PASSWORD), guess.hash); /* It may have changed meanwhile. */
-    err = browser_log_in(rpc, txn, (struct browser_login){.how = "by a password"});
+    err = browser_log_in(
+        rpc, txn,
+        (struct browser_login){.how = "by a password", .otp = arg_text(rpc->args, "otp")});
+    /* With ERR_PERM the password was right too. Wrong codes have their own throttle. */
+    if (stranger && (err == 0 || err == ERR_PERM)) rate_succeeded(rpc->worker, rpc->address, login);
     if (err != 0) return err;
-    if (stranger) rate_succeeded(rpc->worker, rpc->address, login);
     out_key_string(rpc->reply, "user", guess.user);
     return 0;
 }
@@ -123,7 +127,8 @@ const struct op_row LOGIN_ROUTES[] = {
      .run = route_login,
      .flags = OP_LOGIN,
      .fields = FIELDS(REQUIRED("login", STRING, "a name or email address", .max = LOGIN_BYTES_MAX),
-                      REQUIRED("password", STRING, "the password", .max = PASSWORD_BYTES_MAX))},
+                      REQUIRED("password", STRING, "the password", .max = PASSWORD_BYTES_MAX),
+                      OTP_FIELD)},
     {.name = "/v1/logout", .run = route_logout, .fields = NO_FIELDS},
     {0},
 };

@@ -64,7 +64,8 @@ static int route_passkey(struct rpc *rpc)
 
     struct db_txn *txn = account_txn(task, user);
     db_if_present(txn, item.key);
-    err = browser_log_in(rpc, txn, (struct browser_login){.how = "by a passkey"});
+    err =
+        browser_log_in(rpc, txn, (struct browser_login){.how = "by a passkey", .by_passkey = true});
     if (err != 0) return refuse(rpc, err, WHY_UNKNOWN);
     out_key_string(rpc->reply, "user", user);
     return 0;

@@ -210,6 +210,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_FLOOR "a/floor"
 #define USER_OFF "a/off"         /* The account is deactivated. */
 #define USER_GUEST "a/guest"     /* A guest (LEVEL_GUESTS). Never together with USER_RANK. */
+#define USER_FACTOR "a/factor"   /* Present together with USER_TOTP (LEVEL_WORKPLACE). */
 #define USER_SILENCE "a/silence" /* Until when the user may not write to others; 0: they may. */
 
 /* Rewritten with every new device or passkey, so that concurrent writers conflict. */
@@ -222,6 +223,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_PASSWORD "password" /* The password hash. */
 #define USER_TRIES "password/tries" /* Recent login attempts (chatd/accounts/login_throttle.h). */
 #define USER_PASSKEY "passkey/"     /* <hash of its id>: a passkey (chatd/accounts/passkey.h). */
+#define USER_TOTP "totp"            /* The authenticator app (chatd/accounts/totp.h). */
 #define USER_RESETS "reset"         /* The next two, for reading in one scan. */
 #define USER_RESET "reset/" /* <hash>: a password reset link (chatd/accounts/reset_link.h). */
 #define USER_RESET_CUT                                                                          \
@@ -434,6 +436,11 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same thr
 #define ORG_NOTIFY_RULE "notify"
 #define NOTIFY_ALL "all"           /* every message (the default), */
 #define NOTIFY_MENTIONS "mentions" /* or direct messages, mentions and keywords. */
+#define ORG_FACTOR "second_factor" /* Who needs a second factor (LEVEL_WORKPLACE): */
+#define FACTOR_OPTIONAL "optional" /* nobody (the default), */
+#define FACTOR_ADMINS "admins"     /* administrators, */
+#define FACTOR_EVERYONE "everyone" /* or everyone. */
+enum factor_policy { FACTOR_FOR_NOBODY, FACTOR_FOR_ADMINS, FACTOR_FOR_EVERYONE }; /* In memory. */
 
 #define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */
 

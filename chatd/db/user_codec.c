@@ -11,6 +11,7 @@ void device_encode(const struct device_value *device, struct buf *out)
     buf_u64(out, (uint64_t)device->first_ms);
     buf_slice(out, device->token);
     buf_slice(out, device->agent);
+    if (device->by_passkey) buf_u8(out, 1);
 }
 
 int device_decode(struct slice value, struct device_value *out)
@@ -20,6 +21,7 @@ int device_decode(struct slice value, struct device_value *out)
                                   .first_ms = (int64_t)read_u64(&r)};
     device.token = read_slice(&r, value.len);
     device.agent = read_slice(&r, value.len);
+    device.by_passkey = reader_left(&r) > 0 && read_u8(&r) == 1;
     if (r.failed) return ERR_CORRUPT;
     *out = device;
     return 0;

@@ -17,6 +17,7 @@ struct device_value {
     int64_t first_ms;   /* When it came first. */
     struct slice token; /* Mark of the token that it used last (chatd/client/auth.h). */
     struct slice agent; /* `ua` of its last hello. */
+    bool by_passkey;    /* A browser session that began with a passkey (LEVEL_WORKPLACE). */
 };
 void device_encode(const struct device_value *device, struct buf *out);
 /* Borrows from value; what is behind the known fields is ignored. ERR_CORRUPT. */

@@ -36,6 +36,7 @@ static void ask_done(struct permit *permit, int err)
 {
     struct admission *admission = CONTAINER_OF(permit, struct admission, permit);
     admission->access.version = permit->user.version;
+    admission->access.factor = permit->user.factor;
     admission->judged(admission, err, err == ERR_PERM ? refusal_text(permit->refusal) : NULL);
 }
 
@@ -300,6 +301,14 @@ void access_join(struct session *session, const struct admission *admission)
     if (admission->permit.owner.id[0] != '\0') owner_follow(session, &admission->permit.owner);
     if (session->person->barred > session->access.version)
         conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
+    else
+        access_require_factor(session); /* The policy may have changed since it was judged. */
+}
+
+void access_require_factor(struct session *session)
+{
+    if (factor_missing(session->worker->org.factor, session->access.factor))
+        conn_close(session->conn, CLOSE_FACTOR, refusal_text(REFUSAL_FACTOR));
 }
 
 void access_close(struct session *session)
@@ -331,8 +340,24 @@ static void session_judge(struct session *session, const struct item_view *item)
         conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
 }
 
+/* The user has a new role, or has set up or removed an authenticator app. */
+static void factor_item(struct person *person, const struct item_view *item, bool rank)
+{
+    if (item->version > person->barred) person->barred = item->version;
+    for (struct session *s = person->sessions; s != NULL; s = s->next_own) {
+        if (item->version <= s->access.version) continue;
+        *(rank ? &s->access.factor.admin : &s->access.factor.totp) = !item->dropped;
+        access_require_factor(s);
+    }
+}
+
 void access_item(struct person *person, const struct item_view *item)
 {
+    bool rank = slice_equal(item->key, slice_str(USER_RANK));
+    if (rank || slice_equal(item->key, slice_str(USER_FACTOR))) {
+        factor_item(person, item, rank);
+        return;
+    }
     struct slice name;
     bool listed =
         key_strip(item->key, USER_DEVICE, &name) || key_strip(item->key, USER_BROWSER, &name);

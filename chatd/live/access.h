@@ -34,6 +34,7 @@ struct access {
     int64_t first_ms;               /* When the device came first. */
     uint64_t version;               /* The user's stream version at the last check. */
     uint64_t written; /* Of the device's attribute as this session knows it; 0: there is none. */
+    struct factor_state factor;
     char agent[AGENT_BYTES_MAX + 1];
 };
 
@@ -79,6 +80,8 @@ void access_join(struct session *session, const struct admission *admission);
 /* The person learns from a permit what the tail may not have told yet. */
 void access_learn(struct person *person, const struct permit *permit);
 void access_close(struct session *session); /* The session ends. */
+/* Close the session if it lacks a second factor that the organization now requires. */
+void access_require_factor(struct session *session);
 /* An attribute of the person's stream: sessions that may not stay are closed. */
 void access_item(struct person *person, const struct item_view *item);
 

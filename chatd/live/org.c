@@ -1,6 +1,7 @@
 /* chatd/live/org.c -- see org.h. Calls the log client. */
 #include "chatd/live/org.h"
 
+#include "chatd/live/session.h"
 #include "chatd/net/transport_csp.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"
@@ -16,10 +17,19 @@ static void trace_take(struct org *org, struct slice value)
     if (user.len > 0) memcpy(org->traced, user.data, user.len);
 }
 
+static void factor_take(struct org *org, struct slice value)
+{
+    struct worker *worker = CONTAINER_OF(org, struct worker, org);
+    org->factor = factor_policy_of(value);
+    for (struct session *session = worker->sessions; session != NULL; session = session->next)
+        access_require_factor(session);
+}
+
 static void org_item(void *arg, const struct item_view *item)
 {
     struct org *org = arg;
     if (slice_equal(item->key, slice_str(ORG_TRACE))) trace_take(org, item->value);
+    if (slice_equal(item->key, slice_str(ORG_FACTOR))) factor_take(org, item->value);
     if (slice_equal(item->key, slice_str(ORG_PEOPLE)))
         org->shared = slice_equal(item->value, slice_str(PEOPLE_SHARED));
     if (slice_equal(item->key, slice_str(ORG_ENCRYPTION)))

@@ -21,6 +21,7 @@ struct org {
     struct env_timer retry;
     bool known, shared;
     enum org_notices notices;
+    enum factor_policy factor;
     const char *encryption; /* One of the ENCRYPTION_ values. NULL: it is not set. */
     const char *announced;  /* The policy that sessions were last told. NULL: none yet. */
     bool encrypted;         /* Some chat has been encrypted. */

@@ -122,6 +122,23 @@ const char *permit_rank(const struct permit *permit)
     return guest(permit) ? RANK_GUEST : permit->user.admin ? RANK_ADMIN : NULL;
 }
 
+enum factor_policy factor_policy_of(struct slice value)
+{
+    if (slice_equal(value, slice_str(FACTOR_EVERYONE))) return FACTOR_FOR_EVERYONE;
+    return slice_equal(value, slice_str(FACTOR_ADMINS)) ? FACTOR_FOR_ADMINS : FACTOR_FOR_NOBODY;
+}
+
+struct factor_state factor_state_of(struct slice rows, struct slice browser, bool admin)
+{
+    struct item_view item;
+    struct device_value session = {0};
+    if (access_row_find(rows, USER_BROWSER, browser, &item))
+        (void)!device_decode(item.value, &session);
+    return (struct factor_state){.by_password = !session.by_passkey && session.token.len == 0,
+                                 .totp = find_item(rows, slice_str(USER_FACTOR)).key.len > 0,
+                                 .admin = admin};
+}
+
 /* ---- reading ---- */
 
 static struct permit *permit_of(struct client_query *query)
@@ -297,6 +314,41 @@ static void login_known(struct client_query *query, int err)
                  login_known);
 }
 
+/* ---- the second factor of a browser session ---- */
+
+static void factor_judge(struct permit *permit, enum factor_policy policy)
+{
+    if (factor_missing(policy, permit->user.factor))
+        refuse(permit, REFUSAL_FACTOR);
+    else
+        chat_ask(permit);
+}
+
+static void policy_known(struct client_query *query, int err)
+{
+    struct item_view item = found(query);
+    bool set = slice_equal(item.key, slice_str(ORG_FACTOR));
+    if (err != 0 && err != ERR_NO_STREAM)
+        finish(permit_of(query), err);
+    else
+        factor_judge(permit_of(query), set ? factor_policy_of(item.value) : FACTOR_FOR_NOBODY);
+}
+
+/* A worker that has just started does not know the policy yet, and must not guess it. */
+static void factor_ask(struct permit *permit)
+{
+    const struct org *org = &permit->state.worker->org;
+    permit->user.factor = factor_state_of(buf_bytes(&permit->user.rows),
+                                          slice_str(permit->credential.mark), permit->user.admin);
+    if (org->known || !factor_missing(FACTOR_FOR_EVERYONE, permit->user.factor))
+        factor_judge(permit, org->factor);
+    else
+        read_one(
+            permit,
+            (struct store_query){.stream = slice_str(ORG_STREAM), .prefix = slice_str(ORG_FACTOR)},
+            policy_known);
+}
+
 /* ---- the user ---- */
 
 static void rows_known(struct client_query *query, int err);
@@ -376,6 +428,8 @@ static void rows_known(struct client_query *query, int err)
         read_one(permit, (struct store_query){.prefix = slice_str(USER_BOT)}, bot_known);
     else if (permit->credential.kind == CREDENTIAL_ANY && !any_browser_valid(permit))
         login_known(query, 0);
+    else if (permit->credential.kind == CREDENTIAL_BROWSER)
+        factor_ask(permit);
     else
         chat_ask(permit);
 }

@@ -44,6 +44,8 @@ struct credential {
     X(ENDED, "this browser is no longer logged in", true)                                       \
     X(EXPIRED, "the single sign-on session has expired: log in again", true)                    \
     X(OFF, "this account is deactivated", false)                                                \
+    X(FACTOR, "your organization requires a second factor: set one up, or use your passkey",    \
+      false)                                                                                    \
     X(KEY, "the key that signed this token is not allowed to sign for accounts or bots", false) \
     X(SUSPENDED, "this bot is suspended because its owner lost access; an admin can adopt it",  \
       false)                                                                                    \
@@ -59,6 +61,29 @@ enum refusal {
 /* The explanation, in static storage; and whether the credential can never be valid again. */
 const char *refusal_text(enum refusal refusal);
 bool refusal_final(enum refusal refusal);
+
+/* What decides whether a session meets the organization's requirement for a second factor. Zeroes
+ * meet every requirement. */
+struct factor_state {
+    /* A person's browser session that began with neither a passkey nor single sign-on. */
+    bool by_password;
+    /* The user has an authenticator app. Setting one up ends all other sessions, so each session
+     * that is left has presented a code. */
+    bool totp;
+    bool admin;
+};
+static inline bool factor_required(enum factor_policy policy, bool admin)
+{
+    return policy == FACTOR_FOR_EVERYONE || (policy == FACTOR_FOR_ADMINS && admin);
+}
+static inline bool factor_missing(enum factor_policy policy, struct factor_state state)
+{
+    return state.by_password && !state.totp && factor_required(policy, state.admin);
+}
+/* Parse the value of ORG_FACTOR, which is empty if it was never set. */
+enum factor_policy factor_policy_of(struct slice value);
+/* rows: the user's access rows. browser: the hash of the session's cookie. */
+struct factor_state factor_state_of(struct slice rows, struct slice browser, bool admin);
 
 /* One question. The caller embeds it, zeroes it and fills in the first group of fields. */
 struct permit {
@@ -78,6 +103,7 @@ struct permit {
         uint64_t version; /* The rows are at least as new as this stream version. */
         int64_t until_ms; /* When the credential expires; 0 if it does not. */
         bool admin;       /* They are an administrator of the organization. */
+        struct factor_state factor;
     } user;
     struct member_value member; /* If chat was given. */
     struct permit_owner {

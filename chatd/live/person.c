@@ -120,6 +120,7 @@ static void person_item(void *arg, const struct item_view *item)
         person_blocks(person, user, !item->dropped);
     } else if (slice_equal(item->key, slice_str(USER_RANK))) {
         alert_rank(person, item);
+        access_item(person, item);
     } else if ((item->key.len > 2 && memcmp(item->key.data, USER_ACCESS, 2) == 0) ||
                slice_equal(item->key, slice_str(USER_BOT))) {
         access_item(person, item);

@@ -137,6 +137,7 @@ static void visit_end(struct visit *visit)
 {
     struct worker *worker = visit->worker;
     struct fault fault = {.kind = visit->code == CLOSE_TOKEN ? FAULT_AUTH : FAULT_UNKNOWN};
+    if (visit->code == CLOSE_FACTOR) fault.kind = FAULT_FACTOR;
     visit->closed = true;
     refuse_all(visit, &fault);
     env_timer_stop(worker->env, &visit->idle);

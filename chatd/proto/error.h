@@ -12,6 +12,8 @@
 #define FAULT_TABLE(X)                                                                          \
     X(400, FRAME, false, "malformed request")                                                   \
     X(401, AUTH, false, "the token was rejected")                                               \
+    X(401, OTP, false, "enter the code from your authenticator app, or a recovery code")        \
+    X(403, FACTOR, false, "your organization requires a second factor")                         \
     X(403, DENIED, false, "your role does not allow this")                                      \
     X(403, ENCRYPTED, false, "this chat is end-to-end encrypted")                               \
     X(404, NOCHAT, false, "no such chat, or you are not a member of it")                        \
@@ -87,6 +89,7 @@ enum close_code {
     CLOSE_FULL = 4013,
     CLOSE_HELLO = 4500, /* The first frame was no valid hello. */
     CLOSE_TOKEN = 4501,
+    CLOSE_FACTOR = 4502,
     CLOSE_BANNED = 4503,
     CLOSE_VERSION = 4505,
     CLOSE_REPLACED = 4510,

@@ -2,7 +2,6 @@
 #include "chatd/sso/oidc_link.h"
 
 #include "chatd/accounts/browser_session.h"
-#include "chatd/accounts/password.h"
 #include "chatd/accounts/reauth.h"
 #include "log/base/bytes.h"
 
@@ -22,6 +21,17 @@ static int begin(struct rpc *rpc, struct auth_claims *claims, struct db_txn **tx
     return refuse(rpc, account_read(*txn, LOGIN_OIDC, LOGIN_ROWS_MAX, logins));
 }
 
+/* Logins through the provider need no second factor, so a session that lacks one may not link. */
+static int require_factor(struct rpc *rpc, const struct auth_claims *claims)
+{
+    struct permit permit = {.credential.kind = CREDENTIAL_BROWSER};
+    memcpy(permit.credential.mark, claims->mark, sizeof(permit.credential.mark));
+    int err = permit_await(rpc->task, &permit, rpc->worker, slice_str(claims->user));
+    if (err != ERR_PERM) return err;
+    return rpc_fail(rpc, permit.refusal == REFUSAL_FACTOR ? FAULT_FACTOR : FAULT_AUTH, "%s",
+                    refusal_text(permit.refusal));
+}
+
 static int route_link(struct rpc *rpc)
 {
     struct auth_claims claims;
@@ -31,7 +41,8 @@ static int route_link(struct rpc *rpc)
     if (err != 0) return err;
     if (logins.len > 0)
         return rpc_fail(rpc, FAULT_TAKEN, "a single sign-on account is already linked");
-    err = reauthenticate(rpc, txn, slice_str(claims.mark));
+    err = require_factor(rpc, &claims);
+    if (err == 0) err = reauthenticate(rpc, txn, slice_str(claims.mark));
     if (err != 0) return err;
 
     struct buf *value = task_buf(rpc->task), *cookie = task_secret_buf(rpc->task);
@@ -112,17 +123,14 @@ static int require_provider(struct rpc *rpc)
                     "single sign-on is not configured: chatd's oidc option is not set");
 }
 
-#define OLD_FIELD \
-    OPTIONAL("old", STRING, "the password, if there is one", .max = PASSWORD_BYTES_MAX)
-
 const struct op_row OIDC_LINK_ROUTES[] = {
     {.name = "/v1/oidc/link",
      .run = route_link,
      .precheck = require_provider,
-     .fields = FIELDS(OLD_FIELD)},
+     .fields = FIELDS(OLD_PASSWORD_FIELD)},
     {.name = "/v1/oidc/unlink",
      .run = route_unlink,
      .precheck = require_provider,
-     .fields = FIELDS(OLD_FIELD)},
+     .fields = FIELDS(OLD_PASSWORD_FIELD)},
     {0},
 };

@@ -62,6 +62,7 @@ static const struct {
     {"guests", LEVEL_GUESTS, NULL},
     {"thread.mark", LEVEL_THREAD_READS, NULL},
     {"del.any", LEVEL_DELETE_ANY, NULL},
+    {"factor", LEVEL_WORKPLACE, NULL},
     {"file.put", 0, has_bucket},
     {"link.get", 0, has_previews},
     {"oidc.link", 0, has_sso},

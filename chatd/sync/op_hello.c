@@ -239,9 +239,10 @@ static void hello_judged(struct admission *admission, int err, const char *why)
         return;
     }
     if (err == ERR_PERM) {
-        (void)fault_set(&fault, FAULT_AUTH, "%s", why);
+        bool factor = admission->permit.refusal == REFUSAL_FACTOR;
+        (void)fault_set(&fault, factor ? FAULT_FACTOR : FAULT_AUTH, "%s", why);
         hello->call.worker->stats.refusals++;
-        hello_refuse(&hello->call, &fault, CLOSE_TOKEN);
+        hello_refuse(&hello->call, &fault, factor ? CLOSE_FACTOR : CLOSE_TOKEN);
     } else if (access_by_browser(&admission->access) || (!passing && (answered || late))) {
         fault = fault_from_err(err);
         hello_refuse(&hello->call, &fault, CLOSE_AWAY); /* It comes back. */

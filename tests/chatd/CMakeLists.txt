@@ -199,6 +199,18 @@ parley_test(passkey_test parley_chat
 target_link_libraries(passkey_test PRIVATE PkgConfig::CRYPTO)
 parley_fuzz(passkey_fuzz parley_chat 12000
   accounts/passkey_fuzz.c)
+parley_test(totp_test parley_chat
+  accounts/totp_test.c
+  lib/oathtool.c)
+parley_fuzz(totp_fuzz parley_chat 5000
+  accounts/totp_fuzz.c)
+parley_test(second_factor_test parley_chat
+  accounts/second_factor_test.c
+  lib/authenticator.c
+  lib/browser.c
+  lib/oathtool.c
+  lib/people.c)
+target_link_libraries(second_factor_test PRIVATE PkgConfig::CRYPTO)
 parley_test(signin_test parley_chat
   lib/browser.c
   lib/people.c

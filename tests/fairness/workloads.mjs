@@ -501,6 +501,19 @@ const ROUTES = {
         (f) => ({ user: f.victim, id: WRONG, client: WRONG, data: WRONG, signature: WRONG }),
         { expect: 'FIELD' },
     ),
+    '/v1/factor': posted('factor', {}, account),
+    '/v1/factor/enable': posted(
+        'factor/enable',
+        { secret: 'A'.repeat(32), otp: 'wrong', old: PASSWORD },
+        { ...account, login: 'enabling', expect: 'OTP' },
+    ),
+    '/v1/factor/disable': posted('factor/disable', {}, account),
+    '/v1/factor/codes': posted('factor/codes', {}, { ...account, expect: 'DENIED' }),
+    '/v1/factor/passkey': posted(
+        'factor/passkey',
+        { name: 'Key', client: WRONG, data: WRONG },
+        { ...account, expect: 'FIELD' },
+    ),
     '/v1/unsubscribe': {
         run: (f) =>
             f.repeat(64, () => f.user.fetch('POST', `/v1/unsubscribe?code=${f.victim}.${WRONG}`)),

@@ -10,6 +10,7 @@ import path from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { PARLEY } from '../lib/cluster.mjs';
+import { appCodes } from '../lib/authenticator_app.mjs';
 import { Mailbox } from '../lib/mailbox.mjs';
 import { PushService } from '../lib/push_service.mjs';
 import { eventually, Person, run, Site } from '../lib/push_site.mjs';
@@ -20,7 +21,7 @@ const PASSWORD = 'correct horse';
 const posted = []; // By the webhook.
 const said = {}; // Seqs.
 let site, mailbox, service, receiver, mail, kept, first, invitation, group, short, hook;
-let anna, bob, carl, dora, emil, zoe, zoePhone, yara, xaver;
+let anna, bob, carl, dora, emil, zoe, zoePhone, yara, xaver, recoveryCodes;
 
 const invite = async () =>
     /#join=(\S+)/.exec(await site.parley('invite', '--url', site.origin()))[1];
@@ -38,7 +39,8 @@ async function enter(op, fields) {
 
 const join = async (name, code) =>
     enter('join', { code, name, login: `${name}@example.org`, password: PASSWORD });
-const signIn = (name, password) => enter('login', { login: `${name}@example.org`, password });
+const signIn = (name, password, otp) =>
+    enter('login', { login: `${name}@example.org`, password, otp });
 const nextMail = () => eventually('a mail', async () => mailbox.mails.shift());
 
 async function texts(c) {
@@ -114,6 +116,10 @@ async function revoke() {
     await emil.ask('me.block', { user: 'bob' });
     await zoePhone.ask('logout');
     await xaver.ask('me.password', { old: PASSWORD, new: 'battery staple' });
+    const { secret } = await xaver.ask('factor');
+    const app = { secret, otp: appCodes(secret)[0], old: 'battery staple' };
+    recoveryCodes = (await xaver.ask('factor/enable', app)).codes;
+    assert.ok(await signIn('xaver', 'battery staple', recoveryCodes[0]));
     await site.parley('user', 'role', zoe.name, 'member');
     await site.parley('user', 'deactivate', 'dora');
     assert.ok(await join('walter', invitation));
@@ -202,8 +208,10 @@ test('ways in that were ended stay so, and the others work', LIMIT, async () => 
     assert.equal(await status(dora, 'me.get'), 401);
     assert.equal(await status(zoe, 'audit'), 403);
     assert.equal(await status(anna, 'audit'), 200);
-    assert.equal(await signIn('xaver', PASSWORD), null);
-    assert.ok(await signIn('xaver', 'battery staple'));
+    assert.equal(await signIn('xaver', PASSWORD, recoveryCodes[1]), null);
+    assert.equal(await signIn('xaver', 'battery staple'), null);
+    assert.equal(await signIn('xaver', 'battery staple', recoveryCodes[0]), null);
+    assert.ok(await signIn('xaver', 'battery staple', recoveryCodes[1]));
     assert.equal(await join('victor', invitation), null);
     assert.deepEqual((await emil.ask('me.blocks')).users, ['bob']);
     assert.equal((await bob.ask('me.get')).rank, 'guest');

@@ -1,0 +1,219 @@
+/* chatd/accounts/route_factor.c -- POST /v1/factor and the routes below it: setting up and removing
+ * a second factor. PROTOCOL.md describes them under "Two-factor authentication".
+ *
+ * These are routes that check the cookie themselves, and not operations, because a session that
+ * lacks a required second factor is refused every operation.
+ * Tests: second_factor_test. */
+#include "chatd/accounts/browser_session.h"
+#include "chatd/accounts/op_passkey.h"
+#include "chatd/accounts/reauth.h"
+#include "chatd/accounts/reset_link.h"
+#include "chatd/accounts/second_factor.h"
+#include "chatd/live/key_logins.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+/* The logged-in user, as read at the start of the request. */
+struct caller {
+    struct auth_claims claims;
+    struct db_txn *txn; /* From browser_txn. */
+    struct slice user, browser;
+    struct totp *totp;
+    uint64_t totp_version; /* 0: the user has no authenticator app. */
+    bool has_password, has_passkey;
+    bool required; /* The organization requires a second factor of this user. */
+    bool missing;  /* It is required, and this session has not presented one. */
+    bool recent;   /* The session began less than REAUTH_RECENT_MS ago. */
+};
+
+static int read_session(struct task *task, struct caller *caller)
+{
+    struct slice rows;
+    struct item_view item;
+    struct device_value session;
+    int err = access_rows_get(task, caller->txn->txn.stream, &rows, NULL);
+    if (err != 0) return err;
+    if (!access_row_find(rows, USER_BROWSER, caller->browser, &item) ||
+        device_decode(item.value, &session) != 0)
+        return ERR_NOT_FOUND;
+    struct factor_state state = factor_state_of(rows, caller->browser, false);
+    caller->missing = caller->required && factor_missing(FACTOR_FOR_EVERYONE, state);
+    caller->recent = env_wall_ms(task->env) - session.first_ms <= REAUTH_RECENT_MS;
+    return 0;
+}
+
+static int read_caller(struct rpc *rpc, struct caller *caller)
+{
+    struct task *task = rpc->task;
+    struct slice passkeys = {0};
+    struct item_view password = {0};
+    *caller = (struct caller){0};
+    caller->txn = browser_txn(rpc, &caller->claims);
+    caller->user = slice_str(caller->claims.user);
+    caller->browser = slice_str(caller->claims.mark);
+    int err =
+        caller->txn == NULL ? ERR_NOT_FOUND : account_read(caller->txn, USER_PASSKEY, 1, &passkeys);
+    if (err == 0) err = db_get(task, caller->txn->txn.stream, slice_str(USER_PASSWORD), &password);
+    if (err == 0)
+        err = second_factor_read(task, caller->user, &caller->totp, &caller->totp_version);
+    if (err == 0) err = second_factor_required(task, caller->user, &caller->required);
+    if (err == 0) err = read_session(task, caller);
+    caller->has_password = password.version != 0;
+    caller->has_passkey = passkeys.len > 0;
+    return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_AUTH, WHY_NOT_LOGGED_IN) : err;
+}
+
+/* A user who is sent from the login form straight to the setup has just entered the password. */
+static bool needs_password(const struct caller *caller)
+{
+    return caller->has_password && !(caller->missing && caller->recent);
+}
+
+/* Read the caller, and check that they may change their second factor. */
+static int begin_change(struct rpc *rpc, struct caller *caller)
+{
+    int err = read_caller(rpc, caller);
+    if (err != 0) return err;
+    if (caller->missing && caller->has_passkey)
+        return rpc_fail(rpc, FAULT_FACTOR, WHY_PASSKEY_ONLY);
+    db_if_version(caller->txn, slice_str(USER_TOTP), caller->totp_version);
+    if (caller->has_password && !needs_password(caller)) return 0;
+    err = reauthenticate(rpc, caller->txn, caller->browser);
+    db_drop(caller->txn, slice_str(USER_TRIES));
+    return err;
+}
+
+static int commit_change(struct rpc *rpc, struct caller *caller, const char *action,
+                         bool log_out_others)
+{
+    const struct browser_filter others = {.except = caller->browser, .recheck = true};
+    const struct audit_act act = {.by = caller->user, .what = slice_str(action)};
+    struct audit *audit;
+    int err = account_audit(rpc->task, rpc->address, act, &audit);
+    if (err == 0)
+        err = log_out_others ? browser_log_out(caller->txn, others) : account_commit(caller->txn);
+    audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
+    if (err == ERR_NOT_FOUND) return ERR_BUSY; /* Another browser changed the account first. */
+    return err == 0 && log_out_others ? key_logins_expire(rpc->task, rpc->worker, caller->user)
+                                      : err;
+}
+
+/* Store the state with new recovery codes, and put those into the answer. */
+static void put_recovery_codes(struct rpc *rpc, struct caller *caller)
+{
+    char codes[RECOVERY_CODES][RECOVERY_TEXT_BYTES + 1];
+    totp_recovery_create(caller->totp, codes);
+    second_factor_put(caller->txn, caller->totp);
+    out_key(rpc->reply, "codes");
+    out_array(rpc->reply);
+    for (size_t i = 0; i < RECOVERY_CODES; i++)
+        out_string(rpc->reply, slice_str(codes[i]));
+    out_array_end(rpc->reply);
+}
+
+static int put_names(struct rpc *rpc, const struct caller *caller)
+{
+    struct slice stream = caller->txn->txn.stream, logins;
+    struct item_view item;
+    int err = db_list(rpc->task, stream, slice_str(LOGIN_NAMES), 1, &logins);
+    if (err == 0 && !next_item(&logins, &item))
+        err = db_get(rpc->task, stream, slice_str(USER_NAME), &item);
+    if (err != 0) return err;
+    out_key_string(rpc->reply, "user", caller->user);
+    out_key_string(rpc->reply, "label", item.value.len > 0 ? item.value : caller->user);
+    return 0;
+}
+
+/* The suggested secret is not stored, so a setup that is abandoned leaves nothing behind. */
+static int route_factor(struct rpc *rpc)
+{
+    struct caller caller;
+    char secret[TOTP_SECRET_LETTERS + 1];
+    int err = read_caller(rpc, &caller);
+    if (err == 0) err = put_names(rpc, &caller);
+    if (err != 0) return err;
+    totp_secret_create(secret);
+    out_key_bool(rpc->reply, "totp", caller.totp_version != 0);
+    out_key_uint(rpc->reply, "codes_left", caller.totp->recovery_count);
+    out_key_bool(rpc->reply, "passkey", caller.has_passkey);
+    out_key_bool(rpc->reply, "password", caller.has_password);
+    out_key_bool(rpc->reply, "required", caller.required);
+    out_key_bool(rpc->reply, "missing", caller.missing);
+    out_key_bool(rpc->reply, "reauth", needs_password(&caller));
+    out_key_string(rpc->reply, "secret", slice_str(secret));
+    return 0;
+}
+
+/* The other browsers are logged out because they have not presented a code. An older reset link
+ * may be one that removes the second factor, so the links are revoked too. */
+static int route_enable(struct rpc *rpc)
+{
+    struct caller caller;
+    int err = begin_change(rpc, &caller);
+    if (err != 0) return err;
+    int64_t now_ms = env_wall_ms(rpc->task->env);
+    if (!totp_init(caller.totp, arg_text(rpc->args, "secret")))
+        return rpc_bad_field(rpc, "secret", "must be the 32 base32 characters from /v1/factor");
+    if (totp_verify(caller.totp, arg_text(rpc->args, "otp"), now_ms) != TOTP_ACCEPTED)
+        return rpc_fail(rpc, FAULT_OTP,
+                        "the code does not match the secret: check the clock of the device that "
+                        "runs the authenticator app");
+    put_recovery_codes(rpc, &caller);
+    db_set(caller.txn, slice_str(USER_FACTOR), db_time(rpc->task, now_ms));
+    db_put(caller.txn, reset_links_cut(rpc->task));
+    return commit_change(rpc, &caller, "factor.enable", true);
+}
+
+/* This succeeds if the user has no authenticator app. */
+static int route_disable(struct rpc *rpc)
+{
+    struct caller caller;
+    int err = begin_change(rpc, &caller);
+    if (err != 0 || caller.totp_version == 0) return err;
+    if (caller.required && !caller.has_passkey)
+        return rpc_fail(rpc, FAULT_FACTOR,
+                        "your organization requires a second factor: add a passkey first");
+    second_factor_drop(caller.txn);
+    return commit_change(rpc, &caller, "factor.disable", false);
+}
+
+static int route_codes(struct rpc *rpc)
+{
+    struct caller caller;
+    int err = begin_change(rpc, &caller);
+    if (err != 0) return err;
+    if (caller.totp_version == 0)
+        return rpc_fail(rpc, FAULT_DENIED, "set up an authenticator app first");
+    put_recovery_codes(rpc, &caller);
+    return commit_change(rpc, &caller, "factor.codes", false);
+}
+
+/* The session stays refused until the user has logged in with the new passkey. */
+static int route_passkey(struct rpc *rpc)
+{
+    struct caller caller;
+    int err = begin_change(rpc, &caller);
+    return err != 0 ? err : passkey_add_on_route(rpc, caller.user, caller.browser);
+}
+
+static int require_level(struct rpc *rpc)
+{
+    if (client_level(rpc->task->client) >= LEVEL_WORKPLACE) return 0;
+    return rpc_fail(rpc, FAULT_OP,
+                    "two-factor authentication requires an operator to run `parley cluster "
+                    "upgrade`");
+}
+
+const struct op_row FACTOR_ROUTES[] = {
+    {.name = "/v1/factor", .run = route_factor, .fields = NO_FIELDS},
+    {.name = "/v1/factor/enable",
+     .run = route_enable,
+     .precheck = require_level,
+     .fields = FIELDS(REQUIRED("secret", STRING, "from /v1/factor", .max = TOTP_INPUT_BYTES_MAX),
+                      REQUIRED("otp", STRING, "the app's code", .max = TOTP_INPUT_BYTES_MAX),
+                      OLD_PASSWORD_FIELD)},
+    {.name = "/v1/factor/disable", .run = route_disable, .fields = FIELDS(OLD_PASSWORD_FIELD)},
+    {.name = "/v1/factor/codes", .run = route_codes, .fields = FIELDS(OLD_PASSWORD_FIELD)},
+    {.name = "/v1/factor/passkey", .run = route_passkey, .fields = FIELDS(NEW_PASSKEY_FIELDS)},
+    {0},
+};

@@ -1,0 +1,290 @@
+/* tests/chatd/accounts/second_factor_test.c -- no login gets around a second factor, and the
+ * organization can require one.
+ *
+ * Method: one node and two front-ends. The authenticator app is oathtool. A test sets it up with
+ * the current code and logs in with the next one, which is valid for at least a minute. */
+#include <criterion/criterion.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "chatd/accounts/totp.h"
+#include "chatd/db/schema.h"
+#include "tests/chatd/lib/authenticator.h"
+#include "tests/chatd/lib/browser.h"
+#include "tests/chatd/lib/oathtool.h"
+
+#define PASSWORD "correct horse"
+#define OLD "'old':'" PASSWORD "'"
+#define LOGIN "'login':'zoe','password':'" PASSWORD "'"
+#define JOIN "'code':'%s','key':'0123456789abcdef','name':'Zoe'," LOGIN
+
+/* Send a request with a cookie, which may be empty, and expect "ok" or the name of an error. */
+#define EXPECT(result, ...) cr_expect_str_eq(request(__VA_ARGS__), result, "%s", said(&b, "msg"))
+
+enum { COOKIE_BYTES = 256, BODY_BYTES = 3072 };
+
+static struct cluster cluster;
+static struct browser b = {.cluster = &cluster};
+static struct authenticator phone;
+static char zoe[COOKIE_BYTES], *invitation;
+static struct app_code app[2]; /* The code that set up the app, and the next one. */
+static char recovery[RECOVERY_CODES][RECOVERY_TEXT_BYTES + 1];
+
+/* fields: the members of a JSON object, with ' for ". The front-ends take turns. */
+PRINTF_LIKE(3, 4)
+static const char *request(const char *cookie, const char *path, const char *fields, ...)
+{
+    static unsigned count;
+    char members[BODY_BYTES], body[BODY_BYTES + 2];
+    va_list args;
+    va_start(args, fields);
+    vsnprintf(members, sizeof(members), fields, args);
+    va_end(args);
+    snprintf(body, sizeof(body), "{%s}", members);
+    for (char *quote; (quote = strchr(body, '\'')) != NULL;)
+        *quote = '"';
+    unsigned front = strstr(path, "passkey") != NULL ? 1 : 1 + count++ % 2;
+    return post_as(&b, cookie, front, path, body) == 200 ? "ok" : said(&b, "t");
+}
+
+static bool flag(const char *name)
+{
+    return json_is_true(json_object_get(b.body, name));
+}
+
+static void keep_cookie(char cookie[COOKIE_BYTES])
+{
+    cr_assert_str_not_empty(b.cookie, "%s", said(&b, "msg"));
+    snprintf(cookie, COOKIE_BYTES, "%s", b.cookie);
+}
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    invitation = invite(&b, "");
+    EXPECT("ok", "", "join", JOIN, invitation);
+    keep_cookie(zoe);
+    authenticator_open(&phone, "phone");
+}
+static void tear_down(void)
+{
+    free(invitation);
+    authenticator_close(&phone);
+    browser_close(&b);
+    cluster_tear_down(&cluster);
+}
+TestSuite(second_factor, .init = set_up, .fini = tear_down, .timeout = 120);
+
+static void keep_recovery_codes(void)
+{
+    json_t *codes = json_object_get(b.body, "codes");
+    cr_assert_eq(json_array_size(codes), RECOVERY_CODES, "%s", said(&b, "msg"));
+    for (size_t i = 0; i < RECOVERY_CODES; i++)
+        snprintf(recovery[i], sizeof(recovery[i]), "%s",
+                 json_string_value(json_array_get(codes, i)));
+}
+
+/* more: further fields, after a comma. */
+static const char *set_up_app(const char *more)
+{
+    char secret[TOTP_SECRET_LETTERS + 1];
+    EXPECT("ok", zoe, "factor", " ");
+    snprintf(secret, sizeof(secret), "%s", said(&b, "secret"));
+    oathtool_codes(secret, time(NULL) * 1000LL, app, ARRAY_COUNT(app));
+    const char *result =
+        request(zoe, "factor/enable", "'secret':'%s','otp':'%s'%s", secret, app[0].text, more);
+    if (strcmp(result, "ok") == 0) keep_recovery_codes();
+    return result;
+}
+
+/* Run a parley command on Zoe, and return its output. */
+static const char *parley(const char *command, const char *more)
+{
+    static char copy[4096];
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "%s u/%.16s %s", command, zoe, more), 0, "%s", out);
+    snprintf(copy, sizeof(copy), "%s", out);
+    free(out);
+    return copy;
+}
+
+/* The code is valid until the next parley command. */
+static const char *reset_code(const char *options)
+{
+    char *code = strstr(parley("user reset", options), "#reset=");
+    cr_assert_not_null(code);
+    code[strcspn(code, "\n")] = '\0';
+    return code + strlen("#reset=");
+}
+
+static void require_of(const char *who)
+{
+    put_attribute(&cluster, ORG_STREAM,
+                  (struct txn_set){.key = slice_str(ORG_FACTOR), .value = slice_str(who)});
+}
+
+static struct spoken use_phone(const char *type)
+{
+    char origin[64];
+    struct spoken spoken;
+    snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", cluster_front(&cluster, 1));
+    EXPECT("ok", "", "challenge", " ");
+    const struct ceremony ceremony = {
+        type, origin, "127.0.0.1", said(&b, "challenge"), PERSON_VERIFIED, 0};
+    authenticator_speak(&phone, &ceremony, &spoken);
+    return spoken;
+}
+
+static const char *add_passkey(const char *cookie)
+{
+    struct spoken made = use_phone("webauthn.create");
+    return request(cookie, "factor/passkey", "'name':'Phone','client':'%s','data':'%s'",
+                   made.client, made.data);
+}
+
+static void log_in_with_passkey(void)
+{
+    struct spoken got = use_phone("webauthn.get");
+    EXPECT("ok", "", "passkey",
+           "'user':'%.16s','id':'%s','client':'%s','data':'%s','signature':'%s'", zoe, phone.id,
+           got.client, got.data, got.signature);
+    keep_cookie(zoe);
+}
+
+/* Send the same login to both front-ends before reading any answer. Returns how many got status. */
+static unsigned log_in_at_once(const char *otp, unsigned count, int status)
+{
+    struct buf bytes = {0};
+    struct ws ws[8];
+    char body[256];
+    unsigned matching = 0;
+    snprintf(body, sizeof(body), "{\"login\":\"zoe\",\"password\":\"" PASSWORD "\",\"otp\":\"%s\"}",
+             otp);
+    put_post(&bytes, "login", "", body);
+    cr_assert_leq(count, ARRAY_COUNT(ws));
+    for (unsigned i = 0; i < count; i++) {
+        ws_connect(&ws[i], cluster_front(&cluster, 1 + i % 2));
+        ws_write(&ws[i], buf_bytes(&bytes));
+    }
+    for (unsigned i = 0; i < count; i++)
+        matching += http_answer(&ws[i], NULL) == status;
+    buf_free(&bytes);
+    return matching;
+}
+
+/* Connect as Zoe, make the change, and expect that the connection is closed and stays refused. */
+static void expect_shut_out(const char *policy, const char *role)
+{
+    struct talker tabs[2];
+    for (unsigned i = 0; i < ARRAY_COUNT(tabs); i++)
+        cr_assert_eq(come(&b, &tabs[i], zoe, 1 + i), 0);
+    if (policy != NULL) require_of(policy);
+    if (role != NULL) (void)parley("user role", role);
+    for (unsigned i = 0; i < ARRAY_COUNT(tabs); i++) {
+        cr_expect_eq(ws_close_code(&tabs[i].ws), CLOSE_FACTOR);
+        ws_close(&tabs[i].ws);
+        cr_expect_eq(come(&b, &tabs[i], zoe, 1 + i), CLOSE_FACTOR);
+        ws_close(&tabs[i].ws);
+    }
+}
+
+Test(second_factor, a_code_works_once_and_guesses_are_counted_across_front_ends)
+{
+    char other[COOKIE_BYTES];
+    EXPECT("ok", "", "join", JOIN, invitation);
+    keep_cookie(other);
+    cr_expect_str_eq(set_up_app(""), "FIELD", "the password is required");
+    cr_expect_str_eq(set_up_app("," OLD), "ok");
+    EXPECT("AUTH", other, "factor", " ");
+    EXPECT("OTP", "", "join", JOIN, invitation);
+    EXPECT("OTP", "", "login", LOGIN);
+    cr_expect_str_empty(b.cookie);
+    EXPECT("AUTH", "", "login", "'login':'zoe','password':'wrong','otp':'%s'", app[1].text);
+    EXPECT("OTP", "", "login", LOGIN ",'otp':'%s'", app[0].text);
+
+    cr_expect_eq(log_in_at_once(app[1].text, 4, 200), 1);
+    cr_expect_eq(log_in_at_once(recovery[0], 2, 200), 1);
+    cr_expect_eq(log_in_at_once(app[1].text, TOTP_FAILURES_FREE + 2, 429), 2);
+    EXPECT("ok", "", "login", LOGIN ",'otp':'%s'", recovery[1]);
+    EXPECT("ok", zoe, "factor", " ");
+    cr_expect_eq(json_integer_value(json_object_get(b.body, "codes_left")), RECOVERY_CODES - 2);
+
+    EXPECT("ok", zoe, "factor/codes", OLD);
+    EXPECT("OTP", "", "login", LOGIN ",'otp':'%s'", recovery[2]);
+    EXPECT("DENIED", zoe, "factor/disable", "'old':'wrong'");
+    EXPECT("ok", zoe, "factor/disable", OLD);
+    EXPECT("ok", "", "login", LOGIN);
+}
+
+Test(second_factor, a_requirement_shuts_out_sessions_until_the_user_has_an_app)
+{
+    struct talker bob;
+    connect_as(&bob, &cluster, "bob", "phone", 1);
+    require_of(FACTOR_ADMINS);
+    expect_shut_out(NULL, "admin");
+    EXPECT("FACTOR", zoe, "me.get", " ");
+    (void)parley("user role", "member");
+    expect_shut_out(FACTOR_EVERYONE, NULL);
+    say(&bob, "{\"i\":2,\"me.get\":{}}");
+    expect_ok(&bob, 2); /* A token's issuer is responsible for its users' logins. */
+    ws_close(&bob.ws);
+
+    EXPECT("ok", zoe, "factor", " ");
+    cr_expect(flag("required") && flag("missing") && !flag("reauth") && !flag("totp"));
+    EXPECT("OTP", zoe, "factor/enable", "'secret':'%s','otp':'12345'", said(&b, "secret"));
+    cr_expect_str_eq(set_up_app(""), "ok", "she has just logged in");
+    EXPECT("ok", zoe, "me.get", " ");
+    EXPECT("FACTOR", zoe, "factor/disable", OLD);
+    cr_expect_not_null(strstr(parley("user show", ""), "authenticator app"));
+
+    const char *code = reset_code("");
+    EXPECT("OTP", "", "reset", "'code':'%s','password':'battery staple'", code);
+    EXPECT("ok", zoe, "me.get", " "); /* The link alone has changed nothing. */
+    EXPECT("ok", "", "reset", "'code':'%s','password':'" PASSWORD "','otp':'%s'", code,
+           app[1].text);
+    EXPECT("OTP", "", "login", LOGIN);
+    EXPECT("ok", "", "reset", "'code':'%s','password':'" PASSWORD "'",
+           reset_code("--second-factor"));
+    keep_cookie(zoe);
+    EXPECT("FACTOR", zoe, "me.get", " ");
+}
+
+Test(second_factor, a_passkey_meets_the_requirement_and_the_password_then_is_not_enough)
+{
+    char by_password[COOKIE_BYTES], ann[COOKIE_BYTES], code[COOKIE_BYTES];
+    expect_shut_out(FACTOR_EVERYONE, NULL);
+    cr_expect_str_eq(add_passkey(zoe), "ok");
+    cr_expect_str_eq(set_up_app("," OLD), "FACTOR");
+    snprintf(by_password, sizeof(by_password), "%s", zoe);
+    log_in_with_passkey();
+    EXPECT("ok", zoe, "me.get", " ");
+    EXPECT("FACTOR", by_password, "me.get", " ");
+    cr_expect_str_eq(add_passkey(by_password), "FACTOR");
+    EXPECT("FACTOR", "", "login", LOGIN);
+    EXPECT("FACTOR", "", "reset", "'code':'%s','password':'" PASSWORD "'", reset_code(""));
+    EXPECT("FACTOR", zoe, "me.passkey.drop", "'id':'%s'", phone.id);
+
+    cr_expect_str_eq(set_up_app("," OLD), "ok");
+    EXPECT("AUTH", by_password, "me.get", " ");
+    log_in_with_passkey();
+    EXPECT("ok", zoe, "me.passkey.drop", "'id':'%s'", phone.id);
+
+    char *admin = invite(&b, "--admin");
+    require_of(FACTOR_ADMINS);
+    EXPECT("ok", "", "join", "'code':'%s','name':'Ann'", admin);
+    free(admin);
+    keep_cookie(ann);
+    EXPECT("FACTOR", ann, "user.reset", "'user':'%.16s','factor':true", zoe);
+    char *token = cluster_token(&cluster, "root"), header[1024], fields[64];
+    put_attribute(&cluster, USER_STREAM "root",
+                  (struct txn_set){.key = slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)});
+    snprintf(header, sizeof(header), "Authorization: Bearer %s\r\n", token);
+    free(token);
+    snprintf(fields, sizeof(fields), "{\"user\":\"%.16s\",\"factor\":true}", zoe);
+    cr_assert_eq(post_with(&b, 1, "user.reset", header, fields), 200);
+    snprintf(code, sizeof(code), "%s", said(&b, "code"));
+    EXPECT("ok", "", "reset", "'code':'%s','password':'" PASSWORD "'", code);
+    EXPECT("ok", "", "login", LOGIN);
+}
