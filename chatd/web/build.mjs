@@ -158,7 +158,7 @@ async function pack([name, content]) {
 const apart = {
     name: 'apart',
     setup({ onResolve }) {
-        const filter = /^\.\/([a-z]{2}|meeting_view|key_screens|\w+_uploader)\.js$/;
+        const filter = /^\.\/([a-z]{2}|meeting_view|key_screens|qr_path|\w+_uploader)\.js$/;
         onResolve({ filter }, async ({ path: from, resolveDir }) => {
             const entryNames = resolveDir.endsWith('i18n') ? 'lang_[name]-[hash]' : '[name]-[hash]';
             /** @type {import('esbuild').BuildOptions} */

@@ -14,10 +14,10 @@ import { watchPolicy } from './app/stale_policy.js';
 import { confirmAddress } from './auth/confirm_email.js';
 import { askAnother, join, userOfCookie } from './auth/join.js';
 import { Login } from './auth/login.js';
-import { waysIn } from './auth/login_methods.js';
+import { showLogin } from './auth/login_methods.js';
 import { setPassword } from './auth/password_reset.js';
 import { leaving } from './auth/sign_out.js';
-import { askSwitch, showSignIn, signInText } from './auth/signin.js';
+import { askSwitch, signInText } from './auth/signin.js';
 import { agentOf } from './auth/user_agent.js';
 import { logOutSteps } from './encryption/log_out.js';
 import { loadLanguage } from './i18n/i18n.js';
@@ -126,7 +126,7 @@ async function main() {
     if (login.invitation !== null && (await comeIn(login.invitation))) return;
     if (login.reset !== null && (await comeBack(login.reset))) return;
     if (login.user === null) {
-        showSignIn(link, await waysIn(enterAs));
+        await showLogin(link, enterAs);
         // They may log in in another tab.
         window.addEventListener('storage', () => login.user !== null && location.reload());
         return;

@@ -24,7 +24,7 @@ const MESSAGES_MAX = 200; // Of a chat,
 const BYTES_MAX = 250_000; // and of its events in all.
 const MEMBERS_MAX = 256; // The ticks need no more.
 const SAVE_MS = 2000;
-const LOGGED_OUT = new Set(['token', 'signin', 'banned']);
+const LOGGED_OUT = new Set(['token', 'signin', 'factor', 'banned']);
 
 export class Cache {
     /** @param {string} user */

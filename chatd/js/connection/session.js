@@ -2,7 +2,8 @@
  *
  * States: 'connecting' -> 'online' -> 'waiting' (for the next attempt) -> 'connecting' ...
  * The state 'over' needs action from the user. `why` is then 'token', 'signin' (the browser's cookie
- * is missing or belongs to another user), 'banned', 'version' or 'replaced'.
+ * is missing or belongs to another user), 'factor' (a required second factor is missing), 'banned',
+ * 'version' or 'replaced'.
  * The known front-ends are the page's own, those in each hello's `alt`, and those saved earlier. */
 
 import { Refusal, Wire } from './wire.js';
@@ -12,7 +13,7 @@ const PAUSE_LAST_MS = 30000;
 const ADDRESSES_MAX = 12;
 const SLOW_MS = 1000; // Sooner than that nothing is wrong.
 const STORE_AWAY = new Set([503, 504, 507]);
-const ENDS = { 4500: 'version', 4501: 'token', 4503: 'banned', 4505: 'version', 4510: 'replaced' };
+const ENDS = { 4500: 'version', 4501: 'token', 4502: 'factor', 4503: 'banned', 4505: 'version', 4510: 'replaced' };
 
 export class Session {
     /* identity is {user, tok, dev, ua}, where ua is the client name. own is the URL of the page's
@@ -153,7 +154,7 @@ export class Session {
         } catch (refusal) {
             // Whatever else it is, the server closes, and the code says whether to come back.
             if (refusal.code === 401) wire.end(4501, refusal.message);
-            if (refusal.code === 403) wire.end(4503, refusal.message);
+            if (refusal.code === 403) wire.end(refusal.t === 'FACTOR' ? 4502 : 4503, refusal.message);
             return;
         }
         if (wire !== this.wire) return;

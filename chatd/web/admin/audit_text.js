@@ -20,8 +20,21 @@ const WORDS = new Map([
     ['user.add', ({ on }) => t('Created an account for {on}', { on })],
     ['user.deactivate', ({ on }) => t('Deactivated {on}', { on })],
     ['user.activate', ({ on }) => t('Reactivated {on}', { on })],
-    ['user.reset', ({ on }) => t('Created a password reset link for {on}', { on })],
+    [
+        'user.reset',
+        ({ on, how }) =>
+            how === ''
+                ? t('Created a password reset link for {on}', { on })
+                : t(
+                      'Created a link that resets the password and two-factor authentication of {on}',
+                      { on },
+                  ),
+    ],
     ['login', ({ how }) => t('Logged in {how}', { how })],
+    ['factor.enable', () => t('Set up an authenticator app for their account')],
+    ['factor.disable', () => t('Removed their authenticator app')],
+    ['factor.codes', () => t('Created new recovery codes')],
+    ['org.factor', ({ how }) => t('Set who needs two-factor authentication: {how}', { how })],
     ['oidc.link', ({ how }) => t('Linked the single sign-on account {how}', { how })],
     ['oidc.unlink', ({ how }) => t('Unlinked the single sign-on account {how}', { how })],
     ['user.role', roleText],

@@ -6,7 +6,7 @@ import { h } from '../ui/dom.js';
 import { field, form } from '../ui/form.js';
 import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { post } from './api.js';
-import { canReturn, loginField, passwordField } from './password.js';
+import { canReturn } from './password.js';
 import { askWithCard, card, refusedLinkCard } from './signin.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -75,20 +75,10 @@ function nameCard({ by, title }, invitation, enter, back) {
  */
 export async function userOfCookie(login) {
     if (login.leaving && !(await endCookie(login))) return null;
-    const profile = await post('me.get', {}).catch(() => null);
-    return profile?.u ?? null;
-}
-
-/** For who has an account: enter(user) once they are in. @param {(user: string) => void} enter */
-export function passwordForm(enter) {
-    const inputs = [
-        loginField(),
-        passwordField(t('Password'), { autocomplete: 'current-password' }),
-    ];
-    return form(inputs, t('Log in'), async (fields) => {
-        const { user } = await post('login', fields);
-        enter(user);
-    });
+    const found = await post('me.get', {})
+        .catch((refusal) => (refusal.t === 'FACTOR' ? post('factor', {}) : null))
+        .catch(() => null);
+    return found?.u ?? found?.user ?? null;
 }
 
 /**

@@ -1,37 +1,119 @@
-/* login_methods.js -- how one may log in here: a form or a button for each way that the server offers and
- * this page knows. */
+/* login_methods.js -- the login page. It shows the password form, and a button for each other login
+ * method that the server offers. */
+
+import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { h } from '../ui/dom.js';
 import { post } from './api.js';
-import { passwordForm } from './join.js';
-import { passkeyForm } from './passkeys.js';
-import { forgotForm } from './password_reset.js';
+import { withSecondFactor } from './otp.js';
+import { logInWithPasskey } from './passkeys.js';
+import { loginInput } from './password_reset.js';
+import { linkForm, signInText } from './signin.js';
+import { heading, labeled, stepsCard } from './steps.js';
+import { passkeysWork } from './webauthn.js';
 
-/** @typedef {{way: string}} Way One of /v1/ways. */
-/** @typedef {(user: string) => void} Enter To be called once they are in. */
+class LoginPage {
+    /**
+     * @param {string} text - why the user has to log in
+     * @param {Set<string>} ways - from /v1/ways
+     * @param {(user: string) => void} enter
+     */
+    constructor(text, ways, enter) {
+        const { steps, element } = stepsCard(t('Log in'));
+        this.text = text;
+        this.ways = ways;
+        this.enter = enter;
+        this.steps = steps;
+        document.body.append(element);
+    }
 
-/* The browser goes to the company's identity provider, and comes back to this page. */
-function companyButton() {
-    const go = () => location.assign('/v1/oidc/login');
-    return h('button.primary', { type: 'button', onclick: go }, t('Use single sign-on'));
+    /** @param {string} [login] - what the user has typed before */
+    start(login = '') {
+        const { steps, ways } = this;
+        const fields = [
+            loginInput(login),
+            labeled(
+                t('Password'),
+                html`<input
+                    type="password"
+                    name="password"
+                    autocomplete="current-password"
+                    required
+                />`,
+            ),
+        ];
+        const sso = () => location.assign('/v1/oidc/login');
+        const passkey = async () => this.enter(await logInWithPasskey());
+        steps.show(html`
+            ${heading(t('Welcome to Parley'), this.text)}
+            ${
+                ways.has('oidc')
+                    ? html`${steps.button(t('Use single sign-on'), sso, 'primary')}
+                          <p class="divider">${t('or')}</p>`
+                    : ''
+            }
+            ${steps.form(fields, t('Log in'), (typed) => this.logIn(typed), ways.has('oidc') ? '' : 'primary')}
+            ${ways.has('passkey') && passkeysWork() ? steps.button(t('Use a passkey'), passkey) : ''}
+            <div class="step-links">
+                ${steps.button(t('Forgot your password?'), () => this.forgot(), 'link')}
+                ${steps.button(t('I have a link'), () => this.pasteLink(), 'link')}
+            </div>
+        `);
+    }
+
+    /** @param {Record<string, string>} fields */
+    logIn(fields) {
+        /** @param {object} more */
+        const request = async (more) =>
+            this.enter((await post('login', { ...fields, ...more })).user);
+        return withSecondFactor(this.steps, request, () => this.start(fields.login));
+    }
+
+    /** @param {string} title @param {string} text @param {unknown} [form] */
+    detour(title, text, form = '') {
+        const back = this.steps.button(t('Back'), () => this.start(), 'link');
+        this.steps.show(
+            html`${heading(title)}
+                <p tabindex="-1" ?data-start=${form === ''}>${text}</p>
+                ${form}
+                <div class="step-links">${back}</div>`,
+        );
+    }
+
+    forgot() {
+        const title = t('Reset password');
+        if (!this.ways.has('forgot'))
+            return this.detour(title, t('Ask an administrator for a link to reset your password.'));
+        const address = html`<input type="email" name="login" autocomplete="email" required />`;
+        /** @param {Record<string, string>} fields */
+        const send = async ({ login }) => {
+            await post('forgot', { login });
+            const sent = t(
+                'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.',
+                { address: login },
+            );
+            this.detour(title, sent);
+        };
+        const form = this.steps.form(
+            labeled(t('Email address'), address),
+            t('Send reset link'),
+            send,
+        );
+        return this.detour(title, t('We will email you a link to choose a new password.'), form);
+    }
+
+    pasteLink() {
+        const text = t('Paste the invitation or login link that you were given.');
+        this.detour(t('Welcome to Parley'), text, linkForm(this.steps));
+    }
 }
 
-/** @type {Map<string, (enter: Enter, way: Way) => HTMLElement | null>} null: not here. */
-const SHOWN = new Map([
-    ['oidc', companyButton],
-    ['password', passwordForm],
-    ['forgot', forgotForm],
-    ['passkey', passkeyForm],
-]);
-
 /**
- * @param {Enter} enter
- * @returns {Promise<HTMLElement[]>}
+ * @param {Parameters<typeof signInText>[0]} link - what the page was opened with
+ * @param {(user: string) => void} enter - called once the browser has the user's cookie
  */
-export async function waysIn(enter) {
-    const told = await post('ways', {}).catch(() => null);
-    /** @type {Way[]} */
-    const ways = told?.ways ?? [{ way: 'password' }]; // An older front-end, or none that answers.
-    return ways.flatMap((way) => SHOWN.get(way.way)?.(enter, way) ?? []);
+export async function showLogin(link, enter) {
+    /** @type {{ways: {way: string}[]} | null} */
+    const offered = await post('ways', {}).catch(() => null);
+    new LoginPage(signInText(link), new Set(offered?.ways.map(({ way }) => way)), enter).start();
 }

@@ -12,25 +12,17 @@ import { passwordField, withOld } from './password.js';
 import { browserOf } from './user_agent.js';
 import { makePasskey, passkeysWork, usePasskey } from './webauthn.js';
 
-/**
- * The passkey form of the login page, or null if the browser does not support passkeys.
- * @param {import('./login_methods.js').Enter} enter
- */
-export function passkeyForm(enter) {
-    if (!passkeysWork()) return null;
-    const logIn = async () => {
-        const { challenge } = await post('challenge', {});
-        const said = await usePasskey(challenge);
-        const { user } = await post('passkey', said).catch((refusal) => {
-            if (refusal.t !== 'AUTH') throw refusal;
-            const msg = t(
-                'This passkey does not match an account, or the request timed out. Try again.',
-            );
-            throw { msg };
-        });
-        enter(user);
-    };
-    return form([], t('Use a passkey'), logIn, '');
+/** Resolves to the user whose cookie the browser has afterwards. @returns {Promise<string>} */
+export async function logInWithPasskey() {
+    const { challenge } = await post('challenge', {});
+    const { user } = await post('passkey', await usePasskey(challenge)).catch((refusal) => {
+        if (refusal.t !== 'AUTH') throw refusal;
+        const msg = t(
+            'This passkey does not match an account, or the request timed out. Try again.',
+        );
+        throw { msg };
+    });
+    return user;
 }
 
 /** @param {import('../../js/client.js').Client} client */

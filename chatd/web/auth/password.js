@@ -11,7 +11,7 @@ import { passkeysWork } from './webauthn.js';
 
 /** @import { Client } from '../../js/client.js' */
 
-const LETTERS_MIN = 8; // As the server takes them.
+export const LETTERS_MIN = 8; // As the server takes them.
 const SAME_MAX = 100; // People looked through for those who are called as I am.
 
 export function loginField(attributes = {}) {

@@ -1,16 +1,35 @@
-/* password_reset.js -- links by which somebody sets a new password: opening one, asking for one by mail,
- * and making one for somebody else. */
+/* password_reset.js -- password reset links: opening one, and creating one for another user. */
+
+import { html } from 'lit-html';
+import { ref } from 'lit-html/directives/ref.js';
 
 import { isAccount } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
-import { sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { field, form } from '../ui/form.js';
+import { showDialog } from '../ui/kit.js';
+import { limited, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
 import { untilTime } from '../ui/time.js';
 import { post } from './api.js';
 import { madeLink } from './invite.js';
-import { checkLength, loginField, newPasswordField } from './password.js';
-import { askWithCard, card, refusedLinkCard } from './signin.js';
+import { withSecondFactor } from './otp.js';
+import { checkLength, LETTERS_MIN } from './password.js';
+import { askWithCard, refusedLinkCard } from './signin.js';
+import { heading, labeled, Steps, stepsCard } from './steps.js';
+
+/** @param {string} value @param {boolean} [readonly] */
+export const loginInput = (value, readonly = false) =>
+    labeled(
+        t('Username or email'),
+        html`<input
+            name="login"
+            value=${value}
+            ?readonly=${readonly}
+            ${ref((input) => input && limited(/** @type {HTMLInputElement} */ (input), LOGIN_BYTES_MAX))}
+            autocomplete="username"
+            autocapitalize="off"
+            spellcheck="false"
+            required
+        />`,
+    );
 
 /**
  * Ask for a password; the browser has a cookie then. The user's id, or null when the link is not
@@ -22,8 +41,10 @@ export async function setPassword(code, allowed) {
     const found = await post('reset', { code }).catch((why) => why);
     if (found.user && !(await allowed(found.user, found.login ?? t('someone else')))) return null;
     return askWithCard((enter) => {
-        if (found.user) return passwordCard(code, found.login, enter);
-        const back = h('button', { type: 'button', onclick: () => enter(null) }, t('Continue'));
+        if (found.user) return passwordCard(code, found, enter);
+        const back = html`<button type="button" @click=${() => enter(null)}>
+            ${t('Continue')}
+        </button>`;
         const text = t(
             'It has expired or has already been used. Log in with the password you chose, or ask for a new link.',
         );
@@ -31,38 +52,48 @@ export async function setPassword(code, allowed) {
     });
 }
 
-/** @param {string} code @param {string | undefined} login @param {(user: string) => void} enter */
-function passwordCard(code, login, enter) {
-    const inputs = [loginField(login ? { value: login, readonly: true } : {}), newPasswordField()];
-    const body = form(inputs, t('Save and log in'), async (fields) => {
-        checkLength(fields.password);
-        enter((await post('reset', { code, ...fields })).user);
-    });
-    const text = login
+/** @param {{login?: string, factor?: boolean}} link */
+function passwordText({ login, factor }) {
+    if (!login) return t('Choose a username and password for your next login.');
+    return factor
         ? t(
-              'Choose a new password. This will log you out of other browsers and remove your passkeys.',
+              'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.',
           )
-        : t('Choose a username and password for your next login.');
-    return card(t('Welcome to Parley'), text, body);
+        : t(
+              'Choose a new password. This will log you out of other browsers and remove your passkeys.',
+          );
 }
 
-/* For the log-in page, where links go by mail. */
-export function forgotForm() {
-    const open = () => {
-        link.replaceWith(body);
-        body.querySelector('input').focus();
+/**
+ * @param {string} code
+ * @param {{login?: string, factor?: boolean}} link
+ * @param {(user: string | null) => void} enter
+ */
+function passwordCard(code, link, enter) {
+    const { steps, element } = stepsCard(t('Welcome to Parley'));
+    const inputs = [
+        loginInput(link.login ?? '', Boolean(link.login)),
+        labeled(
+            t('New password (at least {n} characters)', { n: LETTERS_MIN }),
+            html`<input type="password" name="password" autocomplete="new-password" required />`,
+        ),
+    ];
+    /** @param {Record<string, string>} fields */
+    const save = (fields) => {
+        checkLength(fields.password);
+        /** @param {object} more */
+        const request = async (more) =>
+            enter((await post('reset', { code, ...fields, ...more })).user);
+        return withSecondFactor(steps, request, start);
     };
-    const link = h('button.link', { type: 'button', onclick: open }, t('Forgot your password?'));
-    const address = field(t('Email address'), { type: 'email', name: 'login', required: true });
-    const body = form([address], t('Send reset link'), async (fields) => {
-        await post('forgot', fields);
-        const text = t(
-            'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.',
-            { address: String(fields.login) },
-        );
-        body.replaceWith(h('p', { role: 'status' }, text));
-    });
-    return h('div', {}, link);
+    const start = () =>
+        steps.show(html`
+            ${heading(t('Welcome to Parley'), passwordText(link))}
+            ${steps.form(inputs, t('Save and log in'), save)}
+            <div class="step-links">${steps.button(t('Cancel'), () => enter(null), 'link')}</div>
+        `);
+    start();
+    return element;
 }
 
 /** @param {import('../../js/client.js').Client} client @param {string} user @returns {boolean} */
@@ -73,24 +104,30 @@ export const mayReset = ({ rank, feat }, user) =>
 export function resetDialog(client, user) {
     const name = client.people.name(user);
     const made = madeLink();
-    const note = h('p.quiet-text', { role: 'status' });
+    const steps = new Steps();
     const text = t(
         'Anyone who opens this link can log in as {who}. Do not share it with anyone else.',
-        {
-            who: name,
-        },
+        { who: name },
     );
-    const body = form([], t('Create link'), async () => {
-        const { code, until } = await client.session.request('user.reset', { user });
+    const option = html`<label class="check">
+        <input type="checkbox" name="factor" />${t('Also reset two-factor authentication')}
+    </label>`;
+    let note = '';
+    /** @param {Record<string, string>} fields */
+    const create = async ({ factor }) => {
+        const fields = factor ? { user, factor: true } : { user };
+        const { code, until } = await client.session.request('user.reset', fields);
         const time = untilTime(until, client.now());
-        note.textContent = t('The link can be used once and expires {time}.', { time });
+        note = t('The link can be used once and expires {time}.', { time });
+        dialog.draw();
         made.show(`${location.origin}/#reset=${code}`);
-    });
-    sheet(
+    };
+    steps.show(steps.form(client.feat.has('factor') ? option : '', t('Create link'), create));
+    const dialog = showDialog(
         t('Reset password for {who}', { who: name }),
-        h('p.quiet-text', {}, text),
-        body,
-        made.root,
-        note,
+        () =>
+            html`<p class="quiet-text">${text}</p>
+                ${steps.root} ${made.root}
+                <p class="quiet-text" role="status">${note}</p>`,
     );
 }

@@ -1,10 +1,15 @@
 /* signin.js -- before and after a session: asking for a link, replacing a user, the end. */
 
+import { html } from 'lit-html';
+
 import { readFragment } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { chooseDialog } from '../ui/dialogs.js';
-import { h, icon } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { secondFactorCard } from './second_factor.js';
+import { card, labeled, Steps } from './steps.js';
+
+export { card };
 
 /* May the link's user replace this tab's? */
 export function askSwitch(user, other) {
@@ -45,12 +50,10 @@ export function signInText(link) {
     return why ?? t('Single sign-on failed. Contact your administrator.');
 }
 
-/* Nobody is logged in. link: what the page was opened with, which lets nobody in; null: nothing.
- * ways: to log in by (login_methods.js). */
+/* For pages that embed Parley's modules; login_methods.js is our own login page. ways: the elements
+ * of the page's login methods. */
 export function showSignIn(link, ways) {
-    const text = signInText(link);
-    const other = h('p', {}, t('Or open the link you were given, or paste it here.'));
-    const cover = card(t('Welcome to Parley'), text, ...ways, other, linkForm());
+    const cover = card(t('Welcome to Parley'), signInText(link), ...ways, pasteForm());
     document.body.append(cover);
     (cover.querySelector('input[name=login]') ?? cover.querySelector('button')).focus();
 }
@@ -87,37 +90,23 @@ const ends = () => ({
 
 /* The session is over: why, and what can be done. signOut: null in a frame. */
 export function overView(why, signOut) {
+    if (why === 'factor') return secondFactorCard(signOut);
     const known = ends();
     const [title, text] = known[why === 'token' && !signOut ? 'signin' : why] ?? known.banned;
     const again = { replaced: t('Use Parley here'), version: t('Reload') }[why];
     const buttons = [];
-    if (why === 'token' && signOut) buttons.push(linkForm());
-    if (again)
-        buttons.push(
-            h('button.primary', { type: 'button', onclick: () => location.reload() }, again),
-        );
+    if (why === 'token' && signOut) buttons.push(pasteForm());
+    if (again) buttons.push(button(again, reload, 'primary'));
     if (!signOut) return card(title, text, ...buttons);
-    if (why === 'signin')
-        buttons.push(h('button.primary', { type: 'button', onclick: signOut }, t('Log in')));
-    else if (why !== 'replaced')
-        buttons.push(h('button', { type: 'button', onclick: signOut }, t('Log out')));
+    if (why === 'signin') buttons.push(button(t('Log in'), signOut, 'primary'));
+    else if (why !== 'replaced') buttons.push(button(t('Log out'), signOut));
     return card(title, text, ...buttons);
 }
 
-export function card(title, text, ...rest) {
-    return h(
-        'div.cover',
-        {},
-        h(
-            'section.card',
-            { 'aria-label': title },
-            h('span.logo', {}, icon('bubble')),
-            h('h1', {}, title),
-            h('p', {}, text),
-            ...rest,
-        ),
-    );
-}
+const reload = () => location.reload();
+
+const button = (label, onclick, look = '') =>
+    html`<button type="button" class=${look} @click=${onclick}>${label}</button>`;
 
 /**
  * Covers the page with a card until it is answered.
@@ -141,42 +130,29 @@ export function askWithCard(makeCard) {
  * @param {{code?: number}} refusal
  * @param {string} title
  * @param {string} text
- * @param {HTMLElement} back - the button that dismisses the card
+ * @param {unknown} back - the button that dismisses the card
  */
 export function refusedLinkCard(refusal, title, text, back) {
     if (refusal.code === 410 || refusal.code === 422) return card(title, text, back);
-    const reload = { type: 'button', onclick: () => location.reload() };
-    const retry = h('button.primary', reload, t('Try again'));
+    const retry = button(t('Try again'), reload, 'primary');
     return card(t('Welcome to Parley'), whyNot(refusal), retry, back);
 }
 
-function linkForm() {
-    const input = h('input', {
-        type: 'text',
-        'aria-label': t('Link'),
-        placeholder: 'https://\u2026',
-        dir: 'ltr',
-        autocomplete: 'off',
-        spellcheck: 'false',
-    });
-    const why = h('p.why', { role: 'alert' });
-    const submit = (event) => {
-        event.preventDefault();
-        const text = input.value.trim();
+/** The form into which the user pastes a link. @param {Steps} steps */
+export function linkForm(steps) {
+    const input = html`<input name="link" placeholder="https://\u2026" dir="ltr" autocomplete="off" spellcheck="false" />`;
+    return steps.form(labeled(t('Link'), input), t('Continue'), (fields) => {
+        const text = fields.link.trim();
         const hash = text.includes('#') ? text.slice(text.indexOf('#')) : `#token=${text}`;
         const link = readFragment(hash);
-        if (!link?.user && !link?.join && !link?.reset) {
-            why.textContent = t('That is not a Parley link.');
-            return;
-        }
+        if (!link?.user && !link?.join && !link?.reset) throw { msg: t('That is not a Parley link.') };
         history.replaceState(history.state, '', hash); // The open chat stays open.
         location.reload();
-    };
-    return h(
-        'form.link-form',
-        { onsubmit: submit },
-        input,
-        h('button.primary', { type: 'submit' }, t('Continue')),
-        why,
-    );
+    });
+}
+
+function pasteForm() {
+    const steps = new Steps();
+    steps.show(linkForm(steps));
+    return steps.root;
 }

@@ -13,6 +13,7 @@ import { t } from '../i18n/i18n.js';
 import { busy, confirmDialog, sheet, toast } from '../ui/dialogs.js';
 import { h, icon } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { copyText, downloadText } from '../ui/save_text.js';
 import { failureText, hasRecovery } from './key_status.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -23,7 +24,7 @@ export { failureText };
 const KIT = {
     ...{ html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot, randomId },
     ...{ passkeysWork, promptForPasskey, toBytes, toText, loadEmoji, failureText, hasRecovery },
-    deviceList,
+    ...{ deviceList, copyText, downloadText },
 };
 /** @typedef {typeof KIT} Kit */
 

@@ -7,11 +7,11 @@ const unset = /** @type {Kit} */ ({});
 
 export let { html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot } = unset;
 export let { randomId, passkeysWork, promptForPasskey, toBytes, toText, loadEmoji } = unset;
-export let { failureText, hasRecovery, deviceList } = unset;
+export let { failureText, hasRecovery, deviceList, copyText, downloadText } = unset;
 
 /** @param {Kit} kit */
 export function useKit(kit) {
     ({ html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot } = kit);
     ({ randomId, passkeysWork, promptForPasskey, toBytes, toText, loadEmoji } = kit);
-    ({ failureText, hasRecovery, deviceList } = kit);
+    ({ failureText, hasRecovery, deviceList, copyText, downloadText } = kit);
 }

@@ -1,19 +1,17 @@
 /* qr.js -- drawing a QR code, and scanning one with the camera. */
 
-import encodeQR from 'qr';
 import decodeQR from 'qr/decode.js';
 
+import { qrPath } from '../auth/qr_path.js';
 import { h, html, t } from './kit.js';
 
 const SCAN_INTERVAL_MS = 150;
 
 /** @param {string} text */
 export function qrCode(text) {
-    const rows = encodeQR(text, 'raw', { ecc: 'low', border: 4 });
-    const path = rows.flatMap((row, y) => row.map((dark, x) => (dark ? `M${x} ${y}h1v1h-1z` : '')));
-    const box = `0 0 ${rows.length} ${rows.length}`;
+    const { box, path } = qrPath(text);
     return html`<svg class="qr-code" viewBox=${box} role="img" aria-label=${t('QR code')}>
-        <path d=${path.join('')} />
+        <path d=${path} />
     </svg>`;
 }
 

@@ -1,13 +1,11 @@
 /* recovery.js -- saving a recovery key or adding a passkey, with which a new device is unlocked. */
 
 import { formatRecoveryKey, parseRecoveryKey } from '../../js/encryption/engine/recovery_key.js';
-import { h, html, passkeysWork, t, toast } from './kit.js';
+import { copyText, downloadText, html, passkeysWork, t, toast } from './kit.js';
 import { createPasskey } from './passkey_prf.js';
 import { action, button, explain, lead, Wizard } from './wizard.js';
 
 /** @import { Client } from '../../js/client.js' */
-
-const DOWNLOAD_MS = 60_000; // How long the browser may take to read the file.
 
 /** It accepts what unlocking accepts, such as the letter O for a zero. @param {string} input @param {string} key */
 function isKey(input, key) {
@@ -34,21 +32,7 @@ export const recoveryKeyField = () => html`
 `;
 
 /** @param {string} key */
-async function copy(key) {
-    try {
-        await navigator.clipboard.writeText(key);
-        toast(t('Copied'));
-    } catch {
-        toast(t('Copy it manually'));
-    }
-}
-
-/** @param {string} key */
-function download(key) {
-    const href = URL.createObjectURL(new Blob([`${key}\n`], { type: 'text/plain' }));
-    h('a', { href, download: `parley-recovery-key-${location.hostname}.txt` }).click();
-    setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
-}
+const download = (key) => downloadText(`parley-recovery-key-${location.hostname}.txt`, `${key}\n`);
 
 /** @param {Client} client */
 export async function addPasskey({ encryption, people, me }) {
@@ -98,7 +82,8 @@ async function offerKey(client, wizard) {
             ${replaces ? html`<p>${t('Your old recovery key will stop working.')}</p>` : ''}
             <p class="key-text recovery-key" dir="ltr" translate="no">${key}</p>
             <div class="buttons">
-                ${button(t('Copy'), () => copy(key))} ${button(t('Download'), () => download(key))}
+                ${button(t('Copy'), () => copyText(key))}
+                ${button(t('Download'), () => download(key))}
                 ${button(t('Continue'), confirmStep, 'primary')}
             </div>
             ${

@@ -2,6 +2,7 @@
 
 /** @type {import('./i18n.js').Catalogue} */
 export default {
+    '6-digit code': 'رمز من 6 أرقام',
     '/{name} is not a command in this chat.': 'لا يوجد أمر /{name} هنا.',
     '[no text]': '[بلا نص]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
@@ -34,6 +35,7 @@ export default {
     'Allow mentions such as @channel': 'السماح بالإشارات مثل @channel',
     'Allow posting': 'السماح بالكتابة',
     'Allowed users to see everyone': 'سمح للجميع برؤية بعضهم',
+    'Also reset two-factor authentication': 'إعادة تعيين المصادقة الثنائية أيضًا',
     'An administrator has muted you.': 'منعك أحد المسؤولين من الكتابة.',
     'An edit of this message cannot be decrypted': 'تعذّر فك تشفير أحد تعديلات هذه الرسالة',
     'An encrypted group can have at most {most} members.':
@@ -64,6 +66,8 @@ export default {
     'Archived': 'مؤرشفة',
     'as administrators': 'كمسؤولين',
     'as guests': 'كضيوف',
+    'Ask an administrator for a link to reset your password.':
+        'اطلب من أحد المسؤولين رابطًا لإعادة تعيين كلمة المرور.',
     'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
         'اطلب من {name} فتح Parley وقبول طلبك. يجب أن تكونا معًا أو في مكالمة يتعرّف فيها كل منكما على الآخر.',
     'Attach files': 'إرفاق ملفات',
@@ -119,6 +123,8 @@ export default {
     Chats: 'الدردشات',
     'Check that both devices show the same emoji in the same order.':
         'تأكد من أن الجهازين يعرضان الرموز التعبيرية نفسها بالترتيب نفسه.',
+    'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
+        'اختر كلمة مرور جديدة. سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى وإزالة مفاتيح المرور وتطبيق المصادقة.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'اختر كلمة مرور جديدة. سيُسجَّل الخروج من المتصفحات الأخرى، ولن تعود مفاتيح مرور هذا الحساب صالحة.',
     'Choose a username and password for your next login.':
@@ -152,6 +158,7 @@ export default {
     Copy: 'نسخ',
     'Copy code': 'نسخ الشيفرة',
     'Copy it manually': 'انسخه يدويًا',
+    'Copy key': 'نسخ المفتاح',
     'Copy link': 'نسخ الرابط',
     'Copy text': 'نسخ النص',
     'Could not access your camera.': 'لا يتيح المتصفح الكاميرا لهذه الصفحة.',
@@ -167,9 +174,13 @@ export default {
     'Create bot': 'إنشاء بوت',
     'Create channel': 'إنشاء القناة',
     'Create link': 'إنشاء رابط',
+    'Create new recovery codes': 'إنشاء رموز استرداد جديدة',
     'Created a backup': 'أجرى نسخة احتياطية',
+    'Created a link that resets the password and two-factor authentication of {on}':
+        'أنشأ رابطًا لإعادة تعيين كلمة المرور والمصادقة الثنائية لـ {on}',
     'Created a password reset link for {on}': 'أنشأ رابطًا ليضع {on} كلمة مرور جديدة',
     'Created an account for {on}': 'أنشأ حسابًا لـ {on}',
+    'Created new recovery codes': 'أنشأ رموز استرداد جديدة',
     'Created the bot {how}': 'أنشأ البوت {how}',
     'Current password': 'كلمة المرور القديمة',
     Dark: 'داكن',
@@ -243,6 +254,9 @@ export default {
     'End-to-end encryption': 'التشفير التام بين الطرفين',
     'Enter a channel name.': 'أدخل اسم القناة.',
     'Enter at most {n} characters.': 'هذا طويل جدًا: {n} حرفًا على الأكثر.',
+    'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
+        'أدخل أحد رموز الاسترداد التي حفظتها. إن لم يكن لديك أي منها، فاطلب من أحد المسؤولين إعادة تعيين المصادقة الثنائية.',
+    'Enter the code from your authenticator app.': 'أدخل الرمز من تطبيق المصادقة.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
         'أدخل مفتاح الاسترداد الذي حفظته عند إعداد المحادثات المشفّرة.',
     'Enter your email address, or a username that does not mix alphabets.':
@@ -301,6 +315,8 @@ export default {
     'Home': 'الرئيسية',
     'I already have an account': 'لديّ حساب',
     'I cannot use any of these': 'لا أستطيع استخدام أي منها',
+    'I have a link': 'لديّ رابط',
+    'I have saved my codes': 'حفظت رموزي',
     'I no longer have it': 'لم يعد لديّ',
     'Identity changed': 'تغيّرت الهوية',
     'identity changed': 'تغيّرت الهوية',
@@ -663,11 +679,11 @@ export default {
     'Only the group’s admins can turn on encryption.': 'يمكن لمشرفي المجموعة فقط تفعيل التشفير.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'الأعضاء وحدهم يمكنهم قراءة الرسائل والملفات وسماع المكالمات. لا يمكن إيقاف التشفير.',
+    'Open in authenticator app': 'فتح في تطبيق المصادقة',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'افتح Parley على جهاز تستطيع فيه قراءة المحادثات المشفّرة واقبل الطلب هناك.',
     'operator {who}': 'المشغّل {who}',
-    'Or open the link you were given, or paste it here.':
-        'أو افتح الرابط الذي حصلت عليه، أو الصقه هنا.',
+    'or': 'أو',
     'Others can find you by your name or your user ID: {id}': 'يجدك الآخرون باسمك أو بمعرّفك: {id}',
     'outcome unknown': 'النتيجة غير معروفة',
     owner: 'المالك',
@@ -681,6 +697,8 @@ export default {
     'Passkey {n}': 'مفتاح المرور {n}',
     Passkeys: 'مفاتيح المرور',
     Password: 'كلمة المرور',
+    'Paste the invitation or login link that you were given.':
+        'الصق رابط الدعوة أو تسجيل الدخول الذي تلقيته.',
     Pause: 'إيقاف مؤقت',
     Paused: 'متوقف مؤقتًا',
     People: 'أشخاص',
@@ -708,6 +726,8 @@ export default {
     'Private channel': 'قناة خاصة',
     Profile: 'الملف الشخصي',
     'Profile photo URL': 'عنوان صورة',
+    'Protect your account with a code from an authenticator app, in addition to your password.':
+        'احمِ حسابك برمز من تطبيق مصادقة، إضافةً إلى كلمة المرور.',
     'Public': 'عامة',
     'Public channel': 'قناة عامة',
     'QR code': 'رمز QR',
@@ -724,10 +744,13 @@ export default {
     'Read receipts': 'من قرأها',
     'read-only': 'قراءة فقط',
     'Recently used': 'المستخدمة مؤخرًا',
+    'Recovery code': 'رمز الاسترداد',
+    'Recovery codes': 'رموز الاسترداد',
     'Recovery key': 'مفتاح الاسترداد',
     Reload: 'إعادة التحميل',
     Remove: 'إزالة',
     'Remove admin role': 'إزالة من الإشراف',
+    'Remove authenticator app': 'إزالة تطبيق المصادقة',
     'Remove filter: {filter}': 'إزالة عامل التصفية: {filter}',
     'Remove from section': 'إزالة من القسم',
     'Remove {name}': 'إزالة {name}',
@@ -740,6 +763,7 @@ export default {
         'إزالة {who}؟ ينتهي رمزه ويغادر مجموعاته.',
     'Removed {on}': 'تمت إزالة {on}',
     'Removed {on} from the cluster': 'أزال {on} من العنقود',
+    'Removed their authenticator app': 'أزال تطبيق المصادقة الخاص به',
     Rename: 'تغيير الاسم',
     'Replace': 'استبدال',
     'Replace keys': 'استبدال المفاتيح',
@@ -770,10 +794,14 @@ export default {
     'Save a recovery key, or you could lose your encrypted messages':
         'احفظ مفتاح استرداد كي لا تفقد رسائلك المشفّرة',
     'Save and log in': 'حفظ وتسجيل الدخول',
+    'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
+        'احفظ رموز الاسترداد هذه في مكان آمن. إن فقدت تطبيق المصادقة، فكل رمز يتيح لك تسجيل الدخول مرة واحدة. لن تُعرض مرة أخرى.',
     'Save your recovery key': 'احفظ مفتاح الاسترداد',
     'Saved.': 'تم الحفظ.',
     'Saving will log you out of other browsers.': 'عند الحفظ يُسجَّل الخروج من المتصفحات الأخرى.',
     'Scan QR code': 'مسح رمز QR',
+    'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
+        'امسح رمز QR هذا بتطبيق مصادقة، أو أدخل المفتاح في التطبيق. ثم أدخل الرمز الذي يعرضه التطبيق.',
     'Search': 'بحث',
     'Search channels': 'البحث في القنوات',
     'Search channels, people and messages': 'البحث في القنوات والأشخاص والرسائل',
@@ -809,6 +837,9 @@ export default {
     'Set the retention policy for all chats: {how}': 'حدّد ما تحتفظ به كل المحادثات: {how}',
     'Set the retention policy for {on}: {how}': 'حدّد ما يحتفظ به {on}: {how}',
     'Set up': 'إعداد',
+    'Set up an authenticator app': 'إعداد تطبيق مصادقة',
+    'Set up an authenticator app for their account': 'أعدّ تطبيق مصادقة لحسابه',
+    'Set who needs two-factor authentication: {how}': 'حدّد من تلزمه المصادقة الثنائية: {how}',
     Settings: 'الإعدادات',
     'Share earlier messages': 'مشاركة الرسائل السابقة',
     'Share earlier messages with them': 'مشاركة الرسائل السابقة معهم',
@@ -933,6 +964,7 @@ export default {
     'This call is full.': 'بلغت المكالمة الحد الأقصى لعدد المشاركين.',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'هذه المحادثة مشفّرة. يتضمن البلاغ نص هذه الرسالة، دون أي رسائل أخرى أو ملفات.',
+    'This code is incorrect or has already been used.': 'هذا الرمز غير صحيح أو سبق استخدامه.',
     'This device already has a passkey.': 'يوجد هنا مفتاح مرور بالفعل.',
     'This device can now read your encrypted chats.':
         'أصبح بإمكان هذا الجهاز قراءة محادثاتك المشفّرة.',
@@ -981,6 +1013,7 @@ export default {
         'سُحب هذا الطلب أو تم الرد عليه من علامة تبويب أخرى أو جهاز آخر.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'تُحفظ الرسائل في ملف نصي غير مشفّر. لا يتضمن المرفقات.',
+    'This will log you out of other browsers.': 'سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى.',
     Thread: 'سلسلة الردود',
     Threads: 'سلاسل الردود',
     '{time}, by {who}': '{time}، من {who}',
@@ -1033,6 +1066,9 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'هل تريد تفعيل التشفير التام بين الطرفين؟ لن يقرأ الرسائل الجديدة إلا الأعضاء. لا يمكن إيقافه لاحقًا. ستتوقف معاينات الروابط وخطافات الويب والأوامر وروابط الدعوة عن العمل في هذه المحادثة.',
     'Turn on notifications': 'تلقَّ إشعارًا بالردود، حتى عندما يكون Parley مغلقًا',
+    'Two-factor authentication': 'المصادقة الثنائية',
+    'Two-factor authentication is on. Logging in with your password also takes a code from your authenticator app.':
+        'المصادقة الثنائية مفعّلة. يتطلب تسجيل الدخول بكلمة المرور رمزًا من تطبيق المصادقة أيضًا.',
     'Type a few words, or choose a filter.': 'اكتب بضع كلمات أو اختر عامل تصفية.',
     typing: 'يكتب',
     'typing…': 'يكتب…',
@@ -1056,8 +1092,10 @@ export default {
     'Until I unmute it': 'حتى ألغي الكتم',
     'Until tomorrow morning': 'حتى صباح الغد',
     'Updated the cluster’s node addresses': 'أبلغ العنقود بمواقع عُقَده',
+    'Use a different authenticator app': 'استخدام تطبيق مصادقة آخر',
     'Use a passkey': 'استخدام مفتاح مرور',
     'Use a passkey instead': 'استخدام مفتاح مرور بدلًا منه',
+    'Use a recovery code': 'استخدام رمز استرداد',
     'Use another device': 'استخدام جهاز آخر',
     'Use my default': 'كما في إعداداتي',
     'Use Parley here': 'استخدام Parley هنا',
@@ -1066,6 +1104,7 @@ export default {
         'بهذه البيانات تسجّل الدخول على هاتف أو حاسوب آخر.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'أعطِ هذا الرابط للأدوات التي تكتب إلى Slack عبر webhook. من يملكه يكتب هنا، وإزالة البوت من المجموعة تنهيه.',
+    'Use your authenticator app': 'استخدام تطبيق المصادقة',
     'Use your recovery key': 'استخدام مفتاح الاسترداد',
     'used in the last 24 hours': 'استُخدم خلال آخر 24 ساعة',
     'User muted. They cannot send messages.': 'لا يمكنه الكتابة الآن.',
@@ -1087,6 +1126,8 @@ export default {
     'Waiting…': 'في الانتظار…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'افتح الرابط المرسل إلى {to}. يعمل لمدة يوم.',
+    'We will email you a link to choose a new password.':
+        'سنرسل إليك بالبريد الإلكتروني رابطًا لاختيار كلمة مرور جديدة.',
     'Webhook name': 'ما الذي يكتب هناك',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'لا يمكن أن تكون خطافات الويب والبوتات التي لا تدعم التشفير في محادثة مشفّرة: {names}.',
@@ -1164,6 +1205,14 @@ export default {
     'You have been invited. What is your name?': 'أنت مدعو. ما اسمك؟',
     'You have been logged out': 'سُجّل خروجك هنا',
     'You have blocked this person.': 'لقد حظرت هذا الشخص.',
+    'You have {n} recovery codes left.': {
+        zero: 'رموز الاسترداد المتبقية: {n}',
+        one: 'رموز الاسترداد المتبقية: {n}',
+        two: 'رموز الاسترداد المتبقية: {n}',
+        few: 'رموز الاسترداد المتبقية: {n}',
+        many: 'رموز الاسترداد المتبقية: {n}',
+        other: 'رموز الاسترداد المتبقية: {n}',
+    },
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'لم تحفظ مفتاح استرداد، لذا تحتاج إلى جهاز يمكنه بالفعل قراءة محادثاتك المشفّرة.',
     'You have read-only access to this chat.': 'يمكنك القراءة فقط هنا.',
@@ -1194,7 +1243,11 @@ export default {
         'لديك كلمة مرور الآن. أغلق هذه النافذة وافتحها من جديد.',
     'Your account has been deactivated. Contact your administrator.':
         'حسابك معطّل. اسأل من يدير هذا الخادم.',
+    'Your authenticator app and recovery codes will stop working.':
+        'سيتوقف تطبيق المصادقة ورموز الاسترداد عن العمل.',
+    'Your authenticator app has been removed.': 'تمت إزالة تطبيق المصادقة.',
     'Your current password is incorrect.': 'كلمة المرور القديمة غير صحيحة.',
+    'Your current recovery codes will stop working.': 'ستتوقف رموز الاسترداد الحالية عن العمل.',
     'Your current recovery key will stop working, and you will get a new one.':
         'سيتوقف مفتاح الاسترداد الحالي عن العمل، وستحصل على مفتاح جديد.',
     'Your email address is confirmed.': 'تم تأكيد بريدك الإلكتروني.',
@@ -1208,6 +1261,10 @@ export default {
         'أصبح بإمكان جهازك الجديد قراءة محادثاتك المشفّرة.',
     'Your old recovery key will stop working.': 'سيتوقف مفتاح الاسترداد القديم عن العمل.',
     'Your organization has turned off encrypted chats.': 'أوقفت مؤسستك المحادثات المشفّرة.',
+    'Your organization requires an authenticator app or a passkey.':
+        'تشترط مؤسستك استخدام تطبيق مصادقة أو مفتاح مرور.',
+    'Your organization requires you to log in with your passkey. If you have lost it, ask an administrator to reset your two-factor authentication.':
+        'تشترط مؤسستك تسجيل الدخول بمفتاح المرور. إن فقدته، فاطلب من أحد المسؤولين إعادة تعيين المصادقة الثنائية.',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         'سيتمكن مسؤولو المؤسسة من قراءة هذه الرسالة. لن يُبلَّغ الآخرون بذلك.',
     'Your password': 'كلمة مرورك',

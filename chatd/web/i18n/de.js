@@ -2,6 +2,7 @@
 
 /** @type {import('./i18n.js').Catalogue} */
 export default {
+    '6-digit code': '6-stelliger Code',
     '/{name} is not a command in this chat.': 'Hier gibt es keinen Befehl /{name}.',
     '[no text]': '[kein Text]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
@@ -34,6 +35,7 @@ export default {
     'Allow mentions such as @channel': 'Erwähnungen wie @channel erlauben',
     'Allow posting': 'Schreiben erlauben',
     'Allowed users to see everyone': 'Lässt alle einander sehen',
+    'Also reset two-factor authentication': 'Auch die Zwei-Faktor-Authentifizierung zurücksetzen',
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',
     'An edit of this message cannot be decrypted':
         'Eine Änderung dieser Nachricht kann nicht entschlüsselt werden',
@@ -65,6 +67,8 @@ export default {
     'Archived': 'Archiviert',
     'as administrators': 'als Administratoren',
     'as guests': 'als Gäste',
+    'Ask an administrator for a link to reset your password.':
+        'Bitte einen Administrator um einen Link zum Zurücksetzen deines Passworts.',
     'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
         'Bitte {name}, Parley zu öffnen und deine Anfrage anzunehmen. Ihr müsst am selben Ort sein oder in einem Anruf, in dem ihr euch erkennt.',
     'Attach files': 'Dateien anhängen',
@@ -120,6 +124,8 @@ export default {
     Chats: 'Chats',
     'Check that both devices show the same emoji in the same order.':
         'Prüfe, ob beide Geräte dieselben Emojis in derselben Reihenfolge zeigen.',
+    'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
+        'Wähle ein neues Passwort. Dadurch wirst du in anderen Browsern abgemeldet, und deine Passkeys und deine Authentifizierungs-App werden entfernt.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Wähle ein neues Passwort. Andere Browser werden abgemeldet, und Passkeys dieses Kontos gelten nicht mehr.',
     'Choose a username and password for your next login.':
@@ -156,6 +162,7 @@ export default {
     Copy: 'Kopieren',
     'Copy code': 'Code kopieren',
     'Copy it manually': 'Bitte von Hand kopieren',
+    'Copy key': 'Schlüssel kopieren',
     'Copy link': 'Link kopieren',
     'Copy text': 'Text kopieren',
     'Could not access your camera.': 'Der Browser gibt dieser Seite keine Kamera.',
@@ -171,10 +178,14 @@ export default {
     'Create bot': 'Bot anlegen',
     'Create channel': 'Channel erstellen',
     'Create link': 'Link erstellen',
+    'Create new recovery codes': 'Neue Wiederherstellungscodes erstellen',
     'Created a backup': 'Hat eine Sicherung gemacht',
+    'Created a link that resets the password and two-factor authentication of {on}':
+        'Hat einen Link erstellt, der das Passwort und die Zwei-Faktor-Authentifizierung von {on} zurücksetzt',
     'Created a password reset link for {on}':
         'Hat einen Link erstellt, mit dem {on} ein neues Passwort setzt',
     'Created an account for {on}': 'Hat ein Konto für {on} angelegt',
+    'Created new recovery codes': 'Hat neue Wiederherstellungscodes erstellt',
     'Created the bot {how}': 'Hat den Bot {how} angelegt',
     'Current password': 'Altes Passwort',
     Dark: 'Dunkel',
@@ -249,6 +260,10 @@ export default {
     'End-to-end encryption': 'Ende-zu-Ende-Verschlüsselung',
     'Enter a channel name.': 'Gib einen Channel-Namen ein.',
     'Enter at most {n} characters.': 'Das ist zu lang: höchstens {n} Zeichen.',
+    'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
+        'Gib einen deiner gespeicherten Wiederherstellungscodes ein. Wenn du keinen hast, bitte einen Administrator, deine Zwei-Faktor-Authentifizierung zurückzusetzen.',
+    'Enter the code from your authenticator app.':
+        'Gib den Code aus deiner Authentifizierungs-App ein.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
         'Gib den Wiederherstellungsschlüssel ein, den du beim Einrichten verschlüsselter Chats gespeichert hast.',
     'Enter your email address, or a username that does not mix alphabets.':
@@ -303,6 +318,8 @@ export default {
     'Home': 'Start',
     'I already have an account': 'Ich habe ein Konto',
     'I cannot use any of these': 'Ich kann nichts davon verwenden',
+    'I have a link': 'Ich habe einen Link',
+    'I have saved my codes': 'Ich habe meine Codes gespeichert',
     'I no longer have it': 'Ich habe keinen Zugriff mehr darauf',
     'Identity changed': 'Identität geändert',
     'identity changed': 'Identität geändert',
@@ -605,11 +622,11 @@ export default {
         'Nur die Admins der Gruppe können die Verschlüsselung einschalten.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'Nur die Mitglieder können Nachrichten und Dateien lesen und Anrufe hören. Die Verschlüsselung lässt sich nicht ausschalten.',
+    'Open in authenticator app': 'In der Authentifizierungs-App öffnen',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Öffne Parley auf einem Gerät, auf dem du verschlüsselte Chats lesen kannst, und nimm dort die Anfrage an.',
     'operator {who}': 'Betreiber {who}',
-    'Or open the link you were given, or paste it here.':
-        'Oder öffne den Link, den du bekommen hast, oder füge ihn hier ein.',
+    'or': 'oder',
     'Others can find you by your name or your user ID: {id}':
         'Andere finden dich über deinen Namen oder deine ID: {id}',
     'outcome unknown': 'Ende unbekannt',
@@ -624,6 +641,8 @@ export default {
     'Passkey {n}': 'Passkey {n}',
     Passkeys: 'Passkeys',
     Password: 'Passwort',
+    'Paste the invitation or login link that you were given.':
+        'Füge den Einladungs- oder Anmeldelink ein, den du erhalten hast.',
     Pause: 'Anhalten',
     Paused: 'Angehalten',
     People: 'Leute',
@@ -651,6 +670,8 @@ export default {
     'Private channel': 'Privater Channel',
     Profile: 'Profil',
     'Profile photo URL': 'Adresse eines Bildes',
+    'Protect your account with a code from an authenticator app, in addition to your password.':
+        'Schütze dein Konto zusätzlich zum Passwort mit einem Code aus einer Authentifizierungs-App.',
     'Public': 'Öffentlich',
     'Public channel': 'Öffentlicher Channel',
     'QR code': 'QR-Code',
@@ -667,10 +688,13 @@ export default {
     'Read receipts': 'Wer sie gelesen hat',
     'read-only': 'liest nur',
     'Recently used': 'Zuletzt benutzt',
+    'Recovery code': 'Wiederherstellungscode',
+    'Recovery codes': 'Wiederherstellungscodes',
     'Recovery key': 'Wiederherstellungsschlüssel',
     Reload: 'Neu laden',
     Remove: 'Entfernen',
     'Remove admin role': 'Als Admin entfernen',
+    'Remove authenticator app': 'Authentifizierungs-App entfernen',
     'Remove filter: {filter}': 'Filter entfernen: {filter}',
     'Remove from section': 'Aus Abschnitt entfernen',
     'Remove {name}': '{name} entfernen',
@@ -683,6 +707,7 @@ export default {
         '{who} entfernen? Sein Token endet, und er verlässt seine Gruppen.',
     'Removed {on}': '{on} entfernt',
     'Removed {on} from the cluster': 'Hat {on} aus dem Cluster entfernt',
+    'Removed their authenticator app': 'Hat die eigene Authentifizierungs-App entfernt',
     Rename: 'Umbenennen',
     'Replace': 'Ersetzen',
     'Replace keys': 'Schlüssel ersetzen',
@@ -714,11 +739,15 @@ export default {
     'Save a recovery key, or you could lose your encrypted messages':
         'Speichere einen Wiederherstellungsschlüssel, sonst kannst du verschlüsselte Nachrichten verlieren',
     'Save and log in': 'Speichern und anmelden',
+    'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
+        'Bewahre diese Wiederherstellungscodes sicher auf. Wenn du deine Authentifizierungs-App verlierst, kannst du dich mit jedem Code einmal anmelden. Sie werden nicht noch einmal angezeigt.',
     'Save your recovery key': 'Wiederherstellungsschlüssel speichern',
     'Saved.': 'Gespeichert.',
     'Saving will log you out of other browsers.':
         'Beim Speichern werden andere Browser abgemeldet.',
     'Scan QR code': 'QR-Code scannen',
+    'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
+        'Scanne diesen QR-Code mit einer Authentifizierungs-App oder gib den Schlüssel in der App ein. Gib dann den Code ein, den die App anzeigt.',
     'Search': 'Suchen',
     'Search channels': 'Channels suchen',
     'Search channels, people and messages': 'Channels, Personen und Nachrichten suchen',
@@ -756,6 +785,11 @@ export default {
         'Hat festgelegt, was alle Chats behalten: {how}',
     'Set the retention policy for {on}: {how}': 'Hat festgelegt, was {on} aufbewahrt: {how}',
     'Set up': 'Einrichten',
+    'Set up an authenticator app': 'Authentifizierungs-App einrichten',
+    'Set up an authenticator app for their account':
+        'Hat eine Authentifizierungs-App für das eigene Konto eingerichtet',
+    'Set who needs two-factor authentication: {how}':
+        'Hat festgelegt, wer die Zwei-Faktor-Authentifizierung braucht: {how}',
     Settings: 'Einstellungen',
     'Share earlier messages': 'Frühere Nachrichten teilen',
     'Share earlier messages with them': 'Frühere Nachrichten mit ihnen teilen',
@@ -882,6 +916,8 @@ export default {
     'This call is full.': 'Im Anruf sind schon so viele Personen, wie möglich sind.',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'Dieser Chat ist verschlüsselt. Die Meldung enthält den Text dieser Nachricht, aber keine anderen Nachrichten und keine Dateien.',
+    'This code is incorrect or has already been used.':
+        'Dieser Code ist falsch oder wurde bereits verwendet.',
     'This device already has a passkey.': 'Hier gibt es schon einen Passkey.',
     'This device can now read your encrypted chats.':
         'Dieses Gerät kann jetzt deine verschlüsselten Chats lesen.',
@@ -936,6 +972,7 @@ export default {
         'Diese Anfrage wurde zurückgezogen oder in einem anderen Tab oder auf einem anderen Gerät beantwortet.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Die Nachrichten werden als unverschlüsselte Textdatei gespeichert. Anhänge sind nicht enthalten.',
+    'This will log you out of other browsers.': 'Dadurch wirst du in anderen Browsern abgemeldet.',
     Thread: 'Thread',
     Threads: 'Threads',
     '{time}, by {who}': '{time}, von {who}',
@@ -980,6 +1017,9 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'Ende-zu-Ende-Verschlüsselung einschalten? Neue Nachrichten können dann nur die Mitglieder lesen. Sie lässt sich nicht wieder ausschalten. Linkvorschauen, Webhooks, Befehle und Einladungslinks funktionieren in diesem Chat dann nicht mehr.',
     'Turn on notifications': 'Antworten melden lassen, auch wenn Parley geschlossen ist',
+    'Two-factor authentication': 'Zwei-Faktor-Authentifizierung',
+    'Two-factor authentication is on. Logging in with your password also takes a code from your authenticator app.':
+        'Die Zwei-Faktor-Authentifizierung ist aktiviert. Für die Anmeldung mit deinem Passwort brauchst du auch einen Code aus deiner Authentifizierungs-App.',
     'Type a few words, or choose a filter.': 'Gib ein paar Wörter ein oder wähle einen Filter.',
     typing: 'schreibt',
     'typing…': 'schreibt…',
@@ -1006,8 +1046,10 @@ export default {
     'Until I unmute it': 'Bis ich es aufhebe',
     'Until tomorrow morning': 'Bis morgen früh',
     'Updated the cluster’s node addresses': 'Hat dem Cluster gesagt, wo seine Knoten sind',
+    'Use a different authenticator app': 'Andere Authentifizierungs-App verwenden',
     'Use a passkey': 'Passkey verwenden',
     'Use a passkey instead': 'Stattdessen einen Passkey verwenden',
+    'Use a recovery code': 'Wiederherstellungscode verwenden',
     'Use another device': 'Anderes Gerät verwenden',
     'Use my default': 'Wie in meinen Einstellungen',
     'Use Parley here': 'Parley hier verwenden',
@@ -1016,6 +1058,7 @@ export default {
         'Damit meldest du dich auf einem anderen Handy oder Computer an.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Gib diesen Link Werkzeugen, die per Webhook an Slack schreiben. Wer ihn hat, schreibt hier; wird sein Bot aus der Gruppe entfernt, endet er.',
+    'Use your authenticator app': 'Authentifizierungs-App verwenden',
     'Use your recovery key': 'Wiederherstellungsschlüssel verwenden',
     'used in the last 24 hours': 'in den letzten 24 Stunden benutzt',
     'User muted. They cannot send messages.': 'Schreiben ist jetzt nicht möglich.',
@@ -1037,6 +1080,8 @@ export default {
     'Waiting…': 'Warten…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Öffne den Link, der an {to} unterwegs ist. Er gilt einen Tag lang.',
+    'We will email you a link to choose a new password.':
+        'Wir senden dir per E-Mail einen Link, mit dem du ein neues Passwort wählen kannst.',
     'Webhook name': 'Was dort schreibt',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Webhooks und Bots ohne Verschlüsselung können nicht in einem verschlüsselten Chat sein: {names}.',
@@ -1118,6 +1163,10 @@ export default {
     'You have been invited. What is your name?': 'Du bist eingeladen. Wie heißt du?',
     'You have been logged out': 'Du bist hier abgemeldet',
     'You have blocked this person.': 'Du hast diese Person blockiert.',
+    'You have {n} recovery codes left.': {
+        one: 'Du hast noch {n} Wiederherstellungscode.',
+        other: 'Du hast noch {n} Wiederherstellungscodes.',
+    },
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'Du hast keinen Wiederherstellungsschlüssel gespeichert. Deshalb brauchst du ein Gerät, das deine verschlüsselten Chats bereits lesen kann.',
     'You have read-only access to this chat.': 'Du kannst hier nur lesen.',
@@ -1149,7 +1198,12 @@ export default {
         'Du hast inzwischen ein Passwort. Schließe dies und öffne es noch einmal.',
     'Your account has been deactivated. Contact your administrator.':
         'Dein Konto ist deaktiviert. Frag, wer diesen Server betreibt.',
+    'Your authenticator app and recovery codes will stop working.':
+        'Deine Authentifizierungs-App und deine Wiederherstellungscodes funktionieren danach nicht mehr.',
+    'Your authenticator app has been removed.': 'Deine Authentifizierungs-App wurde entfernt.',
     'Your current password is incorrect.': 'Das alte Passwort stimmt nicht.',
+    'Your current recovery codes will stop working.':
+        'Deine bisherigen Wiederherstellungscodes werden ungültig.',
     'Your current recovery key will stop working, and you will get a new one.':
         'Dein bisheriger Wiederherstellungsschlüssel wird ungültig, und du erhältst einen neuen.',
     'Your email address is confirmed.': 'Deine Mailadresse ist bestätigt.',
@@ -1167,6 +1221,10 @@ export default {
         'Dein alter Wiederherstellungsschlüssel wird ungültig.',
     'Your organization has turned off encrypted chats.':
         'Deine Organisation hat verschlüsselte Chats ausgeschaltet.',
+    'Your organization requires an authenticator app or a passkey.':
+        'Deine Organisation verlangt eine Authentifizierungs-App oder einen Passkey.',
+    'Your organization requires you to log in with your passkey. If you have lost it, ask an administrator to reset your two-factor authentication.':
+        'Deine Organisation verlangt, dass du dich mit deinem Passkey anmeldest. Wenn du ihn verloren hast, bitte einen Administrator, deine Zwei-Faktor-Authentifizierung zurückzusetzen.',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         'Administratoren der Organisation können diese Nachricht dann lesen. Andere erfahren es nicht.',
     'Your password': 'Dein Passwort',

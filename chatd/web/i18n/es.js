@@ -2,6 +2,7 @@
 
 /** @type {import('./i18n.js').Catalogue} */
 export default {
+    '6-digit code': 'Código de 6 dígitos',
     '/{name} is not a command in this chat.': 'Aquí no hay ningún comando /{name}.',
     '[no text]': '[sin texto]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
@@ -34,6 +35,7 @@ export default {
     'Allow mentions such as @channel': 'Permitir menciones como @channel',
     'Allow posting': 'Permitir escribir',
     'Allowed users to see everyone': 'Permitió que todos se vean',
+    'Also reset two-factor authentication': 'Restablecer también la autenticación de dos factores',
     'An administrator has muted you.': 'Un administrador te ha silenciado.',
     'An edit of this message cannot be decrypted':
         'No se puede descifrar una edición de este mensaje',
@@ -65,6 +67,8 @@ export default {
     'Archived': 'Archivado',
     'as administrators': 'como administradores',
     'as guests': 'como invitados',
+    'Ask an administrator for a link to reset your password.':
+        'Pide a un administrador un enlace para restablecer tu contraseña.',
     'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
         'Pide a {name} que abra Parley y acepte tu solicitud. Hazlo en persona o en una llamada en la que puedas reconocer su voz.',
     'Attach files': 'Adjuntar archivos',
@@ -121,6 +125,8 @@ export default {
     Chats: 'Chats',
     'Check that both devices show the same emoji in the same order.':
         'Comprueba que ambos dispositivos muestran los mismos emojis en el mismo orden.',
+    'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
+        'Elige una contraseña nueva. Se cerrará la sesión en los demás navegadores y se quitarán tus claves de acceso y tu aplicación de autenticación.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Elige una contraseña nueva. Se cerrará la sesión en los demás navegadores y las claves de acceso de esta cuenta dejarán de valer.',
     'Choose a username and password for your next login.':
@@ -158,6 +164,7 @@ export default {
     Copy: 'Copiar',
     'Copy code': 'Copiar el código',
     'Copy it manually': 'Cópialo a mano',
+    'Copy key': 'Copiar clave',
     'Copy link': 'Copiar el enlace',
     'Copy text': 'Copiar el texto',
     'Could not access your camera.': 'El navegador no da acceso a la cámara en esta página.',
@@ -173,10 +180,14 @@ export default {
     'Create bot': 'Crear un bot',
     'Create channel': 'Crear canal',
     'Create link': 'Crear enlace',
+    'Create new recovery codes': 'Crear nuevos códigos de recuperación',
     'Created a backup': 'Hizo una copia de seguridad',
+    'Created a link that resets the password and two-factor authentication of {on}':
+        'Creó un enlace que restablece la contraseña y la autenticación de dos factores de {on}',
     'Created a password reset link for {on}':
         'Creó un enlace para que {on} elija una contraseña nueva',
     'Created an account for {on}': 'Creó una cuenta para {on}',
+    'Created new recovery codes': 'Creó nuevos códigos de recuperación',
     'Created the bot {how}': 'Creó el bot {how}',
     'Current password': 'Contraseña anterior',
     Dark: 'Oscuro',
@@ -251,6 +262,10 @@ export default {
     'End-to-end encryption': 'Cifrado de extremo a extremo',
     'Enter a channel name.': 'Escribe un nombre para el canal.',
     'Enter at most {n} characters.': 'Es demasiado largo: como máximo {n} caracteres.',
+    'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
+        'Introduce uno de los códigos de recuperación que guardaste. Si no tienes ninguno, pide a un administrador que restablezca tu autenticación de dos factores.',
+    'Enter the code from your authenticator app.':
+        'Introduce el código de tu aplicación de autenticación.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
         'Escribe la clave de recuperación que guardaste al configurar los chats cifrados.',
     'Enter your email address, or a username that does not mix alphabets.':
@@ -305,6 +320,8 @@ export default {
     'Home': 'Inicio',
     'I already have an account': 'Ya tengo una cuenta',
     'I cannot use any of these': 'No puedo usar ninguna de estas opciones',
+    'I have a link': 'Tengo un enlace',
+    'I have saved my codes': 'He guardado mis códigos',
     'I no longer have it': 'Ya no tengo acceso',
     'Identity changed': 'La identidad ha cambiado',
     'identity changed': 'identidad cambiada',
@@ -607,11 +624,11 @@ export default {
         'Solo los administradores del grupo pueden activar el cifrado.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'Solo los miembros pueden leer los mensajes y archivos y oír las llamadas. El cifrado no se puede desactivar.',
+    'Open in authenticator app': 'Abrir en la aplicación de autenticación',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Abre Parley en un dispositivo en el que puedas leer los chats cifrados y acepta allí la solicitud.',
     'operator {who}': 'operador {who}',
-    'Or open the link you were given, or paste it here.':
-        'O abre el enlace que te dieron, o pégalo aquí.',
+    'or': 'o',
     'Others can find you by your name or your user ID: {id}':
         'Los demás te encuentran por tu nombre o por tu ID: {id}',
     'outcome unknown': 'no se sabe cómo terminó',
@@ -626,6 +643,8 @@ export default {
     'Passkey {n}': 'Clave de acceso {n}',
     Passkeys: 'Claves de acceso',
     Password: 'Contraseña',
+    'Paste the invitation or login link that you were given.':
+        'Pega el enlace de invitación o de inicio de sesión que recibiste.',
     Pause: 'Pausar',
     Paused: 'En pausa',
     People: 'Gente',
@@ -653,6 +672,8 @@ export default {
     'Private channel': 'Canal privado',
     Profile: 'Perfil',
     'Profile photo URL': 'Dirección de una imagen',
+    'Protect your account with a code from an authenticator app, in addition to your password.':
+        'Protege tu cuenta con un código de una aplicación de autenticación, además de tu contraseña.',
     'Public': 'Público',
     'Public channel': 'Canal público',
     'QR code': 'Código QR',
@@ -669,10 +690,13 @@ export default {
     'Read receipts': 'Quién lo ha leído',
     'read-only': 'solo lee',
     'Recently used': 'Usados hace poco',
+    'Recovery code': 'Código de recuperación',
+    'Recovery codes': 'Códigos de recuperación',
     'Recovery key': 'Clave de recuperación',
     Reload: 'Volver a cargar',
     Remove: 'Eliminar',
     'Remove admin role': 'Quitar como administrador',
+    'Remove authenticator app': 'Quitar la aplicación de autenticación',
     'Remove filter: {filter}': 'Quitar el filtro: {filter}',
     'Remove from section': 'Quitar de la sección',
     'Remove {name}': 'Eliminar {name}',
@@ -685,6 +709,7 @@ export default {
         '¿Eliminar a {who}? Su token deja de valer y sale de sus grupos.',
     'Removed {on}': 'Se eliminó {on}',
     'Removed {on} from the cluster': 'Quitó {on} del clúster',
+    'Removed their authenticator app': 'Quitó su aplicación de autenticación',
     Rename: 'Cambiar nombre',
     'Replace': 'Reemplazar',
     'Replace keys': 'Reemplazar claves',
@@ -716,11 +741,15 @@ export default {
     'Save a recovery key, or you could lose your encrypted messages':
         'Guarda una clave de recuperación o podrías perder tus mensajes cifrados',
     'Save and log in': 'Guardar e iniciar sesión',
+    'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
+        'Guarda estos códigos de recuperación en un lugar seguro. Si pierdes tu aplicación de autenticación, cada código te permite iniciar sesión una vez. No se volverán a mostrar.',
     'Save your recovery key': 'Guarda tu clave de recuperación',
     'Saved.': 'Guardado.',
     'Saving will log you out of other browsers.':
         'Al guardar se cierra la sesión en los demás navegadores.',
     'Scan QR code': 'Escanear código QR',
+    'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
+        'Escanea este código QR con una aplicación de autenticación o escribe la clave en la aplicación. Después, introduce el código que muestre.',
     'Search': 'Buscar',
     'Search channels': 'Buscar canales',
     'Search channels, people and messages': 'Buscar canales, personas y mensajes',
@@ -758,6 +787,11 @@ export default {
     'Set the retention policy for all chats: {how}': 'Fijó lo que conservan todos los chats: {how}',
     'Set the retention policy for {on}: {how}': 'Cambió lo que conserva {on}: {how}',
     'Set up': 'Configurar',
+    'Set up an authenticator app': 'Configurar una aplicación de autenticación',
+    'Set up an authenticator app for their account':
+        'Configuró una aplicación de autenticación para su cuenta',
+    'Set who needs two-factor authentication: {how}':
+        'Definió quién necesita la autenticación de dos factores: {how}',
     Settings: 'Ajustes',
     'Share earlier messages': 'Compartir mensajes anteriores',
     'Share earlier messages with them': 'Compartir los mensajes anteriores',
@@ -883,6 +917,8 @@ export default {
     'This call is full.': 'La llamada ya tiene el máximo de participantes.',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'Este chat está cifrado. La denuncia incluye el texto de este mensaje, pero no otros mensajes ni archivos.',
+    'This code is incorrect or has already been used.':
+        'Este código es incorrecto o ya se ha usado.',
     'This device already has a passkey.': 'Ya hay una clave de acceso aquí.',
     'This device can now read your encrypted chats.':
         'Este dispositivo ya puede leer tus chats cifrados.',
@@ -934,6 +970,7 @@ export default {
         'Esta solicitud se retiró, o se respondió en otra pestaña o en otro dispositivo.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Los mensajes se guardan en un archivo de texto sin cifrar. No se incluyen los adjuntos.',
+    'This will log you out of other browsers.': 'Se cerrará la sesión en los demás navegadores.',
     Thread: 'Hilo',
     Threads: 'Hilos',
     '{time}, by {who}': '{time}, de {who}',
@@ -978,6 +1015,9 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         '¿Activar el cifrado de extremo a extremo? Solo los miembros podrán leer los mensajes nuevos. No se puede desactivar. Las vistas previas de enlaces, los webhooks, los comandos y los enlaces de invitación dejarán de funcionar en este chat.',
     'Turn on notifications': 'Recibir avisos de respuestas, también con Parley cerrado',
+    'Two-factor authentication': 'Autenticación de dos factores',
+    'Two-factor authentication is on. Logging in with your password also takes a code from your authenticator app.':
+        'La autenticación de dos factores está activada. Para iniciar sesión con tu contraseña también necesitas un código de tu aplicación de autenticación.',
     'Type a few words, or choose a filter.': 'Escribe unas palabras o elige un filtro.',
     typing: 'escribiendo',
     'typing…': 'escribiendo…',
@@ -1003,8 +1043,10 @@ export default {
     'Until I unmute it': 'Hasta que lo active de nuevo',
     'Until tomorrow morning': 'Hasta mañana por la mañana',
     'Updated the cluster’s node addresses': 'Indicó al clúster dónde están sus nodos',
+    'Use a different authenticator app': 'Usar otra aplicación de autenticación',
     'Use a passkey': 'Usar una clave de acceso',
     'Use a passkey instead': 'Usar una clave de acceso en su lugar',
+    'Use a recovery code': 'Usar un código de recuperación',
     'Use another device': 'Usar otro dispositivo',
     'Use my default': 'Como en mis ajustes',
     'Use Parley here': 'Usar Parley aquí',
@@ -1013,6 +1055,7 @@ export default {
         'Con estos datos inicias sesión en otro teléfono u ordenador.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Da este enlace a las herramientas que escriben en Slack mediante un webhook. Quien lo tenga escribe aquí; al quitar su bot del grupo, deja de funcionar.',
+    'Use your authenticator app': 'Usar la aplicación de autenticación',
     'Use your recovery key': 'Usar la clave de recuperación',
     'used in the last 24 hours': 'usado en las últimas 24 horas',
     'User muted. They cannot send messages.': 'Ahora no puede escribir.',
@@ -1034,6 +1077,8 @@ export default {
     'Waiting…': 'Esperando…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Abre el enlace que va de camino a {to}. Sirve durante un día.',
+    'We will email you a link to choose a new password.':
+        'Te enviaremos por correo un enlace para elegir una contraseña nueva.',
     'Webhook name': 'Qué escribe ahí',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Los webhooks y los bots sin cifrado no pueden estar en un chat cifrado: {names}.',
@@ -1115,6 +1160,11 @@ export default {
     'You have been invited. What is your name?': 'Te han invitado. ¿Cómo te llamas?',
     'You have been logged out': 'Tu sesión está cerrada aquí',
     'You have blocked this person.': 'Has bloqueado a esta persona.',
+    'You have {n} recovery codes left.': {
+        one: 'Te queda {n} código de recuperación.',
+        many: 'Te quedan {n} códigos de recuperación.',
+        other: 'Te quedan {n} códigos de recuperación.',
+    },
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'No has guardado una clave de recuperación, así que necesitas un dispositivo que ya pueda leer tus chats cifrados.',
     'You have read-only access to this chat.': 'Aquí solo puedes leer.',
@@ -1145,7 +1195,12 @@ export default {
         'Ya tienes una contraseña. Cierra esto y ábrelo de nuevo.',
     'Your account has been deactivated. Contact your administrator.':
         'Tu cuenta está desactivada. Pregunta a quien administra este servidor.',
+    'Your authenticator app and recovery codes will stop working.':
+        'Tu aplicación de autenticación y tus códigos de recuperación dejarán de funcionar.',
+    'Your authenticator app has been removed.': 'Se ha quitado tu aplicación de autenticación.',
     'Your current password is incorrect.': 'La contraseña anterior no es correcta.',
+    'Your current recovery codes will stop working.':
+        'Tus códigos de recuperación actuales dejarán de funcionar.',
     'Your current recovery key will stop working, and you will get a new one.':
         'Tu clave de recuperación actual dejará de funcionar y recibirás una nueva.',
     'Your email address is confirmed.': 'Tu dirección de correo está confirmada.',
@@ -1163,6 +1218,10 @@ export default {
         'Tu clave de recuperación anterior dejará de funcionar.',
     'Your organization has turned off encrypted chats.':
         'Tu organización ha desactivado los chats cifrados.',
+    'Your organization requires an authenticator app or a passkey.':
+        'Tu organización exige una aplicación de autenticación o una clave de acceso.',
+    'Your organization requires you to log in with your passkey. If you have lost it, ask an administrator to reset your two-factor authentication.':
+        'Tu organización exige que inicies sesión con tu clave de acceso. Si la has perdido, pide a un administrador que restablezca tu autenticación de dos factores.',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         'Los administradores de la organización podrán leer este mensaje. No se avisará a nadie más.',
     'Your password': 'Tu contraseña',

@@ -2,6 +2,7 @@
 
 /** @type {import('./i18n.js').Catalogue} */
 export default {
+    '6-digit code': 'Code à 6 chiffres',
     '/{name} is not a command in this chat.': 'Il n’y a pas de commande /{name} ici.',
     '[no text]': '[pas de texte]',
     '\u201c{name}\u201d is not a user ID.': '«\u00a0{name}\u00a0» n’est pas un identifiant.',
@@ -35,6 +36,8 @@ export default {
     'Allow mentions such as @channel': 'Autoriser les mentions comme @channel',
     'Allow posting': 'Autoriser à écrire',
     'Allowed users to see everyone': 'A permis à tous de se voir',
+    'Also reset two-factor authentication':
+        'Réinitialiser aussi l’authentification à deux facteurs',
     'An administrator has muted you.': 'Un administrateur vous a réduit au silence.',
     'An edit of this message cannot be decrypted':
         'Une modification de ce message ne peut pas être déchiffrée',
@@ -66,6 +69,8 @@ export default {
     'Archived': 'Archivé',
     'as administrators': 'comme administrateurs',
     'as guests': 'en tant qu’invités',
+    'Ask an administrator for a link to reset your password.':
+        'Demandez à un administrateur un lien pour réinitialiser votre mot de passe.',
     'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
         'Demandez à {name} d’ouvrir Parley et d’accepter votre demande. Vous devez être ensemble, ou dans un appel où vous vous reconnaissez.',
     'Attach files': 'Joindre des fichiers',
@@ -123,6 +128,8 @@ export default {
     Chats: 'Discussions',
     'Check that both devices show the same emoji in the same order.':
         'Vérifiez que les deux appareils affichent les mêmes émojis dans le même ordre.',
+    'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
+        'Choisissez un nouveau mot de passe. Les autres navigateurs seront déconnectés, et vos clés d’accès et votre application d’authentification seront supprimées.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Choisissez un nouveau mot de passe. Les autres navigateurs sont déconnectés et les clés d’accès de ce compte ne sont plus valables.',
     'Choose a username and password for your next login.':
@@ -160,6 +167,7 @@ export default {
     Copy: 'Copier',
     'Copy code': 'Copier le code',
     'Copy it manually': 'Copiez-le à la main',
+    'Copy key': 'Copier la clé',
     'Copy link': 'Copier le lien',
     'Copy text': 'Copier le texte',
     'Could not access your camera.': 'Le navigateur ne donne pas de caméra à cette page.',
@@ -175,10 +183,14 @@ export default {
     'Create bot': 'Créer un bot',
     'Create channel': 'Créer le canal',
     'Create link': 'Créer un lien',
+    'Create new recovery codes': 'Créer de nouveaux codes de récupération',
     'Created a backup': 'A fait une sauvegarde',
+    'Created a link that resets the password and two-factor authentication of {on}':
+        'A créé un lien qui réinitialise le mot de passe et l’authentification à deux facteurs de {on}',
     'Created a password reset link for {on}':
         'A créé un lien pour que {on} choisisse un nouveau mot de passe',
     'Created an account for {on}': 'A créé un compte pour {on}',
+    'Created new recovery codes': 'A créé de nouveaux codes de récupération',
     'Created the bot {how}': 'A créé le bot {how}',
     'Current password': 'Ancien mot de passe',
     Dark: 'Sombre',
@@ -254,6 +266,10 @@ export default {
     'End-to-end encryption': 'Chiffrement de bout en bout',
     'Enter a channel name.': 'Saisissez un nom de canal.',
     'Enter at most {n} characters.': 'C’est trop long : {n} caractères au maximum.',
+    'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
+        'Saisissez l’un des codes de récupération que vous avez enregistrés. Si vous n’en avez pas, demandez à un administrateur de réinitialiser votre authentification à deux facteurs.',
+    'Enter the code from your authenticator app.':
+        'Saisissez le code de votre application d’authentification.',
     'Enter the recovery key that you saved when you set up encrypted chats.':
         'Saisissez la clé de récupération enregistrée lors de la configuration des discussions chiffrées.',
     'Enter your email address, or a username that does not mix alphabets.':
@@ -308,6 +324,8 @@ export default {
     'Home': 'Accueil',
     'I already have an account': 'J’ai un compte',
     'I cannot use any of these': 'Je ne peux utiliser aucune de ces options',
+    'I have a link': 'J’ai un lien',
+    'I have saved my codes': 'J’ai enregistré mes codes',
     'I no longer have it': 'Je n’y ai plus accès',
     'Identity changed': 'L’identité a changé',
     'identity changed': 'identité modifiée',
@@ -618,11 +636,11 @@ export default {
         'Seuls les administrateurs du groupe peuvent activer le chiffrement.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'Seuls les membres peuvent lire les messages et les fichiers et entendre les appels. Le chiffrement ne peut pas être désactivé.',
+    'Open in authenticator app': 'Ouvrir dans l’application d’authentification',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Ouvrez Parley sur un appareil où vous pouvez lire les discussions chiffrées, et acceptez-y la demande.',
     'operator {who}': 'opérateur {who}',
-    'Or open the link you were given, or paste it here.':
-        'Ou ouvrez le lien que vous avez reçu, ou collez-le ici.',
+    'or': 'ou',
     'Others can find you by your name or your user ID: {id}':
         'Les autres vous trouvent par votre nom ou votre identifiant\u00a0: {id}',
     'outcome unknown': 'issue inconnue',
@@ -637,6 +655,8 @@ export default {
     'Passkey {n}': 'Clé d’accès {n}',
     Passkeys: 'Clés d’accès',
     Password: 'Mot de passe',
+    'Paste the invitation or login link that you were given.':
+        'Collez le lien d’invitation ou de connexion que vous avez reçu.',
     Pause: 'Pause',
     Paused: 'En pause',
     People: 'Personnes',
@@ -664,6 +684,8 @@ export default {
     'Private channel': 'Canal privé',
     Profile: 'Profil',
     'Profile photo URL': 'Adresse d’une image',
+    'Protect your account with a code from an authenticator app, in addition to your password.':
+        'Protégez votre compte avec le code d’une application d’authentification, en plus de votre mot de passe.',
     'Public': 'Public',
     'Public channel': 'Canal public',
     'QR code': 'Code QR',
@@ -680,10 +702,13 @@ export default {
     'Read receipts': 'Qui l’a lu',
     'read-only': 'lecture seule',
     'Recently used': 'Utilisés récemment',
+    'Recovery code': 'Code de récupération',
+    'Recovery codes': 'Codes de récupération',
     'Recovery key': 'Clé de récupération',
     Reload: 'Recharger',
     Remove: 'Retirer',
     'Remove admin role': 'Retirer des admins',
+    'Remove authenticator app': 'Supprimer l’application d’authentification',
     'Remove filter: {filter}': 'Retirer le filtre : {filter}',
     'Remove from section': 'Retirer de la section',
     'Remove {name}': 'Supprimer {name}',
@@ -696,6 +721,7 @@ export default {
         'Supprimer {who} ? Son jeton prend fin et il quitte ses groupes.',
     'Removed {on}': 'Suppression de {on}',
     'Removed {on} from the cluster': 'A retiré {on} du cluster',
+    'Removed their authenticator app': 'A supprimé son application d’authentification',
     Rename: 'Renommer',
     'Replace': 'Remplacer',
     'Replace keys': 'Remplacer les clés',
@@ -727,11 +753,15 @@ export default {
     'Save a recovery key, or you could lose your encrypted messages':
         'Enregistrez une clé de récupération pour ne pas perdre vos messages chiffrés',
     'Save and log in': 'Enregistrer et se connecter',
+    'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
+        'Conservez ces codes de récupération en lieu sûr. Si vous perdez votre application d’authentification, chaque code permet de vous connecter une fois. Ils ne seront plus affichés.',
     'Save your recovery key': 'Enregistrez votre clé de récupération',
     'Saved.': 'Enregistré.',
     'Saving will log you out of other browsers.':
         'Les autres navigateurs sont déconnectés à l’enregistrement.',
     'Scan QR code': 'Scanner le code QR',
+    'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
+        'Scannez ce code QR avec une application d’authentification, ou saisissez-y la clé. Saisissez ensuite le code qu’elle affiche.',
     'Search': 'Rechercher',
     'Search channels': 'Rechercher des canaux',
     'Search channels, people and messages': 'Rechercher des canaux, des personnes et des messages',
@@ -769,6 +799,11 @@ export default {
         'A défini ce que gardent toutes les discussions : {how}',
     'Set the retention policy for {on}: {how}': 'A défini ce que {on} conserve : {how}',
     'Set up': 'Configurer',
+    'Set up an authenticator app': 'Configurer une application d’authentification',
+    'Set up an authenticator app for their account':
+        'A configuré une application d’authentification pour son compte',
+    'Set who needs two-factor authentication: {how}':
+        'A défini qui doit utiliser l’authentification à deux facteurs : {how}',
     Settings: 'Réglages',
     'Share earlier messages': 'Partager les messages précédents',
     'Share earlier messages with them': 'Leur partager les messages précédents',
@@ -895,6 +930,8 @@ export default {
     'This call is full.': 'L’appel compte déjà le nombre maximal de participants.',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'Cette discussion est chiffrée. Le signalement contient le texte de ce message, mais aucun autre message ni aucun fichier.',
+    'This code is incorrect or has already been used.':
+        'Ce code est incorrect ou a déjà été utilisé.',
     'This device already has a passkey.': 'Il y a déjà une clé d’accès ici.',
     'This device can now read your encrypted chats.':
         'Cet appareil peut désormais lire vos discussions chiffrées.',
@@ -948,6 +985,7 @@ export default {
         'Cette demande a été retirée, ou traitée dans un autre onglet ou sur un autre appareil.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Les messages sont enregistrés dans un fichier texte non chiffré. Les pièces jointes ne sont pas incluses.',
+    'This will log you out of other browsers.': 'Les autres navigateurs seront déconnectés.',
     Thread: 'Fil',
     Threads: 'Fils',
     '{time}, by {who}': '{time}, par {who}',
@@ -992,6 +1030,9 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'Activer le chiffrement de bout en bout ? Seuls les membres pourront lire les nouveaux messages. Il ne pourra pas être désactivé. Les aperçus de liens, les webhooks, les commandes et les liens d’invitation ne fonctionneront plus dans cette discussion.',
     'Turn on notifications': 'Être averti des réponses, même quand Parley est fermé',
+    'Two-factor authentication': 'Authentification à deux facteurs',
+    'Two-factor authentication is on. Logging in with your password also takes a code from your authenticator app.':
+        'L’authentification à deux facteurs est activée. Pour vous connecter avec votre mot de passe, il faut aussi un code de votre application d’authentification.',
     'Type a few words, or choose a filter.': 'Saisissez quelques mots ou choisissez un filtre.',
     typing: 'écrit',
     'typing…': 'écrit…',
@@ -1017,8 +1058,10 @@ export default {
     'Until I unmute it': 'Jusqu’à ce que je réactive le son',
     'Until tomorrow morning': 'Jusqu’à demain matin',
     'Updated the cluster\u2019s node addresses': 'A indiqué au cluster où sont ses nœuds',
+    'Use a different authenticator app': 'Utiliser une autre application d’authentification',
     'Use a passkey': 'Utiliser une clé d’accès',
     'Use a passkey instead': 'Utiliser plutôt une clé d’accès',
+    'Use a recovery code': 'Utiliser un code de récupération',
     'Use another device': 'Utiliser un autre appareil',
     'Use my default': 'Comme dans mes réglages',
     'Use Parley here': 'Utiliser Parley ici',
@@ -1027,6 +1070,7 @@ export default {
         'Avec ceci, vous vous connectez sur un autre téléphone ou ordinateur.',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Donnez ce lien aux outils qui écrivent sur Slack par un webhook. Quiconque l’a peut écrire ici ; retirer son bot du groupe y met fin.',
+    'Use your authenticator app': 'Utiliser l’application d’authentification',
     'Use your recovery key': 'Utiliser la clé de récupération',
     'used in the last 24 hours': 'utilisé ces dernières 24 heures',
     'User muted. They cannot send messages.': 'Cette personne ne peut plus écrire.',
@@ -1048,6 +1092,8 @@ export default {
     'Waiting…': 'En attente…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Ouvrez le lien envoyé à {to}. Il est valable un jour.',
+    'We will email you a link to choose a new password.':
+        'Nous vous enverrons par e-mail un lien pour choisir un nouveau mot de passe.',
     'Webhook name': 'Ce qui y écrit',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Les webhooks et les bots sans chiffrement ne peuvent pas faire partie d’une discussion chiffrée : {names}.',
@@ -1129,6 +1175,11 @@ export default {
         'Vous êtes invité. Comment vous appelez-vous\u202f?',
     'You have been logged out': 'Vous êtes déconnecté ici',
     'You have blocked this person.': 'Vous avez bloqué cette personne.',
+    'You have {n} recovery codes left.': {
+        one: 'Il vous reste {n} code de récupération.',
+        many: 'Il vous reste {n} codes de récupération.',
+        other: 'Il vous reste {n} codes de récupération.',
+    },
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'Vous n’avez pas enregistré de clé de récupération. Il vous faut donc un appareil qui peut déjà lire vos discussions chiffrées.',
     'You have read-only access to this chat.': 'Vous pouvez seulement lire ici.',
@@ -1160,7 +1211,13 @@ export default {
         'Vous avez maintenant un mot de passe. Fermez ceci et ouvrez-le à nouveau.',
     'Your account has been deactivated. Contact your administrator.':
         'Votre compte est désactivé. Demandez à la personne qui gère ce serveur.',
+    'Your authenticator app and recovery codes will stop working.':
+        'Votre application d’authentification et vos codes de récupération ne fonctionneront plus.',
+    'Your authenticator app has been removed.':
+        'Votre application d’authentification a été supprimée.',
     'Your current password is incorrect.': 'L’ancien mot de passe n’est pas correct.',
+    'Your current recovery codes will stop working.':
+        'Vos codes de récupération actuels ne fonctionneront plus.',
     'Your current recovery key will stop working, and you will get a new one.':
         'Votre clé de récupération actuelle ne fonctionnera plus, et vous en recevrez une nouvelle.',
     'Your email address is confirmed.': 'Votre adresse e-mail est confirmée.',
@@ -1178,6 +1235,10 @@ export default {
         'Votre ancienne clé de récupération ne fonctionnera plus.',
     'Your organization has turned off encrypted chats.':
         'Votre organisation a désactivé les discussions chiffrées.',
+    'Your organization requires an authenticator app or a passkey.':
+        'Votre organisation exige une application d’authentification ou une clé d’accès.',
+    'Your organization requires you to log in with your passkey. If you have lost it, ask an administrator to reset your two-factor authentication.':
+        'Votre organisation exige que vous vous connectiez avec votre clé d’accès. Si vous l’avez perdue, demandez à un administrateur de réinitialiser votre authentification à deux facteurs.',
     'Your organization\u2019s administrators will be able to read this message. No one else will be notified.':
         'Les administrateurs de l’organisation pourront lire ce message. Les autres n’en sont pas informés.',
     'Your password': 'Votre mot de passe',

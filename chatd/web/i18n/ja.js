@@ -2,6 +2,7 @@
 
 /** @type {import('./i18n.js').Catalogue} */
 export default {
+    '6-digit code': '6桁のコード',
     '/{name} is not a command in this chat.': 'ここに /{name} というコマンドはありません。',
     '[no text]': '[テキストなし]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
@@ -34,6 +35,7 @@ export default {
     'Allow mentions such as @channel': '@channel などのメンションを許可',
     'Allow posting': '書き込みを許可',
     'Allowed users to see everyone': '全員がお互いを見られるようにしました',
+    'Also reset two-factor authentication': '2要素認証もリセットする',
     'An administrator has muted you.': '管理者により書き込みが停止されています。',
     'An edit of this message cannot be decrypted': 'このメッセージの編集内容を復号できません',
     'An encrypted group can have at most {most} members.':
@@ -64,6 +66,8 @@ export default {
     'Archived': 'アーカイブ済み',
     'as administrators': '管理者として',
     'as guests': 'ゲストとして',
+    'Ask an administrator for a link to reset your password.':
+        'パスワードをリセットするリンクを管理者に依頼してください。',
     'Ask {name} to open Parley and accept your request. You need to be together, or on a call where you recognize each other.':
         '{name}さんにParleyを開いてリクエストを承認してもらってください。対面か、相手が本人だとわかる通話中に行ってください。',
     'Attach files': 'ファイルを添付',
@@ -119,6 +123,8 @@ export default {
     Chats: 'トーク',
     'Check that both devices show the same emoji in the same order.':
         '両方の端末に同じ絵文字が同じ順序で表示されていることを確認してください。',
+    'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
+        '新しいパスワードを設定してください。ほかのブラウザからはログアウトされ、パスキーと認証アプリは削除されます。',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         '新しいパスワードを決めてください。ほかのブラウザはログアウトされ、このアカウントのパスキーは無効になります。',
     'Choose a username and password for your next login.': '次回のログイン方法を決めてください。',
@@ -154,6 +160,7 @@ export default {
     Copy: 'コピー',
     'Copy code': 'コードをコピー',
     'Copy it manually': '手動でコピーしてください',
+    'Copy key': 'キーをコピー',
     'Copy link': 'リンクをコピー',
     'Copy text': 'テキストをコピー',
     'Could not access your camera.': 'このページではカメラを使えません。',
@@ -169,10 +176,14 @@ export default {
     'Create bot': 'ボットを作成',
     'Create channel': 'チャンネルを作成',
     'Create link': 'リンクを作成',
+    'Create new recovery codes': '新しいリカバリーコードを作成',
     'Created a backup': 'バックアップを作成しました',
+    'Created a link that resets the password and two-factor authentication of {on}':
+        '{on}のパスワードと2要素認証をリセットするリンクを作成しました',
     'Created a password reset link for {on}':
         '{on} が新しいパスワードを設定するリンクを作成しました',
     'Created an account for {on}': '{on} のアカウントを作成しました',
+    'Created new recovery codes': '新しいリカバリーコードを作成しました',
     'Created the bot {how}': 'ボット{how}を作成しました',
     'Current password': '古いパスワード',
     Dark: 'ダーク',
@@ -247,6 +258,9 @@ export default {
     'End-to-end encryption': 'エンドツーエンド暗号化',
     'Enter a channel name.': 'チャンネル名を入力してください。',
     'Enter at most {n} characters.': '長すぎます。{n} 文字までです。',
+    'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
+        '保存したリカバリーコードを1つ入力してください。ない場合は、管理者に2要素認証のリセットを依頼してください。',
+    'Enter the code from your authenticator app.': '認証アプリのコードを入力してください。',
     'Enter the recovery key that you saved when you set up encrypted chats.':
         '暗号化チャットの設定時に保存した復元キーを入力してください。',
     'Enter your email address, or a username that does not mix alphabets.':
@@ -300,6 +314,8 @@ export default {
     'Home': 'ホーム',
     'I already have an account': 'アカウントを持っています',
     'I cannot use any of these': 'どの方法も使えません',
+    'I have a link': 'リンクを持っています',
+    'I have saved my codes': 'コードを保存しました',
     'I no longer have it': 'もう手元にありません',
     'Identity changed': 'IDが変更されました',
     'identity changed': 'IDが変更済み',
@@ -587,11 +603,11 @@ export default {
         '暗号化をオンにできるのはグループの管理者だけです。',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'メッセージ、ファイル、通話の内容はメンバーだけが確認できます。暗号化はオフにできません。',
+    'Open in authenticator app': '認証アプリで開く',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         '暗号化チャットを読める端末でParleyを開き、リクエストを承認してください。',
     'operator {who}': '運用者 {who}',
-    'Or open the link you were given, or paste it here.':
-        'または、受け取ったリンクを開くか、ここに貼り付けてください。',
+    'or': 'または',
     'Others can find you by your name or your user ID: {id}':
         'ほかの人は、名前またはIDであなたを見つけられます: {id}',
     'outcome unknown': '結果不明',
@@ -606,6 +622,8 @@ export default {
     'Passkey {n}': 'パスキー {n}',
     Passkeys: 'パスキー',
     Password: 'パスワード',
+    'Paste the invitation or login link that you were given.':
+        '受け取った招待リンクまたはログインリンクを貼り付けてください。',
     Pause: '一時停止',
     Paused: '一時停止中',
     People: 'ユーザー',
@@ -633,6 +651,8 @@ export default {
     'Private channel': 'プライベートチャンネル',
     Profile: 'プロフィール',
     'Profile photo URL': '画像のアドレス',
+    'Protect your account with a code from an authenticator app, in addition to your password.':
+        'パスワードに加えて、認証アプリのコードでアカウントを保護します。',
     'Public': 'パブリック',
     'Public channel': 'パブリックチャンネル',
     'QR code': 'QRコード',
@@ -649,10 +669,13 @@ export default {
     'Read receipts': '既読の人を確認',
     'read-only': '閲覧のみ',
     'Recently used': '最近使ったもの',
+    'Recovery code': 'リカバリーコード',
+    'Recovery codes': 'リカバリーコード',
     'Recovery key': '復元キー',
     Reload: '再読み込み',
     Remove: '削除',
     'Remove admin role': '管理者から外す',
+    'Remove authenticator app': '認証アプリを削除',
     'Remove filter: {filter}': 'フィルターを解除: {filter}',
     'Remove from section': 'セクションから外す',
     'Remove {name}': '{name}を削除',
@@ -665,6 +688,7 @@ export default {
         '{who}を削除しますか？トークンは無効になり、グループからも退出します。',
     'Removed {on}': '{on}を削除しました',
     'Removed {on} from the cluster': '{on} をクラスターから削除しました',
+    'Removed their authenticator app': '自分の認証アプリを削除しました',
     Rename: '変更',
     'Replace': '再発行',
     'Replace keys': '鍵を交換',
@@ -696,11 +720,15 @@ export default {
     'Save a recovery key, or you could lose your encrypted messages':
         '暗号化されたメッセージを失わないよう、復元キーを保存してください',
     'Save and log in': '保存してログイン',
+    'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
+        'これらのリカバリーコードを安全な場所に保管してください。認証アプリを使えなくなったとき、各コードで1回ずつログインできます。再表示はされません。',
     'Save your recovery key': '復元キーを保存',
     'Saved.': '保存しました。',
     'Saving will log you out of other browsers.':
         '保存すると、ほかのブラウザはログアウトされます。',
     'Scan QR code': 'QRコードをスキャン',
+    'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
+        '認証アプリでこのQRコードをスキャンするか、アプリにキーを入力してください。次に、アプリに表示されるコードを入力します。',
     'Search': '検索',
     'Search channels': 'チャンネルを検索',
     'Search channels, people and messages': 'チャンネル、メンバー、メッセージを検索',
@@ -738,6 +766,9 @@ export default {
         'すべてのチャットの保存期間を設定しました: {how}',
     'Set the retention policy for {on}: {how}': '{on} の保存期間を変更しました: {how}',
     'Set up': '設定する',
+    'Set up an authenticator app': '認証アプリを設定',
+    'Set up an authenticator app for their account': '自分のアカウントに認証アプリを設定しました',
+    'Set who needs two-factor authentication: {how}': '2要素認証が必須の対象を設定しました: {how}',
     Settings: '設定',
     'Share earlier messages': '過去のメッセージを共有',
     'Share earlier messages with them': '過去のメッセージも共有する',
@@ -863,6 +894,8 @@ export default {
     'This call is full.': '通話の参加者数が上限に達しています。',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'このチャットは暗号化されています。報告にはこのメッセージのテキストが含まれますが、他のメッセージやファイルは含まれません。',
+    'This code is incorrect or has already been used.':
+        'このコードは正しくないか、すでに使用されています。',
     'This device already has a passkey.': 'この端末にはすでにパスキーがあります。',
     'This device can now read your encrypted chats.':
         'この端末で暗号化チャットを読めるようになりました。',
@@ -913,6 +946,7 @@ export default {
         'このリクエストは取り消されたか、別のタブまたは端末で応答されました。',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'メッセージを暗号化されていないテキストファイルとして保存します。添付ファイルは含まれません。',
+    'This will log you out of other browsers.': 'ほかのブラウザからはログアウトされます。',
     Thread: 'スレッド',
     Threads: 'スレッド',
     '{time}, by {who}': '{time}、{who}さん',
@@ -955,6 +989,9 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'エンドツーエンド暗号化をオンにしますか？新しいメッセージはメンバーだけが読めるようになります。後からオフにはできません。このチャットでは、リンクのプレビュー、Webhook、コマンド、招待リンクが使えなくなります。',
     'Turn on notifications': 'Parleyを閉じていても返信の通知を受け取る',
+    'Two-factor authentication': '2要素認証',
+    'Two-factor authentication is on. Logging in with your password also takes a code from your authenticator app.':
+        '2要素認証は有効です。パスワードでログインするときは、認証アプリのコードも必要です。',
     'Type a few words, or choose a filter.':
         'キーワードを入力するか、フィルターを選択してください。',
     typing: '入力中',
@@ -981,8 +1018,10 @@ export default {
     'Until I unmute it': '解除するまで',
     'Until tomorrow morning': '明日の朝まで',
     'Updated the cluster’s node addresses': 'クラスターにノードの場所を伝えました',
+    'Use a different authenticator app': '別の認証アプリを使う',
     'Use a passkey': 'パスキーを使う',
     'Use a passkey instead': '代わりにパスキーを使う',
+    'Use a recovery code': 'リカバリーコードを使う',
     'Use another device': '別の端末を使う',
     'Use my default': '設定に従う',
     'Use Parley here': 'ここでParleyを使う',
@@ -991,6 +1030,7 @@ export default {
         '別のスマートフォンやコンピューターではこれでログインします。',
     'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Webhook で Slack に書き込むツールにこのリンクを渡してください。リンクを持つ人は誰でもここに書き込めます。ボットをグループから外すと無効になります。',
+    'Use your authenticator app': '認証アプリを使う',
     'Use your recovery key': '復元キーを使う',
     'used in the last 24 hours': '24時間以内に使用',
     'User muted. They cannot send messages.': '書き込みを停止しました。',
@@ -1012,6 +1052,8 @@ export default {
     'Waiting…': '待機中…',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         '{to} に送ったリンクを開いてください。1日間有効です。',
+    'We will email you a link to choose a new password.':
+        '新しいパスワードを設定するためのリンクをメールでお送りします。',
     'Webhook name': '書き込むもの',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Webhookと暗号化に対応していないボットは暗号化チャットに参加できません：{names}',
@@ -1094,6 +1136,7 @@ export default {
     'You have been invited. What is your name?': '招待されています。お名前は?',
     'You have been logged out': 'ログアウトしています',
     'You have blocked this person.': 'この人をブロックしています。',
+    'You have {n} recovery codes left.': { other: 'リカバリーコードは残り{n}個です。' },
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         '復元キーを保存していないため、暗号化チャットをすでに読める端末が必要です。',
     'You have read-only access to this chat.': 'ここでは閲覧のみできます。',
@@ -1124,7 +1167,11 @@ export default {
         'すでにパスワードが設定されています。一度閉じて、開き直してください。',
     'Your account has been deactivated. Contact your administrator.':
         'アカウントが無効になっています。サーバーの管理者に問い合わせてください。',
+    'Your authenticator app and recovery codes will stop working.':
+        '認証アプリとリカバリーコードは使えなくなります。',
+    'Your authenticator app has been removed.': '認証アプリを削除しました。',
     'Your current password is incorrect.': '古いパスワードが正しくありません。',
+    'Your current recovery codes will stop working.': '現在のリカバリーコードは使えなくなります。',
     'Your current recovery key will stop working, and you will get a new one.':
         '現在の復元キーは使えなくなり、新しい復元キーが発行されます。',
     'Your email address is confirmed.': 'メールアドレスを確認しました。',
@@ -1139,6 +1186,10 @@ export default {
     'Your old recovery key will stop working.': '以前の復元キーは使えなくなります。',
     'Your organization has turned off encrypted chats.':
         '組織の設定で暗号化チャットは無効になっています。',
+    'Your organization requires an authenticator app or a passkey.':
+        'この組織では認証アプリまたはパスキーが必須です。',
+    'Your organization requires you to log in with your passkey. If you have lost it, ask an administrator to reset your two-factor authentication.':
+        'この組織ではパスキーでのログインが必須です。紛失した場合は、管理者に2要素認証のリセットを依頼してください。',
     'Your organization’s administrators will be able to read this message. No one else will be notified.':
         '組織の管理者がこのメッセージを読めるようになります。ほかの人には通知されません。',
     'Your password': 'パスワード',

@@ -7,6 +7,7 @@ import { reportsDialog } from '../admin/reports.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { mayAddPasskey, passkeysDialog } from '../auth/passkeys.js';
 import { passwordDialog } from '../auth/password.js';
+import { mayUseSecondFactor, secondFactorSettings } from '../auth/second_factor.js';
 import { companyDialog, mayLink } from '../auth/sso.js';
 import { usesEncryption } from '../encryption/key_status.js';
 import { deviceList, encryptionSettings } from '../encryption/keys.js';
@@ -40,6 +41,7 @@ function partsOf({ client, list, login }) {
         part(t('Devices'), feat.has('me.devices'), (show) => deviceList(client, show)),
         part(t('Encryption'), usesEncryption(client), (show) => encryptionSettings(client, show)),
         part(t('Login and password'), account.chooses, (show) => passwordDialog(client, show)),
+        part(t('Two-factor authentication'), mayUseSecondFactor(client), secondFactorSettings),
         part(t('Passkeys'), mayAddPasskey(client), (show) => passkeysDialog(client, show)),
         part(t('Single sign-on'), login !== null && mayLink(client), (show) =>
             companyDialog(client, show),

@@ -15,6 +15,7 @@ const kinds = () => {
         CROWDED: t('This call is full.'),
         DENIED: t('You do not have permission to do that.'),
         ENCRYPTED: t('This is not available in an encrypted chat.'),
+        FACTOR: t('Your organization requires an authenticator app or a passkey.'),
         GONE: t('This message has been deleted.'),
         INVITE: t('This invitation has expired or has already been used. Ask for a new link.'),
         MUTED: t('An administrator has muted you.'),
@@ -22,6 +23,7 @@ const kinds = () => {
         NOKEYS: t(
             'Not everyone has set up encryption. Ask them to open Parley once, then try again.',
         ),
+        OTP: t('This code is incorrect or has already been used.'),
         RESET: t('This link has expired or has already been used. Ask for a new one.'),
         TAKEN: t('This name is already taken. Choose another one.'),
         BUG: later,

@@ -205,6 +205,7 @@ test('who forgot the password sets a new one by the link of an administrator', a
     await dialog.getByRole('button', { name: 'Copy' }).waitFor();
     const link = await dialog.getByLabel('Link', { exact: true }).inputValue();
     const phone = await pages.newcomer(pages.cluster.url(2), 390);
+    await phone.getByRole('button', { name: 'I have a link' }).click();
     await phone.getByLabel('Link').fill(`Here it is: ${link}.`);
     await phone.getByRole('button', { name: 'Continue' }).click();
     await phone.locator('.cover input[name=login]').fill('bob');

@@ -168,6 +168,7 @@ export const SCENES = [
             await page.getByText('Incorrect username or password').waitFor();
         },
     },
+    { name: 'log-in-link', alike: true, out: true, go: (page) => press(page, 'I have a link') },
     {
         name: 'list-empty',
         out: true,
@@ -328,6 +329,14 @@ export const SCENES = [
         }),
     },
     { name: 'settings-password', alike: true, go: inSettings('Login and password') },
+    {
+        name: 'settings-two-factor',
+        async go(page) {
+            await inSettings('Two-factor authentication')(page);
+            await press(page, 'Set up an authenticator app');
+            await page.getByRole('img', { name: 'QR code' }).waitFor();
+        },
+    },
     { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
     { name: 'settings-invite', go: inSettings('Invite people') },
     { name: 'settings-reports', alike: true, go: inSettings('Reports') },
