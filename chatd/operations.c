@@ -44,6 +44,9 @@
     X(PINS_OPS)          /* messages/ */   \
     X(MINE_OPS)          /* sync/ */       \
     X(INBOX_OPS)         /* sync/ */       \
+    X(ACTIVITY_OPS)      /* sync/ */       \
+    X(SAVED_OPS)         /* sync/ */       \
+    X(PREFS_OPS)         /* notify/ */     \
     X(PUSH_OPS)          /* notify/ */     \
     X(REPORT_OPS)        /* moderation/ */ \
     X(REPORTS_OPS)       /* moderation/ */ \

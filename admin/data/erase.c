@@ -219,6 +219,8 @@ int erase_all(struct erasure *erasure)
     if (err == 0) err = erase_files(erasure);
     if (err == 0)
         err = drop_attributes(task, db_name(task, FOLLOWED_STREAM, erasure->user), NONE_KEPT);
+    if (err == 0)
+        err = drop_attributes(task, db_name(task, SAVED_STREAM, erasure->user), NONE_KEPT);
     if (err == 0) err = erase_records(erasure, own, NULL); /* They name whom the user blocked. */
     if (err == 0) err = release_logins(task, own, erasure->user);
     if (err == 0) err = drop_attributes(task, own, USER_KEPT);

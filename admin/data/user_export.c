@@ -4,6 +4,7 @@
 #include "admin/data/batch.h"
 #include "admin/data/export.h"
 #include "admin/users/people.h"
+#include "chatd/db/message_ref.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -61,6 +62,12 @@ static void write_block(struct buf *out, struct slice name, struct slice value)
     out_string(out, name);
 }
 
+static void write_preference(struct buf *out, struct slice name, struct slice value)
+{
+    out_name(out, name);
+    out_raw(out, value);
+}
+
 static const struct {
     const char *key, *prefix;
     void (*write)(struct buf *out, struct slice name, struct slice value);
@@ -75,7 +82,22 @@ static const struct {
     {"chats", USER_CHAT, write_chat, false},
     {"blocked", USER_BLOCK, write_block, false},
     {"provider_emails", LOGIN_EMAIL, write_login, false},
+    {"preferences", USER_PREFS, write_preference, true},
 };
+
+static int export_saved(struct export *export, struct buf *out)
+{
+    struct db_scan *scan = scan_attributes(
+        export->task, db_name(export->task, SAVED_STREAM, export->user), SAVED_MESSAGE);
+    struct message_ref ref;
+    out_key(out, "saved");
+    out_array(out);
+    for (struct item_view item; db_next_item(scan, &item);)
+        if (saved_decode(slice_from(item.key, strlen(SAVED_MESSAGE)), item.value, &ref))
+            saved_write(&ref, out);
+    out_array_end(out);
+    return scan->err;
+}
 
 struct user_export {
     struct export export;
@@ -102,6 +124,8 @@ static int export_user(struct export *export)
         if (scan->err != 0) return scan->err;
         (SECTIONS[i].object ? out_object_end : out_array_end)(out);
     }
+    int err = export_saved(export, out);
+    if (err != 0) return err;
     out_object_end(out);
     buf_u8(out, '\n');
     outdir_save_json(&export->outdir, "person.json", out);

@@ -107,12 +107,28 @@ static void member_banned(struct room *room, struct slice user, bool banned)
     if (member != NULL) member->banned = banned;
 }
 
-void member_marked(struct room *room, struct room_member *member)
+static void queue_marks(struct room *room, struct room_member *member, bool visibly)
 {
+    member->marked_visibly = visibly || (member->marked && member->marked_visibly);
     if (member->marked) return;
     member->marked = true;
     member->marked_next = room->change.marked;
     room->change.marked = member;
+}
+
+void member_marked(struct room *room, struct room_member *member)
+{
+    queue_marks(room, member, true);
+}
+
+static void member_private_read(struct room *room, struct slice user, const struct item_view *item)
+{
+    struct room_member *member = member_take(room, user);
+    struct reader r = reader_of(item->value);
+    if (member == NULL) return;
+    member->reads_privately = !item->dropped;
+    member->read_shown = read_u64(&r);
+    queue_marks(room, member, item->dropped);
 }
 
 static void member_cursor(struct room *room, struct slice user, const struct item_view *item,
@@ -128,7 +144,7 @@ static void member_cursor(struct room *room, struct slice user, const struct ite
     } else {
         return;
     }
-    member_marked(room, member);
+    queue_marks(room, member, !read);
 }
 
 bool members_item(struct room *room, const struct item_view *item)
@@ -142,6 +158,8 @@ bool members_item(struct room *room, const struct item_view *item)
         member_item(room, user, item);
     else if (key_strip(item->key, CHAT_BAN, &user))
         member_banned(room, user, !item->dropped);
+    else if (key_strip(item->key, CHAT_PRIVATE_READ, &user))
+        member_private_read(room, user, item);
     else if (key_strip(item->key, CHAT_THREAD_READS, &user))
         member_positions(room, user, item->value);
     else
@@ -166,19 +184,28 @@ void members_free(struct room *room)
     room->change.marked = NULL;
 }
 
-void room_mark_write(const struct room *room, const struct room_member *member, struct buf *out)
+seq_t room_read_shown(const struct room_member *member, struct slice viewer)
+{
+    bool hidden = member->reads_privately &&
+                  !slice_equal(viewer, (struct slice){member->user, member->user_len});
+    return hidden ? member->read_shown : member->read;
+}
+
+void room_mark_write(const struct room *room, const struct room_member *member, struct slice viewer,
+                     struct buf *out)
 {
     seq_t first = member_first_visible(room, member);
     out_key_string(out, "u", (struct slice){member->user, member->user_len});
     out_key_uint(out, "recv", member->recv);
-    out_key_uint(out, "read", member->read);
+    out_key_uint(out, "read", room_read_shown(member, viewer));
     if (first > 1) out_key_uint(out, "first", first);
 }
 
-struct message *room_mark(const struct room *room, const struct room_member *member)
+struct message *room_mark(const struct room *room, const struct room_member *member,
+                          struct slice viewer)
 {
     struct buf out = push_message_begin("mark");
     out_key_string(&out, "c", room_chat(room));
-    room_mark_write(room, member, &out);
+    room_mark_write(room, member, viewer, &out);
     return push_message_end(&out);
 }

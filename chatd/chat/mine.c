@@ -17,7 +17,11 @@ void mine_encode(const struct mine *mine, struct buf *out)
     buf_varint(out, mine->ordinal);
     buf_varint(out, mine->read);
     buf_varint(out, mine->seq);
-    if (mine->rule != MINE_DEFAULT) buf_u8(out, (uint8_t)mine->rule);
+    bool extended = mine->section != 0 || mine->unread_from != 0;
+    if (mine->rule != MINE_DEFAULT || extended) buf_u8(out, (uint8_t)mine->rule);
+    if (!extended) return;
+    buf_varint(out, mine->section);
+    buf_varint(out, mine->unread_from);
 }
 
 int mine_decode(struct slice value, struct mine *out)
@@ -34,6 +38,10 @@ int mine_decode(struct slice value, struct mine *out)
     mine.seq = read_varint(&r);
     uint8_t rule = reader_left(&r) > 0 ? read_u8(&r) : MINE_DEFAULT;
     if (rule < MINE_RULES) mine.rule = rule;
+    if (reader_left(&r) > 0) {
+        mine.section = (uint32_t)read_bounded(&r, MINE_SECTION_MAX);
+        mine.unread_from = read_varint(&r);
+    }
     if (r.failed) return ERR_CORRUPT;
     *out = mine;
     return 0;
@@ -90,5 +98,8 @@ void mine_write(const struct mine *mine, const struct room *room, seq_t read, se
         out_key_string(out, "rule", slice_str(MINE_RULE_NAMES[mine->rule]));
     out_key_bool(out, "pin", mine->pinned);
     out_key_bool(out, "hide", hidden);
-    out_key_bool(out, "unseen", mine->unseen && read <= mine->read);
+    bool unseen = mine->unseen && read <= mine->read;
+    out_key_bool(out, "unseen", unseen);
+    if (unseen && mine->unread_from != 0) out_key_uint(out, "unread_from", mine->unread_from);
+    if (mine->section != 0) out_key_uint(out, "section", mine->section);
 }

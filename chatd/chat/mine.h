@@ -4,8 +4,8 @@
  * It lies in the user's stream, attribute s/<chat>, so that all their devices hear of it; and goes
  * when they leave the chat (chatd/db/lists.h).
  * Thread: the worker's. Bounds: MINE_PINS_MAX pinned chats of a user.
- * Format: u8 flags, varint until, varint ordinal, varint read, varint seq; perhaps u8 rule. Later
- * builds may append to it. */
+ * Format: u8 flags, varint until, varint ordinal, varint read, varint seq; perhaps u8 rule; from
+ * LEVEL_WORKPLACE, perhaps varint section and varint unread_from. Readers ignore the rest. */
 #ifndef CHATD_CHAT_MINE_H_
 #define CHATD_CHAT_MINE_H_
 
@@ -15,6 +15,7 @@
 struct person;
 
 enum { MINE_PINS_MAX = 100 }; /* All come with the first page of the list. */
+enum { MINE_SECTION_MAX = INT32_MAX };
 
 /* Which of its messages the user is notified of. Numbers are on disk: never change them. */
 enum mine_rule { MINE_DEFAULT, MINE_ALL, MINE_MENTIONS, MINE_NOTHING, MINE_RULES };
@@ -23,10 +24,12 @@ extern const char *const MINE_RULE_NAMES[MINE_RULES];
 struct mine {
     bool muted, pinned, hidden, unseen;
     enum mine_rule rule;
-    int64_t until_ms; /* The end of being muted; 0: there is none. */
-    uint64_t ordinal; /* Hidden until the chat has more messages than that, */
-    seq_t seq;        /* and while no unread event after this one mentions the user. */
-    seq_t read;       /* Unseen until the user has read further. */
+    int64_t until_ms;  /* The end of being muted; 0: there is none. */
+    uint64_t ordinal;  /* Hidden until the chat has more messages than that, */
+    seq_t seq;         /* and while no unread event after this one mentions the user. */
+    seq_t read;        /* Unseen until the user has read further. */
+    seq_t unread_from; /* Unseen from this message on; 0: from none in particular. */
+    uint32_t section;  /* The id of its sidebar section, or 0. */
 };
 
 void mine_encode(const struct mine *mine, struct buf *out);

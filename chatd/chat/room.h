@@ -41,11 +41,14 @@ struct room_member {
     struct member_value value;
     seq_t recv, read;
     uint64_t read_ordinal;
+    seq_t read_shown;   /* With reads_privately: the read mark that other members see. */
     uint8_t *positions; /* In threads: the value of their attribute; NULL: there is none. */
     uint16_t positions_bytes;
     bool member;
     bool banned;
-    bool marked; /* Its marks changed in the transaction under way. */
+    bool marked;          /* Its marks changed in the transaction under way, */
+    bool marked_visibly;  /* and others may know that. */
+    bool reads_privately; /* The user has turned read receipts off. */
     uint8_t user_len;
     char user[];
 };
@@ -199,10 +202,14 @@ static inline bool room_was_member(const struct room_member *member)
 }
 /* The member's role, ROLE_NONE for others. */
 enum role room_role(struct room *room, struct slice user);
+/* The member's read mark, as viewer may see it. */
+seq_t room_read_shown(const struct room_member *member, struct slice viewer);
 /* Append the fields of a member's mark but for the chat. */
-void room_mark_write(const struct room *room, const struct room_member *member, struct buf *out);
+void room_mark_write(const struct room *room, const struct room_member *member, struct slice viewer,
+                     struct buf *out);
 /* {"mark":...} of a member; the caller unrefs. */
-struct message *room_mark(const struct room *room, const struct room_member *member);
+struct message *room_mark(const struct room *room, const struct room_member *member,
+                          struct slice viewer);
 /* The first event this member may see. A user whom the room does not know as one sees nothing. */
 seq_t room_first_visible(struct room *room, struct slice user);
 /* What decides the member's read positions in threads; borrowed until the room next changes. */

@@ -7,6 +7,7 @@ target_sources(parley_chat PRIVATE
   followed.c
   keys.c
   lists.c
+  message_ref.c
   picks.c
   rank.c
   roster.c

@@ -260,7 +260,7 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 
 #define FOLLOWED_STREAM "ut/" /* <user> */
 
-/* ---- The messages that a user has saved (chatd/db/saved.h, LEVEL_WORKPLACE) ---- */
+/* ---- The messages that a user has saved (chatd/sync/op_saved.c, LEVEL_WORKPLACE) ---- */
 
 #define SAVED_STREAM "us/"  /* <user> */
 #define SAVED_MESSAGE "m/"  /* <chat>/<seq>: when it was saved, and its thread. */

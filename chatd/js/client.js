@@ -9,6 +9,7 @@ import { t } from './base/translate.js';
 import { Conversation, asList } from './chats/conversation.js';
 import { Groups } from './chats/groups.js';
 import { Inbox } from './chats/inbox.js';
+import { Activity, Saved } from './chats/message_lists.js';
 import { savedItems } from './chats/outbox.js';
 import { Threads } from './chats/threads.js';
 import { Titles } from './chats/titles.js';
@@ -21,6 +22,7 @@ import { Account } from './users/account.js';
 import { Blocks } from './users/blocks.js';
 import { Organization } from './users/org.js';
 import { People } from './users/people.js';
+import { Prefs } from './users/prefs.js';
 import { Reports } from './users/reports.js';
 
 const FOLLOWED_MAX = 30; // Chats kept open; the inbox tells of all others.
@@ -76,6 +78,9 @@ export class Client {
         this.blocks = new Blocks(this);
         this.reports = new Reports(this);
         this.threads = new Threads(this);
+        this.activity = new Activity(this);
+        this.saved = new Saved(this);
+        this.prefs = new Prefs(this);
         this.titles = new Titles(this);
         this.uploads = new Uploads(this);
         this.addresses = new FileUrls(this);
@@ -96,7 +101,8 @@ export class Client {
      * 'event' (with the event), 'presence', 'people' (names changed), 'note' (call signaling, or a slash
      * command's delayed response), 'call', 'meeting' (with a group call's participants), 'news' (with
      * another user's latest message in any chat), 'refused' (with the error for an edit, a reaction
-     * or the like) or 'encryption' (with {what, ...}: this device's status, or a chat's, changed). */
+     * or the like), 'saved' (the saved messages changed)
+     * or 'encryption' (with {what, ...}: this device's status, or a chat's, changed). */
     subscribe(fn) {
         this.listeners.add(fn);
     }
@@ -214,6 +220,8 @@ export class Client {
         this.account.ask();
         this.blocks.load();
         this.reports.load();
+        this.prefs.load();
+        this.saved.invalidate();
         this.away = false; // To a server that we connect to somebody is there.
         const watched = [...this.watched];
         this.watched.clear();
@@ -359,6 +367,8 @@ export class Client {
 
     mePushed(me) {
         if (me.block || me.unblock) this.blocks.heard(me);
+        else if (me.changed === 'me.prefs') this.prefs.load();
+        else if (me.changed === 'saved') this.saved.invalidate();
         else if (me.reports) this.reports.load();
         else this.people.changedMine();
     }
@@ -421,9 +431,11 @@ export class Client {
     read(c, s, { badgeOnly = false } = {}) {
         const one = this.conversations.get(c);
         if (!one || one.phase !== 'open' || !this.session.online) return;
+        const row = this.inbox.rows.get(c);
+        if (row?.unseen && row.unread_from) return; // See markUnread().
         if (!badgeOnly && s > one.mine.read && s > (this.marking.get(c)?.read ?? 0))
             this.mark(c, { read: s });
-        if (s >= one.chat.head && (this.inbox.rows.get(c)?.unread ?? 0) > 0) {
+        if (s >= one.chat.head && (row?.unread ?? 0) > 0) {
             this.inbox.read(c, s);
             this.emit('inbox');
         }
@@ -436,6 +448,21 @@ export class Client {
         this.mark(c, { read: row.head });
         this.inbox.read(c, row.head);
         this.emit('inbox');
+    }
+
+    /* Marks all chats and their threads as read, as far as the inbox has reported them. */
+    async markAllRead() {
+        const rows = [...this.inbox.rows.values()];
+        for (const { c, unread, unseen } of rows) if (unread > 0 || unseen) this.readAll(c);
+        for (const { c, threads } of rows) if (threads > 0) await this.threads.readAll(c);
+    }
+
+    /* Marks chat c as unread from message s on. read() then does nothing there until readAll(). */
+    async markUnread(c, s) {
+        // A read mark that arrived later would clear the flag.
+        const read = Math.max(this.marking.get(c)?.read ?? 0, this.conversations.get(c)?.mine.read ?? 0);
+        if (read > 0) await this.session.request('mark', { c, read });
+        await this.setMine(c, this.prefs.available ? { unseen: true, unread_from: s } : { unseen: true });
     }
 
     /* Gather my marks and tell them together. */
@@ -510,6 +537,11 @@ export class Client {
         await this.session.request('chat.mine', { c, ...fields });
         this.inbox.mine(c, fields);
         this.emit('inbox');
+    }
+
+    /* The entry of `ment` that mentions the members who are online. */
+    get hereMention() {
+        return this.feat.has('ment.online') ? '@online' : '@here';
     }
 
     /* Whether a message names me. */

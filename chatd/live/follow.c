@@ -206,11 +206,23 @@ void follow_left(struct seat *seat, struct slice user)
     if (slice_equal(session_user(seat->session), user)) follow_end(seat, "gone");
 }
 
+/* *shared is the push that all seats get, except those of a member who reads privately. */
+static void push_mark(struct seat *seat, const struct room_member *member, struct message **shared)
+{
+    struct message *own = NULL;
+    struct message **message =
+        member->reads_privately && member == seat_member(seat) ? &own : shared;
+    if (!seat->following.on || !(seat->following.what & FOLLOW_MARK)) return;
+    if (*message == NULL) *message = room_mark(seat->room, member, session_user(seat->session));
+    follow_push(seat, *message);
+    if (own != NULL) message_unref(own);
+}
+
+/* Even a push without news would show others when the member has read. */
 void follow_mark(struct seat *seat, const struct room_member *member, struct message **message)
 {
-    if (!seat->following.on || !(seat->following.what & FOLLOW_MARK)) return;
-    if (*message == NULL) *message = room_mark(seat->room, member);
-    follow_push(seat, *message);
+    if (!member->reads_privately || member->marked_visibly || member == seat_member(seat))
+        push_mark(seat, member, message);
 }
 
 void follow_marks(struct seat *seat)
@@ -220,7 +232,7 @@ void follow_marks(struct seat *seat)
     for (struct room_member *m = room->members.first; m != NULL && seat->following.on;
          m = m->next) {
         struct message *message = NULL;
-        if (m->member) follow_mark(seat, m, &message);
+        if (m->member) push_mark(seat, m, &message);
         if (message != NULL) message_unref(message);
     }
 }

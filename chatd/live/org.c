@@ -38,6 +38,8 @@ static void org_item(void *arg, const struct item_view *item)
                               ? ENCRYPTION_DEFAULT
                               : ENCRYPTION_ALLOWED;
     if (slice_equal(item->key, slice_str(ORG_ENCRYPTED))) org->encrypted = true;
+    if (slice_equal(item->key, slice_str(ORG_NOTIFY_RULE)))
+        org->notify_mentions = slice_equal(item->value, slice_str(NOTIFY_MENTIONS));
     if (slice_equal(item->key, slice_str(ORG_NOTICES)))
         org->notices = slice_equal(item->value, slice_str(NOTICES_NONE))   ? NOTICES_BARE
                        : slice_equal(item->value, slice_str(NOTICES_NAME)) ? NOTICES_NAMED

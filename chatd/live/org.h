@@ -20,6 +20,7 @@ struct org {
     struct client_tail *tail;
     struct env_timer retry;
     bool known, shared;
+    bool notify_mentions; /* The default notification rule is NOTIFY_MENTIONS. */
     enum org_notices notices;
     enum factor_policy factor;
     const char *encryption; /* One of the ENCRYPTION_ values. NULL: it is not set. */

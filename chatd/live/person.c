@@ -100,6 +100,18 @@ static void person_blocks(struct person *person, struct slice user, bool there)
     env_defer(person->worker->env, &person->timers.push);
 }
 
+/* The devices read it again, with this operation. */
+static void person_changed(struct person *person, const char *operation)
+{
+    if (person->loaded) person_told(person, "changed", slice_str(operation));
+}
+
+static void person_prefs(struct person *person, const struct item_view *item)
+{
+    if (slice_is(item->key, USER_RECEIPTS)) person->receipts_off = !item->dropped;
+    person_changed(person, "me.prefs");
+}
+
 static void person_item(void *arg, const struct item_view *item)
 {
     struct person *person = arg;
@@ -118,6 +130,10 @@ static void person_item(void *arg, const struct item_view *item)
         person_profile(person, item->version);
     } else if (key_strip(item->key, USER_BLOCK, &user)) {
         person_blocks(person, user, !item->dropped);
+    } else if (slice_starts(item->key, USER_PREFS) || slice_is(item->key, USER_PUSH)) {
+        person_prefs(person, item);
+    } else if (slice_is(item->key, USER_SAVED)) {
+        person_changed(person, "saved");
     } else if (slice_equal(item->key, slice_str(USER_RANK))) {
         alert_rank(person, item);
         access_item(person, item);

@@ -7,6 +7,7 @@ target_sources(parley_chat PRIVATE
   hist_fold.c
   media.c
   metadata.c
+  online.c
   op_hist.c
   op_pins.c
   op_seen.c

@@ -62,10 +62,11 @@ static int find_first_visible(struct page *page, const struct stream_head *head)
 /* ---- the events of a chat ---- */
 
 /* Changes to a message and the replies in its thread are folded into that message. Replies are
- * listed only if the user cannot read it, because it predates their join or has expired. */
-static bool is_listed(const struct record_view *record, seq_t first)
+ * listed only on request, or if the user cannot read it: it predates their join or has expired. */
+static bool is_listed(const struct page *page, const struct record_view *record)
 {
-    bool folded = (record->flags & RECORD_LISTED) != 0 && record->ref >= first;
+    bool folded = (record->flags & RECORD_LISTED) != 0 && record->ref >= page->bottom &&
+                  !page->request->replies;
     return !event_changes(record->kind) && !folded && event_name(record->kind) != NULL;
 }
 
@@ -80,7 +81,7 @@ static bool take_event(struct page *page, const struct record_view *record, bool
         page->high = record->seq + 1;
     if (record->seq < page->bottom || record->seq > page->top) return true;
     thread_summary_note(&page->replies, record);
-    if (!is_listed(record, page->bottom)) return true;
+    if (!is_listed(page, record)) return true;
     fold_add(&page->fold, record);
     page->bytes += record->payload.len;
     return page->fold.count < goal &&

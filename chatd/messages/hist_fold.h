@@ -12,7 +12,7 @@ struct hist_request {
     seq_t from, to, around, thread;
     int64_t at_ms;
     unsigned limit;
-    bool back, fold, hot;
+    bool back, fold, hot, replies;
 };
 
 /* Write the answer. The request has entered the chat, and is OP_LARGE. */

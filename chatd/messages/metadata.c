@@ -34,21 +34,29 @@ static void ment_read(struct args *args, const struct value *list, struct mentio
         args_refuse(args, "ment", "must be an array of at most 64 users");
         return;
     }
+    bool everybody = false, online = false;
     out_key(out, "ment");
     out_array(out);
     for (const struct value *name = NULL; (name = value_next(list, name)) != NULL;) {
         struct slice id = value_string(name);
         bool all =
             slice_equal(id, slice_str(MENTION_ALL)) || slice_equal(id, slice_str(MENTION_HERE));
-        if (!all && !id_valid(id)) {
+        if (all) {
+            everybody = true;
+        } else if (slice_equal(id, slice_str(MENTION_ONLINE))) {
+            online = true;
+        } else if (id_valid(id)) {
+            mentions_add(mentions, id);
+        } else {
             args_refuse(args, "ment",
-                        "must contain only user ids, " MENTION_ALL " or " MENTION_HERE);
+                        "must contain only user ids, " MENTION_ALL ", " MENTION_HERE
+                        " or " MENTION_ONLINE);
             return;
         }
-        if (!all) mentions_add(mentions, id);
-        mentions->all |= all;
         out_string(out, id);
     }
+    mentions->all = everybody || online;
+    mentions->online = online && !everybody;
     out_array_end(out);
 }
 

@@ -13,8 +13,8 @@ enum {
     MEDIA_MAX = 10,
     MEDIA_BYTES_MAX = 16 * 1024, /* So it fits into one record with the largest body. */
 };
-/* The server treats it as MENTION_ALL. Clients notify only users who are online. */
-#define MENTION_HERE "@here"
+#define MENTION_HERE "@here"     /* The same as MENTION_ALL, as it has been since 0.1. */
+#define MENTION_ONLINE "@online" /* The members who are connected (online.h). */
 
 /* The users that a message notifies. They are borrowed. */
 struct mentions {
@@ -23,6 +23,7 @@ struct mentions {
     unsigned
         named_count; /* The first ones are named in the message. The others follow its thread. */
     bool all;        /* And everybody else. */
+    bool online;     /* It is enough if `all` reaches those who are connected. */
 };
 
 /* Add tag, unless it is there already or the list is full. */

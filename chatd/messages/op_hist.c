@@ -218,6 +218,7 @@ static struct hist_request read_request(struct args *args)
 {
     struct hist_request request = {.chat = arg_text(args, "c")};
     request.from = (seq_t)arg_number(args, "from");
+    request.replies = arg_flag(args, "replies");
     request.to = (seq_t)arg_number(args, "to");
     request.limit = (unsigned)arg_number(args, "limit");
     request.around = (seq_t)arg_number(args, "around");
@@ -317,6 +318,9 @@ const struct op_row HIST_OPS[] = {
          OPTIONAL("fold", BOOL,
                   "`true`: return messages with their edits, deletions, reactions and pins already "
                   "applied, instead of listing those changes as separate events"),
+         OPTIONAL("replies", BOOL,
+                  "with `fold`: also list the replies in threads, at their own seqs. Requires the "
+                  "feature `activity`"),
          OPTIONAL("th", SEQ,
                   "return this message followed by the replies in its thread. In that case, `from` "
                   "and `next` count the replies (1, 2, 3 ...) instead of being sequence numbers",

@@ -8,7 +8,7 @@ enum { SEEN_PAGE_MAX = 500, SEEN_PAGE_DEFAULT = 100 };
 
 /* Write the members of the page who can read the event. */
 static void write_page(const struct store_query *page, struct room *room, seq_t seq,
-                       struct buf *out)
+                       struct slice viewer, struct buf *out)
 {
     struct slice rows = buf_bytes(&page->rows), user = {NULL, 0};
     unsigned received = 0, read = 0;
@@ -18,13 +18,14 @@ static void write_page(const struct store_query *page, struct room *room, seq_t 
          next_item(&rows, &item) && key_strip(item.key, CHAT_MEMBER, &user);) {
         const struct room_member *member = room_member_find(room, user);
         if (member == NULL || !member->member || room_first_visible(room, user) > seq) continue;
+        bool has_read = room_read_shown(member, viewer) >= seq;
         out_object(out);
         out_key_string(out, "u", user);
         out_key_bool(out, "recv", member->recv >= seq);
-        out_key_bool(out, "read", member->read >= seq);
+        out_key_bool(out, "read", has_read);
         out_object_end(out);
         received += member->recv >= seq;
-        read += member->read >= seq;
+        read += has_read;
     }
     out_array_end(out);
     out_key_uint(out, "recv", received);
@@ -48,7 +49,7 @@ static int op_seen(struct rpc *rpc)
     if (room_role(room, rpc->user) == ROLE_NONE) return ERR_NO_STREAM; /* Removed since the read. */
     if (seq > room->head.last || seq < room_first_visible(room, rpc->user))
         return rpc_bad_field(rpc, "s", "must be the seq of an event that you can read");
-    write_page(&page, room, seq, rpc->reply);
+    write_page(&page, room, seq, rpc->user, rpc->reply);
     return 0;
 }
 

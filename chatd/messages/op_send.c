@@ -50,10 +50,7 @@ static struct mentions read_mentions(struct session *session, struct op *op, str
     struct mentions mentions = metadata_read(op, args, payload);
     mentions_drop(&mentions, session_user(session)); /* A user's own messages never count. */
     if (in_thread) mentions.all = false;             /* Its followers are notified instead. */
-    if (mentions.all) {
-        mentions.count = 0;
-        mentions_add(&mentions, slice_str(MENTION_ALL));
-    }
+    if (mentions.all && !mentions.online) mentions.count = 0;
     return mentions;
 }
 
@@ -194,8 +191,9 @@ const struct op_row SEND_OPS[] = {
                   .min = 1),
          OPTIONAL("ment", CUSTOM("string[]"),
                   "the users that a `msg` mentions; each mention is counted in the mentioned "
-                  "user's inbox. `@all` and `@here` mention everybody, except in threads. In "
-                  "groups of over 100 members, only owners and admins may use `@all` and `@here`",
+                  "user's inbox. `@all` and `@here` mention everybody, and `@online` the members "
+                  "who are connected; see [Mentions](PROTOCOL.md#mentions). These three do nothing "
+                  "in threads. In groups of over 100 members, only owners and admins may use them",
                   .max = RECORD_TAGS_MAX),
          OPTIONAL("media", CUSTOM("object[]"),
                   "the attachments of a `msg`, as at most 16 KiB of JSON in total. Refer to an "

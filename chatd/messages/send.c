@@ -14,6 +14,7 @@ static void deliver_answer(struct sending *sending)
     buf_free(&send->answer);
     buf_free(&send->payload);
     buf_free(&send->file_tags);
+    buf_free(&send->online_users);
     buf_free(&send->reply.followers);
     free(send);
 }

@@ -1,7 +1,7 @@
 /* chatd/messages/send.h -- one `send` in progress, shared by the files that handle it.
  *
  *     op_send.c       validates the request, and applies the rate limits
- *     send_prepare.c  finds out what the transaction needs: forward.c, attach.c, the target
+ *     send_prepare.c  finds out what the transaction needs: forward.c, attach.c, online.c
  *     send_commit.c   commits it, with the checks of send_checks.c, and interprets the outcome
  *     send_reply.c    does what a reply in a thread needs before and after its commit
  *     send.c          answers
@@ -97,7 +97,8 @@ struct send {
     enum send_refused refused; /* Or 0. */
     struct send_sender sender;
     struct target target;
-    struct buf file_tags; /* One slice for each attached file. */
+    struct buf file_tags;    /* One slice for each attached file. */
+    struct buf online_users; /* The ids that mention_online has added. */
     struct send_reply reply;
     struct audit *audit; /* An administrator deletes the message of another user. */
 

@@ -27,6 +27,10 @@ static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX
     unsigned count = 0, tagged = 0;
     for (struct reader files = reader_of(buf_bytes(&send->file_tags)); reader_left(&files) > 0;)
         tags[count++] = read_slice(&files, KEY_BYTES_MAX);
+    if (send->mentions.all) {
+        tags[count++] = slice_str(MENTION_ALL);
+        return count;
+    }
     CHECK(count + send->mentions.named_count <= RECORD_TAGS_MAX);
     while (tagged < send->mentions.named_count)
         tags[count++] = users[tagged++];

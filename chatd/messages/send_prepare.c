@@ -10,6 +10,7 @@
 #include "chatd/messages/attach.h"
 #include "chatd/messages/followers.h"
 #include "chatd/messages/forward.h"
+#include "chatd/messages/online.h"
 #include "chatd/messages/send_checks.h"
 #include "chatd/messages/send_commit.h"
 #include "chatd/messages/send_reply.h"
@@ -197,6 +198,12 @@ static bool find_target(struct send *send, struct room *room)
     return reply_names_members(send, room);
 }
 
+static void find_online(struct task *task, struct send *send)
+{
+    mention_online(task, send);
+    send_commit(send);
+}
+
 static void room_loaded(struct room_waiter *waiter, int err)
 {
     struct send *send = CONTAINER_OF(waiter, struct send, room_waiter);
@@ -216,6 +223,8 @@ static void room_loaded(struct room_waiter *waiter, int err)
         send_run(send, look_up);
     else if (send->thread != 0)
         send_run(send, join_thread);
+    else if (send->mentions.online && send->sender.role != ROLE_NONE)
+        send_run(send, find_online);
     else
         send_commit(send);
 }

@@ -10,8 +10,10 @@ target_sources(parley_chat PRIVATE
   excerpt.c
   fcm.c
   fcm_access.c
+  keywords.c
   news.c
   notice.c
+  op_prefs.c
   op_push.c
   preferences.c
   push.c

@@ -4,6 +4,8 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "chatd/notify/keywords.h"
+#include "chatd/proto/normalize.h"
 #include "chatd/proto/out.h"
 #include "raft/client/client.h"
 
@@ -67,6 +69,7 @@ static void read_text(struct news *news, const struct record_view *record)
     if (text == NULL || text[0] == '\0')
         text = json_string_value(json_object_get(json_array_get(files, 0), "name"));
     if (text != NULL) put_text(&news->text, slice_str(text), NEWS_TEXT_BYTES_MAX, true);
+    if (text != NULL) put_text(&news->searched, slice_str(text), KEYWORDS_TEXT_BYTES_MAX, false);
     json_decref(tree);
     json_decref(files);
 }
@@ -92,7 +95,8 @@ struct news *news_make(struct slice chat, const struct record_view *record)
 
 void news_edit(struct news *news, const struct record_view *edit)
 {
-    news->text.len = 0;
+    news->text.len = news->searched.len = 0;
+    news->normalized = false;
     read_text(news, edit);
 }
 
@@ -111,6 +115,7 @@ void news_release(struct news *news)
     buf_free(&news->name);
     buf_free(&news->title);
     buf_free(&news->text);
+    buf_free(&news->searched);
     buf_free(&news->notice);
     free(news);
 }
@@ -123,6 +128,20 @@ bool news_mentions(const struct news *news, struct slice user)
         if (slice_equal(tag, user) || slice_equal(tag, slice_str(MENTION_ALL))) return true;
     }
     return false;
+}
+
+/* The text is normalized once, for the first recipient who has keywords. */
+bool news_has_keyword(struct news *news, struct slice keywords)
+{
+    if (keywords.len == 0) return false;
+    if (!news->normalized) {
+        struct buf text = news->searched;
+        news->searched = (struct buf){0};
+        news->normalized = true;
+        normalize(buf_bytes(&text), &news->searched);
+        buf_free(&text);
+    }
+    return keywords_match(keywords, buf_bytes(&news->searched));
 }
 
 void news_write(struct news *news, enum org_notices shown, struct slice name, struct slice title)

@@ -43,6 +43,8 @@ struct news {
     int64_t time_ms;
     struct buf tags;              /* As in struct record_view. */
     struct buf name, title, text; /* Sender, group and text. Empty: not shown. */
+    struct buf searched;          /* For keywords: more of the text, even if it is not shown. */
+    bool normalized;              /* Whether `searched` is. */
     struct buf notice;            /* The JSON that browsers get. */
     char chat[CHAT_BYTES_MAX], by[ID_BYTES_MAX];
     uint8_t chat_len, by_len;
@@ -69,6 +71,8 @@ static inline void news_use(struct news *news)
 void news_release(struct news *news);
 /* Whether it mentions user, or everybody. */
 bool news_mentions(const struct news *news, struct slice user);
+/* Whether its text has one of these keywords (keywords.h). */
+bool news_has_keyword(struct news *news, struct slice keywords);
 
 /* Write the notification, once. name: the sender's. title: the group's. Both may be empty. */
 void news_write(struct news *news, enum org_notices shown, struct slice name, struct slice title);

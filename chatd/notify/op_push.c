@@ -90,7 +90,8 @@ static int write_prefs(struct rpc *rpc, const struct prefs *quiet_hours, struct 
     struct item_view stored = find_item(rows, key);
     struct prefs before = prefs_of(stored.value);
     struct prefs after = arg_given(args, "quiet") ? *quiet_hours : before;
-    after.rule = arg_given(args, "rule") ? (enum prefs_rule)arg_choice(args, "rule") : before.rule;
+    after.rule = arg_given(args, "rule") ? (enum prefs_rule)arg_choice(args, "rule")
+                                         : prefs_rule_in(&before, &rpc->worker->org);
     struct buf *value = task_buf(rpc->task);
     prefs_encode(&after, value);
 
@@ -250,7 +251,8 @@ static int op_push_get(struct rpc *rpc)
     out_key_bool(reply, "on", find_item(rows, KEY(USER_PUSH_DEVICE, rpc->device)).version != 0);
     out_key_bool(reply, "mail", wants_digests(rows));
     out_key_string(reply, "to", address);
-    out_key_string(reply, "rule", slice_str(PREFS_RULE_NAMES[prefs.rule]));
+    out_key_string(reply, "rule",
+                   slice_str(PREFS_RULE_NAMES[prefs_rule_in(&prefs, &rpc->worker->org)]));
     if (prefs.from == prefs.to) return 0;
     out_key_string(reply, "quiet",
                    task_format(rpc->task, "%02u:%02u-%02u:%02u", prefs.from / 60U, prefs.from % 60U,
@@ -273,9 +275,9 @@ const struct op_row PUSH_OPS[] = {
      .does = "Sets the user's notification preferences, for all their devices.",
      .fields =
          FIELDS(OPTIONAL("rule", CHOICE,
-                         "which messages cause notifications: `all` (the default), `mentions` "
-                         "(only direct chats and mentions of the user) or `nothing`. In a muted "
-                         "chat, only mentions cause notifications",
+                         "which messages cause notifications: `all`, `mentions` (only direct "
+                         "chats, mentions of the user and keywords) or `nothing`. In a muted chat, "
+                         "only mentions cause notifications. The organization sets the default",
                          CHOICES(PREFS_RULE_NAMES)),
                 OPTIONAL("quiet", STRING, "quiet hours without notifications; empty: none",
                          .max = QUIET_BYTES),

@@ -61,7 +61,7 @@ void prefs_encode(const struct prefs *prefs, struct buf *out)
 int prefs_decode(struct slice value, struct prefs *out)
 {
     struct reader r = reader_of(value);
-    struct prefs made = {.rule = read_u8(&r)};
+    struct prefs made = {.stored = true, .rule = read_u8(&r)};
     made.from = read_u16(&r);
     made.to = read_u16(&r);
     struct slice zone = read_slice(&r, PREFS_ZONE_BYTES_MAX);
@@ -76,6 +76,11 @@ struct prefs prefs_of(struct slice value)
 {
     struct prefs prefs;
     return prefs_decode(value, &prefs) == 0 ? prefs : (struct prefs){0};
+}
+
+enum prefs_rule prefs_rule_in(const struct prefs *prefs, const struct org *org)
+{
+    return !prefs->stored && org->notify_mentions ? PREFS_MENTIONS : prefs->rule;
 }
 
 /* In UTC when there is no such zone. */

@@ -11,6 +11,7 @@
 #include "chatd/chat/mine.h"
 #include "chatd/config/config_notices.h"
 #include "chatd/db/schema.h"
+#include "chatd/live/org.h"
 #include "chatd/notify/notices_stats.h"
 #include "chatd/notify/webpush.h"
 #include "chatd/proto/ids.h"
@@ -48,6 +49,7 @@ extern const char *const PREFS_RULE_NAMES[PREFS_RULES];
 
 /* Stored as u8 rule, u16 from, u16 to, slice zone. All zeroes are the defaults. */
 struct prefs {
+    bool stored; /* Otherwise the organization's default rule applies. */
     enum prefs_rule rule;
     /* Quiet hours, in minutes of the local day. Equal: there are none. */
     uint16_t from, to;
@@ -57,6 +59,8 @@ void prefs_encode(const struct prefs *prefs, struct buf *out);
 MUST_CHECK int prefs_decode(struct slice value, struct prefs *out); /* ERR_CORRUPT. */
 struct prefs prefs_of(struct slice value); /* The defaults if it is empty or damaged. */
 
+/* The rule that applies to the user. */
+enum prefs_rule prefs_rule_in(const struct prefs *prefs, const struct org *org);
 /* Whether the wall-clock time now_ms is in the user's quiet hours. */
 bool prefs_quiet_now(const struct prefs *prefs, int64_t now_ms);
 /* Whether a message notifies the user. rule and muted are their settings for its chat. */

@@ -7,6 +7,7 @@
 #include "chatd/chat/mine.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/live/claim.h"
+#include "chatd/notify/keywords.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 
@@ -40,6 +41,7 @@ struct recipient {
     struct unread *unread;
     struct mines mines;
     struct prefs prefs;
+    struct buf keywords;
     bool wants_digests; /* The user wants email digests. */
     int64_t active_ms;  /* When the user was last active. */
     int64_t quiet_ms;   /* Notifications are paused until then. */
@@ -99,13 +101,19 @@ static bool is_active(const struct recipient *recipient)
     return false;
 }
 
-static bool wants(const struct recipient *recipient, const struct news *news, int64_t now_ms)
+static bool wants(const struct recipient *recipient, struct news *news, int64_t now_ms)
 {
     const struct mine mine = mine_find(&recipient->mines, news_chat(news));
     bool muted = mine.muted && (mine.until_ms == 0 || mine.until_ms > now_ms);
     bool direct = chat_parse(news_chat(news), NULL, NULL) == CHAT_DIRECT;
-    return !is_active(recipient) && prefs_notify(&recipient->prefs, mine.rule, muted,
-                                                 news_mentions(news, recipient->user), direct);
+    struct prefs prefs = recipient->prefs;
+    prefs.rule = prefs_rule_in(&prefs, &recipient->all->deliveries->worker->org);
+    if (is_active(recipient)) return false;
+    if (prefs_notify(&prefs, mine.rule, muted, news_mentions(news, recipient->user), direct))
+        return true;
+    /* A keyword counts as a mention, except in a muted chat. */
+    return !muted && prefs_notify(&prefs, mine.rule, false, true, direct) &&
+           news_has_keyword(news, buf_bytes(&recipient->keywords));
 }
 
 /* NOTICE_WAYS: the subscription is damaged. delivery.c checks whether it is still valid. */
@@ -208,6 +216,8 @@ static void recipient_item(void *watch, const struct item_view *item)
         list_set(&recipient->subscriptions, name, item->value, item->version, !item->dropped);
     } else if (slice_equal(item->key, slice_str(USER_PUSH))) {
         recipient->prefs = prefs_of(item->value);
+    } else if (slice_equal(item->key, slice_str(USER_KEYWORDS))) {
+        keywords_load(&recipient->keywords, item->value);
     } else if (slice_equal(item->key, slice_str(USER_DIGEST))) {
         recipient->wants_digests = !item->dropped;
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {
@@ -286,6 +296,7 @@ static void recipient_free(struct recipient *recipient)
     list_free(&recipient->subscriptions);
     list_free(&recipient->sessions);
     mines_free(&recipient->mines);
+    buf_free(&recipient->keywords);
     unread_close(recipient->unread);
     free(recipient);
 }

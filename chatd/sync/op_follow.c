@@ -6,8 +6,9 @@
 #include "chatd/rpc/rpc.h"
 #include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
+#include "log/base/level.h"
 
-static void out_marks(struct buf *out, struct room *room)
+static void out_marks(struct buf *out, struct room *room, struct slice viewer)
 {
     out_key(out, "marks");
     out_array(out);
@@ -15,7 +16,7 @@ static void out_marks(struct buf *out, struct room *room)
         for (struct room_member *m = room->members.first; m != NULL; m = m->next) {
             if (!m->member) continue;
             out_object(out);
-            room_mark_write(room, m, out);
+            room_mark_write(room, m, viewer, out);
             out_object_end(out);
         }
     }
@@ -87,7 +88,7 @@ static void open_answer(struct room_waiter *waiter, int err)
     out_key_uint(&ok, "first", head->first > visible ? head->first : visible);
     out_key_uint(&ok, "n", request->query.number);
     if (room->about.roster.since != 0) out_key_uint(&ok, "encrypted", room->about.roster.since);
-    out_marks(&ok, room);
+    out_marks(&ok, room, reading_user(reading));
     out_mine(&ok, me);
     out_object_end(&ok);
     call_ok(&reading->call, &ok);
@@ -180,6 +181,9 @@ struct marking {
     struct client_txn txn;
     seq_t recv, read;      /* 0: this one stays. */
     uint64_t read_ordinal; /* Of the event read. */
+    /* CHAT_PRIVATE_READ follows the user's preference, in the transaction that moves the mark. */
+    bool sets_privacy, receipts_off;
+    uint8_t read_shown[sizeof(seq_t)];
 };
 
 static void mark_done(struct client_txn *request, int err, const struct outcome *outcome,
@@ -220,9 +224,15 @@ static void mark_go(struct marking *marking)
             (struct txn_advance){.key = KEY_IN(read, CHAT_READ, reading_user(reading)),
                                  .seq = marking->read,
                                  .ordinal = marking->read_ordinal};
+    struct txn_set privacy = {
+        .key = KEY(CHAT_PRIVATE_READ, reading_user(reading)),
+        .value = {marking->read_shown, marking->receipts_off ? sizeof(seq_t) : 0},
+        .flags = marking->receipts_off ? 0 : TXN_SET_DROP};
     struct txn txn = {.stream = reading_chat(reading),
                       .checks = &reading->check,
                       .checks_count = 1,
+                      .sets = &privacy,
+                      .sets_count = marking->sets_privacy,
                       .advances = advances,
                       .advances_count = count};
     marking->txn = (struct client_txn){.txn = &txn, .done = mark_done};
@@ -279,14 +289,13 @@ static void mark_ordinal_ask(struct marking *marking, seq_t from)
     client_query(reading->call.worker->client, &reading->request);
 }
 
-static void mark_loaded(struct room_waiter *waiter, int err)
+static void mark_prepare(struct marking *marking, struct seat *seat, bool receipts_off)
 {
-    struct marking *marking = CONTAINER_OF(waiter, struct marking, reading.waiter);
-    struct seat *seat = reading_seat(&marking->reading);
-    if (err != 0 || seat == NULL) {
-        reading_err(&marking->reading, err != 0 ? err : ERR_CANCELED);
-        return;
-    }
+    const struct room_member *me = seat_member(seat);
+    bool is_private = me != NULL && me->reads_privately;
+    marking->receipts_off = receipts_off;
+    marking->sets_privacy = marking->read > 0 && receipts_off != is_private;
+    put_u64(marking->read_shown, me != NULL ? me->read : 0);
     struct room_event *event = room_event_find(seat->room, marking->read);
     if (event != NULL || marking->read == 0) {
         marking->read_ordinal = event == NULL ? 0 : event->ordinal;
@@ -294,6 +303,41 @@ static void mark_loaded(struct room_waiter *waiter, int err)
         return;
     }
     mark_ordinal_ask(marking, marking->read);
+}
+
+static void mark_receipts_read(struct client_query *request, int err)
+{
+    struct marking *marking = CONTAINER_OF(request, struct marking, reading.request);
+    struct seat *seat = reading_seat(&marking->reading);
+    struct item_view off = find_item(buf_bytes(&request->query.rows), slice_str(USER_RECEIPTS));
+    if ((err != 0 && err != ERR_NO_STREAM) || seat == NULL)
+        reading_err(&marking->reading, err != 0 ? err : ERR_CANCELED);
+    else
+        mark_prepare(marking, seat, off.version != 0);
+}
+
+/* Just after hello, and over HTTP, the user's preference may not be known yet. */
+static void mark_loaded(struct room_waiter *waiter, int err)
+{
+    struct marking *marking = CONTAINER_OF(waiter, struct marking, reading.waiter);
+    struct reading *reading = &marking->reading;
+    struct seat *seat = reading_seat(reading);
+    char stream[USER_STREAM_BYTES];
+    if (err != 0 || seat == NULL) {
+        reading_err(reading, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    struct client *client = reading->call.worker->client;
+    const struct person *person = seat->session->person;
+    if (person->loaded || marking->read == 0 || client_level(client) < LEVEL_WORKPLACE) {
+        mark_prepare(marking, seat, person->receipts_off);
+        return;
+    }
+    reading->request =
+        (struct client_query){.query = query_attributes(user_stream(stream, reading_user(reading)),
+                                                        slice_str(USER_RECEIPTS), 1),
+                              .done = mark_receipts_read};
+    client_query(client, &reading->request);
 }
 
 static void op_mark(struct session *session, struct op *op, struct args *args)

@@ -1,10 +1,11 @@
 /* chatd/sync/op_mine.c -- chat.mine: a user's own preferences for a chat: mute, pin, hide, mark as
- * unread, and when to be notified.
+ * unread, its sidebar section, and when to be notified.
  *
  * They are one attribute in the user's stream, which is read and then written on condition that it
  * has not changed. */
 #include "chatd/chat/mine.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/level.h"
 
 enum { ATTEMPTS_MAX = 10 }; /* One fails only if another device writes at the same moment. */
 
@@ -24,7 +25,9 @@ static void merge(const struct args *args, const struct mine *want, struct mine 
     if (arg_given(args, "unseen")) {
         mine->unseen = want->unseen;
         mine->read = want->read;
+        mine->unread_from = want->unread_from;
     }
+    if (arg_given(args, "section")) mine->section = want->section;
     if (arg_given(args, "rule")) mine->rule = want->rule;
 }
 
@@ -38,7 +41,8 @@ static int store(struct rpc *rpc, struct slice key, const struct mine *want)
     if (err != 0) return err;
     if (item.version == 0 || mine_decode(item.value, &mine) != 0) mine = (struct mine){0};
     merge(rpc->args, want, &mine);
-    if (mine.muted || mine.pinned || mine.hidden || mine.unseen || mine.rule != MINE_DEFAULT)
+    if (mine.muted || mine.pinned || mine.hidden || mine.unseen || mine.rule != MINE_DEFAULT ||
+        mine.section != 0)
         mine_encode(&mine, value);
     if (slice_equal(buf_bytes(value), item.value)) return 0;
 
@@ -57,10 +61,17 @@ static int read_fields(struct rpc *rpc, struct mine *want)
                           .pinned = arg_flag(args, "pin"),
                           .hidden = arg_flag(args, "hide"),
                           .unseen = arg_flag(args, "unseen"),
+                          .unread_from = (seq_t)arg_number(args, "unread_from"),
+                          .section = (uint32_t)arg_number(args, "section"),
                           .rule = (enum mine_rule)arg_choice(args, "rule")};
     if (mute != NULL && !value_is_bool(mute) &&
         (want->until_ms <= 0 || want->until_ms >= INT_MAX_53))
         return rpc_bad_field(rpc, "mute", "must be true, false, or the time when the mute expires");
+    if (want->unread_from != 0 && !want->unseen)
+        return rpc_bad_field(rpc, "unread_from", "is allowed only if unseen is true");
+    if ((want->unread_from != 0 || want->section != 0) &&
+        client_level(rpc->task->client) < LEVEL_WORKPLACE)
+        return ERR_LEVEL;
     for (const struct field *field = rpc->op->fields; field->name != NULL; field++)
         if (field->presence == ARG_OPTIONAL && arg_given(args, field->name)) return 0;
     return rpc_bad_field(rpc, "mute", "or rule, pin, hide or unseen must be given");
@@ -87,6 +98,8 @@ static int op_chat_mine(struct rpc *rpc)
     if (want.pinned && !pin_fits(rpc_session(rpc)->person, chat))
         return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %d pinned chats",
                         MINE_PINS_MAX);
+    if (want.unread_from > query.head.last)
+        return rpc_bad_field(rpc, "unread_from", "must not be greater than the chat's head");
     if (want.hidden) { /* It stays hidden until the chat goes past this point. */
         want.ordinal = query.head.ordinal;
         want.seq = query.head.last;
@@ -128,7 +141,14 @@ const struct op_row MINE_OPS[] = {
                   "hide the chat until it has a new message, or an unread reply in a thread "
                   "that the user follows"),
          OPTIONAL("unseen", BOOL,
-                  "mark the chat as unread until the user's read position next advances")),
+                  "mark the chat as unread until the user's read position next advances"),
+         OPTIONAL("unread_from", SEQ,
+                  "with `unseen`: the first message to show as unread. Requires cluster level 9",
+                  .min = 1),
+         OPTIONAL("section", INT,
+                  "the `id` of the chat's sidebar section (see `me.prefs`), or 0 for none. "
+                  "Requires cluster level 9",
+                  .max = MINE_SECTION_MAX)),
      .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` returned")),
      .example = "{\"c\":\"<CHAT>\",\"mute\":true}",
      .answer = "{\"iv\":\"2.7\"}"},

@@ -87,6 +87,12 @@ const MESSAGES = {
     'send: 64 mentions': inOwnGroup([
         ['send', (f, users) => message(f, undefined, { ment: users.slice(0, 64) })],
     ]),
+    'send: to those who are online': {
+        async run(f) {
+            const c = await f.group({ users: f.strangers().slice(0, 255) });
+            await f.requests('send', () => message(f, c, { ment: ['@online'] }));
+        },
+    },
     'send: forwards': inBigGroup('send', (f, lane) => ({
         ...message(f, `d/${f.user.id}/${f.user.id}`, { b: undefined }),
         fwd: { c: f.big.c, s: pick(f.big.messages, lane) },
@@ -134,6 +140,28 @@ const MESSAGES = {
         th: pick(f.big.messages, lane),
         read: Math.max(...f.big.messages),
     })),
+    activity: {
+        async run(f) {
+            const chats = await manyGroups(f, 100);
+            // The user's own mentions of everybody are read, but never fill the page.
+            for (const c of chats.slice(0, 20))
+                await f.user.post('send', message(f, c, { b: { pad: PAD }, ment: ['@all'] }));
+            await f.requests('activity', { limit: 50 });
+        },
+    },
+    'saved.set': inBigGroup('saved.set', (f, lane) => ({
+        s: pick(f.big.messages, lane),
+        saved: coin(),
+    })),
+    saved: {
+        async run(f) {
+            const { c, messages } = f.big;
+            await f.user.post('chat.join', { c });
+            for (const s of messages.slice(0, 50))
+                await f.user.post('saved.set', { c, s, saved: true });
+            await f.requests('saved', { limit: 1000 });
+        },
+    },
     threads: {
         async run(f) {
             const { c, messages } = f.big;
@@ -313,6 +341,10 @@ const PEOPLE = {
     },
     'push.add': repeated('push.add', (f) => subscription(`${f.rig.mock}/${f.unique()}`)),
     'push.set': repeated('push.set', { rule: 'all', quiet: '22:00-07:00', tz: 'Europe/London' }),
+    'me.prefs': repeated('me.prefs', {
+        keywords: times(30, () => PAD.slice(0, 100)),
+        sections: times(50, (i) => ({ id: i + 1, name: PAD.slice(0, 200) })),
+    }),
     'push.get': repeated('push.get'),
     'push.drop': repeated('push.drop'),
 };

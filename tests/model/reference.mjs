@@ -10,6 +10,8 @@ export class User {
     silenced = false;
     maker = null; // The user whom a bot or webhook acts for; null if an operator created it.
     blocks = new Set();
+    saved = new Set();
+    prefs = { keywords: [], sections: [] };
     clients = [];
     passkeys = [];
     told = new Set(); // Markers of unstored things addressed to the user, such as notes.

@@ -3,6 +3,7 @@
  * A step is {weight, run(t, given), readOnly?, feature?}. t is the Run. `given` fixes choices that
  * are otherwise random. A step with a feature is left out if `feat` of `hello` lacks it. */
 import accounts from './ops/accounts.mjs';
+import activity from './ops/activity.mjs';
 import audits from './ops/audits.mjs';
 import connections from './ops/connections.mjs';
 import deliveries from './ops/deliveries.mjs';
@@ -25,6 +26,7 @@ import unread from './ops/unread.mjs';
 
 export const STEPS = {
     ...accounts,
+    ...activity,
     ...audits,
     ...connections,
     ...deliveries,

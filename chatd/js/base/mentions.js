@@ -36,7 +36,7 @@ export const mentionsAll = (text) => /(?<![\w.+-])@(all|here)(?![\p{L}\p{N}_])/i
  */
 export function mentions({ b, ment }, user) {
     const named = [ment, b?.mentions].filter(Array.isArray).flat();
-    return [user, '@all', '@here'].some((name) => named.includes(name));
+    return [user, '@all', '@here', '@online'].some((name) => named.includes(name));
 }
 
 /**

@@ -1,7 +1,7 @@
 /* inbox.js -- the user's chats as the server's inbox reports them, and the version to resume from (iv).
  *
  * This module does no I/O. A row is {c, head, last, unread, ment, mentions, threads, recv, read, mute,
- * until, rule, pin, hide, unseen, call}. `last` is the latest event, and `call` lists who is in the
+ * until, rule, pin, hide, unseen, unread_from, section, call}. `last` is the latest event, and `call` lists who is in the
  * group's call. Of two rows for one chat, the higher head wins, and then the higher read receipts. */
 
 export class Inbox {
@@ -23,7 +23,10 @@ export class Inbox {
             const old = this.rows.get(row.c);
             if (old && !newer(row, old)) continue;
             const call = later(old?.call, row.call);
-            this.rows.set(row.c, { ...old, until: undefined, rule: undefined, ...row, call });
+            const kept = { ...old };
+            delete kept.unread_from;
+            delete kept.section;
+            this.rows.set(row.c, { ...kept, until: undefined, rule: undefined, ...row, call });
             changed.add(row.c);
         }
         return changed;
@@ -87,12 +90,15 @@ export class Inbox {
     /**
      * Applies the user's own settings for chat c, as in `chat.mine`.
      * @param {string} c
-     * @param {{mute?: boolean | number, rule?: string, pin?: boolean, hide?: boolean, unseen?: boolean}} fields
+     * @param {{mute?: boolean | number, rule?: string, pin?: boolean, hide?: boolean, unseen?: boolean,
+     *     unread_from?: number, section?: number}} fields
      */
     mine(c, { mute, ...fields }) {
         const row = this.rows.get(c);
         if (!row) return;
+        if ('unseen' in fields) delete row.unread_from;
         Object.assign(row, fields);
+        if (row.section === 0) delete row.section;
         if (mute === undefined) return;
         row.mute = mute !== false;
         row.until = typeof mute === 'number' ? mute : undefined;

@@ -28,6 +28,9 @@ export class Threads {
         this.known = new Map();
         /** The read position that was sent last. */
         this.marked = { c: '', th: 0, read: 0 };
+        /** @type {Map<string, {roots: Set<number>, count: number, reply: number, loading: boolean}>}
+         * By chat: its unread threads, when the inbox had this count and this latest reply. */
+        this.unreadRoots = new Map();
     }
 
     /** Whether each thread has its own read position. */
@@ -39,6 +42,51 @@ export class Threads {
     get unread() {
         const rows = [...this.client.inbox.rows.values()];
         return rows.reduce((sum, row) => sum + (row.threads ?? 0), 0);
+    }
+
+    /**
+     * Whether a thread has unread replies. The client emits `chat` when the answer has been loaded.
+     * @param {string} c
+     * @param {number} th
+     */
+    isUnread(c, th) {
+        const row = this.client.inbox.rows.get(c);
+        if (!row?.threads) {
+            this.unreadRoots.delete(c);
+            return false;
+        }
+        const known = this.unreadRoots.get(c) ?? {
+            roots: new Set(),
+            count: 0,
+            reply: 0,
+            loading: false,
+        };
+        this.unreadRoots.set(c, known);
+        const reply = row.last?.th ? row.last.s : known.reply;
+        if (!known.loading && (known.count !== row.threads || known.reply !== reply)) {
+            Object.assign(known, { count: row.threads, reply, loading: true });
+            this.listUnread(c).then(
+                (roots) => {
+                    Object.assign(known, { roots: new Set(roots), loading: false });
+                    this.client.changed(c);
+                },
+                () =>
+                    setTimeout(() => Object.assign(known, { count: 0, loading: false }), RETRY_MS),
+            );
+        }
+        return known.roots.has(th);
+    }
+
+    /** The roots of a chat's unread threads. @param {string} c @returns {Promise<number[]>} */
+    async listUnread(c) {
+        const roots = [];
+        let page = { threads: [], next: undefined, more: true };
+        while (page.more) {
+            const fields = { c, from: page.next, limit: PAGE_MAX };
+            page = await this.client.session.request('threads', fields);
+            for (const { th, unread } of page.threads) if (unread) roots.push(th);
+        }
+        return roots;
     }
 
     /**
@@ -65,13 +113,9 @@ export class Threads {
     /** Marks all threads of a chat as read. @param {string} c */
     async readAll(c) {
         const { session, inbox } = this.client;
-        const { head: read, threads = 0 } = inbox.rows.get(c);
-        let page = { threads: [], next: undefined, more: threads > 0 };
-        while (page.more) {
-            page = await session.request('threads', { c, from: page.next, limit: PAGE_MAX });
-            for (const { th, unread } of page.threads)
-                if (unread && th < read) await session.request('thread.mark', { c, th, read });
-        }
+        const { head: read, threads = 0 } = inbox.rows.get(c) ?? {};
+        for (const th of threads > 0 ? await this.listUnread(c) : [])
+            if (th < read) await session.request('thread.mark', { c, th, read });
     }
 
     get able() {

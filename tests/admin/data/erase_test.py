@@ -63,6 +63,8 @@ class Person(unittest.TestCase):
 
     def test_all_that_is_hers_and_nothing_else_is_exported(self):
         out = WORK / "zoe"
+        self.zoe.do("me.prefs", keywords=["hers"])
+        self.zoe.do("saved.set", c=self.group, s=self.root, saved=True)
         parley("user", "export", self.login, out)
         said = [event for path in out.glob("*/events.jsonl") for event in lines(path)]
         self.assertEqual({event["u"] for event in said}, {self.zoe.id})
@@ -72,6 +74,8 @@ class Person(unittest.TestCase):
         (person,) = lines(out / "person.json")
         self.assertEqual((person["logins"], person["profile"]["status"], person["blocked"]),
                          ([self.login], "hers", ["mallory"]))
+        self.assertEqual((person["preferences"], [one["s"] for one in person["saved"]]),
+                         ({"keywords": ["hers"]}, [self.root]))
         self.assertIn({"c": self.left, "member": False}, person["chats"])
 
     def test_nothing_that_is_hers_stays_when_she_is_erased(self):
@@ -80,6 +84,8 @@ class Person(unittest.TestCase):
         stays = next(event["s"] for event in alice.events(self.group)
                      if event.get("b") == {"text": "stays"})
         zoe.send(self.group, k="pin", re=stays, b={"note": "hers"})
+        zoe.do("me.prefs", keywords=["hers"], sections=[{"id": 1, "name": "hers"}])
+        zoe.do("saved.set", c=self.group, s=stays, saved=True)
         zoe.send(self.group, k="call", b={"note": "hers"})
         for i in range(50):  # So many that front-ends cache what they come to.
             alice.send(self.group, k="react", re=stays, b={"e": "x", "on": i % 2 == 0})

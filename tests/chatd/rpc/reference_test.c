@@ -541,6 +541,32 @@ static void hear_threads(void)
     json_decref(ask_ok(&alice, "threads", json_pack("{s:i}", "limit", 1)));
 }
 
+/* Dave mentions her twice in a thread there. She saves one of those, and files the chat. */
+static void hear_activity(void)
+{
+    static const char *const CHAT = "d/alice/dave";
+    struct talker dave;
+    json_int_t seq = 0;
+    connect_as(&dave, &cluster, "dave", "d1", 1);
+    for (int n = 1; n <= 2; n++) {
+        json_t *ok = ask_ok(&dave, "send",
+                            json_pack("{s:s, s:i, s:s, s:{}, s:i, s:[s]}", "c", CHAT, "n", n, "k",
+                                      "msg", "b", "th", 1, "ment", "alice"));
+        seq = json_integer_value(json_object_get(ok, "s"));
+        json_decref(ok);
+    }
+    ws_close(&dave.ws);
+    json_decref(ask_ok(&alice, "activity", json_pack("{s:i}", "limit", 1)));
+    json_decref(
+        ask_ok(&alice, "saved.set", json_pack("{s:s, s:I, s:b}", "c", CHAT, "s", seq, "saved", 1)));
+    json_decref(ask_ok(&alice, "saved", json_pack("{s:i}", "limit", 1)));
+    json_decref(ask_ok(
+        &alice, "chat.mine",
+        json_pack("{s:s, s:b, s:i, s:i}", "c", CHAT, "unseen", 1, "unread_from", 1, "section", 1)));
+    while (!field_heard(field_of("entry", "section")))
+        json_decref(hear(&alice, "inbox"));
+}
+
 /* The mark of a member who cannot read the beginning of a group. */
 static void hear_late_member(void)
 {
@@ -687,6 +713,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_mallory();
     hear_fold();
     hear_threads();
+    hear_activity();
     hear_late_member();
     hear_call();
     hear_hits();

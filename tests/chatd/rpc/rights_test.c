@@ -105,6 +105,8 @@ static const struct line LINES[] = {
     {"pins", "{\"c\":\"<C>\"}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"thread.mark", "{\"c\":\"<C>\",\"th\":<OWN>,\"read\":1}", "4444yyyy", "4444yyyy", "4444yyyy",
      "4y"},
+    {"saved.set", "{\"c\":\"<C>\",\"s\":<OWN>,\"saved\":true}", "4444yyyy", "4444yyyy", "4444yyyy",
+     "4y"},
     {"threads", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"chat.mine", "{\"c\":\"<C>\",\"pin\":false}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"reports", "{}", "33333333", "33333333", "33333333", "33"},

@@ -1,0 +1,143 @@
+/* message_lists.js -- lists of messages across chats: the user's activity, and their saved messages.
+ *
+ * The server lists only references. Each message is read with `hist`, which checks access, applies
+ * edits, and goes through decryption like any other page. */
+
+const PAGE = 20;
+const SAVED_MAX = 1000; // The server's limit, which fits into one page.
+const RETRY_MS = 5000;
+
+/** @typedef {import('../client.js').Client} Client */
+
+/**
+ * @typedef {object} Item
+ * @property {string} c
+ * @property {number} s
+ * @property {number} [th] - the root of its thread
+ * @property {number} ts - when it was written, or for a saved message, when it was saved
+ * @property {string} [u] - its author; only in the activity list
+ * @property {'mention' | 'reply'} [kind] - only in the activity list
+ * @property {boolean} [unread] - only in the activity list
+ * @property {any} message - the event as `hist` folds it; null if it is deleted or cannot be read
+ * @property {boolean} [cold] - `message` is null because cold history is unavailable
+ */
+
+/** @param {Client} client @param {{c: string, s: number}} item */
+async function readMessage(client, { c, s }) {
+    const page = { c, from: s, to: s, limit: 1, fold: true, replies: true };
+    try {
+        const [ev] = (await client.session.request('hist', page)).ev;
+        return { message: ev?.s === s && !ev.x ? ev : null };
+    } catch (/** @type {any} */ refusal) {
+        if (refusal.t === 'COLD') return { message: null, cold: true };
+        if (refusal.code === 404 || refusal.code === 410) return { message: null };
+        throw refusal;
+    }
+}
+
+/**
+ * @param {Client} client
+ * @param {string} op
+ * @param {object} fields
+ * @returns {Promise<{items: Item[], next?: string, more: boolean}>}
+ */
+async function readPage(client, op, fields) {
+    const page = await client.session.request(op, { limit: PAGE, ...fields });
+    const items = page.items.map(async (/** @type {Item} */ item) => ({
+        ...item,
+        ...(await readMessage(client, item)),
+    }));
+    return { ...page, items: await Promise.all(items) };
+}
+
+export class Activity {
+    /** @param {Client} client */
+    constructor(client) {
+        this.client = client;
+    }
+
+    get available() {
+        return this.client.feat.has('activity');
+    }
+
+    /**
+     * A page of mentions and replies, the latest first.
+     * @param {{from?: string, kinds?: ('mention' | 'reply')[]}} options - from: `next` of the page before
+     */
+    async list(options = {}) {
+        const page = await readPage(this.client, 'activity', options);
+        return { ...page, items: page.items.filter(({ message, cold }) => message || cold) };
+    }
+}
+
+export class Saved {
+    /** @type {Set<string>} */
+    #keys = new Set();
+    #wanted = false; // Nothing is loaded before the first has().
+    #stale = true;
+    #loading = false;
+    /** Counts the changes, on any device. */
+    version = 0;
+
+    /** @param {Client} client */
+    constructor(client) {
+        this.client = client;
+    }
+
+    get available() {
+        return this.client.feat.has('saved');
+    }
+
+    /** The list may have changed. */
+    invalidate() {
+        this.#stale = true;
+        this.version++;
+        if (this.#wanted) this.#load();
+        this.client.emit('saved');
+    }
+
+    /** Whether a message is saved. The client emits `chat` when that changes.
+     * @param {string} c @param {number} s */
+    has(c, s) {
+        this.#wanted = true;
+        this.#load();
+        return this.#keys.has(`${s} ${c}`);
+    }
+
+    async #load() {
+        const { session } = this.client;
+        if (!this.#stale || this.#loading || !this.available || !session.online) return;
+        this.#stale = false;
+        this.#loading = true;
+        try {
+            /** @type {{items: Item[]}} */
+            const { items } = await session.request('saved', { limit: SAVED_MAX });
+            this.#replace(new Set(items.map(({ c, s }) => `${s} ${c}`)));
+        } catch {
+            setTimeout(() => (this.#stale = true), RETRY_MS);
+        }
+        this.#loading = false;
+        this.#load();
+    }
+
+    /** @param {Set<string>} keys */
+    #replace(keys) {
+        const before = this.#keys;
+        this.#keys = keys;
+        const changed = [...before, ...keys].filter((key) => before.has(key) !== keys.has(key));
+        for (const c of new Set(changed.map((key) => key.split(' ')[1]))) this.client.changed(c);
+    }
+
+    /** @param {string} c @param {number} s @param {boolean} saved */
+    async set(c, s, saved) {
+        await this.client.session.request('saved.set', { c, s, saved });
+        const keys = new Set(this.#keys);
+        keys[saved ? 'add' : 'delete'](`${s} ${c}`);
+        this.#replace(keys);
+    }
+
+    /** A page, the most recently saved first. @param {string} [from] - `next` of the page before */
+    list(from) {
+        return readPage(this.client, 'saved', { from });
+    }
+}

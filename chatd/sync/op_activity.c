@@ -1,0 +1,386 @@
+/* chatd/sync/op_activity.c -- activity: the mentions of a user, and the replies in the threads that
+ * they follow, across their chats.
+ *
+ * Nothing stores this list, so it costs a sender nothing and agrees with the inbox's counts. It is
+ * merged from the tags of the user's chats. Each chat is a source that is read from its latest
+ * tagged record backward, until it can have nothing that is recent enough for the page.
+ * Bounds: CHATS_MAX chats, TAG_SEQS_MAX records for each of two tags, and READ_BYTES_MAX in all. */
+#include <stdlib.h>
+
+#include "chatd/chat/replies.h"
+#include "chatd/db/message_ref.h"
+#include "chatd/sync/recent_chats.h"
+#include "log/base/level.h"
+
+enum {
+    PAGE_MAX = 50,
+    PAGE_DEFAULT = 20,
+    CHATS_MAX = 500,
+    BATCH_CHATS = 16,   /* These are read in parallel, */
+    BATCH_RECORDS = 10, /* and this many records from each. */
+    READ_BYTES_MAX = 8 * 1024 * 1024,
+    RECORD_BYTES = 256, /* What a record counts for, apart from its payload. */
+};
+
+enum kind { KIND_MENTION, KIND_REPLY };
+static const char *const KIND_NAMES[] = {"mention", "reply"};
+
+struct item {
+    struct message_ref ref; /* By the time at which it was stored. */
+    int64_t written_ms;     /* Earlier, if it was imported. */
+    enum kind kind;
+    char author[ID_BYTES_MAX];
+    uint8_t author_len;
+};
+
+struct activity {
+    struct rpc *rpc;
+    struct message_ref cursor;
+    uint32_t kinds; /* One bit for each that is wanted. */
+    size_t read_bytes;
+    unsigned limit, count;
+    struct item items[PAGE_MAX + 2]; /* The best so far, in order. One more shows a next page. */
+};
+
+struct source {
+    struct activity *activity;
+    struct slice chat;
+    bool opened;
+    int64_t latest_ms; /* No record that is left is later than this. */
+    struct buf *seqs;  /* The tagged records that are left: seq_t, ascending. */
+    struct txn_check member;
+    struct picks picks;
+};
+
+/* ---- the page ---- */
+
+static bool has_tag(const struct record_view *record, struct slice wanted)
+{
+    struct reader r = reader_of(record->tags);
+    for (uint64_t left = read_bounded(&r, RECORD_TAGS_MAX); left > 0 && !r.failed; left--)
+        if (slice_equal(read_slice(&r, TAG_BYTES_MAX), wanted)) return true;
+    return false;
+}
+
+static bool is_shown_author(const struct rpc *rpc, struct slice author)
+{
+    const struct session *session = rpc_session(rpc);
+    return session != NULL && id_valid(author) && !slice_equal(author, rpc->user) &&
+           !block_known(session->person, author);
+}
+
+static void add_record(struct activity *activity, struct slice chat,
+                       const struct record_view *record)
+{
+    char tag[CHAT_KEY_BYTES];
+    bool reply = (record->flags & RECORD_LISTED) != 0;
+    bool mention = !reply || has_tag(record, reply_mention_tag(tag, activity->rpc->user));
+    struct slice author = event_user(record);
+    struct item item = {.ref = {chat, record->seq, reply ? record->ref : 0, record->time_ms},
+                        .written_ms = event_written_ms(record),
+                        .kind = mention ? KIND_MENTION : KIND_REPLY,
+                        .author_len = (uint8_t)author.len};
+    if (!(activity->kinds & 1U << item.kind) || !is_shown_author(activity->rpc, author) ||
+        !message_ref_is_after(&item.ref, &activity->cursor))
+        return;
+    memcpy(item.author, author.data, author.len);
+    unsigned at = activity->count;
+    for (; at > 0 && message_ref_order(&item.ref, &activity->items[at - 1].ref) < 0; at--)
+        activity->items[at] = activity->items[at - 1];
+    activity->items[at] = item;
+    if (activity->count <= activity->limit) activity->count++;
+}
+
+static bool may_add(const struct source *source)
+{
+    const struct activity *activity = source->activity;
+    if (source->opened && source->seqs->len == 0) return false;
+    return activity->count <= activity->limit ||
+           source->latest_ms >= activity->items[activity->limit].ref.time_ms;
+}
+
+/* ---- finding a chat's tagged records ---- */
+
+static struct store_query source_query(struct source *source, enum store_query_kind kind,
+                                       struct slice prefix)
+{
+    bool tag = kind == STORE_TAG;
+    return (struct store_query){.kind = kind,
+                                .stream = source->chat,
+                                .prefix = prefix,
+                                .hot_only = kind == STORE_RECORDS_AT,
+                                .checks = &source->member,
+                                .checks_count = 1,
+                                .limit_count = tag ? TAG_SEQS_MAX : 1,
+                                .limit_bytes = tag ? TAG_SEQS_MAX * 16 : KEY_BYTES_MAX};
+}
+
+/* A chat that the user has just left has nothing for them. */
+static int unless_left(int err)
+{
+    return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
+}
+
+static int seq_order(const void *a, const void *b)
+{
+    const seq_t *x = a, *y = b;
+    return (*x > *y) - (*x < *y);
+}
+
+/* Sort the source's seqs, and keep each of those in (after, before) once. */
+static void keep_between(struct source *source, seq_t after, seq_t before)
+{
+    seq_t *seqs = (void *)source->seqs->data;
+    size_t count = source->seqs->len / sizeof(*seqs), kept = 0;
+    qsort(seqs, count, sizeof(*seqs), seq_order);
+    for (size_t i = 0; i < count; i++)
+        if (seqs[i] > after && seqs[i] < before) after = seqs[kept++] = seqs[i];
+    source->seqs->len = kept * sizeof(*seqs);
+}
+
+/* Leave out what came before the user joined, what is in cold history, and what was on earlier
+ * pages. */
+static int narrow_sources(struct task *task, struct source *const sources[], unsigned count)
+{
+    struct store_query *queries = task_alloc(task, sizeof(*queries) * 2 * count);
+    int errs[2 * BATCH_CHATS];
+    int64_t cursor_ms = sources[0]->activity->cursor.time_ms;
+    for (size_t i = 0; i < count; i++) {
+        queries[i] = source_query(sources[i], STORE_ATTRIBUTES, sources[i]->member.key);
+        queries[count + i] = source_query(sources[i], STORE_RECORDS_AT, slice_str(""));
+        queries[count + i].from = (uint64_t)cursor_ms + 1;
+    }
+    db_query_all(task, queries, errs, cursor_ms > 0 ? 2 * count : count);
+    for (size_t i = 0; i < count; i++) {
+        struct item_view item = find_item(buf_bytes(&queries[i].rows), sources[i]->member.key);
+        struct slice later = buf_bytes(&queries[count + i].rows);
+        struct member_value member = {0};
+        struct record_view record;
+        int err = errs[i] == 0 && cursor_ms > 0 ? errs[count + i] : errs[i];
+        if (err != ERR_COLD && unless_left(err) != 0) return err;
+        seq_t before = next_record(&later, &record) ? record.seq : UINT64_MAX;
+        if (err != 0 || member_decode(item.value, &member) != 0) before = 0;
+        keep_between(sources[i], member.joined, before);
+    }
+    return 0;
+}
+
+static int open_sources(struct rpc *rpc, struct source *const batch[], unsigned batch_count)
+{
+    struct store_query *queries = task_alloc(rpc->task, sizeof(*queries) * 2 * batch_count);
+    struct source *opened[BATCH_CHATS], *tagged[BATCH_CHATS];
+    int errs[2 * BATCH_CHATS];
+    size_t count = 0;
+    unsigned tagged_count = 0;
+    for (unsigned i = 0; i < batch_count; i++) {
+        if (batch[i]->opened) continue;
+        batch[i]->opened = true;
+        queries[2 * count] = source_query(batch[i], STORE_TAG, rpc->user);
+        queries[2 * count + 1] = source_query(batch[i], STORE_TAG, slice_str(MENTION_ALL));
+        opened[count++] = batch[i];
+    }
+    if (count > 0) db_query_all(rpc->task, queries, errs, 2 * count);
+    for (size_t i = 0; i < 2 * count; i++) {
+        struct source *source = opened[i / 2];
+        struct slice rows = buf_bytes(&queries[i].rows);
+        if (unless_left(errs[i]) != 0) return errs[i];
+        for (struct item_view item; next_item(&rows, &item);)
+            buf_put(source->seqs, &item.seq, sizeof(item.seq));
+        if (i % 2 == 1 && source->seqs->len > 0) tagged[tagged_count++] = source;
+    }
+    return tagged_count > 0 ? narrow_sources(rpc->task, tagged, tagged_count) : 0;
+}
+
+/* ---- reading them ---- */
+
+static void record_picked(struct picks *picks, const struct record_view *record)
+{
+    struct source *source = CONTAINER_OF(picks, struct source, picks);
+    source->activity->read_bytes += RECORD_BYTES + record->payload.len;
+    if (record->flags & RECORD_COLD) {
+        source->seqs->len = 0; /* The earlier ones are cold too. */
+        return;
+    }
+    if (record->time_ms < source->latest_ms) source->latest_ms = record->time_ms;
+    if (record->kind == EVENT_MSG && !(record->flags & RECORD_ERASED))
+        add_record(source->activity, source->chat, record);
+}
+
+static void records_picked(struct picks *picks, int err)
+{
+    task_wake(CONTAINER_OF(picks, struct source, picks)->activity->rpc->task, err);
+}
+
+static int read_records(struct task *task, struct source *const batch[], unsigned count)
+{
+    unsigned requests = 0;
+    if (task->scheduler->stopped) return ERR_CANCELED;
+    for (unsigned i = 0; i < count; i++) {
+        struct source *source = batch[i];
+        const seq_t *seqs = (void *)source->seqs->data;
+        size_t end = source->seqs->len / sizeof(*seqs);
+        size_t first = end > BATCH_RECORDS ? end - BATCH_RECORDS : 0;
+        if (end == 0) continue;
+        source->picks = (struct picks){.each = record_picked, .done = records_picked};
+        for (size_t at = first; at < end; at++)
+            buf_u64(&source->picks.seqs, seqs[at]);
+        source->seqs->len = first * sizeof(*seqs);
+        picks_read(&source->picks, task->client, source->chat);
+        requests++;
+    }
+    return task_wait_all(task, requests);
+}
+
+static int merge_sources(struct activity *activity, struct source sources[], size_t count)
+{
+    struct rpc *rpc = activity->rpc;
+    const struct task_block *mark = task_mark(rpc->task);
+    while (activity->read_bytes < READ_BYTES_MAX) {
+        struct source *batch[BATCH_CHATS];
+        unsigned batch_count = 0;
+        for (size_t i = 0; i < count && batch_count < BATCH_CHATS; i++)
+            if (may_add(&sources[i])) batch[batch_count++] = &sources[i];
+        if (batch_count == 0) break;
+        int err = open_sources(rpc, batch, batch_count);
+        if (err == 0) err = read_records(rpc->task, batch, batch_count);
+        if (err == 0 && rpc_session(rpc) == NULL) err = ERR_CANCELED;
+        if (err != 0) return err;
+        task_free_since(rpc->task, mark);
+    }
+    return 0;
+}
+
+static int find_items(struct activity *activity)
+{
+    struct rpc *rpc = activity->rpc;
+    struct recent_chat only = {.chat = arg_text(rpc->args, "c"), .time_ms = INT64_MAX};
+    struct recent_chat *chats = &only;
+    size_t count = 1;
+    int err = only.chat.len > 0 ? 0 : recent_chats_read(rpc, &chats, &count);
+    if (err != 0) return err;
+    if (count > CHATS_MAX) count = CHATS_MAX;
+    struct source *sources = task_alloc(rpc->task, (count + 1) * sizeof(*sources));
+    struct txn_check member = {TXN_IF_PRESENT, .key = db_name(rpc->task, CHAT_MEMBER, rpc->user)};
+    for (size_t i = 0; i < count; i++)
+        sources[i] = (struct source){.activity = activity,
+                                     .chat = chats[i].chat,
+                                     .latest_ms = chats[i].time_ms,
+                                     .seqs = task_buf(rpc->task),
+                                     .member = member};
+    return merge_sources(activity, sources, count);
+}
+
+/* ---- the answer ---- */
+
+/* The user's read positions in one chat of the page. */
+struct positions {
+    struct replies_query query;
+    struct task *task;
+    bool member;
+};
+
+static void positions_free(void *data)
+{
+    replies_query_free(&((struct positions *)data)->query);
+}
+
+static void positions_loaded(struct replies_query *query, int err)
+{
+    struct positions *positions = CONTAINER_OF(query, struct positions, query);
+    positions->member = err == 0;
+    task_wake(positions->task, unless_left(err));
+}
+
+/* Load each chat once, and all of them in parallel. positions[i] is for items[i]. */
+static int load_positions(struct rpc *rpc, const struct item items[], unsigned count,
+                          struct positions *positions[])
+{
+    unsigned requests = 0;
+    for (unsigned i = 0; i < count; i++) {
+        unsigned first = 0;
+        while (!slice_equal(items[first].ref.chat, items[i].ref.chat))
+            first++;
+        if (first < i) {
+            positions[i] = positions[first];
+            continue;
+        }
+        positions[i] = task_alloc_with(rpc->task, sizeof(*positions[i]), positions_free);
+        *positions[i] = (struct positions){.query = {.client = rpc->task->client,
+                                                     .chat = items[i].ref.chat,
+                                                     .user = rpc->user,
+                                                     .brief = true,
+                                                     .done = positions_loaded},
+                                           .task = rpc->task};
+        replies_ask(&positions[i]->query);
+        requests++;
+    }
+    return task_wait_all(rpc->task, requests);
+}
+
+static void write_item(const struct item *item, const struct thread_reads *reads, struct buf *out)
+{
+    const struct message_ref *ref = &item->ref;
+    seq_t read = ref->thread != 0 ? thread_reads_of(reads, ref->thread) : reads->channel;
+    out_object(out);
+    out_key_string(out, "c", ref->chat);
+    out_key_uint(out, "s", ref->seq);
+    if (ref->thread != 0) out_key_uint(out, "th", ref->thread);
+    out_key_uint(out, "ts", (uint64_t)item->written_ms);
+    out_key_string(out, "u", (struct slice){item->author, item->author_len});
+    out_key_string(out, "kind", slice_str(KIND_NAMES[item->kind]));
+    out_key_bool(out, "unread", ref->seq > read);
+    out_object_end(out);
+}
+
+static int op_activity(struct rpc *rpc)
+{
+    struct activity *activity = task_alloc(rpc->task, sizeof(*activity));
+    struct positions *positions[PAGE_MAX];
+    activity->rpc = rpc;
+    activity->limit = (unsigned)arg_number(rpc->args, "limit");
+    activity->kinds = arg_choices(rpc->args, "kinds");
+    if (!message_cursor_read(rpc->task, arg_text(rpc->args, "from"), &activity->cursor))
+        return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
+    if (client_level(rpc->task->client) < LEVEL_THREAD_READS) return ERR_LEVEL;
+    int err = find_items(activity);
+    bool more = activity->count > activity->limit;
+    unsigned count = more ? activity->limit : activity->count;
+    if (err == 0) err = load_positions(rpc, activity->items, count, positions);
+    if (err != 0) return err;
+
+    out_key(rpc->reply, "items");
+    out_array(rpc->reply);
+    for (unsigned i = 0; i < count; i++)
+        if (positions[i]->member)
+            write_item(&activity->items[i], &positions[i]->query.reads, rpc->reply);
+    out_array_end(rpc->reply);
+    if (more)
+        out_key_string(rpc->reply, "next",
+                       message_cursor_write(rpc->task, &activity->items[count - 1].ref));
+    out_key_bool(rpc->reply, "more", more);
+    return 0;
+}
+
+const struct op_row ACTIVITY_OPS[] = {
+    {.name = "activity",
+     .run = op_activity,
+     .flags = OP_LARGE,
+     .does = "Lists the messages that mention the user, and the replies in threads that the user "
+             "follows, the latest first. See [Activity](PROTOCOL.md#activity) for how far back "
+             "the list goes. Requires cluster level 6.",
+     .fields = FIELDS(OPTIONAL("c", CHAT, "only the messages of this chat"),
+                      OPTIONAL("kinds", CHOICES, "any of `mention` and `reply`; default: both",
+                               CHOICES(KIND_NAMES), .absent = 1 << KIND_MENTION | 1 << KIND_REPLY),
+                      OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                               .max = MESSAGE_CURSOR_BYTES_MAX),
+                      OPTIONAL("limit", INT, "messages per page; default 20", .min = 1,
+                               .max = PAGE_MAX, .absent = PAGE_DEFAULT)),
+     .answers = FIELDS(
+         ALWAYS("items", "mention[]", "a page of messages"),
+         MAYBE("next", "string", "if there are more: pass this as `from` to read the next page"),
+         ALWAYS("more", "bool", "whether there are more")),
+     .example = "{}",
+     .answer = "{\"items\":[{\"c\":\"d/alice/bob\",\"s\":2,\"ts\":1790000000123,\"u\":\"bob\",\n"
+               "           \"kind\":\"mention\",\"unread\":true}],\"more\":false}"},
+    {0},
+};

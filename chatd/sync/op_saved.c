@@ -1,0 +1,167 @@
+/* chatd/sync/op_saved.c -- saved and saved.set: the messages that a user has saved for later.
+ *
+ * The list holds references and no text, so editing, deleting and losing access need no change
+ * here: a client reads each message with hist. The list has its own stream, which a login does not
+ * read. A write to the user's stream follows each change, and tells their devices. */
+#include <stdlib.h>
+
+#include "chatd/db/message_ref.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/level.h"
+
+enum {
+    SAVED_MAX = 1000, /* One read returns all of them. */
+    PAGE_DEFAULT = 50,
+    ATTEMPTS_MAX = 10, /* One fails only if another device saves a message at the same moment. */
+};
+
+static struct slice saved_stream(struct rpc *rpc)
+{
+    return db_name(rpc->task, SAVED_STREAM, rpc->user);
+}
+
+/* The rows are the fence, if anything was ever saved, and then the messages. */
+static int read_rows(struct rpc *rpc, struct slice *rows)
+{
+    return db_list(rpc->task, saved_stream(rpc), slice_str(""), SAVED_MAX + 1, rows);
+}
+
+static int op_saved(struct rpc *rpc)
+{
+    unsigned limit = (unsigned)arg_number(rpc->args, "limit"), count = 0;
+    struct message_ref cursor;
+    struct slice rows, name;
+    if (!message_cursor_read(rpc->task, arg_text(rpc->args, "from"), &cursor))
+        return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
+    int err = read_rows(rpc, &rows);
+    if (err != 0) return err;
+
+    struct message_ref *all = task_alloc(rpc->task, SAVED_MAX * sizeof(*all));
+    for (struct item_view item; count < SAVED_MAX && next_item(&rows, &item);)
+        if (key_strip(item.key, SAVED_MESSAGE, &name) &&
+            saved_decode(name, item.value, &all[count]) &&
+            message_ref_is_after(&all[count], &cursor))
+            count++;
+    qsort(all, count, sizeof(*all), message_ref_order);
+    out_key(rpc->reply, "items");
+    out_array(rpc->reply);
+    for (unsigned i = 0; i < count && i < limit; i++)
+        saved_write(&all[i], rpc->reply);
+    out_array_end(rpc->reply);
+    if (count > limit)
+        out_key_string(rpc->reply, "next", message_cursor_write(rpc->task, &all[limit - 1]));
+    out_key_bool(rpc->reply, "more", count > limit);
+    return 0;
+}
+
+/* Check that the user can read the message, and find its thread. */
+static int find_message(struct rpc *rpc, struct message_ref *ref)
+{
+    struct store_query query = {
+        .kind = STORE_RECORDS, .stream = ref->chat, .from = ref->seq, .limit_count = 1};
+    struct record_view record;
+    struct room *room;
+    int err = rpc_enter_chat(rpc, ref->chat);
+    if (err == 0) err = rpc_read_chat(rpc, &query);
+    if (err == 0 || err == ERR_RESET) err = rpc_await_room(rpc, query.head.version, &room);
+    if (err != 0) return err;
+    struct slice rows = buf_bytes(&query.rows);
+    if (ref->seq < room_first_visible(room, rpc->user) || !next_record(&rows, &record) ||
+        record.kind != EVENT_MSG)
+        return rpc_bad_field(rpc, "s", "must be the seq of a message that you can read");
+    if (record.flags & RECORD_ERASED) return rpc_fail(rpc, FAULT_GONE, "the message was deleted");
+    ref->thread = (record.flags & RECORD_LISTED) ? record.ref : 0;
+    return 0;
+}
+
+/* ERR_REJECTED: another message was saved in the meantime. */
+static int try_add(struct rpc *rpc, struct slice key, struct slice value)
+{
+    struct slice rows, fence = slice_str(SAVED_FENCE);
+    unsigned count = 0;
+    int err = read_rows(rpc, &rows);
+    if (err != 0 || find_item(rows, key).version != 0) return err;
+    uint64_t version = find_item(rows, fence).version;
+    for (struct item_view item; next_item(&rows, &item);)
+        count += !slice_equal(item.key, fence);
+    if (count >= SAVED_MAX)
+        return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %d saved messages",
+                        SAVED_MAX);
+    struct db_txn *txn = db_txn(rpc->task, saved_stream(rpc));
+    db_if_version(txn, fence, version);
+    db_set(txn, fence, slice_str(VALUE_SET));
+    db_set(txn, key, value);
+    return db_commit(txn);
+}
+
+static int add(struct rpc *rpc, struct message_ref *ref, struct slice key)
+{
+    int err = find_message(rpc, ref);
+    if (err != 0) return err;
+    struct buf *value = task_buf(rpc->task);
+    const struct task_block *mark = task_mark(rpc->task);
+    ref->time_ms = env_wall_ms(rpc->task->env);
+    saved_encode(ref, value);
+    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
+        err = try_add(rpc, key, buf_bytes(value));
+        if (err != ERR_REJECTED) return err;
+        task_free_since(rpc->task, mark);
+    }
+    return ERR_BUSY;
+}
+
+/* The check keeps the stream from remembering keys that it never had. */
+static int drop(struct rpc *rpc, struct slice key)
+{
+    struct db_txn *txn = db_txn(rpc->task, saved_stream(rpc));
+    db_if_present(txn, key);
+    db_drop(txn, key);
+    int err = db_commit(txn);
+    return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
+}
+
+static int op_saved_set(struct rpc *rpc)
+{
+    struct message_ref ref = {.chat = arg_text(rpc->args, "c"),
+                              .seq = (seq_t)arg_number(rpc->args, "s")};
+    if (client_level(rpc->task->client) < LEVEL_WORKPLACE) return ERR_LEVEL;
+    struct slice key = task_format(rpc->task, SAVED_MESSAGE "%.*s/%llu", (int)ref.chat.len,
+                                   (const char *)ref.chat.data, (unsigned long long)ref.seq);
+    int err = arg_flag(rpc->args, "saved") ? add(rpc, &ref, key) : drop(rpc, key);
+    if (err != 0) return err;
+    /* This also follows a request that changed nothing, which may repeat one that ended here. */
+    struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
+    db_set(txn, slice_str(USER_SAVED), slice_str(VALUE_SET));
+    return db_commit(txn);
+}
+
+const struct op_row SAVED_OPS[] = {
+    {.name = "saved.set",
+     .run = op_saved_set,
+     .allow = ALLOW_MEMBERS,
+     .does = "Saves a message for later, or removes it from the user's saved messages. A user can "
+             "save up to 1,000. Removing works even if the message was deleted or the user has "
+             "left its chat. The user's devices get a `me` push. Requires cluster level 9.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the message", .min = 1),
+                      REQUIRED("saved", BOOL, "`true` to save the message, `false` to remove it")),
+     .answers = NO_FIELDS,
+     .example = "{\"c\":\"<CHAT>\",\"s\":1,\"saved\":true}",
+     .answer = "{}"},
+
+    {.name = "saved",
+     .run = op_saved,
+     .flags = OP_LARGE,
+     .does = "Lists the user's saved messages, the most recently saved first. The list also has "
+             "messages that the user can no longer read.",
+     .fields = FIELDS(OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                               .max = MESSAGE_CURSOR_BYTES_MAX),
+                      OPTIONAL("limit", INT, "messages per page; default 50", .min = 1,
+                               .max = SAVED_MAX, .absent = PAGE_DEFAULT)),
+     .answers = FIELDS(
+         ALWAYS("items", "bookmark[]", "a page of messages"),
+         MAYBE("next", "string", "if there are more: pass this as `from` to read the next page"),
+         ALWAYS("more", "bool", "whether there are more")),
+     .example = "{}",
+     .answer = "{\"items\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123}],\"more\":false}"},
+    {0},
+};

@@ -1,0 +1,302 @@
+/* tests/web/server/inbox.test.mjs -- the activity list, saved messages, marking as unread, @online,
+ * keywords and private read receipts, through the SDK and against real front-ends.
+ *
+ * Users act over HTTP on front-end 1, which makes nobody appear online. Their SDK clients connect to
+ * front-end 2. That a user is not notified is seen by what they are notified of next. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+
+import { Client } from '../../../chatd/js/client.js';
+import { Memory, Store } from '../../../chatd/js/storage/store.js';
+import { PushService } from '../lib/push_service.mjs';
+import { eventually, Site } from '../lib/push_site.mjs';
+
+const LIMIT = { timeout: 180000 };
+
+let site;
+let service;
+const clients = [];
+
+const people = (...names) => names.map((name) => site.person(name));
+const until = (what, check) => eventually(what, async () => check());
+const seqs = ({ items }) => items.map(({ s }) => s);
+const status = async (person, op, fields) => (await person.post(op, fields)).status;
+const rowOf = async (person, c) => (await person.ask('inbox')).chats.find((row) => row.c === c);
+
+async function group(owner, members, key = 'group') {
+    const users = members.map((member) => member.name ?? member);
+    return (await owner.ask('chat.new', { key, users, settings: { history: 'all' } })).c;
+}
+
+async function connect({ name, headers }) {
+    const identity = {
+        user: name,
+        tok: headers.Authorization.split(' ')[1],
+        dev: `d${clients.length}`,
+    };
+    const client = new Client(identity, `ws://${site.address(1002)}/ws`, new Store(new Memory()));
+    clients.push(client);
+    await client.start();
+    await until('the inbox', () => client.inboxLoaded);
+    return client;
+}
+
+async function open(client, c) {
+    const conversation = client.open(c);
+    await until('the chat opens', () => conversation.phase === 'open');
+    return conversation;
+}
+
+before(async () => {
+    site = await Site.open();
+    service = await PushService.open();
+    await Promise.all([1, 2].map((j) => site.startFront(j, [])));
+});
+
+after(async () => {
+    for (const client of clients) client.session.stop();
+    await site?.close().finally(() => service?.close());
+});
+
+describe('the inbox', { concurrency: true }, () => {
+    test('activity lists mentions and replies as they are now', LIMIT, async () => {
+        const [ada, bo, cy] = people('ada', 'bo', 'cy');
+        const c = await group(ada, [cy]);
+        await ada.say(c, 'before Bo joined', { ment: ['bo'] });
+        await ada.ask('chat.add', { c, users: ['bo'] });
+        const { s: th } = await bo.say(c, 'my own', { ment: ['@all'] });
+        await ada.say(c, 'chatter');
+        const named = await ada.say(c, 'Bo?', { ment: ['bo'] });
+        const all = await cy.say(c, 'Everybody?', { ment: ['@all'] });
+        const reply = await ada.say(c, 'a reply', { th });
+        const inThread = await ada.say(c, 'Bo, here', { th, ment: ['bo'] });
+        const deleted = await ada.say(c, 'oops', { ment: ['bo'] });
+        await ada.ask('send', { c, key: 'del', k: 'del', re: deleted.s });
+        await ada.say(c, 'an edited reply', { k: 'edit', re: reply.s });
+        await bo.ask('mark', { c, read: named.s });
+        await bo.ask('thread.mark', { c, th, read: reply.s });
+
+        const client = await connect(bo);
+        const { items } = await client.activity.list();
+        assert.deepEqual(
+            items.map(({ s, th, kind, unread, message }) => [
+                s,
+                th,
+                kind,
+                unread,
+                (message.e ?? message).b.text,
+            ]),
+            [
+                [inThread.s, th, 'mention', true, 'Bo, here'],
+                [reply.s, th, 'reply', false, 'an edited reply'],
+                [all.s, undefined, 'mention', true, 'Everybody?'],
+                [named.s, undefined, 'mention', false, 'Bo?'],
+            ],
+        );
+        assert.deepEqual(seqs(await bo.ask('activity', { kinds: ['reply'] })), [reply.s]);
+        await bo.ask('me.block', { user: 'cy' });
+        await until(
+            'no blocked author',
+            async () => !seqs(await client.activity.list()).includes(all.s),
+        );
+        await ada.ask('chat.kick', { c, users: ['bo'] });
+        for (const fields of [{}, { c }])
+            assert.deepEqual(seqs(await bo.ask('activity', fields)), []);
+        assert.equal(await status(bo, 'activity', { from: 'x' }), 422);
+    });
+
+    test('activity pages through more chats than are read at once', LIMIT, async () => {
+        const [dee, eli] = people('dee', 'eli');
+        const chats = await Promise.all(
+            Array.from({ length: 20 }, (_, i) => group(dee, [eli], `g${i}`)),
+        );
+        // One chat has more than one batch of mentions. They are sent together, so times are equal.
+        const sent = await Promise.all(
+            [...chats, ...Array(14).fill(chats[0])].map(async (c) => ({
+                c,
+                ...(await dee.say(c, 'Eli?', { ment: ['eli'] })),
+            })),
+        );
+        await dee.say(chats[7], 'makes an old mention the most recently active chat');
+        sent.sort((a, b) => b.ts - a.ts || (a.c === b.c ? b.s - a.s : a.c < b.c ? -1 : 1));
+        const listed = [];
+        for (let page = { more: true }; page.more; listed.push(...page.items))
+            page = await eli.ask('activity', { from: page.next, limit: 12 });
+        const names = (list) => list.map(({ c, s }) => `${c} ${s}`);
+        assert.deepEqual(names(listed), names(sent));
+    });
+
+    test(
+        'a saved message reaches other devices, and shows only what can be read',
+        LIMIT,
+        async () => {
+            const [fay, gus, out] = people('fay', 'gus', 'outsider');
+            const c = await group(fay, [gus]);
+            const { s: th } = await fay.say(c, 'root');
+            const { s } = await fay.say(c, 'reply', { th });
+            const { saved } = await connect(gus);
+            assert.equal(saved.has(c, s), false);
+            await gus.ask('saved.set', { c, s, saved: true });
+            await until('the other device', () => saved.has(c, s));
+            await saved.set(c, th, true);
+            await saved.set(c, s, true); // It keeps its place.
+            const texts = async () =>
+                (await saved.list()).items.map(({ message }) => message?.b.text);
+            assert.deepEqual(await texts(), ['root', 'reply']);
+            const { next } = await gus.ask('saved', { limit: 1 });
+            assert.equal((await gus.ask('saved', { from: next })).items[0].th, th);
+
+            assert.equal(await status(out, 'saved.set', { c, s, saved: true }), 404);
+            assert.equal(await status(gus, 'saved.set', { c, s: s + 1, saved: true }), 422);
+            await fay.ask('send', { c, key: 'del', k: 'del', re: s });
+            assert.equal(await status(fay, 'saved.set', { c, s, saved: true }), 409);
+            assert.deepEqual(await texts(), ['root', undefined]);
+            await fay.ask('chat.kick', { c, users: ['gus'] });
+            assert.deepEqual(await texts(), [undefined, undefined]);
+            await gus.ask('saved.set', { c, s, saved: false });
+            await until('the removal', () => !saved.has(c, s) && saved.has(c, th));
+        },
+    );
+
+    test(
+        'a chat stays unread from a message until everything is marked as read',
+        LIMIT,
+        async () => {
+            const [hal, ida] = people('hal', 'ida');
+            const c = await group(hal, [ida]);
+            const { s: th } = await ida.say(c, 'root');
+            const { s } = await hal.say(c, 'to come back to');
+            const client = await connect(ida);
+            await open(client, c);
+            client.read(c, s); // This mark is still waiting to be sent.
+            await client.markUnread(c, s);
+            const later = await hal.say(c, 'later');
+            await hal.say(c, 'a reply', { th });
+            await until('an unread thread', () => client.threads.isUnread(c, th));
+            assert.equal(client.threads.isUnread(c, s), false);
+            client.read(c, later.s);
+            await until('the marks are sent', () => !client.marksWait);
+            const { read, unseen, unread_from } = await rowOf(ida, c);
+            assert.deepEqual([read, unseen, unread_from], [s, true, s]);
+            assert.equal(await status(ida, 'chat.mine', { c, unread_from: s }), 422);
+            assert.equal(await status(ida, 'chat.mine', { c, unseen: true, unread_from: 99 }), 422);
+
+            await client.markAllRead();
+            await until('nothing unread', async () => {
+                const row = await rowOf(ida, c);
+                return row.unread + row.threads === 0 && !row.unseen && !('unread_from' in row);
+            });
+            await until('a read thread', () => !client.threads.isUnread(c, th));
+        },
+    );
+
+    test('sections are the same on all devices', LIMIT, async () => {
+        const [jo] = people('jo');
+        const c = await group(jo, []);
+        const [one, two] = await Promise.all([connect(jo), connect(jo)]);
+        const [a, b] = await Promise.all(['A', 'B'].map((name) => one.prefs.addSection(name)));
+        await one.prefs.moveSection(b, 0);
+        await one.prefs.changeSection(a, { collapsed: true });
+        await one.setMine(c, { section: a });
+        await one.setMine(c, { pin: true });
+        await until('the sections', () => two.prefs.sections[1]?.collapsed);
+        assert.deepEqual(
+            two.prefs.sections.map(({ name }) => name),
+            ['B', 'A'],
+        );
+        await until('the row', () => two.inbox.rows.get(c).pin);
+        assert.equal(two.inbox.rows.get(c).section, a);
+        await one.setMine(c, { section: 0 });
+        await until('no section', () => !('section' in two.inbox.rows.get(c)));
+        const section = { id: 1, name: 'A' };
+        for (const sections of [[section, section], [{ id: 1, name: ' ' }], [{ name: 'A' }], [7]])
+            assert.match(await jo.refusal('me.prefs', { sections }), /sections must/);
+    });
+
+    test('@online mentions the connected members and those who are named', LIMIT, async () => {
+        const [kai, lea, max, noa] = people('kai', 'lea', 'max', 'noa');
+        const c = await group(kai, [lea, max, noa]);
+        const { hereMention } = await connect(lea);
+        const mentioned = async (chat, ment) => {
+            const { s } = await kai.say(chat, 'Anyone?', { ment });
+            const lists = await Promise.all(
+                [lea, max, noa].map((one) => one.ask('activity', { c: chat })),
+            );
+            return lists.map((list) => seqs(list).includes(s));
+        };
+        assert.deepEqual(await mentioned(c, [hereMention, 'noa']), [true, false, true]);
+        assert.deepEqual(await mentioned(c, [hereMention, '@all']), [true, true, true]);
+        const crowd = Array.from({ length: 256 }, (_, i) => `crowd${i}`);
+        const large = await group(kai, [lea, max, noa, ...crowd], 'large');
+        assert.deepEqual(await mentioned(large, [hereMention]), [true, true, true]);
+    });
+
+    test('a user who turns read receipts off reads unseen', LIMIT, async () => {
+        const [oli, pia] = people('oli', 'pia');
+        const c = await group(oli, [pia]);
+        const first = await oli.say(c, 'first');
+        await pia.ask('mark', { c, read: first.s });
+        const watcher = await connect(oli);
+        const marks = (await open(watcher, c)).chat.marks;
+        await pia.ask('me.prefs', { receipts: false });
+        const reader = await connect(pia);
+        const own = (await open(reader, c)).chat.marks;
+        const { s } = await oli.say(c, 'second');
+        await until('the delivery', () => marks.get('pia').recv === s);
+
+        const pushes = [];
+        const markPushed = watcher.markPushed.bind(watcher);
+        watcher.markPushed = (mark) => pushes.push(mark) && markPushed(mark);
+        await pia.ask('mark', { c, read: s });
+        await until('her own devices', () => own.get('pia').read === s);
+        const seen = async (viewer) => (await viewer.ask('seen', { c, s })).read;
+        assert.deepEqual([await seen(oli), await seen(pia)], [1, 2]);
+        const opened = await watcher.session.request('open', { c });
+        assert.equal(opened.marks.find(({ u }) => u === 'pia').read, first.s);
+        assert.deepEqual(pushes, []);
+        assert.equal((await rowOf(pia, c)).unread, 0);
+
+        await reader.prefs.set({ receipts: true });
+        await until('receipts again', async () => {
+            await pia.ask('mark', { c, read: s });
+            return marks.get('pia').read === s;
+        });
+    });
+
+    test('keywords notify as whole words, on the server and in the SDK', LIMIT, async () => {
+        const [quin, rae] = people('quin', 'rae');
+        const [c, muted] = await Promise.all(['a', 'b'].map((key) => group(quin, [rae], key)));
+        await rae.ask('push.set', { rule: 'mentions' });
+        await rae.ask('chat.mine', { c: muted, mute: true });
+        await rae.ask('me.prefs', { keywords: ['Café', 'on call', 'c++', '障害'] });
+        await rae.ask('push.add', service.subscribe('/rae').toJSON());
+        const client = await connect(rae);
+        client.setAway(true);
+        await until('the preferences', () => client.prefs.rule === 'mentions');
+        const heard = () => service.told.filter(({ path }) => path === '/rae');
+        await until('she is away', async () => (await quin.say(c, 'cafe')) && heard().length > 0);
+
+        const cases = [
+            [c, 'cafeteria, c and decafe', false],
+            [muted, 'cafe', false],
+            [c, 'To the CAFE!', true],
+            [c, 'Who is on\ncall?', true],
+            [c, 'c++20', true],
+            [c, '大きな障害です', true],
+            [c, `${'far '.repeat(400)}café`, true],
+        ];
+        const sent = [];
+        for (const [chat, text, notifies] of cases) {
+            assert.equal(client.prefs.notifies({ c: chat, b: { text } }), notifies, text);
+            const { s } = await quin.say(chat, text);
+            sent.push(() => heard().some(({ notice }) => notice.c === chat && notice.s === s));
+            if (notifies) await until(text, sent.at(-1));
+        }
+        assert.deepEqual(
+            sent.map((wasHeard) => wasHeard()),
+            cases.map(([, , notifies]) => notifies),
+        );
+        for (const keywords of [[''], ['a\nb'], [7], Array(31).fill('a')])
+            assert.match(await rae.refusal('me.prefs', { keywords }), /keywords must/);
+    });
+});
