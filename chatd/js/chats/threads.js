@@ -79,6 +79,7 @@ export class Threads {
 
     /** The roots of a chat's unread threads. @param {string} c @returns {Promise<number[]>} */
     async listUnread(c) {
+        /** @type {number[]} */
         const roots = [];
         let page = { threads: [], next: undefined, more: true };
         while (page.more) {

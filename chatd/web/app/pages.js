@@ -1,5 +1,7 @@
 /* pages.js -- the pages that take the place of a chat. The address of one is `#page=NAME&PARAM=...`. */
 
+import { ActivityView, unreadMentions } from '../activity/activity_view.js';
+import { SavedView } from '../activity/saved_view.js';
 import { t } from '../i18n/i18n.js';
 import { BrowseView, mayBrowse } from '../search/browse_view.js';
 import { SearchView } from '../search/search_view.js';
@@ -20,10 +22,20 @@ import { ThreadsView } from '../threads/threads_view.js';
 
 /** @type {Record<string, Page>} */
 export const PAGES = {
+    activity: {
+        create: (app, params) => new ActivityView(app, params),
+        available: (client) => client.activity.available,
+        link: { icon: 'at', label: () => t('Activity'), count: unreadMentions },
+    },
     threads: {
         create: (app) => new ThreadsView(app),
         available: ({ feat }) => feat.has('threads'),
         link: { icon: 'thread', label: () => t('Threads'), count: ({ threads }) => threads.unread },
+    },
+    saved: {
+        create: (app) => new SavedView(app),
+        available: (client) => client.saved.available,
+        link: { icon: 'star', label: () => t('Saved') },
     },
     channels: {
         create: (app, params) => new BrowseView(app, params),

@@ -21,6 +21,7 @@ export default {
     'Accept new identity': 'قبول الهوية الجديدة',
     'Active invitations': 'الدعوات المفتوحة',
     Activities: 'أنشطة',
+    'Activity': 'النشاط',
     Add: 'إضافة',
     'Add a passkey': 'إضافة مفتاح مرور',
     'Add a webhook': 'إضافة webhook',
@@ -31,6 +32,7 @@ export default {
     'Added {on} to the cluster': 'أضاف {on} إلى العنقود',
     'Added {time}': 'تاريخ الإضافة: {time}',
     admin: 'مشرف',
+    'All': 'الكل',
     'All messages': 'كل الرسائل',
     'Allow mentions such as @channel': 'السماح بالإشارات مثل @channel',
     'Allow posting': 'السماح بالكتابة',
@@ -385,6 +387,7 @@ export default {
     'Leave {chat}? You will no longer receive its messages.':
         'هل تريد مغادرة {chat}؟ لن تصلك رسائلها بعد ذلك.',
     'Leave conversation': 'مغادرة المحادثة',
+    'Let others see when I have read their messages': 'السماح للآخرين بمعرفة أنني قرأت رسائلهم',
     'Let {who} read the messages from before they joined? This cannot be undone.':
         'هل تسمح لـ {who} بقراءة الرسائل السابقة للانضمام؟ لا يمكن التراجع عن ذلك.',
     Light: 'فاتح',
@@ -428,8 +431,11 @@ export default {
     'marked as unread': 'مميّزة كغير مقروءة',
     Members: 'الأعضاء',
     'Mention someone': 'الإشارة إلى شخص',
-    Mentions: 'الإشارات',
+    'Mentioned you in a thread': 'أشار إليك في سلسلة محادثات',
+    'Mentions': 'الإشارات',
     'Mentions and direct messages': 'الإشارات والمحادثات المباشرة',
+    'Mentions of you and replies in your threads appear here.':
+        'تظهر هنا الإشارات إليك والردود في سلاسل محادثاتك.',
     'Mentions you': 'تشير إليك',
     'mentions you': 'تشير إليك',
     'Menu': 'القائمة',
@@ -470,6 +476,7 @@ export default {
     'Muted {on} {how}': 'كتم {on}: {how}',
     'Mute…': 'كتم…',
     'My device': 'جهازي',
+    'My keywords': 'كلماتي الرئيسية',
     '{name} (encrypted chats)': '{name} (المحادثات المشفّرة)',
     '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
         'أعاد {name} ضبط التشفير، أو استولى شخص آخر على الحساب. تأكد من ذلك خارج Parley.',
@@ -580,6 +587,7 @@ export default {
     'Newest': 'الأحدث',
     'Next photo': 'الصورة التالية',
     'No': 'لا',
+    'No activity yet': 'لا يوجد نشاط بعد',
     'No answer.': 'لا يوجد رد.',
     'No banned users.': 'لا أحد.',
     'No chats yet.': 'لا توجد محادثات بعد.',
@@ -598,12 +606,15 @@ export default {
     'No pinned messages.': 'لا شيء مثبت هنا.',
     'No public channels yet': 'لا توجد قنوات عامة بعد',
     'No results': 'لا توجد نتائج',
+    'No saved messages': 'لا توجد رسائل محفوظة',
     'No threads yet': 'لا توجد سلاسل بعد',
     'No topic yet': 'لا يوجد موضوع بعد',
     'Not delivered yet': 'لم تصل بعد',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'لم يُعدّ الجميع التشفير. اطلب منهم فتح Parley مرة واحدة، ثم حاول مجددًا.',
     'Not joined': 'غير منضم',
+    'Not saved. Enter up to 30 short keywords, separated by commas.':
+        'لم يتم الحفظ. أدخل حتى 30 كلمة رئيسية قصيرة مفصولة بفواصل.',
     'Not sent': 'لم تُرسل',
     'Not sent: unlock encrypted chats first.': 'لم تُرسل: افتح المحادثات المشفّرة أولًا.',
     'Not sent: a file is too large.': 'لم تُرسل: أحد الملفات كبير جدًا.',
@@ -752,6 +763,7 @@ export default {
     'Remove admin role': 'إزالة من الإشراف',
     'Remove authenticator app': 'إزالة تطبيق المصادقة',
     'Remove filter: {filter}': 'إزالة عامل التصفية: {filter}',
+    'Remove from saved': 'إزالة من المحفوظات',
     'Remove from section': 'إزالة من القسم',
     'Remove {name}': 'إزالة {name}',
     'Remove preview': 'إزالة المعاينة',
@@ -768,6 +780,8 @@ export default {
     'Replace': 'استبدال',
     'Replace keys': 'استبدال المفاتيح',
     'Replaced {on}': 'استبدل {on}',
+    'Replied in a thread': 'ردّ في سلسلة محادثات',
+    'Replies': 'الردود',
     Reply: 'رد',
     'Reply in thread': 'الرد في سلسلة',
     Report: 'إبلاغ',
@@ -790,6 +804,8 @@ export default {
     'Ringing…': 'يرنّ…',
     'Sample data': 'بيانات تجريبية',
     Save: 'حفظ',
+    'Save a message from its menu to come back to it later. Only you see this list.':
+        'احفظ رسالة من قائمتها لتعود إليها لاحقًا. لا يرى هذه القائمة أحد غيرك.',
     'Save a new recovery key': 'حفظ مفتاح استرداد جديد',
     'Save a recovery key, or you could lose your encrypted messages':
         'احفظ مفتاح استرداد كي لا تفقد رسائلك المشفّرة',
@@ -797,6 +813,7 @@ export default {
     'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
         'احفظ رموز الاسترداد هذه في مكان آمن. إن فقدت تطبيق المصادقة، فكل رمز يتيح لك تسجيل الدخول مرة واحدة. لن تُعرض مرة أخرى.',
     'Save your recovery key': 'احفظ مفتاح الاسترداد',
+    'Saved': 'المحفوظات',
     'Saved.': 'تم الحفظ.',
     'Saving will log you out of other browsers.': 'عند الحفظ يُسجَّل الخروج من المتصفحات الأخرى.',
     'Scan QR code': 'مسح رمز QR',
@@ -997,6 +1014,8 @@ export default {
     'This message is too long. Split it into shorter messages.':
         'هذه الرسالة طويلة جدًا. أرسلها على أجزاء.',
     'This message was deleted': 'حُذفت هذه الرسالة',
+    'This message was deleted, or you can no longer see it.':
+        'حُذفت هذه الرسالة، أو لم يعد بإمكانك رؤيتها.',
     'This name is already taken. Choose another one.':
         'شخص آخر يسجّل الدخول بهذا الاسم أو يُسمّى به. اختر اسمًا آخر.',
     'This name is empty or too long. Choose another one.':
@@ -1186,6 +1205,8 @@ export default {
     'You are not a member of this chat.': 'لست عضوًا في هذه الدردشة.',
     'You are not connected. Try again in a moment.': 'لا يوجد اتصال. حاول مرة أخرى بعد قليل.',
     'You are not logged in on any other device.': 'لم تسجّل الدخول في أي مكان آخر.',
+    'You are notified when a message contains one of these words. Separate them with commas.':
+        'يصلك إشعار عندما تحتوي رسالة على إحدى هذه الكلمات. افصل بينها بفواصل.',
     'You are offline.': 'أنت غير متصل.',
     'You are previewing {channel}.': 'أنت تعاين {channel}.',
     'You banned {names}': 'طردت {names}',

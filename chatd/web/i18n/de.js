@@ -21,6 +21,7 @@ export default {
     'Accept new identity': 'Neue Identität akzeptieren',
     'Active invitations': 'Offene Einladungen',
     Activities: 'Aktivitäten',
+    'Activity': 'Aktivität',
     Add: 'Hinzufügen',
     'Add a passkey': 'Passkey hinzufügen',
     'Add a webhook': 'Webhook hinzufügen',
@@ -31,6 +32,7 @@ export default {
     'Added {on} to the cluster': 'Hat {on} zum Cluster hinzugefügt',
     'Added {time}': 'Hinzugefügt: {time}',
     admin: 'Admin',
+    'All': 'Alle',
     'All messages': 'Alle Nachrichten',
     'Allow mentions such as @channel': 'Erwähnungen wie @channel erlauben',
     'Allow posting': 'Schreiben erlauben',
@@ -388,6 +390,8 @@ export default {
     'Leave {chat}? You will no longer receive its messages.':
         '{chat} verlassen? Du erhältst dann keine Nachrichten mehr von dort.',
     'Leave conversation': 'Unterhaltung verlassen',
+    'Let others see when I have read their messages':
+        'Andere sehen lassen, wann ich ihre Nachrichten gelesen habe',
     'Let {who} read the messages from before they joined? This cannot be undone.':
         'Darf {who} die Nachrichten von vor dem Beitritt lesen? Das lässt sich nicht rückgängig machen.',
     Light: 'Hell',
@@ -431,8 +435,11 @@ export default {
     'marked as unread': 'als ungelesen markiert',
     Members: 'Mitglieder',
     'Mention someone': 'Jemanden erwähnen',
-    Mentions: 'Erwähnungen',
+    'Mentioned you in a thread': 'Hat dich in einem Thread erwähnt',
+    'Mentions': 'Erwähnungen',
     'Mentions and direct messages': 'Erwähnungen und Direktnachrichten',
+    'Mentions of you and replies in your threads appear here.':
+        'Hier erscheinen Erwähnungen und Antworten in deinen Threads.',
     'Mentions you': 'Erwähnt dich',
     'mentions you': 'erwähnt dich',
     'Menu': 'Menü',
@@ -474,6 +481,7 @@ export default {
     'Muted {on} {how}': 'Hat {on} stummgeschaltet: {how}',
     'Mute…': 'Stummschalten…',
     'My device': 'Mein Gerät',
+    'My keywords': 'Meine Schlüsselwörter',
     '{name} (encrypted chats)': '{name} (verschlüsselte Chats)',
     '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
         '{name} hat die Verschlüsselung zurückgesetzt, oder jemand anderes hat das Konto übernommen. Frag außerhalb von Parley nach.',
@@ -528,6 +536,7 @@ export default {
     'Newest': 'Neueste',
     'Next photo': 'Nächstes Bild',
     'No': 'Nein',
+    'No activity yet': 'Noch keine Aktivität',
     'No answer.': 'Keine Antwort.',
     'No banned users.': 'Niemand.',
     'No chats yet.': 'Noch keine Chats.',
@@ -546,12 +555,15 @@ export default {
     'No pinned messages.': 'Hier ist nichts angepinnt.',
     'No public channels yet': 'Noch keine öffentlichen Channels',
     'No results': 'Nichts gefunden',
+    'No saved messages': 'Keine gespeicherten Nachrichten',
     'No threads yet': 'Noch keine Threads',
     'No topic yet': 'Noch kein Thema',
     'Not delivered yet': 'Noch nicht zugestellt',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Nicht alle haben die Verschlüsselung eingerichtet. Bitte sie, Parley einmal zu öffnen, und versuche es dann erneut.',
     'Not joined': 'Nicht beigetreten',
+    'Not saved. Enter up to 30 short keywords, separated by commas.':
+        'Nicht gespeichert. Gib bis zu 30 kurze Schlüsselwörter ein, durch Kommas getrennt.',
     'Not sent': 'Nicht gesendet',
     'Not sent: unlock encrypted chats first.':
         'Nicht gesendet: Entsperre zuerst verschlüsselte Chats.',
@@ -696,6 +708,7 @@ export default {
     'Remove admin role': 'Als Admin entfernen',
     'Remove authenticator app': 'Authentifizierungs-App entfernen',
     'Remove filter: {filter}': 'Filter entfernen: {filter}',
+    'Remove from saved': 'Aus „Gespeichert“ entfernen',
     'Remove from section': 'Aus Abschnitt entfernen',
     'Remove {name}': '{name} entfernen',
     'Remove preview': 'Vorschau entfernen',
@@ -712,6 +725,8 @@ export default {
     'Replace': 'Ersetzen',
     'Replace keys': 'Schlüssel ersetzen',
     'Replaced {on}': 'Hat {on} ersetzt',
+    'Replied in a thread': 'Hat in einem Thread geantwortet',
+    'Replies': 'Antworten',
     Reply: 'Antworten',
     'Reply in thread': 'Im Thread antworten',
     Report: 'Melden',
@@ -735,6 +750,8 @@ export default {
     'Ringing…': 'Es klingelt…',
     'Sample data': 'Beispieldaten',
     Save: 'Speichern',
+    'Save a message from its menu to come back to it later. Only you see this list.':
+        'Speichere eine Nachricht über ihr Menü, um später darauf zurückzukommen. Nur du siehst diese Liste.',
     'Save a new recovery key': 'Neuen Wiederherstellungsschlüssel speichern',
     'Save a recovery key, or you could lose your encrypted messages':
         'Speichere einen Wiederherstellungsschlüssel, sonst kannst du verschlüsselte Nachrichten verlieren',
@@ -742,6 +759,7 @@ export default {
     'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
         'Bewahre diese Wiederherstellungscodes sicher auf. Wenn du deine Authentifizierungs-App verlierst, kannst du dich mit jedem Code einmal anmelden. Sie werden nicht noch einmal angezeigt.',
     'Save your recovery key': 'Wiederherstellungsschlüssel speichern',
+    'Saved': 'Gespeichert',
     'Saved.': 'Gespeichert.',
     'Saving will log you out of other browsers.':
         'Beim Speichern werden andere Browser abgemeldet.',
@@ -956,6 +974,8 @@ export default {
     'This message is too long. Split it into shorter messages.':
         'Diese Nachricht ist zu lang. Bitte sende sie in Teilen.',
     'This message was deleted': 'Diese Nachricht wurde gelöscht',
+    'This message was deleted, or you can no longer see it.':
+        'Diese Nachricht wurde gelöscht, oder du kannst sie nicht mehr sehen.',
     'This name is already taken. Choose another one.':
         'Jemand anderes meldet sich mit diesem Namen an oder heißt so. Wähle einen anderen.',
     'This name is empty or too long. Choose another one.':
@@ -1143,6 +1163,8 @@ export default {
     'You are not connected. Try again in a moment.':
         'Keine Verbindung. Versuche es gleich noch einmal.',
     'You are not logged in on any other device.': 'Du bist sonst nirgends angemeldet.',
+    'You are notified when a message contains one of these words. Separate them with commas.':
+        'Du wirst benachrichtigt, wenn eine Nachricht eines dieser Wörter enthält. Trenne sie mit Kommas.',
     'You are offline.': 'Du bist offline.',
     'You are previewing {channel}.': 'Du siehst eine Vorschau von {channel}.',
     'You banned {names}': 'Du hast {names} gesperrt',

@@ -21,6 +21,7 @@ export default {
     'Accept new identity': 'Aceptar la nueva identidad',
     'Active invitations': 'Invitaciones abiertas',
     Activities: 'Actividades',
+    'Activity': 'Actividad',
     Add: 'Añadir',
     'Add a passkey': 'Añadir una clave de acceso',
     'Add a webhook': 'Añadir un webhook',
@@ -31,6 +32,7 @@ export default {
     'Added {on} to the cluster': 'Añadió {on} al clúster',
     'Added {time}': 'Añadida: {time}',
     admin: 'admin.',
+    'All': 'Todo',
     'All messages': 'Todos los mensajes',
     'Allow mentions such as @channel': 'Permitir menciones como @channel',
     'Allow posting': 'Permitir escribir',
@@ -390,6 +392,8 @@ export default {
     'Leave {chat}? You will no longer receive its messages.':
         '¿Abandonar {chat}? Dejarás de recibir sus mensajes.',
     'Leave conversation': 'Abandonar la conversación',
+    'Let others see when I have read their messages':
+        'Permitir que otros vean cuándo he leído sus mensajes',
     'Let {who} read the messages from before they joined? This cannot be undone.':
         '¿Permitir que {who} lea los mensajes anteriores a su llegada? No se puede deshacer.',
     Light: 'Claro',
@@ -434,8 +438,11 @@ export default {
     'marked as unread': 'marcado como no leído',
     Members: 'Miembros',
     'Mention someone': 'Mencionar a alguien',
-    Mentions: 'Menciones',
+    'Mentioned you in a thread': 'Te mencionó en un hilo',
+    'Mentions': 'Menciones',
     'Mentions and direct messages': 'Menciones y chats directos',
+    'Mentions of you and replies in your threads appear here.':
+        'Aquí aparecen tus menciones y las respuestas en tus hilos.',
     'Mentions you': 'Te menciona',
     'mentions you': 'te menciona',
     'Menu': 'Menú',
@@ -476,6 +483,7 @@ export default {
     'Muted {on} {how}': 'Silenció a {on}: {how}',
     'Mute…': 'Silenciar…',
     'My device': 'Mi dispositivo',
+    'My keywords': 'Mis palabras clave',
     '{name} (encrypted chats)': '{name} (chats cifrados)',
     '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
         '{name} ha restablecido su cifrado, u otra persona se ha apoderado de su cuenta. Pregúntale fuera de Parley.',
@@ -534,6 +542,7 @@ export default {
     'Newest': 'Más recientes',
     'Next photo': 'Imagen siguiente',
     'No': 'No',
+    'No activity yet': 'Aún no hay actividad',
     'No answer.': 'Sin respuesta.',
     'No banned users.': 'Nadie.',
     'No chats yet.': 'Aún no hay chats.',
@@ -552,12 +561,15 @@ export default {
     'No pinned messages.': 'No hay nada fijado aquí.',
     'No public channels yet': 'Aún no hay canales públicos',
     'No results': 'No se ha encontrado nada',
+    'No saved messages': 'No hay mensajes guardados',
     'No threads yet': 'Aún no hay hilos',
     'No topic yet': 'Aún no hay tema',
     'Not delivered yet': 'Aún sin recibir',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'No todos han configurado el cifrado. Pide que abran Parley una vez y vuelve a intentarlo.',
     'Not joined': 'No te has unido',
+    'Not saved. Enter up to 30 short keywords, separated by commas.':
+        'No se guardó. Escribe hasta 30 palabras clave cortas, separadas por comas.',
     'Not sent': 'No enviado',
     'Not sent: unlock encrypted chats first.': 'No enviado: desbloquea primero los chats cifrados.',
     'Not sent: a file is too large.': 'No enviado: un archivo es demasiado grande.',
@@ -698,6 +710,7 @@ export default {
     'Remove admin role': 'Quitar como administrador',
     'Remove authenticator app': 'Quitar la aplicación de autenticación',
     'Remove filter: {filter}': 'Quitar el filtro: {filter}',
+    'Remove from saved': 'Quitar de guardados',
     'Remove from section': 'Quitar de la sección',
     'Remove {name}': 'Eliminar {name}',
     'Remove preview': 'Quitar la vista previa',
@@ -714,6 +727,8 @@ export default {
     'Replace': 'Reemplazar',
     'Replace keys': 'Reemplazar claves',
     'Replaced {on}': 'Sustituyó {on}',
+    'Replied in a thread': 'Respondió en un hilo',
+    'Replies': 'Respuestas',
     Reply: 'Responder',
     'Reply in thread': 'Responder en un hilo',
     Report: 'Denunciar',
@@ -737,6 +752,8 @@ export default {
     'Ringing…': 'Llamando…',
     'Sample data': 'Datos de ejemplo',
     Save: 'Guardar',
+    'Save a message from its menu to come back to it later. Only you see this list.':
+        'Guarda un mensaje desde su menú para volver a él más tarde. Solo tú ves esta lista.',
     'Save a new recovery key': 'Guardar una nueva clave de recuperación',
     'Save a recovery key, or you could lose your encrypted messages':
         'Guarda una clave de recuperación o podrías perder tus mensajes cifrados',
@@ -744,6 +761,7 @@ export default {
     'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
         'Guarda estos códigos de recuperación en un lugar seguro. Si pierdes tu aplicación de autenticación, cada código te permite iniciar sesión una vez. No se volverán a mostrar.',
     'Save your recovery key': 'Guarda tu clave de recuperación',
+    'Saved': 'Guardados',
     'Saved.': 'Guardado.',
     'Saving will log you out of other browsers.':
         'Al guardar se cierra la sesión en los demás navegadores.',
@@ -954,6 +972,8 @@ export default {
     'This message is too long. Split it into shorter messages.':
         'Este mensaje es demasiado largo. Envíalo por partes.',
     'This message was deleted': 'Se eliminó este mensaje',
+    'This message was deleted, or you can no longer see it.':
+        'Este mensaje se eliminó o ya no puedes verlo.',
     'This name is already taken. Choose another one.':
         'Otra persona inicia sesión con este nombre o se llama así. Elige otro.',
     'This name is empty or too long. Choose another one.':
@@ -1140,6 +1160,8 @@ export default {
     'You are not connected. Try again in a moment.':
         'No hay conexión. Inténtalo de nuevo en un momento.',
     'You are not logged in on any other device.': 'No has iniciado sesión en ningún otro sitio.',
+    'You are notified when a message contains one of these words. Separate them with commas.':
+        'Recibirás una notificación cuando un mensaje contenga una de estas palabras. Sepáralas con comas.',
     'You are offline.': 'No tienes conexión.',
     'You are previewing {channel}.': 'Estás viendo una vista previa de {channel}.',
     'You banned {names}': 'Expulsaste a {names}',

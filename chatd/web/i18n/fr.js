@@ -22,6 +22,7 @@ export default {
     'Accept new identity': 'Accepter la nouvelle identité',
     'Active invitations': 'Invitations ouvertes',
     Activities: 'Activités',
+    'Activity': 'Activité',
     Add: 'Ajouter',
     'Add a passkey': 'Ajouter une clé d’accès',
     'Add a webhook': 'Ajouter un webhook',
@@ -32,6 +33,7 @@ export default {
     'Added {on} to the cluster': 'A ajouté {on} au cluster',
     'Added {time}': 'Ajoutée\u00a0: {time}',
     admin: 'admin',
+    'All': 'Tout',
     'All messages': 'Tous les messages',
     'Allow mentions such as @channel': 'Autoriser les mentions comme @channel',
     'Allow posting': 'Autoriser à écrire',
@@ -394,6 +396,8 @@ export default {
     'Leave {chat}? You will no longer receive its messages.':
         'Quitter {chat} ? Vous ne recevrez plus ses messages.',
     'Leave conversation': 'Quitter la conversation',
+    'Let others see when I have read their messages':
+        'Permettre aux autres de voir que j’ai lu leurs messages',
     'Let {who} read the messages from before they joined? This cannot be undone.':
         'Autoriser {who} à lire les messages antérieurs à son arrivée ? Cette action est irréversible.',
     Light: 'Clair',
@@ -438,8 +442,11 @@ export default {
     'marked as unread': 'marqué comme non lu',
     Members: 'Membres',
     'Mention someone': 'Mentionner quelqu’un',
-    Mentions: 'Mentions',
+    'Mentioned you in a thread': 'Vous a mentionné dans un fil de discussion',
+    'Mentions': 'Mentions',
     'Mentions and direct messages': 'Mentions et discussions directes',
+    'Mentions of you and replies in your threads appear here.':
+        'Vos mentions et les réponses dans vos fils de discussion apparaissent ici.',
     'Mentions you': 'Vous mentionne',
     'mentions you': 'vous mentionne',
     'Menu': 'Menu',
@@ -482,6 +489,7 @@ export default {
     'Muted {on} {how}': 'A réduit {on} au silence : {how}',
     'Mute…': 'Mettre en sourdine…',
     'My device': 'Mon appareil',
+    'My keywords': 'Mes mots-clés',
     '{name} (encrypted chats)': '{name} (discussions chiffrées)',
     '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
         '{name} a réinitialisé son chiffrement, ou quelqu’un a pris le contrôle de son compte. Posez-lui la question en dehors de Parley.',
@@ -540,6 +548,7 @@ export default {
     'Newest': 'Plus récents',
     'Next photo': 'Image suivante',
     'No': 'Non',
+    'No activity yet': 'Aucune activité pour le moment',
     'No answer.': 'Pas de réponse.',
     'No banned users.': 'Personne.',
     'No chats yet.': 'Pas encore de discussions.',
@@ -558,12 +567,15 @@ export default {
     'No pinned messages.': 'Rien n’est épinglé ici.',
     'No public channels yet': 'Pas encore de canaux publics',
     'No results': 'Aucun résultat',
+    'No saved messages': 'Aucun message enregistré',
     'No threads yet': 'Pas encore de fils de discussion',
     'No topic yet': 'Pas encore de sujet',
     'Not delivered yet': 'Pas encore reçu',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Tout le monde n’a pas configuré le chiffrement. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
     'Not joined': 'Non rejoint',
+    'Not saved. Enter up to 30 short keywords, separated by commas.':
+        'Non enregistré. Saisissez jusqu’à 30 mots-clés courts, séparés par des virgules.',
     'Not sent': 'Non envoyé',
     'Not sent: unlock encrypted chats first.':
         'Non envoyé\u00a0: déverrouillez d’abord les discussions chiffrées.',
@@ -710,6 +722,7 @@ export default {
     'Remove admin role': 'Retirer des admins',
     'Remove authenticator app': 'Supprimer l’application d’authentification',
     'Remove filter: {filter}': 'Retirer le filtre : {filter}',
+    'Remove from saved': 'Retirer des messages enregistrés',
     'Remove from section': 'Retirer de la section',
     'Remove {name}': 'Supprimer {name}',
     'Remove preview': 'Retirer l’aperçu',
@@ -726,6 +739,8 @@ export default {
     'Replace': 'Remplacer',
     'Replace keys': 'Remplacer les clés',
     'Replaced {on}': 'A remplacé {on}',
+    'Replied in a thread': 'A répondu dans un fil de discussion',
+    'Replies': 'Réponses',
     Reply: 'Répondre',
     'Reply in thread': 'Répondre dans un fil',
     Report: 'Signaler',
@@ -749,6 +764,8 @@ export default {
     'Ringing…': 'Ça sonne…',
     'Sample data': 'Données d’exemple',
     Save: 'Enregistrer',
+    'Save a message from its menu to come back to it later. Only you see this list.':
+        'Enregistrez un message depuis son menu pour y revenir plus tard. Cette liste n’est visible que par vous.',
     'Save a new recovery key': 'Enregistrer une nouvelle clé de récupération',
     'Save a recovery key, or you could lose your encrypted messages':
         'Enregistrez une clé de récupération pour ne pas perdre vos messages chiffrés',
@@ -756,6 +773,7 @@ export default {
     'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
         'Conservez ces codes de récupération en lieu sûr. Si vous perdez votre application d’authentification, chaque code permet de vous connecter une fois. Ils ne seront plus affichés.',
     'Save your recovery key': 'Enregistrez votre clé de récupération',
+    'Saved': 'Enregistrés',
     'Saved.': 'Enregistré.',
     'Saving will log you out of other browsers.':
         'Les autres navigateurs sont déconnectés à l’enregistrement.',
@@ -969,6 +987,8 @@ export default {
     'This message is too long. Split it into shorter messages.':
         'Ce message est trop long. Envoyez-le en plusieurs parties.',
     'This message was deleted': 'Ce message a été supprimé',
+    'This message was deleted, or you can no longer see it.':
+        'Ce message a été supprimé, ou vous n’y avez plus accès.',
     'This name is already taken. Choose another one.':
         'Quelqu’un d’autre se connecte avec ce nom ou s’appelle ainsi. Choisissez-en un autre.',
     'This name is empty or too long. Choose another one.':
@@ -1154,6 +1174,8 @@ export default {
     'You are not a member of this chat.': 'Vous n’êtes pas dans cette discussion.',
     'You are not connected. Try again in a moment.': 'Pas de connexion. Réessayez dans un instant.',
     'You are not logged in on any other device.': 'Vous n’êtes connecté nulle part ailleurs.',
+    'You are notified when a message contains one of these words. Separate them with commas.':
+        'Vous recevez une notification lorsqu’un message contient l’un de ces mots. Séparez-les par des virgules.',
     'You are offline.': 'Vous êtes hors ligne.',
     'You are previewing {channel}.': 'Vous consultez un aperçu de {channel}.',
     'You banned {names}': 'Vous avez banni {names}',

@@ -21,6 +21,7 @@ export default {
     'Accept new identity': '新しいIDを承認',
     'Active invitations': '有効な招待',
     Activities: '活動',
+    'Activity': 'アクティビティ',
     Add: '追加',
     'Add a passkey': 'パスキーを追加',
     'Add a webhook': 'Webhook を追加',
@@ -31,6 +32,7 @@ export default {
     'Added {on} to the cluster': '{on} をクラスターに追加しました',
     'Added {time}': '追加日: {time}',
     admin: '管理者',
+    'All': 'すべて',
     'All messages': 'すべてのメッセージ',
     'Allow mentions such as @channel': '@channel などのメンションを許可',
     'Allow posting': '書き込みを許可',
@@ -384,6 +386,7 @@ export default {
     'Leave {chat}? You will no longer receive its messages.':
         '{chat} から退出しますか？メッセージは届かなくなります。',
     'Leave conversation': '会話から退出する',
+    'Let others see when I have read their messages': 'メッセージの既読を相手に表示する',
     'Let {who} read the messages from before they joined? This cannot be undone.':
         '{who}さんが参加前のメッセージを読めるようにしますか？この操作は元に戻せません。',
     Light: 'ライト',
@@ -428,8 +431,11 @@ export default {
     'marked as unread': '未読にしました',
     Members: 'メンバー',
     'Mention someone': 'だれかをメンション',
-    Mentions: 'メンション',
+    'Mentioned you in a thread': 'スレッドであなたをメンションしました',
+    'Mentions': 'メンション',
     'Mentions and direct messages': 'メンションとダイレクトチャット',
+    'Mentions of you and replies in your threads appear here.':
+        'あなたへのメンションと、スレッドへの返信がここに表示されます。',
     'Mentions you': 'あなた宛てのメンション',
     'mentions you': 'あなた宛てのメンション',
     'Menu': 'メニュー',
@@ -470,6 +476,7 @@ export default {
     'Muted {on} {how}': '{on} をミュートしました: {how}',
     'Mute…': 'ミュート…',
     'My device': '自分の端末',
+    'My keywords': 'マイキーワード',
     '{name} (encrypted chats)': '{name}（暗号化チャット）',
     '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.':
         '{name}さんが暗号化をリセットしたか、別の人がアカウントを乗っ取りました。Parley以外の方法で本人に確認してください。',
@@ -517,6 +524,7 @@ export default {
     'Newest': '新しい順',
     'Next photo': '次の画像',
     'No': 'いいえ',
+    'No activity yet': 'アクティビティはまだありません',
     'No answer.': '応答がありません。',
     'No banned users.': 'いません。',
     'No chats yet.': 'チャットはまだありません。',
@@ -535,12 +543,15 @@ export default {
     'No pinned messages.': 'ピン留めはありません。',
     'No public channels yet': 'パブリックチャンネルはまだありません',
     'No results': '見つかりませんでした',
+    'No saved messages': '保存したメッセージはありません',
     'No threads yet': 'スレッドはまだありません',
     'No topic yet': 'トピックは未設定です',
     'Not delivered yet': '未配信',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         '暗号化が未設定の人がいます。一度Parleyを開いてもらってから、もう一度お試しください。',
     'Not joined': '未参加',
+    'Not saved. Enter up to 30 short keywords, separated by commas.':
+        '保存されませんでした。短いキーワードをカンマで区切って30個まで入力してください。',
     'Not sent': '未送信',
     'Not sent: unlock encrypted chats first.':
         '未送信：先に暗号化チャットのロックを解除してください。',
@@ -677,6 +688,7 @@ export default {
     'Remove admin role': '管理者から外す',
     'Remove authenticator app': '認証アプリを削除',
     'Remove filter: {filter}': 'フィルターを解除: {filter}',
+    'Remove from saved': '保存済みから削除',
     'Remove from section': 'セクションから外す',
     'Remove {name}': '{name}を削除',
     'Remove preview': 'プレビューを削除',
@@ -693,6 +705,8 @@ export default {
     'Replace': '再発行',
     'Replace keys': '鍵を交換',
     'Replaced {on}': '{on} を置き換えました',
+    'Replied in a thread': 'スレッドで返信しました',
+    'Replies': '返信',
     Reply: '返信',
     'Reply in thread': 'スレッドで返信',
     Report: '報告',
@@ -716,6 +730,8 @@ export default {
     'Ringing…': '呼び出し中…',
     'Sample data': 'サンプルデータ',
     Save: '保存',
+    'Save a message from its menu to come back to it later. Only you see this list.':
+        'メッセージをメニューから保存すると、後で見返せます。このリストは自分だけに表示されます。',
     'Save a new recovery key': '新しい復元キーを保存',
     'Save a recovery key, or you could lose your encrypted messages':
         '暗号化されたメッセージを失わないよう、復元キーを保存してください',
@@ -723,6 +739,7 @@ export default {
     'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
         'これらのリカバリーコードを安全な場所に保管してください。認証アプリを使えなくなったとき、各コードで1回ずつログインできます。再表示はされません。',
     'Save your recovery key': '復元キーを保存',
+    'Saved': '保存済み',
     'Saved.': '保存しました。',
     'Saving will log you out of other browsers.':
         '保存すると、ほかのブラウザはログアウトされます。',
@@ -930,6 +947,8 @@ export default {
     'This message is too long. Split it into shorter messages.':
         'メッセージが長すぎます。分けて送信してください。',
     'This message was deleted': 'このメッセージは削除されました',
+    'This message was deleted, or you can no longer see it.':
+        'このメッセージは削除されたか、表示できなくなりました。',
     'This name is already taken. Choose another one.':
         'この名前は、ほかの人がログインに使っているか、ほかの人の名前です。別の名前を選んでください。',
     'This name is empty or too long. Choose another one.':
@@ -1115,6 +1134,8 @@ export default {
     'You are not connected. Try again in a moment.':
         '接続がありません。しばらくしてからもう一度お試しください。',
     'You are not logged in on any other device.': 'ほかの場所ではログインしていません。',
+    'You are notified when a message contains one of these words. Separate them with commas.':
+        'これらの単語を含むメッセージがあると通知されます。カンマで区切ってください。',
     'You are offline.': 'オフラインです。',
     'You are previewing {channel}.': '{channel} をプレビューしています。',
     'You banned {names}': 'あなたが{names}を追放しました',

@@ -7,6 +7,7 @@ import { whyNot } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
 import { pauses, untilTime } from '../ui/time.js';
 import { askPermission, permission } from './desktop.js';
+import { prefsSettings } from './prefs_settings.js';
 import { Push } from './push.js';
 import { pushRules } from './push_settings.js';
 
@@ -109,5 +110,6 @@ export function notifications(bell, show) {
         h('p', {}, quiet),
         h('div.buttons.beside', {}, ...bell.items().map(choice)),
         bell.client.feat.has('push') ? pushRules(bell.client) : null,
+        ...(bell.client.prefs.available ? [prefsSettings(bell.client)] : []),
     );
 }

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
+import { Inbox } from '../../../chatd/js/chats/inbox.js';
 import { Calls } from '../../../chatd/web/calls/calls.js';
 import { pass, takeClock } from '../lib/browser.mjs';
 
@@ -71,7 +72,9 @@ function device(me, dev) {
                     setTimeout(() => one.calls.heard(note), 5);
         },
     };
-    const client = { me, dev, session, feat: new Set(['turn']), emit() {} };
+    const inbox = new Inbox();
+    const readAll = (c) => inbox.read(c, inbox.rows.get(c).head);
+    const client = { me, dev, session, inbox, readAll, feat: new Set(['turn']), emit() {} };
     const calls = new Calls(client, {
         open: async () => ({ getTracks: () => [] }),
         peer: (servers, stream, on) => new Peer(on),
@@ -101,6 +104,19 @@ test('all devices ring; on one it is taken, the others stop; the chat knows how 
     await pass(6000);
     assert.deepEqual(phases(laptop, phone, tablet), [null, null, null]);
 });
+
+for (const [unread, left] of [
+    [1, 0],
+    [3, 3],
+])
+    test(`answering a call leaves ${left} of ${unread} unread`, async () => {
+        const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+        alice.start(C, 'bob', false);
+        await pass(100);
+        bob.client.inbox.take({ chats: [{ c: C, head: 1, unread }] });
+        await bob.take(false);
+        assert.equal(bob.client.inbox.rows.get(C).unread, left);
+    });
 
 test('a candidate that the caller finds while it rings reaches the device that answers', async () => {
     const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];

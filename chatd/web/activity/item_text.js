@@ -1,0 +1,13 @@
+/* item_text.js -- the text of a message in the activity list or among the saved messages. */
+
+import { t } from '../i18n/i18n.js';
+import { textOf } from '../messages/rows.js';
+
+/** @param {import('../../js/chats/message_lists.js').Item} item */
+export function itemText({ message, cold }) {
+    if (cold) return t('This message is temporarily unavailable.');
+    if (!message) return t('This message was deleted, or you can no longer see it.');
+    const { b, encryption } = message.e ?? message;
+    if (encryption?.reason || encryption?.pending || !b) return t('Encrypted message');
+    return textOf(b, message.media);
+}
