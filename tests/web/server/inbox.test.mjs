@@ -7,11 +7,14 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
 import { Client } from '../../../chatd/js/client.js';
+import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { Memory, Store } from '../../../chatd/js/storage/store.js';
 import { PushService } from '../lib/push_service.mjs';
 import { eventually, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 180000 };
+
+globalThis.WebSocket = WebSocket;
 
 let site;
 let service;
@@ -269,6 +272,7 @@ describe('the inbox', { concurrency: true }, () => {
         await rae.ask('push.set', { rule: 'mentions' });
         await rae.ask('chat.mine', { c: muted, mute: true });
         await rae.ask('me.prefs', { keywords: ['Café', 'on call', 'c++', '障害'] });
+        await rae.ask('push.get'); // This creates the server's key.
         await rae.ask('push.add', service.subscribe('/rae').toJSON());
         const client = await connect(rae);
         client.setAway(true);
