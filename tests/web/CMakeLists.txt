@@ -36,6 +36,7 @@ add_test(NAME web_logic_test
     sdk/session.test.mjs
     sdk/tabs.test.mjs
     sdk/words.test.mjs
+    sidebar/sections.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME translations_test
   COMMAND ${NODE} --test i18n/translations.test.mjs
@@ -96,6 +97,8 @@ foreach(file admin/roles app/https app/modules app/shell auth/account auth/join 
 endforeach()
 web_test(web_content_policy_soak app/content_policy release)
 parley_soak(web_content_policy_soak)
+web_test(web_workspace_soak app/workspace release)
+parley_soak(web_workspace_soak)
 web_test(web_keys_test encryption/keys release)
 web_test(web_second_factor_soak auth/second_factor release)
 parley_soak(web_second_factor_soak)

@@ -178,10 +178,7 @@ export class App {
 
     notify(ev) {
         const { people, store } = this.client;
-        const rule = this.client.inbox.rows.get(ev.c)?.rule;
-        const quiet = this.quiet(ev.c) || rule === 'mentions';
-        if (this.list.bell.quiet || rule === 'nothing' || (quiet && !this.client.mentioned(ev)))
-            return;
+        if (this.list.bell.quiet || !this.client.prefs.notifies(ev)) return;
         const name = this.client.title(ev.c) ?? people.name(ev.u);
         const text = previewOf(ev, '', isDirect(ev.c), (user) => people.name(user));
         const { push } = this.list.bell;
@@ -237,7 +234,7 @@ export class App {
         let count = 0;
         for (const row of client.inbox.rows.values()) if (isListed(row)) count += badgeOf(client, row);
         const place = active ? chatLabel(client, active.c) : page.view?.title;
-        const name = [place, client.org?.name || 'Parley'].filter(Boolean).join(' - ');
+        const name = [place, client.org.name || 'Parley'].filter(Boolean).join(' - ');
         const title = count > 0 ? `(${count > 99 ? '99+' : count}) ${name}` : name;
         if (document.title !== title) document.title = title;
     }
@@ -277,11 +274,11 @@ export class App {
         if (th !== (this.replies.replies?.root ?? 0) || this.panel.view) this.showPanel(th, null);
     }
 
-    /* The chat that was open last, or else a default channel. Hidden chats and `except` are skipped. */
+    /* The chat that was open last, or else a default channel, but none that is hidden or marked as unread. */
     homeChat(except) {
         const { store, org, inbox } = this.client;
-        const listed = (c) => c !== except && inbox.rows.has(c) && isListed(inbox.rows.get(c));
-        return [store.get(LAST_CHAT), ...(org?.channels ?? [])].find(listed);
+        const fits = (row) => row && row.c !== except && isListed(row) && !row.unseen;
+        return [store.get(LAST_CHAT), ...org.channels].find((c) => fits(inbox.rows.get(c)));
     }
 
     /* Returns whether there was a chat to start in. */
@@ -295,11 +292,17 @@ export class App {
 
     /* Open chat c, with a place in the history. */
     go(c) {
-        const opens = this.active?.c !== c;
-        if (opens) this.navigation?.push({ c });
-        else this.navigation?.replace(this.route); // A pasted link has emptied the address.
-        if (opens) this.show(c);
-        else this.thread.focus();
+        if (this.active?.c !== c) {
+            this.navigation?.push({ c });
+            this.show(c);
+            return;
+        }
+        this.navigation?.replace(this.route); // A pasted link has emptied the address.
+        this.clearUnreadMark(c);
+        this.thread.focus();
+    }
+
+    clearUnreadMark(c) {
         if (this.client.inbox.rows.get(c)?.unseen) this.client.readAll(c);
     }
 
@@ -342,6 +345,7 @@ export class App {
         this.active = c === null ? null : this.client.open(c);
         if (c !== null) this.client.store.set(LAST_CHAT, c);
         this.thread.show(this.active);
+        this.clearUnreadMark(c); // After the view has noted where the unread messages start.
         this.replies.show(0);
         this.draw();
         if (this.active) this.thread.focus();

@@ -44,7 +44,7 @@ export function chatMenu(app, c, event) {
     };
     showMenu(client.title(c) ?? t('Chat'), event, [
         { label: row.pin ? t('Unpin') : t('Pin to top'), act: set({ pin: !row.pin }) },
-        client.prefs?.available && {
+        client.prefs.available && {
             label: t('Move to section\u2026'),
             act: (chosen) => moveMenu(client, row, chosen),
         },

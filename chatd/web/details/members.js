@@ -153,15 +153,17 @@ function deeds(client, one, { user, role }) {
             label: t('Make owner'),
             may: (owner || orphaned) && feat.has('chat.owner'),
             ask: owner
-                ? t('Transfer ownership of this group to {who}? You will become an admin.', { who })
-                : t('Transfer ownership of this group to {who}?', { who }),
+                ? t('Transfer ownership of this channel to {who}? You will become an admin.', {
+                      who,
+                  })
+                : t('Transfer ownership of this channel to {who}?', { who }),
             act: () => groups.handOver(one.c, user),
         },
         {
             label: t('Become owner'),
             may: mine === 'admin' && role === 'owner' && feat.has('chat.owner'),
             ask: t(
-                'Become the owner of this group? This is only possible if {who} has been deactivated.',
+                'Become the owner of this channel? This is only possible if {who} has been deactivated.',
                 { who },
             ),
             act: () => groups.handOver(one.c, client.me),
@@ -174,14 +176,14 @@ function deeds(client, one, { user, role }) {
         {
             label: t('Remove'),
             may: below,
-            ask: t('Remove {who} from the group?', { who }),
+            ask: t('Remove {who} from the channel?', { who }),
             act: () => groups.remove(one.c, user),
             danger: true,
         },
         {
             label: t('Ban'),
             may: below && feat.has('chat.ban'),
-            ask: t('Remove {who} from the group and prevent them from rejoining?', { who }),
+            ask: t('Remove {who} from the channel and prevent them from rejoining?', { who }),
             act: () => groups.ban(one.c, user),
             danger: true,
         },

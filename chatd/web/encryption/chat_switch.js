@@ -18,7 +18,7 @@ import { ensureRecovery } from './keys.js';
 const MEMBERS_MAX = 256;
 
 const tooLargeText = () =>
-    t('An encrypted group can have at most {most} members.', { most: MEMBERS_MAX });
+    t('An encrypted channel can have at most {most} members.', { most: MEMBERS_MAX });
 
 /** Whether the organization lets users encrypt chats. @param {Client} client */
 export const mayEncrypt = ({ encryption }) =>
@@ -31,10 +31,9 @@ const isKnown = ({ direct, members, info, phase }) =>
 /** Why the user cannot encrypt this chat, or '' if they can. @param {Conversation} one */
 function whyNotOffered({ direct, manages, info, members }) {
     if (direct) return '';
-    if (info?.settings.join === 'open')
-        return t('A group that anyone can join cannot be encrypted.');
+    if (info?.settings.join === 'open') return t('A public channel cannot be encrypted.');
     if (members?.length > MEMBERS_MAX) return tooLargeText();
-    return manages ? '' : t('Only the group\u2019s admins can turn on encryption.');
+    return manages ? '' : t('Only the channel\u2019s admins can turn on encryption.');
 }
 
 /**

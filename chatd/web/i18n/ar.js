@@ -7,8 +7,6 @@ export default {
     '[no text]': '[بلا نص]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'البوت برنامج يقرأ ويكتب كما يفعل الناس. أعطه رمزه الذي يُعرض مرة واحدة فقط، وأضفه إلى المجموعات باسمه. لإزالته افتح محادثة معه وانظر إلى تفاصيلها.',
-    'A group that anyone can join cannot be encrypted.':
-        'لا يمكن تشفير مجموعة يستطيع أي شخص الانضمام إليها.',
     'A message from before you joined': 'رسالة من قبل انضمامك',
     'A new device ({name}) can now read your encrypted chats.':
         'أصبح بإمكان جهاز جديد ({name}) قراءة محادثاتك المشفّرة.',
@@ -16,6 +14,7 @@ export default {
         'يريد جهاز جديد ({name}) قراءة محادثاتك المشفّرة. هل هو جهازك؟',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'بمفتاح المرور تسجّل الدخول ببصمتك أو وجهك أو رمز جهازك.',
+    'A public channel cannot be encrypted.': 'لا يمكن تشفير قناة عامة.',
     'A URL that starts with https://': 'عنوان يبدأ بـ https://',
     'Accept': 'قبول',
     'Accept new identity': 'قبول الهوية الجديدة',
@@ -40,8 +39,8 @@ export default {
     'Also reset two-factor authentication': 'إعادة تعيين المصادقة الثنائية أيضًا',
     'An administrator has muted you.': 'منعك أحد المسؤولين من الكتابة.',
     'An edit of this message cannot be decrypted': 'تعذّر فك تشفير أحد تعديلات هذه الرسالة',
-    'An encrypted group can have at most {most} members.':
-        'الحد الأقصى لأعضاء المجموعة المشفّرة هو {most}.',
+    'An encrypted channel can have at most {most} members.':
+        'لا يتجاوز عدد أعضاء القناة المشفرة {most}.',
     'An exact phrase': 'عبارة مطابقة تمامًا',
     'an operator': 'مشغّل',
     'Animals and nature': 'حيوانات وطبيعة',
@@ -88,8 +87,8 @@ export default {
     'Became a regular member {how}': 'أصبح عضوًا كغيره: {how}',
     'Became an administrator {how}': 'أصبح مشرفًا: {how}',
     'Become owner': 'تولّي المجموعة',
-    'Become the owner of this group? This is only possible if {who} has been deactivated.':
-        'هل تصبح المالك؟ يمكنك ذلك عندما يكون حساب {who} معطّلًا.',
+    'Become the owner of this channel? This is only possible if {who} has been deactivated.':
+        'هل تريد أن تصبح مالك هذه القناة؟ لا يمكن ذلك إلا إذا عُطِّل حساب {who}.',
     'Before, after or during a year, month or day': 'قبل سنة أو شهر أو يوم، أو بعده، أو خلاله',
     Block: 'حظر',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
@@ -446,10 +445,10 @@ export default {
         'الرسائل السابقة لانضمامك مشفّرة ولم تُشارَك معك.',
     'Messages from before you reset your encryption cannot be read.':
         'لا يمكن قراءة الرسائل السابقة لإعادة ضبط التشفير لديك.',
+    'Messages in a channel, or in your direct messages with a person':
+        'الرسائل في قناة أو في رسائلك المباشرة مع شخص',
     'Messages sent while your account was deactivated cannot be read.':
         'لا يمكن قراءة الرسائل التي أُرسلت أثناء تعطيل حسابك.',
-    'Messages in a group, or in your direct chat with a person':
-        'رسائل في مجموعة أو في محادثتك مع شخص',
     'Messages with a link, a file or an image': 'رسائل تحتوي على رابط أو ملف أو صورة',
     Microphone: 'الميكروفون',
     'Microphone access is blocked in this browser.':
@@ -687,7 +686,7 @@ export default {
     'Only admins can post': 'المشرفون وحدهم يكتبون',
     'Only admins can post here.': 'المشرفون وحدهم يكتبون هنا.',
     'Only people who are added': 'للأشخاص المضافين فقط',
-    'Only the group’s admins can turn on encryption.': 'يمكن لمشرفي المجموعة فقط تفعيل التشفير.',
+    'Only the channel’s admins can turn on encryption.': 'يمكن لمشرفي القناة فقط تفعيل التشفير.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'الأعضاء وحدهم يمكنهم قراءة الرسائل والملفات وسماع المكالمات. لا يمكن إيقاف التشفير.',
     'Open in authenticator app': 'فتح في تطبيق المصادقة',
@@ -768,9 +767,9 @@ export default {
     'Remove {name}': 'إزالة {name}',
     'Remove preview': 'إزالة المعاينة',
     'Remove this bot': 'إزالة هذا البوت',
-    'Remove {who} from the group and prevent them from rejoining?':
-        'إزالة {who} من المجموعة ومنع العودة إليها؟',
-    'Remove {who} from the group?': 'إزالة {who} من المجموعة؟',
+    'Remove {who} from the channel and prevent them from rejoining?':
+        'هل تريد إزالة {who} من القناة ومنعه من الانضمام مجددًا؟',
+    'Remove {who} from the channel?': 'هل تريد إزالة {who} من القناة؟',
     'Remove {who}? Its token will be revoked and it will leave all its groups.':
         'إزالة {who}؟ ينتهي رمزه ويغادر مجموعاته.',
     'Removed {on}': 'تمت إزالة {on}',
@@ -1074,9 +1073,9 @@ export default {
     'Topic': 'الموضوع',
     'Topic (optional)': 'الموضوع (اختياري)',
     'Traced requests from {on}': 'تتبّع طلبات {on}',
-    'Transfer ownership of this group to {who}?': 'تسليم المجموعة إلى {who}؟',
-    'Transfer ownership of this group to {who}? You will become an admin.':
-        'تسليم المجموعة إلى {who}؟ ستصبح مشرفًا.',
+    'Transfer ownership of this channel to {who}?': 'هل تريد نقل ملكية هذه القناة إلى {who}؟',
+    'Transfer ownership of this channel to {who}? You will become an admin.':
+        'هل تريد نقل ملكية هذه القناة إلى {who}؟ ستصبح مشرفًا.',
     'Transferred ownership of {on} {how}': 'نقل ملكية {on}: {how}',
     'Travel and places': 'سفر وأماكن',
     'Try again': 'إعادة المحاولة',

@@ -7,8 +7,6 @@ export default {
     '[no text]': '[kein Text]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Ein Bot ist ein Programm, das liest und schreibt wie ein Mensch. Er braucht sein Token, das nur einmal gezeigt wird, und wird Gruppen über seinen Namen hinzugefügt. Entfernen lässt er sich in den Details eines Chats mit ihm.',
-    'A group that anyone can join cannot be encrypted.':
-        'Eine Gruppe, der alle beitreten können, lässt sich nicht verschlüsseln.',
     'A message from before you joined': 'Eine Nachricht von vor deinem Beitritt',
     'A new device ({name}) can now read your encrypted chats.':
         'Ein neues Gerät ({name}) kann jetzt deine verschlüsselten Chats lesen.',
@@ -16,6 +14,8 @@ export default {
         'Ein neues Gerät ({name}) möchte deine verschlüsselten Chats lesen. Gehört es dir?',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Mit einem Passkey meldest du dich mit Fingerabdruck, Gesicht oder dem Code deines Geräts an.',
+    'A public channel cannot be encrypted.':
+        'Ein öffentlicher Channel lässt sich nicht verschlüsseln.',
     'A URL that starts with https://': 'Eine Adresse, die mit https:// beginnt',
     'Accept': 'Annehmen',
     'Accept new identity': 'Neue Identität akzeptieren',
@@ -41,8 +41,8 @@ export default {
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',
     'An edit of this message cannot be decrypted':
         'Eine Änderung dieser Nachricht kann nicht entschlüsselt werden',
-    'An encrypted group can have at most {most} members.':
-        'Eine verschlüsselte Gruppe kann höchstens {most} Mitglieder haben.',
+    'An encrypted channel can have at most {most} members.':
+        'Ein verschlüsselter Channel kann höchstens {most} Mitglieder haben.',
     'An exact phrase': 'Eine genaue Wortfolge',
     'an operator': 'ein Betreiber',
     'Animals and nature': 'Tiere und Natur',
@@ -89,8 +89,8 @@ export default {
     'Became a regular member {how}': 'Wurde wieder normales Mitglied: {how}',
     'Became an administrator {how}': 'Wurde Administrator: {how}',
     'Become owner': 'Gruppe übernehmen',
-    'Become the owner of this group? This is only possible if {who} has been deactivated.':
-        'Eigentümer werden? Das geht, wenn das Konto von {who} deaktiviert ist.',
+    'Become the owner of this channel? This is only possible if {who} has been deactivated.':
+        'Inhaber dieses Channels werden? Das geht nur, wenn {who} deaktiviert wurde.',
     'Before, after or during a year, month or day': 'Vor, nach oder in einem Jahr, Monat oder Tag',
     Block: 'Blockieren',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
@@ -450,10 +450,10 @@ export default {
         'Nachrichten von vor deinem Beitritt sind verschlüsselt und wurden nicht mit dir geteilt.',
     'Messages from before you reset your encryption cannot be read.':
         'Nachrichten von vor dem Zurücksetzen deiner Verschlüsselung sind nicht lesbar.',
+    'Messages in a channel, or in your direct messages with a person':
+        'Nachrichten in einem Channel oder in deinen Direktnachrichten mit einer Person',
     'Messages sent while your account was deactivated cannot be read.':
         'Nachrichten aus der Zeit, in der dein Konto deaktiviert war, sind nicht lesbar.',
-    'Messages in a group, or in your direct chat with a person':
-        'Nachrichten in einer Gruppe oder in deinem Chat mit einer Person',
     'Messages with a link, a file or an image':
         'Nachrichten mit einem Link, einer Datei oder einem Bild',
     Microphone: 'Mikrofon',
@@ -630,8 +630,8 @@ export default {
     'Only admins can post': 'Nur Admins schreiben',
     'Only admins can post here.': 'Hier schreiben nur Admins.',
     'Only people who are added': 'Nur hinzugefügte Personen',
-    'Only the group’s admins can turn on encryption.':
-        'Nur die Admins der Gruppe können die Verschlüsselung einschalten.',
+    'Only the channel’s admins can turn on encryption.':
+        'Nur die Admins des Channels können die Verschlüsselung einschalten.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'Nur die Mitglieder können Nachrichten und Dateien lesen und Anrufe hören. Die Verschlüsselung lässt sich nicht ausschalten.',
     'Open in authenticator app': 'In der Authentifizierungs-App öffnen',
@@ -713,9 +713,9 @@ export default {
     'Remove {name}': '{name} entfernen',
     'Remove preview': 'Vorschau entfernen',
     'Remove this bot': 'Diesen Bot entfernen',
-    'Remove {who} from the group and prevent them from rejoining?':
-        '{who} aus der Gruppe entfernen und nicht wieder hereinlassen?',
-    'Remove {who} from the group?': '{who} aus der Gruppe entfernen?',
+    'Remove {who} from the channel and prevent them from rejoining?':
+        '{who} aus dem Channel entfernen und einen erneuten Beitritt verhindern?',
+    'Remove {who} from the channel?': '{who} aus dem Channel entfernen?',
     'Remove {who}? Its token will be revoked and it will leave all its groups.':
         '{who} entfernen? Sein Token endet, und er verlässt seine Gruppen.',
     'Removed {on}': '{on} entfernt',
@@ -1026,9 +1026,9 @@ export default {
     'Topic': 'Thema',
     'Topic (optional)': 'Thema (optional)',
     'Traced requests from {on}': 'Hat die Anfragen von {on} verfolgt',
-    'Transfer ownership of this group to {who}?': 'Die Gruppe an {who} übergeben?',
-    'Transfer ownership of this group to {who}? You will become an admin.':
-        'Die Gruppe an {who} übergeben? Du bist dann Admin.',
+    'Transfer ownership of this channel to {who}?': 'Diesen Channel an {who} übertragen?',
+    'Transfer ownership of this channel to {who}? You will become an admin.':
+        'Diesen Channel an {who} übertragen? Du wirst dann Admin.',
     'Transferred ownership of {on} {how}': 'Hat {on} übergeben: {how}',
     'Travel and places': 'Reisen und Orte',
     'Try again': 'Noch einmal versuchen',

@@ -7,8 +7,6 @@ export default {
     '[no text]': '[sin texto]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Un bot es un programa que lee y escribe como las personas. Necesita su token, que solo se muestra una vez, y se añade a los grupos por su nombre. Se elimina en los detalles de un chat con él.',
-    'A group that anyone can join cannot be encrypted.':
-        'No se puede cifrar un grupo al que cualquiera puede unirse.',
     'A message from before you joined': 'Un mensaje anterior a tu llegada',
     'A new device ({name}) can now read your encrypted chats.':
         'Un dispositivo nuevo ({name}) ya puede leer tus chats cifrados.',
@@ -16,6 +14,7 @@ export default {
         'Un dispositivo nuevo ({name}) quiere leer tus chats cifrados. ¿Es tuyo?',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Con una clave de acceso inicias sesión con tu huella, tu cara o el código de tu dispositivo.',
+    'A public channel cannot be encrypted.': 'Un canal público no se puede cifrar.',
     'A URL that starts with https://': 'Una dirección que empieza por https://',
     'Accept': 'Aceptar',
     'Accept new identity': 'Aceptar la nueva identidad',
@@ -41,8 +40,8 @@ export default {
     'An administrator has muted you.': 'Un administrador te ha silenciado.',
     'An edit of this message cannot be decrypted':
         'No se puede descifrar una edición de este mensaje',
-    'An encrypted group can have at most {most} members.':
-        'Un grupo cifrado puede tener {most} miembros como máximo.',
+    'An encrypted channel can have at most {most} members.':
+        'Un canal cifrado puede tener como máximo {most} miembros.',
     'An exact phrase': 'Una frase exacta',
     'an operator': 'un operador',
     'Animals and nature': 'Animales y naturaleza',
@@ -89,8 +88,8 @@ export default {
     'Became a regular member {how}': 'Pasó a ser un miembro como los demás: {how}',
     'Became an administrator {how}': 'Pasó a ser administrador: {how}',
     'Become owner': 'Hacerse cargo del grupo',
-    'Become the owner of this group? This is only possible if {who} has been deactivated.':
-        '¿Pasar a ser propietario? Es posible cuando la cuenta de {who} está desactivada.',
+    'Become the owner of this channel? This is only possible if {who} has been deactivated.':
+        '¿Convertirte en propietario de este canal? Solo es posible si se ha desactivado a {who}.',
     'Before, after or during a year, month or day':
         'Antes, después o durante un año, un mes o un día',
     Block: 'Bloquear',
@@ -453,10 +452,10 @@ export default {
         'Los mensajes anteriores a tu llegada están cifrados y no se han compartido contigo.',
     'Messages from before you reset your encryption cannot be read.':
         'No se pueden leer los mensajes anteriores al restablecimiento de tu cifrado.',
+    'Messages in a channel, or in your direct messages with a person':
+        'Mensajes de un canal o de tus mensajes directos con una persona',
     'Messages sent while your account was deactivated cannot be read.':
         'No se pueden leer los mensajes enviados mientras tu cuenta estaba desactivada.',
-    'Messages in a group, or in your direct chat with a person':
-        'Mensajes de un grupo o de tu chat con una persona',
     'Messages with a link, a file or an image': 'Mensajes con un enlace, un archivo o una imagen',
     Microphone: 'Micrófono',
     'Microphone access is blocked in this browser.':
@@ -632,8 +631,8 @@ export default {
     'Only admins can post': 'Solo escriben los administradores',
     'Only admins can post here.': 'Aquí solo escriben los administradores.',
     'Only people who are added': 'Solo las personas añadidas',
-    'Only the group’s admins can turn on encryption.':
-        'Solo los administradores del grupo pueden activar el cifrado.',
+    'Only the channel’s admins can turn on encryption.':
+        'Solo los administradores del canal pueden activar el cifrado.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'Solo los miembros pueden leer los mensajes y archivos y oír las llamadas. El cifrado no se puede desactivar.',
     'Open in authenticator app': 'Abrir en la aplicación de autenticación',
@@ -715,9 +714,9 @@ export default {
     'Remove {name}': 'Eliminar {name}',
     'Remove preview': 'Quitar la vista previa',
     'Remove this bot': 'Eliminar este bot',
-    'Remove {who} from the group and prevent them from rejoining?':
-        '¿Eliminar a {who} del grupo e impedir que vuelva?',
-    'Remove {who} from the group?': '¿Eliminar a {who} del grupo?',
+    'Remove {who} from the channel and prevent them from rejoining?':
+        '¿Quitar a {who} del canal e impedir que vuelva a unirse?',
+    'Remove {who} from the channel?': '¿Quitar a {who} del canal?',
     'Remove {who}? Its token will be revoked and it will leave all its groups.':
         '¿Eliminar a {who}? Su token deja de valer y sale de sus grupos.',
     'Removed {on}': 'Se eliminó {on}',
@@ -1024,9 +1023,10 @@ export default {
     'Topic': 'Tema',
     'Topic (optional)': 'Tema (opcional)',
     'Traced requests from {on}': 'Rastreó las solicitudes de {on}',
-    'Transfer ownership of this group to {who}?': '¿Ceder el grupo a {who}?',
-    'Transfer ownership of this group to {who}? You will become an admin.':
-        '¿Ceder el grupo a {who}? Tú pasarás a ser administrador.',
+    'Transfer ownership of this channel to {who}?':
+        '¿Transferir la propiedad de este canal a {who}?',
+    'Transfer ownership of this channel to {who}? You will become an admin.':
+        '¿Transferir la propiedad de este canal a {who}? Pasarás a ser administrador.',
     'Transferred ownership of {on} {how}': 'Traspasó {on}: {how}',
     'Travel and places': 'Viajes y lugares',
     'Try again': 'Reintentar',

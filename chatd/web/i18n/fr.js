@@ -8,8 +8,6 @@ export default {
     '\u201c{name}\u201d is not a user ID.': '«\u00a0{name}\u00a0» n’est pas un identifiant.',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'Un bot est un programme qui lit et écrit comme une personne. Il lui faut son jeton, affiché une seule fois, et il s’ajoute aux groupes par son nom. Il se supprime dans les détails d’une discussion avec lui.',
-    'A group that anyone can join cannot be encrypted.':
-        'Un groupe ouvert à tous ne peut pas être chiffré.',
     'A message from before you joined': 'Un message d’avant votre arrivée',
     'A new device ({name}) can now read your encrypted chats.':
         'Un nouvel appareil ({name}) peut désormais lire vos discussions chiffrées.',
@@ -17,6 +15,7 @@ export default {
         'Un nouvel appareil ({name}) veut lire vos discussions chiffrées. Est-ce le vôtre\u00a0?',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Avec une clé d’accès, vous vous connectez par votre empreinte, votre visage ou le code de votre appareil.',
+    'A public channel cannot be encrypted.': 'Un canal public ne peut pas être chiffré.',
     'A URL that starts with https://': 'Une adresse qui commence par https://',
     'Accept': 'Accepter',
     'Accept new identity': 'Accepter la nouvelle identité',
@@ -43,8 +42,8 @@ export default {
     'An administrator has muted you.': 'Un administrateur vous a réduit au silence.',
     'An edit of this message cannot be decrypted':
         'Une modification de ce message ne peut pas être déchiffrée',
-    'An encrypted group can have at most {most} members.':
-        'Un groupe chiffré peut compter au plus {most} membres.',
+    'An encrypted channel can have at most {most} members.':
+        'Un canal chiffré peut compter au plus {most} membres.',
     'An exact phrase': 'Une expression exacte',
     'an operator': 'un opérateur',
     'Animals and nature': 'Animaux et nature',
@@ -92,8 +91,8 @@ export default {
     'Became a regular member {how}': 'Est redevenu membre comme les autres : {how}',
     'Became an administrator {how}': 'Est devenu administrateur : {how}',
     'Become owner': 'Reprendre le groupe',
-    'Become the owner of this group? This is only possible if {who} has been deactivated.':
-        'Devenir propriétaire\u202f? C’est possible quand le compte de {who} est désactivé.',
+    'Become the owner of this channel? This is only possible if {who} has been deactivated.':
+        'Devenir propriétaire de ce canal ? Ce n’est possible que si le compte de {who} a été désactivé.',
     'Before, after or during a year, month or day':
         'Avant, après ou pendant une année, un mois ou un jour',
     Block: 'Bloquer',
@@ -457,10 +456,10 @@ export default {
         'Les messages antérieurs à votre arrivée sont chiffrés et ne vous ont pas été partagés.',
     'Messages from before you reset your encryption cannot be read.':
         'Les messages antérieurs à la réinitialisation de votre chiffrement sont illisibles.',
+    'Messages in a channel, or in your direct messages with a person':
+        'Messages d’un canal ou de vos messages directs avec une personne',
     'Messages sent while your account was deactivated cannot be read.':
         'Les messages envoyés pendant que votre compte était désactivé sont illisibles.',
-    'Messages in a group, or in your direct chat with a person':
-        'Messages d’un groupe ou de votre discussion avec une personne',
     'Messages with a link, a file or an image':
         'Messages contenant un lien, un fichier ou une image',
     Microphone: 'Micro',
@@ -644,8 +643,8 @@ export default {
     'Only admins can post': 'Seuls les admins écrivent',
     'Only admins can post here.': 'Seuls les admins écrivent ici.',
     'Only people who are added': 'Seules les personnes ajoutées',
-    'Only the group’s admins can turn on encryption.':
-        'Seuls les administrateurs du groupe peuvent activer le chiffrement.',
+    'Only the channel’s admins can turn on encryption.':
+        'Seuls les administrateurs du canal peuvent activer le chiffrement.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'Seuls les membres peuvent lire les messages et les fichiers et entendre les appels. Le chiffrement ne peut pas être désactivé.',
     'Open in authenticator app': 'Ouvrir dans l’application d’authentification',
@@ -727,9 +726,9 @@ export default {
     'Remove {name}': 'Supprimer {name}',
     'Remove preview': 'Retirer l’aperçu',
     'Remove this bot': 'Supprimer ce bot',
-    'Remove {who} from the group and prevent them from rejoining?':
-        'Retirer {who} du groupe et empêcher son retour\u202f?',
-    'Remove {who} from the group?': 'Retirer {who} du groupe\u202f?',
+    'Remove {who} from the channel and prevent them from rejoining?':
+        'Retirer {who} du canal et l’empêcher de le rejoindre à nouveau ?',
+    'Remove {who} from the channel?': 'Retirer {who} du canal ?',
     'Remove {who}? Its token will be revoked and it will leave all its groups.':
         'Supprimer {who} ? Son jeton prend fin et il quitte ses groupes.',
     'Removed {on}': 'Suppression de {on}',
@@ -1039,9 +1038,9 @@ export default {
     'Topic': 'Sujet',
     'Topic (optional)': 'Sujet (facultatif)',
     'Traced requests from {on}': 'A suivi les requêtes de {on}',
-    'Transfer ownership of this group to {who}?': 'Confier le groupe à {who}\u202f?',
-    'Transfer ownership of this group to {who}? You will become an admin.':
-        'Confier le groupe à {who}\u202f? Vous serez admin.',
+    'Transfer ownership of this channel to {who}?': 'Transférer la propriété de ce canal à {who} ?',
+    'Transfer ownership of this channel to {who}? You will become an admin.':
+        'Transférer la propriété de ce canal à {who} ? Vous deviendrez administrateur.',
     'Transferred ownership of {on} {how}': 'A transmis {on} : {how}',
     'Travel and places': 'Voyages et lieux',
     'Try again': 'Réessayer',

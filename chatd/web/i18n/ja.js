@@ -7,8 +7,6 @@ export default {
     '[no text]': '[テキストなし]',
     'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.':
         'ボットは人と同じように読み書きするプログラムです。一度だけ表示されるトークンをボットに渡し、名前でグループに追加してください。削除するには、ボットとのチャットを開いて詳細を表示します。',
-    'A group that anyone can join cannot be encrypted.':
-        '誰でも参加できるグループは暗号化できません。',
     'A message from before you joined': '参加前のメッセージ',
     'A new device ({name}) can now read your encrypted chats.':
         '新しい端末（{name}）で暗号化チャットを読めるようになりました。',
@@ -16,6 +14,7 @@ export default {
         '新しい端末（{name}）が暗号化チャットへのアクセスを求めています。あなたの端末ですか？',
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'パスキーを使うと、指紋、顔、または端末のコードでログインできます。',
+    'A public channel cannot be encrypted.': 'パブリックチャンネルは暗号化できません。',
     'A URL that starts with https://': 'https:// で始まるアドレス',
     'Accept': '承認',
     'Accept new identity': '新しいIDを承認',
@@ -40,8 +39,8 @@ export default {
     'Also reset two-factor authentication': '2要素認証もリセットする',
     'An administrator has muted you.': '管理者により書き込みが停止されています。',
     'An edit of this message cannot be decrypted': 'このメッセージの編集内容を復号できません',
-    'An encrypted group can have at most {most} members.':
-        '暗号化グループのメンバーは最大{most}人です。',
+    'An encrypted channel can have at most {most} members.':
+        '暗号化されたチャンネルのメンバーは{most}人までです。',
     'An exact phrase': '完全に一致するフレーズ',
     'an operator': 'オペレーター',
     'Animals and nature': '動物と自然',
@@ -88,8 +87,8 @@ export default {
     'Became a regular member {how}': '一般メンバーになりました: {how}',
     'Became an administrator {how}': '管理者になりました: {how}',
     'Become owner': 'グループを引き継ぐ',
-    'Become the owner of this group? This is only possible if {who} has been deactivated.':
-        'オーナーになりますか? {who}さんのアカウントが無効の場合にできます。',
+    'Become the owner of this channel? This is only possible if {who} has been deactivated.':
+        'このチャンネルのオーナーになりますか？{who} のアカウントが解除されている場合のみ可能です。',
     'Before, after or during a year, month or day': '指定した年、月、日の前、後、またはその期間',
     Block: 'ブロック',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
@@ -446,10 +445,10 @@ export default {
         '参加前のメッセージは暗号化されており、あなたには共有されていません。',
     'Messages from before you reset your encryption cannot be read.':
         '暗号化をリセットする前のメッセージは読めません。',
+    'Messages in a channel, or in your direct messages with a person':
+        'チャンネル内、または特定の人とのダイレクトメッセージ',
     'Messages sent while your account was deactivated cannot be read.':
         'アカウントが無効だった間に送信されたメッセージは読めません。',
-    'Messages in a group, or in your direct chat with a person':
-        'グループ内、または特定の人とのチャット内のメッセージ',
     'Messages with a link, a file or an image': 'リンク、ファイル、画像を含むメッセージ',
     Microphone: 'マイク',
     'Microphone access is blocked in this browser.':
@@ -610,8 +609,8 @@ export default {
     'Only admins can post': '管理者だけが書き込む',
     'Only admins can post here.': 'ここに書き込めるのは管理者だけです。',
     'Only people who are added': '追加されたメンバーのみ',
-    'Only the group’s admins can turn on encryption.':
-        '暗号化をオンにできるのはグループの管理者だけです。',
+    'Only the channel’s admins can turn on encryption.':
+        '暗号化を有効にできるのはチャンネルの管理者だけです。',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
         'メッセージ、ファイル、通話の内容はメンバーだけが確認できます。暗号化はオフにできません。',
     'Open in authenticator app': '認証アプリで開く',
@@ -693,9 +692,9 @@ export default {
     'Remove {name}': '{name}を削除',
     'Remove preview': 'プレビューを削除',
     'Remove this bot': 'このボットを削除',
-    'Remove {who} from the group and prevent them from rejoining?':
-        '{who}さんをグループから削除し、再参加できないようにしますか?',
-    'Remove {who} from the group?': '{who}さんをグループから削除しますか?',
+    'Remove {who} from the channel and prevent them from rejoining?':
+        '{who} をチャンネルから外し、再参加できないようにしますか？',
+    'Remove {who} from the channel?': '{who} をチャンネルから外しますか？',
     'Remove {who}? Its token will be revoked and it will leave all its groups.':
         '{who}を削除しますか？トークンは無効になり、グループからも退出します。',
     'Removed {on}': '{on}を削除しました',
@@ -997,9 +996,10 @@ export default {
     'Topic': 'トピック',
     'Topic (optional)': 'トピック（任意）',
     'Traced requests from {on}': '{on}のリクエストを追跡しました',
-    'Transfer ownership of this group to {who}?': 'グループを{who}さんに譲りますか?',
-    'Transfer ownership of this group to {who}? You will become an admin.':
-        'グループを{who}さんに譲りますか? あなたは管理者になります。',
+    'Transfer ownership of this channel to {who}?':
+        'このチャンネルのオーナー権限を {who} に譲渡しますか？',
+    'Transfer ownership of this channel to {who}? You will become an admin.':
+        'このチャンネルのオーナー権限を {who} に譲渡しますか？あなたは管理者になります。',
     'Transferred ownership of {on} {how}': '{on} を引き継ぎました: {how}',
     'Travel and places': '旅行と場所',
     'Try again': 'もう一度試す',

@@ -9,7 +9,7 @@ const tips = () => [
     ['lake OR river', t('Either word, phrase or filter')],
     ['-rain\n-from:me', t('Exclude a word, phrase or filter')],
     ['from:alice', t('Messages from a person')],
-    ['in:general', t('Messages in a group, or in your direct chat with a person')],
+    ['in:general', t('Messages in a channel, or in your direct messages with a person')],
     ['has:link\nhas:file\nhas:image', t('Messages with a link, a file or an image')],
     [
         'before:2026\nafter:2026-03\non:2026-03-17',

@@ -130,15 +130,15 @@ export class ListView {
         const { session, org } = app.client;
         return html`<header class="bar">
             <h1 class="unseen">${t('Chats')}</h1>
-            ${org?.logo ? html`<img class="org-logo" alt="" src=${org.logo} />` : nothing}
+            ${org.logo ? html`<img class="org-logo" alt="" src=${org.logo} />` : nothing}
             <div class="bar-text">
                 <button type="button" class="org" aria-haspopup="menu" @click=${(event) => mainMenu(app, event)}>
-                    <span class="bar-title" dir="auto">${org?.name || 'Parley'}</span>${glyph('down')}
+                    <span class="bar-title" dir="auto">${org.name || 'Parley'}</span>${glyph('down')}
                 </button>
                 <div class="bar-sub">
                     <span class="dot ${session.trouble || session.state}"></span>
                     <span class="state-text" dir="auto">${this.stateText()}</span>
-                    ${org?.sample ? html`<span class="tag">${t('Sample data')}</span>` : nothing}
+                    ${org.sample ? html`<span class="tag">${t('Sample data')}</span>` : nothing}
                 </div>
             </div>
             ${iconAction('compose', t('New chat'), () => app.newChat())}

@@ -25,7 +25,7 @@ export function mainMenu(app, event) {
     showMenu(t('Menu'), event, [
         mayInvite(client) && { label: t('Invite people'), act: () => inviteDialog(client) },
         ...channelItems(app),
-        client.prefs?.available && {
+        client.prefs.available && {
             label: t('Create a section\u2026'),
             act: () => attempt(addSection(client)),
         },

@@ -78,7 +78,7 @@ export function sectionsOf(client, { open, collapsed, unreadOnly, directMax }) {
     const channels = builtIn('channels', t('Channels'));
     const direct = builtIn('direct', t('Direct messages'));
     /** @type {Section[]} */
-    const own = (client.prefs?.sections ?? []).map((section) => ({ ...section, rows: [] }));
+    const own = client.prefs.sections.map((section) => ({ ...section, rows: [] }));
     for (const row of rowsOf(client, open)) {
         const chosen = row.pin ? pinned : own.find(({ id }) => id === row.section);
         (chosen ?? (isChannel(client, row.c) ? channels : direct)).rows.push(row);

@@ -526,7 +526,11 @@ soak(
             await alice.locator('.chat[aria-current=true]').getAttribute('data-chat'),
         );
         await press(bob, 'Members');
-        await scene(bob, 'switch-not-admin', 'Only the group\u2019s admins can turn on encryption');
+        await scene(
+            bob,
+            'switch-not-admin',
+            'Only the channel\u2019s admins can turn on encryption',
+        );
         await openChat(alice, DIRECT);
         await say(alice, 'nothing secret');
         await message(alice, 'nothing secret').locator('.tick:not(.sending)').waitFor();

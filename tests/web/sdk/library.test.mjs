@@ -246,6 +246,6 @@ test('pages that chatd allows show a chat, whoever is logged in there', async ()
 
     await bob.reload();
     await bob.locator('.dot.online').waitFor();
-    assert.equal(await bob.locator('.list .bar-title').textContent(), 'bob');
+    assert.equal(await bob.locator('.list .state-text').textContent(), 'bob');
     assert.deepEqual(pages.complaints, []);
 });

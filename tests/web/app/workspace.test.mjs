@@ -1,0 +1,219 @@
+/* tests/web/app/workspace.test.mjs -- finding one's way: the address and Back, the switcher, sections,
+ * search filters, and the life of a public channel. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { RULES, violationsIn } from '../lib/axe.mjs';
+import { has, jumpTo, Pages, say, searchFor, until, writeTo } from '../lib/pages.mjs';
+
+let pages;
+let ann;
+let ben;
+const chats = {};
+
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+const row = (page, title) =>
+    page.locator('.chat', { has: page.locator('.chat-title', { hasText: title }) });
+const isOpen = (page, title) => page.locator('.thread .bar-title', { hasText: title }).waitFor();
+const hasTitle = (page, title) =>
+    until(title, async () => (await page.title()) === title || page.title());
+
+async function ask(user, operation, fields) {
+    const token = (await pages.cluster.parley('token', user)).trim();
+    const response = await fetch(`${pages.cluster.url(1)}v1/${operation}`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${token}` },
+        body: JSON.stringify(fields),
+    });
+    assert.ok(response.ok, await response.clone().text());
+    return response.json();
+}
+
+const send = (user, c, text, fields) =>
+    ask(user, 'send', { c, key: text, k: 'msg', b: { text }, ...fields });
+
+async function chooseInMenu(page, title, ...labels) {
+    await row(page, title).click({ button: 'right' });
+    for (const name of labels) await page.getByRole('menuitem', { name }).press('Enter');
+}
+
+async function createChannel(page, title, topic = '') {
+    await press(page, 'Add channels');
+    await page.getByRole('menuitem', { name: 'Create a channel' }).click();
+    await page.getByLabel('Channel name').fill(title);
+    await page.getByLabel('Topic').fill(topic);
+    await press(page, 'Create channel');
+}
+
+before(async () => {
+    pages = await Pages.open();
+    await ask('cleo', 'me.set', { name: 'Cleo Marsh' });
+    for (const title of ['alpha', 'beta'])
+        chats[title] = (await ask('ben', 'chat.new', { key: title, title, users: ['ann'] })).c;
+    const { s } = await send('ben', chats.alpha, 'a kite');
+    await send('ann', chats.alpha, 'a red kite', { th: s });
+    await send('ben', chats.beta, 'a kite at https://example.org/');
+    ann = await pages.visit(1, 'ann', { viewport: { width: 1440, height: 900 }, bypassCSP: true });
+    ben = await pages.visit(2, 'ben');
+});
+
+after(() => pages?.close());
+
+test('the address, the title, Back and a reload follow the channel and its thread', async () => {
+    await row(ann, 'alpha').click();
+    await ann.getByRole('button', { name: '1 reply' }).click();
+    assert.match(ann.url(), new RegExp(`#chat=${chats.alpha}&th=\\d+$`));
+    await row(ann, 'beta').click();
+    await hasTitle(ann, '#beta - Parley');
+    await ann.goBack();
+    await hasTitle(ann, '#alpha - Parley');
+    await ann.reload();
+    await ann.locator('.replies').getByText('a red kite').waitFor();
+    await ann.keyboard.press('Escape');
+    await ann.locator('.replies').waitFor({ state: 'hidden' });
+    await ann.keyboard.press('Escape');
+    await isOpen(ann, 'alpha');
+    await ann.goForward();
+    await isOpen(ann, 'beta');
+    await ann.goto(pages.cluster.url(1));
+    await isOpen(ann, 'beta');
+    await ann.goto(`${pages.cluster.url(1)}#page=constructor`);
+    await ann.getByText('Select a chat').waitFor();
+});
+
+test('on a phone, Back closes the panel and then the chat', async () => {
+    const phone = await pages.visit(1, 'ann', { viewport: { width: 390, height: 700 } });
+    await row(phone, 'alpha').click();
+    await press(phone, 'Members');
+    await phone.goBack();
+    await phone.locator('.panel').waitFor({ state: 'hidden' });
+    await press(phone, 'Members');
+    await press(phone, 'Close');
+    await until('it went back', () => phone.evaluate(() => history.state.from === ''));
+    await phone.goBack();
+    await row(phone, 'beta').waitFor();
+    await phone.context().close();
+});
+
+test('the switcher finds a person with whom there is no chat yet, even if Enter comes first', async () => {
+    await jumpTo(ann, 'marsh');
+    await ann.keyboard.press('Enter');
+    await isOpen(ann, 'Cleo Marsh');
+});
+
+test('the filters of the search page narrow the results, and survive Back', async () => {
+    const finds = (...texts) =>
+        until('the results', async () => {
+            const found = await ann.locator('.found .text').allTextContents();
+            return String(found.map((text) => text.slice(0, 10))) === String(texts) || found;
+        });
+    await until(
+        'it is indexed',
+        async () => (await ask('ann', 'find', { q: 'kite' })).hits.length === 3,
+    );
+    await searchFor(ann, 'kite');
+    await finds('a kite at ', 'a red kite', 'a kite');
+    await ann.getByLabel('Content').selectOption('Has a link');
+    await finds('a kite at ');
+    await ann.getByLabel('Content').selectOption('Any content');
+    await ann.getByLabel('Date').selectOption('Last 7 days');
+    await press(ann, 'In all chats');
+    await ann.getByRole('option', { name: 'alpha' }).click();
+    await finds('a red kite', 'a kite');
+    await press(ann, 'From anyone');
+    await ann.getByRole('option', { name: 'ben' }).click();
+    await finds('a kite');
+    await ann.locator('.found .entry').click();
+    await isOpen(ann, 'alpha');
+    await ann.goBack();
+    await finds('a kite');
+    await press(ann, 'Remove filter: From ben');
+    await finds('a red kite', 'a kite');
+});
+
+test('a section holds a channel on every device, and everything is marked as read at once', async () => {
+    await chooseInMenu(ann, 'beta', 'Move to section', 'Create a section');
+    await ann.getByRole('textbox', { name: 'Section name' }).fill('Projects');
+    await press(ann, 'Create');
+    const other = await pages.visit(2, 'ann');
+    await other.getByRole('list', { name: 'Projects' }).getByText('beta').waitFor();
+    await other.context().close();
+    await press(ann, 'Projects');
+    await row(ann, 'beta').waitFor({ state: 'detached' });
+    await send('ben', chats.beta, 'for Ann', { ment: ['ann'] });
+    await row(ann, 'beta').locator('.badge').waitFor();
+    await hasTitle(ann, '(1) Search - Parley');
+    await ann.keyboard.press('Shift+Escape');
+    await hasTitle(ann, 'Search - Parley');
+    await press(ann, 'More actions for Projects');
+    await ann.getByRole('menuitem', { name: 'Delete section' }).click();
+    await ann.getByRole('list', { name: 'Channels' }).getByText('beta').waitFor();
+});
+
+test('several people share one group direct message', async () => {
+    await writeTo(ann, 'ben, cleo');
+    await say(ann, 'lunch?');
+    const address = ann.url();
+    await ben
+        .getByRole('list', { name: 'Direct messages' })
+        .getByRole('button', { name: /Cleo Marsh.* 1 unread/ })
+        .waitFor();
+    await row(ann, 'alpha').click();
+    await writeTo(ann, 'cleo, ben');
+    await has(ann, 'lunch?');
+    assert.equal(ann.url(), address);
+});
+
+test('a new channel is public: it is searched, previewed and joined, and its name is taken', async () => {
+    await createChannel(ben, '#garden', 'Seeds and weeds');
+    await isOpen(ben, /^garden$/);
+    await say(ben, 'the radishes are up');
+    await createChannel(ann, 'Garden');
+    await ann.getByText('This name is already taken').waitFor();
+    await press(ann, 'Close');
+
+    const query = { q: 'radishes', open: true };
+    await until('it is indexed', async () => (await ask('ann', 'find', query)).hits.length > 0);
+    await searchFor(ann, 'radishes');
+    await ann.locator('.found .entry', { hasText: '#garden' }).click();
+    await has(ann, 'the radishes are up');
+    await ann.getByText('You are previewing #garden.').waitFor();
+    assert.deepEqual(await violationsIn(ann, RULES), []);
+    await ann.getByRole('link', { name: 'Channels' }).click();
+    await ann.locator('.channel-entry', { hasText: 'Seeds and weeds' }).waitFor();
+    assert.deepEqual(await violationsIn(ann, RULES), []);
+    await ann.getByText('Seeds and weeds').last().click();
+    await press(ann, 'Join channel');
+    await say(ann, 'already?');
+    await has(ben, 'already?');
+});
+
+test('a channel gets a topic, and is archived, unarchived and deleted', async () => {
+    await press(ben, 'Members');
+    await press(ben, 'Edit topic');
+    await ben.getByRole('textbox', { name: 'Topic' }).fill('Harvest');
+    await ben.keyboard.press('Enter');
+    await ann.locator('.thread .bar-sub', { hasText: 'Harvest' }).waitFor();
+    await press(ben, 'Archive channel');
+    await press(ben, 'Archive');
+    await ann.getByText('#garden is archived').waitFor();
+    await row(ann, 'alpha').click();
+    await row(ann, 'garden').waitFor({ state: 'detached' });
+    await press(ben, 'Unarchive channel');
+    await row(ann, 'garden').waitFor();
+    await press(ben, 'Delete channel');
+    await press(ben.getByRole('dialog'), 'Delete');
+    for (const page of [ann, ben]) await row(page, 'garden').waitFor({ state: 'detached' });
+});
+
+test('26 channels fit the sidebar at 1440 by 900', async () => {
+    for (let n = 0; n < 26; n++) await ask('ann', 'chat.new', { key: `k${n}`, title: `a${n}` });
+    await row(ann, 'a25').waitFor();
+    await row(ann, 'a0').click();
+    const { y, height } = await ann.locator('.chat').nth(25).boundingBox();
+    assert.ok(y + height <= 900, `the row ends at ${y + height}`);
+});
+
+test('the pages had nothing to complain about', () => {
+    assert.deepEqual(pages.complaints, []);
+});
