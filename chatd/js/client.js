@@ -105,6 +105,7 @@ export class Client {
      * or 'encryption' (with {what, ...}: this device's status, or a chat's, changed). */
     subscribe(fn) {
         this.listeners.add(fn);
+        return () => void this.listeners.delete(fn); // Unsubscribes.
     }
 
     emit(what, detail) {

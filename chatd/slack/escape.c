@@ -103,6 +103,26 @@ static bool list_accepts(struct list *list, char marker, size_t indent)
     return true;
 }
 
+static bool starts_heading(struct slice text, size_t i)
+{
+    size_t end = i;
+    while (byte_at(text, end) == '#')
+        end++;
+    return end > i && byte_at(text, end) == ' ';
+}
+
+/* A line such as |---|--:| turns the lines around it into a table. */
+static bool starts_table_ruler(struct slice text, size_t i)
+{
+    bool border = false, dash = false;
+    for (; i < text.len && byte_at(text, i) != '\n'; i++) {
+        if (!is_one_of(byte_at(text, i), "|-: ")) return false;
+        border |= byte_at(text, i) == '|';
+        dash |= byte_at(text, i) == '-';
+    }
+    return border && dash;
+}
+
 static void escape_line_starts(struct document *doc)
 {
     struct slice text = buf_bytes(&doc->text);
@@ -119,7 +139,8 @@ static void escape_line_starts(struct document *doc)
         if (prefix != previous_prefix) list.open = false;
         list.open = marker != 0 && list_accepts(&list, marker, i - line - prefix);
         bool quote = plain && byte_at(text, i) == '>' && class_at(text, i + 1) == CHAR_SPACE;
-        if (quote || (marker != 0 && !list.open)) doc_flags(doc)[i] |= DOC_ESCAPED;
+        bool block = plain && (starts_heading(text, i) || starts_table_ruler(text, i));
+        if (quote || block || (marker != 0 && !list.open)) doc_flags(doc)[i] |= DOC_ESCAPED;
         previous_prefix = prefix;
         while (i < text.len && byte_at(text, i) != '\n')
             i++;

@@ -158,7 +158,8 @@ async function pack([name, content]) {
 const apart = {
     name: 'apart',
     setup({ onResolve }) {
-        const filter = /^\.\/([a-z]{2}|meeting_view|key_screens|qr_path|\w+_uploader)\.js$/;
+        const filter =
+            /^\.\/([a-z]{2}|meeting_view|highlighter|key_screens|qr_path|\w+_uploader)\.js$/;
         onResolve({ filter }, async ({ path: from, resolveDir }) => {
             const entryNames = resolveDir.endsWith('i18n') ? 'lang_[name]-[hash]' : '[name]-[hash]';
             /** @type {import('esbuild').BuildOptions} */
@@ -213,8 +214,10 @@ const names = await bundle({
     sourcemap: true,
     target: TARGET,
 });
-// The service worker caches emoji and the encryption library only on first use.
-const kept = [...written.keys()].filter((name) => !/\.(map|json)$|^encryption_/.test(name)).sort();
+// The service worker caches emoji, the highlighter and the encryption library only on first use.
+const kept = [...written.keys()]
+    .filter((name) => !/\.(map|json)$|^(encryption_|highlighter)/.test(name))
+    .sort();
 await writeModules(names, write, (options) =>
     bundle({ ...options, plugins: [...(options.plugins ?? []), apart, emoji], target: TARGET }),
 );

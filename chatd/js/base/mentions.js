@@ -1,34 +1,84 @@
-/* mentions.js -- whom a text mentions: members by id or name after an @. Pure. */
+/* mentions.js -- finds the people and channels that a text names after an @ or a #. Pure. */
 
 import { plain } from './words.js';
 
-const MENTIONED_MAX = 64; // As the server takes them.
+const REFERENCES_MAX = 200; // In one text. This bounds the work for a text that is all signs.
+const NAME_MAX = 80;
+const SIGNS = { '@': /(?<![\w.+-])[@\uff20](?=\S)/g, '#': /(?<![\w&/#])[#\uff03](?=\S)/g };
+const WORD = /^[\p{L}\p{N}](?:[\p{L}\p{M}\p{N}_.-]*[\p{L}\p{M}\p{N}])?/u;
+const WORD_PART = /[\p{L}\p{M}\p{N}_]/u;
+
+/** The words that mention a whole channel, and what each means. @type {[string, string][]} */
+export const GROUP_MENTIONS = [
+    ['channel', '@all'],
+    ['all', '@all'],
+    ['everyone', '@all'],
+    ['here', '@here'],
+];
 
 /**
- * @param {string} text
- * @param {string[]} users - those who may be meant
+ * Returns the users that each name means. A user is known by id and by name, and also by first
+ * name if no other user has it.
+ * @param {string[]} users
  * @param {(user: string) => string} nameOf
- * @param {Map<string, string>} chosen - users who were chosen, with their names: of several people
- *     with one name they are meant
- * @returns {string[]}
+ * @param {Map<string, string>} chosen - the names of users who were picked from the suggestions.
+ *     Such a name means only them.
+ * @returns {Map<string, string[]>} the keys are in the form that plain() returns
  */
-export function mentionsIn(text, users, nameOf, chosen = new Map()) {
-    const said = plain(text);
-    if (!said.includes('@')) return [];
-    const taken = new Set([...chosen.values()].map(plain));
-    /** @param {string} user */
-    const meant = (user) => {
-        const name = nameOf(user);
-        return (
-            stands(said, user) ||
-            ((chosen.has(user) || !taken.has(plain(name))) && stands(said, name))
-        );
+export function usersByName(users, nameOf, chosen = new Map()) {
+    /** @param {Iterable<[user: string, name: string]>} pairs */
+    const index = (pairs) => {
+        /** @type {Map<string, string[]>} */
+        const found = new Map();
+        for (const [user, name] of pairs) {
+            const key = plain(name);
+            found.set(key, [...new Set(found.get(key)).add(user)]);
+        }
+        return found;
     };
-    return users.filter(meant).slice(0, MENTIONED_MAX);
+    /** @param {string} user @returns {[string, string][]} */
+    const idAndName = (user) => [
+        [user, user],
+        [user, nameOf(user)],
+    ];
+    const firstNames = index(users.map((user) => [user, nameOf(user).split(' ')[0]]));
+    return new Map([
+        ...[...firstNames].filter(([, found]) => found.length === 1),
+        ...index(users.flatMap(idAndName)),
+        ...index(chosen),
+    ]);
 }
 
-/** Whether a text mentions everybody. @param {string} text */
-export const mentionsAll = (text) => /(?<![\w.+-])@(all|here)(?![\p{L}\p{N}_])/iu.test(text);
+/**
+ * Finds the longest known name after each sign. Where no name follows, the reference is the next
+ * word, and has no target.
+ * @template Target
+ * @param {string} text
+ * @param {'@' | '#'} sign
+ * @param {Map<string, Target>} names - the keys are in the form that plain() returns
+ * @returns {{from: number, to: number, target?: Target}[]} `from` is the index of the sign
+ */
+export function referencesIn(text, sign, names) {
+    const found = [];
+    let signs = 0;
+    let next = 0;
+    for (const { index: from } of text.matchAll(SIGNS[sign])) {
+        if (from < next) continue;
+        if (++signs > REFERENCES_MAX) break;
+        const rest = text.slice(from + 1, from + 2 + NAME_MAX);
+        let length = Math.min(rest.length, NAME_MAX);
+        let target;
+        for (; length > 0; length--) {
+            if (WORD_PART.test(rest[length] ?? '')) continue;
+            target = names.get(plain(rest.slice(0, length)));
+            if (target !== undefined) break;
+        }
+        length ||= WORD.exec(rest)?.[0].length ?? 0;
+        next = from + 1 + length;
+        if (length > 0) found.push({ from, to: next, target });
+    }
+    return found;
+}
 
 /**
  * Whether an event mentions a user, alone or with everybody.
@@ -37,18 +87,6 @@ export const mentionsAll = (text) => /(?<![\w.+-])@(all|here)(?![\p{L}\p{N}_])/i
 export function mentions({ b, ment }, user) {
     const named = [ment, b?.mentions].filter(Array.isArray).flat();
     return [user, '@all', '@here', '@online'].some((name) => named.includes(name));
-}
-
-/**
- * Whether an @ and a name stand there, and the name ends.
- * @param {string} said
- * @param {string} name
- */
-function stands(said, name) {
-    const wanted = `@${plain(name)}`;
-    for (let at = said.indexOf(wanted); at >= 0; at = said.indexOf(wanted, at + 1))
-        if (!/^[\p{L}\p{N}_]/u.test(said.slice(at + wanted.length))) return true;
-    return false;
 }
 
 /**

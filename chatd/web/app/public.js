@@ -29,7 +29,7 @@ export const showSignIn = (broken) => showWays(broken ? { tok: 'invalid', user: 
 export function messageElement(row, options) {
     const element = h('div');
     const face = row.face ?? { name: row.user };
-    const plain = { ...row, kind: 'msg', face, media: [], replies: 0 };
+    const plain = { ...row, kind: 'msg', face, media: [], first: options.group };
     drawRow(element, plain, /** @type {any} */ ({ ...options, whole: true }));
     return element;
 }

@@ -225,6 +225,14 @@ export class ThreadView {
         this.dayTimer = setTimeout(() => this.day.classList.remove('is-shown'), DAY_MS);
     }
 
+    /* Moves the line "New messages" above message s, if that conversation is still open. */
+    showUnreadFrom(one, s) {
+        if (this.one !== one) return;
+        this.unreadFrom = s;
+        this.changed = true;
+        this.app.schedule();
+    }
+
     /** Go to a message of this chat, wherever it is. @param {number} s */
     goTo(s) {
         this.toUnread = false;

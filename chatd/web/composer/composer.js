@@ -1,8 +1,10 @@
 /* composer.js -- where one writes: grows with the text, Enter sends, Shift+Enter breaks a line;
- * on a phone Enter breaks it, and the button sends.
+ * on a phone and in a code block Enter breaks it, and the button or Ctrl+Enter sends.
  *
  * What is written but not sent is a draft (chatd/js/storage/drafts.js). A message that is edited takes its place
  * meanwhile; Escape gives that up. */
+
+import { html, nothing, render } from 'lit-html';
 
 import { duration } from '../../js/base/duration.js';
 import { bytesOf, cleanText, isVisible, peerOf, randomId } from '../../js/base/ids.js';
@@ -11,17 +13,22 @@ import { ChatNotice } from '../encryption/chat_notice.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
-import { h, iconButton, setText } from '../ui/dom.js';
-import { composes } from '../ui/keyboard.js';
+import { h } from '../ui/dom.js';
+import { composes, MAC } from '../ui/keyboard.js';
+import { glyph, iconAction } from '../ui/kit.js';
+import { chatLabel } from '../users/chat_label.js';
 import { Tray } from './attachment_tray.js';
 import { Completion } from './autocomplete.js';
+import { ChannelLinks } from './channel_links.js';
 import { Commands } from './commands.js';
+import { formatBar } from './format_bar.js';
+import { MentionHint } from './mention_hint.js';
 import { Mentions } from './mentions.js';
 import { canRecord, Recorder } from './recorder.js';
 import { freeAt } from './slow_mode.js';
-import { insert, marked } from './text_editing.js';
+import { continueList, FENCE, insert, insideFence, marked } from './text_editing.js';
 
-const HEIGHT_MAX_PX = 180;
+const SEND_KEYS = MAC ? '\u2318 Enter' : 'Ctrl+Enter';
 
 /* Enter breaks a line on a phone's keyboard, which has no Shift+Enter. */
 const byTouch = () => matchMedia('(hover: none) and (pointer: coarse)').matches;
@@ -40,7 +47,9 @@ const notKept = () =>
 
 /* Why one cannot write in a conversation; '' when one can. */
 export function whyClosed(one) {
-    const { blocks, me } = one.client;
+    const { blocks, me, people } = one.client;
+    if (one.direct && people.of(peerOf(one.c, me)).deactivated)
+        return t('This account has been deactivated.');
     if (one.direct && blocks.users.has(peerOf(one.c, me)))
         return t('You have blocked this person.');
     if (one.phase === 'gone') return t('You are no longer a member of this chat.');
@@ -89,21 +98,15 @@ export class Composer {
         });
         this.mentions = new Mentions(this);
         this.commands = new Commands(this);
-        const sources = [this.commands.source, this.mentions.source, emojiSource(app)];
-        this.completion = new Completion(this.area, t('Suggestions'), sources);
-        this.emoji = iconButton('smile', t('Emoji'), (event) =>
-            pickEmoji(this.app, event, (emoji) => insert(this.area, emoji)),
-        );
-        this.button = iconButton('send', t('Send'), null, 'send');
-        // Whoever sends by it goes on writing: a phone keeps its keyboard.
-        this.button.addEventListener('mousedown', (event) => event.preventDefault());
-        this.closed = h('div.composer-closed', { hidden: true });
+        this.channels = new ChannelLinks(this);
+        this.hint = new MentionHint(this);
+        const sources = [this.commands, this.mentions, this.channels].map(({ source }) => source);
+        this.completion = new Completion(this.area, t('Suggestions'), [...sources, emojiSource(app)]);
         this.eager = false; // To be sent as soon as its files are ready.
         this.tray = new Tray(app.client, () => {
             this.draw();
-            if (this.eager && this.tray.reading === 0) this.form.requestSubmit();
+            if (this.eager && this.tray.reading === 0) this.submit();
         });
-        this.clip = iconButton('clip', t('Attach files'), () => this.tray.choose());
         this.recorder = new Recorder(
             (file) => this.sendFiles({}, [file]),
             () => {
@@ -113,35 +116,8 @@ export class Composer {
         );
         this.lock = lockMark();
         this.notice = new ChatNotice(app, () => this.focus());
-        this.form = h(
-            'form.composer',
-            { onsubmit: (event) => this.submit(event) },
-            this.clip,
-            this.tray.input,
-            this.area,
-            this.lock,
-            this.emoji,
-            this.recorder.root,
-            this.recorder.button,
-            this.button,
-        );
-        this.editing = h(
-            'div.editing',
-            { hidden: true },
-            h('span', {}, t('Editing message')),
-            h('button.link', { type: 'button', onclick: () => this.editEnd() }, t('Cancel')),
-        );
-        this.waiting = h('div.editing', { hidden: true, role: 'timer' });
-        const above = [
-            this.notice.root,
-            this.commands.root,
-            this.editing,
-            this.waiting,
-            this.tray.root,
-            this.completion.root,
-        ];
-        const parts = [...above, this.form, this.closed];
-        this.root = h('div.composer-box', {}, ...parts);
+        this.root = h('div.composer-box');
+        this.draw();
         // It may have been written on in another tab, meanwhile.
         window.addEventListener('focus', () => !this.edited && this.takeDraft());
     }
@@ -151,8 +127,8 @@ export class Composer {
         if (text === this.area.value) return;
         this.completion.close();
         this.area.value = text;
-        this.grow();
         this.draw();
+        this.grow();
     }
 
     /* Write another text for a message; save(b) when it is sent tells whether it was taken. */
@@ -160,7 +136,6 @@ export class Composer {
         this.editEnd();
         this.edited = { save };
         this.area.value = row.text;
-        this.editing.hidden = false;
         this.changed();
         this.area.focus();
     }
@@ -168,8 +143,8 @@ export class Composer {
     editEnd() {
         if (!this.edited) return;
         this.edited = null;
-        this.editing.hidden = true;
         this.takeDraft();
+        this.draw();
     }
 
     /* th: the message whose thread it is. */
@@ -177,6 +152,7 @@ export class Composer {
         this.editEnd();
         this.one = one;
         this.commands.draw();
+        this.hint.clear();
         this.th = th;
         this.free = true;
         this.eager = false;
@@ -200,41 +176,86 @@ export class Composer {
         if (matchMedia('(hover: hover)').matches) this.area.focus({ preventScroll: true });
     }
 
+    /* Says where the message goes. */
+    get placeholder() {
+        if (this.th) return t('Reply\u2026');
+        return this.one ? t('Message {chat}', { chat: chatLabel(this.app.client, this.one.c) }) : '';
+    }
+
     draw() {
-        const closed = this.one ? whyClosed(this.one) : '';
-        this.form.hidden = closed !== '';
-        this.closed.hidden = closed === '';
-        setText(this.closed, closed);
-        const { text, free } = this.one ? waitOf(this.one) : { text: '', free: true };
-        this.waiting.hidden = text === '' || this.edited !== null || closed !== '';
-        setText(this.waiting, text);
+        const { one, edited, tray, recorder } = this;
+        const closed = one ? whyClosed(one) : '';
+        const { text: wait, free } = one ? waitOf(one) : { text: '', free: true };
         if (free && !this.free) this.app.say(t('You can post again.'));
         this.free = free;
-        const notice = this.one && !closed ? this.app.trust.notice : null;
+        const notice = one && !closed ? this.app.trust.notice : null;
         this.notice.draw(notice);
-        this.tray.encrypted = this.encrypted;
-        this.lock.hidden = !this.encrypted || this.recorder.active;
-        const says = isVisible(this.area.value);
-        this.tray.root.hidden = this.tray.files.length === 0 || this.edited !== null;
-        const has = says || (this.tray.files.length > 0 && !this.edited);
-        const reads = this.tray.reading > 0 && !this.edited;
-        this.button.disabled = !(has || reads) || !(free || this.edited) || Boolean(notice?.blocks);
-        const speaks = this.recorder.active;
-        this.recorder.root.hidden = !speaks;
-        this.clip.hidden = !this.takesFiles || speaks;
-        this.area.hidden = this.emoji.hidden = speaks;
-        const offered =
-            this.takesFiles && canRecord() && !has && !reads && !speaks && free && !notice?.blocks;
-        this.recorder.button.hidden = !offered;
-        this.button.hidden = offered || speaks;
+        tray.encrypted = this.encrypted;
+        tray.root.hidden = tray.files.length === 0 || edited !== null;
+        this.lock.hidden = !this.encrypted || recorder.active;
+        this.area.hidden = recorder.active;
+        if (this.area.placeholder !== this.placeholder) this.area.placeholder = this.placeholder;
+        recorder.root.hidden = !recorder.active;
+        const cancel = html`<button type="button" class="link" @click=${() => this.editEnd()}>
+            ${t('Cancel')}
+        </button>`;
+        const above = [
+            this.notice.root,
+            this.commands.root,
+            html`<div role="status">${this.hint.render()}</div>`,
+            edited ? html`<div class="editing"><span>${t('Editing message')}</span>${cancel}</div>` : nothing,
+            wait && !edited && !closed ? html`<div class="editing" role="timer">${wait}</div>` : nothing,
+            tray.root,
+            this.completion.root,
+        ];
+        render(
+            html`${above}${this.form(closed !== '', (free || edited) && !notice?.blocks)}
+            ${closed ? html`<div class="composer-closed">${closed}</div>` : nothing}`,
+            this.root,
+        );
+    }
+
+    form(closed, maySend) {
+        const { area, tray, recorder, takesFiles } = this;
+        const hasFiles = !this.edited && (tray.files.length > 0 || tray.reading > 0);
+        const filled = isVisible(area.value) || hasFiles;
+        const speaks = recorder.active;
+        recorder.button.hidden = !(takesFiles && canRecord() && maySend) || filled || speaks;
+        const emoji = (event) => pickEmoji(this.app, event, (one) => insert(area, one));
+        const expanded = !speaks && (area.value !== '' || (this.th > 0 && !byTouch()));
+        const fenced = insideFence(area.value) && !byTouch();
+        // The Send button does not take the focus, so that a phone keeps its keyboard.
+        return html`<form
+                class="composer ${expanded ? 'expanded' : ''}"
+                ?hidden=${closed}
+                @submit=${(event) => this.submit(event)}
+            >
+                ${takesFiles && !speaks ? iconAction('clip', t('Attach files'), () => tray.choose()) : nothing}
+                ${tray.input}${area}${speaks ? nothing : formatBar(area)}${this.lock}
+                ${speaks ? nothing : iconAction('smile', t('Emoji'), emoji)}
+                ${recorder.root}${recorder.button}
+                <button
+                    type="submit"
+                    class="round send"
+                    aria-label=${t('Send')}
+                    title=${t('Send')}
+                    ?hidden=${!recorder.button.hidden || speaks}
+                    ?disabled=${!filled || !maySend}
+                    @mousedown=${(event) => event.preventDefault()}
+                >
+                    ${glyph('send')}
+                </button>
+            </form>
+            ${fenced ? html`<p class="composer-tip">${t('{keys} to send', { keys: SEND_KEYS })}</p>` : nothing}`;
     }
 
     changed() {
         if (this.one && !this.edited)
             this.app.client.drafts.set(this.one.c, this.th, this.area.value);
+        if (this.one && /[@\uff20]/.test(this.area.value)) this.mentions.prepare(this.one);
         this.completion.update();
-        this.grow();
         this.draw();
+        this.grow();
         const hasText = isVisible(this.area.value);
         this.app.trust.typed(hasText);
         if (hasText && !this.edited) this.one?.typing();
@@ -243,7 +264,7 @@ export class Composer {
     grow() {
         this.area.style.height = '';
         if (this.area.value === '') return;
-        this.area.style.height = `${Math.min(HEIGHT_MAX_PX, this.area.scrollHeight)}px`;
+        this.area.style.height = `${this.area.scrollHeight}px`; // Up to its max-height.
     }
 
     key(event) {
@@ -255,13 +276,17 @@ export class Composer {
         if (event.key === 'ArrowUp' && this.area.value === '' && !this.edited && !event.altKey) {
             if (this.editLast()) event.preventDefault();
         }
-        if (event.key !== 'Enter' || event.shiftKey || composes(event) || byTouch()) return;
-        this.submit(event);
+        if (event.key !== 'Enter' || composes(event)) return;
+        const { value, selectionStart } = this.area;
+        const breaks = event.shiftKey || byTouch() || insideFence(value.slice(0, selectionStart));
+        if (event.ctrlKey || event.metaKey || !breaks) this.submit(event);
+        else if (continueList(this.area)) event.preventDefault();
     }
 
     submit(event) {
-        event.preventDefault();
-        const text = cleanText(this.area.value.replace(/^\s*\n/, '').trimEnd()); // Code is indented.
+        event?.preventDefault();
+        const typed = cleanText(this.area.value.replace(/^\s*\n/, '').trimEnd()); // Code is indented.
+        const text = insideFence(typed) ? `${typed}\n${FENCE}` : typed;
         const files = this.edited ? [] : this.tray.chosen();
         this.eager = this.tray.reading > 0 && !this.edited;
         if (!this.one || this.eager || !(isVisible(text) || files.length > 0)) return;
@@ -270,8 +295,11 @@ export class Composer {
             return;
         }
         const { limits } = this.app.client;
-        const { mentions, ment } = this.mentions.read(this.one, text);
-        const b = mentions.length > 0 ? { text, mentions } : { text };
+        const { mentions, ment, missed } = this.mentions.read(this.one, text);
+        const channels = this.channels.read(text);
+        const b = { text };
+        if (mentions.length > 0) b.mentions = mentions;
+        if (channels.length > 0) b.channels = channels;
         if (bytesOf(b) > limits.body) {
             toast(t('This message is too long. Split it into shorter messages.'));
             return;
@@ -292,6 +320,7 @@ export class Composer {
         }
         if (!this.sendFiles(b, files, ment)) return;
         this.mentions.sent(this.one);
+        this.hint.show(this.one, missed);
         this.tray.clear();
         this.area.value = '';
         this.changed();

@@ -4,9 +4,10 @@
  * stopped typing for a moment. */
 
 import { isAccount } from '../../js/base/ids.js';
-import { mentionsAll, mentionsIn, namedLike } from '../../js/base/mentions.js';
+import { GROUP_MENTIONS, namedLike, referencesIn, usersByName } from '../../js/base/mentions.js';
 import { plain } from '../../js/base/words.js';
 import { t } from '../i18n/i18n.js';
+import { proseOf, read } from '../markdown/markdown.js';
 import { avatar } from '../ui/avatar.js';
 import { h, icon } from '../ui/dom.js';
 
@@ -18,8 +19,17 @@ const PROPOSED_MAX = 8;
 const LOADED_MAX = 200; // Members of a larger group are not all asked for their names.
 const ALL_MAX = 100; // The server's: in larger groups only those who run them mention all.
 const FOUND_MAX = 20; // Some may be no members.
+const MENTIONED_MAX = 64; // As the server takes them.
+const OUTSIDERS_MAX = 3; // Suggestions of people who are not members.
 
 /** @typedef {import('../../js/chats/conversation.js').Conversation} Conversation */
+
+/**
+ * @typedef {object} Missed - the mentions in a text that notify nobody
+ * @property {string[]} outsiders - users who are not members
+ * @property {string[]} unknown - words that name no single known user
+ * @property {string} group - `@channel` or the like, where the user may not use it
+ */
 
 /** @param {{members?: Member[] | null}} conversation */
 const userIdsOf = ({ members }) => (members ?? []).map(({ u }) => u);
@@ -30,6 +40,8 @@ export class Mentions {
         this.composer = composer;
         /** @type {WeakMap<Conversation, Map<string, string>>} Whom one chose, and their names. */
         this.chosen = new WeakMap();
+        /** @type {Set<string>} The suggested users who are not members, as "CHAT USER". */
+        this.outsiders = new Set();
         this.timer = 0;
         this.nobody = ''; // Is called so, or longer.
         /** @type {import('./autocomplete.js').Source} */
@@ -63,23 +75,53 @@ export class Mentions {
     }
 
     /**
-     * What a message says beside its text.
+     * Returns whom a text mentions, whether or not a suggestion was picked. Code mentions nobody.
      * @param {Conversation} one
      * @param {string} text
-     * @returns {{mentions: string[], ment?: string[]}}
+     * @returns {{mentions: string[], ment?: string[], missed: Missed}}
      */
     read(one, text) {
+        const prose = proseOf(read(text)).join('\n');
         const chosen = this.chosenIn(one);
-        const users = new Set([...userIdsOf(one), ...chosen.keys()]);
-        const mentions = mentionsIn(text, [...users], (user) => this.nameOf(one, user), chosen);
-        return mentionsAll(text) && !one.direct && this.mayAll(one)
-            ? { mentions, ment: ['@all'] }
-            : { mentions };
+        const members = new Set(one.direct ? one.c.split('/').slice(1) : userIdsOf(one));
+        for (const user of chosen.keys())
+            if (!this.outsiders.has(`${one.c} ${user}`)) members.add(user);
+        // "@Ana Silva" must not notify the only Ana here, if Ana Silva is somebody else.
+        const known = [...this.client.people.known].filter(([user]) => !members.has(user));
+        /** @type {Map<string, string[]>} */
+        const names = new Map(known.map(([user, { name }]) => [plain(name), [user]]));
+        for (const entry of usersByName([...members], (user) => this.nameOf(one, user), chosen))
+            names.set(...entry);
+        for (const [word, meant] of GROUP_MENTIONS) names.set(word, [meant]);
+
+        const references = referencesIn(prose, '@', names);
+        /** @param {{from: number, to: number}} reference */
+        const typed = ({ from, to }) => prose.slice(from, to);
+        const meant = [...new Set(references.flatMap(({ target = [] }) => target))];
+        const group = references.find(({ target }) => target?.[0].startsWith('@'));
+        const reaches = group !== undefined && !one.direct && this.mayAll(one);
+        const everyone = meant.includes('@all') ? '@all' : this.client.hereMention;
+        return {
+            mentions: meant.filter((user) => members.has(user)).slice(0, MENTIONED_MAX),
+            ment: reaches ? [everyone] : undefined,
+            missed: {
+                outsiders: meant.filter((user) => !members.has(user) && !user.startsWith('@')),
+                unknown: [...new Set(references.filter(({ target }) => !target).map(typed))],
+                group: group && !reaches ? typed(group) : '',
+            },
+        };
+    }
+
+    /** Requests the members' names, which a pasted text may use. @param {Conversation} one */
+    prepare(one) {
+        const members = userIdsOf(one);
+        if (members.length <= LOADED_MAX) for (const user of members) this.client.people.of(user);
     }
 
     /** The message was sent. @param {Conversation} one */
     sent(one) {
         this.chosen.delete(one);
+        this.outsiders.clear();
     }
 
     // ---- Proposals -------------------------------------------------------------------------
@@ -112,24 +154,36 @@ export class Mentions {
      * @param {import('./autocomplete.js').Show} show
      */
     tell(one, wanted, users, show) {
-        const all = this.mayAll(one) && namedLike(`all ${t('everyone in this chat')}`, wanted);
         /** @type {Proposal[]} */
         const proposals = users.map((user) => this.proposal(one, user));
-        const sign = h('span.emoji-sign', {}, icon('people'));
-        const everybody = [sign, h('span', {}, '@all'), about(t('everyone in this chat'))];
-        if (all) proposals.push({ text: '@all', label: everybody });
+        const groups = {
+            channel: t('Notify everyone in this channel'),
+            here: t('Notify the members who are online'),
+        };
+        for (const [word, text] of Object.entries(groups)) {
+            if (!this.mayAll(one) || !word.startsWith(plain(wanted))) continue;
+            const label = [
+                h('span.emoji-sign', {}, icon('people')),
+                h('span', {}, `@${word}`),
+                about(text),
+            ];
+            proposals.push({ text: `@${word}`, label });
+        }
         // Who has typed all of it wants to go on, and Enter sends.
         const [first, second] = proposals;
-        show(!second && first && plain(first.text) === plain(`@${wanted}`) ? [] : proposals);
+        const complete = !second && first && plain(first.text) === plain(`@${wanted}`);
+        show(complete || GROUP_MENTIONS.some(([word]) => word === wanted) ? [] : proposals);
     }
 
     /** @param {Conversation} one @param {string} user */
     proposal(one, user) {
         const name = this.nameOf(one, user);
+        const outside = this.outsiders.has(`${one.c} ${user}`);
+        const detail = outside ? t('Not in this channel') : this.client.people.of(user).title;
         const label = [
             avatar({ ...this.client.people.face(user), name }),
             h('span', { dir: 'auto' }, name),
-            user === name || isAccount(user) ? '' : about(user),
+            about(detail || (user === name || isAccount(user) ? '' : user)),
         ];
         return { text: `@${name}`, label, chosen: () => this.chosenIn(one).set(user, name) };
     }
@@ -150,7 +204,7 @@ export class Mentions {
     }
 
     /**
-     * Those whose names are not known here.
+     * Those whose names are not known here. If no member matches, other people are suggested.
      * @param {Conversation} one
      * @param {string} wanted
      * @returns {Promise<string[]>}
@@ -160,14 +214,21 @@ export class Mentions {
         const members = userIdsOf(one);
         if (members.length <= LOADED_MAX) {
             await people.load(members);
-            return this.known(one, wanted);
+            const known = this.known(one, wanted);
+            // The server must not learn what is typed into an encrypted chat.
+            if (known.length > 0 || this.composer.encrypted) return known;
         }
         if (wanted === '' || !feat.has('user.find')) return [];
-        const found = (await people.find(wanted, FOUND_MAX)).filter(({ user }) => user !== me);
-        const member = await Promise.all(found.map(({ user }) => one.hasMember(user)));
-        const users = found.filter((_, at) => member[at]);
-        await people.load(users.map(({ user }) => user));
-        return users.map(({ user }) => user);
+        const found = (await people.find(wanted, FOUND_MAX))
+            .map(({ user }) => user)
+            .filter((user) => user !== me);
+        const member = await Promise.all(found.map((user) => one.hasMember(user)));
+        const inside = found.filter((_, at) => member[at]);
+        const users = inside.length > 0 ? inside : found.slice(0, OUTSIDERS_MAX);
+        for (const user of users)
+            this.outsiders[inside.length > 0 ? 'delete' : 'add'](`${one.c} ${user}`);
+        await people.load(users);
+        return users;
     }
 }
 

@@ -6,6 +6,13 @@ import { command } from '../ui/keyboard.js';
 /** What stands around marked text, by key; capitals: with Shift. As markdown/markdown.js reads it.
  * @type {Record<string, string>} */
 const MARKS = { b: '**', i: '_', X: '~~', e: '`', C: '`' };
+export const FENCE = '```';
+const ANY_MARKER = /^ *(?:[-*](?: \[[ xX]\])?|\d{1,9}[.)]|>) /;
+const LINE_MARKERS = {
+    quote: { pattern: /^> /, marker: () => '> ' },
+    bullets: { pattern: /^[-*] /, marker: () => '- ' },
+    numbers: { pattern: /^\d+[.)] /, marker: (/** @type {number} */ at) => `${at + 1}. ` },
+};
 
 /**
  * Put text in the place of what stands between two offsets; the cursor is behind it then.
@@ -35,7 +42,7 @@ export function insert(area, text) {
  * @param {HTMLTextAreaElement} area
  * @param {string} mark
  */
-function mark(area, mark) {
+export function mark(area, mark) {
     const { value, selectionStart, selectionEnd } = area;
     const selected = value.slice(selectionStart, selectionEnd);
     // Marks stand at words, not at blanks.
@@ -47,11 +54,75 @@ function mark(area, mark) {
         replace(area, from - size, end + size, text);
         area.setSelectionRange(from - size, end - size);
     } else if (mark === '`' && text.includes('\n')) {
-        replace(area, from, end, `\`\`\`\n${text}\n\`\`\``);
+        codeBlock(area);
     } else {
         replace(area, from, end, mark + text + mark);
         area.setSelectionRange(from + size, end + size);
     }
+}
+
+/** Puts fences around the selection, each on a line of its own. @param {HTMLTextAreaElement} area */
+export function codeBlock(area) {
+    const { value, selectionStart: from, selectionEnd: to } = area;
+    const open = `${from === 0 || value[from - 1] === '\n' ? '' : '\n'}${FENCE}\n`;
+    const close = `\n${FENCE}${to === value.length || value[to] === '\n' ? '' : '\n'}`;
+    replace(area, from, to, open + value.slice(from, to) + close);
+    area.setSelectionRange(from + open.length, to + open.length);
+}
+
+/** Makes the selection a link, and selects what is left to fill in. @param {HTMLTextAreaElement} area */
+export function link(area) {
+    const { value, selectionStart: from, selectionEnd: to } = area;
+    const selected = value.slice(from, to);
+    const isAddress = /^https?:\/\/\S+$/.test(selected);
+    const [label, address] = isAddress ? ['', selected] : [selected, 'https://'];
+    replace(area, from, to, `[${label}](${address})`);
+    const start = from + (label ? label.length + 3 : 1);
+    area.setSelectionRange(start, label ? start + address.length : start);
+}
+
+/**
+ * Starts each selected line with a marker, or removes the markers if all the lines have one.
+ * @param {HTMLTextAreaElement} area
+ * @param {keyof typeof LINE_MARKERS} kind
+ */
+export function markLines(area, kind) {
+    const { value, selectionStart, selectionEnd } = area;
+    const from = value.slice(0, selectionStart).lastIndexOf('\n') + 1;
+    const to = `${value}\n`.indexOf('\n', Math.max(selectionStart, selectionEnd - 1));
+    const lines = value.slice(from, to).split('\n');
+    const { pattern, marker } = LINE_MARKERS[kind];
+    const changed = lines.every((line) => pattern.test(line))
+        ? lines.map((line) => line.replace(pattern, ''))
+        : lines.map((line, at) => marker(at) + line.replace(ANY_MARKER, ''));
+    replace(area, from, to, changed.join('\n'));
+    if (selectionStart < selectionEnd) area.setSelectionRange(from, area.selectionEnd);
+}
+
+/**
+ * Starts the next item of a list or the next line of a quote. An empty item ends the list.
+ * @param {HTMLTextAreaElement} area
+ * @returns {boolean} false if the cursor is in neither
+ */
+export function continueList(area) {
+    const { value, selectionStart: to, selectionEnd } = area;
+    const from = value.slice(0, to).lastIndexOf('\n') + 1;
+    const [marker] = ANY_MARKER.exec(value.slice(from, to)) ?? [];
+    if (!marker || to !== selectionEnd || insideFence(value.slice(0, to))) return false;
+    const next = marker.replace(/\d+/, (n) => String(Number(n) + 1)).replace(/\[x\]/i, '[ ]');
+    if (to === from + marker.length) replace(area, from, to, '');
+    else insert(area, `\n${next}`);
+    return true;
+}
+
+/** Whether a text ends inside a code block. @param {string} text */
+export function insideFence(text) {
+    let open = false;
+    for (const line of text.split('\n')) {
+        if (open) open = !line.trimEnd().endsWith(FENCE);
+        else open = /^ {0,3}```(?!.*```)/.test(line);
+    }
+    return open;
 }
 
 /**

@@ -93,6 +93,25 @@ export function withTone({ emoji, toned }, tone) {
     return first + TONES[tone] + rest.join('').replace(/^\ufe0f/, '');
 }
 
+/** Matches `:tada:` and `:wave::skin-tone-3:`, but not the middle of 10:100:30. */
+export const SHORTCODE =
+    /(?<![\p{L}\p{N}]):([a-z\d_+-]{1,60}):(?::skin-tone-([2-6]):)?(?![\p{L}\p{N}])/gu;
+
+/** @type {WeakMap<Emoji[][], Map<string, Emoji>>} */
+const byCode = new WeakMap();
+
+/** Replaces the shortcodes that are known with their emoji. @param {Emoji[][]} groups @param {string} text */
+export function expandShortcodes(groups, text) {
+    const known =
+        byCode.get(groups) ??
+        new Map(groups.flat().flatMap((one) => one.codes.map((code) => [code, one])));
+    byCode.set(groups, known);
+    return text.replace(SHORTCODE, (typed, code, tone = 1) => {
+        const one = known.get(code);
+        return one ? withTone(one, tone - 1) : typed;
+    });
+}
+
 /** Which emoji a person uses in this browser. */
 export class EmojiUse {
     /** @param {import('../../js/storage/store.js').Store} store - the user's */

@@ -2,6 +2,7 @@
 
 /** @type {import('./i18n.js').Catalogue} */
 export default {
+    '(edited)': '（編集済み）',
     '6-digit code': '6桁のコード',
     '/{name} is not a command in this chat.': 'ここに /{name} というコマンドはありません。',
     '[no text]': '[テキストなし]',
@@ -27,6 +28,7 @@ export default {
     'Add channels': 'チャンネルを追加する',
     'Add people (optional)': 'メンバーを追加（任意）',
     'Add people by name': '名前でメンバーを追加',
+    'Add to channel': 'チャンネルに追加',
     'added by the server': 'サーバーが追加',
     'Added {on} to the cluster': '{on} をクラスターに追加しました',
     'Added {time}': '追加日: {time}',
@@ -99,6 +101,7 @@ export default {
     'Browse channels': 'チャンネル一覧',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'ブラウザは安全なページでのみマイクとカメラを使えます。httpsで開くか、このコンピューターではlocalhostで開いてください。',
+    'Bulleted list': '箇条書き',
     busy: '通話中',
     'by an operator': '作成: 運用者',
     'by {who}': '作成: {who}',
@@ -140,9 +143,11 @@ export default {
     'Close the report about {who}': '{who}さんに関する報告を閉じる',
     'Closed {on}': '{on} を完了にしました',
     Code: 'コード',
+    'Code block': 'コードブロック',
     'Code scanned. Confirm on the other device.':
         'スキャン完了。もう一方の端末で確認してください。',
     'Compare emoji': '絵文字を比較',
+    'Completed': '完了',
     'Confirm': '確認',
     'Confirm that it is you to read and send encrypted messages on this device.':
         'この端末で暗号化されたメッセージを送受信するには、本人であることを確認してください。',
@@ -191,7 +196,7 @@ export default {
     'Date': '日付',
     '{date}, {time}': '{date} {time}',
     'Days until it expires': '日数',
-    'Deactivated': '解除済み',
+    'Deactivated': '無効化済み',
     'Deactivated {on}': '{on} を無効にしました',
     Decline: '拒否',
     declined: '拒否',
@@ -209,6 +214,7 @@ export default {
     'Direct message': '個別',
     'Direct messages': 'ダイレクトメッセージ',
     Discard: '送信しない',
+    'Dismiss': '閉じる',
     'Do not disturb for 1 hour': '1時間おやすみモード',
     'Do not disturb for 8 hours': '8時間おやすみモード',
     'Do not disturb until {time}': '{time}までおやすみモード',
@@ -269,7 +275,6 @@ export default {
     'Enter your recovery key to confirm that you have saved it.':
         '保存できたことを確認するため、復元キーを入力してください。',
     'Erased {on}': '{on}を消去しました',
-    'everyone in this chat': 'ここにいる全員',
     'Exclude a word, phrase or filter': '単語、フレーズ、フィルターを除外',
     Expand: '拡大',
     'Export': 'エクスポート',
@@ -291,6 +296,7 @@ export default {
         other: '{n}人まで、{time}まで',
     },
     'Forgot your password?': 'パスワードをお忘れですか?',
+    'Formatting': '書式設定',
     'Forward': '転送',
     'Forward to': '転送先',
     'Forwarded': '転送済み',
@@ -347,6 +353,7 @@ export default {
     'Incoming video call': 'ビデオ通話の着信中です',
     'Incorrect username or password.': '名前またはパスワードが正しくありません。',
     'Insert an emoji by name': '名前で絵文字を入力',
+    'Insert URL': 'URL を挿入',
     'Invite as guests': 'ゲストとして招待',
     'Invite others': 'ほかの人を招待',
     'Invite people': '招待する',
@@ -368,10 +375,12 @@ export default {
     'Jump to latest': '最新へ移動',
     'Keep current account': 'このまま続ける',
     'Keyboard shortcuts': 'キー操作',
+    '{keys} to send': '{keys} で送信',
     Language: '言語',
     'Last 12 months': '過去12か月間',
     'Last 30 days': '過去30日間',
     'Last 7 days': '過去7日間',
+    'Last reply {when}': '最終返信: {when}',
     'last seen {date}': '最終オンライン: {date}',
     'last seen just now': 'たった今オンライン',
     'last seen {n} min ago': '{n}分前にオンライン',
@@ -427,8 +436,13 @@ export default {
     'Mark all as read': 'すべて既読にする',
     'Mark as read': '既読にする',
     'Mark as unread': '未読にする',
+    'Mark unread': '未読にする',
     'marked as unread': '未読にしました',
     Members: 'メンバー',
+    '{mention} does not notify anyone in a thread.':
+        'スレッド内の {mention} は誰にも通知されません。',
+    '{mention} notified nobody. Pick a name from the suggestions.':
+        '{mention} は誰にも通知されませんでした。候補から名前を選んでください。',
     'Mention someone': 'だれかをメンション',
     'Mentioned you in a thread': 'スレッドであなたをメンションしました',
     'Mentions': 'メンション',
@@ -439,6 +453,7 @@ export default {
     'mentions you': 'あなた宛てのメンション',
     'Menu': 'メニュー',
     Message: 'メッセージ',
+    'Message {chat}': '{chat} へのメッセージ',
     Messages: 'メッセージ',
     'Messages from a person': '特定の人からのメッセージ',
     'Messages from before you joined are encrypted, and were not shared with you.':
@@ -507,11 +522,13 @@ export default {
     '{names} are in a call': {
         other: '{names}が通話中',
     },
+    '{names} are not in this channel and were not notified.': {
+        other: '{names}はこのチャンネルに参加していないため、通知されませんでした。',
+    },
     '{names} are typing': {
         other: '{names}が入力中',
     },
     '{names} replied to an earlier message': '{names}が以前のメッセージに返信しました',
-    '{names} replied to “{text}”': '{names}が「{text}」に返信しました',
     'New chat': '新しいトーク',
     'New direct message': '新規ダイレクトメッセージ',
     'New direct messages are end-to-end encrypted if both people have opened Parley.':
@@ -545,9 +562,11 @@ export default {
     'No saved messages': '保存したメッセージはありません',
     'No threads yet': 'スレッドはまだありません',
     'No topic yet': 'トピックは未設定です',
+    'Not completed': '未完了',
     'Not delivered yet': '未配信',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         '暗号化が未設定の人がいます。一度Parleyを開いてもらってから、もう一度お試しください。',
+    'Not in this channel': 'このチャンネルに未参加',
     'Not joined': '未参加',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
         '保存されませんでした。短いキーワードをカンマで区切って30個まで入力してください。',
@@ -586,9 +605,12 @@ export default {
         'このブラウザはまだ新しいメッセージを通知しません。',
     'Notifications paused until {time}': '{time}までおやすみモード',
     'Notifications: do not disturb until {time}': '通知: {time}までおやすみモード',
+    'Notify everyone in this channel': 'このチャンネルの全員に通知',
     'Notify me about…': '通知する内容…',
+    'Notify the members who are online': 'オンラインのメンバーに通知',
     now: '今',
     'Number of people': '人数',
+    'Numbered list': '番号付きリスト',
     Objects: '物',
     Off: 'オフ',
     Offline: 'オフライン',
@@ -608,6 +630,8 @@ export default {
     online: 'オンライン',
     'Only admins can post': '管理者だけが書き込む',
     'Only admins can post here.': 'ここに書き込めるのは管理者だけです。',
+    'Only admins can use {mention} in a channel this large.':
+        'この規模のチャンネルで {mention} を使えるのは管理者だけです。',
     'Only people who are added': '追加されたメンバーのみ',
     'Only the channel’s admins can turn on encryption.':
         '暗号化を有効にできるのはチャンネルの管理者だけです。',
@@ -667,6 +691,7 @@ export default {
     'Public channel': 'パブリックチャンネル',
     'QR code': 'QRコード',
     'Quiet hours': 'この時間帯は通知しない',
+    'Quote': '引用',
     'React with another emoji': '別の絵文字でリアクション',
     'React with {emoji}': '{emoji}でリアクション',
     'Reactions and pins': 'リアクションとピン留め',
@@ -697,6 +722,7 @@ export default {
     'Remove {who} from the channel?': '{who} をチャンネルから外しますか？',
     'Remove {who}? Its token will be revoked and it will leave all its groups.':
         '{who}を削除しますか？トークンは無効になり、グループからも退出します。',
+    'Removed from saved': '保存済みから削除しました',
     'Removed {on}': '{on}を削除しました',
     'Removed {on} from the cluster': '{on} をクラスターから削除しました',
     'Removed their authenticator app': '自分の認証アプリを削除しました',
@@ -708,6 +734,7 @@ export default {
     'Replies': '返信',
     Reply: '返信',
     'Reply in thread': 'スレッドで返信',
+    'Reply…': '返信する…',
     Report: '報告',
     'Report as lost or stolen': '紛失・盗難として報告',
     'Report sent to the administrators.': '管理者に報告しました。',
@@ -735,10 +762,12 @@ export default {
     'Save a recovery key, or you could lose your encrypted messages':
         '暗号化されたメッセージを失わないよう、復元キーを保存してください',
     'Save and log in': '保存してログイン',
+    'Save for later': '後で読むために保存',
     'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
         'これらのリカバリーコードを安全な場所に保管してください。認証アプリを使えなくなったとき、各コードで1回ずつログインできます。再表示はされません。',
     'Save your recovery key': '復元キーを保存',
     'Saved': '保存済み',
+    'Saved for later': '保存しました',
     'Saved.': '保存しました。',
     'Saving will log you out of other browsers.':
         '保存すると、ほかのブラウザはログアウトされます。',
@@ -762,6 +791,7 @@ export default {
     'Select a chat or start a new one.': 'トークを選ぶか、新しく始めましょう。',
     Send: '送信',
     'Send a direct message': 'メッセージを送る',
+    'Send a message': 'メッセージを送信',
     'Send photos at full size': '画像を元のサイズで送信',
     'Send reset link': 'リンクを送信',
     Sending: '送信中',
@@ -889,6 +919,7 @@ export default {
     'They cannot talk right now.': '相手は今、出られません。',
     'They do not match': '一致しません',
     'They match': '一致します',
+    'This account has been deactivated.': 'このアカウントは無効化されています。',
     'This browser': 'このブラウザ',
     'This browser cannot play this file.': 'このブラウザーでは再生できません。',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
@@ -967,6 +998,7 @@ export default {
     'This will log you out of other browsers.': 'ほかのブラウザからはログアウトされます。',
     Thread: 'スレッド',
     Threads: 'スレッド',
+    '{time} local time': '現地時間 {time}',
     '{time}, by {who}': '{time}、{who}さん',
     '{time}, by {who}: {why}': '{time}、{who}さん: {why}',
     'To': '宛先',
@@ -1080,6 +1112,7 @@ export default {
     'When I am away, notify me about': 'どの端末も見ていないときに通知するもの',
     '{who} added {names}': '{who}が{names}を追加しました',
     '{who} added you': '{who}があなたを追加しました',
+    '{who} archived the channel': '{who}がチャンネルをアーカイブしました',
     '{who} banned {names}': '{who}が{names}を追放しました',
     '{who} banned you': '{who}があなたを追放しました',
     '{who} called': '{who}から着信がありました',
@@ -1087,6 +1120,7 @@ export default {
     '{who} changed the role of {names}': '{who}が{names}の権限を変更しました',
     '{who} changed your role': '{who}があなたの権限を変更しました',
     '{who} deleted a message': '{who}がメッセージを削除しました',
+    '{who} deleted the channel': '{who}がチャンネルを削除しました',
     '{who} invited you to “{group}”. What is your name?':
         '{who}さんから「{group}」に招待されています。お名前は?',
     '{who} invited you. What is your name?': '{who}さんから招待されています。お名前は?',
@@ -1106,13 +1140,16 @@ export default {
     '{who} reacted with {emoji}': '{who}が{emoji}でリアクションしました',
     '{who} removed a {emoji} reaction': '{who}が{emoji}を取り消しました',
     '{who} removed {names}': '{who}が{names}を削除しました',
+    '{who} removed the topic': '{who}がトピックを削除しました',
     '{who} removed you': '{who}があなたを削除しました',
     '{who} replied in a thread': '{who}がスレッドに書き込みました',
+    '{who} set the topic: {topic}': '{who}がトピックを設定しました: {topic}',
     '{who} shared earlier messages with {names}':
         '{who}さんが{names}と過去のメッセージを共有しました',
     '{who} took ownership of the group': '{who}がグループを引き継ぎました',
     '{who} transferred ownership to {names}': '{who}がグループを{names}に譲りました',
     '{who} transferred ownership to you': '{who}があなたにグループを譲りました',
+    '{who} unarchived the channel': '{who}がチャンネルのアーカイブを解除しました',
     '{who} unbanned {names}': '{who}が{names}の追放を解除しました',
     '{who} unbanned you': '{who}があなたの追放を解除しました',
     '{who} unpinned a message': '{who}がピン留めを解除しました',

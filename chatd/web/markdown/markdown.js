@@ -1,8 +1,8 @@
-/* markdown.js -- what people mark in a message: bold, italics, code, quotes, lists, links. Pure.
+/* markdown.js -- parses message text: styles, links, code, quotes, lists, headings and tables. Pure.
  *
- * Blocks are lines, as in other chats: a quote or a list ends where the next line is none. Within
- * them `markdown-it` finds the marks; nobody writes HTML here. All else stays as it was typed, to the last
- * space: headings, tables, tags, backslashes, a lone "- ", and marks within words: 2*3*4, __init__.
+ * Blocks consist of whole lines, as in other chats: a quote or a list ends at the first line that
+ * has no marker. `markdown-it` parses the text within them. Everything else stays as it was typed, to
+ * the last space: HTML, backslashes, a lone "- ", and marks within words, such as 2*3*4 and __init__.
  *
  * A word joiner (U+2060) is the escape character: the punctuation or digit after it is plain text. The
  * server's converter for Slack messages inserts it. It is invisible where the text is shown as it is. */
@@ -12,17 +12,26 @@ import MarkdownIt from 'markdown-it';
 /**
  * @typedef {string | Mark} Piece
  * @typedef {object} Mark
- * @property {'b' | 'i' | 's' | 'code' | 'pre' | 'a' | 'ul' | 'ol' | 'li' | 'blockquote'} tag
+ * @property {'b' | 'i' | 's' | 'code' | 'pre' | 'a' | 'ul' | 'ol' | 'li' | 'blockquote' | 'heading' |
+ *     'table' | 'tr' | 'th' | 'td'} tag
  * @property {Piece[]} pieces
  * @property {string} [href] - of a: http, https or mailto
- * @property {number} [value] - of li in ol: its number
+ * @property {number} [value] - the number of a list item, or the level of a heading
+ * @property {boolean} [done] - whether a task is checked; undefined for other list items
+ * @property {string} [language] - the language of a code block
+ * @property {'center' | 'end'} [align] - the alignment of a table cell
  */
 
 const DEPTH_MAX = 4; // Of quotes in quotes, and lists in lists.
 const MARKS_DEPTH_MAX = 16; // Thousands of nested elements overflow the stack, or crash the tab.
 const PIECE_SEPARATOR = '\ufdd0'; // A noncharacter, which the parser treats as a letter.
-const FENCE = /^ {0,3}```[\w+#.-]*\s*$/;
+const FENCE = /^ {0,3}```([\w+#.-]*)\s*$/;
 const FENCE_END = /^ {0,3}```\s*$/;
+const LOOSE_FENCE = /^```(?!`)(?!.*```)/; // As in Slack, code may share a line with its fences.
+const HEADING = /^(#{1,6}) +(?=\S)/;
+const TASK = /^\[([ xX])\] +(?=\S)/;
+const CELL_BORDER = /(?<![\\\u2060])\|/;
+const BLOCKS = ['pre', 'li', 'blockquote', 'heading', 'th', 'td'];
 const QUOTE = /^ {0,3}>(?: |$)/; // Not >:( and the like.
 const ITEM = /^( *)(?:[-*+\u2022]|(\d{1,9})[.)]) +(?=\S)/;
 
@@ -65,7 +74,7 @@ function addressAt(text, at) {
 const TAGS = { strong: 'b', em: 'i', s: 's', a: 'a' };
 const MARKS = ['backticks', 'emphasis', 'strikethrough', 'link', 'balance_pairs', 'fragments_join'];
 const SPECIAL = /[*_~`[\]\u2060]|https?:\/\/|www\./gi; // What may begin a mark, or end one.
-const ESCAPES = /\u2060(?=[*_~`[\]>+\d\u2022-])/g;
+const ESCAPES = /\u2060(?=[*_~`[\]>+#|:\d\u2022-])/g;
 const FENCE_ESCAPE = /^\u2060(?=\s*```)/; // The only escape that a code block needs.
 
 const markdown = new MarkdownIt('zero').enable(MARKS);
@@ -156,18 +165,34 @@ export const unescaped = (text) => text.replace(ESCAPES, '');
 function wordsOf(piece) {
     if (typeof piece === 'string') return piece;
     const words = piece.pieces.map(wordsOf).join('');
-    return ['pre', 'li', 'blockquote'].includes(piece.tag) ? ` ${words} ` : words;
+    return BLOCKS.includes(piece.tag) ? ` ${words} ` : words;
 }
 
 /**
- * Its beginning as one line without marks, for where it is named and not shown.
+ * Returns the start of a text as one line without Markdown. A longer text is cut between words, and
+ * ends with an ellipsis.
  * @param {string} text
- * @param {number} most - characters
+ * @param {number} most - characters, not counting the ellipsis
  */
 export function unmarked(text, most) {
     const words = read(text.slice(0, 4 * most)).map(wordsOf);
-    return words.join('').replace(/\s+/g, ' ').trim().slice(0, most);
+    const line = words.join('').replace(/\s+/g, ' ').trim();
+    if (line.length <= most) return text.length > 4 * most ? `${line}\u2026` : line;
+    const space = line.lastIndexOf(' ', most);
+    const start = line.slice(0, space > most / 2 ? space : most);
+    return `${start.replace(/[\ud800-\udbff]$/, '')}\u2026`;
 }
+
+/**
+ * Returns the parts of a text that may contain mentions: everything except code and links.
+ * @param {Piece[]} pieces
+ * @returns {string[]}
+ */
+export const proseOf = (pieces) =>
+    pieces.flatMap((piece) => {
+        if (typeof piece === 'string') return [piece];
+        return ['code', 'pre', 'a'].includes(piece.tag) ? [] : proseOf(piece.pieces);
+    });
 
 /**
  * The same for a text in pieces, such as a search hit. They are returned unchanged if one of them
@@ -188,11 +213,12 @@ function blocks(lines, depth) {
     const plain = []; // Lines without a block, up to here.
     const flush = () => plain.length > 0 && pieces.push(...inline(plain.splice(0).join('\n')));
     const fenced = lines.findLastIndex((line) => FENCE_END.test(line));
+    const looseEnd = lines.findLastIndex(endsFence);
     for (let at = 0; at < lines.length;) {
-        const block = blockAt(lines, at, { depth, fenced });
+        const block = blockAt(lines, at, { depth, fenced, looseEnd });
         if (block) {
             flush();
-            pieces.push(block.mark);
+            pieces.push(...block.marks);
         } else {
             plain.push(lines[at]);
         }
@@ -202,60 +228,121 @@ function blocks(lines, depth) {
     return pieces;
 }
 
+/** @param {string} line */
+const endsFence = (line) => line.trimEnd().endsWith('```');
+
 /**
- * The block that begins with a line, and the line behind it; fenced: where the last code may end.
+ * Returns the blocks that start at a line, and the index of the line after them.
  * @param {string[]} lines
  * @param {number} at
- * @param {{depth: number, fenced: number}} context
- * @returns {{mark: Mark, next: number} | null}
+ * @param {{depth: number, fenced: number, looseEnd: number}} context - the last two are the indexes of
+ *     the last line that is a closing fence, and of the last one that ends with a fence
+ * @returns {{marks: Mark[], next: number} | null}
  */
-function blockAt(lines, at, { depth, fenced }) {
+function blockAt(lines, at, { depth, fenced, looseEnd }) {
     /** @param {(line: string) => boolean} is */
-    const endOf = (is) => {
-        let end = at + 1;
+    const endOf = (is, end = at + 1) => {
         while (end < lines.length && is(lines[end])) end++;
         return end;
     };
-    if (at < fenced && FENCE.test(lines[at])) {
-        const end = endOf((line) => !FENCE_END.test(line));
-        const code = lines.slice(at + 1, end).map((line) => line.replace(FENCE_ESCAPE, ''));
-        return { mark: { tag: 'pre', pieces: [code.join('\n')] }, next: end + 1 };
+    const line = lines[at];
+    const language = FENCE.exec(line)?.[1];
+    if (at < fenced && language !== undefined) {
+        const end = endOf((next) => !FENCE_END.test(next));
+        const code = lines.slice(at + 1, end).map((next) => next.replace(FENCE_ESCAPE, ''));
+        return { marks: [{ tag: 'pre', language, pieces: [code.join('\n')] }], next: end + 1 };
+    }
+    if (at < looseEnd && LOOSE_FENCE.test(line)) {
+        const next = endOf((other) => !endsFence(other)) + 1;
+        const code = lines.slice(at, next).join('\n').trimEnd().slice(3, -3);
+        return { marks: [{ tag: 'pre', pieces: [code.replace(/^\n|\n$/g, '')] }], next };
+    }
+    const value = HEADING.exec(line)?.[1].length;
+    if (value) {
+        const pieces = inline(line.replace(HEADING, ''));
+        return { marks: [{ tag: 'heading', value, pieces }], next: at + 1 };
     }
     if (depth === DEPTH_MAX) return null;
-    if (QUOTE.test(lines[at])) {
-        const next = endOf((line) => QUOTE.test(line));
-        const quoted = lines.slice(at, next).map((line) => line.replace(QUOTE, ''));
-        return { mark: { tag: 'blockquote', pieces: blocks(quoted, depth + 1) }, next };
+    if (QUOTE.test(line)) {
+        const next = endOf((other) => QUOTE.test(other));
+        const quoted = lines.slice(at, next).map((other) => other.replace(QUOTE, ''));
+        return { marks: [{ tag: 'blockquote', pieces: blocks(quoted, depth + 1) }], next };
     }
-    const next = ITEM.test(lines[at]) ? endOf((line) => ITEM.test(line)) : at;
-    return next > at + 1 ? { mark: listOf(lines.slice(at, next), depth), next } : null;
+    if (startsTable(line, lines[at + 1])) {
+        const next = endOf((other) => CELL_BORDER.test(other), at + 2);
+        return { marks: [tableOf(lines.slice(at, next))], next };
+    }
+    if (!ITEM.test(line)) return null;
+    const next = endOf((other) => ITEM.test(other));
+    const isList = next > at + 1 || TASK.test(line.replace(ITEM, ''));
+    return isList ? { marks: listsOf(lines.slice(at, next), depth), next } : null;
+}
+
+/** @param {string} line - a row of a table */
+function cellsOf(line) {
+    const cells = line.trim().split(CELL_BORDER);
+    if (cells[0] === '') cells.shift();
+    if (cells.at(-1) === '') cells.pop();
+    return cells.map((cell) => cell.trim().replaceAll('\\|', '|'));
+}
+
+/** @param {string} header @param {string} [ruler] - the next line, such as |---|--:| */
+function startsTable(header, ruler = '') {
+    if (!CELL_BORDER.test(header) || !ruler.includes('|')) return false;
+    const cells = cellsOf(ruler);
+    const fits = cells.length > 0 && cells.length === cellsOf(header).length;
+    return fits && cells.every((cell) => /^:?-+:?$/.test(cell));
+}
+
+/** @param {string[]} lines @returns {Mark} */
+function tableOf([header, ruler, ...body]) {
+    /** @type {Mark['align'][]} */
+    const aligns = cellsOf(ruler).map((cell) => {
+        if (!cell.endsWith(':')) return undefined;
+        return cell.startsWith(':') ? 'center' : 'end';
+    });
+    /** @param {'th' | 'td'} tag @param {string} line @returns {Mark} */
+    const row = (tag, line) => ({
+        tag: 'tr',
+        pieces: cellsOf(line).map((cell, at) => ({ tag, align: aligns[at], pieces: inline(cell) })),
+    });
+    return { tag: 'table', pieces: [row('th', header), ...body.map((line) => row('td', line))] };
 }
 
 /** Matches a line that is known to be a list item. @param {string} line */
 const matchItem = (line) => /** @type {RegExpExecArray} */ (ITEM.exec(line));
 
 /**
- * Lines that are further in than the first belong to the item above them.
+ * A line that is indented further than the first belongs to the item above it. A new list starts
+ * where bullets change to numbers, or back.
  * @param {string[]} lines
  * @param {number} depth
- * @returns {Mark}
+ * @returns {Mark[]}
  */
-function listOf(lines, depth) {
+function listsOf(lines, depth) {
     /** @param {string} line */
     const indentOf = (line) => matchItem(line)[1].length;
     const indent = indentOf(lines[0]);
-    const [, , number] = matchItem(lines[0]);
     /** @type {string[][]} */
     const items = [];
     for (const line of lines) {
         if (items.length > 0 && indentOf(line) > indent + 1) items.at(-1)?.push(line);
         else items.push([line]);
     }
-    const pieces = items.map(([line, ...inner]) => {
-        const value = Number(matchItem(line)[2]);
-        const said = inline(line.replace(ITEM, ''));
-        const more = inner.length > 0 && depth < DEPTH_MAX ? [listOf(inner, depth + 1)] : inner;
-        return { tag: 'li', pieces: [...said, ...more], ...(number && value ? { value } : {}) };
-    });
-    return /** @type {Mark} */ ({ tag: number ? 'ol' : 'ul', pieces });
+    /** @type {Mark[]} */
+    const lists = [];
+    for (const [line, ...inner] of items) {
+        const [marker, , number] = matchItem(line);
+        const text = line.slice(marker.length);
+        const task = TASK.exec(text);
+        const nested = inner.length > 0 && depth < DEPTH_MAX ? listsOf(inner, depth + 1) : inner;
+        /** @type {Mark} */
+        const item = { tag: 'li', pieces: [...inline(text.replace(TASK, '')), ...nested] };
+        if (number) item.value = Number(number);
+        if (task) item.done = task[1] !== ' ';
+        const tag = number ? 'ol' : 'ul';
+        if (lists.at(-1)?.tag !== tag) lists.push({ tag, pieces: [] });
+        lists.at(-1)?.pieces.push(item);
+    }
+    return lists;
 }

@@ -1,9 +1,29 @@
-/* render.js -- what a message says, as elements: its marks and links; code can be copied. */
+/* render.js -- turns message text into elements, with mentions, channel links, emoji and colored code.
+ *
+ * The tree depends entirely on the text and never changes, so it is built directly, without templates. */
 
+import { isAccount } from '../../js/base/ids.js';
+import { GROUP_MENTIONS, referencesIn, usersByName } from '../../js/base/mentions.js';
+import { plain } from '../../js/base/words.js';
+import { expandShortcodes, loadEmoji, SHORTCODE } from '../emoji/emoji.js';
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { h, iconButton } from '../ui/dom.js';
 import { read } from './markdown.js';
+
+/** @import { Mark, Piece } from './markdown.js' */
+
+/**
+ * @typedef {object} References - what a message refers to, according to its sender
+ * @property {string} me
+ * @property {Record<string, string>} people - names by user
+ * @property {boolean} everyone - it mentions the whole channel
+ * @property {{c: string, name: string}[]} channels
+ *
+ * @typedef {(text: string) => (Node | string)[]} Linker - renders text outside code and links
+ */
+
+const HIGHLIGHTED_MAX = 6000; // Characters. Some grammars take quadratic time.
 
 /* One to three emoji and nothing else. */
 const EMOJI =
@@ -14,58 +34,124 @@ export function isEmoji(text) {
     return text.length < 100 && EMOJI.test(text);
 }
 
-/** @param {string} text @returns {Node | string} */
-export function textNodes(text) {
-    const pieces = read(text);
-    if (pieces.length === 1 && typeof pieces[0] === 'string') return text;
+/**
+ * A mention of a user has `data-user`, and a link to a channel has `data-channel`. The caller
+ * handles clicks on them.
+ * @param {string} text
+ * @param {References} [references]
+ */
+export function textNodes(text, references) {
     const fragment = document.createDocumentFragment();
-    fragment.append(...pieces.map(nodeOf));
+    fragment.append(...nodesOf(read(text), linkerOf(references)));
     return fragment;
 }
 
-/**
- * Mark where a text calls somebody by one of the names; not in code and links.
- * @param {Node | string} said - of textNodes()
- * @param {string[]} names
- */
-export function markNames(said, names) {
-    const box = h('span', {}, said);
-    const escaped = names.map((name) => name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
-    const any = escaped.sort((a, b) => b.length - a.length).join('|');
-    const call = new RegExp(`(@(?:${any}))(?![\\p{L}\\p{N}_])`, 'iu');
-    const walker = document.createTreeWalker(box, NodeFilter.SHOW_TEXT);
-    /** @type {Text[]} */
-    const texts = [];
-    while (walker.nextNode()) texts.push(/** @type {Text} */ (walker.currentNode));
-    for (const text of texts.filter(({ parentElement }) => !parentElement?.closest('code, a')))
-        text.replaceWith(
-            ...text.data.split(call).map((part, at) => (at % 2 ? h('mark', {}, part) : part)),
-        );
-    return box;
-}
+/** @param {Piece[]} pieces @param {Linker} linker @returns {(Node | string)[]} */
+const nodesOf = (pieces, linker) =>
+    pieces.flatMap((piece) => (typeof piece === 'string' ? linker(piece) : nodeOf(piece, linker)));
 
-/** @param {import('./markdown.js').Piece} piece @returns {Node | string} */
-function nodeOf(piece) {
-    if (typeof piece === 'string') return piece;
-    const { tag, pieces, href, value } = piece;
-    const inner = pieces.map(nodeOf);
-    if (tag === 'pre') return code(String(pieces[0]));
-    if (tag === 'a') {
-        const shown = inner.length === 1 && inner[0] === href;
-        const here = href?.startsWith(`${location.origin}${location.pathname}#chat=`);
-        const attributes = here ? { href } : { href, target: '_blank', rel: 'noopener noreferrer' };
-        return h('a', shown ? attributes : { ...attributes, title: href }, ...inner);
+/** @param {Mark} mark @param {Linker} linker @returns {Node} */
+function nodeOf({ tag, pieces, href, value, done, language, align }, linker) {
+    if (tag === 'pre') return codeBlock(String(pieces[0]), language);
+    const inner = nodesOf(pieces, tag === 'a' || tag === 'code' ? (text) => [text] : linker);
+    switch (tag) {
+        case 'a': {
+            const title = inner.length === 1 && inner[0] === href ? null : href;
+            const here = href?.startsWith(`${location.origin}${location.pathname}#chat=`);
+            const away = here ? {} : { target: '_blank', rel: 'noopener noreferrer' };
+            return h('a', { href, title, ...away }, ...inner);
+        }
+        case 'heading': // A real heading would put any sender's text into the outline of the page.
+            return h('strong.heading', { 'data-level': value, dir: 'auto' }, ...inner);
+        case 'table':
+            return h('div.table-box', { tabindex: '0' }, h('table', {}, ...inner));
+        case 'th':
+        case 'td':
+            return h(tag, { class: align, dir: 'auto' }, ...inner);
+        case 'li':
+            if (done === undefined) return h('li', { value }, ...inner);
+            return h('li.task', { value }, checkbox(done), ...inner);
+        default:
+            return h(tag, { dir: /^(ul|ol|blockquote)$/.test(tag) ? 'auto' : null }, ...inner);
     }
-    const isBlock = tag === 'li' || tag === 'blockquote';
-    return h(tag, { value, dir: isBlock ? 'auto' : null }, ...inner);
 }
 
-/** @param {string} text */
-function code(text) {
-    const pre = h('pre', { tabindex: '0' }, h('code', {}, text));
+/** @param {boolean} done */
+const checkbox = (done) =>
+    h(done ? 'span.box.done' : 'span.box', {
+        role: 'img',
+        'aria-label': done ? t('Completed') : t('Not completed'),
+    });
+
+/** @param {string} text @param {string} [language] */
+function codeBlock(text, language) {
+    const code = h('code', {}, text);
+    const pre = h('pre', { tabindex: '0' }, code);
+    if (language && text.length <= HIGHLIGHTED_MAX) {
+        import('./highlighter.js')
+            .then(({ highlight }) => highlight(code, language))
+            .catch(() => {}); // The code stays readable without colors.
+    }
     const copy = () => {
         getSelection()?.selectAllChildren(pre); // Pages without TLS have no navigator.clipboard.
         if (document.execCommand('copy')) toast(t('Copied'));
     };
     return h('div.code', { dir: 'ltr' }, pre, iconButton('copy', t('Copy code'), copy));
+}
+
+/** Shortcodes turn into emoji once the table of emoji has loaded. @param {string} text */
+function withEmoji(text) {
+    if (text.search(SHORTCODE) < 0) return text;
+    const node = new Text(text);
+    loadEmoji().then(
+        (groups) => (node.data = expandShortcodes(groups, text)),
+        () => {},
+    );
+    return node;
+}
+
+/** @param {References} [references] @returns {Linker} */
+function linkerOf({ me, people, everyone, channels } = NO_REFERENCES) {
+    const users = usersByName(Object.keys(people), (user) => people[user]);
+    if (everyone) for (const [word] of GROUP_MENTIONS) users.set(word, []);
+    const chats = new Map(channels.map(({ c, name }) => [plain(name), c]));
+
+    // Each name is isolated, so that a Latin one does not set the direction of an Arabic sentence.
+    /** @param {string} typed @param {string[]} [meant] - empty for the whole channel */
+    const mention = (typed, meant) => {
+        if (!meant) return h('bdi', {}, typed);
+        if (meant.length === 0) return h('mark.reference.me', { dir: 'auto' }, typed);
+        const user = meant.includes(me) ? me : meant[0];
+        const label = isAccount(typed.slice(1)) ? `@${people[user]}` : typed;
+        const button = { dir: 'auto', role: 'button', tabindex: '0', 'data-user': user };
+        return h(user === me ? 'mark.reference.me' : 'mark.reference', button, label);
+    };
+    /** @param {string} typed @param {string} [c] */
+    const channel = (typed, c) =>
+        c ? h('a.reference', { dir: 'auto', href: `#chat=${c}`, 'data-channel': c }, typed) : typed;
+    /** @type {Linker} */
+    const linkChannels = (text) => split(text, '#', chats, channel, (rest) => [withEmoji(rest)]);
+    return (text) => split(text, '@', users, mention, linkChannels);
+}
+
+/** @type {References} */
+const NO_REFERENCES = { me: '', people: {}, everyone: false, channels: [] };
+
+/**
+ * @template Target
+ * @param {string} text
+ * @param {'@' | '#'} sign
+ * @param {Map<string, Target>} names
+ * @param {(typed: string, target?: Target) => Node | string} renderReference
+ * @param {Linker} renderRest
+ */
+function split(text, sign, names, renderReference, renderRest) {
+    const nodes = [];
+    let at = 0;
+    for (const { from, to, target } of referencesIn(text, sign, names)) {
+        if (from > at) nodes.push(...renderRest(text.slice(at, from)));
+        nodes.push(renderReference(text.slice(from, to), target));
+        at = to;
+    }
+    return at < text.length ? [...nodes, ...renderRest(text.slice(at))] : nodes;
 }

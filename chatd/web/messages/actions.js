@@ -54,7 +54,8 @@ export function actionsOf(app, one, row, composer) {
     };
     const threads = feat.has('th') && row.th === undefined;
     const reads = one.info?.role === 'reader' || row.unreadable; // A reaction needs the message's key.
-    return {
+    /** @type {Omit<Actions, 'more'>} */
+    const actions = {
         react: reads ? null : react,
         reactOther: reads ? null : (event) => pickEmoji(app, event, (emoji) => react(emoji, true)),
         pin: one.writes ? (on) => send('pin', { on }) : null,
@@ -63,6 +64,6 @@ export function actionsOf(app, one, row, composer) {
         edit: one.writes && row.mine && row.written ? edit : null,
         plain: one.writes && row.mine ? () => send('edit', { ...row.b, link: false }) : null,
         remove: row.mine || one.manages ? remove : null,
-        more: messageMenu(app, one, row),
     };
+    return { ...actions, more: (event) => messageMenu(app, one, row, actions, event) };
 }

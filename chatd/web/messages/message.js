@@ -1,17 +1,21 @@
-/* message.js -- draws one message: author, text, files, time, delivery state, reactions and toolbar. */
+/* message.js -- the template of one message: author, text, files, reactions, thread and toolbar. */
+
+import { html, nothing } from 'lit-html';
+import { guard } from 'lit-html/directives/guard.js';
+import { repeat } from 'lit-html/directives/repeat.js';
 
 import { isBot } from '../../js/base/ids.js';
 import { notSentText, warningText } from '../encryption/chat_text.js';
 import { mediaNode } from '../files/media_view.js';
 import { loadingNode } from '../files/upload_progress.js';
 import { t, tn } from '../i18n/i18n.js';
-import { isEmoji, markNames, textNodes } from '../markdown/render.js';
-import { avatar, hueOf } from '../ui/avatar.js';
-import { h } from '../ui/dom.js';
-import { clockTime, exactTime, untilTime } from '../ui/time.js';
+import { isEmoji, textNodes } from '../markdown/render.js';
+import { glyph, portrait } from '../ui/kit.js';
+import { clockTime, dateAndTime, exactTime, sameDay, untilTime } from '../ui/time.js';
 import { listNames } from '../users/names.js';
 import { previewCard } from './link_preview_card.js';
 import { previewOf } from './link_previews.js';
+import { toolbar } from './toolbar.js';
 
 /** How far a message is: its icon, and the word for it. @type {Record<string, () => [string, string]>} */
 const TICKS = {
@@ -21,7 +25,6 @@ const TICKS = {
     read: () => ['two', t('Read')],
     failed: () => ['failed', t('Not sent')],
 };
-const EMOJI_OFFERED = ['\u{1f44d}', '\u2764\ufe0f', '\u{1f602}', '\u{1f389}', '\u{1f440}'];
 const TALL_LINES = 40; // A longer text is cut, until one wants all of it.
 const TALL_LETTERS = 4000;
 /** Why a message was refused, by the refusal's name. @type {Record<string, () => string>} */
@@ -37,10 +40,9 @@ const REASONS = {
 };
 
 /**
- * @typedef {import('../ui/keyed.js').Keyed} Keyed
- *
  * @typedef {object} Context - in which a message stands
- * @property {boolean} group - show who wrote it
+ * @property {number} now
+ * @property {import('./thread_summaries.js').Summary | null} thread
  * @property {boolean} active - somebody is at it: offer what one can do
  * @property {boolean} whole - all of a long text
  * @property {import('./actions.js').Actions | null} actions
@@ -57,7 +59,7 @@ const REASONS = {
 export function messageClass(row) {
     const classes = ['row', 'msg', row.mine ? 'mine' : 'theirs', row.state || 'plain'];
     if (row.first) classes.push('first');
-    if (row.last) classes.push('last');
+    if (row.pinned) classes.push('pinned');
     if (row.erased) classes.push('erased');
     else if (row.unreadable) classes.push('unreadable');
     else if (row.called) classes.push('called');
@@ -65,47 +67,63 @@ export function messageClass(row) {
     return classes.join(' ');
 }
 
-/** Returns the children of a message's row. @param {Keyed} ui @param {any} row @param {Context} context */
-export function messageBody(ui, row, context) {
-    const { group, actions } = context;
-    return [
-        group && !row.mine && avatarOrGap(ui, row),
-        bubble(ui, row, context),
-        actions && toolbar(ui, row, context),
-        row.state === 'failed' && failure(ui, row, context),
-    ];
-}
-
-/** Only the last message of a run shows the avatar. @param {Keyed} ui @param {any} row */
-function avatarOrGap(ui, { last, face }) {
-    if (!last) return ui.h('span.avatar-room', {});
-    return ui.once(`avatar ${JSON.stringify(face)}`, () => avatar(face));
-}
-
-/** @param {Keyed} ui @param {any} row @param {Context} context */
-function bubble(ui, row, context) {
-    const { group, actions, whole, unfold, openThread } = context;
+/**
+ * The message list opens a profile card when an element with `data-user` is clicked.
+ * @param {any} row @param {Context} context
+ */
+export function message(row, context) {
+    const { actions, active, whole, unfold, thread } = context;
     const cut = !whole && isTall(row.text);
     const hasFiles = row.media?.length > 0 && !row.erased;
     const preview = !row.erased && row.b?.link && previewOf(row.b);
-    const forwarded = !row.erased && forwardedText(row);
-    const replies = row.replies > 0 && tn('{n} reply', '{n} replies', row.replies);
-    return ui.h(
-        'div.bubble',
-        {},
-        group && !row.mine && row.first && author(ui, row),
-        forwarded && ui.h('span.forwarded', { dir: 'auto' }, forwarded),
-        ...(hasFiles ? attachments(ui, row, context) : []),
-        (row.written || !hasFiles) && body(ui, row, cut),
-        cut && link(ui, 'unfold', t('Show all'), unfold),
-        row.warning &&
-            !row.erased &&
-            ui.h('span.trust-warning', {}, ui.icon('warning'), warningText(row.warning)),
-        preview && previewCard(ui, preview, actions?.plain),
-        meta(ui, row, context),
-        row.reactions?.length > 0 && reactions(ui, row, context),
-        replies && link(ui, 'replies-count', replies, () => openThread(row.s)),
-    );
+    const parts = [
+        row.first ? header(row, active) : nothing,
+        row.erased ? nothing : note('forwarded', forwardedText(row)),
+        row.written || !hasFiles ? body(row, cut) : nothing,
+        row.edited ? html`<span class="meta">${t('(edited)')}</span>` : nothing,
+        row.called && !row.erased ? note('unseen', t('Mentions you')) : nothing,
+        cut ? link('unfold', t('Show all'), unfold) : nothing,
+        hasFiles ? attachments(row, context) : nothing,
+        row.warning && !row.erased ? warning(row.warning) : nothing,
+        preview ? previewCard(preview, actions?.plain) : nothing,
+        row.reactions?.length > 0 ? reactions(row, context) : nothing,
+        thread ? threadSummary(row, context) : nothing,
+        row.state === 'failed' ? failure(row, context) : nothing,
+    ];
+    const face = () => html`<span class="gutter" data-user=${row.user}>${portrait(row.face)}</span>`;
+    return html`${row.first ? face() : active ? time(row.ts, 'gutter') : nothing}
+        <div class="msg-body">${parts}</div>
+        ${row.mine ? tick(row, context) : nothing}
+        ${actions ? toolbar(row, actions, active) : nothing}`;
+}
+
+/** @param {string} name - a class @param {string} [text] */
+const note = (name, text) => (text ? html`<span class=${name} dir="auto">${text}</span>` : nothing);
+
+/** @param {string} name - a class @param {string} text @param {() => void} onclick */
+const link = (name, text, onclick) =>
+    html`<button type="button" class="link ${name}" @click=${onclick}>${text}</button>`;
+
+/** @param {number} ts @param {string} name - a class */
+const time = (ts, name) =>
+    html`<time class=${name} datetime=${new Date(ts).toISOString()} title=${exactTime(ts)}
+        >${clockTime(ts)}</time
+    >`;
+
+/** @param {string} reason */
+const warning = (reason) =>
+    html`<span class="trust-warning">${glyph('warning')}${warningText(reason)}</span>`;
+
+/** @param {any} row @param {boolean} active */
+function header({ user, face, ts, pinned }, active) {
+    const bot = isBot(user) ? html` <span class="tag">${t('bot')}</span>` : nothing;
+    return html`<div class="msg-head">
+        <button type="button" data-user=${user} tabindex=${active ? 0 : -1}>
+            <span class="author"><bdi>${face.name}</bdi>${bot}</span>
+        </button>
+        ${time(ts, 'sent-at')}
+        ${pinned ? html`<span class="pin-mark">${glyph('pin')}${t('pinned')}</span>` : nothing}
+    </div>`;
 }
 
 /** An encrypted copy does not name its first author, whom nobody could check. @param {any} row */
@@ -114,27 +132,20 @@ function forwardedText({ from, forwarded }) {
     return forwarded && t('Forwarded');
 }
 
-/** @param {Keyed} ui @param {any} row @param {boolean} cut - show only the start of the text */
-function body(ui, { text, erased, called }, cut) {
-    const mentioned = erased ? undefined : called;
-    const element = ui.once(`text ${mentioned} ${text}`, () => {
-        const nodes = textNodes(text);
-        return h('span.text', { dir: 'auto' }, mentioned ? markNames(nodes, mentioned) : nodes);
-    });
-    element.classList.toggle('cut', cut);
-    return element;
+/** @param {any} row @param {boolean} cut - show only the start of the text */
+function body({ text, references }, cut) {
+    const nodes = guard([text, JSON.stringify(references)], () => textNodes(text, references));
+    return html`<span class=${cut ? 'text cut' : 'text'} dir="auto">${nodes}</span>`;
 }
 
 /**
  * The files are built only once, so a video keeps playing whatever else changes in the message.
- * @param {Keyed} ui @param {any} row @param {Context} context
+ * @param {any} row @param {Context} context
  */
-function attachments(ui, { id, media, loading, paused = false }, { one, files }) {
+function attachments({ id, media, loading, paused = false }, { one, files }) {
     const names = media.map((file) => file.key ?? file.id);
-    return [
-        ui.once(`files ${names}`, () => mediaNode(media, files)),
-        loading && ui.once(`progress ${id} ${paused}`, () => loadingNode(id, paused, one)),
-    ];
+    return html`${guard(names, () => mediaNode(media, files))}
+    ${loading ? guard([id, paused], () => loadingNode(id, paused, one)) : nothing}`;
 }
 
 /** @param {string} text */
@@ -142,134 +153,71 @@ function isTall(text) {
     return text.length > TALL_LETTERS || text.split('\n', TALL_LINES + 1).length > TALL_LINES;
 }
 
-/** Names are not unique, so the tooltip shows the id. @param {Keyed} ui @param {any} row */
-function author(ui, { user, face }) {
-    const badge = isBot(user) ? [' ', ui.h('span.role', {}, t('bot'))] : [];
-    const element = ui.h('span.author', { dir: 'auto', title: user }, face.name, ...badge);
-    element.style.setProperty('--hue', String(hueOf(user)));
-    return element;
-}
-
-/** @param {Keyed} ui @param {string} name - a class @param {string} text @param {() => void} onclick */
-function link(ui, name, text, onclick) {
-    return ui.h(`button.link.${name}`, { type: 'button', onclick }, text);
-}
-
-/** @param {Keyed} ui @param {any} row @param {Context} context */
-function meta(ui, row, context) {
-    const time = { datetime: new Date(row.ts).toISOString(), title: exactTime(row.ts) };
-    return ui.h(
-        'span.meta',
-        {},
-        row.called && !row.erased && ui.h('span.unseen', {}, t('Mentions you')),
-        row.pinned && ui.h('span', { key: 'pinned' }, t('pinned')),
-        row.edited && ui.h('span', { key: 'edited' }, t('edited')),
-        ui.h('time', time, clockTime(row.ts)),
-        row.mine && tick(ui, row, context),
-    );
-}
-
 /**
  * Shows the delivery state. In a group it is a button: its tooltip names some of the readers, and a
  * click lists all of them.
- * @param {Keyed} ui @param {any} row @param {Context} context
+ * @param {any} row @param {Context} context
  */
-function tick(ui, { state, readBy }, { showReaders, active }) {
+function tick({ state, readBy }, { showReaders, active }) {
     const [name, label] = TICKS[state]();
-    const common = { key: 'tick', class: `tick ${state}` };
     if (!readBy || state === 'sending' || state === 'failed') {
-        const image = { ...common, title: label, role: 'img', 'aria-label': label };
-        return ui.h('span', image, ui.icon(name));
+        return html`<span class="tick ${state}" title=${label} role="img" aria-label=${label}
+            >${glyph(name)}</span
+        >`;
     }
     const count = `${label} \u00b7 ${t('read by {n} of {all}', readBy)}`;
-    const button = {
-        ...common,
-        type: 'button',
-        title: readBy.names.length > 0 ? `${count}: ${readBy.names.join(', ')}` : count,
-        'aria-label': count,
-        tabindex: active ? 0 : -1,
-        disabled: !showReaders,
-        onclick: showReaders,
-    };
-    return ui.h('button', button, ui.icon(name));
+    return html`<button
+        type="button"
+        class="tick ${state}"
+        title=${readBy.names.length > 0 ? `${count}: ${readBy.names.join(', ')}` : count}
+        aria-label=${count}
+        tabindex=${active ? 0 : -1}
+        ?disabled=${!showReaders}
+        @click=${showReaders}
+    >
+        ${glyph(name)}
+    </button>`;
 }
 
 /**
  * One button for each emoji, which is pressed if the user has reacted with it.
- * @param {Keyed} ui @param {any} row @param {Context} context
+ * @param {any} row @param {Context} context
  */
-function reactions(ui, row, { actions }) {
-    const buttons = row.reactions.map(({ emoji, count, mine, names }) => {
-        const key = `reaction ${emoji}`;
-        const button = {
-            key,
-            type: 'button',
-            title: names.join(', '),
-            'aria-pressed': String(mine),
-            'aria-label': `${emoji}, ${count}`,
-            disabled: !actions?.react,
-            onclick: () => actions.react(emoji, !mine),
-        };
-        return ui.h('button.reaction', button, ui.h('span', { key }, `${emoji} ${count}`));
-    });
-    return ui.h('span.reactions', {}, ...buttons);
+function reactions(row, { actions }) {
+    const button = ({ emoji, count, mine, names }) =>
+        html`<button
+            type="button"
+            class="reaction"
+            title=${names.join(', ')}
+            aria-pressed=${mine}
+            aria-label="${emoji}, ${count}"
+            ?disabled=${!actions?.react}
+            @click=${() => actions.react(emoji, !mine)}
+        >
+            <span>${`${emoji} ${count}`}</span>
+        </button>`;
+    return html`<div class="reactions">${repeat(row.reactions, ({ emoji }) => emoji, button)}</div>`;
 }
 
-/* On a touch screen, the toolbar closes after a tap on one of its buttons. */
-function closeAfterTap({ currentTarget, detail }) {
-    const focused = /** @type {HTMLElement} */ (document.activeElement);
-    const byFinger = detail > 0 && matchMedia('(hover: none)').matches;
-    if (byFinger && currentTarget.parentElement.contains(focused)) focused.blur();
+/** @param {any} row @param {Context} context */
+function threadSummary({ s, replies }, { thread: { faces, ts, unread }, now, openThread }) {
+    const when = ts && (sameDay(ts, now) ? clockTime(ts) : dateAndTime(ts));
+    return html`<div class="thread-summary">
+        ${faces.map(portrait)}
+        ${link('replies-count', tn('{n} reply', '{n} replies', replies), () => openThread(s))}
+        ${unread ? html`<span class="thread-unread">${t('Unread')}</span>` : nothing}
+        ${when ? html`<span class="last-reply">${t('Last reply {when}', { when })}</span>` : nothing}
+    </div>`;
 }
 
-/**
- * The toolbar is filled while the message has the pointer or the focus. Its last button is always
- * there, so that screen readers find it.
- * @param {Keyed} ui @param {any} row @param {Context} context
- */
-function toolbar(ui, row, { actions, active }) {
-    const { react, reactOther, pin, reply, copy, edit, remove, more } = actions;
-    const quickReaction = (emoji) => {
-        const label = t('React with {emoji}', { emoji });
-        const button = { key: emoji, type: 'button', 'aria-label': label };
-        return ui.h('button.offered', { ...button, onclick: () => react(emoji, true) }, emoji);
-    };
-    // Touch screens have no tooltips, and show the short label instead.
-    const tool = (key, label, onclick, short = label) =>
-        ui.h(
-            key === 'copy' ? 'button.round.tool-copy' : 'button.round',
-            { key, type: 'button', 'aria-label': label, title: label, onclick },
-            ui.icon(key),
-            ui.h('span.short', { key }, short),
-        );
-    const tools = () => [
-        ...(react ? EMOJI_OFFERED.map(quickReaction) : []),
-        reactOther && tool('smile', t('React with another emoji'), reactOther, t('Emoji')),
-        reply && tool('bubble', t('Reply in thread'), reply, t('Reply')),
-        pin && tool('pin', row.pinned ? t('Unpin') : t('Pin'), () => pin(!row.pinned)),
-        copy && tool('copy', t('Copy text'), copy, t('Copy')),
-        edit && tool('pen', t('Edit'), edit),
-        remove && tool('bin', t('Delete'), remove),
-    ];
-    return ui.h(
-        'span.tools',
-        { role: 'toolbar', 'aria-label': t('Message'), onclick: closeAfterTap },
-        ...(active ? tools() : []),
-        more && tool('more', t('More'), more),
-    );
-}
-
-/** @param {Keyed} ui @param {any} row @param {Context} context */
-function failure(ui, { why = {}, media, whom = [] }, { retry, forget }) {
+/** @param {any} row @param {Context} context */
+function failure({ why = {}, media, whom = [] }, { retry, forget }) {
     const text =
         why.t === 'ENCRYPTION' ? notSentText(why.reason, listNames(whom)) : whyNotSent(why, media);
-    return ui.h(
-        'div.failure',
-        { role: 'alert' },
-        ui.h('span', { key: 'failure' }, text),
-        link(ui, 'again', t('Try again'), retry),
-        link(ui, 'forget', t('Delete'), forget),
-    );
+    return html`<div class="failure" role="alert">
+        <span>${text}</span>
+        ${link('again', t('Try again'), retry)} ${link('forget', t('Delete'), forget)}
+    </div>`;
 }
 
 /** @param {{t?: string, msg?: string, until?: number}} why @param {object[]} [media] */

@@ -4,15 +4,16 @@
  * ends. An element lives as long as its row's key. Whoever reads the end stays at the end; whoever
  * reads further up stays at the message that is there, whatever is added above or below. */
 
-import { isDirect } from '../../js/base/ids.js';
 import { kindOf } from '../files/media.js';
 import { viewer } from '../files/viewer.js';
 import { arrange, h } from '../ui/dom.js';
+import { showProfile } from '../users/profile_card.js';
 import { actionsOf } from './actions.js';
 import { ColdNotice } from './cold_notice.js';
 import { callRowMenu } from './moderate.js';
 import { seenDialog } from './read_receipts.js';
 import { drawRow, LONG_RANGE } from './row.js';
+import { ThreadSummaries } from './thread_summaries.js';
 
 /** @import { Media } from '../../js/files/uploads.js' */
 
@@ -23,9 +24,10 @@ const NEAR_END_PX = 60;
 const ABOVE_PX = 90; // Seen of what stands above a message to which one goes.
 const POINTED_OUT_MS = 2000;
 const POINTED_OUT = [
-    { boxShadow: '0 0 0 6px var(--accent)', borderRadius: '14px', zIndex: 1 },
-    { boxShadow: '0 0 0 6px transparent', borderRadius: '14px', zIndex: 1 },
+    { backgroundColor: 'var(--highlight)' },
+    { backgroundColor: 'var(--highlight)', offset: 0.6 },
 ];
+const SETTLED_MS = 150; // Scrolling has stopped after this long.
 const AHEAD_PX = 1500; // Nearer to where the reader's rows end others are asked for.
 
 /**
@@ -67,11 +69,13 @@ export class MessagesView {
         this.frame = 0; // In which more rows are drawn.
         this.going = false; // To a place that the reader has not got yet.
         this.called = 0; // The message to which one goes: it is pointed out.
-        /** @type {Map<string, {element: HTMLElement, text: string}>} Those in the page, by key. */
+        /** @type {Map<string, {element: HTMLElement, row: object, text: string, state: string}>} Those in the page, by key. */
         this.elements = new Map();
         /** @type {Set<string>} Long messages of which all is shown, by key. */
         this.unfolded = new Set();
         this.pointed = this.focused = ''; // Keys of the rows where pointer and focus are.
+        this.threads = new ThreadSummaries(app.client, () => this.draw());
+        this.settleTimer = 0;
         this.rows = h('div.rows');
         const attributes = { role: 'log', 'aria-live': 'off', 'aria-label': label, tabindex: '0' };
         this.cold = new ColdNotice(() => this.retry());
@@ -92,6 +96,7 @@ export class MessagesView {
         this.root.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) =>
             this.key(event),
         );
+        rows.addEventListener('click', (/** @type {Event} */ event) => this.follow(event));
         rows.addEventListener('reshaped', () => this.restore());
         composer.editLast = () => this.editLast();
         new ResizeObserver(() => this.restore()).observe(this.root);
@@ -178,16 +183,28 @@ export class MessagesView {
         const now = this.app.client.now();
         const active = row.key === this.pointed || row.key === this.focused;
         const whole = this.unfolded.has(row.key);
-        const day = row.kind === 'day' && new Date(now).toDateString();
-        const about = [row, manages, writes, phase === 'gone', info?.role, active, whole, day];
-        const text = JSON.stringify(about);
+        const thread = row.replies > 0 ? this.threads.of(one.c, row) : null;
+        const day = (row.kind === 'day' || thread) && new Date(now).toDateString();
+        const about = [manages, writes, phase === 'gone', info?.role, active, whole, day];
+        const state = `${about} ${thread && JSON.stringify(thread)}`;
         const had = this.elements.get(row.key);
-        if (had?.text === text) return had.element;
+        const text = had && had.row === row ? had.text : JSON.stringify(row);
         const element = had?.element ?? h('div', row.kind === 'msg' ? { tabindex: '-1' } : {});
-        drawRow(element, row, { ...this.context(row), now, active, whole });
+        this.elements.set(row.key, { element, row, text, state });
+        if (had?.text === text && had.state === state) return element;
+        drawRow(element, row, { ...this.context(row), now, active, whole, thread });
         if (!had && this.atEnd && row.ts > this.newest) element.classList.add('fresh');
-        this.elements.set(row.key, { element, text });
         return element;
+    }
+
+    /** Opens the profile or the channel that a name in a message stands for. @param {Event} event */
+    follow(event) {
+        const name = /** @type {Element} */ (event.target).closest('[data-user], [data-channel]');
+        if (!(name instanceof HTMLElement)) return;
+        event.preventDefault();
+        const { user, channel } = name.dataset;
+        if (user) showProfile(this.app, user, { currentTarget: name });
+        else if (channel) this.app.goTo({ c: channel, s: 0 });
     }
 
     /** What can be done in a row. @param {any} row */
@@ -196,7 +213,6 @@ export class MessagesView {
         const { one } = /** @type {Reader} */ (this.reader);
         const seen = row.mine && !one.direct && app.client.feat.has('seen');
         const context = {
-            group: !isDirect(one.c),
             actions: row.kind === 'msg' ? actionsOf(app, one, row, composer) : null,
             callMenu: row.kind === 'call' ? callRowMenu(one, row) : null,
             retry: () => one.retry(row.id),
@@ -254,6 +270,8 @@ export class MessagesView {
      * @param {KeyboardEvent} event
      */
     key(event) {
+        const onMention = /** @type {Element} */ (event.target).matches('mark[data-user]');
+        if (onMention && ['Enter', ' '].includes(event.key)) this.follow(event);
         const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
         if (!step || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
         const { root, shown } = this;
@@ -307,6 +325,15 @@ export class MessagesView {
         if (from === 0 && above < AHEAD_PX && !(first?.count >= LONG_RANGE)) reader.before();
         if (ends && below < AHEAD_PX && !(last?.count >= LONG_RANGE)) reader.after();
         this.moved();
+        clearTimeout(this.settleTimer);
+        this.settleTimer = setTimeout(() => this.settled(), SETTLED_MS);
+    }
+
+    /* Only threads that stay on the screen are worth a request. */
+    settled() {
+        const { root, reader, shown } = this;
+        const [first, last] = [0, root.clientHeight].map((y) => this.rowAt(root.scrollTop + y));
+        if (reader) this.threads.load(reader.one.c, shown.slice(first, last + 1));
     }
 
     /** @param {number} top @returns {Place | null} */

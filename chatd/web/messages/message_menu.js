@@ -1,15 +1,19 @@
-/* message_menu.js -- what else there is to do with a message, beside what its toolbar offers. */
+/* message_menu.js -- the menu of a message. It repeats the actions that a narrow toolbar leaves out. */
 
 import { linkTo } from '../../js/base/ids.js';
 import { copyText } from '../composer/text_editing.js';
 import { t } from '../i18n/i18n.js';
 import { unescaped } from '../markdown/markdown.js';
 import { toast } from '../ui/dialogs.js';
+import { whyNot } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
 import { forwardDialog } from './forward.js';
 import { mayModerate, reactionsDialog } from './moderate.js';
 import { seenDialog } from './read_receipts.js';
 import { reportDialog } from './report.js';
+
+/** @param {unknown} refusal */
+const refused = (refusal) => toast(whyNot(refusal));
 
 /** Copy a text, or show it where the browser does not let us. @param {string} text */
 export function copySaid(text) {
@@ -20,12 +24,29 @@ export function copySaid(text) {
  * @param {import('../app/app.js').App} app
  * @param {import('../../js/chats/conversation.js').Conversation} one
  * @param {any} row - as rows.js makes it
- * @returns {(event: Event) => void}
+ * @param {Omit<import('./actions.js').Actions, 'more'>} actions
+ * @param {Event} event
  */
-export function messageMenu(app, one, row) {
+export function messageMenu(app, one, row, { edit, pin, remove }, event) {
     const { client } = app;
     /** @type {import('../ui/menu.js').Item[]} */
     const items = [];
+    if (edit) items.push({ label: t('Edit'), act: edit });
+    if (pin) items.push({ label: row.pinned ? t('Unpin') : t('Pin'), act: () => pin(!row.pinned) });
+    if (client.saved.available) {
+        const saved = client.saved.has(one.c, row.s);
+        const label = saved ? t('Remove from saved') : t('Save for later');
+        const done = () => toast(saved ? t('Removed from saved') : t('Saved for later'));
+        items.push({
+            label,
+            act: () => client.saved.set(one.c, row.s, !saved).then(done, refused),
+        });
+    }
+    if (row.th === undefined && client.feat.has('chat.mine') && client.inbox.rows.has(one.c)) {
+        const done = () => app.thread.showUnreadFrom(one, row.s);
+        const act = () => client.markUnread(one.c, row.s).then(done, refused);
+        items.push({ label: t('Mark unread'), act });
+    }
     if (row.written) items.push({ label: t('Copy text'), act: () => copySaid(row.text) });
     const link = () => linkTo(location.href, { c: one.c, s: row.s, th: row.th });
     items.push({ label: t('Copy link'), act: () => copySaid(link()) });
@@ -37,5 +58,6 @@ export function messageMenu(app, one, row) {
         items.push({ label: t('Report\u2026'), act: () => reportDialog(client, one.c, row) });
     if (one.manages && mayModerate(one) && (row.pinned || row.reactions?.length > 0))
         items.push({ label: t('Reactions and pins'), act: () => reactionsDialog(one, row.s) });
-    return (event) => showMenu(t('Message'), event, items);
+    if (remove) items.push({ label: t('Delete'), act: remove, danger: true });
+    showMenu(t('Message'), event, items);
 }

@@ -7,7 +7,7 @@ import { confirmDialog, sheet, toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
-import { nameAndId } from '../users/names.js';
+import { distinctName } from '../users/names.js';
 import { reportDialog } from './report.js';
 
 /** @import { WireEvent } from '../../js/base/types.js' */
@@ -91,7 +91,7 @@ function line(one, { s, u, k, b }) {
     const root = h(
         'li.member',
         {},
-        h('span.member-text', { dir: 'auto' }, nameAndId(one.client, u)),
+        h('span.member-text', { dir: 'auto' }, distinctName(one.client, u)),
         h('span', { dir: 'auto' }, k === 'pin' ? t('pinned') : b.e),
         h('button.link', { type: 'button', onclick }, t('Delete')),
     );

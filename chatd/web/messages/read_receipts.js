@@ -5,7 +5,7 @@ import { avatar } from '../ui/avatar.js';
 import { sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
-import { nameAndId } from '../users/names.js';
+import { distinctName } from '../users/names.js';
 
 /** @import { Client } from '../../js/client.js' */
 
@@ -72,7 +72,7 @@ function part(client, title, receipts) {
             h(
                 'span.member-text',
                 { dir: 'auto' },
-                u === client.me ? t('You') : nameAndId(client, u),
+                u === client.me ? t('You') : distinctName(client, u),
             ),
         );
     return [

@@ -1,54 +1,54 @@
 /* row.js -- a line among messages: a message, a day, news of the group, a call. */
 
-import { t } from '../i18n/i18n.js';
-import { Keyed } from '../ui/keyed.js';
-import { dayName, exactTime } from '../ui/time.js';
-import { contained } from './error_boundary.js';
-import { messageBody, messageClass } from './message.js';
-import { unshowable } from './rows.js';
+import { html, nothing, render } from 'lit-html';
 
-/** @typedef {import('../ui/keyed.js').Child} Child */
+import { t, tn } from '../i18n/i18n.js';
+import { glyph, iconAction } from '../ui/kit.js';
+import { clockTime, dayName, exactTime } from '../ui/time.js';
+import { contained } from './error_boundary.js';
+import { message, messageClass } from './message.js';
+import { unshowable } from './rows.js';
 
 /** Scrolling loads nothing beyond a line that stands for this many unreadable messages. */
 export const LONG_RANGE = 100;
 
+/** @param {string} text @param {() => void} onclick */
+const link = (text, onclick) =>
+    html`<button type="button" class="link" dir="auto" @click=${onclick}>${text}</button>`;
+
 /** The classes and the content of each kind of row.
- * @type {Record<string, (ui: Keyed, row: any, context: any) => [string, ...Child[]]>} */
+ * @type {Record<string, (row: any, context: any) => [string, unknown]>} */
 const KINDS = {
-    msg: (ui, row, context) => [messageClass(row), ...messageBody(ui, row, context)],
-    day: (ui, { ts }, { now }) => ['row day', ui.h('span', {}, dayName(ts, now))],
-    unread: (ui) => ['row unread-line', ui.h('span', { role: 'separator' }, t('New messages'))],
-    system: (ui, { text }) => ['row system', ui.h('span', { dir: 'auto' }, text)],
-    call: (ui, { text, missed, ts }, { callMenu }) => {
-        const more = {
-            type: 'button',
-            'aria-label': t('More'),
-            title: t('More'),
-            onclick: callMenu,
-        };
-        return [
-            missed ? 'row system call-row missed' : 'row system call-row',
-            ui.icon('phone'),
-            ui.h('span', { title: exactTime(ts) }, text),
-            callMenu && ui.h('button.round', more, ui.icon('more')),
-        ];
-    },
-    encryption: (ui, { text, count }, { skipUnreadable }) => [
-        'row system encryption-row',
-        ui.icon('lock'),
-        ui.h('span', { dir: 'auto' }, text),
-        count >= LONG_RANGE &&
-            skipUnreadable &&
-            ui.h('button.link', { type: 'button', onclick: skipUnreadable }, t('Show older')),
+    msg: (row, context) => [messageClass(row), message(row, context)],
+    day: ({ ts }, { now }) => ['row day', html`<span>${dayName(ts, now)}</span>`],
+    unread: () => ['row unread-line', html`<span role="separator">${t('New messages')}</span>`],
+    replies: ({ n }) => [
+        'row day reply-count',
+        html`<span>${tn('{n} reply', '{n} replies', n)}</span>`,
     ],
-    thread: (ui, { text, root }, { openThread }) => [
+    system: ({ text, ts }) => [
         'row system',
-        ui.h('button.link', { type: 'button', dir: 'auto', onclick: () => openThread(root) }, text),
+        html`${glyph('info')}<span dir="auto" title=${exactTime(ts)}>${text}</span>`,
+    ],
+    call: ({ text, missed, ts }, { callMenu }) => [
+        missed ? 'row system call-row missed' : 'row system call-row',
+        html`${glyph('phone')}<span>${text}</span>
+            <time class="sent-at" title=${exactTime(ts)}>${clockTime(ts)}</time>
+            ${callMenu ? iconAction('more', t('More'), callMenu) : nothing}`,
+    ],
+    encryption: ({ text, count }, { skipUnreadable }) => [
+        'row system encryption-row',
+        html`${glyph('lock')}<span dir="auto">${text}</span>${
+                count >= LONG_RANGE && skipUnreadable
+                    ? link(t('Show older'), skipUnreadable)
+                    : nothing
+            }`,
+    ],
+    thread: ({ text, root }, { openThread }) => [
+        'row system',
+        html`${glyph('thread')}${link(text, () => openThread(root))}`,
     ],
 };
-
-/** @type {WeakMap<HTMLElement, {kind: string, ui: Keyed}>} What each row was last drawn with. */
-const drawn = new WeakMap();
 
 /**
  * Where nothing hovers, the tools of the chosen message lie over the last ones: it comes out from
@@ -65,21 +65,15 @@ function comeInSight({ currentTarget }) {
  * stays so.
  * @param {HTMLElement} element
  * @param {any} row - as rows.js makes it
- * @param {import('./message.js').Context & {now: number}} context
+ * @param {import('./message.js').Context} context
  */
 export function drawRow(element, row, context) {
     /** @param {Record<string, any>} shown */
     const draw = (shown) => {
-        const { kind } = shown;
-        const last = drawn.get(element);
-        const ui = last && last.kind === kind ? last.ui : new Keyed();
-        ui.draw(element, () => {
-            const [classes, ...children] = KINDS[kind](ui, shown, context);
-            if (element.className !== classes) element.className = classes;
-            return children;
-        });
-        element.onfocus = kind === 'msg' ? comeInSight : null;
-        drawn.set(element, { kind, ui });
+        const [classes, content] = KINDS[shown.kind](shown, context);
+        render(content, element);
+        if (element.className !== classes) element.className = classes;
+        element.onfocus = shown.kind === 'msg' ? comeInSight : null;
     };
     contained(
         () => draw(row),

@@ -1,12 +1,13 @@
 /* rows.js -- what a chat's window and outbox look like as lines on the screen. Pure.
  *
- * A row is {key, kind, ...}: 'day' {ts}, 'unread', 'system' {text}, 'thread' {root, text}: somebody
- * replied to a message further up, 'encryption' (encrypted_rows.js), 'msg' {user, face, mine,
- * text, ts, state, th, replies, first, last, why, edited, pinned, reactions: [{emoji, count, mine, names}],
- * called: it mentions me, by one of these names, media: its files, loading: they are on their way}. first and last say where a run of one person's messages begins and ends. The key of a message of this device
+ * A row is {key, kind, ...}: 'day' {ts}, 'unread', 'replies' {n}, 'system' {text}, 'encryption' (encrypted_rows.js),
+ * 'thread' {root, text}: a thread whose first message the user cannot read, or 'msg' {user, face, mine,
+ * text, ts, state, th, replies, repliers, repliedAt, first, why, edited, pinned, reactions: [{emoji,
+ * count, mine, names}], called: it mentions me, references: see markdown/render.js, media: its files,
+ * loading: they are on their way}. `first` starts a run of one person's messages. The key of a message of this device
  * is its number, so that it stays the same element from the moment it is typed. */
 
-import { isBot, isVisible } from '../../js/base/ids.js';
+import { isBot, isChat, isUser, isVisible } from '../../js/base/ids.js';
 import { mentions } from '../../js/base/mentions.js';
 import { foldOf } from '../../js/chats/fold.js';
 import { isLoading } from '../../js/chats/outbox.js';
@@ -22,12 +23,13 @@ import { contained, unshowableText } from './error_boundary.js';
 
 const RUN_MS = 5 * 60000; // Messages further apart are not one run.
 
-const QUOTED_MAX = 60;
+export const REPLIERS_MAX = 3; // The faces in a thread's summary.
+const STRANGERS_MAX = 3;
 const NAMED_MAX = 20; // Of those who reacted, or have read it.
 const byId = (user) => ({ id: user, name: user });
 
 /**
- * @param {{chat: {events: any[], lo: number, ticks: Function}, outbox: any, others: () => string[],
+ * @param {{chat: {events: any[], lo: number, first?: number, ticks: Function}, outbox: any, others: () => string[],
  *     direct: boolean, apart?: boolean}} one - a conversation, or what somebody reads of it (chatd/js/chats/history.js)
  * @param {{me: string, dev: string, unreadFrom?: number, encryptedFrom?: number, calls?: (s: number) => boolean,
  *     faceOf?: (user: string) => import('../../js/users/people.js').Face, th?: number}} options - unreadFrom: the
@@ -36,9 +38,10 @@ const byId = (user) => ({ id: user, name: user });
  */
 export function rowsOf(one, options) {
     const { me, dev, unreadFrom = 0, faceOf = byId, th, calls = () => false } = options;
-    const threads = new Threads(me, faceOf);
+    const threads = new Threads(me, faceOf, one.chat.first);
     const rows = [];
     const others = one.others();
+    const members = new Set([me, ...others]);
     let marked = unreadFrom === 0 || unreadFrom < one.chat.lo; // Not where the window begins.
     const shown = new Set();
     const { sent, items, refused } = one.outbox;
@@ -59,6 +62,8 @@ export function rowsOf(one, options) {
             if (ev.k === 'call') return rowOfCall(ev, ends.get(ev.s), { me, live: calls(ev.s) });
             const built = rowOfEvent(one.chat, ev, { me, dev, others, faceOf });
             if (built?.kind === 'msg' && state) fold(built, state, { me, faceOf });
+            if (built?.kind === 'msg') addReferences(built, ev.ment, { me, members, faceOf });
+            if (built?.replies && ev.t) built.repliedAt = ev.t[1];
             return built;
         };
         const row = contained(build, () => {
@@ -71,17 +76,21 @@ export function rowsOf(one, options) {
             rows.push({ key: 'unread', kind: 'unread' });
             marked = true;
         }
-        if (th !== undefined) delete row.replies; // They stand below it.
         rows.push(row);
+        if (th !== undefined && row.replies > 0) {
+            rows.push({ key: 'replies', kind: 'replies', n: row.replies });
+            delete row.replies; // They stand below it.
+        }
         shown.add(row.key);
     }
     encrypted.end();
     threads.end(rows);
     if (one.apart) return withRuns(withDays(rows)); // The latest stands elsewhere.
-    for (const item of sent) pend(rows, shown, item, { me, dev, state: 'sent', faceOf, th });
-    for (const item of refused) pend(rows, shown, item, { me, dev, state: 'failed', faceOf, th });
-    for (const item of items) pend(rows, shown, item, { me, dev, state: 'sending', faceOf, th });
-    return withRuns(withDays(rows));
+    const context = { me, dev, members, faceOf, th };
+    for (const item of sent) pend(rows, shown, item, 'sent', context);
+    for (const item of refused) pend(rows, shown, item, 'failed', context);
+    for (const item of items) pend(rows, shown, item, 'sending', context);
+    return withRuns(withDays(rows), th === undefined);
 }
 
 /**
@@ -91,7 +100,7 @@ export function rowsOf(one, options) {
  */
 export function unshowable({ key, s, ts, user = '', face = byId(user), mine, th, replies }) {
     const state = mine ? 'sent' : '';
-    const known = { key, s, ts, user, face, mine, th, replies, state, first: true, last: true };
+    const known = { key, s, ts, user, face, mine, th, replies, state, first: true };
     return { ...known, kind: 'msg', text: unshowableText() };
 }
 
@@ -104,38 +113,55 @@ export function excerptOf(text, most) {
     return contained(() => unmarked(text, most), unshowableText);
 }
 
-/* What was said in threads: told where it was said, unless the message stands right above. */
+/* Adds the latest repliers to the first message of each thread. Replies get no rows of their own,
+ * but a thread whose first message the user cannot read gets one, because nothing else leads to it. */
 class Threads {
-    constructor(me, faceOf) {
+    constructor(me, faceOf, firstReadable) {
         this.me = me;
         this.faceOf = faceOf;
+        this.firstReadable = firstReadable;
+        this.byRoot = new Map(); // root -> {users: the latest last, ts}
     }
 
     reply(rows, { s, ts: stored, at: ts = stored, u, th }, deleted = false) {
         if (deleted) return;
-        const before = rows.at(-1);
-        if (before?.s === th) return;
-        if (before?.root === th) before.users.add(u);
-        else rows.push({ key: `t:${s}`, kind: 'thread', root: th, users: new Set([u]), ts, s });
+        if (!this.byRoot.has(th) && th < this.firstReadable)
+            rows.push({ key: `t:${s}`, kind: 'thread', root: th, ts, s });
+        const users = this.byRoot.get(th)?.users ?? new Set();
+        users.delete(u);
+        this.byRoot.set(th, { users: users.add(u), ts });
     }
 
     end(rows) {
-        const roots = new Map();
         for (const row of rows) {
-            if (row.kind === 'msg' && row.replies > 0 && !row.erased) {
-                roots.set(row.s, row.text);
-            } else if (row.kind === 'thread') {
-                const others = [...row.users].filter((user) => user !== this.me);
-                const names = others.map((user) => this.faceOf(user).name);
-                if (row.users.has(this.me)) names.unshift(t('You'));
-                const text = excerptOf(roots.get(row.root) ?? '', QUOTED_MAX);
-                const said = { names: listNames(names), text };
-                row.text = roots.has(row.root)
-                    ? t('{names} replied to \u201c{text}\u201d', said)
-                    : t('{names} replied to an earlier message', said);
+            const thread = this.byRoot.get(row.kind === 'thread' ? row.root : row.replies && row.s);
+            if (!thread) continue;
+            const users = [...thread.users];
+            if (row.kind === 'msg') {
+                row.repliers = users.slice(-REPLIERS_MAX).map(this.faceOf);
+                row.repliedAt = thread.ts;
+                continue;
             }
+            const names = users.map((u) => (u === this.me ? t('You') : this.faceOf(u).name));
+            row.text = t('{names} replied to an earlier message', { names: listNames(names) });
         }
     }
+}
+
+/* Notes the people and channels that a message refers to. A sender can list any ids, and each name
+ * costs a request, so only a few of those who are not known to be members are looked up. */
+function addReferences(row, ment = [], { me, members, faceOf }) {
+    const { mentions: listed = [], channels = [] } = row.b ?? {};
+    if (row.erased || listed.length + channels.length + ment.length === 0) return;
+    const users = [...new Set([...listed, ...ment])].filter(
+        (user, at) => members.has(user) || (at < STRANGERS_MAX && isUser(user)),
+    );
+    row.references = {
+        me,
+        people: Object.fromEntries(users.map((user) => [user, faceOf(user).name])),
+        everyone: mentions({ b: row.b, ment }, '@all'),
+        channels: channels.filter(({ c = '', name }) => name && isChat(c)),
+    };
 }
 
 /**
@@ -163,7 +189,7 @@ function fold(row, { b, warning, deleted, pinned, replies, reactions }, { me, fa
     });
 }
 
-function pend(rows, shown, item, { me, dev, state, faceOf, th }) {
+function pend(rows, shown, item, state, { me, dev, members, faceOf, th }) {
     const loading = state === 'sending' && isLoading(item); // Its number may change.
     const key = state === 'failed' || loading ? `f:${item.key}` : `m:${dev}:${item.n}`;
     if (item.k !== 'msg' || item.th !== th || shown.has(key)) return;
@@ -171,9 +197,10 @@ function pend(rows, shown, item, { me, dev, state, faceOf, th }) {
     const { b, n, at } = item;
     const ts = item.ts ?? at;
     const media = mediaOf(item.media);
-    rows.push({
+    const row = {
         key,
         kind: 'msg',
+        b,
         mine: true,
         user: me,
         face: faceOf(me),
@@ -188,7 +215,9 @@ function pend(rows, shown, item, { me, dev, state, faceOf, th }) {
         id: item.key,
         why: item.why,
         whom: item.why?.users?.map((user) => faceOf(user).name),
-    });
+    };
+    addReferences(row, item.ment, { me, members, faceOf });
+    rows.push(row);
 }
 
 function rowOfCall(ev, end, { me, live }) {
@@ -223,7 +252,7 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
         };
         if (ev.th !== undefined) row.th = ev.th;
         if (ev.fwd?.u) row.from = faceOf(ev.fwd.u).name;
-        if (!mine && mentions(ev, me)) row.called = [me, faceOf(me).name, 'all', 'here'];
+        if (!mine && mentions(ev, me)) row.called = true;
         if (b === undefined) row.erased = true;
         row.written = isWritten(b);
         if (b?.forwarded && ev.encryption) row.forwarded = true;
@@ -328,6 +357,15 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
                 ? t('You named the group \u201c{title}\u201d', { title })
                 : t('{who} named the group \u201c{title}\u201d', { who, title });
         }
+        case 'topic':
+            if (!b?.topic) return t('{who} removed the topic', { who });
+            return t('{who} set the topic: {topic}', { who, topic: b.topic });
+        case 'archive':
+            return t('{who} archived the channel', { who });
+        case 'unarchive':
+            return t('{who} unarchived the channel', { who });
+        case 'delete':
+            return t('{who} deleted the channel', { who });
         case 'role':
             return did(['admin', 'reader'].includes(b?.role) ? b.role : 'role', users);
         case 'owner':
@@ -390,17 +428,18 @@ function withDays(rows) {
     return out;
 }
 
-function withRuns(rows) {
+/* A thread's panel is narrow, so each of its messages needs a header line to hold the toolbar. */
+function withRuns(rows, grouped = true) {
     const joined = (a, b) =>
+        grouped &&
         a?.kind === 'msg' &&
         b?.kind === 'msg' &&
         a.user === b.user &&
         a.face.name === b.face.name && // A webhook can post under several names.
         a.mine === b.mine &&
+        !a.replies &&
+        !b.pinned &&
         b.ts - a.ts < RUN_MS;
-    rows.forEach((row, at) => {
-        row.first = !joined(rows[at - 1], row);
-        row.last = !joined(row, rows[at + 1]);
-    });
+    rows.forEach((row, at) => (row.first = !joined(rows[at - 1], row)));
     return rows;
 }

@@ -24,6 +24,17 @@ export function nameAndId(client, user) {
 }
 
 /**
+ * Returns the user's name, with the id only if this page knows of another user with that name.
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} user
+ */
+export function distinctName(client, user) {
+    const name = client.people.name(user);
+    const twin = [...client.people.known].some(([u, other]) => u !== user && other.name === name);
+    return twin ? nameAndId(client, user) : name;
+}
+
+/**
  * Returns the user's name, with the id only if one of `others` has the same name.
  * @param {import('../../js/client.js').Client} client
  * @param {string} user

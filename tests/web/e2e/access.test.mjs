@@ -77,7 +77,7 @@ test('on a phone the chosen message stands above its tools, and its text can be 
     await last.locator('.text').tap();
     await tools.getByText('Copy', { exact: true }).waitFor();
     const edges = await last.evaluate((message) => [
-        message.querySelector('.bubble').getBoundingClientRect().bottom,
+        message.querySelector('.msg-body').getBoundingClientRect().bottom,
         message.querySelector('.tools').getBoundingClientRect().top,
     ]);
     assert.ok(

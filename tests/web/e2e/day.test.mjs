@@ -188,7 +188,7 @@ test('in the evening hundreds of messages are new; a link leads to one of them',
     await emeka.locator('.thread .unread-line').waitFor();
     const text = emeka.locator('.text', { hasText: lines[0] });
     const first = emeka.locator('.thread .msg', { has: text });
-    await first.locator('.bubble').click();
+    await first.locator('.text').click();
     await picture('tools', ['emeka']);
     await first.getByRole('button', { name: 'More' }).click();
     await emeka.getByRole('menuitem', { name: 'Copy link' }).click();

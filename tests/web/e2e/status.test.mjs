@@ -191,7 +191,7 @@ test('members are proposed behind an @, and who is chosen is told that they are 
     const area = alice.locator('.thread .composer textarea');
     const proposed = alice.getByRole('listbox', { name: 'Suggestions' });
     await area.pressSequentially('for @');
-    await proposed.getByRole('option', { name: '@all' }).waitFor();
+    await proposed.getByRole('option', { name: '@channel' }).waitFor();
     await proposed.getByRole('option', { name: 'carol' }).waitFor();
     await area.pressSequentially('bro');
     await proposed.getByRole('option', { name: 'Bob Brown', selected: true }).waitFor();

@@ -230,7 +230,7 @@ test('a tool writes into a group by a link; a command that is not there is no me
     await zoe.context().close();
 });
 
-test('a reply goes into a thread, which is counted, told of, and read beside the chat', async () => {
+test('a reply goes into a thread, which is summarized at its first message, and read beside the chat', async () => {
     await alice.locator('.chat', { hasText: 'Tea' }).click();
     await bob.locator('.chat', { hasText: 'Tea' }).click();
     await say(alice, 'who has the board?');
@@ -250,7 +250,9 @@ test('a reply goes into a thread, which is counted, told of, and read beside the
     await alice.getByLabel('Reply', { exact: true }).fill('then I bring one');
     await alice.keyboard.press('Enter');
     await bob.getByRole('button', { name: '2 replies' }).waitFor();
-    await bob.getByText('replied to \u201cwho has the board?').click();
+    assert.equal(await bob.getByText('replied to').count(), 0);
+    assert.equal(await root.locator('.thread-summary .avatar').count(), 2);
+    await bob.getByRole('button', { name: '2 replies' }).click();
     await bob.locator('.replies .text', { hasText: 'then I bring one' }).waitFor();
     await bob.keyboard.press('Escape');
     await bob.locator('.replies').waitFor({ state: 'hidden' });
@@ -272,7 +274,14 @@ test('a thread is whole, though its message is further up than what is loaded', 
     await has(bob, 'move 50');
     await bob.reload();
     await has(bob, 'move 50');
-    await bob.getByText('replied to').last().click(); // An earlier message, or one that came since.
+    const summary = bob.locator('.thread-summary', { hasText: '3 replies' });
+    await until('the older page has loaded', async () => {
+        await bob.locator('.thread .messages').evaluate((list) => list.scrollTo(0, 0));
+        return summary.isVisible();
+    });
+    await summary.scrollIntoViewIfNeeded();
+    await summary.locator('.avatar').nth(1).waitFor(); // That page does not name the repliers.
+    await summary.getByRole('button').click();
     const said = bob.locator('.replies .msg .text');
     await said.filter({ hasText: 'found it' }).waitFor();
     const whole = ['who has the board?', 'not me', 'then I bring one', 'found it'];
@@ -300,7 +309,8 @@ test('what is pinned is found in the menu of the chat', async () => {
     const first = { hasText: /^move 1$/ };
     const message = alice.locator('.thread .msg', { has: alice.locator('.text', first) });
     await message.hover();
-    await message.getByRole('button', { name: 'Pin', exact: true }).click();
+    await message.getByRole('button', { name: 'More' }).click();
+    await alice.getByRole('menuitem', { name: 'Pin', exact: true }).click();
     await alice.locator('.thread .msg', { hasText: 'pinned' }).waitFor();
     await choose(bob, 'Tea', 'Pinned messages');
     const panel = bob.getByRole('complementary', { name: 'Pinned messages' });
@@ -339,7 +349,8 @@ test('a deleted reply no longer counts, and the thread outlives its first messag
     const remove = async (page, pane, text) => {
         const message = page.locator(`${pane} .msg`, { hasText: text });
         await message.hover();
-        await message.getByRole('button', { name: 'Delete' }).click();
+        await message.getByRole('button', { name: 'More' }).click();
+        await page.getByRole('menuitem', { name: 'Delete' }).click();
         await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
     };
     // Bob loaded the first message with its count, and without its replies.

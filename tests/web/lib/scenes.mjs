@@ -105,7 +105,7 @@ const ofMessage =
     (text, ...labels) =>
     async (page) => {
         const message = page.locator('.thread .msg', { hasText: text }).last();
-        await message.locator('.bubble').click({ position: { x: 8, y: 8 } });
+        await message.locator('.text').click({ position: { x: 8, y: 8 } });
         if (labels.length === 0) return;
         await message.getByRole('button', { name: 'More' }).click();
         for (const label of labels.filter(Boolean))
@@ -238,6 +238,22 @@ export const SCENES = [
     { name: 'chat-right-to-left', alike: true, go: inChat('fatima') },
     { name: 'chat-empty', alike: true, go: inChat('quiet') },
     { name: 'chat-unread', alike: true, go: inChat('alarms') },
+    {
+        name: 'message-formatting',
+        go: inChat('lunch', async (page) => {
+            await page.locator('.hljs-keyword').first().waitFor();
+            await page.getByRole('textbox', { name: 'Message' }).fill('@nobody');
+            await press(page.locator('.thread .composer'), 'Send');
+            await page.locator('.mention-hint').waitFor();
+        }),
+    },
+    {
+        name: 'profile-card',
+        go: inChat('harbour', async (page) => {
+            await page.locator('.author', { hasText: 'Ben Okafor' }).last().click();
+            await page.getByRole('dialog').getByText('Heads down until 3').waitFor();
+        }),
+    },
     { name: 'message-tools', alike: true, go: inChat('harbour', ofMessage('Shall we ship')) },
     { name: 'message-menu', go: inChat('harbour', ofMessage('Nice catch', '')) },
     { name: 'message-seen', go: inChat('harbour', ofMessage('Nice catch', 'Read receipts')) },

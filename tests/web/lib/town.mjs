@@ -56,6 +56,16 @@ const HARBOUR = [
     ['chiara', 'I can test at noon, on the old phone as well.'],
 ];
 
+const FORMATTED = `# Friday :tada:
+- [x] Book a table
+- [ ] Split the bill
+| Dish | Price |
+|---|--:|
+| Noodles | 9.50 |
+\`\`\`js
+const each = total(bill, 'EUR') / 4; // With the tip.
+\`\`\``;
+
 /* Groups: key, title, members, what was said. A plain text is of the one before. */
 const GROUPS = [
     ['harbour', 'Harbour timetable', Object.keys(PEOPLE), HARBOUR],
@@ -65,6 +75,7 @@ const GROUPS = [
         ['ben', 'ines', 'emeka'],
         [
             ['emeka', 'Noodles or the place with the dogs?'],
+            ['ben', FORMATTED],
             ['ben', 'Dogs. Always dogs.'],
         ],
     ],

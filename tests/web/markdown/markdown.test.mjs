@@ -2,15 +2,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { read, unescaped, unmarked, unmarkedPieces } from '../../../chatd/web/markdown/markdown.js';
+import {
+    proseOf,
+    read,
+    unescaped,
+    unmarked,
+    unmarkedPieces,
+} from '../../../chatd/web/markdown/markdown.js';
 
 /* Pieces as text: <b>bold</b>. */
 const show = (pieces) =>
     pieces
         .map((piece) => {
             if (typeof piece === 'string') return piece;
-            const { tag, href, value, pieces: inner } = piece;
-            return `<${[tag, href, value].filter(Boolean).join(' ')}>${show(inner)}</${tag}>`;
+            const { tag, href, value, done, language, align, pieces: inner } = piece;
+            const details = [href, value, done, language || undefined, align];
+            return `<${[tag, ...details].filter((one) => one !== undefined).join(' ')}>${show(inner)}</${tag}>`;
         })
         .join('');
 
@@ -23,13 +30,32 @@ const MARKED = {
     ],
     'marks in marks': ['**a *b* c**', '<b>a <i>b</i> c</b>'],
     'code, in which nothing is marked': ['`*a* https://b.c`', '<code>*a* https://b.c</code>'],
-    'fenced code keeps its indentation': ['a\n```js\n  b\n\n c\n```\nd', 'a<pre>  b\n\n c</pre>d'],
+    'fenced code keeps its indentation': [
+        'a\n```js\n  b\n\n c\n```\nd',
+        'a<pre js>  b\n\n c</pre>d',
+    ],
     'a quote ends with its lines': ['> a\n> b\nc', '<blockquote>a\nb</blockquote>c'],
     'lists, in lists': [
         '- a\n- b\n  - c\n- d',
         '<ul><li>a</li><li>b<ul><li>c</li></ul></li><li>d</li></ul>',
     ],
     'numbers stay as typed': ['3. a\n7) b', '<ol><li 3>a</li><li 7>b</li></ol>'],
+    'numbers after bullets start a new list': [
+        '- a\n0. b\n1. c',
+        '<ul><li>a</li></ul><ol><li 0>b</li><li 1>c</li></ol>',
+    ],
+    'a task, even alone': [
+        '- [x] a\nb\n- [ ] c',
+        '<ul><li true>a</li></ul>b<ul><li false>c</li></ul>',
+    ],
+    headings: ['# a *b*\n### c\nd', '<heading 1>a <i>b</i></heading><heading 3>c</heading>d'],
+    'a table keeps every cell': [
+        '| a | b |\n|:-:|--:|\n*c* | d \\| e | f\ng',
+        '<table><tr><th center>a</th><th end>b</th></tr>' +
+            '<tr><td center><i>c</i></td><td end>d | e</td><td>f</td></tr></table>g',
+    ],
+    'fences on the lines of the code': ['```a = 1\n  b```\nc', '<pre>a = 1\n  b</pre>c'],
+    'an escaped heading and table': ['\u2060# a\nb|c\n\u2060-|-', '# a\nb|c\n-|-'],
     'a link whose text is an address': [
         '[www.a.b](http://www.a.b)',
         '<a http://www.a.b>www.a.b</a>',
@@ -50,7 +76,7 @@ test('what uses no marks looks as it was typed', () => {
         '  two  blanks \n\n\n  and lines  ',
         '2*3*4 a_b_c __init__ f(*args, **more) * a * ~5 ~6~',
         '\u00af\\_(\u30c4)_/\u00af C:\\_a\\_b',
-        '# a\n---\n===\n| a | b |\n    four',
+        '#a\n#\n####### b\n---\n===\n| a | b |\n|---|\n    four',
         '<b>a</b> &amp; &#65; <!-- -->',
         '- alone',
         '>:( no',
@@ -78,8 +104,12 @@ test('links end where people mean them to', () => {
 test('a message is named by its words alone', () => {
     const text = '**Ferry** at ~~six~~ [seven](https://a.b)\n- coat\n- `2*3*4`\nbye';
     assert.equal(unmarked(text, 100), 'Ferry at six seven coat 2*3*4 bye');
-    assert.equal(unmarked(text, 7), 'Ferry a');
+    assert.equal(unmarked(text, 7), 'Ferry\u2026');
+    assert.equal(unmarked('\u{1f389}\u{1f389}', 3), '\u{1f389}\u2026');
 });
+
+test('code and links cannot contain mentions', () =>
+    assert.deepEqual(proseOf(read('**@a**`@b`https://c.d/@e\n```\n@f\n```')), ['@a']));
 
 test('a search hit loses its Markdown, but none of its matches', () => {
     assert.deepEqual(unmarkedPieces(['**', 'Ferry', '** at `six`']), ['', 'Ferry', ' at six']);
@@ -101,6 +131,17 @@ test('no text takes long to read', () => {
         '> > >\n',
         '- a\n',
     ];
-    for (const part of [...parts, '```a\n', 'https://a.b/)))', '\n', '(*', '*_'])
+    for (const part of [
+        ...parts,
+        '```a\n',
+        '```a b\n',
+        '|',
+        '-|-\n',
+        '# a\n',
+        'https://a.b/)))',
+        '\n',
+        '(*',
+        '*_',
+    ])
         assert.ok(read(part.repeat(32768 / part.length)).length > 0);
 });

@@ -1,11 +1,11 @@
-/* tests/web/messages/messages.test.mjs -- read positions of threads, edited forwards and moderation of
- * calls and reactions, in the web client. */
+/* tests/web/messages/messages.test.mjs -- messages in the web client: their layout, mentions,
+ * the composer, read positions of threads, edited forwards, and moderation of calls and reactions. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 
 import { Reader } from '../../robustness/reader.mjs';
-import { has, startBrowser, until } from '../lib/pages.mjs';
+import { has, onScreen, say, startBrowser, until } from '../lib/pages.mjs';
 import { program, Site } from '../lib/push_site.mjs';
 
 let site, browser, page, ann, ben;
@@ -23,8 +23,8 @@ after(async () => {
 });
 
 /* Ann makes a group with Ben, and opens it. */
-async function openGroup() {
-    const { c } = await ann.ask('chat.new', { key: randomUUID(), title: 'G', users: ['ben'] });
+async function openGroup(title = 'G', users = ['ben']) {
+    const { c } = await ann.ask('chat.new', { key: randomUUID(), title, users });
     await page.locator(`[data-chat="${c}"]`).click();
     return c;
 }
@@ -94,4 +94,135 @@ test("a moderator deletes a member's call and reaction", async () => {
         const { ev } = await ben.ask('hist', { c, from: reaction.s, to: call.s });
         return ev.every(({ b }) => b === undefined) || ev;
     });
+    await page.keyboard.press('Escape');
+});
+
+const area = () => page.locator('.thread .composer textarea');
+
+/* Sends a text through the composer, and returns the event that the server stored. */
+async function post(c, text) {
+    const { head } = await ann.ask('chat.get', { c });
+    await (text ? say(page, text) : area().press('Control+Enter'));
+    let events;
+    await until('it is stored', async () => {
+        events = (await ann.ask('hist', { c, from: head + 1 })).ev;
+        return events.length > 0;
+    });
+    return events[0];
+}
+
+test('typed names mention people and link channels, and the sender learns who was missed', async () => {
+    const priya = site.person('ps');
+    await priya.ask('me.set', { name: 'Priya Shah' });
+    await site.person('zed').ask('me.set', { name: 'Zoe Martin' });
+    const other = await openGroup('launch plan');
+    const c = await openGroup('tea', ['ps']);
+    await priya.say(c, 'hello');
+    await page.locator('.author', { hasText: 'Priya Shah' }).waitFor();
+    assert.match(await area().getAttribute('placeholder'), /^Message #tea$/);
+
+    assert.deepEqual((await post(c, '@channel tea is ready')).ment, ['@all']);
+    const { b, ment } = await post(c, '`@channel` @priya, @Zoe: see #Launch Plan :tada:');
+    assert.deepEqual(
+        [ment, b.mentions, b.channels],
+        [undefined, ['ps'], [{ c: other, name: 'launch plan' }]],
+    );
+    await has(page, 'Plan \u{1f389}');
+    const references = page.locator('.thread .reference');
+    assert.deepEqual(await references.allTextContents(), ['@channel', '@priya', '#Launch Plan']);
+
+    await page.getByText('Zoe Martin is not in this channel').waitFor();
+    await page.getByRole('button', { name: 'Add to channel' }).click();
+    await page.locator('.system', { hasText: 'You added Zoe Martin' }).waitFor();
+
+    await references.nth(1).press('Enter');
+    await page.getByRole('dialog', { name: 'Priya Shah' }).waitFor();
+    await page.keyboard.press('Escape');
+    await references.nth(2).click();
+    await page.locator('.thread .bar-title', { hasText: 'launch plan' }).waitFor();
+});
+
+test('Enter breaks the line in a code block, whose code is colored but never run', async () => {
+    const c = await openGroup();
+    await area().fill('```html');
+    await area().press('Enter');
+    await page.keyboard.insertText('<img src=x onerror=alert(1)>');
+    assert.equal((await post(c)).b.text, '```html\n<img src=x onerror=alert(1)>\n```');
+    await page.locator('.thread .code .hljs-name', { hasText: 'img' }).waitFor();
+    assert.equal(await page.locator('.thread .code img').count(), 0);
+});
+
+test('the formatting buttons change the selection, and a list continues on the next line', async () => {
+    await area().fill('a\nb');
+    await area().selectText();
+    for (const [name, text] of [
+        ['Bulleted list', '- a\n- b'],
+        ['Numbered list', '1. a\n2. b'],
+    ]) {
+        await page.getByRole('button', { name }).click();
+        assert.equal(await area().inputValue(), text);
+    }
+    await area().press('ArrowRight');
+    for (const text of ['1. a\n2. b\n3. ', '1. a\n2. b\n']) {
+        await area().press('Shift+Enter');
+        assert.equal(await area().inputValue(), text);
+    }
+    await area().fill('');
+});
+
+test('a message is saved and marked unread, and its thread shows unread replies', async () => {
+    const c = await openGroup();
+    const { s: th } = await ann.say(c, 'a question');
+    const { s } = await ben.say(c, 'remember this');
+    const row = page.locator('.thread .msg', { hasText: 'remember this' });
+    for (const name of ['Save for later', 'Mark unread']) {
+        await row.hover();
+        await row.getByRole('button', { name: 'More' }).click();
+        await page.getByRole('menuitem', { name }).click();
+    }
+    await page.locator('.unread-line + .msg', { hasText: 'remember this' }).waitFor();
+    await until('it is saved', async () =>
+        JSON.stringify(await ann.ask('saved')).includes(`"s":${s}`),
+    );
+
+    await ben.say(c, 'an answer', { th });
+    await page.locator('.thread-unread').waitFor();
+    await page.getByRole('button', { name: '1 reply' }).click();
+    await gone(page.locator('.thread-unread'));
+    await page.locator('.replies').getByRole('button', { name: 'Close' }).click();
+});
+
+/* In the page: the texts in the list that a message's toolbar lies on. */
+function coveredBy(tools) {
+    const box = tools.getBoundingClientRect();
+    const range = new Range();
+    const overlaps = ({ left, right, top, bottom }) =>
+        left < box.right && right > box.left && top + 2 < box.bottom && bottom - 2 > box.top;
+    const covered = (element) => {
+        range.selectNodeContents(element);
+        return [...range.getClientRects()].some(overlaps); // Less the blank edge of each line.
+    };
+    const parts = tools.closest('.rows').querySelectorAll('.text, .author, .reaction');
+    return [...parts].filter(covered).map(({ textContent }) => textContent.slice(0, 20));
+}
+
+test('20 messages by alternating authors fit at 1440 by 900, and toolbars cover no text', async () => {
+    await page.setViewportSize({ width: 1440, height: 900 });
+    const c = await openGroup();
+    for (let n = 1; n <= 22; n++) await (n % 2 ? ben : ann).say(c, `line ${n}`);
+    await has(page, 'line 22');
+    await until('20 fit', async () => (await onScreen(page)).length >= 20 || onScreen(page));
+
+    for (const [n, user] of [ben, ann, ann].entries())
+        await user.say(c, `${'i '.repeat(300)}${n}.`);
+    await has(page, 'i 2.');
+    for (const width of [1440, 900]) {
+        await page.setViewportSize({ width, height: 900 });
+        for (const n of [-1, -2]) {
+            const row = page.locator('.thread .msg').nth(n);
+            await row.hover();
+            await row.locator('.offered').first().waitFor();
+            assert.deepEqual(await row.locator('.tools').evaluate(coveredBy), [], `${width} px`);
+        }
+    }
 });

@@ -81,14 +81,15 @@ test('a list of chats says in a line what happened last', () => {
     assert.equal(previewOf(about('pin', 'ann', off), 'ann', true), 'You unpinned a message');
 });
 
-test('a thread is counted at its message, and told of where it was said', () => {
+test('a thread is counted at its message, and has a row only if that message cannot be read', () => {
     const message = (s, u, th) => ({ s, u, k: 'msg', ts: s, th, b: { text: `${s}` } });
     const events = [message(2, 'ann'), message(3, 'bob', 2), message(4, 'ann', 2)];
     events.push(message(5, 'ann'), message(6, 'bob', 2), message(7, 'cy', 2), message(8, 'bob', 1));
     events.push({ s: 9, u: 'bob', k: 'del', re: 6, ts: 9 });
     const chat = new Chat('c/1');
     chat.begin({ head: 1 });
-    for (const ev of events) chat.push(ev);
+    chat.first = 2;
+    for (const ev of [...events, message(10, 'cy', 1)]) chat.push(ev);
     const outbox = new Outbox();
     outbox.add({ key: 'a', k: 'msg', th: 2, b: { text: 'soon' }, at: 10 });
     const one = { c: 'c/1', chat, outbox, others: () => ['bob', 'cy'], direct: false };
@@ -98,10 +99,14 @@ test('a thread is counted at its message, and told of where it was said', () => 
         [
             ['2', 3],
             ['5', undefined],
-            ['cy replied to \u201c2\u201d', undefined],
-            ['bob replied to an earlier message', undefined],
+            ['bob and cy replied to an earlier message', undefined],
         ],
     );
+    assert.deepEqual(
+        rows[0].repliers.map(({ id }) => id),
+        ['bob', 'ann', 'cy'],
+    );
+    assert.equal(rows[0].repliedAt, 7);
     const { view } = new Replies(one, 2);
     const thread = rowsOf(view, { me: 'ann', dev: '1', th: 2 }).filter(
         ({ kind }) => kind === 'msg',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
 import { idBefore, isUser } from '../../../chatd/js/base/ids.js';
-import { mentionsAll, mentionsIn, namedLike } from '../../../chatd/js/base/mentions.js';
+import { namedLike, referencesIn, usersByName } from '../../../chatd/js/base/mentions.js';
 import { Store } from '../../../chatd/js/storage/store.js';
 import { oneLine, People } from '../../../chatd/js/users/people.js';
 import { previewOf, systemText } from '../../../chatd/web/messages/rows.js';
@@ -105,6 +105,11 @@ test('a name is one line that turns nothing around it; without anything to see i
     for (const none of [undefined, null, {}, 7, '', ' \u200b']) assert.equal(oneLine(none), '');
 });
 
+function mentionsIn(text, users, nameOf, chosen) {
+    const references = referencesIn(text, '@', usersByName(users, nameOf, chosen));
+    return references.flatMap(({ target = [] }) => target);
+}
+
 test('an @ with an id or a name mentions a member, but not one whose name goes on', () => {
     const nameOf = (user) => ({ bob: 'Bob Brown', ann: 'Zoë' })[user] ?? user;
     const said = (text) => mentionsIn(text, ['bob', 'bo', 'ann'], nameOf);
@@ -112,7 +117,7 @@ test('an @ with an id or a name mentions a member, but not one whose name goes o
     assert.deepEqual(said('bo@x.org: @BO!'), ['bo']);
     assert.deepEqual(said('for @bob brown and @ann'), ['bob', 'ann']);
     assert.deepEqual(said('@bobby @anna bob'), []);
-    assert.deepEqual(said('@zoe and @Zoe\u0308'), ['ann']);
+    assert.deepEqual(said('@zoe and @Zoe\u0308'), ['ann', 'ann']);
 });
 
 test('of people with one name the one who was chosen is mentioned', () => {
@@ -123,8 +128,16 @@ test('of people with one name the one who was chosen is mentioned', () => {
     assert.deepEqual(said('@anna, @bob', [['ann2', 'Anna']]), ['ann2', 'bob']);
     assert.deepEqual(said('@ann1 and @anna', [['ann2', 'Anna']]), ['ann1', 'ann2']);
     assert.deepEqual(said('@bob', [['ann2', 'Anna']]), ['bob']); // It was deleted again.
-    for (const text of ['@all: tea', 'tea, @here!']) assert.ok(mentionsAll(text), text);
-    for (const text of ['@allan', 'me@all.org', 'all']) assert.ok(!mentionsAll(text), text);
+});
+
+test('a first name mentions the only member who has it, and the longest name wins', () => {
+    const names = { p: 'Priya Shah', a1: 'Ana Silva', a2: 'Ana Silva Costa' };
+    const said = (text) => mentionsIn(text, Object.keys(names), (user) => names[user]);
+    assert.deepEqual(said("@priya's turn, (@Priya) x@priya.org"), ['p', 'p']);
+    assert.deepEqual(said('@Ana, @Ana Silva Costa, @Ana Silva.'), ['a2', 'a1']);
+    assert.deepEqual(referencesIn('hi @Ana. @ @!', '@', new Map()), [
+        { from: 3, to: 7, target: undefined },
+    ]);
 });
 
 test('a name is proposed by the beginning of any of its words, or by the id', () => {

@@ -1,0 +1,68 @@
+/* profile_card.js -- the card that opens when a user's name or photo is clicked. */
+
+import { html, nothing, render } from 'lit-html';
+
+import { isBot } from '../../js/base/ids.js';
+import { t } from '../i18n/i18n.js';
+import { glyph, portrait } from '../ui/kit.js';
+import { openAt } from '../ui/menu.js';
+import { timeThere } from '../ui/time.js';
+import { distinctName } from './names.js';
+import { presenceOf } from './presence.js';
+
+/**
+ * @param {import('../app/app.js').App} app
+ * @param {string} user
+ * @param {{currentTarget: EventTarget | null}} event - the card opens below its element
+ */
+export function showProfile(app, user, { currentTarget }) {
+    const { client } = app;
+    const dialog = document.createElement('dialog');
+    dialog.className = 'menu profile-card';
+    const write = () => {
+        dialog.close();
+        app.go(client.direct(user));
+    };
+    const draw = () => {
+        dialog.setAttribute('aria-label', client.people.name(user));
+        render(card(client, user, write), dialog);
+    };
+    client.people.look(user);
+    draw();
+    dialog.addEventListener('close', client.subscribe(draw));
+    const under = /** @type {Element} */ (currentTarget).getBoundingClientRect();
+    openAt(dialog, /** @type {any} */ ({ under }));
+}
+
+/** @param {import('../../js/client.js').Client} client @param {string} user @param {() => void} write */
+function card(client, user, write) {
+    const { title, status, zone, deactivated } = client.people.of(user);
+    const presence = presenceOf(client, user);
+    const time = zone && timeThere(client.now(), zone);
+    const tag = deactivated ? t('Deactivated') : isBot(user) && t('bot');
+    const canWrite = !deactivated && !isBot(user);
+    /** @param {unknown} icon @param {string} text */
+    const fact = (icon, text) => (text ? html`<li>${icon}<bdi>${text}</bdi></li>` : nothing);
+    const dot = html`<span class="profile-dot ${presence.state}"></span>`;
+    return html`<div class="profile-body">
+        <div class="profile-head">
+            ${portrait(client.people.face(user))}
+            <div>
+                <h2><bdi>${distinctName(client, user)}</bdi></h2>
+                ${title ? html`<p class="quiet-text"><bdi>${title}</bdi></p>` : nothing}
+                ${tag ? html`<span class="tag">${tag}</span>` : nothing}
+            </div>
+        </div>
+        <ul>
+            ${canWrite ? fact(dot, presence.text) : nothing}${fact(glyph('smile'), status)}
+            ${fact(glyph('clock'), time && t('{time} local time', { time }))}
+        </ul>
+        ${
+            canWrite
+                ? html`<button type="button" class="secondary" @click=${write}>
+                      ${glyph('bubble')}${user === client.me ? t('Notes to self') : t('Send a message')}
+                  </button>`
+                : nothing
+        }
+    </div>`;
+}
