@@ -221,6 +221,7 @@ static void push_mark(struct seat *seat, const struct room_member *member, struc
 /* Even a push without news would show others when the member has read. */
 void follow_mark(struct seat *seat, const struct room_member *member, struct message **message)
 {
+    if (!seat->following.on) return;
     if (!member->reads_privately || member->marked_visibly || member == seat_member(seat))
         push_mark(seat, member, message);
 }

@@ -320,6 +320,8 @@ export const SCENES = [
     { name: 'chat-mute', alike: true, go: inChat('harbour', ofChat('Mute')) },
     { name: 'chat-pins', alike: true, go: inChat('harbour', ofChat('Pinned messages')) },
     { name: 'threads', alike: true, go: onPage('Threads', '.message-entry') },
+    { name: 'activity', go: onPage('Activity', '.message-entry') },
+    { name: 'saved', alike: true, go: onPage('Saved', '.message-entry') },
     { name: 'new-chat', alike: true, go: (page) => press(page, 'New chat') },
     {
         name: 'new-group',

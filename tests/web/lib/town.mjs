@@ -203,7 +203,9 @@ export async function fill(cluster, me, token, name) {
         const text = `Buoy ${i % 17} answers ${i % 3 === 0 ? 'again' : 'late'}: ${i * 37} ms`;
         await send('status_page', chats.alarms, { k: 'msg', b: { text } });
     }
-    await send('ben', chats.alarms, { k: 'msg', b: { text: 'Is buoy 4 yours?', mentions: [me] } });
+    const question = { text: 'Is buoy 4 yours?', mentions: [me] };
+    const { s } = await send('ben', chats.alarms, { k: 'msg', b: question });
+    await ask('me', 'saved.set', { c: chats.alarms, s, saved: true });
     await ask('me', 'chat.mine', { c: chats.lunch, mute: true });
     await ask('me', 'chat.mine', { c: chats.harbour, pin: true });
     await ask('me', 'mark', { c: chats.ben, read: 5 });

@@ -1,0 +1,80 @@
+/* tests/web/activity/activity.test.mjs -- the Activity and Saved pages, and the settings for keywords
+ * and read receipts, in a browser. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { has, Pages, until } from '../lib/pages.mjs';
+
+let pages;
+let page; // Bob's.
+let c;
+const tokens = {};
+
+async function ask(user, op, fields = {}) {
+    tokens[user] ??= (await pages.cluster.parley('token', user)).trim();
+    const headers = { Authorization: `Bearer ${tokens[user]}` };
+    const request = { method: 'POST', headers, body: JSON.stringify(fields) };
+    const reply = await fetch(`${pages.cluster.url(1)}v1/${op}`, request);
+    assert.ok(reply.ok, op);
+    return reply.json();
+}
+
+const say = (user, text, more) =>
+    ask(user, 'send', { c, key: text, k: 'msg', b: { text }, ...more });
+const openPage = (name) => page.getByRole('link', { name }).press('Enter');
+const entry = (text) => page.locator('.page .message-entry', { hasText: text });
+
+before(async () => {
+    pages = await Pages.open();
+    ({ c } = await ask('alice', 'chat.new', { key: 'k', title: 'launch', users: ['bob'] }));
+    page = await pages.visit(2, 'bob');
+});
+
+after(() => pages?.close());
+
+test('Activity shows new mentions and replies, and each leads to its message', async () => {
+    await openPage('Activity');
+    await page.getByText('No activity yet').waitFor();
+    const { s: th } = await say('bob', 'Ready?');
+    await say('alice', 'Not before noon', { th });
+    await say('alice', 'Bob has the keys', { ment: ['bob'] });
+    await entry('Bob has the keys').getByRole('img', { name: 'Unread' }).waitFor();
+    await page.getByRole('button', { name: 'Replies' }).press('Enter');
+    await entry('Bob has the keys').waitFor({ state: 'detached' });
+    await entry('Not before noon').getByRole('button').press('Enter');
+    await page.getByRole('complementary').getByText('Not before noon').waitFor();
+    await has(page, 'Bob has the keys');
+    await until('both are read', async () =>
+        (await ask('bob', 'activity')).items.every(({ unread }) => !unread),
+    );
+});
+
+test('Saved follows other devices, and a deleted message can be removed from it', async () => {
+    await openPage('Saved');
+    await page.getByText('No saved messages').waitFor();
+    const [gone, kept] = [await say('alice', 'The old plan'), await say('alice', 'The new plan')];
+    await ask('bob', 'saved.set', { c, s: gone.s, saved: true });
+    await entry('The old plan').waitFor();
+    await ask('alice', 'send', { c, key: 'del', k: 'del', re: gone.s });
+    await ask('bob', 'saved.set', { c, s: kept.s, saved: true });
+    await entry('was deleted').getByRole('button', { name: 'Remove from saved' }).press('Enter');
+    await entry('was deleted').waitFor({ state: 'detached' });
+    await entry('The new plan').waitFor();
+    assert.deepEqual(
+        (await ask('bob', 'saved')).items.map(({ s }) => s),
+        [kept.s],
+    );
+});
+
+test('keywords and read receipts are saved from the settings', async () => {
+    await page.getByRole('button', { name: 'Settings', exact: true }).click();
+    await page
+        .locator('dialog')
+        .getByRole('button', { name: 'Notifications', exact: true })
+        .click();
+    await page.getByLabel('My keywords').fill(' outage,on  call、障害, ,outage');
+    await page.getByLabel('Let others see').uncheck();
+    await until('the settings', async () => !(await ask('bob', 'me.prefs')).receipts);
+    assert.deepEqual((await ask('bob', 'me.prefs')).keywords, ['outage', 'on call', '障害']);
+    assert.deepEqual(pages.complaints, []);
+});
