@@ -55,7 +55,8 @@ export function signInText(link) {
 export function showSignIn(link, ways) {
     const cover = card(t('Welcome to Parley'), signInText(link), ...ways, pasteForm());
     document.body.append(cover);
-    (cover.querySelector('input[name=login]') ?? cover.querySelector('button')).focus();
+    const first = cover.querySelector('input[name=login]') ?? cover.querySelector('button');
+    /** @type {HTMLElement} */ (first).focus();
 }
 
 /* Why a session is over: in short, and what that means. @returns {Record<string, [string, string]>} */

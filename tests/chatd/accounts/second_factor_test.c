@@ -190,7 +190,7 @@ static void expect_shut_out(const char *policy, const char *role)
     }
 }
 
-Test(second_factor, a_code_works_once_and_guesses_are_counted_across_front_ends)
+static void a_code_works_once_and_guesses_are_counted_across_front_ends(void)
 {
     char other[COOKIE_BYTES];
     EXPECT("ok", "", "join", JOIN, invitation);
@@ -218,7 +218,7 @@ Test(second_factor, a_code_works_once_and_guesses_are_counted_across_front_ends)
     EXPECT("ok", "", "login", LOGIN);
 }
 
-Test(second_factor, a_requirement_shuts_out_sessions_until_the_user_has_an_app)
+static void a_requirement_shuts_out_sessions_until_the_user_has_an_app(void)
 {
     struct talker bob;
     connect_as(&bob, &cluster, "bob", "phone", 1);
@@ -251,10 +251,9 @@ Test(second_factor, a_requirement_shuts_out_sessions_until_the_user_has_an_app)
     EXPECT("FACTOR", zoe, "me.get", " ");
 }
 
-Test(second_factor, a_passkey_meets_the_requirement_and_the_password_then_is_not_enough)
+static void a_passkey_meets_the_requirement_and_the_password_then_is_not_enough(void)
 {
     char by_password[COOKIE_BYTES], ann[COOKIE_BYTES], code[COOKIE_BYTES];
-    expect_shut_out(FACTOR_EVERYONE, NULL);
     cr_expect_str_eq(add_passkey(zoe), "ok");
     cr_expect_str_eq(set_up_app("," OLD), "FACTOR");
     snprintf(by_password, sizeof(by_password), "%s", zoe);
@@ -287,4 +286,13 @@ Test(second_factor, a_passkey_meets_the_requirement_and_the_password_then_is_not
     snprintf(code, sizeof(code), "%s", said(&b, "code"));
     EXPECT("ok", "", "reset", "'code':'%s','password':'" PASSWORD "'", code);
     EXPECT("ok", "", "login", LOGIN);
+}
+
+/* Starting a cluster costs as much as a part does, so they share one. Each leaves Zoe without a
+ * second factor, and the second leaves the requirement for everyone. */
+Test(second_factor, no_login_gets_around_it)
+{
+    a_code_works_once_and_guesses_are_counted_across_front_ends();
+    a_requirement_shuts_out_sessions_until_the_user_has_an_app();
+    a_passkey_meets_the_requirement_and_the_password_then_is_not_enough();
 }
