@@ -52,6 +52,8 @@
     X(REPORTS_OPS)       /* moderation/ */ \
     X(SILENCE_OPS)       /* moderation/ */ \
     X(PROFILE_OPS)       /* users/ */      \
+    X(PHOTO_OPS)         /* users/ */      \
+    X(ORG_OPS)           /* users/ */      \
     X(BLOCK_OPS)         /* users/ */      \
     X(DIRECTORY_OPS)     /* search/ */     \
     X(SEARCH_OPS)        /* search/ */     \

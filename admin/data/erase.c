@@ -6,6 +6,7 @@
 #include "admin/data/forget.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/keys.h"
+#include "chatd/db/photo.h"
 #include "chatd/db/roster.h"
 #include "chatd/files/gc.h"
 #include "chatd/proto/scan.h"
@@ -224,6 +225,7 @@ int erase_all(struct erasure *erasure)
     if (err == 0) err = erase_records(erasure, own, NULL); /* They name whom the user blocked. */
     if (err == 0) err = release_logins(task, own, erasure->user);
     if (err == 0) err = drop_attributes(task, own, USER_KEPT);
+    if (err == 0) err = drop_attributes(task, photo_stream(task, own), NONE_KEPT);
     if (err == 0) err = publish_profile(task, own);
     task_free_since(task, mark);
     return err;

@@ -5,6 +5,7 @@
 #include "admin/data/export.h"
 #include "admin/users/people.h"
 #include "chatd/db/message_ref.h"
+#include "chatd/db/photo.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -104,6 +105,20 @@ struct user_export {
     struct person_view person;
 };
 
+static int export_photo(struct export *export, struct slice stream)
+{
+    struct item_view path;
+    struct slice image;
+    int err = db_get(export->task, stream, slice_str(USER_PHOTO), &path);
+    if (err == 0) err = photo_read(export->task, path.value, &image);
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    struct slice name = task_format(export->task, "photo.%s", photo_format(image)->extension);
+    FILE *file = outdir_create(&export->outdir, name.data);
+    outdir_append(&export->outdir, file, image);
+    outdir_close(&export->outdir, file);
+    return 0;
+}
+
 static int export_user(struct export *export)
 {
     const struct person_view *person = &CONTAINER_OF(export, struct user_export, export)->person;
@@ -129,6 +144,8 @@ static int export_user(struct export *export)
     out_object_end(out);
     buf_u8(out, '\n');
     outdir_save_json(&export->outdir, "person.json", out);
+    err = export_photo(export, stream);
+    if (err != 0) return err;
     /* Read all chats: an import can put a user's messages into chats that they never were in. */
     return sync_chats(export->cli->link, export_chat, export);
 }

@@ -33,6 +33,8 @@
 #include "admin/cluster/bootstrap.h"
 #include "admin/cluster/cold_options.h"
 #include "admin/dev/cluster_certs.h"
+#include "admin/dev/demo.h"
+#include "admin/dev/demo_archive.h"
 #include "admin/dev/https.h"
 #include "admin/dev/process.h"
 #include "admin/users/invite.h"
@@ -52,7 +54,7 @@ enum {
 
 struct dev_options {
     uint64_t nodes, fronts, partitions; /* 0: not given. */
-    bool detach, stop, fresh, https, no_search, no_encryption, encrypt_at_rest;
+    bool detach, stop, fresh, demo, https, no_search, no_encryption, encrypt_at_rest;
     const char *host, *web, *origin;
     const char *restore;          /* The backup to start from, */
     struct folder_options backup; /* and how to read it. */
@@ -78,6 +80,8 @@ static const struct command_option OPTIONS[] = {
     {"stop", NULL, "Stop the cluster in DIR", OPTION_FLAG(dev_options, stop)},
     {"fresh", NULL, "Delete the data first, but keep the settings files",
      OPTION_FLAG(dev_options, fresh)},
+    {"demo", NULL, "Fill a new cluster with a fictional company, marked as sample data",
+     OPTION_FLAG(dev_options, demo)},
     {"restore", "FOLDER", "Build the cluster from the latest backup in FOLDER",
      OPTION_NONEMPTY(dev_options, restore)},
     {OPTION_GROUP(dev_options, backup, FOLDER_OPTIONS)},
@@ -116,7 +120,8 @@ struct dev {
     struct cli *cli;
     const struct dev_options *options;
     const char *dir;
-    bool trial; /* dir is a scratch folder, and the daemons only check their configuration. */
+    bool is_new; /* dir had no cluster, or its data is deleted. */
+    bool trial;  /* dir is a scratch folder, and the daemons only check their configuration. */
     uint64_t partitions_count; /* Used only if the cluster is new. */
     struct cli_cluster cluster;
     char bin[CLI_PATH_BYTES]; /* Where parley, logd and chatd are. */
@@ -384,7 +389,9 @@ static int folder_open(struct dev *dev)
     if (mkdir(cli->dir, 0755) != 0 && errno != EEXIST)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->dir, strerror(errno));
     struct cli_cluster old;
-    if (cli_cluster_read(cli->dir, &old) == 0) {
+    bool exists = cli_cluster_read(cli->dir, &old) == 0;
+    dev->is_new = !exists || options->fresh;
+    if (exists) {
         if (options->fresh) return 0;
         if (options->nodes != 0 && options->nodes != old.nodes_count)
             return cli_fail(EXIT_USAGE,
@@ -618,7 +625,7 @@ static int start_fronts(struct dev *dev)
 
 /* ---- the command ---- */
 
-static int print_login(const struct dev *dev, const char *user, uint64_t front)
+static int print_login(const struct dev *dev, const char *name, const char *user, uint64_t front)
 {
     struct buf token = {0};
     int64_t now_ms = (int64_t)time(NULL) * 1000;
@@ -626,11 +633,30 @@ static int print_login(const struct dev *dev, const char *user, uint64_t front)
         .user = slice_str(user), .exp_ms = now_ms + TOKEN_DAYS * 86400000LL, .iat_ms = now_ms};
     if (auth_sign(&grant, slice_str(dev->secret), &token) != 0)
         return cli_fail(EXIT_FAILED, "cannot sign a token");
-    printf("  %-6s http%s://%s:%llu/#token=%.*s\n", user, dev->options->https ? "s" : "",
+    printf("  %-6s http%s://%s:%llu/#token=%.*s\n", name, dev->options->https ? "s" : "",
            host_or(dev, "127.0.0.1"), front_port(dev, front), (int)token.len,
            (const char *)token.data);
     buf_free(&token);
     return 0;
+}
+
+static int print_test_users(const struct dev *dev)
+{
+    static const char *const USERS[] = {"alice", "bob"};
+    bool demo = dev->options->demo;
+    if (demo) printf("demo:    " DEMO_COMPANY " and its people are fictional sample data\n");
+    printf(
+        "or log in as a test user (open each link in a different browser or a private window):\n");
+    int rv = demo ? cli_connect(dev->cli) : 0;
+    for (size_t i = 0; i < ARRAY_COUNT(USERS) && rv == 0; i++) {
+        struct slice user = slice_str(USERS[i]);
+        if (demo) rv = demo_user(dev->cli->link, i, &user);
+        if (rv == 0)
+            rv = print_login(dev, demo ? DEMO_PEOPLE[i].first_name : USERS[i], user.data,
+                             i < dev->cluster.fronts_count ? i + 1 : 1);
+    }
+    cli_disconnect(dev->cli);
+    return rv;
 }
 
 /* Whoever opens it first administers the organisation. A new one each time: the last one may be
@@ -643,8 +669,8 @@ static int print_invitation(const struct dev *dev)
     if (rv == 0) rv = invite_issue(dev->cli, &options, &code);
     if (rv == 0)
         output_text(
-            "join:    %s/#join=%s\n         open this single-use link and enter your name to "
-            "become an administrator\n",
+            "join:    %s/#join=%s\n         open this single-use link to create an "
+            "administrator's account\n",
             dev->cluster.page, (const char *)code.data);
     cli_disconnect(dev->cli);
     return rv;
@@ -661,10 +687,7 @@ static int print_where(const struct dev *dev)
     int rv = print_invitation(dev);
     printf("page:    %s/\n", dev->cluster.page);
     if (dev->options->https) dev_https_explain(dev->dir);
-    printf(
-        "or log in as a test user (open each link in a different browser or a private window):\n");
-    if (rv == 0) rv = print_login(dev, "alice", 1);
-    if (rv == 0) rv = print_login(dev, "bob", fronts > 1 ? 2 : 1);
+    if (rv == 0) rv = print_test_users(dev);
     printf("more:    %s/parley invite --uses 9 --dir %s\n", dev->bin, dev->dir);
     if (dev->options->host[0] == '\0')
         printf("         to let others on your network join, start with --tls --host NAME\n");
@@ -814,6 +837,8 @@ static int dev_start(struct dev *dev)
     if (rv == 0) rv = folder_write(dev);
     if (rv != 0) return rv;
     rv = start_nodes(dev);
+    if (rv == 0 && dev->options->demo) rv = demo_fill(dev->cli, dev->bin, dev->is_new);
+    cli_disconnect(dev->cli);
     if (rv == 0) rv = start_fronts(dev);
     if (rv == 0) rv = print_where(dev);
     if (rv != 0) stop_all(dev);
@@ -851,6 +876,8 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE,
                         "--host %s: expected one host name or IPv4 address of this machine",
                         options->host);
+    if (options->demo && options->restore[0] != '\0')
+        return cli_fail(EXIT_USAGE, "--demo and --restore cannot be used together");
     int rv = find_programs(&dev);
     if (rv == 0) rv = cold_options_check(&options->cold);
     if (rv != 0) return rv;
@@ -878,6 +905,7 @@ const struct command COMMAND_DEV = {
         "The --key and --s3 options are used only to read the backup for --restore.",
     .example =
         "parley dev\n"
+        "parley dev --demo --dir demo\n"
         "parley dev --detach --nodes 1 --dir scratch\n"
         "parley dev --stop --dir scratch\n"
         "parley dev --fresh --restore ~/parley-backup",

@@ -10,6 +10,7 @@ target_sources(parley PRIVATE
   hook_add.c
   invite.c
   org.c
+  org_profile.c
   page_url.c
   people.c
   token.c

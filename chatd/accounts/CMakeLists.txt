@@ -24,4 +24,5 @@ target_sources(parley_chat PRIVATE
   route_passkey.c
   second_factor.c
   text.c
-  totp.c)
+  totp.c
+  welcome.c)

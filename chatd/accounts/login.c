@@ -107,8 +107,7 @@ bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_vi
 
 /* ---- claiming ---- */
 
-/* ERR_EXISTS: typed is another user's display name. */
-static int check_display_names(struct task *task, struct slice typed, struct slice user)
+int login_check_display_names(struct task *task, struct slice typed, struct slice user)
 {
     char prefix[DIRECTORY_KEY_BYTES];
     struct slice rows = {0};
@@ -143,7 +142,7 @@ int login_claim(struct task *task, struct slice typed, struct slice stream, stru
 {
     uint64_t producer = env_random(task->env);
     struct item_view holder = {0}; /* The first attempt assumes that the login is free. */
-    int err = check_display_names(task, typed, user);
+    int err = login_check_display_names(task, typed, user);
     for (unsigned attempt = 1; err == 0; attempt++) {
         struct db_txn *txn = db_txn(task, stream);
         txn->txn.producer = (struct slice){&producer, sizeof(producer)};

@@ -44,6 +44,8 @@ struct txn_set login_confirm(struct slice name, struct slice typed, char key[LOG
  * whether that is an unconfirmed email address; *confirm is then the attribute that says so. */
 bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_view *confirm);
 
+/* ERR_EXISTS: typed is the display name of somebody other than user, who may be empty. */
+MUST_CHECK int login_check_display_names(struct task *task, struct slice typed, struct slice user);
 /* Claim the login of this stream for user. typed: empty to skip the comparison with display names.
  * ERR_EXISTS: it is another user's login or display name. */
 MUST_CHECK int login_claim(struct task *task, struct slice typed, struct slice stream,

@@ -11,9 +11,11 @@
 #include "chatd/accounts/invite.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/text.h"
+#include "chatd/accounts/welcome.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
 
 enum {
     KEY_MIN = 16, /* Characters. Together with the code, the key opens the account for REPEAT_MS. */
@@ -24,6 +26,30 @@ enum {
 };
 
 static const struct fault INVITE_ENDED = {.kind = FAULT_INVITE};
+
+/* Invited guests, and everybody under `org visibility shared`, must not learn who else is here. */
+static int write_name_taken(struct rpc *rpc, const struct invite *invite)
+{
+    if (slice_is(invite->rank, RANK_GUEST) || !org_open_to_all(rpc->worker)) return 0;
+    int err = login_check_display_names(rpc->task, arg_text(rpc->args, "name"), slice_str(""));
+    if (err == ERR_EXISTS) out_key_bool(rpc->reply, "taken", true);
+    return err == ERR_EXISTS ? 0 : err;
+}
+
+static int write_organization(struct rpc *rpc, const struct invite *invite)
+{
+    struct org_profile org;
+    bool founder = false;
+    int err = org_profile_read(rpc->task, &org);
+    if (err == 0 && slice_is(invite->rank, RANK_ADMIN))
+        err = welcome_is_new(rpc->task, &org, &founder);
+    if (err != 0) return err;
+    if (org.name.len > 0) out_key_string(rpc->reply, "org", org.name);
+    if (org.logo.len > 0) out_key_string(rpc->reply, "logo", org.logo);
+    if (org.sample_ms != 0) out_key_bool(rpc->reply, "sample", true);
+    if (founder) out_key_bool(rpc->reply, "founder", true);
+    return 0;
+}
 
 static int route_invitation(struct rpc *rpc)
 {
@@ -42,7 +68,8 @@ static int route_invitation(struct rpc *rpc)
         title.value.len > 0)
         out_key_string(rpc->reply, "title", title.value);
     out_key_uint(rpc->reply, "until", (uint64_t)found.invite.until_ms);
-    return 0;
+    err = write_organization(rpc, &found.invite);
+    return err != 0 ? err : write_name_taken(rpc, &found.invite);
 }
 
 /* Fill in the account from the request. */
@@ -162,7 +189,12 @@ static int route_join(struct rpc *rpc)
         if (err == 0) err = create_and_log_in(rpc, &account, keyed);
     }
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_ENDED) : err;
+    struct slice org = text_trim(arg_text(rpc->args, "org"));
+    err = org.len > 0 ? welcome_set_up(rpc, account.user, org) : 0;
+    if (err != 0) return err;
+    struct slice home = welcome_join_channels(rpc, account.user);
     out_key_string(rpc->reply, "user", account.user);
+    if (home.len > 0) out_key_string(rpc->reply, "channel", home);
     if (join_group(rpc, &account)) out_key_string(rpc->reply, "c", account.chat);
     return 0;
 }
@@ -170,7 +202,10 @@ static int route_join(struct rpc *rpc)
 #define CODE_FIELD REQUIRED("code", STRING, "from the link", .max = SECRET_BYTES)
 
 const struct op_row JOIN_ROUTES[] = {
-    {.name = "/v1/invitation", .run = route_invitation, .fields = FIELDS(CODE_FIELD)},
+    {.name = "/v1/invitation",
+     .run = route_invitation,
+     .fields = FIELDS(CODE_FIELD, OPTIONAL("name", STRING, "a display name to check",
+                                           .max = ACCOUNT_NAME_BYTES_MAX))},
     {.name = "/v1/join",
      .run = route_join,
      .fields = FIELDS(
@@ -179,6 +214,8 @@ const struct op_row JOIN_ROUTES[] = {
                   "a random idempotency key; a retry with the same key returns the same account",
                   .max = KEY_MAX),
          REQUIRED("name", STRING, "the display name", .max = ACCOUNT_NAME_BYTES_MAX),
+         OPTIONAL("org", STRING, "a name for the organization, if it has none",
+                  .max = ORG_NAME_BYTES_MAX),
          OPTIONAL("login", STRING, "a name or email address to log in with",
                   .max = LOGIN_BYTES_MAX),
          OPTIONAL("password", STRING, "needed with login", .max = PASSWORD_BYTES_MAX))},

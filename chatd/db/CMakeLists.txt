@@ -8,6 +8,8 @@ target_sources(parley_chat PRIVATE
   keys.c
   lists.c
   message_ref.c
+  org_profile.c
+  photo.c
   picks.c
   rank.c
   roster.c

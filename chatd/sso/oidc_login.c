@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "chatd/accounts/browser_session.h"
+#include "chatd/accounts/welcome.h"
 #include "chatd/db/directory.h"
 #include "chatd/sso/oidc_call.h"
 #include "chatd/sso/oidc_link.h"
@@ -197,14 +198,17 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
     int err = find_or_claim(task, account, &claimed);
     if (err != 0) return err;
     err = claimed ? ERR_NOT_FOUND : log_in(call, account, false);
+    bool created = false;
     if (err == ERR_NOT_FOUND) {
         err = account_create(task, account); /* Another tab may have been faster. */
+        created = err == 0;
         if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account, true);
     }
     if (err != 0) return err;
     if (call->person.session_told)
         oidc_session_record(task, slice_str(call->person.session), account->user,
                             call->settings->days);
+    if (created) (void)welcome_join_channels(call->rpc, account->user);
     /* If this fails, the directory gets the name later (chatd/db/directory.h). */
     directory_update(task->client, db_name(task, USER_STREAM, account->user), task_wake, task);
     (void)task_wait(task);

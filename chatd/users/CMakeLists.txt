@@ -1,3 +1,5 @@
 target_sources(parley_chat PRIVATE
   op_block.c
+  op_org.c
+  op_photo.c
   op_profile.c)

@@ -10,8 +10,11 @@
 /* The text fields of a profile, and the attributes that store them. */
 static const struct {
     const char *name, *key;
-} TEXTS[] = {
-    {"name", USER_NAME}, {"avatar", USER_AVATAR}, {"status", USER_STATUS}, {"tz", USER_TIME_ZONE}};
+} TEXTS[] = {{"name", USER_NAME},
+             {"avatar", USER_AVATAR},
+             {"status", USER_STATUS},
+             {"tz", USER_TIME_ZONE},
+             {"title", USER_JOB_TITLE}};
 
 enum { PROFILE_ROWS_MAX = 64 }; /* More than there are, since later versions may add some. */
 
@@ -21,6 +24,7 @@ static void write_profile(struct buf *out, struct slice user, struct slice rows)
     out_key_uint(out, "ver", find_item(rows, slice_str(USER_PROFILE_VERSION)).version);
     for (struct item_view item; next_item(&rows, &item);) {
         if (slice_is(item.key, USER_QUIET)) out_key_raw(out, "dnd", item.value);
+        if (slice_is(item.key, USER_PHOTO)) out_key_string(out, "photo", item.value);
         for (size_t i = 0; i < ARRAY_COUNT(TEXTS); i++)
             if (slice_is(item.key, TEXTS[i].key)) out_key_string(out, TEXTS[i].name, item.value);
     }
@@ -32,13 +36,20 @@ static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
     struct permit *permit = task_alloc(rpc->task, sizeof(*permit));
     int err = with_rank || id_is_bot(user) ? permit_await(rpc->task, permit, rpc->worker, user) : 0;
     if (err != 0 && err != ERR_PERM) return err;
+    const struct txn_check active = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
     struct store_query query =
         query_attributes(KEY(USER_STREAM, user), slice_str(USER_PROFILE), PROFILE_ROWS_MAX);
     query.limit_bytes = VALUE_BYTES_MAX;
-    err = db_query(rpc->task, &query);
+    struct store_query checked = query; /* Only a deactivated user costs a second read. */
+    checked.checks = &active;
+    checked.checks_count = 1;
+    err = db_query(rpc->task, &checked);
+    bool deactivated = err == ERR_REJECTED;
+    if (deactivated) err = db_query(rpc->task, &query);
     if (err != 0 && err != ERR_NO_STREAM) return err;
 
-    write_profile(rpc->reply, user, buf_bytes(&query.rows));
+    write_profile(rpc->reply, user, buf_bytes(deactivated ? &query.rows : &checked.rows));
+    if (deactivated) out_key_bool(rpc->reply, "deactivated", true);
     if (with_rank && permit_rank(permit) != NULL)
         out_key_string(rpc->reply, "rank", slice_str(permit_rank(permit)));
     if (permit->refusal == REFUSAL_SUSPENDED) out_key_bool(rpc->reply, "suspended", true);
@@ -96,13 +107,16 @@ static int op_me_set(struct rpc *rpc)
 static const struct field PROFILE_FIELDS[] = {
     ALWAYS("u", "user", "the user"),
     MAYBE("name", "string", "the user's display name, which does not have to be unique"),
-    MAYBE("avatar", "string", "the URL of the user's profile photo"),
+    MAYBE("title", "string", "their job title"),
+    MAYBE("photo", "string", "the URL path of the profile photo that they uploaded"),
+    MAYBE("avatar", "string", "the URL of a profile photo on another server; prefer `photo`"),
     MAYBE("status", "string", "their status text"),
     MAYBE("tz", "string", "their time zone"),
     MAYBE("dnd", "time", "when the user's Do Not Disturb period ends"),
     MAYBE("rank", "string",
           "the user's role in the organization: `admin` or `guest`. Only `me.get` returns this "
           "field"),
+    MAYBE("deactivated", "bool", "`true` if the account is deactivated or erased"),
     MAYBE("suspended", "bool", "`true` for a bot that is [suspended](PROTOCOL.md#bots)"),
     ALWAYS("ver", "int", "the version of the profile; 0 if it was never set"),
     {0}};
@@ -114,6 +128,7 @@ const struct op_row PROFILE_OPS[] = {
              "clears a field.",
      .fields = FIELDS(
          OPTIONAL("name", STRING, "the display name", .max = 256),
+         OPTIONAL("title", STRING, "a job title", .max = 256),
          OPTIONAL("avatar", STRING, "the URL of a profile photo, `https://...`", .max = 2048),
          OPTIONAL("status", STRING, "any text", .max = 512),
          OPTIONAL("tz", STRING, "a time zone, such as `Europe/London`", .max = 64),

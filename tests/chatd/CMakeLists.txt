@@ -215,6 +215,10 @@ parley_test(signin_test parley_chat
   lib/browser.c
   lib/people.c
   accounts/signin_test.c)
+parley_test(welcome_test parley_chat
+  lib/browser.c
+  lib/people.c
+  accounts/welcome_test.c)
 parley_test(sight_test parley_chat
   lib/browser.c
   lib/people.c

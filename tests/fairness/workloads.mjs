@@ -15,6 +15,7 @@ import { KEYS } from './key_workloads.mjs';
 import { MIB, PASSWORD, times } from './rig.mjs';
 
 const PAD = 'x'.repeat(BODY_BYTES);
+const PHOTO = `/9j/${'A'.repeat(59996)}`; // The largest, in base64. It starts like a JPEG.
 const FAR = 4e12; // A time in 2096.
 const pick = (list, lane) => list[lane % list.length];
 const call = (fields, ...args) => (typeof fields === 'function' ? fields(...args) : fields);
@@ -311,6 +312,8 @@ const PEOPLE = {
         tok: f.rig.token(f.user.id, { jti: f.unique(), pad: PAD.slice(0, 5000) }),
     })),
     'me.set': repeated('me.set', () => ({ name: words(256), status: words(512) })),
+    'me.photo': repeated('me.photo', { data: PHOTO }),
+    'org.get': repeated('org.get'),
     'me.get': repeated('me.get'),
     'me.files': repeated('me.files'),
     'user.get': repeated('user.get', (f, lane) => ({ user: pick(f.big.members, lane) })),
@@ -384,6 +387,7 @@ const ADMINISTRATION = {
             await f.requests('bot.adopt', { c, user: u });
         },
     },
+    'org.set': repeated('org.set', () => ({ name: words(256), logo: PHOTO }), admin),
     'invite.new': repeated('invite.new', () => ({ note: words(256) }), admin),
     invites: repeated('invites', {}, admin),
     'invite.end': repeated('invite.end', { id: '0'.repeat(32) }, admin),
@@ -484,6 +488,12 @@ const ROUTES = {
     '/v1/index': {
         expect: '403',
         run: (f) => f.repeat(16, () => f.user.fetch('POST', '/v1/index', PAD)),
+    },
+    '/v1/photo/': {
+        async run(f) {
+            const { photo } = await (await f.user.connect()).ask('me.photo', { data: PHOTO });
+            f.repeat(64, () => f.user.fetch('GET', photo));
+        },
     },
     '/v1/ways': posted('ways'),
     '/v1/challenge': posted('challenge'),

@@ -68,7 +68,7 @@ class Every(unittest.TestCase):
                                            env={**os.environ, "PATH": path}).split()
 
         self.assertEqual(completed("cert", ""), ["new", "show"])
-        self.assertEqual(completed("org", ""), ["visibility", "notifications", "encrypt", "retention"])
+        self.assertEqual(completed("org", ""), ["profile", "visibility", "notifications", "encrypt", "retention"])
         self.assertEqual(completed("backup", "--s"), ["--s3-endpoint", "--s3-region", "--s3-login"])
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):
@@ -178,7 +178,8 @@ class OnACluster(unittest.TestCase):
         hook = ["--chat", chat, *url]
         archive = zipped(f"{new}.zip", {"users.json": [], "channels.json": []})
         looking = [["status"], ["partitions"], ["retention", chat], ["user", "list"],
-                   ["user", "show", "alice"], ["bot", "list"], ["org", "people"], ["org", "notices"],
+                   ["user", "show", "alice"], ["bot", "list"], ["org", "profile"],
+                   ["org", "people"], ["org", "notices"],
                    ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
                    ["backup", f"{new}-backup"], ["cold", "status"], ["cluster", "regions"]]
@@ -190,6 +191,7 @@ class OnACluster(unittest.TestCase):
                     ["bot", "add", f"{new}bot"], ["bot", "token", f"{new}bot"],
                     ["bot", "remove", f"{new}bot"], ["hook", "add", f"{new}hook", *hook],
                     ["command", "add", new, "--to", "https://bot.example", *hook],
+                    ["org", "profile", "--name", "Acme"],
                     ["org", "people", "all"], ["org", "notices", "text"], ["org", "keep", "--forever"],
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
                     ["cluster", "regions", "--round-trip", 0]]

@@ -447,6 +447,22 @@ static void hear_people(void)
     json_decref(ask_ok(&alice, "user.find", json_pack("{s:i}", "limit", 1)));
 }
 
+/* A job title, a deactivated user, and an organization with a logo and sample data. */
+static void hear_profiles(void)
+{
+    json_t *photo = fill(op_row_find("me.photo")->example);
+    put_attribute(&cluster, "u/gone",
+                  (struct txn_set){.key = slice_str(USER_OFF), .value = slice_str("12345678")});
+    put_attribute(&cluster, ORG_STREAM,
+                  (struct txn_set){.key = slice_str(ORG_SAMPLE), .value = slice_str("1")});
+    json_decref(ask_ok(&alice, "user.get", json_pack("{s:s}", "user", "gone")));
+    json_decref(ask_ok(&alice, "me.set", json_pack("{s:s}", "title", "Engineer")));
+    json_decref(ask_ok(&alice, "me.get", json_object()));
+    json_decref(
+        ask_ok(&alice, "org.set", json_pack("{s:O}", "logo", json_object_get(photo, "data"))));
+    json_decref(photo);
+}
+
 /* She was silenced by the example. */
 static void hear_mallory(void)
 {
@@ -706,6 +722,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_bob();
     hear_groups();
     hear_people();
+    hear_profiles();
     hear_invites();
     hear_reports();
     hear_files();

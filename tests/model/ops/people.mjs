@@ -2,7 +2,7 @@
 import { askBoth, validClient } from '../barriers.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { Client, User } from '../reference.mjs';
-import { refuse, seesPerson } from '../rules.mjs';
+import { needsOrgAdmin, refuse, seesPerson } from '../rules.mjs';
 import { freshToken } from './connections.mjs';
 
 function blocking(op, weight, method) {
@@ -69,6 +69,45 @@ export default {
         },
     },
 
+    'me.photo': {
+        weight: 0.4,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            const image = Buffer.from(`RIFF0000WEBP${t.name('photo')}`);
+            const ok = await t.request(user, 'me.photo', { data: image.toString('base64') });
+            if (!ok) return;
+            const download = (path) => fetch(new URL(path, t.deployment.origin()));
+            const served = await (await download(ok.photo)).text();
+            expectEqual(served, image.toString(), 'the photo differs', user.id);
+            if (user.photo)
+                expectEqual(
+                    (await download(user.photo)).status,
+                    404,
+                    'an old photo stays',
+                    user.id,
+                );
+            user.photo = ok.photo;
+        },
+    },
+
+    'org.set': {
+        weight: 0.3,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            const name = t.name('organization');
+            if (await t.request(user, 'org.set', { name }, needsOrgAdmin(user)))
+                t.world.orgName = name;
+        },
+    },
+
+    'org.get': {
+        weight: 0.3,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            const ok = await t.request(user, 'org.get', {});
+            if (ok) expectEqual(ok.name, t.world.orgName, 'org.get differs', user.id);
+        },
+    },
+
     'me.get': {
         weight: 1,
         readOnly: true,
@@ -89,8 +128,11 @@ export default {
         readOnly: true,
         async run(t, { user = t.choose.actor(), other = t.random.pick(t.choose.actors) }) {
             const sees = seesPerson(t.world, user, other);
-            await t.poll(user, 'user.get', { user: other.id }, [], ({ status, ver }) => {
+            await t.poll(user, 'user.get', { user: other.id }, [], (profile) => {
+                const { status, ver, deactivated = false } = profile;
                 const subject = `${other.id} for ${user.name} `;
+                if (sees && !other.isProgram)
+                    expectEqual(deactivated, !other.active, 'deactivated differs', subject);
                 if (sees) expectEqual(status, other.status, 'user.get differs', subject);
                 else
                     expect(

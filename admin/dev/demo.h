@@ -1,0 +1,16 @@
+/* admin/dev/demo.h -- parley dev --demo: filling a new cluster with a fictional company.
+ *
+ * Thread: runs the loop of cli's link. Errors: 0, or an exit code after its message. */
+#ifndef ADMIN_DEV_DEMO_H_
+#define ADMIN_DEV_DEMO_H_
+
+#include "admin/cli/cli.h"
+
+/* Add the sample data, or finish adding it. A cluster that is not new and has none is refused,
+ * because the data cannot be removed again. bin: the folder that has `parley`. */
+MUST_CHECK int demo_fill(struct cli *cli, const char *bin, bool is_new);
+
+/* The id of one of DEMO_PEOPLE, as a C string in the link's memory. */
+MUST_CHECK int demo_user(struct cli_link *link, size_t index, struct slice *user);
+
+#endif /* ADMIN_DEV_DEMO_H_ */

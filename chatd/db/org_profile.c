@@ -1,0 +1,84 @@
+/* chatd/db/org_profile.c -- see org_profile.h. */
+#include "chatd/db/org_profile.h"
+
+#include "chatd/db/chat_codec.h"
+#include "chatd/db/photo.h"
+#include "log/base/bytes.h"
+
+enum { ROWS_MAX = 16 }; /* More than there are, since later versions may add some. */
+
+int org_profile_read(struct task *task, struct org_profile *out)
+{
+    struct store_query query =
+        query_attributes(slice_str(ORG_STREAM), slice_str(ORG_PROFILE), ROWS_MAX);
+    query.limit_bytes = VALUE_BYTES_MAX;
+    int err = db_query(task, &query);
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+    struct slice rows = buf_bytes(&query.rows);
+    struct slice channels = find_item(rows, slice_str(ORG_CHANNELS)).value;
+    struct slice sample = find_item(rows, slice_str(ORG_SAMPLE)).value;
+    *out = (struct org_profile){.name = find_item(rows, slice_str(ORG_NAME)).value,
+                                .logo = find_item(rows, slice_str(ORG_LOGO)).value,
+                                .sample_ms = sample.len > 0 ? slice_integer(sample) : 0};
+    while (channels.len > 0 && out->channels_count < ORG_CHANNELS_MAX)
+        out->channels[out->channels_count++] = slice_split(&channels, ' ');
+    return 0;
+}
+
+bool org_change_add_channel(struct org_change *change, struct slice chat)
+{
+    if (slice_in(chat, change->channels, change->channels_count)) return true;
+    if (change->channels_count == ORG_CHANNELS_MAX) return false;
+    change->channels[change->channels_count++] = chat;
+    return true;
+}
+
+int org_change_check(struct task *task, const struct org_change *change, struct slice *invalid)
+{
+    struct org_profile org;
+    int err = org_profile_read(task, &org);
+    if (err != 0) return err;
+    for (unsigned i = 0; i < change->channels_count; i++) {
+        struct item_view settings;
+        *invalid = change->channels[i];
+        if (slice_in(*invalid, org.channels, org.channels_count)) continue;
+        if (chat_parse(*invalid, NULL, NULL) != CHAT_GROUP) return ERR_INVAL;
+        err = db_get(task, *invalid, slice_str(CHAT_SETTINGS), &settings);
+        if (err != 0) return err;
+        if (settings.version == 0 || !chat_rules_of(task_copy(task, settings.value).data).open)
+            return ERR_INVAL;
+    }
+    return 0;
+}
+
+struct slice org_change_text(struct task *task, const struct org_change *change)
+{
+    struct buf *text = task_buf(task);
+    if (change->has_name) {
+        buf_str(text, change->name.len > 0 ? ", name " : ", no name");
+        buf_append(text, change->name);
+    }
+    if (change->has_logo) buf_str(text, change->logo.len > 0 ? ", new logo" : ", no logo");
+    if (change->has_channels)
+        buf_printf(text, ", %u default channel%s", change->channels_count,
+                   change->channels_count == 1 ? "" : "s");
+    return text->len > 0 ? slice_from(buf_bytes(text), strlen(", ")) : slice_str("");
+}
+
+int org_change_apply(struct task *task, const struct org_change *change)
+{
+    struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
+    struct buf *channels = task_buf(task);
+    struct slice path;
+    uint64_t version;
+    for (unsigned i = 0; i < change->channels_count; i++) {
+        if (i > 0) buf_u8(channels, ' ');
+        buf_append(channels, change->channels[i]);
+    }
+    if (change->has_name) db_set_or_drop(txn, slice_str(ORG_NAME), change->name);
+    if (change->has_channels) db_set_or_drop(txn, slice_str(ORG_CHANNELS), buf_bytes(channels));
+    int err = txn->txn.sets_count > 0 ? db_commit(txn) : 0;
+    if (err == ERR_NO_STREAM) err = 0; /* There was nothing to remove. */
+    if (err != 0 || !change->has_logo) return err;
+    return photo_store(task, slice_str(ORG_STREAM), change->logo, &path, &version);
+}

@@ -1,0 +1,109 @@
+/* chatd/db/photo.c -- see photo.h. A path is PHOTO_ROUTE, the hash of the owner, and the secret. */
+#include "chatd/db/photo.h"
+
+#include "chatd/proto/base64.h"
+#include "chatd/proto/secret.h"
+#include "log/base/bytes.h"
+
+enum {
+    PARTS = (PHOTO_BYTES_MAX + VALUE_BYTES_MAX - 1) / VALUE_BYTES_MAX,
+    ATTEMPTS_MAX = 8, /* Each fails only if the profile was changed at the same moment. */
+};
+
+const struct photo_format *photo_format(struct slice image)
+{
+    static const struct photo_format PNG = {"image/png", "png"}, JPEG = {"image/jpeg", "jpg"},
+                                     WEBP = {"image/webp", "webp"};
+    if (image.len < 12 || image.len > PHOTO_BYTES_MAX) return NULL;
+    if (slice_starts(image, "\x89PNG\r\n\x1a\n")) return &PNG;
+    if (slice_starts(image, "\xff\xd8\xff")) return &JPEG;
+    return slice_starts(image, "RIFF") && slice_starts(slice_from(image, 8), "WEBP") ? &WEBP : NULL;
+}
+
+bool photo_decode(struct task *task, struct slice base64, struct slice *image)
+{
+    struct buf *bytes = task_buf(task);
+    bool valid = base64.len == 0 ||
+                 (base64_decode(BASE64, base64, bytes) && photo_format(buf_bytes(bytes)) != NULL);
+    *image = buf_bytes(bytes);
+    return valid;
+}
+
+struct slice photo_stream(struct task *task, struct slice owner)
+{
+    char hash[SECRET_MARK_BYTES + 1];
+    secret_mark(owner, hash);
+    return db_name(task, PHOTO_STREAM, slice_str(hash));
+}
+
+static int write_image(struct task *task, struct slice stream, struct slice image)
+{
+    struct db_txn *txn = db_txn(task, stream);
+    const char *hash = (const char *)stream.data + strlen(PHOTO_STREAM);
+    char secret[SECRET_BYTES + 1];
+    secret_make(secret);
+    struct slice path = task_format(task, PHOTO_ROUTE "%.*s%s", SECRET_MARK_BYTES, hash, secret);
+    db_set_or_drop(txn, slice_str(PHOTO_PATH), image.len > 0 ? path : slice_str(""));
+    for (unsigned i = 0; i < PARTS; i++) {
+        size_t len = image.len < VALUE_BYTES_MAX ? image.len : VALUE_BYTES_MAX;
+        db_set_or_drop(txn, task_format(task, PHOTO_PART "%u", i), (struct slice){image.data, len});
+        if (len > 0) image = slice_from(image, len);
+    }
+    int err = db_commit(txn);
+    return err == ERR_NO_STREAM ? 0 : err; /* There was nothing to remove. */
+}
+
+/* The profile gets the path that is stored now, and not the one that this task wrote. Thus the two
+ * streams agree after concurrent uploads. */
+static int update_profile(struct task *task, struct slice owner, struct slice *path,
+                          uint64_t *version)
+{
+    struct item_view profile, stored;
+    int err = db_get(task, owner, slice_str(USER_PROFILE_VERSION), &profile);
+    if (err == 0) err = db_get(task, photo_stream(task, owner), slice_str(PHOTO_PATH), &stored);
+    if (err != 0) return err;
+    struct db_txn *txn = db_txn(task, owner);
+    db_if_version(txn, slice_str(USER_PROFILE_VERSION), profile.version);
+    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    db_set_or_drop(txn, slice_str(slice_is(owner, ORG_STREAM) ? ORG_LOGO : USER_PHOTO),
+                   stored.value);
+    err = db_commit(txn);
+    *path = stored.value;
+    *version = txn->outcome.version;
+    return err;
+}
+
+int photo_store(struct task *task, struct slice owner, struct slice image, struct slice *path,
+                uint64_t *version)
+{
+    CHECK(image.len <= PHOTO_BYTES_MAX);
+    int err = write_image(task, photo_stream(task, owner), image);
+    if (err != 0) return err;
+    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        err = update_profile(task, owner, path, version);
+        if (err != ERR_REJECTED) return err;
+    }
+    return ERR_BUSY;
+}
+
+int photo_read(struct task *task, struct slice path, struct slice *image)
+{
+    struct slice id;
+    if (!slice_after(path, PHOTO_ROUTE, &id) || id.len != SECRET_MARK_BYTES + SECRET_BYTES)
+        return ERR_NOT_FOUND;
+    struct slice hash = slice_range(id, 0, SECRET_MARK_BYTES);
+    if (!id_valid(hash)) return ERR_NOT_FOUND;
+    const struct txn_check current = {TXN_IF_EQUALS, .key = slice_str(PHOTO_PATH), .value = path};
+    struct store_query query =
+        query_attributes(db_name(task, PHOTO_STREAM, hash), slice_str(PHOTO_PART), PARTS);
+    query.checks = &current;
+    query.checks_count = 1;
+    int err = db_query(task, &query);
+    if (err != 0) return err == ERR_REJECTED || err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
+    struct buf *bytes = task_buf(task);
+    struct slice rows = buf_bytes(&query.rows);
+    for (struct item_view part; next_item(&rows, &part);)
+        buf_append(bytes, part.value);
+    *image = buf_bytes(bytes);
+    return photo_format(*image) != NULL ? 0 : ERR_CORRUPT;
+}

@@ -1,0 +1,103 @@
+/* chatd/users/op_org.c -- org.get and org.set: the organization's profile. */
+#include "chatd/db/org_profile.h"
+#include "chatd/db/photo.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/level.h"
+
+static int reply_org(struct rpc *rpc, bool with_channels)
+{
+    struct buf *out = rpc->reply;
+    struct org_profile org;
+    int err = org_profile_read(rpc->task, &org);
+    if (err != 0) return err;
+    if (org.name.len > 0) out_key_string(out, "name", org.name);
+    if (org.logo.len > 0) out_key_string(out, "logo", org.logo);
+    out_key(out, "channels");
+    out_array(out);
+    for (unsigned i = 0; with_channels && i < org.channels_count; i++)
+        out_string(out, org.channels[i]);
+    out_array_end(out);
+    if (org.sample_ms != 0) out_key_bool(out, "sample", true);
+    return 0;
+}
+
+static int op_org_get(struct rpc *rpc)
+{
+    return reply_org(rpc, !rpc_session(rpc)->person->guest.is);
+}
+
+static bool read_channels(const struct value *list, struct org_change *change)
+{
+    if (!value_is(list, VALUE_ARRAY)) return false;
+    for (const struct value *item = NULL; (item = value_next(list, item)) != NULL;)
+        if (!value_is(item, VALUE_STRING) || !org_change_add_channel(change, value_string(item)))
+            return false;
+    return true;
+}
+
+static int read_change(struct rpc *rpc, struct org_change *change)
+{
+    *change = (struct org_change){.has_name = arg_given(rpc->args, "name"),
+                                  .has_logo = arg_given(rpc->args, "logo"),
+                                  .has_channels = arg_given(rpc->args, "channels"),
+                                  .name = arg_text(rpc->args, "name")};
+    if (!change->has_name && !change->has_logo && !change->has_channels)
+        return rpc_bad_field(rpc, "name", "or another field must be given");
+    if (!photo_decode(rpc->task, arg_text(rpc->args, "logo"), &change->logo))
+        return rpc_bad_field(rpc, "logo", "must be " PHOTO_FORMATS ", in base64");
+    if (change->has_channels && !read_channels(arg_value(rpc->args, "channels"), change))
+        return rpc_fail(rpc, FAULT_FIELD, "channels must be an array of at most %d group ids",
+                        ORG_CHANNELS_MAX);
+    return 0;
+}
+
+static int op_org_set(struct rpc *rpc)
+{
+    struct org_change change;
+    struct slice invalid;
+    if (client_level(rpc->task->client) < LEVEL_WORKPLACE)
+        return rpc_fail(rpc, FAULT_OP, "org.set is not available until the upgrade is finalized");
+    int err = read_change(rpc, &change);
+    if (err != 0) return err;
+    err = org_change_check(rpc->task, &change, &invalid);
+    if (err == ERR_INVAL)
+        return rpc_fail(rpc, FAULT_FIELD, "channels has %.*s, which is not an open group",
+                        (int)invalid.len, (const char *)invalid.data);
+    if (err == 0) err = rpc_audit(rpc, slice_str(""), org_change_text(rpc->task, &change));
+    if (err == 0) err = org_change_apply(rpc->task, &change);
+    return err != 0 ? err : reply_org(rpc, true);
+}
+
+static const struct field ORG_FIELDS[] = {
+    MAYBE("name", "string", "the organization's name"),
+    MAYBE("logo", "string", "the URL path of its logo"),
+    ALWAYS("channels", "chat[]", "the groups that new members join; a guest gets none"),
+    MAYBE("sample", "bool", "`true` if `parley dev --demo` filled the cluster with sample data"),
+    {0}};
+
+const struct op_row ORG_OPS[] = {
+    {.name = "org.set",
+     .run = op_org_set,
+     .flags = OP_ORG_ADMIN,
+     .does = "Changes the organization's name, logo or default channels, and returns the result. "
+             "At least one field must be given, and an empty value clears a field. Only for "
+             "administrators of the organization.",
+     .fields = FIELDS(
+         OPTIONAL("name", STRING, "the organization's name", .max = ORG_NAME_BYTES_MAX),
+         OPTIONAL("logo", STRING, PHOTO_FORMATS ", in base64", .max = PHOTO_BASE64_BYTES_MAX),
+         OPTIONAL("channels", CUSTOM("chat[]"),
+                  "the open groups that new members join. Existing members are not added",
+                  .max = ORG_CHANNELS_MAX)),
+     .answers = ORG_FIELDS,
+     .example = "{\"name\":\"Acme\",\"channels\":[]}",
+     .answer = "{\"name\":\"Acme\",\"channels\":[]}"},
+
+    {.name = "org.get",
+     .run = op_org_get,
+     .does = "Returns the organization's name, logo and default channels.",
+     .fields = NO_FIELDS,
+     .answers = ORG_FIELDS,
+     .example = "{}",
+     .answer = "{\"name\":\"Acme\",\"channels\":[]}"},
+    {0},
+};
