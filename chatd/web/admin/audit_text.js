@@ -72,6 +72,7 @@ const WORDS = new Map([
                 ? t('Allowed users to see everyone')
                 : t('Limited users to seeing people who share a group with them'),
     ],
+    ['org.set', ({ how }) => t('Changed the organization profile: {how}', { how })],
     ['org.encrypt', ({ how }) => t('Set end-to-end encryption: {how}', { how })],
     ['keys.identity', () => t('Reset their encryption keys')],
     ['org.notices', ({ how }) => t('Set notification content: {how}', { how })],

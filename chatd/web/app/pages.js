@@ -2,10 +2,12 @@
 
 import { ActivityView, unreadMentions } from '../activity/activity_view.js';
 import { SavedView } from '../activity/saved_view.js';
+import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
 import { BrowseView, mayBrowse } from '../search/browse_view.js';
 import { SearchView } from '../search/search_view.js';
 import { ThreadsView } from '../threads/threads_view.js';
+import { Directory } from '../users/directory.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { View } from '../ui/view_host.js' */
@@ -41,6 +43,14 @@ export const PAGES = {
         create: (app, params) => new BrowseView(app, params),
         available: mayBrowse,
         link: { icon: 'compass', label: () => t('Channels') },
+    },
+    people: {
+        create(app, { q = '' }) {
+            const invite = mayInvite(app.client) ? () => inviteDialog(app.client) : null;
+            return new Directory(app, q, invite);
+        },
+        available: ({ feat }) => feat.has('user.find'),
+        link: { icon: 'people', label: () => t('People') },
     },
     search: { create: (app, params) => new SearchView(app, params) },
 };

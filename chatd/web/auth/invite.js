@@ -57,12 +57,12 @@ export async function inviteDialog(client, c = null, show = sheet) {
     });
     const group = c === null ? null : client.title(c);
     const title = group === null ? t('Invite people') : t('Invite people to {group}', { group });
-    show(title, alone(), body, made.root, note, list);
+    show(title, localLinkWarning(), body, made.root, note, list);
     await load();
 }
 
 /* Who tries Parley on their own computer sends links that open there, and nowhere else. */
-function alone() {
+export function localLinkWarning() {
     const here = /^(localhost|127\..*|\[::1\])$/.test(location.hostname);
     return here ? h('p.quiet-text', {}, t('These links work only on this computer.')) : null;
 }

@@ -3,11 +3,10 @@
 import { t } from '../i18n/i18n.js';
 import { chooseDialog } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { field, form } from '../ui/form.js';
-import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { post } from './api.js';
+import { JoinCard } from './join_card.js';
 import { canReturn } from './password.js';
-import { askWithCard, card, refusedLinkCard } from './signin.js';
+import { askWithCard, refusedLinkCard } from './signin.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { Login } from './login.js' */
@@ -29,43 +28,14 @@ export function askAnother() {
 export async function join(invitation) {
     const found = await post('invitation', { code: invitation.code }).catch((why) => why);
     return askWithCard((enter) => {
+        if (!found.msg) return new JoinCard(found, invitation, enter).root;
         const leave = { type: 'button', onclick: () => enter(null) };
         const back = h('button', leave, t('I already have an account'));
-        if (!found.msg) return nameCard(found, invitation, enter, back);
         const text = t(
             'It has expired or has already been used. If you used it yourself, log in. Otherwise, ask for a new link.',
         );
         return refusedLinkCard(found, t('This invitation is no longer valid'), text, back);
     });
-}
-
-/**
- * by, title: who invites, and to which group, where that is known.
- * @param {string | undefined} by
- * @param {string | undefined} title
- */
-function greeting(by, title) {
-    const said = { who: by ?? '', group: title ?? '' };
-    if (by && title) return t('{who} invited you to \u201c{group}\u201d. What is your name?', said);
-    if (by) return t('{who} invited you. What is your name?', said);
-    if (title) return t('You have been invited to \u201c{group}\u201d. What is your name?', said);
-    return t('You have been invited. What is your name?');
-}
-
-/**
- * @param {{by?: string, title?: string}} found
- * @param {{code: string}} invitation
- * @param {(user: string) => void} enter
- * @param {HTMLElement} back
- */
-function nameCard({ by, title }, invitation, enter, back) {
-    const name = field(t('Your name'), { name: 'name', autocomplete: 'name', required: true });
-    limited(name, NAME_BYTES_MAX);
-    const names = form([name], t('Join'), async (fields) => {
-        const { user } = await post('join', { ...invitation, ...fields });
-        enter(user);
-    });
-    return card(t('Welcome to Parley'), greeting(by, title), names, back);
 }
 
 /**

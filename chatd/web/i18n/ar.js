@@ -16,7 +16,6 @@ export default {
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'بمفتاح المرور تسجّل الدخول ببصمتك أو وجهك أو رمز جهازك.',
     'A public channel cannot be encrypted.': 'لا يمكن تشفير قناة عامة.',
-    'A URL that starts with https://': 'عنوان يبدأ بـ https://',
     'Accept': 'قبول',
     'Accept new identity': 'قبول الهوية الجديدة',
     'Active invitations': 'الدعوات المفتوحة',
@@ -115,6 +114,7 @@ export default {
     'Cannot reach the server.': 'لا يمكن الوصول إلى الخادم.',
     'Cannot read encrypted chats': 'لا يمكنه قراءة المحادثات المشفّرة',
     'Change your password too.': 'غيّر كلمة مرورك أيضًا.',
+    'Changed the organization profile: {how}': 'غيّر ملف المؤسسة: {how}',
     'Channel': 'قناة',
     '{channel} is archived. You can read it, but not post.':
         'القناة {channel} مؤرشفة. يمكنك قراءتها دون النشر فيها.',
@@ -176,11 +176,13 @@ export default {
     'Create': 'إنشاء',
     'Create a channel': 'إنشاء قناة',
     'Create a section…': 'إنشاء قسم…',
+    'Create an account to get started.': 'أنشئ حسابًا للبدء.',
     'Create another account': 'إنشاء حساب آخر',
     'Create bot': 'إنشاء بوت',
     'Create channel': 'إنشاء القناة',
     'Create link': 'إنشاء رابط',
     'Create new recovery codes': 'إنشاء رموز استرداد جديدة',
+    'Create organization': 'إنشاء المؤسسة',
     'Created a backup': 'أجرى نسخة احتياطية',
     'Created a link that resets the password and two-factor authentication of {on}':
         'أنشأ رابطًا لإعادة تعيين كلمة المرور والمصادقة الثنائية لـ {on}',
@@ -198,6 +200,7 @@ export default {
     Decline: 'رفض',
     declined: 'مرفوضة',
     'Decrypting…': 'جارٍ فك التشفير…',
+    'Default channels': 'القنوات الافتراضية',
     Delete: 'حذف',
     'Delete channel': 'حذف القناة',
     'Delete {channel} and all its messages for everyone? This cannot be undone.':
@@ -307,6 +310,7 @@ export default {
     From: 'من',
     'From anyone': 'من أي شخص',
     'From {who}': 'من {who}',
+    'Go to #general': 'الانتقال إلى #general',
     'Go to an incoming call': 'الانتقال إلى مكالمة واردة',
     'Go to pinned message': 'الانتقال إلى الرسالة المثبتة',
     Group: 'مجموعة',
@@ -360,6 +364,7 @@ export default {
     'Invite people': 'دعوة أشخاص',
     'Invite people to {group}': 'دعوة أشخاص إلى {group}',
     'Invite with a link': 'دعوة أشخاص برابط',
+    'Invite your team': 'ادعُ فريقك',
     'Invited people to {on}: {how}': 'دعا أشخاصًا إلى {on}: {how}',
     'Invited people: {how}': 'دعا أشخاصًا: {how}',
     'It can no longer connect. Contact your administrator.':
@@ -369,9 +374,11 @@ export default {
     'It has expired or has already been used. Log in with the password you chose, or ask for a new link.':
         'الرابط مستخدم أو قديم جدًا. سجّل الدخول بكلمة المرور التي اخترتها، أو اطلب رابطًا جديدًا.',
     Italic: 'مائل',
+    'Job title': 'المسمى الوظيفي',
     Join: 'انضمام',
     'Join channel': 'الانضمام إلى القناة',
     'Join {group}': 'الانضمام إلى {group}',
+    'Join {org}': 'الانضمام إلى {org}',
     'Joined': 'منضم',
     'Jump to latest': 'الانتقال إلى الأحدث',
     'Keep current account': 'المتابعة كالسابق',
@@ -569,6 +576,7 @@ export default {
     },
     '{n}+ members': '{n}+ عضو',
     Name: 'الاسم',
+    '{name} already has an account here. Is that you?': 'يوجد حساب باسم {name} بالفعل. هل هذا أنت؟',
     '{name} is too large. The maximum file size is {size}.':
         '{name} كبير جدًا: الحد الأقصى للملف {size}.',
     '{names} are in a call': {
@@ -602,6 +610,8 @@ export default {
         'تُشفَّر الرسائل المباشرة الجديدة تمامًا بين الطرفين إذا سبق لكليهما فتح Parley.',
     'New line': 'سطر جديد',
     'New members can see earlier messages': 'يرى الأعضاء الجدد ما كُتب قبل انضمامهم',
+    'New members join these channels. Guests do not.':
+        'ينضم الأعضاء الجدد إلى هذه القنوات، أما الضيوف فلا.',
     'New messages': 'رسائل جديدة',
     'New password (at least {n} characters)': 'كلمة مرور جديدة، أقل عدد من الأحرف {n}',
     'Newest': 'الأحدث',
@@ -623,13 +633,16 @@ export default {
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'لا يوجد جهاز آخر مسجّل الدخول، وليس لديك مفتاح استرداد. إن كان لديك متصفح استخدمت فيه المحادثات المشفّرة فسجّل الدخول منه أولًا. وإلا فأعد ضبط التشفير لتبدأ من جديد.',
     'No passkey was used. Try again.': 'لم يُستخدم أي مفتاح مرور. حاول مرة أخرى.',
+    'No people found.': 'لم يُعثر على أشخاص.',
     'No pinned messages.': 'لا شيء مثبت هنا.',
+    'No public channels found.': 'لم يُعثر على قنوات عامة.',
     'No public channels yet': 'لا توجد قنوات عامة بعد',
     'No results': 'لا توجد نتائج',
     'No saved messages': 'لا توجد رسائل محفوظة',
     'No threads yet': 'لا توجد سلاسل بعد',
     'No topic yet': 'لا يوجد موضوع بعد',
     'Not completed': 'غير مكتملة',
+    'No, create a new account': 'لا، إنشاء حساب جديد',
     'Not delivered yet': 'لم تصل بعد',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'لم يُعدّ الجميع التشفير. اطلب منهم فتح Parley مرة واحدة، ثم حاول مجددًا.',
@@ -722,7 +735,8 @@ export default {
         'افتح Parley على جهاز تستطيع فيه قراءة المحادثات المشفّرة واقبل الطلب هناك.',
     'operator {who}': 'المشغّل {who}',
     'or': 'أو',
-    'Others can find you by your name or your user ID: {id}': 'يجدك الآخرون باسمك أو بمعرّفك: {id}',
+    'Organization': 'المؤسسة',
+    'Organization name': 'اسم المؤسسة',
     'outcome unknown': 'النتيجة غير معروفة',
     owner: 'المالك',
     'Pages': 'الصفحات',
@@ -735,6 +749,7 @@ export default {
     'Passkey {n}': 'مفتاح المرور {n}',
     Passkeys: 'مفاتيح المرور',
     Password: 'كلمة المرور',
+    'Password (at least {n} characters)': 'كلمة المرور ({n} أحرف على الأقل)',
     'Paste the invitation or login link that you were given.':
         'الصق رابط الدعوة أو تسجيل الدخول الذي تلقيته.',
     Pause: 'إيقاف مؤقت',
@@ -763,7 +778,6 @@ export default {
     'Private': 'خاصة',
     'Private channel': 'قناة خاصة',
     Profile: 'الملف الشخصي',
-    'Profile photo URL': 'عنوان صورة',
     'Protect your account with a code from an authenticator app, in addition to your password.':
         'احمِ حسابك برمز من تطبيق مصادقة، إضافةً إلى كلمة المرور.',
     'Public': 'عامة',
@@ -793,7 +807,9 @@ export default {
     'Remove filter: {filter}': 'إزالة عامل التصفية: {filter}',
     'Remove from saved': 'إزالة من المحفوظات',
     'Remove from section': 'إزالة من القسم',
+    'Remove logo': 'إزالة الشعار',
     'Remove {name}': 'إزالة {name}',
+    'Remove photo': 'إزالة الصورة',
     'Remove preview': 'إزالة المعاينة',
     'Remove this bot': 'إزالة هذا البوت',
     'Remove {who} from the channel and prevent them from rejoining?':
@@ -871,6 +887,8 @@ export default {
     'Send a message': 'إرسال رسالة',
     'Send photos at full size': 'إرسال الصور بالحجم الكامل',
     'Send reset link': 'أرسل لي رابطًا',
+    'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
+        'أرسل هذا الرابط إلى زملائك. يمكن لما يصل إلى {uses} شخص الانضمام به خلال {days} أيام.',
     Sending: 'جارٍ الإرسال',
     'Sending failed': 'فشل الإرسال',
     Sent: 'أُرسلت',
@@ -889,6 +907,7 @@ export default {
     'Set up': 'إعداد',
     'Set up an authenticator app': 'إعداد تطبيق مصادقة',
     'Set up an authenticator app for their account': 'أعدّ تطبيق مصادقة لحسابه',
+    'Set up your organization': 'إعداد مؤسستك',
     'Set who needs two-factor authentication: {how}': 'حدّد من تلزمه المصادقة الثنائية: {how}',
     Settings: 'الإعدادات',
     'Share earlier messages': 'مشاركة الرسائل السابقة',
@@ -932,6 +951,8 @@ export default {
         'تسجيل الدخول هذا مستخدم بالفعل أو استغرق وقتًا طويلًا. سجّل الدخول مرة أخرى.',
     'That single sign-on account is already linked to another user.':
         'يسجّل شخص آخر الدخول هنا بحساب الشركة هذا.',
+    'That username or email is taken. If it is yours, log in.':
+        'اسم المستخدم أو البريد الإلكتروني مستخدم بالفعل. إذا كان لك، فسجّل الدخول.',
     'The call could not be encrypted. Open the chat to see why.':
         'تعذّر تشفير المكالمة. افتح المحادثة لمعرفة السبب.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
@@ -1025,6 +1046,8 @@ export default {
     'This device has been blocked': 'استُبعد هذا الجهاز',
     'This group does not show new members the messages from before they joined.':
         'لا تعرض هذه المجموعة للأعضاء الجدد الرسائل السابقة لانضمامهم.',
+    'This image cannot be read. Choose a PNG, JPEG or WebP file.':
+        'تتعذّر قراءة هذه الصورة. اختر ملف PNG أو JPEG أو WebP.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'استُخدمت هذه الدعوة في الأثناء أو انتهت. اطلب رابطًا جديدًا.',
     'This invitation is no longer valid': 'لم تعد هذه الدعوة صالحة',
@@ -1127,6 +1150,7 @@ export default {
     typing: 'يكتب',
     'typing…': 'يكتب…',
     'Unarchive channel': 'إلغاء أرشفة القناة',
+    'Unavailable channel': 'قناة غير متاحة',
     Unban: 'إلغاء الطرد',
     Unblock: 'إلغاء الحظر',
     'Unknown browser': 'متصفح آخر',
@@ -1146,6 +1170,8 @@ export default {
     'Until I unmute it': 'حتى ألغي الكتم',
     'Until tomorrow morning': 'حتى صباح الغد',
     'Updated the cluster’s node addresses': 'أبلغ العنقود بمواقع عُقَده',
+    'Upload logo': 'تحميل شعار',
+    'Upload photo': 'تحميل صورة',
     'Use a different authenticator app': 'استخدام تطبيق مصادقة آخر',
     'Use a passkey': 'استخدام مفتاح مرور',
     'Use a passkey instead': 'استخدام مفتاح مرور بدلًا منه',
@@ -1198,8 +1224,8 @@ export default {
     '{who} changed your role': 'غيّر {who} دورك',
     '{who} deleted a message': 'حذف {who} رسالة',
     '{who} deleted the channel': 'حذف {who} القناة',
-    '{who} invited you to “{group}”. What is your name?': '{who} يدعوك إلى «{group}». ما اسمك؟',
-    '{who} invited you. What is your name?': '{who} يدعوك. ما اسمك؟',
+    '{who} invited you to “{group}”.': 'دعاك {who} إلى «{group}».',
+    '{who} invited you.': 'دعاك {who}.',
     '{who} is calling. Press F6 to answer.': '{who} يتصل بك. اضغط F6 للرد.',
     '{who} is calling. Unlock encrypted chats to answer.':
         'مكالمة من {who}. افتح المحادثات المشفّرة للرد.',
@@ -1233,6 +1259,7 @@ export default {
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'من دون مفتاح المرور هذا أو مفتاح استرداد ستفقد رسائلك المشفّرة إذا فقدت أجهزتك.',
     'Yes': 'نعم',
+    'Yes, log in': 'نعم، تسجيل الدخول',
     Yesterday: 'أمس',
     You: 'أنت',
     you: 'أنت',
@@ -1262,8 +1289,7 @@ export default {
     'You do not have permission to do that.': 'لا يُسمح لك بذلك.',
     'You follow the threads that you post in or are mentioned in.':
         'تتابع السلاسل التي تنشر فيها أو يُشار إليك فيها.',
-    'You have been invited to “{group}”. What is your name?': 'أنت مدعو إلى «{group}». ما اسمك؟',
-    'You have been invited. What is your name?': 'أنت مدعو. ما اسمك؟',
+    'You have been invited to “{group}”.': 'تمت دعوتك إلى «{group}».',
     'You have been logged out': 'سُجّل خروجك هنا',
     'You have blocked this person.': 'لقد حظرت هذا الشخص.',
     'You have {n} recovery codes left.': {
@@ -1295,6 +1321,7 @@ export default {
     'You unpinned a message': 'ألغيت تثبيت رسالة',
     'You use encrypted chats on too many devices. Log out one of them first.':
         'تستخدم المحادثات المشفّرة على أجهزة كثيرة جدًا. سجّل الخروج من أحدها أولًا.',
+    'You will be its first administrator.': 'ستكون أول مسؤول فيها.',
     'You will be notified of new replies.': 'ستصلك أخبار ما يُكتب هنا.',
     'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
         'سيلزمك فتح المحادثات المشفّرة من جديد على أجهزتك الأخرى. سيرى من تراسلهم أن هويتك تغيّرت.',

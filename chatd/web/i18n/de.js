@@ -17,7 +17,6 @@ export default {
         'Mit einem Passkey meldest du dich mit Fingerabdruck, Gesicht oder dem Code deines Geräts an.',
     'A public channel cannot be encrypted.':
         'Ein öffentlicher Channel lässt sich nicht verschlüsseln.',
-    'A URL that starts with https://': 'Eine Adresse, die mit https:// beginnt',
     'Accept': 'Annehmen',
     'Accept new identity': 'Neue Identität akzeptieren',
     'Active invitations': 'Offene Einladungen',
@@ -117,6 +116,7 @@ export default {
     'Cannot reach the server.': 'Der Server ist nicht erreichbar.',
     'Cannot read encrypted chats': 'Kann verschlüsselte Chats nicht lesen',
     'Change your password too.': 'Ändere auch dein Passwort.',
+    'Changed the organization profile: {how}': 'Hat das Profil der Organisation geändert: {how}',
     'Channel': 'Channel',
     '{channel} is archived. You can read it, but not post.':
         '{channel} ist archiviert. Du kannst lesen, aber nichts posten.',
@@ -181,11 +181,13 @@ export default {
     'Create': 'Erstellen',
     'Create a channel': 'Channel erstellen',
     'Create a section…': 'Abschnitt erstellen…',
+    'Create an account to get started.': 'Erstelle ein Konto, um loszulegen.',
     'Create another account': 'Weiteres Konto erstellen',
     'Create bot': 'Bot anlegen',
     'Create channel': 'Channel erstellen',
     'Create link': 'Link erstellen',
     'Create new recovery codes': 'Neue Wiederherstellungscodes erstellen',
+    'Create organization': 'Organisation erstellen',
     'Created a backup': 'Hat eine Sicherung gemacht',
     'Created a link that resets the password and two-factor authentication of {on}':
         'Hat einen Link erstellt, der das Passwort und die Zwei-Faktor-Authentifizierung von {on} zurücksetzt',
@@ -204,6 +206,7 @@ export default {
     Decline: 'Ablehnen',
     declined: 'abgelehnt',
     'Decrypting…': 'Wird entschlüsselt…',
+    'Default channels': 'Standard-Channels',
     Delete: 'Löschen',
     'Delete channel': 'Channel löschen',
     'Delete {channel} and all its messages for everyone? This cannot be undone.':
@@ -311,6 +314,7 @@ export default {
     From: 'Von',
     'From anyone': 'Von allen',
     'From {who}': 'Von {who}',
+    'Go to #general': 'Weiter zu #general',
     'Go to an incoming call': 'Zu einem Anruf, der klingelt',
     'Go to pinned message': 'Zur angepinnten Nachricht',
     Group: 'Gruppe',
@@ -364,6 +368,7 @@ export default {
     'Invite people': 'Leute einladen',
     'Invite people to {group}': 'Leute zu {group} einladen',
     'Invite with a link': 'Leute per Link einladen',
+    'Invite your team': 'Lade dein Team ein',
     'Invited people to {on}: {how}': 'Hat Leute in {on} eingeladen: {how}',
     'Invited people: {how}': 'Hat Leute eingeladen: {how}',
     'It can no longer connect. Contact your administrator.':
@@ -373,9 +378,11 @@ export default {
     'It has expired or has already been used. Log in with the password you chose, or ask for a new link.':
         'Er wurde schon benutzt oder ist zu alt. Melde dich mit deinem neuen Passwort an oder bitte um einen neuen Link.',
     Italic: 'Kursiv',
+    'Job title': 'Position',
     Join: 'Beitreten',
     'Join channel': 'Channel beitreten',
     'Join {group}': '{group} beitreten',
+    'Join {org}': '{org} beitreten',
     'Joined': 'Beigetreten',
     'Jump to latest': 'Zu den neuesten springen',
     'Keep current account': 'Weiter wie bisher',
@@ -528,6 +535,8 @@ export default {
     '{n} videos': { one: 'Video', other: '{n} Videos' },
     '{n}+ members': '{n}+ Mitglieder',
     Name: 'Name',
+    '{name} already has an account here. Is that you?':
+        '{name} hat hier schon ein Konto. Bist du das?',
     '{name} is too large. The maximum file size is {size}.':
         '{name} ist zu groß: Eine Datei darf {size} haben.',
     '{names} are in a call': {
@@ -549,6 +558,8 @@ export default {
         'Neue Direktnachrichten sind Ende-zu-Ende-verschlüsselt, wenn beide Personen Parley schon geöffnet haben.',
     'New line': 'Neue Zeile',
     'New members can see earlier messages': 'Neue Mitglieder sehen, was vorher geschrieben wurde',
+    'New members join these channels. Guests do not.':
+        'Neue Mitglieder treten diesen Channels bei, Gäste nicht.',
     'New messages': 'Neue Nachrichten',
     'New password (at least {n} characters)': 'Neues Passwort, mindestens {n} Zeichen',
     'Newest': 'Neueste',
@@ -570,13 +581,16 @@ export default {
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'Kein anderes Gerät ist angemeldet, und du hast keinen Wiederherstellungsschlüssel. Wenn du noch einen Browser hast, in dem du verschlüsselte Chats genutzt hast, melde dich zuerst dort an. Setze sonst die Verschlüsselung zurück, um neu anzufangen.',
     'No passkey was used. Try again.': 'Es wurde kein Passkey verwendet. Versuche es noch einmal.',
+    'No people found.': 'Keine Personen gefunden.',
     'No pinned messages.': 'Hier ist nichts angepinnt.',
+    'No public channels found.': 'Keine offenen Channels gefunden.',
     'No public channels yet': 'Noch keine öffentlichen Channels',
     'No results': 'Nichts gefunden',
     'No saved messages': 'Keine gespeicherten Nachrichten',
     'No threads yet': 'Noch keine Threads',
     'No topic yet': 'Noch kein Thema',
     'Not completed': 'Nicht erledigt',
+    'No, create a new account': 'Nein, neues Konto erstellen',
     'Not delivered yet': 'Noch nicht zugestellt',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Nicht alle haben die Verschlüsselung eingerichtet. Bitte sie, Parley einmal zu öffnen, und versuche es dann erneut.',
@@ -664,8 +678,8 @@ export default {
         'Öffne Parley auf einem Gerät, auf dem du verschlüsselte Chats lesen kannst, und nimm dort die Anfrage an.',
     'operator {who}': 'Betreiber {who}',
     'or': 'oder',
-    'Others can find you by your name or your user ID: {id}':
-        'Andere finden dich über deinen Namen oder deine ID: {id}',
+    'Organization': 'Organisation',
+    'Organization name': 'Name der Organisation',
     'outcome unknown': 'Ende unbekannt',
     owner: 'Eigentümer',
     'Pages': 'Seiten',
@@ -678,6 +692,7 @@ export default {
     'Passkey {n}': 'Passkey {n}',
     Passkeys: 'Passkeys',
     Password: 'Passwort',
+    'Password (at least {n} characters)': 'Passwort (mindestens {n} Zeichen)',
     'Paste the invitation or login link that you were given.':
         'Füge den Einladungs- oder Anmeldelink ein, den du erhalten hast.',
     Pause: 'Anhalten',
@@ -706,7 +721,6 @@ export default {
     'Private': 'Privat',
     'Private channel': 'Privater Channel',
     Profile: 'Profil',
-    'Profile photo URL': 'Adresse eines Bildes',
     'Protect your account with a code from an authenticator app, in addition to your password.':
         'Schütze dein Konto zusätzlich zum Passwort mit einem Code aus einer Authentifizierungs-App.',
     'Public': 'Öffentlich',
@@ -736,7 +750,9 @@ export default {
     'Remove filter: {filter}': 'Filter entfernen: {filter}',
     'Remove from saved': 'Aus „Gespeichert“ entfernen',
     'Remove from section': 'Aus Abschnitt entfernen',
+    'Remove logo': 'Logo entfernen',
     'Remove {name}': '{name} entfernen',
+    'Remove photo': 'Foto entfernen',
     'Remove preview': 'Vorschau entfernen',
     'Remove this bot': 'Diesen Bot entfernen',
     'Remove {who} from the channel and prevent them from rejoining?':
@@ -816,6 +832,8 @@ export default {
     'Send a message': 'Nachricht senden',
     'Send photos at full size': 'Bilder in voller Größe senden',
     'Send reset link': 'Link zusenden',
+    'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
+        'Sende diesen Link an dein Team. Bis zu {uses} Personen können in den nächsten {days} Tagen damit beitreten.',
     Sending: 'Wird gesendet',
     'Sending failed': 'Senden fehlgeschlagen',
     Sent: 'Gesendet',
@@ -837,6 +855,7 @@ export default {
     'Set up an authenticator app': 'Authentifizierungs-App einrichten',
     'Set up an authenticator app for their account':
         'Hat eine Authentifizierungs-App für das eigene Konto eingerichtet',
+    'Set up your organization': 'Richte deine Organisation ein',
     'Set who needs two-factor authentication: {how}':
         'Hat festgelegt, wer die Zwei-Faktor-Authentifizierung braucht: {how}',
     Settings: 'Einstellungen',
@@ -882,6 +901,8 @@ export default {
         'Diese Anmeldung wurde schon benutzt oder hat zu lange gedauert. Melde dich noch einmal an.',
     'That single sign-on account is already linked to another user.':
         'Mit diesem Firmenkonto meldet sich hier schon jemand anderes an.',
+    'That username or email is taken. If it is yours, log in.':
+        'Dieser Benutzername oder diese E-Mail-Adresse ist vergeben. Wenn das Konto dir gehört, melde dich an.',
     'The call could not be encrypted. Open the chat to see why.':
         'Der Anruf konnte nicht verschlüsselt werden. Öffne den Chat, um den Grund zu sehen.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
@@ -978,6 +999,8 @@ export default {
     'This device has been blocked': 'Dieses Gerät wurde ausgeschlossen',
     'This group does not show new members the messages from before they joined.':
         'Diese Gruppe zeigt neuen Mitgliedern keine Nachrichten von vor ihrem Beitritt.',
+    'This image cannot be read. Choose a PNG, JPEG or WebP file.':
+        'Dieses Bild kann nicht gelesen werden. Wähle eine PNG-, JPEG- oder WebP-Datei.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Diese Einladung wurde inzwischen benutzt oder ist abgelaufen. Bitte um einen neuen Link.',
     'This invitation is no longer valid': 'Diese Einladung gilt nicht mehr',
@@ -1077,6 +1100,7 @@ export default {
     typing: 'schreibt',
     'typing…': 'schreibt…',
     'Unarchive channel': 'Archivierung aufheben',
+    'Unavailable channel': 'Nicht verfügbarer Channel',
     Unban: 'Entsperren',
     Unblock: 'Blockierung aufheben',
     'Unknown browser': 'Anderer Browser',
@@ -1099,6 +1123,8 @@ export default {
     'Until I unmute it': 'Bis ich es aufhebe',
     'Until tomorrow morning': 'Bis morgen früh',
     'Updated the cluster’s node addresses': 'Hat dem Cluster gesagt, wo seine Knoten sind',
+    'Upload logo': 'Logo hochladen',
+    'Upload photo': 'Foto hochladen',
     'Use a different authenticator app': 'Andere Authentifizierungs-App verwenden',
     'Use a passkey': 'Passkey verwenden',
     'Use a passkey instead': 'Stattdessen einen Passkey verwenden',
@@ -1151,9 +1177,8 @@ export default {
     '{who} changed your role': '{who} hat deine Rolle geändert',
     '{who} deleted a message': '{who} hat eine Nachricht gelöscht',
     '{who} deleted the channel': '{who} hat den Channel gelöscht',
-    '{who} invited you to “{group}”. What is your name?':
-        '{who} lädt dich zu „{group}“ ein. Wie heißt du?',
-    '{who} invited you. What is your name?': '{who} lädt dich ein. Wie heißt du?',
+    '{who} invited you to “{group}”.': '{who} hat dich zu „{group}“ eingeladen.',
+    '{who} invited you.': '{who} hat dich eingeladen.',
     '{who} is calling. Press F6 to answer.': '{who} ruft dich an. Drücke F6, um anzunehmen.',
     '{who} is calling. Unlock encrypted chats to answer.':
         '{who} ruft an. Entsperre verschlüsselte Chats, um anzunehmen.',
@@ -1188,6 +1213,7 @@ export default {
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'Ohne diesen Passkey oder einen Wiederherstellungsschlüssel verlierst du mit deinen Geräten auch deine verschlüsselten Nachrichten.',
     'Yes': 'Ja',
+    'Yes, log in': 'Ja, anmelden',
     Yesterday: 'Gestern',
     You: 'Du',
     you: 'dich',
@@ -1218,9 +1244,7 @@ export default {
     'You do not have permission to do that.': 'Das darfst du nicht.',
     'You follow the threads that you post in or are mentioned in.':
         'Du folgst den Threads, in denen du postest oder erwähnt wirst.',
-    'You have been invited to “{group}”. What is your name?':
-        'Du bist zu „{group}“ eingeladen. Wie heißt du?',
-    'You have been invited. What is your name?': 'Du bist eingeladen. Wie heißt du?',
+    'You have been invited to “{group}”.': 'Du wurdest zu „{group}“ eingeladen.',
     'You have been logged out': 'Du bist hier abgemeldet',
     'You have blocked this person.': 'Du hast diese Person blockiert.',
     'You have {n} recovery codes left.': {
@@ -1249,6 +1273,7 @@ export default {
     'You unpinned a message': 'Du hast eine Nachricht gelöst',
     'You use encrypted chats on too many devices. Log out one of them first.':
         'Du nutzt verschlüsselte Chats auf zu vielen Geräten. Melde zuerst eines davon ab.',
+    'You will be its first administrator.': 'Du wirst ihr erster Administrator.',
     'You will be notified of new replies.': 'Du erfährst, was hier geschrieben wird.',
     'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
         'Auf deinen anderen Geräten musst du verschlüsselte Chats erneut entsperren. Deine Kontakte sehen, dass sich deine Identität geändert hat.',

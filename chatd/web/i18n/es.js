@@ -16,7 +16,6 @@ export default {
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Con una clave de acceso inicias sesión con tu huella, tu cara o el código de tu dispositivo.',
     'A public channel cannot be encrypted.': 'Un canal público no se puede cifrar.',
-    'A URL that starts with https://': 'Una dirección que empieza por https://',
     'Accept': 'Aceptar',
     'Accept new identity': 'Aceptar la nueva identidad',
     'Active invitations': 'Invitaciones abiertas',
@@ -117,6 +116,7 @@ export default {
     'Cannot reach the server.': 'No se puede acceder al servidor.',
     'Cannot read encrypted chats': 'No puede leer los chats cifrados',
     'Change your password too.': 'Cambia también tu contraseña.',
+    'Changed the organization profile: {how}': 'Cambió el perfil de la organización: {how}',
     'Channel': 'Canal',
     '{channel} is archived. You can read it, but not post.':
         '{channel} está archivado. Puedes leerlo, pero no publicar.',
@@ -182,11 +182,13 @@ export default {
     'Create': 'Crear',
     'Create a channel': 'Crear un canal',
     'Create a section…': 'Crear una sección…',
+    'Create an account to get started.': 'Crea una cuenta para empezar.',
     'Create another account': 'Crear otra cuenta',
     'Create bot': 'Crear un bot',
     'Create channel': 'Crear canal',
     'Create link': 'Crear enlace',
     'Create new recovery codes': 'Crear nuevos códigos de recuperación',
+    'Create organization': 'Crear organización',
     'Created a backup': 'Hizo una copia de seguridad',
     'Created a link that resets the password and two-factor authentication of {on}':
         'Creó un enlace que restablece la contraseña y la autenticación de dos factores de {on}',
@@ -205,6 +207,7 @@ export default {
     Decline: 'Rechazar',
     declined: 'rechazada',
     'Decrypting…': 'Descifrando…',
+    'Default channels': 'Canales predeterminados',
     Delete: 'Eliminar',
     'Delete channel': 'Eliminar el canal',
     'Delete {channel} and all its messages for everyone? This cannot be undone.':
@@ -312,6 +315,7 @@ export default {
     From: 'Desde',
     'From anyone': 'De cualquiera',
     'From {who}': 'De {who}',
+    'Go to #general': 'Ir a #general',
     'Go to an incoming call': 'Ir a una llamada entrante',
     'Go to pinned message': 'Ir al mensaje fijado',
     Group: 'Grupo',
@@ -365,6 +369,7 @@ export default {
     'Invite people': 'Invitar a gente',
     'Invite people to {group}': 'Invitar a gente a {group}',
     'Invite with a link': 'Invitar a gente con un enlace',
+    'Invite your team': 'Invita a tu equipo',
     'Invited people to {on}: {how}': 'Invitó a personas a {on}: {how}',
     'Invited people: {how}': 'Invitó a personas: {how}',
     'It can no longer connect. Contact your administrator.':
@@ -374,9 +379,11 @@ export default {
     'It has expired or has already been used. Log in with the password you chose, or ask for a new link.':
         'Ya se usó o es demasiado antiguo. Inicia sesión con la contraseña que elegiste o pide un enlace nuevo.',
     Italic: 'Cursiva',
+    'Job title': 'Cargo',
     Join: 'Unirse',
     'Join channel': 'Unirse al canal',
     'Join {group}': 'Unirse a {group}',
+    'Join {org}': 'Únete a {org}',
     'Joined': 'Te uniste',
     'Jump to latest': 'Ir a lo más reciente',
     'Keep current account': 'Seguir como hasta ahora',
@@ -532,6 +539,8 @@ export default {
     '{n} videos': { one: 'Vídeo', other: '{n} vídeos' },
     '{n}+ members': '{n}+ miembros',
     Name: 'Nombre',
+    '{name} already has an account here. Is that you?':
+        '{name} ya tiene una cuenta aquí. ¿Eres tú?',
     '{name} is too large. The maximum file size is {size}.':
         '{name} es demasiado grande: un archivo puede tener {size}.',
     '{names} are in a call': {
@@ -554,6 +563,8 @@ export default {
         'Los mensajes directos nuevos se cifran de extremo a extremo si ambas personas ya han abierto Parley.',
     'New line': 'Nueva línea',
     'New members can see earlier messages': 'Los miembros nuevos ven lo que se escribió antes',
+    'New members join these channels. Guests do not.':
+        'Los miembros nuevos se unen a estos canales. Los invitados no.',
     'New messages': 'Mensajes nuevos',
     'New password (at least {n} characters)': 'Contraseña nueva, al menos {n} caracteres',
     'Newest': 'Más recientes',
@@ -575,13 +586,16 @@ export default {
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'No hay otro dispositivo con la sesión iniciada y no tienes clave de recuperación. Si aún tienes un navegador en el que usaste chats cifrados, inicia sesión allí primero. Si no, restablece el cifrado para empezar de nuevo.',
     'No passkey was used. Try again.': 'No se usó ninguna clave de acceso. Inténtalo de nuevo.',
+    'No people found.': 'No se encontraron personas.',
     'No pinned messages.': 'No hay nada fijado aquí.',
+    'No public channels found.': 'No se encontraron canales públicos.',
     'No public channels yet': 'Aún no hay canales públicos',
     'No results': 'No se ha encontrado nada',
     'No saved messages': 'No hay mensajes guardados',
     'No threads yet': 'Aún no hay hilos',
     'No topic yet': 'Aún no hay tema',
     'Not completed': 'Sin completar',
+    'No, create a new account': 'No, crear una cuenta nueva',
     'Not delivered yet': 'Aún sin recibir',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'No todos han configurado el cifrado. Pide que abran Parley una vez y vuelve a intentarlo.',
@@ -665,8 +679,8 @@ export default {
         'Abre Parley en un dispositivo en el que puedas leer los chats cifrados y acepta allí la solicitud.',
     'operator {who}': 'operador {who}',
     'or': 'o',
-    'Others can find you by your name or your user ID: {id}':
-        'Los demás te encuentran por tu nombre o por tu ID: {id}',
+    'Organization': 'Organización',
+    'Organization name': 'Nombre de la organización',
     'outcome unknown': 'no se sabe cómo terminó',
     owner: 'propietario',
     'Pages': 'Páginas',
@@ -679,6 +693,7 @@ export default {
     'Passkey {n}': 'Clave de acceso {n}',
     Passkeys: 'Claves de acceso',
     Password: 'Contraseña',
+    'Password (at least {n} characters)': 'Contraseña (al menos {n} caracteres)',
     'Paste the invitation or login link that you were given.':
         'Pega el enlace de invitación o de inicio de sesión que recibiste.',
     Pause: 'Pausar',
@@ -707,7 +722,6 @@ export default {
     'Private': 'Privado',
     'Private channel': 'Canal privado',
     Profile: 'Perfil',
-    'Profile photo URL': 'Dirección de una imagen',
     'Protect your account with a code from an authenticator app, in addition to your password.':
         'Protege tu cuenta con un código de una aplicación de autenticación, además de tu contraseña.',
     'Public': 'Público',
@@ -737,7 +751,9 @@ export default {
     'Remove filter: {filter}': 'Quitar el filtro: {filter}',
     'Remove from saved': 'Quitar de guardados',
     'Remove from section': 'Quitar de la sección',
+    'Remove logo': 'Eliminar logotipo',
     'Remove {name}': 'Eliminar {name}',
+    'Remove photo': 'Eliminar foto',
     'Remove preview': 'Quitar la vista previa',
     'Remove this bot': 'Eliminar este bot',
     'Remove {who} from the channel and prevent them from rejoining?':
@@ -817,6 +833,8 @@ export default {
     'Send a message': 'Enviar un mensaje',
     'Send photos at full size': 'Enviar las imágenes a tamaño completo',
     'Send reset link': 'Enviarme un enlace',
+    'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
+        'Envía este enlace a tus compañeros. Hasta {uses} personas pueden unirse con él en los próximos {days} días.',
     Sending: 'Enviando',
     'Sending failed': 'Error al enviar',
     Sent: 'Enviado',
@@ -838,6 +856,7 @@ export default {
     'Set up an authenticator app': 'Configurar una aplicación de autenticación',
     'Set up an authenticator app for their account':
         'Configuró una aplicación de autenticación para su cuenta',
+    'Set up your organization': 'Configura tu organización',
     'Set who needs two-factor authentication: {how}':
         'Definió quién necesita la autenticación de dos factores: {how}',
     Settings: 'Ajustes',
@@ -882,6 +901,8 @@ export default {
         'Ese inicio de sesión ya se usó o tardó demasiado. Inicia sesión de nuevo.',
     'That single sign-on account is already linked to another user.':
         'Otra persona entra aquí con esa cuenta de empresa.',
+    'That username or email is taken. If it is yours, log in.':
+        'Ese nombre de usuario o correo ya está en uso. Si es tuyo, inicia sesión.',
     'The call could not be encrypted. Open the chat to see why.':
         'No se pudo cifrar la llamada. Abre el chat para ver por qué.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
@@ -977,6 +998,8 @@ export default {
     'This device has been blocked': 'Este dispositivo fue excluido',
     'This group does not show new members the messages from before they joined.':
         'Este grupo no muestra a los nuevos miembros los mensajes anteriores a su llegada.',
+    'This image cannot be read. Choose a PNG, JPEG or WebP file.':
+        'No se puede leer esta imagen. Elige un archivo PNG, JPEG o WebP.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Esta invitación ya se usó o caducó. Pide un enlace nuevo.',
     'This invitation is no longer valid': 'Esta invitación ya no sirve',
@@ -1075,6 +1098,7 @@ export default {
     typing: 'escribiendo',
     'typing…': 'escribiendo…',
     'Unarchive channel': 'Desarchivar el canal',
+    'Unavailable channel': 'Canal no disponible',
     Unban: 'Readmitir',
     Unblock: 'Desbloquear',
     'Unknown browser': 'Otro navegador',
@@ -1096,6 +1120,8 @@ export default {
     'Until I unmute it': 'Hasta que lo active de nuevo',
     'Until tomorrow morning': 'Hasta mañana por la mañana',
     'Updated the cluster’s node addresses': 'Indicó al clúster dónde están sus nodos',
+    'Upload logo': 'Subir logotipo',
+    'Upload photo': 'Subir foto',
     'Use a different authenticator app': 'Usar otra aplicación de autenticación',
     'Use a passkey': 'Usar una clave de acceso',
     'Use a passkey instead': 'Usar una clave de acceso en su lugar',
@@ -1148,9 +1174,8 @@ export default {
     '{who} changed your role': '{who} cambió tu rol',
     '{who} deleted a message': '{who} eliminó un mensaje',
     '{who} deleted the channel': '{who} eliminó el canal',
-    '{who} invited you to “{group}”. What is your name?':
-        '{who} te invita a «{group}». ¿Cómo te llamas?',
-    '{who} invited you. What is your name?': '{who} te invita. ¿Cómo te llamas?',
+    '{who} invited you to “{group}”.': '{who} te invitó a «{group}».',
+    '{who} invited you.': '{who} te invitó.',
     '{who} is calling. Press F6 to answer.': '{who} te llama. Pulsa F6 para contestar.',
     '{who} is calling. Unlock encrypted chats to answer.':
         '{who} está llamando. Desbloquea los chats cifrados para responder.',
@@ -1185,6 +1210,7 @@ export default {
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'Sin esta clave de acceso ni una clave de recuperación, perderás tus mensajes cifrados si pierdes tus dispositivos.',
     'Yes': 'Sí',
+    'Yes, log in': 'Sí, iniciar sesión',
     Yesterday: 'Ayer',
     You: 'Tú',
     you: 'ti',
@@ -1215,9 +1241,7 @@ export default {
     'You do not have permission to do that.': 'No tienes permiso para hacer eso.',
     'You follow the threads that you post in or are mentioned in.':
         'Sigues los hilos en los que publicas o te mencionan.',
-    'You have been invited to “{group}”. What is your name?':
-        'Te han invitado a «{group}». ¿Cómo te llamas?',
-    'You have been invited. What is your name?': 'Te han invitado. ¿Cómo te llamas?',
+    'You have been invited to “{group}”.': 'Te invitaron a «{group}».',
     'You have been logged out': 'Tu sesión está cerrada aquí',
     'You have blocked this person.': 'Has bloqueado a esta persona.',
     'You have {n} recovery codes left.': {
@@ -1246,6 +1270,7 @@ export default {
     'You unpinned a message': 'Desfijaste un mensaje',
     'You use encrypted chats on too many devices. Log out one of them first.':
         'Usas chats cifrados en demasiados dispositivos. Cierra antes la sesión en uno de ellos.',
+    'You will be its first administrator.': 'Serás su primer administrador.',
     'You will be notified of new replies.': 'Recibirás avisos de lo que se diga aquí.',
     'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
         'Tendrás que volver a desbloquear los chats cifrados en tus otros dispositivos. Tus contactos verán que tu identidad ha cambiado.',

@@ -17,7 +17,6 @@ export default {
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'Avec une clé d’accès, vous vous connectez par votre empreinte, votre visage ou le code de votre appareil.',
     'A public channel cannot be encrypted.': 'Un canal public ne peut pas être chiffré.',
-    'A URL that starts with https://': 'Une adresse qui commence par https://',
     'Accept': 'Accepter',
     'Accept new identity': 'Accepter la nouvelle identité',
     'Active invitations': 'Invitations ouvertes',
@@ -120,6 +119,7 @@ export default {
     'Cannot reach the server.': 'Le serveur est injoignable.',
     'Cannot read encrypted chats': 'Ne peut pas lire les discussions chiffrées',
     'Change your password too.': 'Changez aussi votre mot de passe.',
+    'Changed the organization profile: {how}': 'A modifié le profil de l’organisation : {how}',
     'Channel': 'Canal',
     '{channel} is archived. You can read it, but not post.':
         '{channel} est archivé. Vous pouvez le lire, mais pas y publier.',
@@ -185,11 +185,13 @@ export default {
     'Create': 'Créer',
     'Create a channel': 'Créer un canal',
     'Create a section…': 'Créer une section…',
+    'Create an account to get started.': 'Créez un compte pour commencer.',
     'Create another account': 'Créer un autre compte',
     'Create bot': 'Créer un bot',
     'Create channel': 'Créer le canal',
     'Create link': 'Créer un lien',
     'Create new recovery codes': 'Créer de nouveaux codes de récupération',
+    'Create organization': 'Créer l’organisation',
     'Created a backup': 'A fait une sauvegarde',
     'Created a link that resets the password and two-factor authentication of {on}':
         'A créé un lien qui réinitialise le mot de passe et l’authentification à deux facteurs de {on}',
@@ -208,6 +210,7 @@ export default {
     Decline: 'Refuser',
     declined: 'refusé',
     'Decrypting…': 'Déchiffrement…',
+    'Default channels': 'Canaux par défaut',
     Delete: 'Supprimer',
     'Delete channel': 'Supprimer le canal',
     'Delete {channel} and all its messages for everyone? This cannot be undone.':
@@ -316,6 +319,7 @@ export default {
     From: 'De',
     'From anyone': 'De tout le monde',
     'From {who}': 'De {who}',
+    'Go to #general': 'Aller à #general',
     'Go to an incoming call': 'Aller à l’appel entrant',
     'Go to pinned message': 'Aller au message épinglé',
     Group: 'Groupe',
@@ -369,6 +373,7 @@ export default {
     'Invite people': 'Inviter des personnes',
     'Invite people to {group}': 'Inviter des personnes dans {group}',
     'Invite with a link': 'Inviter des personnes par un lien',
+    'Invite your team': 'Invitez votre équipe',
     'Invited people to {on}: {how}': 'A invité des personnes dans {on} : {how}',
     'Invited people: {how}': 'A invité des personnes : {how}',
     'It can no longer connect. Contact your administrator.':
@@ -378,9 +383,11 @@ export default {
     'It has expired or has already been used. Log in with the password you chose, or ask for a new link.':
         'Il a déjà servi ou est trop ancien. Connectez-vous avec le mot de passe que vous avez choisi, ou demandez un nouveau lien.',
     Italic: 'Italique',
+    'Job title': 'Fonction',
     Join: 'Rejoindre',
     'Join channel': 'Rejoindre le canal',
     'Join {group}': 'Rejoindre {group}',
+    'Join {org}': 'Rejoindre {org}',
     'Joined': 'Rejoint',
     'Jump to latest': 'Aller aux derniers messages',
     'Keep current account': 'Continuer comme avant',
@@ -539,6 +546,8 @@ export default {
     '{n} videos': { one: 'Vidéo', other: '{n} vidéos' },
     '{n}+ members': '{n}+ membres',
     Name: 'Nom',
+    '{name} already has an account here. Is that you?':
+        '{name} a déjà un compte ici. Est-ce vous ?',
     '{name} is too large. The maximum file size is {size}.':
         '{name} est trop volumineux : un fichier peut faire {size}.',
     '{names} are in a call': {
@@ -561,6 +570,8 @@ export default {
         'Les nouveaux messages directs sont chiffrés de bout en bout si les deux personnes ont déjà ouvert Parley.',
     'New line': 'Nouvelle ligne',
     'New members can see earlier messages': 'Les nouveaux membres voient ce qui a été écrit avant',
+    'New members join these channels. Guests do not.':
+        'Les nouveaux membres rejoignent ces canaux, mais pas les invités.',
     'New messages': 'Nouveaux messages',
     'New password (at least {n} characters)': 'Nouveau mot de passe, au moins {n} caractères',
     'Newest': 'Plus récents',
@@ -582,13 +593,16 @@ export default {
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'Aucun autre appareil n’est connecté et vous n’avez pas de clé de récupération. S’il vous reste un navigateur où vous avez utilisé les discussions chiffrées, connectez-vous-y d’abord. Sinon, réinitialisez le chiffrement pour repartir de zéro.',
     'No passkey was used. Try again.': 'Aucune clé d’accès n’a été utilisée. Réessayez.',
+    'No people found.': 'Aucune personne trouvée.',
     'No pinned messages.': 'Rien n’est épinglé ici.',
+    'No public channels found.': 'Aucun canal public trouvé.',
     'No public channels yet': 'Pas encore de canaux publics',
     'No results': 'Aucun résultat',
     'No saved messages': 'Aucun message enregistré',
     'No threads yet': 'Pas encore de fils de discussion',
     'No topic yet': 'Pas encore de sujet',
     'Not completed': 'Non terminée',
+    'No, create a new account': 'Non, créer un nouveau compte',
     'Not delivered yet': 'Pas encore reçu',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Tout le monde n’a pas configuré le chiffrement. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
@@ -678,8 +692,8 @@ export default {
         'Ouvrez Parley sur un appareil où vous pouvez lire les discussions chiffrées, et acceptez-y la demande.',
     'operator {who}': 'opérateur {who}',
     'or': 'ou',
-    'Others can find you by your name or your user ID: {id}':
-        'Les autres vous trouvent par votre nom ou votre identifiant\u00a0: {id}',
+    'Organization': 'Organisation',
+    'Organization name': 'Nom de l’organisation',
     'outcome unknown': 'issue inconnue',
     owner: 'propriétaire',
     'Pages': 'Pages',
@@ -692,6 +706,7 @@ export default {
     'Passkey {n}': 'Clé d’accès {n}',
     Passkeys: 'Clés d’accès',
     Password: 'Mot de passe',
+    'Password (at least {n} characters)': 'Mot de passe (au moins {n} caractères)',
     'Paste the invitation or login link that you were given.':
         'Collez le lien d’invitation ou de connexion que vous avez reçu.',
     Pause: 'Pause',
@@ -720,7 +735,6 @@ export default {
     'Private': 'Privé',
     'Private channel': 'Canal privé',
     Profile: 'Profil',
-    'Profile photo URL': 'Adresse d’une image',
     'Protect your account with a code from an authenticator app, in addition to your password.':
         'Protégez votre compte avec le code d’une application d’authentification, en plus de votre mot de passe.',
     'Public': 'Public',
@@ -750,7 +764,9 @@ export default {
     'Remove filter: {filter}': 'Retirer le filtre : {filter}',
     'Remove from saved': 'Retirer des messages enregistrés',
     'Remove from section': 'Retirer de la section',
+    'Remove logo': 'Supprimer le logo',
     'Remove {name}': 'Supprimer {name}',
+    'Remove photo': 'Supprimer la photo',
     'Remove preview': 'Retirer l’aperçu',
     'Remove this bot': 'Supprimer ce bot',
     'Remove {who} from the channel and prevent them from rejoining?':
@@ -830,6 +846,8 @@ export default {
     'Send a message': 'Envoyer un message',
     'Send photos at full size': 'Envoyer les images en taille réelle',
     'Send reset link': 'M’envoyer un lien',
+    'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
+        'Envoyez ce lien à vos collègues. Jusqu’à {uses} personnes peuvent l’utiliser dans les {days} prochains jours.',
     Sending: 'Envoi',
     'Sending failed': 'Échec de l’envoi',
     Sent: 'Envoyé',
@@ -851,6 +869,7 @@ export default {
     'Set up an authenticator app': 'Configurer une application d’authentification',
     'Set up an authenticator app for their account':
         'A configuré une application d’authentification pour son compte',
+    'Set up your organization': 'Configurez votre organisation',
     'Set who needs two-factor authentication: {how}':
         'A défini qui doit utiliser l’authentification à deux facteurs : {how}',
     Settings: 'Réglages',
@@ -896,6 +915,8 @@ export default {
         'Cette connexion a déjà servi ou a pris trop de temps. Connectez-vous à nouveau.',
     'That single sign-on account is already linked to another user.':
         'Quelqu’un d’autre se connecte ici avec ce compte d’entreprise.',
+    'That username or email is taken. If it is yours, log in.':
+        'Ce nom d’utilisateur ou cet e-mail est déjà utilisé. Si c’est le vôtre, connectez-vous.',
     'The call could not be encrypted. Open the chat to see why.':
         'L’appel n’a pas pu être chiffré. Ouvrez la discussion pour savoir pourquoi.',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
@@ -992,6 +1013,8 @@ export default {
     'This device has been blocked': 'Cet appareil a été exclu',
     'This group does not show new members the messages from before they joined.':
         'Ce groupe ne montre pas aux nouveaux membres les messages antérieurs à leur arrivée.',
+    'This image cannot be read. Choose a PNG, JPEG or WebP file.':
+        'Cette image est illisible. Choisissez un fichier PNG, JPEG ou WebP.',
     'This invitation has expired or has already been used. Ask for a new link.':
         'Cette invitation a servi entre-temps ou a expiré. Demandez un nouveau lien.',
     'This invitation is no longer valid': 'Cette invitation ne fonctionne plus',
@@ -1090,6 +1113,7 @@ export default {
     typing: 'écrit',
     'typing…': 'écrit…',
     'Unarchive channel': 'Désarchiver le canal',
+    'Unavailable channel': 'Canal indisponible',
     Unban: 'Lever le bannissement',
     Unblock: 'Débloquer',
     'Unknown browser': 'Autre navigateur',
@@ -1111,6 +1135,8 @@ export default {
     'Until I unmute it': 'Jusqu’à ce que je réactive le son',
     'Until tomorrow morning': 'Jusqu’à demain matin',
     'Updated the cluster\u2019s node addresses': 'A indiqué au cluster où sont ses nœuds',
+    'Upload logo': 'Charger un logo',
+    'Upload photo': 'Charger une photo',
     'Use a different authenticator app': 'Utiliser une autre application d’authentification',
     'Use a passkey': 'Utiliser une clé d’accès',
     'Use a passkey instead': 'Utiliser plutôt une clé d’accès',
@@ -1163,9 +1189,8 @@ export default {
     '{who} changed your role': '{who} a changé votre rôle',
     '{who} deleted a message': '{who} a supprimé un message',
     '{who} deleted the channel': '{who} a supprimé le canal',
-    '{who} invited you to \u201c{group}\u201d. What is your name?':
-        '{who} vous invite dans «\u00a0{group}\u00a0». Comment vous appelez-vous\u202f?',
-    '{who} invited you. What is your name?': '{who} vous invite. Comment vous appelez-vous\u202f?',
+    '{who} invited you to “{group}”.': '{who} vous invite dans « {group} ».',
+    '{who} invited you.': '{who} vous invite.',
     '{who} is calling. Press F6 to answer.': '{who} vous appelle. Appuyez sur F6 pour répondre.',
     '{who} is calling. Unlock encrypted chats to answer.':
         '{who} vous appelle. Déverrouillez les discussions chiffrées pour répondre.',
@@ -1200,6 +1225,7 @@ export default {
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'Sans cette clé d’accès ni clé de récupération, vous perdrez vos messages chiffrés si vous perdez vos appareils.',
     'Yes': 'Oui',
+    'Yes, log in': 'Oui, me connecter',
     Yesterday: 'Hier',
     You: 'Vous',
     you: 'vous',
@@ -1229,10 +1255,7 @@ export default {
     'You do not have permission to do that.': 'Vous n’avez pas le droit de faire cela.',
     'You follow the threads that you post in or are mentioned in.':
         'Vous suivez les fils de discussion où vous publiez ou êtes mentionné.',
-    'You have been invited to \u201c{group}\u201d. What is your name?':
-        'Vous êtes invité dans «\u00a0{group}\u00a0». Comment vous appelez-vous\u202f?',
-    'You have been invited. What is your name?':
-        'Vous êtes invité. Comment vous appelez-vous\u202f?',
+    'You have been invited to “{group}”.': 'Vous avez une invitation pour « {group} ».',
     'You have been logged out': 'Vous êtes déconnecté ici',
     'You have blocked this person.': 'Vous avez bloqué cette personne.',
     'You have {n} recovery codes left.': {
@@ -1262,6 +1285,7 @@ export default {
     'You unpinned a message': 'Vous avez désépinglé un message',
     'You use encrypted chats on too many devices. Log out one of them first.':
         'Vous utilisez les discussions chiffrées sur trop d’appareils. Déconnectez d’abord l’un d’eux.',
+    'You will be its first administrator.': 'Vous en serez le premier administrateur.',
     'You will be notified of new replies.': 'Vous serez averti de ce qui se dit ici.',
     'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
         'Vous devrez de nouveau déverrouiller les discussions chiffrées sur vos autres appareils. Vos contacts verront que votre identité a changé.',

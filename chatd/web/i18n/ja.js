@@ -16,7 +16,6 @@ export default {
     'A passkey lets you log in with your fingerprint, face or device PIN.':
         'パスキーを使うと、指紋、顔、または端末のコードでログインできます。',
     'A public channel cannot be encrypted.': 'パブリックチャンネルは暗号化できません。',
-    'A URL that starts with https://': 'https:// で始まるアドレス',
     'Accept': '承認',
     'Accept new identity': '新しいIDを承認',
     'Active invitations': '有効な招待',
@@ -115,6 +114,7 @@ export default {
     'Cannot reach the server.': 'サーバーに接続できません。',
     'Cannot read encrypted chats': '暗号化チャットを読めません',
     'Change your password too.': 'パスワードも変更してください。',
+    'Changed the organization profile: {how}': '組織のプロフィールを変更しました: {how}',
     'Channel': 'チャンネル',
     '{channel} is archived. You can read it, but not post.':
         '{channel} はアーカイブされています。閲覧はできますが、投稿はできません。',
@@ -178,11 +178,13 @@ export default {
     'Create': '作成',
     'Create a channel': 'チャンネルを作成する',
     'Create a section…': 'セクションを作成…',
+    'Create an account to get started.': 'アカウントを作成して始めましょう。',
     'Create another account': '別のアカウントを作成',
     'Create bot': 'ボットを作成',
     'Create channel': 'チャンネルを作成',
     'Create link': 'リンクを作成',
     'Create new recovery codes': '新しいリカバリーコードを作成',
+    'Create organization': '組織を作成',
     'Created a backup': 'バックアップを作成しました',
     'Created a link that resets the password and two-factor authentication of {on}':
         '{on}のパスワードと2要素認証をリセットするリンクを作成しました',
@@ -201,6 +203,7 @@ export default {
     Decline: '拒否',
     declined: '拒否',
     'Decrypting…': '復号中…',
+    'Default channels': 'デフォルトのチャンネル',
     Delete: '削除',
     'Delete channel': 'チャンネルを削除する',
     'Delete {channel} and all its messages for everyone? This cannot be undone.':
@@ -306,6 +309,7 @@ export default {
     From: '開始',
     'From anyone': 'すべての送信者',
     'From {who}': '送信者: {who}',
+    'Go to #general': '#general に移動',
     'Go to an incoming call': '着信中の通話へ移動',
     'Go to pinned message': 'ピン留めしたメッセージへ移動',
     Group: 'グループ',
@@ -359,6 +363,7 @@ export default {
     'Invite people': '招待する',
     'Invite people to {group}': '{group}に招待する',
     'Invite with a link': 'リンクで招待する',
+    'Invite your team': 'チームを招待する',
     'Invited people to {on}: {how}': '{on} に人を招待しました: {how}',
     'Invited people: {how}': '人を招待しました: {how}',
     'It can no longer connect. Contact your administrator.':
@@ -368,9 +373,11 @@ export default {
     'It has expired or has already been used. Log in with the password you chose, or ask for a new link.':
         '使用済みか、期限切れです。設定したパスワードでログインするか、新しいリンクをもらってください。',
     Italic: '斜体',
+    'Job title': '役職',
     Join: '参加',
     'Join channel': 'チャンネルに参加する',
     'Join {group}': '{group}に参加',
+    'Join {org}': '{org} に参加',
     'Joined': '参加中',
     'Jump to latest': '最新へ移動',
     'Keep current account': 'このまま続ける',
@@ -517,6 +524,8 @@ export default {
     '{n} videos': { other: '動画{n}本' },
     '{n}+ members': 'メンバー{n}人以上',
     Name: '名前',
+    '{name} already has an account here. Is that you?':
+        '{name} さんのアカウントはすでにあります。ご本人ですか？',
     '{name} is too large. The maximum file size is {size}.':
         '{name}は大きすぎます。ファイルの上限は{size}です。',
     '{names} are in a call': {
@@ -535,6 +544,8 @@ export default {
         '双方がParleyを開いたことがあれば、新しいダイレクトメッセージはエンドツーエンドで暗号化されます。',
     'New line': '改行',
     'New members can see earlier messages': '新しいメンバーに過去のメッセージを表示',
+    'New members join these channels. Guests do not.':
+        '新しいメンバーはこれらのチャンネルに参加します。ゲストは参加しません。',
     'New messages': '新しいメッセージ',
     'New password (at least {n} characters)': '新しいパスワード({n}文字以上)',
     'Newest': '新しい順',
@@ -556,13 +567,16 @@ export default {
     'No other device is logged in, and you have no recovery key. If you still have a browser where you used encrypted chats, log in there first. Otherwise, reset encryption to start again.':
         'ほかにログイン中の端末がなく、復元キーもありません。暗号化チャットを使ったことのあるブラウザが残っていれば、先にそちらでログインしてください。なければ、暗号化をリセットしてやり直してください。',
     'No passkey was used. Try again.': 'パスキーは使われませんでした。もう一度お試しください。',
+    'No people found.': 'メンバーが見つかりません。',
     'No pinned messages.': 'ピン留めはありません。',
+    'No public channels found.': 'パブリックチャンネルが見つかりません。',
     'No public channels yet': 'パブリックチャンネルはまだありません',
     'No results': '見つかりませんでした',
     'No saved messages': '保存したメッセージはありません',
     'No threads yet': 'スレッドはまだありません',
     'No topic yet': 'トピックは未設定です',
     'Not completed': '未完了',
+    'No, create a new account': 'いいえ、新しいアカウントを作成する',
     'Not delivered yet': '未配信',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         '暗号化が未設定の人がいます。一度Parleyを開いてもらってから、もう一度お試しください。',
@@ -642,8 +656,8 @@ export default {
         '暗号化チャットを読める端末でParleyを開き、リクエストを承認してください。',
     'operator {who}': '運用者 {who}',
     'or': 'または',
-    'Others can find you by your name or your user ID: {id}':
-        'ほかの人は、名前またはIDであなたを見つけられます: {id}',
+    'Organization': '組織',
+    'Organization name': '組織名',
     'outcome unknown': '結果不明',
     owner: 'オーナー',
     'Pages': 'ページ',
@@ -656,6 +670,7 @@ export default {
     'Passkey {n}': 'パスキー {n}',
     Passkeys: 'パスキー',
     Password: 'パスワード',
+    'Password (at least {n} characters)': 'パスワード（{n} 文字以上）',
     'Paste the invitation or login link that you were given.':
         '受け取った招待リンクまたはログインリンクを貼り付けてください。',
     Pause: '一時停止',
@@ -684,7 +699,6 @@ export default {
     'Private': 'プライベート',
     'Private channel': 'プライベートチャンネル',
     Profile: 'プロフィール',
-    'Profile photo URL': '画像のアドレス',
     'Protect your account with a code from an authenticator app, in addition to your password.':
         'パスワードに加えて、認証アプリのコードでアカウントを保護します。',
     'Public': 'パブリック',
@@ -714,7 +728,9 @@ export default {
     'Remove filter: {filter}': 'フィルターを解除: {filter}',
     'Remove from saved': '保存済みから削除',
     'Remove from section': 'セクションから外す',
+    'Remove logo': 'ロゴを削除',
     'Remove {name}': '{name}を削除',
+    'Remove photo': '写真を削除',
     'Remove preview': 'プレビューを削除',
     'Remove this bot': 'このボットを削除',
     'Remove {who} from the channel and prevent them from rejoining?':
@@ -794,6 +810,8 @@ export default {
     'Send a message': 'メッセージを送信',
     'Send photos at full size': '画像を元のサイズで送信',
     'Send reset link': 'リンクを送信',
+    'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
+        'このリンクを同僚に送ってください。{days} 日以内に最大 {uses} 人が参加できます。',
     Sending: '送信中',
     'Sending failed': '送信に失敗しました',
     Sent: '送信済み',
@@ -814,6 +832,7 @@ export default {
     'Set up': '設定する',
     'Set up an authenticator app': '認証アプリを設定',
     'Set up an authenticator app for their account': '自分のアカウントに認証アプリを設定しました',
+    'Set up your organization': '組織を設定する',
     'Set who needs two-factor authentication: {how}': '2要素認証が必須の対象を設定しました: {how}',
     Settings: '設定',
     'Share earlier messages': '過去のメッセージを共有',
@@ -857,6 +876,8 @@ export default {
         'このログインは使用済みか、時間がかかりすぎました。もう一度ログインしてください。',
     'That single sign-on account is already linked to another user.':
         'その会社のアカウントは別の人がここで使っています。',
+    'That username or email is taken. If it is yours, log in.':
+        'このユーザー名またはメールアドレスは使用されています。ご自身のものであればログインしてください。',
     'The call could not be encrypted. Open the chat to see why.':
         '通話を暗号化できませんでした。チャットを開いて理由を確認してください。',
     'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.':
@@ -952,6 +973,8 @@ export default {
     'This device has been blocked': 'この端末は利用を停止されました',
     'This group does not show new members the messages from before they joined.':
         'このグループでは、新しいメンバーに参加前のメッセージは表示されません。',
+    'This image cannot be read. Choose a PNG, JPEG or WebP file.':
+        'この画像は読み込めません。PNG、JPEG、WebP のいずれかを選んでください。',
     'This invitation has expired or has already been used. Ask for a new link.':
         'この招待は使用済みか、期限切れです。新しいリンクをもらってください。',
     'This invitation is no longer valid': 'この招待はもう使えません',
@@ -1048,6 +1071,7 @@ export default {
     typing: '入力中',
     'typing…': '入力中…',
     'Unarchive channel': 'アーカイブを解除する',
+    'Unavailable channel': '利用できないチャンネル',
     Unban: '追放を解除',
     Unblock: 'ブロックを解除',
     'Unknown browser': '別のブラウザ',
@@ -1069,6 +1093,8 @@ export default {
     'Until I unmute it': '解除するまで',
     'Until tomorrow morning': '明日の朝まで',
     'Updated the cluster’s node addresses': 'クラスターにノードの場所を伝えました',
+    'Upload logo': 'ロゴをアップロード',
+    'Upload photo': '写真をアップロード',
     'Use a different authenticator app': '別の認証アプリを使う',
     'Use a passkey': 'パスキーを使う',
     'Use a passkey instead': '代わりにパスキーを使う',
@@ -1121,9 +1147,8 @@ export default {
     '{who} changed your role': '{who}があなたの権限を変更しました',
     '{who} deleted a message': '{who}がメッセージを削除しました',
     '{who} deleted the channel': '{who}がチャンネルを削除しました',
-    '{who} invited you to “{group}”. What is your name?':
-        '{who}さんから「{group}」に招待されています。お名前は?',
-    '{who} invited you. What is your name?': '{who}さんから招待されています。お名前は?',
+    '{who} invited you to “{group}”.': '{who} さんから「{group}」に招待されました。',
+    '{who} invited you.': '{who} さんから招待されました。',
     '{who} is calling. Press F6 to answer.': '{who}さんから着信中です。F6キーで応答できます。',
     '{who} is calling. Unlock encrypted chats to answer.':
         '{who}さんから着信中です。応答するには、暗号化チャットのロックを解除してください。',
@@ -1158,6 +1183,7 @@ export default {
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'このパスキーも復元キーもない状態で端末をなくすと、暗号化されたメッセージは失われます。',
     'Yes': 'はい',
+    'Yes, log in': 'はい、ログインする',
     Yesterday: '昨日',
     You: 'あなた',
     you: 'あなた',
@@ -1189,9 +1215,7 @@ export default {
     'You do not have permission to do that.': 'その操作はできません。',
     'You follow the threads that you post in or are mentioned in.':
         '投稿したスレッドやメンションされたスレッドは自動的にフォローされます。',
-    'You have been invited to “{group}”. What is your name?':
-        '「{group}」に招待されています。お名前は?',
-    'You have been invited. What is your name?': '招待されています。お名前は?',
+    'You have been invited to “{group}”.': '「{group}」に招待されました。',
     'You have been logged out': 'ログアウトしています',
     'You have blocked this person.': 'この人をブロックしています。',
     'You have {n} recovery codes left.': { other: 'リカバリーコードは残り{n}個です。' },
@@ -1216,6 +1240,7 @@ export default {
     'You unpinned a message': 'あなたがピン留めを解除しました',
     'You use encrypted chats on too many devices. Log out one of them first.':
         '暗号化チャットを使っている端末が多すぎます。先にどれか1台をログアウトしてください。',
+    'You will be its first administrator.': 'あなたが最初の管理者になります。',
     'You will be notified of new replies.': 'このスレッドの新着が通知されます。',
     'You will have to unlock encrypted chats again on your other devices. People you chat with will see that your identity has changed.':
         'ほかの端末では、暗号化チャットのロックをもう一度解除する必要があります。チャットの相手には、あなたのIDが変わったことが表示されます。',

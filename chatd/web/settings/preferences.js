@@ -16,6 +16,7 @@ import { notifications } from '../notifications/bell.js';
 import { openDialog } from '../ui/dialogs.js';
 import { h, iconButton, setText } from '../ui/dom.js';
 import { languageName, languages } from './language.js';
+import { organizationDialog } from './organization.js';
 import { profile } from './profile.js';
 import { keysDialog } from './shortcuts.js';
 import { appearance } from './theme.js';
@@ -46,6 +47,7 @@ function partsOf({ client, list, login }) {
         part(t('Single sign-on'), login !== null && mayLink(client), (show) =>
             companyDialog(client, show),
         ),
+        part(t('Organization'), client.org.editable, (show) => organizationDialog(client, show)),
         part(t('Invite people'), mayInvite(client), (show) => inviteDialog(client, null, show)),
         part(t('Bots'), mayAddBot(client), (show) => botsDialog(client, show)),
         part(t('Reports'), rank === 'admin', (show) => reportsDialog(client, show)),

@@ -1,77 +1,90 @@
-/* profile.js -- what I tell others of myself. */
+/* profile.js -- editing one's own profile. */
+
+import { html, nothing, render } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
 import { busy, toast } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
+import { portrait } from '../ui/kit.js';
+import { checkBytes, NAME_BYTES_MAX, TITLE_BYTES_MAX } from '../ui/length_limit.js';
+import { photoPicker } from './photo_picker.js';
 
-const STATUS_BYTES_MAX = 512; // As the server takes them.
-const AVATAR_BYTES_MAX = 2048;
+const STATUS_BYTES_MAX = 512; // The server's limit.
 
 /**
  * @param {import('../../js/client.js').Client} client
  * @param {import('./preferences.js').Show} show
  */
 export function profile(client, show) {
-    const mine = client.people.of(client.me);
+    const { me, people, feat } = client;
+    const mine = people.of(me);
     const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-    const name = h('input', {
-        type: 'text',
-        autocomplete: 'name',
-        placeholder: client.me,
-        value: mine.name === client.me ? '' : mine.name,
-    });
-    const status = h('input', { type: 'text', placeholder: t('On vacation'), value: mine.status });
-    const avatar = h('input', {
-        type: 'url',
-        pattern: 'https://.+',
-        title: t('A URL that starts with https://'),
-        placeholder: 'https://\u2026',
-        dir: 'ltr',
-        value: mine.picture,
-    });
-    limited(name, NAME_BYTES_MAX);
-    limited(status, STATUS_BYTES_MAX);
-    limited(avatar, AVATAR_BYTES_MAX);
-    const zone = h('input', { type: 'checkbox', checked: mine.zone !== '' });
-    const why = h('p.why', { role: 'alert' });
-    const button = h('button.primary', { type: 'submit' }, t('Save'));
+    const root = document.createElement('div');
+
+    /** @param {string} data */
+    const savePhoto = async (data) => {
+        await people.setPhoto(data);
+        if (people.of(me).avatar) await people.setMine({ avatar: '' });
+    };
     /** @param {Event} event */
     const submit = (event) => {
         event.preventDefault();
-        /** @type {Record<string, string>} */
-        const fields = { name: name.value, status: status.value, avatar: avatar.value };
-        for (const field in fields) fields[field] = fields[field].trim();
+        const form = /** @type {HTMLFormElement} */ (event.target);
+        const entries = [...new FormData(form)].map(([key, value]) => [key, String(value).trim()]);
         const save = async () => {
-            await client.people.setMine({ ...fields, tz: zone.checked ? timeZone : '' });
+            await people.setMine({ tz: '', ...Object.fromEntries(entries) });
             dialog.close();
             toast(t('Saved.'));
         };
-        busy(button, save, (text) => (why.textContent = text));
+        busy(/** @type {HTMLButtonElement} */ (form.querySelector('[type=submit]')), save, draw);
     };
-    /** @param {string} label @param {HTMLElement} input */
-    const field = (label, input) => h('label.field', {}, h('span', {}, label), input);
-    const dialog = show(
-        t('Profile'),
-        h(
-            'form.fields',
-            { onsubmit: submit },
-            h(
-                'p.quiet-text',
-                {},
-                t('Others can find you by your name or your user ID: {id}', { id: client.me }),
-            ),
-            field(t('Name'), name),
-            field(t('Status'), status),
-            field(t('Profile photo URL'), avatar),
-            h(
-                'label.check',
-                {},
-                zone,
-                h('span', {}, t('Show my local time ({zone})', { zone: timeZone })),
-            ),
-            why,
-            h('div.buttons', {}, button),
-        ),
-    );
+    const photo = () =>
+        photoPicker({
+            preview: portrait(people.face(me)),
+            upload: t('Upload photo'),
+            remove: people.of(me).picture ? t('Remove photo') : '',
+            crop: true,
+            save: savePhoto,
+            done: draw,
+        });
+    const draw = (error = '') => {
+        const form = html`<form class="fields" @submit=${submit}>
+            ${feat.has('me.photo') ? photo() : nothing}
+            <label class="field">
+                <span>${t('Name')}</span>
+                <input
+                    name="name"
+                    autocomplete="name"
+                    value=${mine.name === me ? '' : mine.name}
+                    @input=${checkBytes(NAME_BYTES_MAX)}
+                />
+            </label>
+            <label class="field">
+                <span>${t('Job title')}</span>
+                <input
+                    name="title"
+                    autocomplete="organization-title"
+                    value=${mine.title}
+                    @input=${checkBytes(TITLE_BYTES_MAX)}
+                />
+            </label>
+            <label class="field">
+                <span>${t('Status')}</span>
+                <input
+                    name="status"
+                    placeholder=${t('On vacation')}
+                    value=${mine.status}
+                    @input=${checkBytes(STATUS_BYTES_MAX)}
+                />
+            </label>
+            <label class="check">
+                <input type="checkbox" name="tz" value=${timeZone} ?checked=${mine.zone !== ''} />
+                <span>${t('Show my local time ({zone})', { zone: timeZone })}</span>
+            </label>
+            <p class="why" role="alert">${error}</p>
+            <div class="buttons"><button class="primary" type="submit">${t('Save')}</button></div>
+        </form>`;
+        render(form, root);
+    };
+    draw();
+    const dialog = show(t('Profile'), root);
 }

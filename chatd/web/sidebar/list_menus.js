@@ -4,6 +4,7 @@ import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { addSection } from '../chat/chat_menu.js';
 import { t } from '../i18n/i18n.js';
 import { mayBrowse } from '../search/browse_view.js';
+import { organizationDialog } from '../settings/organization.js';
 import { preferencesDialog } from '../settings/preferences.js';
 import { attempt, textDialog } from '../ui/dialogs.js';
 import { showMenu } from '../ui/menu.js';
@@ -24,6 +25,7 @@ export function mainMenu(app, event) {
     const { client } = app;
     showMenu(t('Menu'), event, [
         mayInvite(client) && { label: t('Invite people'), act: () => inviteDialog(client) },
+        client.org.editable && { label: t('Organization'), act: () => organizationDialog(client) },
         ...channelItems(app),
         client.prefs.available && {
             label: t('Create a section\u2026'),

@@ -13,12 +13,17 @@ export const TOPIC_BYTES_MAX = 1000;
  * @param {HTMLInputElement} input @param {number} bytes
  */
 export function limited(input, bytes) {
-    const judge = () => {
+    input.addEventListener('input', checkBytes(bytes));
+}
+
+/** The same as a listener for a template's `@input`. @param {number} bytes */
+export function checkBytes(bytes) {
+    return (/** @type {Event} */ event) => {
+        const input = /** @type {HTMLInputElement} */ (event.target);
         const { value } = input;
         const { read } = new TextEncoder().encodeInto(value, new Uint8Array(bytes));
         const n = [...value.slice(0, read)].length; // Letters of some scripts take more bytes.
         const long = read < value.length;
         input.setCustomValidity(long ? t('Enter at most {n} characters.', { n }) : '');
     };
-    input.addEventListener('input', judge);
 }

@@ -1,15 +1,17 @@
-/* tests/web/auth/join.test.mjs -- who has a link and nothing else is in after typing a name, and comes
- * back with a password.
+/* tests/web/auth/join.test.mjs -- the first five minutes: a founder sets up the organization, and a
+ * colleague joins it and comes back on another device.
  *
- * The link is the one that `parley dev` prints; a second person opens it, too, and it is used up. */
+ * The founder's link is the one that `parley dev` prints. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { comeIn, Pages, writeTo } from '../lib/pages.mjs';
+import { comeIn, has, Pages, say, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let link;
+let teamLink;
 let zoe;
+let yara;
 
 before(async () => {
     pages = await Pages.open();
@@ -19,19 +21,96 @@ before(async () => {
 
 after(() => pages?.close());
 
-test('a newcomer types a name, is in, and stays in', async () => {
+async function fill(page, fields) {
+    for (const name in fields) await page.locator(`input[name=${name}]`).fill(fields[name]);
+}
+
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+const inGeneral = (page) => page.locator('.thread .bar-title', { hasText: 'general' }).waitFor();
+
+test('the founder names the organization, gets a link and is in #general', async () => {
     assert.equal(zoe.url(), pages.cluster.page(1), 'the code leaves the address at once');
     await zoe.reload();
     const name = zoe.locator('input[name=name]');
+    await fill(zoe, { org: 'Acme', login: 'zoe@example.org', password: 'horse' });
     await name.fill('\u5b57'.repeat(90));
     const why = await name.evaluate((input) => input.validationMessage);
     assert.equal(why, 'Enter at most 85 characters.');
-    await zoe.getByRole('button', { name: 'Join' }).click();
+    await press(zoe, 'Create organization');
     assert.equal((await name.inputValue()).length, 90, 'nothing is cut, nor sent');
-    await comeIn(zoe, 'Zo\u00eb');
+    await name.fill('Zo\u00eb');
+    await press(zoe, 'Create organization');
+    await zoe.getByText('must be at least').waitFor();
+    await fill(zoe, { password: 'correct horse' });
+    await press(zoe, 'Create organization');
+    teamLink = await zoe.getByLabel('Link', { exact: true }).inputValue();
+    await press(zoe, 'Go to #general');
+    await inGeneral(zoe);
+    await say(zoe, 'Welcome, all');
+    await zoe.getByRole('img', { name: 'Sending' }).waitFor({ state: 'detached' });
+    await zoe.goto(pages.cluster.page(1));
     await zoe.reload();
     await zoe.locator('.dot.online').waitFor();
     assert.deepEqual(pages.complaints, []);
+});
+
+test('a colleague reads the history, and is recognized on a second device', async () => {
+    const account = { name: 'Yara', login: 'yara', password: 'battery staple' };
+    yara = await pages.newcomer(teamLink, 1100);
+    await yara.getByRole('heading', { name: 'Join Acme' }).waitFor();
+    await fill(yara, account);
+    await press(yara, 'Join');
+    await inGeneral(yara);
+    await has(yara, 'Welcome, all');
+
+    const phone = await pages.newcomer(teamLink, 390);
+    await fill(phone, account);
+    await press(phone, 'Join');
+    await phone.getByText('Yara already has an account here. Is that you?').waitFor();
+    await press(phone, 'No, create a new account');
+    await phone.getByText('That username or email is taken').waitFor();
+    assert.match(pages.complaints.pop(), /status of 409/);
+    await press(phone, 'I already have an account');
+    await fill(phone, { login: account.login, password: account.password });
+    await press(phone, 'Log in');
+    await phone.locator('.dot.online').waitFor();
+    await phone.context().close();
+    assert.deepEqual(pages.complaints, []);
+});
+
+test('an uploaded photo and a job title appear in the directory', async () => {
+    await press(yara, 'Settings');
+    const input = yara.locator('dialog input[type=file]');
+    const file = { name: 'me.png', mimeType: 'image/png', buffer: Buffer.from('not an image') };
+    await input.setInputFiles(file);
+    await yara.getByText('This image cannot be read').waitFor();
+    await input.setInputFiles({ ...file, buffer: await yara.screenshot() });
+    await yara.getByRole('button', { name: 'Remove photo' }).waitFor();
+    await fill(yara, { title: 'Engineer' });
+    await press(yara, 'Save');
+    await yara.locator('dialog').waitFor({ state: 'detached' });
+
+    const alice = await pages.visit(1, 'alice');
+    await alice.getByRole('link', { name: 'People' }).click();
+    await alice.locator('.directory li').nth(1).waitFor();
+    await alice.getByLabel('Search people').fill('yar');
+    await alice.locator('.directory li').nth(1).waitFor({ state: 'detached' });
+    const photo = alice.locator('.directory li', { hasText: 'Engineer' }).locator('img');
+    assert.equal(await photo.evaluate((img) => img.decode().then(() => img.naturalWidth)), 256);
+    await alice.context().close();
+    await yara.context().close();
+    assert.deepEqual(pages.complaints, []);
+});
+
+test('an administrator renames the organization and changes its default channels', async () => {
+    await press(zoe, 'Settings');
+    await press(zoe, 'Organization');
+    await zoe.getByRole('checkbox', { name: 'general' }).uncheck();
+    await zoe.getByLabel('Organization name').fill('Acme Labs');
+    await press(zoe, 'Save');
+    await zoe.locator('dialog').waitFor({ state: 'detached' });
+    const profile = JSON.parse(await pages.cluster.parley('org', 'profile', '--json'));
+    assert.deepEqual(profile, { name: 'Acme Labs', logo: '', channels: [] });
 });
 
 test('who is signed in and opens the link again stays who they are', async () => {
@@ -77,6 +156,9 @@ const keptBy = (page) =>
     });
 
 test('who signs out is asked for a password first, leaves nothing, and comes back', async () => {
+    await zoe.context().close();
+    zoe = await pages.newcomer(teamLink, 390, { serviceWorkers: 'allow' });
+    await comeIn(zoe, 'Zoe Miller');
     const other = await pages.tab(zoe.context(), 'other');
     await other.goto(pages.cluster.page(1));
     await other.locator('.dot.online').waitFor();
@@ -88,7 +170,7 @@ test('who signs out is asked for a password first, leaves nothing, and comes bac
     await warning.getByRole('button', { name: 'Log out' }).click();
     const offline = (route) => route.abort('connectionfailed');
     await zoe.context().route('**/v1/logout', offline);
-    await zoe.locator('dialog input[name=login]').fill('zoe@example.org');
+    await zoe.locator('dialog input[name=login]').fill('miller@example.org');
     await zoe.locator('dialog input[name=password]').fill('correct horse');
     await zoe.locator('dialog').getByRole('button', { name: 'Log out' }).click();
     await other.locator('.cover input[name=login]').waitFor();
@@ -100,7 +182,7 @@ test('who signs out is asked for a password first, leaves nothing, and comes bac
     await later.goto(pages.cluster.page(1));
     await later.locator('.cover input[name=login]').waitFor();
     await later.close();
-    await zoe.locator('.cover input[name=login]').fill('Zoe@Example.org');
+    await zoe.locator('.cover input[name=login]').fill('Miller@Example.org');
     await zoe.locator('.cover input[name=password]').fill('correct horse');
     await zoe.getByRole('button', { name: 'Log in' }).click();
     await zoe.locator('.dot.online').waitFor();

@@ -59,14 +59,19 @@ test('a picture is asked for where its address says', async () => {
         });
         server.listen(0, '127.0.0.1', async () => {
             const address = `https://127.0.0.1:${server.address().port}/alice.png`;
-            await alice.getByRole('button', { name: 'Your profile' }).click();
-            await alice.getByLabel('Profile photo URL').fill(address);
-            await alice.getByRole('button', { name: 'Save' }).click();
+            const token = (await pages.cluster.parley('token', 'alice')).trim();
+            await fetch(`${pages.cluster.url(1)}v1/me.set`, {
+                method: 'POST',
+                headers: { authorization: `Bearer ${token}` },
+                body: JSON.stringify({ avatar: address }),
+            });
         });
     });
     await asked;
     await alice.getByRole('button', { name: 'Your profile' }).click();
-    await alice.getByLabel('Profile photo URL').fill('');
+    const remove = alice.getByRole('button', { name: 'Remove photo' });
+    await remove.click();
+    await remove.waitFor({ state: 'detached' });
     await alice.getByRole('button', { name: 'Save' }).click();
     await alice.locator('dialog').waitFor({ state: 'detached' });
 });

@@ -121,10 +121,19 @@ export class Pages {
     }
 }
 
-/* Type a name into the page that an invitation opens. */
+/* Accept the invitation that the page has opened, as the page of version 0.2 did: the account gets
+ * no password, and no organization is set up. auth/join.test.mjs tests today's form. */
 export async function comeIn(page, name) {
-    await page.locator('input[name=name]').fill(name);
-    await page.getByRole('button', { name: 'Join' }).click();
+    await page.locator('input[name=name]').waitFor();
+    await page.evaluate(async (name) => {
+        const { code } = JSON.parse(sessionStorage.getItem('parley/invitation'));
+        const body = JSON.stringify({ code, name });
+        const reply = await fetch('/v1/join', { method: 'POST', body });
+        if (!reply.ok) throw new Error(await reply.text());
+        for (const storage of [sessionStorage, localStorage])
+            storage.removeItem('parley/invitation');
+    }, name);
+    await page.reload();
     await page.locator('.dot.online').waitFor();
 }
 

@@ -150,6 +150,19 @@ export const SCENES = [
         go: (page) => page.getByLabel('Your name').waitFor(),
     },
     {
+        name: 'join-namesake',
+        alike: true,
+        out: true,
+        at: (stage) => stage.invitation,
+        async go(page) {
+            await page.getByLabel('Your name').fill(NAME);
+            await page.getByLabel('Username or email').fill('ada');
+            await page.getByLabel('Password').fill('correct horse');
+            await press(page, 'Join');
+            await page.getByText('Is that you?').waitFor();
+        },
+    },
+    {
         name: 'join-refused',
         alike: true,
         out: true,
@@ -356,6 +369,8 @@ export const SCENES = [
         },
     },
     { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
+    { name: 'people', go: onPage('People', '.directory li') },
+    { name: 'settings-organization', go: inSettings('Organization') },
     { name: 'settings-invite', go: inSettings('Invite people') },
     { name: 'settings-reports', alike: true, go: inSettings('Reports') },
     { name: 'settings-audit', alike: true, go: inSettings('Audit log') },

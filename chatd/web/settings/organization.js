@@ -1,0 +1,151 @@
+/* organization.js -- for administrators: the organization's name, logo and default channels. */
+
+import { html, nothing, render } from 'lit-html';
+import { live } from 'lit-html/directives/live.js';
+import { repeat } from 'lit-html/directives/repeat.js';
+
+import { t } from '../i18n/i18n.js';
+import { busy, sheet, toast } from '../ui/dialogs.js';
+import { portrait, searchBox } from '../ui/kit.js';
+import { checkBytes, NAME_BYTES_MAX } from '../ui/length_limit.js';
+import { Pager } from '../ui/pager.js';
+import { photoPicker } from './photo_picker.js';
+
+/** @import { Client } from '../../js/client.js' */
+/** @typedef {{c: string, title: string}} Channel */
+
+const CHANNELS_MAX = 20; // The server's limit.
+const PAGE = 10;
+const SEARCH_DELAY_MS = 200;
+
+/**
+ * @param {Client} client
+ * @param {import('./preferences.js').Show} show
+ */
+export async function organizationDialog(client, show = sheet) {
+    await client.org.load(); // Another administrator may have changed it.
+    const defaults = await Promise.all(client.org.channels.map((c) => describe(client, c)));
+    const form = new OrganizationForm(client, defaults, () => dialog.close());
+    const dialog = show(t('Organization'), form.root);
+}
+
+/** @param {Client} client @param {string} c @returns {Promise<Channel>} */
+async function describe(client, c) {
+    const info = await client.session.request('chat.get', { c, preview: true }).catch(() => null);
+    return { c, title: info?.title ?? t('Unavailable channel') };
+}
+
+class OrganizationForm {
+    root = document.createElement('div');
+    error = '';
+    query = '';
+
+    /** @param {Client} client @param {Channel[]} defaults @param {() => void} close */
+    constructor(client, defaults, close) {
+        this.client = client;
+        this.close = close;
+        this.name = client.org.name;
+        this.chosen = new Set(defaults.map(({ c }) => c));
+        this.pinned = defaults; // These are listed first, whatever the search finds.
+        /** @type {Pager<Channel>} */
+        this.pager = new Pager(
+            async (from) => {
+                const fields = { q: this.query, from, limit: PAGE };
+                const { groups, next } = await client.session.request('chat.find', fields);
+                return { items: groups, next };
+            },
+            () => this.draw(),
+        );
+        this.pager.reload();
+    }
+
+    draw() {
+        const { org } = this.client;
+        const logo = photoPicker({
+            preview: portrait({ name: org.name || '?', picture: org.logo, group: true }),
+            upload: t('Upload logo'),
+            remove: org.logo ? t('Remove logo') : '',
+            crop: false,
+            save: (data) => org.set({ logo: data }),
+            done: (error) => this.report(error),
+        });
+        const form = html`<form
+            class="fields"
+            @submit=${(/** @type {Event} */ event) => this.submit(event)}
+        >
+            ${logo}
+            <label class="field">
+                <span>${t('Organization name')}</span>
+                <input name="name" value=${this.name} @input=${checkBytes(NAME_BYTES_MAX)} />
+            </label>
+            ${this.channels()}
+            <p class="why" role="alert">${this.error}</p>
+            <div class="buttons"><button class="primary" type="submit">${t('Save')}</button></div>
+        </form>`;
+        render(form, this.root);
+    }
+
+    channels() {
+        const { pinned, pager } = this;
+        const found = pager.items.filter(({ c }) => !pinned.some((other) => other.c === c));
+        const channels = [...pinned, ...found];
+        return html`<fieldset class="default-channels">
+            <legend>${t('Default channels')}</legend>
+            <p class="quiet-text">${t('New members join these channels. Guests do not.')}</p>
+            ${searchBox(t('Search channels'), this.query, (query) => this.search(query, channels))}
+            <div>
+                ${repeat(
+                    channels,
+                    ({ c }) => c,
+                    (channel) => this.checkbox(channel),
+                )}
+            </div>
+            ${pager.footer(channels.length === 0 ? t('No public channels found.') : nothing)}
+        </fieldset>`;
+    }
+
+    /** @param {string} query @param {Channel[]} shown */
+    search(query, shown) {
+        this.query = query;
+        this.pinned = shown.filter(({ c }) => this.chosen.has(c));
+        this.pager.reload(SEARCH_DELAY_MS);
+    }
+
+    /** @param {Channel} channel */
+    checkbox({ c, title }) {
+        const checked = this.chosen.has(c);
+        const toggle = () => {
+            if (!this.chosen.delete(c)) this.chosen.add(c);
+            this.draw();
+        };
+        return html`<label class="check">
+            <input
+                type="checkbox"
+                .checked=${live(checked)}
+                ?disabled=${!checked && this.chosen.size >= CHANNELS_MAX}
+                @change=${toggle}
+            />
+            <bdi>${title}</bdi>
+        </label>`;
+    }
+
+    /** @param {string} error */
+    report(error) {
+        this.error = error;
+        this.draw();
+    }
+
+    /** @param {Event} event */
+    submit(event) {
+        event.preventDefault();
+        const form = /** @type {HTMLFormElement} */ (event.target);
+        const name = String(new FormData(form).get('name')).trim();
+        const save = async () => {
+            await this.client.org.set({ name, channels: [...this.chosen] });
+            this.close();
+            toast(t('Saved.'));
+        };
+        const button = /** @type {HTMLButtonElement} */ (form.querySelector('[type=submit]'));
+        busy(button, save, (error) => this.report(error));
+    }
+}
