@@ -23,7 +23,7 @@ const pages = await Pages.open(['--font-render-hinting=none']);
 try {
     const ids = await addSampleTeam(pages.cluster);
     const page = await pages.visit(1, ids.Alice, {
-        viewport: { width: 1280, height: 740 },
+        viewport: { width: 1440, height: 860 },
         deviceScaleFactor: 2,
         locale: 'en-US',
         timezoneId: lateMorningZone(),
@@ -31,7 +31,7 @@ try {
     });
     // The client uses the system's font, which would make the picture depend on the machine.
     await page.addStyleTag({ content: ":root { font-family: Inter, 'Noto Color Emoji'; }" });
-    await page.locator('.chat', { hasText: 'Checkout launch' }).click();
+    await page.locator('.chat', { hasText: 'checkout-launch' }).click();
     await page.getByRole('button', { name: '4 replies' }).click();
     await page.locator('.replies .msg').nth(4).waitFor();
     await page.mouse.move(0, 0);

@@ -16,7 +16,7 @@ const PAGE_MAX = 50; // The server's limit.
  * @property {string} u - by whom
  * @property {boolean} isNew - I have not read it
  * @property {number} [mentions] - how many unread replies mention me
- * @property {{b?: object, media?: object[]} | null} root - that message as it is now; null: I cannot read it
+ * @property {{u: string, b?: object, media?: object[]} | null} root - that message as it is now; null: I cannot read it
  * @property {boolean} [cold] - `root` is null because that message is in cold history, which is unavailable
  */
 

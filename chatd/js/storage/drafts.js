@@ -24,6 +24,11 @@ export class Drafts {
         return this.unkept.get(key) ?? this.kept(key).text;
     }
 
+    /** A set that has each chat with a draft. It costs less than get() for every chat of a long list. */
+    keys() {
+        return new Set([...this.store.keys(), ...this.unkept.keys()]);
+    }
+
     /** @param {string} c @param {number} th @param {string} text - '': there is none any more */
     set(c, th, text) {
         const key = keyOf(c, th);

@@ -25,6 +25,7 @@ import { rail } from './rail.js';
 import { isUnread, sectionsOf } from './sections.js';
 
 const DIRECT_PAGE = 25; // Direct messages listed before "Show more".
+const FIRST_ROWS = 40; // Of each section, in the first frame. They fill a screen.
 const COLLAPSED = 'collapsed sections';
 
 const chatOf = (element) => element.closest?.('.chat')?.dataset.chat;
@@ -47,6 +48,7 @@ export class ListView {
         this.collapsed = client.store.get(COLLAPSED, []);
         this.unreadOnly = false;
         this.directMax = DIRECT_PAGE;
+        this.rowsMax = FIRST_ROWS;
         this.rows = []; // As they are listed.
         this.scrolledTo = undefined; // The open chat, once its row was brought into view.
         this.root = h('aside.list', { 'aria-label': t('Chats') });
@@ -121,8 +123,23 @@ export class ListView {
             this.root,
         );
         if (focused && document.activeElement === document.body) this.focus(focused); // Its row moved.
-        if (open && open !== this.scrolledTo) this.buttonOf(open)?.scrollIntoView({ block: 'nearest' });
-        this.scrolledTo = open;
+        if (this.rowsMax === FIRST_ROWS && this.rows.length > FIRST_ROWS) this.drawRestSoon();
+        else if (open !== this.scrolledTo) this.reveal(open);
+    }
+
+    drawRestSoon() {
+        const drawRest = () => {
+            this.rowsMax = Infinity;
+            this.app.schedule();
+        };
+        requestAnimationFrame(() => setTimeout(drawRest));
+    }
+
+    /* Scrolls to a chat's row. That needs a layout, so it waits for the one that the frame does anyway. */
+    reveal(c) {
+        this.scrolledTo = c;
+        const scroll = () => this.buttonOf(c)?.scrollIntoView({ block: 'nearest' });
+        if (c) requestAnimationFrame(scroll);
     }
 
     header() {
@@ -197,8 +214,13 @@ export class ListView {
         const { client, active } = this.app;
         const { name, collapsed, rows } = section;
         const tabStop = active?.c ?? this.rows[0]?.c;
+        const drafts = client.drafts.keys();
         const line = (row) =>
-            chatRow(client, row, { current: row.c === active?.c, tabStop: row.c === tabStop });
+            chatRow(client, row, {
+                current: row.c === active?.c,
+                tabStop: row.c === tabStop,
+                hasDraft: drafts.has(row.c),
+            });
         return html`<div class="list-section">
             <div class="section-head">
                 <button type="button" class="section-name" aria-expanded=${!collapsed}
@@ -207,7 +229,7 @@ export class ListView {
                 </button>
                 ${this.sectionAction(section)}
             </div>
-            <ul class="chats" aria-label=${name}>${repeat(rows, ({ c }) => c, line)}</ul>
+            <ul class="chats" aria-label=${name}>${repeat(rows.slice(0, this.rowsMax), ({ c }) => c, line)}</ul>
             ${collapsed || this.unreadOnly ? nothing : this.shortcuts(section)}
         </div>`;
     }

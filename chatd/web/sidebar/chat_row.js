@@ -25,10 +25,10 @@ function previewText(client, { c, last }, draft) {
     return previewOf(shown, client.me, isDirect(c), (user) => client.people.name(user));
 }
 
-/** All that the row shows. @param {Client} client @param {Row} row @param {boolean} current */
-function stateOf(client, row, current) {
+/** All that the row shows. @param {Client} client @param {Row} row @param {boolean} hasDraft */
+function stateOf(client, row, hasDraft) {
     const { c } = row;
-    const draft = current ? '' : client.drafts.get(c);
+    const draft = hasDraft ? client.drafts.get(c) : '';
     const peer = isDirect(c) ? peerOf(c, client.me) : '';
     return {
         title: client.title(c) ?? '\u2026',
@@ -48,6 +48,9 @@ function stateOf(client, row, current) {
         encrypted: client.encryption.isEncrypted(c),
     };
 }
+
+/** @param {unknown} value */
+const comparable = (value) => (value && typeof value === 'object' ? JSON.stringify(value) : value);
 
 /** What a screen reader says in place of the marks. @param {ReturnType<typeof stateOf>} state */
 function spoken({ presence, unread, unseen, mentioned, pinned, muted, draft, failed }) {
@@ -86,10 +89,10 @@ export const badge = (count, classes = '') =>
  * The list handles the row's events.
  * @param {Client} client
  * @param {Row} row
- * @param {{current: boolean, tabStop: boolean}} place
+ * @param {{current: boolean, tabStop: boolean, hasDraft: boolean}} place
  */
-export function chatRow(client, row, { current, tabStop }) {
-    const state = stateOf(client, row, current);
+export function chatRow(client, row, { current, tabStop, hasDraft }) {
+    const state = stateOf(client, row, hasDraft && !current);
     const { title, presence, preview, bold, muted } = state;
     const template = () =>
         html`<li>
@@ -115,5 +118,5 @@ export function chatRow(client, row, { current, tabStop }) {
                 ${badge(state.count, state.mentioned ? 'mention' : '')}
             </button>
         </li>`;
-    return guard([JSON.stringify(state), current, tabStop], template);
+    return guard([current, tabStop, ...Object.values(state).map(comparable)], template);
 }

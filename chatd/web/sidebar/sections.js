@@ -34,6 +34,8 @@ const SECTION_MAX = 1000; // Rows. The switcher finds the others.
 
 /** @type {Intl.Collator | undefined} */
 let collator;
+/** @type {WeakMap<Row, number>} Where each row was in its section. */
+const places = new WeakMap();
 
 /** @param {Row} row */
 export const isListed = ({ hide, archived }) => !hide && !archived;
@@ -64,10 +66,14 @@ function rowsOf({ inbox, conversations }, open) {
 /** Chats whose titles are still loading come last. @param {Client} client @param {Row[]} rows */
 function byTitle(client, rows) {
     const { compare } = (collator ??= new Intl.Collator(locale(), { numeric: true }));
-    return rows
-        .map((row) => ({ row, title: client.title(row.c) ?? '\uffff' }))
+    // Comparing titles is slow. Rows that start in their previous order need one comparison each.
+    const sorted = rows
+        .map((row) => ({ row, title: client.title(row.c) ?? '\uffff', was: places.get(row) ?? 0 }))
+        .sort((a, b) => a.was - b.was)
         .sort((a, b) => compare(a.title, b.title) || (a.row.c < b.row.c ? -1 : 1))
         .map(({ row }) => row);
+    sorted.forEach((row, at) => places.set(row, at));
+    return sorted;
 }
 
 /** @param {Client} client @param {Choices} choices @returns {Section[]} */

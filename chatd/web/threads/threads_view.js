@@ -45,13 +45,19 @@ export class ThreadsView {
 
     /** Adds the text of the first message and of the latest reply. @param {Followed} thread */
     async describe(thread) {
-        const { c, s, th, root, cold } = thread;
+        const { c, th, root, cold } = thread;
         const unavailable = t('This message is temporarily unavailable.');
         const missing = cold ? unavailable : t('A message from before you joined');
         const about = root ? excerptOf(textOf(root.b, root.media), ROOT_MAX) : missing;
-        const last = s > th ? await this.app.client.threads.message(c, s).catch(() => null) : null;
-        const reply = last ? excerptOf(textOf(last.b, last.media), TEXT_MAX) : '';
-        return { ...thread, about, reply };
+        const fields = { c, th, back: true, fold: true, limit: 1 };
+        const page = await this.app.client.session.request('hist', fields).catch(() => null);
+        const last = page?.ev.findLast((/** @type {{s: number}} */ { s }) => s > th);
+        if (!last) return { ...thread, u: root?.u ?? thread.u, about, reply: '' };
+        const reply = excerptOf(
+            textOf(last.x ? undefined : (last.e?.b ?? last.b), last.media),
+            TEXT_MAX,
+        );
+        return { ...thread, u: last.u, about, reply };
     }
 
     render() {

@@ -146,7 +146,7 @@ test('the menu of a chat opens by keyboard, and by a finger that stays', async (
     await bob.keyboard.press('Home');
     await bob.keyboard.press('Shift+F10');
     await bob.keyboard.press('ArrowDown');
-    assert.match(await bob.locator(':focus').textContent(), /mute/i);
+    assert.match(await bob.locator(':focus').textContent(), /Move to section/);
     await bob.keyboard.press('Escape');
     assert.match(await bob.locator(':focus').textContent(), /Tea/);
 

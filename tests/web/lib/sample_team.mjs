@@ -6,7 +6,17 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
-const USERS = ['Alice', 'Bob', 'Carol', 'Dave', 'Erin', 'Frank', 'Grace'];
+const SURNAMES = {
+    Alice: 'Moreau',
+    Bob: 'Tanaka',
+    Carol: 'Okafor',
+    Dave: 'Lindqvist',
+    Erin: 'Walsh',
+    Frank: 'Romero',
+    Grace: 'Patel',
+};
+const USERS = Object.keys(SURNAMES);
+const PRIVATE = ['hiring'];
 const DAY = 24 * 60;
 
 /**
@@ -26,8 +36,14 @@ await charge(cart, {
 
 /** Groups by title, and Alice's direct chats by the other user. @type {Record<string, Post[]>} */
 const HISTORY = {
-    'Checkout launch': [
-        [96, 'Erin', 'Morning! The new checkout is on staging.'],
+    'checkout-launch': [
+        [118, 'Frank', 'The help center article is ready for review.'],
+        [112, 'Alice', 'Thanks! I will read it before lunch.', { reactions: { pray: ['Frank'] } }],
+        [
+            96,
+            'Erin',
+            'Morning! The new checkout is on staging. Left to do:\n- [x] Apple Pay and Google Pay\n- [x] Address autocomplete\n- [ ] Load test',
+        ],
         [91, 'Grace', 'It looks great on my phone.'],
         [
             74,
@@ -62,11 +78,18 @@ const HISTORY = {
         ],
         [9, 'Erin', '@alice yes, I will tell Support.'],
     ],
-    Design: [[130, 'Grace', 'I am reworking the empty cart page today.']],
-    Operations: [[200, 'Dave', 'I am on call this week.']],
-    Support: [[DAY + 45, 'Frank', 'The queue is empty!']],
-    Lunch: [[DAY, 'Bob', 'Same place tomorrow?']],
-    Announcements: [[DAY, 'Erin', 'Welcome aboard, Grace!']],
+    design: [[130, 'Grace', 'I am reworking the empty cart page today.']],
+    operations: [[200, 'Dave', 'I am on call this week.']],
+    support: [[DAY + 45, 'Frank', 'The queue is empty!']],
+    lunch: [[DAY, 'Bob', 'Same place tomorrow?']],
+    announcements: [[DAY, 'Erin', 'Welcome aboard, Grace!']],
+    general: [[DAY, 'Erin', 'The office is closed on Friday.']],
+    engineering: [[DAY, 'Carol', 'The build is green again.']],
+    hiring: [[DAY, 'Erin', 'Two interviews next week.']],
+    marketing: [[DAY, 'Frank', 'The newsletter goes out tomorrow.']],
+    releases: [[DAY, 'Dave', 'Version 4.2 is out.']],
+    Erin: [[DAY, 'Erin', 'Thanks for the review.']],
+    Grace: [[DAY, 'Grace', 'Glad to be here!']],
     Bob: [[88, 'Alice', 'Thanks, I will take a look.']],
     Carol: [[120, 'Alice', 'Let me know if you want to pair on it.']],
     Dave: [[35, 'Dave', 'See you at the retro.']],
@@ -74,16 +97,17 @@ const HISTORY = {
 
 /** Oldest first. @type {[chat: string, user: string, text: string][]} */
 const UNREAD = [
-    ['Lunch', 'Frank', 'Ramen or tacos?'],
-    ['Lunch', 'Carol', 'We had ramen yesterday.'],
-    ['Lunch', 'Dave', 'And the day before.'],
-    ['Lunch', 'Grace', 'I see no problem with that.'],
-    ['Lunch', 'Bob', 'Tacos at 12:30 \u{1f32e}'],
-    ['Operations', 'Dave', 'Restarting the staging database.'],
-    ['Operations', 'Dave', 'Staging is back up.'],
-    ['Design', 'Grace', 'I have two drafts of the empty cart.'],
-    ['Design', 'Frank', 'I like B.'],
-    ['Design', 'Grace', '@Alice A or B?'],
+    ['engineering', 'Bob', 'Who has time for a review?'],
+    ['lunch', 'Frank', 'Ramen or tacos?'],
+    ['lunch', 'Carol', 'We had ramen yesterday.'],
+    ['lunch', 'Dave', 'And the day before.'],
+    ['lunch', 'Grace', 'I see no problem with that.'],
+    ['lunch', 'Bob', 'Tacos at 12:30 \u{1f32e}'],
+    ['operations', 'Dave', 'Restarting the staging database.'],
+    ['operations', 'Dave', 'Staging is back up.'],
+    ['design', 'Grace', 'I have two drafts of the empty cart.'],
+    ['design', 'Frank', 'I like B.'],
+    ['design', 'Grace', '@Alice A or B?'],
     ['Carol', 'Carol', 'Got five minutes for a call?'],
 ];
 
@@ -115,11 +139,17 @@ async function writeExport(folder) {
 
     add('team', { name: team });
     for (const title of groups)
-        add('channel', { team, name: slug(title), display_name: title, type: 'O' });
+        add('channel', {
+            team,
+            name: slug(title),
+            display_name: title,
+            type: PRIVATE.includes(title) ? 'P' : 'O',
+        });
     for (const name of USERS) {
         add('user', {
             username: slug(name),
             first_name: name,
+            last_name: SURNAMES[name],
             email: `${slug(name)}@example.org`,
             teams: [{ name: team, channels: groups.map((title) => ({ name: slug(title) })) }],
         });
@@ -149,7 +179,9 @@ export async function addSampleTeam(cluster) {
 
     /** @param {string} noun @returns {Promise<any[]>} */
     const list = async (noun) => JSON.parse(await cluster.parley(noun, 'list', '--json'));
-    const ids = Object.fromEntries((await list('user')).map(({ name, user }) => [name, user]));
+    const ids = Object.fromEntries(
+        (await list('user')).map(({ name, user }) => [name?.split(' ')[0], user]),
+    );
     const chats = Object.fromEntries((await list('chat')).map(({ title, c }) => [title, c]));
     for (const name of USERS) chats[name] = `d/${[ids.Alice, ids[name]].sort().join('/')}`;
 
@@ -167,6 +199,10 @@ export async function addSampleTeam(cluster) {
         const b = text.includes('@Alice') ? { text, mentions: [ids.Alice] } : { text };
         await request(name, 'send', { c: chats[chat], key: text, k: 'msg', b });
     }
-    await request('Alice', 'chat.mine', { c: chats['Checkout launch'], pin: true });
+    const launch = chats['checkout-launch'];
+    await request('Alice', 'chat.mine', { c: launch, pin: true });
+    await request('Alice', 'chat.mine', { c: chats.lunch, mute: true });
+    await cluster.parley('user', 'role', ids.Alice, 'admin');
+    await request('Alice', 'org.set', { name: 'Northwind' });
     return ids;
 }
