@@ -185,7 +185,8 @@ export class Threads {
      */
     async message(c, s) {
         const fields = this.client.conversations.get(c)?.readFields;
-        const page = { c, ...fields, from: s, limit: 1, fold: true };
+        const replies = this.client.feat.has('activity') && { replies: true }; // It may be one.
+        const page = { c, ...fields, ...replies, from: s, limit: 1, fold: true };
         const [ev] = (await this.client.session.request('hist', page)).ev;
         if (ev?.s !== s) return null;
         return {
