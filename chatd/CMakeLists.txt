@@ -33,7 +33,7 @@ add_library(parley_chat STATIC
 foreach(folder
     slack task net mail s3 db config limits chat live rpc
     sync users accounts sso files groups messages calls moderation previews search notify bots
-    keys doctor)
+    admin keys doctor)
   add_subdirectory(${folder})
 endforeach()
 target_link_libraries(parley_chat PUBLIC

@@ -51,6 +51,10 @@
     X(REPORT_OPS)        /* moderation/ */ \
     X(REPORTS_OPS)       /* moderation/ */ \
     X(SILENCE_OPS)       /* moderation/ */ \
+    X(ADMIN_USER_OPS)    /* admin/ */      \
+    X(SETTINGS_OPS)      /* admin/ */      \
+    X(RETENTION_OPS)     /* admin/ */      \
+    X(INTEGRATION_OPS)   /* admin/ */      \
     X(PROFILE_OPS)       /* users/ */      \
     X(PHOTO_OPS)         /* users/ */      \
     X(ORG_OPS)           /* users/ */      \

@@ -35,7 +35,7 @@ static int rules_inherit(struct cli_link *link, unsigned old_count, part_t part)
 {
     char from_name[SYNC_STREAM_BYTES], to_name[SYNC_STREAM_BYTES];
     struct slice from =
-        sync_stream_of(old_count, (part_t)(part % old_count), RULE_STREAMS, from_name);
+        partition_stream(old_count, (part_t)(part % old_count), RULE_STREAMS, from_name);
     struct slice to = sync_stream_in(link, part, RULE_STREAMS, to_name);
     if (slice_equal(from, to)) return 0;
     int err = attributes_copy(link->task, from, to, KEEP_RULE);

@@ -106,15 +106,5 @@ int sync_chats(struct cli_link *link, int (*each)(void *arg, struct slice chat),
 struct slice sync_stream_in(struct cli_link *link, part_t part, const char *prefix,
                             char out[SYNC_STREAM_BYTES])
 {
-    return sync_stream_of(client_partitions(link->client), part, prefix, out);
-}
-
-struct slice sync_stream_of(unsigned parts_count, part_t part, const char *prefix,
-                            char out[SYNC_STREAM_BYTES])
-{
-    CHECK(part < parts_count);
-    for (unsigned number = 0;; number++) {
-        snprintf(out, SYNC_STREAM_BYTES, "%s%u", prefix, number);
-        if (partition_of(slice_str(out), parts_count) == part) return slice_str(out);
-    }
+    return partition_stream(client_partitions(link->client), part, prefix, out);
 }

@@ -7,6 +7,7 @@
 #define ADMIN_CLI_SYNC_H_
 
 #include "admin/cli/cli.h"
+#include "chatd/db/partition_stream.h"
 
 /* For transactions that the client library builds itself: set request.done to sync_written, submit
  * the request, and call task_wait. */
@@ -61,11 +62,8 @@ MUST_CHECK int sync_chats_after(struct cli_link *link, struct slice after,
 
 /* The name of a stream of this partition: prefix, of 32 bytes at most, and always the same number.
  * Borrowed from out. */
-enum { SYNC_STREAM_BYTES = 48 };
+enum { SYNC_STREAM_BYTES = PARTITION_STREAM_BYTES };
 struct slice sync_stream_in(struct cli_link *link, part_t part, const char *prefix,
-                            char out[SYNC_STREAM_BYTES]);
-/* The same without a connection, for a cluster with this many partitions. */
-struct slice sync_stream_of(unsigned parts_count, part_t part, const char *prefix,
                             char out[SYNC_STREAM_BYTES]);
 
 #endif /* ADMIN_CLI_SYNC_H_ */

@@ -100,7 +100,8 @@ static void tally_report(struct sender **all, struct cli_link *link, struct send
         memcpy(out->sent[out->count].chat, s->chat, sizeof(s->chat));
         out->sent[out->count++].count = (uint64_t)(s->count + 0.5);
     }
-    if (out->err == 0 && out->count > 0) out->err = people_read(link, out->people, out->count);
+    if (out->err == 0 && out->count > 0)
+        out->err = people_read(link->task, out->people, out->count);
 }
 
 /* ---- all partitions at once ---- */

@@ -5,7 +5,7 @@
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/data/erase.h"
-#include "chatd/db/chat_codec.h"
+#include "chatd/db/deletion.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -67,17 +67,6 @@ static bool needs_deletion(const struct erasure *erasure, const struct record_vi
             erase_names(erasure, origin, "u"));
 }
 
-static void add_deletion(struct db_txn *txn, struct slice user, const struct record_view *record)
-{
-    struct buf *body = task_buf(txn->task);
-    deletion_body_write(body, record);
-    db_erase(txn, record->seq);
-    append_notice(txn, user, (struct txn_record){.kind = EVENT_DEL, .ref = record->seq},
-                  body->len > 0 ? buf_bytes(body) : slice_str("{}"));
-    if (record->kind == EVENT_REACT && txn->txn.sets_count == 0)
-        db_set(txn, slice_str(CHAT_REACTIONS_ERASED), slice_str(""));
-}
-
 static int delete_events(struct erasure *erasure, struct slice chat)
 {
     struct db_scan *scan = scan_records(erasure->link->task, chat);
@@ -98,7 +87,7 @@ static int delete_events(struct erasure *erasure, struct slice chat)
         }
         erasure->messages_count += record.kind == EVENT_MSG;
         erasure->reactions_count += record.kind == EVENT_REACT;
-        add_deletion(batch.txn, erasure->user, &record);
+        deletion_add(batch.txn, erasure->user, &record);
         if (batch.txn->txn.erases_count == DELETIONS_MAX) err = batch_flush(&batch);
     }
     if (err == 0) err = scan->err;

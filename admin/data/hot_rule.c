@@ -6,7 +6,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/cold_nodes.h"
-#include "admin/data/org_keep.h"
+#include "chatd/admin/retention.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"

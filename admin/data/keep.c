@@ -2,7 +2,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/survey.h"
-#include "admin/data/org_keep.h"
+#include "chatd/admin/retention.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -35,27 +35,6 @@ static int check_level(struct cli *cli)
     return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(ERR_LEVEL));
 }
 
-/* The policy in words, for the audit log. */
-static const char *describe(struct task *task, const struct keep_options *options)
-{
-    if (options->forever || options->as_all) return options->forever ? "forever" : "as all chats";
-    struct buf *text = task_buf(task);
-    if (options->days > 0) buf_printf(text, "%" PRIu64 " day%s", PLURAL(options->days));
-    if (options->bytes > 0)
-        buf_printf(text, "%s%" PRIu64 " byte%s", text->len > 0 ? " " : "", PLURAL(options->bytes));
-    return task_copy(task, buf_bytes(text)).data;
-}
-
-static int write_policy(struct task *task, struct slice stream, const struct keep_options *options)
-{
-    struct db_txn *txn = db_txn(task, stream);
-    /* An explicit "0" overrides the organization's default. */
-    db_set_or_drop(txn, slice_str(KEEP_MS),
-                   options->forever ? slice_str("0") : keep_value(task, options->days * DAY_MS));
-    db_set_or_drop(txn, slice_str(KEEP_BYTES), keep_value(task, options->bytes));
-    return db_commit(txn);
-}
-
 /* policy: the stream's attributes under KEEP_PREFIX. */
 static int print_policy(struct cli_link *link, const struct store_query *policy)
 {
@@ -63,7 +42,7 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
     struct item_view own = find_item(buf_bytes(&policy->rows), slice_str(KEEP_MS));
     uint64_t ms = keep_number(own.value);
     uint64_t bytes = keep_number(find_item(buf_bytes(&policy->rows), slice_str(KEEP_BYTES)).value);
-    int err = own.version == 0 ? org_keep_of(link, policy->stream, &ms) : 0;
+    int err = own.version == 0 ? retention_default_of(link->task, policy->stream, &ms) : 0;
     if (err != 0) return err;
     output_json(json_pack("{s:o, s:o, s:o*, s:o*}", "first", json_of_uint(head->first), "last",
                           json_of_uint(head->last), "keep_ms", ms > 0 ? json_of_uint(ms) : NULL,
@@ -121,9 +100,12 @@ static int run(struct cli *cli)
     int err = db_query(task, &policy); /* Read first: a write would create a missing stream. */
     if (err == 0 && writes) {
         struct audit *audit;
-        rv = record_begin(cli, cli->link, "keep", name, describe(task, options), &audit);
+        const struct retention wanted = {options->days, options->bytes, options->forever};
+        rv = record_begin(cli, cli->link, "keep", name, retention_text(task, wanted).data, &audit);
         if (rv != 0) return rv;
-        err = write_policy(task, stream, options);
+        struct db_txn *txn = db_txn(task, stream);
+        retention_put(txn, wanted);
+        err = db_commit(txn);
         record_end(cli->link, audit, err);
         if (err == 0) err = db_query(task, &policy);
     }

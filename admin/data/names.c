@@ -22,7 +22,7 @@ struct slice names_of(struct names *names, struct slice user)
         named = mem_zero(sizeof(*named));
         memcpy(named->person.id, user.data, user.len);
         const struct task_block *mark = task_mark(names->link->task);
-        if (names->err == 0) names->err = people_read(names->link, &named->person, 1);
+        if (names->err == 0) names->err = people_read(names->link->task, &named->person, 1);
         task_free_since(names->link->task, mark);
         HASH_ADD_KEYPTR(hh, names->by_id, named->person.id, user.len, named);
     }

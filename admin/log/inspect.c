@@ -77,7 +77,7 @@ static bool has_cold_rule(struct offline *node, unsigned part)
     const struct store_rows rows = {
         .head = skip_head, .item = stop_at_cold_rule, .record = skip_record};
     struct slice stream =
-        sync_stream_of(node->identity.parts_count, (part_t)part, RULE_STREAMS, name);
+        partition_stream(node->identity.parts_count, (part_t)part, RULE_STREAMS, name);
     return offline_rows(node, part, stream, &rows, why, sizeof(why)) == ERR_CANCELED;
 }
 

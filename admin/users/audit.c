@@ -5,6 +5,7 @@
 #include "admin/cli/dates.h"
 #include "admin/users/audit_text.h"
 #include "admin/users/people.h"
+#include "chatd/db/audit.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 
@@ -51,7 +52,7 @@ static const char *name_of(struct audit_log *log, const char *user)
     if (json_object_get(log->names, user) == NULL) {
         struct person_view person = {0};
         snprintf(person.id, sizeof(person.id), "%s", user);
-        (void)!people_read(log->link, &person, 1); /* Without a name, the id is printed. */
+        (void)!people_read(log->link->task, &person, 1); /* Without a name, the id is printed. */
         json_t *name = json_string(person.name);
         json_object_set_new(log->names, user, name == NULL ? json_null() : name);
         if (person.login != NULL && strcasecmp(person.login, log->options->who) == 0)
@@ -120,9 +121,7 @@ static bool names_user(struct audit_log *log, const json_t *entry, const char *m
 static bool is_wanted(struct audit_log *log, const json_t *entry)
 {
     const char *what = json_member_text(entry, "what");
-    size_t len = strlen(log->options->what);
-    if (!starts_with(what, log->options->what)) return false;
-    if (len > 0 && what[len] != '\0' && what[len] != '.') return false;
+    if (!audit_action_matches(slice_str(what), slice_str(log->options->what))) return false;
     return log->options->who[0] == '\0' || names_user(log, entry, "by") ||
            names_user(log, entry, "on") || names_user(log, entry, "operator");
 }

@@ -10,6 +10,8 @@ static const struct line {
     const char *what, *how, *words;
 } LINES[] = {
     {"user.add", NULL, "created an account for {on}"},
+    {"user.join", NULL, "signed up with an invitation from {on}"},
+    {"user.join", NULL, "signed up {how}"},
     {"user.deactivate", NULL, "deactivated {on}"},
     {"user.activate", NULL, "reactivated {on}"},
     {"user.reset", "with the second factor",
@@ -40,6 +42,8 @@ static const struct line {
     {"invite.new", NULL, "created an invitation: {how}"},
     {"invite.end", NULL, "revoked invitation {on}"},
     {"report.close", NULL, "closed {on}"},
+    {"report.delete", NULL, "deleted the message of {on}"},
+    {"message.delete", NULL, "deleted a message of {on} in {how}"},
     {"chat.owner", NULL, "transferred ownership of {on} {how}"},
     {"chat.tail", NULL, "read {on}"},
     {"chat.post", NULL, "posted in {on}"},
@@ -62,6 +66,7 @@ static const struct line {
     {"org.people", "all", "let users see everyone"},
     {"org.people", "shared", "let users see only people who share a group with them"},
     {"org.notices", NULL, "set the content of push notifications to: {how}"},
+    {"org.notify", NULL, "set the default notification rule to: {how}"},
     {"org.encrypt", NULL, "set end-to-end encryption to: {how}"},
     {"cluster.add", NULL, "added {on} to the cluster"},
     {"cluster.remove", NULL, "removed {on} from the cluster"},

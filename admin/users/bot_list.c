@@ -12,7 +12,7 @@ static int list_page(struct cli_link *link, struct db_scan *scan, struct output_
     for (struct item_view item; count < PAGE_BOTS && db_next_item(scan, &item);)
         if (key_strip(item.key, DIRECTORY_SUBJECT USER_STREAM, &id) && id.len <= ID_BYTES_MAX)
             memcpy(bots[count++].id, id.data, id.len);
-    int err = scan->err != 0 ? scan->err : people_read(link, bots, count);
+    int err = scan->err != 0 ? scan->err : people_read(link->task, bots, count);
     for (const struct person_view *bot = bots; bot < bots + count && err == 0; bot++) {
         char seen[CERT_DATE_BYTES];
         if (bot->off || bot->name == NULL) continue;

@@ -87,17 +87,6 @@ int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
     return rv;
 }
 
-int bot_count_hooks(struct task *task, struct slice prefix, unsigned max, struct slice *rows,
-                    bool *full)
-{
-    struct store_query query = query_attributes(slice_str(HOOKS_STREAM), prefix, max);
-    query.limit_bytes = 1024 * 1024;
-    int err = db_query(task, &query);
-    *rows = buf_bytes(&query.rows);
-    *full = query.more || query.rows_count >= max;
-    return err == 0 || err == ERR_NO_STREAM ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
-}
-
 int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
 {
     const struct bot_options *options = cli->options;

@@ -54,9 +54,6 @@ struct bot_setup {
 MUST_CHECK int bot_check_options(const struct cli *cli, bool needs_server);
 /* Check the name, connect, and find the groups. */
 MUST_CHECK int bot_setup_begin(struct cli *cli, struct bot_setup *setup);
-/* Read the keys of HOOKS_STREAM with this prefix. *full tells whether there are max already. */
-MUST_CHECK int bot_count_hooks(struct task *task, struct slice prefix, unsigned max,
-                               struct slice *rows, bool *full);
 /* Create the bot, add it to the groups and configure it. */
 MUST_CHECK int bot_setup_finish(struct cli *cli, struct bot_setup *setup);
 /* Print the settings of a Slack app, as the environment variables that Bolt reads. */

@@ -17,28 +17,10 @@ static struct slice help_of(const struct cli *cli)
     return slice_str(cli->words[1] == NULL ? "" : cli->words[1]);
 }
 
-/* Delete the first command in rows whose bot has left the group. Returns whether there was one. */
-static bool drop_orphan(struct task *task, struct slice group, struct slice rows)
-{
-    struct slash command;
-    for (struct item_view item, member; next_item(&rows, &item);) {
-        if (command_decode(item.value, &command) != 0) return false;
-        if (db_get(task, group, KEY(CHAT_MEMBER, command.bot), &member) != 0 || member.version != 0)
-            continue;
-        struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
-        db_drop(txn, item.key);
-        return db_commit(txn) == 0;
-    }
-    return false;
-}
-
 static int make_room(struct task *task, struct slice group)
 {
-    struct slice rows;
-    bool full;
-    int rv =
-        bot_count_hooks(task, command_key(task, group, slice_str("")), COMMANDS_MAX, &rows, &full);
-    if (!full || drop_orphan(task, group, rows)) return rv;
+    int err = command_make_room(task, group);
+    if (err != ERR_TOO_BIG) return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
     return cli_fail(EXIT_FAILED, "the group already has %d commands, which is the limit",
                     COMMANDS_MAX);
 }

@@ -76,17 +76,17 @@ static int store_target(const struct cli *cli, const struct bot_setup *setup, st
 static int add_outgoing(struct cli *cli, const struct bot_options *options)
 {
     struct bot_setup setup = {.action = "hook.add", .configure = store_target};
-    struct slice rows;
-    bool full = false;
     bool new_app = options->slack && options->app[0] == '\0';
     int rv = new_app ? page_url(cli, options->url, setup.page) : 0;
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
-    if (rv == 0)
-        rv = bot_count_hooks(cli->link->task, slice_str(HOOKS_TARGET), RELAYS_MAX, &rows, &full);
-    if (full)
+    if (rv != 0) return rv;
+    unsigned count;
+    int err = hooks_count(cli->link->task, slice_str(HOOKS_TARGET), RELAYS_MAX, &count);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
+    if (count == RELAYS_MAX)
         return cli_fail(EXIT_FAILED, "there are already %d outgoing webhooks, which is the limit",
                         RELAYS_MAX);
-    if (rv == 0) rv = bot_setup_finish(cli, &setup);
+    rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
     if (options->slack) return bot_print_slack_app(&setup);
     return output_result(json_pack("{s:s, s:s}", "user", setup.bot.id.data, "secret", setup.secret),

@@ -1,99 +1,60 @@
-/* admin/users/org.c -- parley org visibility, notifications and encrypt: settings for the whole
- * organization. */
+/* admin/users/org.c -- parley org visibility, notifications, notify-default, second-factor and
+ * encrypt: settings for the whole organization. */
 #include "admin/cli/audit.h"
-#include "log/base/bytes.h"
-#include "log/base/level.h"
-
-/* A setting, and what each of its values means. The first value is the default. */
-struct org_setting {
-    const char *key, *action, *allowed;
-    struct org_value {
-        const char *name, *meaning;
-    } values[4];
-    /* The cluster level that the other values need, and from which the second is the default. */
-    unsigned level;
-};
-
-static const struct org_value *find_value(const struct org_setting *setting, struct slice name)
-{
-    for (const struct org_value *value = setting->values; value->name != NULL; value++)
-        if (slice_is(name, value->name)) return value;
-    return NULL;
-}
+#include "chatd/admin/settings.h"
 
 static int store(struct cli *cli, const struct org_setting *setting, const char *name)
 {
     struct audit *audit;
-    if (find_value(setting, slice_str(name)) == NULL)
-        return cli_fail(EXIT_USAGE, "%.80s: %s", name, setting->allowed);
+    const struct org_value *value = setting_value(setting, slice_str(name));
+    if (value == NULL) return cli_fail(EXIT_USAGE, "%.80s: expected %s", name, setting->expected);
     int rv = cli_connect_to_change(cli);
-    if (rv == 0 && strcmp(name, setting->values[0].name) != 0 &&
-        client_level(cli->link->client) < setting->level)
+    if (rv == 0 && !setting_available(cli->link->client, setting, value))
         return cli_fail(EXIT_FAILED,
                         "%s: not available until the cluster upgrade is finalized; see `parley "
                         "cluster upgrade`",
                         name);
     if (rv == 0) rv = record_begin(cli, cli->link, setting->action, "", name, &audit);
     if (rv != 0) return rv;
-    struct db_txn *txn = db_txn(cli->link->task, slice_str(ORG_STREAM));
-    db_set(txn, slice_str(setting->key), slice_str(name));
-    int err = db_commit(txn);
+    int err = setting_write(cli->link->task, setting, value);
     record_end(cli->link, audit, err);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }
 
-static int show_or_set(struct cli *cli, const struct org_setting *setting)
+static int show_or_set(struct cli *cli, enum org_setting_id id)
 {
-    struct item_view item;
+    const struct org_setting *setting = &ORG_SETTINGS[id];
+    const struct org_value *value;
     int rv = cli->words[0] == NULL ? cli_connect(cli) : store(cli, setting, cli->words[0]);
     if (rv != 0) return rv;
-    int err = db_get(cli->link->task, slice_str(ORG_STREAM), slice_str(setting->key), &item);
+    int err = setting_read(cli->link->task, setting, &value);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-    const struct org_value *value = find_value(setting, item.value);
-    bool unlocked = setting->level != 0 && client_level(cli->link->client) >= setting->level;
-    if (value == NULL) value = &setting->values[unlocked];
     return output_result(json_pack("{s:s}", setting->key, value->name), "%s\n", value->meaning);
 }
 
 static int run_people(struct cli *cli)
 {
-    static const struct org_setting PEOPLE = {
-        ORG_PEOPLE,
-        "org.people",
-        "expected all or shared",
-        {{PEOPLE_ALL, "users see everyone in the organization"},
-         {PEOPLE_SHARED, "users see only people who share a group with them"}},
-        0};
-    return show_or_set(cli, &PEOPLE);
+    return show_or_set(cli, SETTING_VISIBILITY);
 }
 
 static int run_notices(struct cli *cli)
 {
-    static const struct org_setting NOTICES = {
-        ORG_NOTICES,
-        "org.notices",
-        "expected text, name or none",
-        {{NOTICES_TEXT, "push notifications show the sender and the text"},
-         {NOTICES_NAME, "push notifications show the sender and the chat"},
-         {NOTICES_NONE, "push notifications say only that there is a message"}},
-        0};
-    return show_or_set(cli, &NOTICES);
+    return show_or_set(cli, SETTING_NOTIFICATIONS);
+}
+
+static int run_notify_default(struct cli *cli)
+{
+    return show_or_set(cli, SETTING_NOTIFY_DEFAULT);
+}
+
+static int run_second_factor(struct cli *cli)
+{
+    return show_or_set(cli, SETTING_SECOND_FACTOR);
 }
 
 static int run_encrypt(struct cli *cli)
 {
-    static const struct org_setting ENCRYPTION = {
-        ORG_ENCRYPTION,
-        "org.encrypt",
-        "expected off, allowed or default",
-        {{ENCRYPTION_OFF,
-          "users cannot turn on end-to-end encryption; encrypted chats stay encrypted"},
-         {ENCRYPTION_ALLOWED,
-          "users can turn on end-to-end encryption in direct chats and private groups"},
-         {ENCRYPTION_DEFAULT,
-          "new direct chats and small private groups are end-to-end encrypted"}},
-        LEVEL_ENCRYPTION};
-    int rv = show_or_set(cli, &ENCRYPTION);
+    int rv = show_or_set(cli, SETTING_ENCRYPTION);
     if (rv == 0 && cli->words[0] != NULL && strcmp(cli->words[0], ENCRYPTION_OFF) != 0)
         output_note(
             "The web client now connects only to the hosts that its front-end lists. In "
@@ -128,6 +89,30 @@ const struct command COMMAND_ORG_NOTICES = {
     .example = "parley org notifications name",
     .shared = CLI_CLUSTER,
     .run = run_notices,
+};
+
+const struct command COMMAND_ORG_NOTIFY_DEFAULT = {
+    .name = "org notify-default",
+    .arguments = "[all|mentions]",
+    .summary = "Show or set what notifies users who have not chosen a rule",
+    .details =
+        "With `all`, every message does. With `mentions`, only direct messages, mentions and "
+        "keywords do.",
+    .example = "parley org notify-default mentions",
+    .shared = CLI_CLUSTER,
+    .run = run_notify_default,
+};
+
+const struct command COMMAND_ORG_SECOND_FACTOR = {
+    .name = "org second-factor",
+    .arguments = "[optional|admins|everyone]",
+    .summary = "Show or set who must use two-factor authentication",
+    .details =
+        "The default is `optional`. An authenticator app or a passkey meets the requirement. It "
+        "does not apply to single sign-on, tokens or bots.",
+    .example = "parley org second-factor admins",
+    .shared = CLI_CLUSTER,
+    .run = run_second_factor,
 };
 
 const struct command COMMAND_ORG_ENCRYPT = {

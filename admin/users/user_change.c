@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "admin/cli/audit.h"
-#include "chatd/db/roster.h"
 
 static int apply(struct cli *cli, const struct user_change *change, struct person_view *user)
 {
@@ -19,18 +18,9 @@ static int apply(struct cli *cli, const struct user_change *change, struct perso
     if (rv != 0) return rv;
 
     struct db_txn *txn = db_txn(link->task, KEY(USER_STREAM, slice_str(user->id)));
-    for (size_t i = 0; i < ARRAY_COUNT(change->sets); i++)
-        if (change->sets[i].key.len > 0) db_put(txn, change->sets[i]);
-    /* A new version of the profile makes the user's devices read it again. */
-    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
-    int err = db_commit(txn);
-    if (err == 0 && change->fences) err = roster_fence_account(link->task, slice_str(user->id));
+    int err = user_state_commit(txn, &change->state);
     record_end(link, audit, err);
-    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
-    /* The directory shows who is active. If this fails, the next login or change updates it. */
-    directory_update(link->client, txn->txn.stream, task_wake, link->task);
-    (void)task_wait(link->task);
-    return 0;
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
 }
 
 int user_change(struct cli *cli, const struct user_change *change)

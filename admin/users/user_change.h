@@ -3,17 +3,17 @@
 #define ADMIN_USERS_USER_CHANGE_H_
 
 #include "admin/users/people.h"
+#include "chatd/admin/user_state.h"
 
 struct user_change {
     const char *action, *details; /* For the audit log. */
-    struct txn_set sets[2];       /* The second is optional. */
-    unsigned level;               /* The cluster level that it needs. */
-    bool new_too;                 /* The user need not have logged in yet. */
-    bool restricts;               /* See people_find_to_restrict. */
-    bool fences;                  /* It hides or shows the user's encryption devices. */
-    const char *result;           /* Printed after the user's name. */
-    const char *json_key;         /* With --json, printed beside their id. */
-    json_t *json_value;           /* Taken. */
+    struct user_state state;
+    unsigned level;       /* The cluster level that it needs. */
+    bool new_too;         /* The user need not have logged in yet. */
+    bool restricts;       /* See people_find_to_restrict. */
+    const char *result;   /* Printed after the user's name. */
+    const char *json_key; /* With --json, printed beside their id. */
+    json_t *json_value;   /* Taken. */
 };
 
 /* Find the user that the first argument names, record the change, make it, and print the result.

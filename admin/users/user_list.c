@@ -42,7 +42,7 @@ static int run(struct cli *cli)
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
     struct listing_users list = {.now_ms = env_wall_ms(cli->link->env)};
-    int err = people_list(cli->link, &wanted, add_row, &list, next);
+    int err = people_list(cli->link->task, &wanted, add_row, &list, next);
     output_table_print(&list.table);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     fflush(stdout);

@@ -6,26 +6,21 @@ static int run(struct cli *cli)
 {
     const char *role = cli->words[1];
     bool admin = strcmp(role, RANK_ADMIN) == 0, guest = strcmp(role, RANK_GUEST) == 0;
-    if (!admin && !guest && strcmp(role, "member") != 0)
+    if (!admin && !guest && strcmp(role, RANK_MEMBER) != 0)
         return cli_fail(EXIT_USAGE, "unknown role \"%.80s\": expected admin, member or guest",
                         role);
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct user_change change = {.action = "user.role",
                                  .details = role,
-                                 .sets = {{.key = slice_str(USER_RANK), .flags = TXN_SET_DROP},
-                                          {.key = slice_str(USER_GUEST), .flags = TXN_SET_DROP}},
+                                 .state = user_state_role(cli->link->task, role),
                                  .result = "is now a regular member",
                                  .json_key = "rank",
                                  .json_value = json_string(role)};
     if (admin) {
-        change.sets[0] = (struct txn_set){.key = slice_str(USER_RANK), .value = slice_str(role)};
         change.new_too = true;
         change.result = "is now an administrator of the organization";
     } else if (guest) {
-        change.sets[1] =
-            (struct txn_set){.key = slice_str(USER_GUEST),
-                             .value = db_time(cli->link->task, env_wall_ms(cli->link->env))};
         change.restricts = true;
         change.level = LEVEL_GUESTS;
         change.result = "is now a guest, and sees only their own groups";

@@ -24,12 +24,13 @@ static int run(struct cli *cli)
     struct user_change change = {
         .action = "user.silence",
         .details = "no longer",
-        .sets = {{.key = slice_str(USER_SILENCE), .value = db_time(task, 0)}},
+        .state.sets = {{.key = slice_str(USER_SILENCE), .value = db_time(task, 0)}},
         .result = "is no longer silenced",
         .json_key = "hours",
         .json_value = json_of_uint(hours)};
     if (hours > 0) {
-        change.sets[0].value = db_time(task, env_wall_ms(task->env) + (int64_t)hours * HOUR_MS);
+        change.state.sets[0].value =
+            db_time(task, env_wall_ms(task->env) + (int64_t)hours * HOUR_MS);
         change.details = task_format(task, "for %" PRIu64 " hour%s", PLURAL(hours)).data;
         change.result = task_format(task, "is silenced %s", change.details).data;
     }

@@ -104,3 +104,15 @@ int account_audit(struct task *task, uint64_t address, struct audit_act act, str
     audit_begin(*audit, task->client, task_wake, task);
     return task_wait(task);
 }
+
+void account_audit_sign_up(struct task *task, uint64_t address, const struct account *account,
+                           const char *how)
+{
+    const struct audit_act act = {.by = account->user,
+                                  .what = slice_str("user.join"),
+                                  .on = account->by,
+                                  .how = slice_str(how)};
+    struct audit *audit;
+    int err = account_audit(task, address, act, &audit);
+    audit_end(audit, err, NULL, NULL);
+}

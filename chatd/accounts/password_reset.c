@@ -87,6 +87,25 @@ static int route_forgot(struct rpc *rpc)
 
 /* ---- user.reset ---- */
 
+/* If this fails, the user still gets the notice in `me.get`. */
+static void email_notice(struct rpc *rpc, struct slice user)
+{
+    const struct front_config *config = rpc->worker->front->config;
+    struct slice rows;
+    if (config->mail.server == NULL ||
+        account_read(account_txn(rpc->task, user), LOGIN_STREAMS, LOGIN_ROWS_MAX, &rows) != 0)
+        return;
+    struct slice address = email_address(rows);
+    if (address.len == 0 || email_queue_full(rpc->worker, user)) return;
+    email_printf(
+        rpc->worker, user, address, "An administrator reset your Parley account",
+        "An administrator has created a link that sets a new password for your account at\n"
+        "%s\n\n"
+        "Anyone who has that link can log in as you. If you did not ask for it, contact "
+        "your administrators.\n",
+        config->origins[0]);
+}
+
 /* This is refused for an administrator's account, because the link would let one administrator act
  * as another. */
 static int op_user_reset(struct rpc *rpc)
@@ -110,6 +129,7 @@ static int op_user_reset(struct rpc *rpc)
         return rpc_fail(rpc, FAULT_DENIED,
                         "only an operator can reset an administrator's password");
     if (err != 0) return err;
+    email_notice(rpc, link.user);
     out_key_string(rpc->reply, "code", link.code);
     out_key_uint(rpc->reply, "until", (uint64_t)link.until_ms);
     return 0;
@@ -206,7 +226,8 @@ const struct op_row RESET_OPS[] = {
      .does = "Creates a password reset link for a user who has a Parley account. The link is the "
              "web client's URL followed by `#reset=` and the returned `code`. The link works once, "
              "and expires after a day. Only for administrators of the organization. Only an "
-             "operator can create a link for an administrator's account.",
+             "operator can create a link for an administrator's account. The user is told by "
+             "email, and by `reset` in `me.get`.",
      .fields = FIELDS(REQUIRED("user", USER, "the user whose password to reset"),
                       OPTIONAL("factor", BOOL,
                                "`true`: the user has lost their second factor, so the link removes "

@@ -116,6 +116,15 @@ int bot_remove(struct task *task, struct slice id, struct slice by)
     return err != 0 ? err : roster_fence_account(task, id);
 }
 
+int hooks_count(struct task *task, struct slice prefix, unsigned max, unsigned *count)
+{
+    struct db_scan *scan = db_scan(task, query_attributes(slice_str(HOOKS_STREAM), prefix, max));
+    *count = 0;
+    for (struct item_view item; *count < max && db_next_item(scan, &item);)
+        ++*count;
+    return scan->err;
+}
+
 bool hook_parse(struct slice text, char id[BOT_ID_BYTES + 1], char hash[SECRET_MARK_BYTES + 1])
 {
     const size_t random_bytes = BOT_ID_BYTES - strlen(BOT_ID);

@@ -42,6 +42,9 @@ MUST_CHECK int bot_deactivate(struct task *task, struct slice id);
  * `by`. ERR_NO_STREAM: there is no such user. */
 MUST_CHECK int bot_remove(struct task *task, struct slice id, struct slice by);
 
+/* Count the keys of HOOKS_STREAM that have this prefix, up to max. */
+MUST_CHECK int hooks_count(struct task *task, struct slice prefix, unsigned max, unsigned *count);
+
 /* Split the end of a webhook's URL into the bot's id and the hash of the secret. False: the text is
  * malformed. */
 MUST_CHECK bool hook_parse(struct slice text, char id[BOT_ID_BYTES + 1],

@@ -42,3 +42,24 @@ struct slice command_key(struct task *task, struct slice chat, struct slice name
     return task_format(task, HOOKS_COMMAND "%.*s/%.*s", (int)chat.len, (const char *)chat.data,
                        (int)name.len, (const char *)name.data);
 }
+
+int command_make_room(struct task *task, struct slice chat)
+{
+    struct store_query query = query_attributes(
+        slice_str(HOOKS_STREAM), command_key(task, chat, slice_str("")), COMMANDS_MAX);
+    struct slash command;
+    int err = db_query(task, &query);
+    if (err != 0 || query.rows_count < COMMANDS_MAX) return err == ERR_NO_STREAM ? 0 : err;
+    struct slice rows = buf_bytes(&query.rows);
+    for (struct item_view item, member; next_item(&rows, &item);) {
+        if (command_decode(item.value, &command) != 0) continue;
+        err = db_get(task, chat, KEY(CHAT_MEMBER, command.bot), &member);
+        if (err != 0) return err;
+        if (member.version != 0) continue;
+        struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
+        db_if_version(txn, item.key, item.version);
+        db_drop(txn, item.key);
+        return db_commit(txn) == 0 ? 0 : ERR_BUSY;
+    }
+    return ERR_TOO_BIG;
+}

@@ -2,7 +2,7 @@
  * them.
  *
  * A command belongs to one group and to a bot there. It stops working when the bot is removed.
- * Thread: any; no state. Tests: hooks_test. */
+ * Thread: any, or the task's. Tests: hooks_test. */
 #ifndef CHATD_BOTS_COMMAND_H_
 #define CHATD_BOTS_COMMAND_H_
 
@@ -30,5 +30,9 @@ MUST_CHECK int command_decode(struct slice value, struct slash *out);
 bool command_named(struct slice name);
 /* The key of a command. With an empty name, the prefix of all commands of the group. */
 struct slice command_key(struct task *task, struct slice chat, struct slice name);
+
+/* Make sure that the group can take another command. At the limit, this deletes one whose bot has
+ * left the group. ERR_TOO_BIG: there is no such command. */
+MUST_CHECK int command_make_room(struct task *task, struct slice chat);
 
 #endif /* CHATD_BOTS_COMMAND_H_ */

@@ -19,6 +19,13 @@ struct audit {
     void *arg;
 };
 
+bool audit_action_matches(struct slice action, struct slice filter)
+{
+    if (filter.len == 0) return true;
+    return action.len >= filter.len && memcmp(action.data, filter.data, filter.len) == 0 &&
+           (action.len == filter.len || ((const char *)action.data)[filter.len] == '.');
+}
+
 static void key_text(struct buf *out, const char *key, struct slice text)
 {
     if (text.len > 0) out_key_string(out, key, text);

@@ -29,6 +29,9 @@ struct audit_act {
     struct slice how;  /* In words: "for 3 hours". */
 };
 
+/* Whether action is filter, or starts with it and a dot. An empty filter matches all. */
+bool audit_action_matches(struct slice action, struct slice filter);
+
 struct audit; /* Opaque; from audit_make to audit_end. */
 
 struct audit *audit_make(const struct audit_act *act); /* All copied. */

@@ -19,6 +19,7 @@ import { FileUrls } from './files/file_urls.js';
 import { Uploads } from './files/uploads.js';
 import { Drafts } from './storage/drafts.js';
 import { Account } from './users/account.js';
+import { Admin } from './users/admin.js';
 import { Blocks } from './users/blocks.js';
 import { Organization } from './users/org.js';
 import { People } from './users/people.js';
@@ -77,6 +78,7 @@ export class Client {
         this.account = new Account(this);
         this.blocks = new Blocks(this);
         this.reports = new Reports(this);
+        this.admin = new Admin(this);
         this.threads = new Threads(this);
         this.activity = new Activity(this);
         this.saved = new Saved(this);

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/audit.h"
+
 /* The last step of every send. */
 static void deliver_answer(struct sending *sending)
 {
@@ -87,6 +89,8 @@ void send_run(struct send *send, void (*run)(struct task *task, struct send *sen
 static void queue_answer(struct send *send, const struct fault *fault)
 {
     struct seat *seat = send_seat(send);
+    int result = fault == NULL ? 0 : fault->kind == FAULT_UNKNOWN ? ERR_UNKNOWN : ERR_REJECTED;
+    audit_end(send->audit, result, NULL, NULL);
     const struct answered answered = {.id = send->call.id,
                                       .chat = send_chat(send),
                                       .fault = fault,

@@ -7,6 +7,8 @@
  * read from the log store and on a room that has caught up with that read. */
 #include "chatd/messages/send_prepare.h"
 
+#include "chatd/db/audit.h"
+#include "chatd/db/rank.h"
 #include "chatd/messages/attach.h"
 #include "chatd/messages/followers.h"
 #include "chatd/messages/forward.h"
@@ -14,6 +16,7 @@
 #include "chatd/messages/send_checks.h"
 #include "chatd/messages/send_commit.h"
 #include "chatd/messages/send_reply.h"
+#include "chatd/net/sock.h"
 #include "log/base/level.h"
 
 /* A write that comes before the message has failed. Its own outcome may be unknown, but the message
@@ -127,6 +130,25 @@ static int read_root(struct task *task, struct send *send, struct stream_head *h
     return err == 0 && cold && !send->reply.continues ? read_target(task, send, false, head) : err;
 }
 
+/* The audit log records when an administrator of the organization deletes what another user sent.
+ * It leaves out other group admins: anybody can become one, and could then flood the log. */
+static int audit_deletion(struct task *task, struct send *send)
+{
+    char from[SOCK_HOST_BYTES] = "";
+    bool admin;
+    if (target_verdict(send->kind, send->sender.role, &send->target) != VERDICT_BY_ROLE) return 0;
+    if (send->call.session != NULL) sock_host_text(send->call.session->who.address, from);
+    int err = rank_is_admin(task, send_user(send), &admin);
+    if (err != 0 || !admin) return err;
+    send->audit = audit_make(&(struct audit_act){.by = send_user(send),
+                                                 .from = slice_str(from),
+                                                 .what = slice_str("message.delete"),
+                                                 .on = {send->reply.author, send->reply.author_len},
+                                                 .how = send_chat(send)});
+    audit_begin(send->audit, task->client, task_wake, task);
+    return task_wait(task);
+}
+
 static void look_up(struct task *task, struct send *send)
 {
     struct stream_head head;
@@ -146,9 +168,13 @@ static void look_up(struct task *task, struct send *send)
     if (send->sender.role != ROLE_NONE && (send->re > head.last || send->thread > head.last)) {
         send->refused = send->thread > head.last ? SEND_NO_THREAD : SEND_NO_EVENT;
         send_commit(send);
-    } else {
-        join_thread(task, send);
+        return;
     }
+    err = audit_deletion(task, send);
+    if (err == 0)
+        join_thread(task, send);
+    else
+        fail_unsent(send, err);
 }
 
 /* ---- what the room knows ---- */

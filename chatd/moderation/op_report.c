@@ -49,7 +49,8 @@ static void write_message(struct task *task, const struct message_fetch *fetched
     out_object_end(out);
 }
 
-static struct slice report_payload(struct rpc *rpc, const struct message_fetch *fetched)
+static struct slice report_payload(struct rpc *rpc, const struct message_fetch *fetched,
+                                   struct slice title)
 {
     struct buf *out = task_buf(rpc->task);
     struct slice why = arg_text(rpc->args, "why");
@@ -60,6 +61,7 @@ static struct slice report_payload(struct rpc *rpc, const struct message_fetch *
         out_key_string(out, "c", fetched->chat);
         out_key_uint(out, "s", fetched->seq);
         out_key_string(out, "u", event_user(&fetched->message));
+        if (title.len > 0 && cut < CUT_MEDIA_DETAILS) out_key_string(out, "title", title);
         if (why.len > 0) out_key_string(out, "why", why);
         /* Where the server can read the message, the reporter's word is not needed. */
         if (arg_given(rpc->args, "text") && is_encrypted(fetched))
@@ -95,6 +97,10 @@ static int op_report(struct rpc *rpc)
     if (err != 0) return err;
     if (!message_fetch(rpc->task, &fetched, &fault)) return rpc_refuse(rpc, fault);
 
+    struct item_view title;
+    err = db_get(rpc->task, fetched.chat, slice_str(CHAT_TITLE), &title);
+    if (err != 0) return err;
+
     /* The very first report sets the retention. */
     struct db_txn *create = db_txn(rpc->task, slice_str(REPORTS_STREAM));
     db_check(create, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
@@ -112,8 +118,8 @@ static int op_report(struct rpc *rpc)
     txn->txn.producer = producer_keyed(producer, rpc->user, name);
     txn->txn.n = 1;
     txn->txn.flags = TXN_ANY_CONTENT;
-    db_append(txn,
-              (struct txn_record){.kind = REPORT_MADE, .payload = report_payload(rpc, &fetched)});
+    db_append(txn, (struct txn_record){.kind = REPORT_MADE,
+                                       .payload = report_payload(rpc, &fetched, title.value)});
     return commit(rpc, txn);
 }
 
@@ -121,8 +127,9 @@ const struct op_row REPORT_OPS[] = {
     {.name = "report",
      .run = op_report,
      .allow = ALLOW_MEMBERS,
-     .does = "Reports a message to the administrators of the organization, who get a copy of its "
-             "current content. Reporting the same message again changes nothing.",
+     .does =
+         "Reports a message to the administrators of the organization, who get a copy of its "
+         "current content and the group's title. Reporting the same message again changes nothing.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED(

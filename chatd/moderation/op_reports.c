@@ -1,10 +1,36 @@
-/* chatd/moderation/op_reports.c -- reports, report.close and audit: administrators review what
- * members reported, and what administrators and operators did.
+/* chatd/moderation/op_reports.c -- reports, report.close, report.delete and audit: administrators
+ * review what members reported, and what administrators and operators did.
  *
  * In both streams a later record replaces an earlier one, which is then erased: a closed report is
  * listed by who closed it, and a finished action by its result. */
+#include "chatd/db/audit.h"
+#include "chatd/db/deletion.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+enum { FILTER_RECORDS_MAX = 1000 }; /* For one page of the audit log, however few of them match. */
+
+/* The text of a member that holds an id or an action. Those have no escapes. */
+static struct slice plain_member(struct slice object, const char *key)
+{
+    struct slice value;
+    if (!scan_member(object, key, &value) || value.len < 2) return slice_str("");
+    return slice_range(value, 1, value.len - 1);
+}
+
+struct filter {
+    struct slice user, action; /* Empty: any. */
+};
+
+static bool filter_passes(struct filter filter, struct slice entry)
+{
+    if (filter.action.len > 0 && !audit_action_matches(plain_member(entry, "what"), filter.action))
+        return false;
+    return filter.user.len == 0 || slice_equal(plain_member(entry, "by"), filter.user) ||
+           slice_equal(plain_member(entry, "on"), filter.user);
+}
 
 /* Returns false for an erased record, which is left out. */
 static bool write_entry(const struct record_view *record, struct buf *out)
@@ -24,11 +50,13 @@ static bool write_entry(const struct record_view *record, struct buf *out)
 }
 
 /* Answer with one page of a stream, newest first, as the array `name`. */
-static int list_page(struct rpc *rpc, const char *stream, const char *name)
+static int list_page(struct rpc *rpc, const char *stream, const char *name, struct filter filter)
 {
     uint32_t limit = (uint32_t)arg_number(rpc->args, "limit"), count = 0;
     seq_t from = (seq_t)arg_number(rpc->args, "before") - 1, oldest = 0;
-    struct store_query query = query_records(slice_str(stream), from, 2 * limit);
+    bool filters = filter.user.len > 0 || filter.action.len > 0;
+    struct store_query query =
+        query_records(slice_str(stream), from, filters ? FILTER_RECORDS_MAX : 2 * limit);
     query.backwards = true;
     int err = db_query(rpc->task, &query);
     if (err != 0 && err != ERR_NO_STREAM && err != ERR_RESET) return err;
@@ -37,7 +65,7 @@ static int list_page(struct rpc *rpc, const char *stream, const char *name)
     out_key(rpc->reply, name);
     out_array(rpc->reply);
     for (struct record_view record; count < limit && next_record(&rows, &record);) {
-        count += write_entry(&record, rpc->reply);
+        count += filter_passes(filter, record.payload) && write_entry(&record, rpc->reply);
         oldest = record.seq;
     }
     out_array_end(rpc->reply);
@@ -49,12 +77,13 @@ static int list_page(struct rpc *rpc, const char *stream, const char *name)
 
 static int op_reports(struct rpc *rpc)
 {
-    return list_page(rpc, REPORTS_STREAM, "reports");
+    return list_page(rpc, REPORTS_STREAM, "reports", (struct filter){0});
 }
 
 static int op_audit(struct rpc *rpc)
 {
-    return list_page(rpc, AUDIT_STREAM, "acts");
+    return list_page(rpc, AUDIT_STREAM, "acts",
+                     (struct filter){arg_text(rpc->args, "user"), arg_text(rpc->args, "action")});
 }
 
 /* Who closed the report and what it was about, without the message. */
@@ -72,7 +101,13 @@ static struct slice closing_payload(struct rpc *rpc, const struct record_view *r
     return buf_bytes(out);
 }
 
-static int op_report_close(struct rpc *rpc)
+static int no_report(struct rpc *rpc)
+{
+    return rpc_fail(rpc, FAULT_GONE, "no such report, or it is already closed");
+}
+
+/* Record the action in the audit log, and read the report that the request names. */
+static int begin_review(struct rpc *rpc, struct record_view *report)
 {
     seq_t id = (seq_t)arg_number(rpc->args, "id");
     int err = rpc_audit(rpc, task_format(rpc->task, "report %llu", (unsigned long long)id),
@@ -81,34 +116,78 @@ static int op_report_close(struct rpc *rpc)
     struct store_query query = query_records(slice_str(REPORTS_STREAM), id, 1);
     err = db_query(rpc->task, &query);
     if (err != 0 && err != ERR_NO_STREAM && err != ERR_RESET) return err;
-
     struct slice rows = buf_bytes(&query.rows);
-    struct record_view report;
-    if (next_record(&rows, &report) && report.seq == id && report.kind == REPORT_MADE &&
-        !(report.flags & RECORD_ERASED)) {
-        struct db_txn *txn = db_txn(rpc->task, slice_str(REPORTS_STREAM));
-        db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = id});
-        db_erase(txn, id);
-        db_append(txn,
-                  (struct txn_record){
-                      .kind = REPORT_CLOSED, .ref = id, .payload = closing_payload(rpc, &report)});
-        err = db_commit(txn);
-        if (err != ERR_REJECTED) return err; /* Otherwise another administrator was faster. */
-    }
-    return rpc_fail(rpc, FAULT_GONE, "no such report, or it is already closed");
+    bool open = next_record(&rows, report) && report->seq == id && report->kind == REPORT_MADE &&
+                !(report->flags & RECORD_ERASED);
+    return open ? 0 : no_report(rpc);
 }
 
-static const struct field PAGE_FIELDS[] = {
-    OPTIONAL("before", INT, "the `before` that the previous page returned", .min = 2, .absent = 1),
-    OPTIONAL("limit", INT, "entries per page; default 20", .min = 1, .max = 100, .absent = 20),
-    {0}};
+/* ERR_REJECTED: another administrator was faster. */
+static int close_report(struct rpc *rpc, const struct record_view *report)
+{
+    struct db_txn *txn = db_txn(rpc->task, slice_str(REPORTS_STREAM));
+    db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = report->seq});
+    db_erase(txn, report->seq);
+    db_append(txn, (struct txn_record){.kind = REPORT_CLOSED,
+                                       .ref = report->seq,
+                                       .payload = closing_payload(rpc, report)});
+    return db_commit(txn);
+}
+
+static int op_report_close(struct rpc *rpc)
+{
+    struct record_view report = {0};
+    int err = begin_review(rpc, &report);
+    if (err == 0) err = close_report(rpc, &report);
+    return err == ERR_REJECTED ? no_report(rpc) : err;
+}
+
+/* A message that was deleted meanwhile, or has expired, needs nothing. */
+static int delete_reported(struct rpc *rpc, const struct record_view *report)
+{
+    struct slice chat = plain_member(report->payload, "c"), number;
+    if (!scan_member(report->payload, "s", &number)) return ERR_CORRUPT;
+    seq_t seq = (seq_t)slice_integer(number);
+    struct store_query query = query_records(chat, seq, 1);
+    int err = call_read_chat(rpc->task, rpc->call, &query);
+    if (err != 0) return err == ERR_RESET || err == ERR_NO_STREAM ? 0 : err;
+    struct slice rows = buf_bytes(&query.rows);
+    struct record_view message;
+    if (!next_record(&rows, &message) || message.seq != seq || (message.flags & RECORD_ERASED) ||
+        !slice_equal(event_user(&message), plain_member(report->payload, "u")))
+        return 0;
+
+    struct db_txn *txn = db_txn(rpc->task, chat);
+    db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = seq});
+    deletion_add(txn, rpc->user, &message);
+    err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+/* The report is closed last, so that a request that failed in between can be repeated. */
+static int op_report_delete(struct rpc *rpc)
+{
+    struct record_view report = {0};
+    if (client_level(rpc->task->client) < LEVEL_DELETE_ANY)
+        return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
+    int err = begin_review(rpc, &report);
+    if (err == 0) err = delete_reported(rpc, &report);
+    if (err != 0) return err;
+    err = close_report(rpc, &report);
+    return err == 0 || err == ERR_REJECTED ? 0 : ERR_UNKNOWN;
+}
+
+#define PAGE_FIELDS                                                                   \
+    OPTIONAL("before", INT, "the `before` that the previous page returned", .min = 2, \
+             .absent = 1),                                                            \
+        OPTIONAL("limit", INT, "entries per page; default 20", .min = 1, .max = 100, .absent = 20)
 
 const struct op_row REPORTS_OPS[] = {
     {.name = "reports",
      .run = op_reports,
      .flags = OP_ORG_ADMIN,
      .does = "Lists reported messages, newest first. For administrators of the organization.",
-     .fields = PAGE_FIELDS,
+     .fields = FIELDS(PAGE_FIELDS),
      .answers =
          FIELDS(ALWAYS("reports", "report[]",
                        "a page of reports; the page has fewer reports if they are large"),
@@ -132,15 +211,33 @@ const struct op_row REPORTS_OPS[] = {
      .example = "{\"id\":1}",
      .answer = "{}"},
 
+    {.name = "report.delete",
+     .run = op_report_delete,
+     .flags = OP_ORG_ADMIN,
+     .does =
+         "Deletes the reported message from its chat, and closes the report. For administrators "
+         "of the organization, who need not be members of that chat. Fails like `report.close`.",
+     .fields = FIELDS(REQUIRED("id", INT, "the report", .min = 1)),
+     .answers = NO_FIELDS,
+     .example = "{\"id\":2}",
+     .answer = "{}"},
+
     {.name = "audit",
      .run = op_audit,
      .flags = OP_ORG_ADMIN,
      .does = "Lists what administrators and operators did, newest first. For administrators of the "
              "organization.",
-     .fields = PAGE_FIELDS,
+     .fields =
+         FIELDS(PAGE_FIELDS,
+                OPTIONAL("user", USER, "only entries in which this user acted, or was the target"),
+                OPTIONAL("action", STRING,
+                         "only entries with this action, such as `user.role`, or with a prefix of "
+                         "it, such as `user`",
+                         .max = 64)),
      .answers = FIELDS(
-         ALWAYS("acts", "act[]",
-                "a page of audit log entries; it may be short even though more pages follow"),
+         ALWAYS(
+             "acts", "act[]",
+             "a page of audit log entries; it may be short or empty even though more pages follow"),
          MAYBE("before", "int",
                "if there are more entries: pass this as `before` to read the next page"),
          ALWAYS("more", "bool", "whether there are more")),

@@ -52,6 +52,8 @@ static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
     if (deactivated) out_key_bool(rpc->reply, "deactivated", true);
     if (with_rank && permit_rank(permit) != NULL)
         out_key_string(rpc->reply, "rank", slice_str(permit_rank(permit)));
+    struct slice reset = find_item(buf_bytes(&query.rows), slice_str(USER_RESET_NOTICE)).value;
+    if (reset.len > 0 && slice_equal(user, rpc->user)) out_key_raw(rpc->reply, "reset", reset);
     if (permit->refusal == REFUSAL_SUSPENDED) out_key_bool(rpc->reply, "suspended", true);
     return 0;
 }
@@ -117,6 +119,9 @@ static const struct field PROFILE_FIELDS[] = {
           "the user's role in the organization: `admin` or `guest`. Only `me.get` returns this "
           "field"),
     MAYBE("deactivated", "bool", "`true` if the account is deactivated or erased"),
+    MAYBE("reset", "object",
+          "the latest password reset link that somebody else created for the user: its time `ts`, "
+          "and the administrator `by` unless it was an operator. Only that user gets this field"),
     MAYBE("suspended", "bool", "`true` for a bot that is [suspended](PROTOCOL.md#bots)"),
     ALWAYS("ver", "int", "the version of the profile; 0 if it was never set"),
     {0}};

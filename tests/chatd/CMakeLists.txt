@@ -181,6 +181,11 @@ parley_test(account_test parley_chat
   accounts/account_test.c
   lib/browser.c
   lib/people.c)
+parley_test(console_test parley_chat
+  admin/console_test.c
+  lib/browser.c
+  lib/people.c
+  lib/receiver.c)
 parley_test(acts_test parley_chat
   moderation/acts_test.c
   lib/browser.c

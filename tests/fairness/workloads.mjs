@@ -353,18 +353,34 @@ const PEOPLE = {
 };
 
 const admin = { as: 'admin' };
+const onAnotherAccount = (op, fields = {}) => ({
+    ...admin,
+    async run(f) {
+        const other = await f.rig.account();
+        other.close();
+        await f.requests(op, { user: other.id, ...fields });
+    },
+});
+
+/* Each is removed at once, so that the limits for the organization are not reached. */
+const addedAndRemoved = (op) => ({
+    ...admin,
+    async run(f) {
+        const c = await f.group();
+        const connection = await f.user.connect();
+        f.repeat(8, async (lane) => {
+            const fields = { c, name: `name${lane}`, url: `${f.rig.url}/healthz` };
+            const { u } = await connection.ask(op, fields);
+            await connection.request('bot.remove', { user: u });
+        });
+    },
+});
+
 const ADMINISTRATION = {
     reports: repeated('reports', { limit: 100 }, admin),
     'report.close': repeated('report.close', { id: 1e9 }, { ...admin, expect: 'GONE' }),
     'user.silence': repeated('user.silence', (f) => ({ user: f.unique(), until: FAR }), admin),
-    'user.reset': {
-        ...admin,
-        async run(f) {
-            const other = await f.rig.account();
-            other.close();
-            await f.requests('user.reset', { user: other.id });
-        },
-    },
+    'user.reset': onAnotherAccount('user.reset'),
     'bot.add': repeated('bot.add', () => ({ name: words(128) }), admin),
     'bot.remove': {
         ...admin,
@@ -392,6 +408,20 @@ const ADMINISTRATION = {
     invites: repeated('invites', {}, admin),
     'invite.end': repeated('invite.end', { id: '0'.repeat(32) }, admin),
     audit: repeated('audit', { limit: 100 }, admin),
+    'audit: filtered': repeated('audit', { limit: 100, action: 'none' }, admin),
+    'report.delete': repeated('report.delete', { id: 1e9 }, { ...admin, expect: 'GONE' }),
+    'admin.users': repeated('admin.users', { limit: 100 }, admin),
+    'admin.users: filtered': repeated('admin.users', { limit: 100, filter: 'guests' }, admin),
+    'user.role': onAnotherAccount('user.role', { rank: 'guest' }),
+    'user.deactivate': onAnotherAccount('user.deactivate'),
+    'user.activate': onAnotherAccount('user.activate'),
+    'admin.settings': repeated('admin.settings', {}, admin),
+    'admin.set': repeated('admin.set', { setting: 'notifications', value: 'text' }, admin),
+    retention: repeated('retention', {}, admin),
+    'retention.set': repeated('retention.set', { kind: 'groups', days: 0 }, admin),
+    integrations: repeated('integrations', { kind: 'bot', limit: 100 }, admin),
+    'webhook.add': addedAndRemoved('webhook.add'),
+    'command.add': addedAndRemoved('command.add'),
 };
 
 const bigFile = (f) => `/v1/files/${f.big.file}?c=${f.big.c}`;

@@ -40,6 +40,7 @@ const PREPARATIONS = {
     'me.passkey.drop': ['me.passkey.new'],
     'invite.end': ['invite.new'],
     'report.close': ['report'],
+    'report.delete': ['report'],
 };
 
 const lacking = (run, kind, names) => names.filter((name) => !run.coverage.has(`${kind} ${name}`));

@@ -4,6 +4,7 @@
  * are otherwise random. A step with a feature is left out if `feat` of `hello` lacks it. */
 import accounts from './ops/accounts.mjs';
 import activity from './ops/activity.mjs';
+import administration from './ops/administration.mjs';
 import audits from './ops/audits.mjs';
 import connections from './ops/connections.mjs';
 import deliveries from './ops/deliveries.mjs';
@@ -27,6 +28,7 @@ import unread from './ops/unread.mjs';
 export const STEPS = {
     ...accounts,
     ...activity,
+    ...administration,
     ...audits,
     ...connections,
     ...deliveries,

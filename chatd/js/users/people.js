@@ -29,6 +29,7 @@ const PAGES_MAX = 5; // Of one search: where people see few others, pages may be
  * @property {number} quiet - do not disturb until then; 0: it was never said
  * @property {number} ver - its version; 0: nothing was ever told
  * @property {boolean} [suspended] - a bot or webhook whose creator has lost access
+ * @property {{by: string, ts: number}} [reset] - one's own latest password reset; by is '' for an operator
  * @property {number} at - when it was asked for; 0: never
  */
 
@@ -256,7 +257,7 @@ function fieldsOf({ name, title, status, photo, avatar, zone, ver, deactivated }
 
 /** @param {string} user @param {any} fields @param {number} at @returns {Profile} */
 function profileOf(user, fields, at) {
-    const { name, title, status, tz, dnd, ver, suspended, deactivated } = fields;
+    const { name, title, status, tz, dnd, ver, suspended, deactivated, reset } = fields;
     const photo = photoPath(fields.photo);
     const linked = typeof fields.avatar === 'string' && fields.avatar.startsWith('https://');
     const avatar = linked ? fields.avatar : '';
@@ -273,6 +274,7 @@ function profileOf(user, fields, at) {
         ver: Number(ver) || 0,
         ...(suspended ? { suspended } : {}),
         ...(deactivated ? { deactivated } : {}),
+        ...(reset ? { reset: { by: oneLine(reset.by), ts: Number(reset.ts) || 0 } } : {}),
         at,
     };
 }

@@ -29,7 +29,7 @@ def entries(usage):
     return re.findall(r"^  (\S.*?)  ", usage, re.M)
 
 
-COMMANDS = [re.match(r"[a-z-]+( [a-z]+(?= |$))?", left)[0].split()
+COMMANDS = [re.match(r"[a-z-]+( [a-z][a-z-]*(?= |$))?", left)[0].split()
             for left in entries(run("help").stdout) if left != "version"]
 GROUPS = sorted({words[0] for words in COMMANDS if len(words) > 1})
 HELP = [(words, run(*words, "--help")) for words in [[], *COMMANDS, *([group] for group in GROUPS)]]

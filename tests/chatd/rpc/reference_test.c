@@ -284,6 +284,21 @@ static json_t *encrypt_as_frank(json_t *args)
     return ok;
 }
 
+/* Make the request name a new report. */
+static void report_again(json_t *args)
+{
+    json_t *sent = ask_ok(
+        &bob, "send",
+        json_pack("{s:s, s:s, s:s, s:{}}", "c", "d/bob/bob", "key", "spam", "k", "msg", "b"));
+    json_decref(ask_ok(&bob, "report",
+                       json_pack("{s:s, s:O}", "c", "d/bob/bob", "s", json_object_get(sent, "s"))));
+    json_t *page = ask_ok(&alice, "reports", json_object());
+    json_object_set(args, "id",
+                    json_object_get(json_array_get(json_object_get(page, "reports"), 0), "id"));
+    json_decref(page);
+    json_decref(sent);
+}
+
 /* Alice runs all of them, in the table's order, but for those that are about an account. */
 static void run_examples(void)
 {
@@ -295,6 +310,7 @@ static void run_examples(void)
         if (strcmp(rows[i].name, "bot.adopt") == 0) suspend_bot();
         json_t *args = fill(rows[i].example);
         if (strcmp(rows[i].name, "me.passkey.new") == 0) make_passkey(args);
+        if (strcmp(rows[i].name, "report.delete") == 0) report_again(args);
         if (strcmp(rows[i].name, "find") == 0) await_found();
         if (strcmp(rows[i].name, "command") == 0) add_command();
         json_t *ok = strcmp(rows[i].name, "chat.encrypt") == 0
@@ -498,6 +514,32 @@ static void hear_reports(void)
 {
     json_decref(ask_ok(&alice, "reports", json_pack("{s:i}", "limit", 1)));
     json_decref(ask_ok(&alice, "audit", json_pack("{s:i}", "limit", 1)));
+}
+
+/* Pages of one, a login, a group's own retention, a report from a group, and a reset account. */
+static void hear_console(void)
+{
+    json_decref(ask_ok(&alice, "admin.users", json_pack("{s:i}", "limit", 1)));
+    json_decref(ask_ok(&alice, "admin.users", json_object()));
+    json_decref(ask_ok(&zoe, "me.get", json_object()));
+    json_t *made =
+        ask_ok(&alice, "chat.new", json_pack("{s:s, s:s}", "key", "ops", "title", "Ops"));
+    json_t *chat = json_object_get(made, "c");
+    json_decref(ask_ok(&alice, "retention.set", json_pack("{s:O, s:i}", "c", chat, "days", 0)));
+    json_decref(ask_ok(&alice, "retention", json_pack("{s:O}", "c", chat)));
+    json_t *sent = ask_ok(&alice, "send",
+                          json_pack("{s:O, s:i, s:s, s:{}}", "c", chat, "n", 1, "k", "msg", "b"));
+    json_decref(ask_ok(&alice, "report",
+                       json_pack("{s:O, s:O}", "c", chat, "s", json_object_get(sent, "s"))));
+    json_decref(ask_ok(&alice, "reports", json_object()));
+    json_decref(ask_ok(
+        &alice, "command.add",
+        json_pack("{s:O, s:s, s:s, s:s}", "c", chat, "name", "x", "url", site, "help", "x")));
+    json_decref(ask_ok(&alice, "integrations", json_pack("{s:s}", "kind", "command")));
+    json_decref(
+        ask_ok(&alice, "integrations", json_pack("{s:s, s:i}", "kind", "command", "limit", 1)));
+    json_decref(sent);
+    json_decref(made);
 }
 
 static void hear_invites(void)
@@ -725,6 +767,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_profiles();
     hear_invites();
     hear_reports();
+    hear_console();
     hear_files();
     hear_imported();
     hear_mallory();

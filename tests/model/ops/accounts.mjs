@@ -137,6 +137,9 @@ export default {
             );
             if (user?.deactivated) return user;
             user ??= t.world.addUser('sso', /=(\w+)\./.exec(cookie)[1], name);
+            // The provider vouches for this address, so it gets the notice of a password reset.
+            const mailbox = { user, entitled: () => false, mails: [] };
+            t.deployment.receivers.mailboxes.set(`${name}@example.org`, mailbox);
             await addClient(t, user, { cookie });
             return user;
         },

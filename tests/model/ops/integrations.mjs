@@ -66,6 +66,24 @@ async function renewToken(t, bot, maker, token) {
     await addClient(t, bot, { token });
 }
 
+/* The model does not follow the suspension of outgoing webhooks and commands, so the new one is
+ * removed in the same step. */
+async function addAsAdministrator(t, op) {
+    const user = t.choose.orgAdmin();
+    const own = t.world.groups.filter((chat) => chat.holds(user, 'admin'));
+    const chat = t.random.prefer(0.8, own, t.world.groups);
+    const rules = [
+        ...needsOrgAdmin(user, ...mayMakeHook(chat, user)),
+        refuse([403, 423], user.silenced, 'silenced'),
+    ];
+    const url = t.deployment.receivers.serve((body, reply) => reply.end());
+    const fields = { c: chat.id, name: t.name('do'), url };
+    const ok = await t.request(user, op, fields, rules, { once: true });
+    if (!ok) return;
+    const hook = await install(t, chat, ok.u, {});
+    if (await t.request(user, 'bot.remove', { user: ok.u })) remove(t, hook);
+}
+
 export default {
     'bot.add': {
         weight: 0.5,
@@ -209,6 +227,32 @@ export default {
             const flags = ['--chat', chat.id, '--to', url, '--url', t.deployment.origin()];
             const added = JSON.parse(await t.operator('command', 'add', command.name, ...flags));
             await install(t, chat, added.user, { command, path: new URL(added.url).pathname });
+        },
+    },
+
+    'webhook.add': { weight: 0.4, run: (t) => addAsAdministrator(t, 'webhook.add') },
+    'command.add': { weight: 0.4, run: (t) => addAsAdministrator(t, 'command.add') },
+
+    integrations: {
+        weight: 1,
+        readOnly: true,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            const installed = hooks(t).filter((hook) => isInstalled(hook) && !hook.removed);
+            const [kind, all] = t.random.pick([
+                ['bot', bots(t)],
+                ['incoming', installed.filter(({ relay, command }) => !relay && !command)],
+                ['outgoing', installed.filter(({ relay }) => relay)],
+                ['command', installed.filter(({ command }) => command)],
+            ]);
+            const ok = await t.request(user, 'integrations', { kind }, needsOrgAdmin(user));
+            if (!ok || ok.more) return;
+            const listed = ok.integrations.map(({ u }) => u).filter((id) => t.world.user(id));
+            expectEqual(
+                listed.sort(),
+                all.map(({ id }) => id).sort(),
+                'integrations differs',
+                kind,
+            );
         },
     },
 

@@ -53,6 +53,7 @@ export default {
             if (t.world.reports.some((report) => report.by === user && report.message === message))
                 return;
             const markers = [why, ...message.allMarkers, ...message.latest.markers];
+            if (!chat.pair) markers.push(chat.titles.at(-1).marker);
             t.world.reports.push({ by: user, message, why, markers, gone: false });
         },
     },
@@ -96,6 +97,19 @@ export default {
             ) {
                 report.gone = true;
             }
+        },
+    },
+
+    'report.delete': {
+        weight: 0.6,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            await t.do('reports');
+            const report = t.random.pick(t.world.reports.filter(({ id, gone }) => id && !gone));
+            if (!report) return;
+            const [fields, rules] = [{ id: report.id }, needsOrgAdmin(user)];
+            if (!(await t.request(user, 'report.delete', fields, rules, { once: true }))) return;
+            report.gone = report.message.deleted = true;
+            chatSettles(t, report.message.chat);
         },
     },
 

@@ -27,7 +27,7 @@ function blocking(op, weight, method) {
 }
 
 /* Two users outside the cast, who share no chat, show which setting each front-end uses. */
-async function settingApplies(t) {
+export async function settingApplies(t) {
     const [viewer, stranger] = await Promise.all(
         ['viewer', 'stranger'].map(async (id) => {
             const user = new User('token', id, id);

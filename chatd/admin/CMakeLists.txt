@@ -1,0 +1,9 @@
+target_sources(parley_chat PRIVATE
+  op_integrations.c
+  op_retention.c
+  op_settings.c
+  op_users.c
+  people.c
+  retention.c
+  settings.c
+  user_state.c)

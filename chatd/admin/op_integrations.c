@@ -1,0 +1,207 @@
+/* chatd/admin/op_integrations.c -- integrations: list bots, webhooks and slash commands.
+ *
+ * Each of them has a bot. Outgoing webhooks and commands are listed from HOOKS_STREAM. The others
+ * are the remaining bots of the directory. Secrets are never returned, and since a URL may hold
+ * one, only its host is. */
+#include "chatd/admin/group_view.h"
+#include "chatd/bots/command.h"
+#include "chatd/bots/relay.h"
+#include "chatd/db/directory.h"
+#include "chatd/db/user_codec.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
+
+enum { SCAN_ENTRIES_MAX = 200 }; /* For one page. Each takes up to a dozen reads. */
+
+enum kind { KIND_BOT, KIND_INCOMING, KIND_OUTGOING, KIND_COMMAND };
+static const char *const KINDS[] = {"bot", "incoming", "outgoing", "command"};
+
+struct integration {
+    struct slice bot, name, chat, url, help;
+};
+
+/* ---- candidates: ERR_NOT_FOUND means that the entry is not one of this kind ---- */
+
+static int from_command(const struct item_view *item, struct integration *out)
+{
+    struct slash command;
+    struct slice path = slice_from(item->key, strlen(HOOKS_COMMAND));
+    size_t name_at = path.len;
+    while (name_at > 0 && ((const char *)path.data)[name_at - 1] != '/')
+        name_at--;
+    if (name_at == 0 || command_decode(item->value, &command) != 0) return ERR_NOT_FOUND;
+    *out = (struct integration){command.bot, slice_from(path, name_at),
+                                slice_range(path, 0, name_at - 1), command.url, command.help};
+    return 0;
+}
+
+static int from_relay(const struct item_view *item, struct integration *out)
+{
+    struct relay_to target;
+    if (relay_decode(item->value, &target) != 0) return ERR_NOT_FOUND;
+    out->bot = target.bot.len > 0 ? target.bot : slice_from(item->key, strlen(HOOKS_TARGET));
+    out->chat = target.chat;
+    out->url = target.url;
+    return 0;
+}
+
+/* The bot of a command has a webhook's URL too, for delayed replies. */
+static int exclude_command(struct task *task, const struct integration *hook)
+{
+    struct slice rows;
+    struct slash command;
+    int err = db_list(task, slice_str(HOOKS_STREAM), command_key(task, hook->chat, slice_str("")),
+                      COMMANDS_MAX, &rows);
+    for (struct item_view item; err == 0 && next_item(&rows, &item);)
+        if (command_decode(item.value, &command) == 0 && slice_equal(command.bot, hook->bot))
+            return ERR_NOT_FOUND;
+    return err;
+}
+
+/* The bot of an outgoing webhook has no use of its own, unless it is a Slack app's. */
+static int exclude_relay(struct task *task, struct slice bot)
+{
+    struct item_view item;
+    struct relay_to target;
+    int err = db_get(task, slice_str(HOOKS_STREAM), db_name(task, HOOKS_TARGET, bot), &item);
+    if (err != 0 || item.version == 0) return err;
+    return relay_decode(item.value, &target) == 0 && target.bot.len > 0 ? 0 : ERR_NOT_FOUND;
+}
+
+static int from_directory(struct task *task, const struct item_view *item, enum kind kind,
+                          struct integration *out)
+{
+    struct item_view hook;
+    struct slice hash, stream = slice_from(item->key, strlen(DIRECTORY_SUBJECT));
+    out->bot = slice_from(stream, strlen(USER_STREAM));
+    int err = db_get(task, stream, slice_str(USER_HOOK), &hook);
+    if (err != 0) return err;
+    if ((hook.version != 0) != (kind == KIND_INCOMING)) return ERR_NOT_FOUND;
+    if (kind == KIND_BOT) return exclude_relay(task, out->bot);
+    if (hook_decode(hook.value, &hash, &out->chat) != 0) return ERR_NOT_FOUND;
+    return exclude_command(task, out);
+}
+
+/* ---- the answer ---- */
+
+static struct slice host_of(struct task *task, struct slice url)
+{
+    const char *text = task_copy(task, url).data, *host = strstr(text, "://");
+    host = host == NULL ? "" : host + strlen("://");
+    size_t len = strcspn(host, "/?#"), start = len;
+    while (start > 0 && host[start - 1] != '@')
+        start--;
+    return (struct slice){host + start, len - start};
+}
+
+/* ERR_NOT_FOUND: it does not match, was removed, or its bot has left the group. */
+static int write_integration(struct rpc *rpc, struct integration found, const struct words *words)
+{
+    struct task *task = rpc->task;
+    struct slice stream = db_name(task, USER_STREAM, found.bot), owner = {0};
+    struct item_view name, created, member;
+    struct group_view group = {0};
+    struct permit *permit = task_alloc(task, sizeof(*permit));
+    int err = db_get(task, stream, slice_str(USER_NAME), &name);
+    if (err != 0) return err;
+    if (found.name.len == 0) found.name = name.value;
+    if (!id_valid(found.bot) || !words_match(found.name, words)) return ERR_NOT_FOUND;
+    err = permit_await(task, permit, rpc->worker, found.bot);
+    if (permit->refusal == REFUSAL_OFF) return ERR_NOT_FOUND;
+    if (err == 0 || err == ERR_PERM) err = db_get(task, stream, slice_str(USER_BOT), &created);
+    if (err == 0 && bot_owner_decode(created.value, &owner) != 0) return ERR_NOT_FOUND;
+    if (err == 0 && found.chat.len > 0) {
+        err = db_get(task, found.chat, db_name(task, CHAT_MEMBER, found.bot), &member);
+        if (err == 0 && member.version == 0) return ERR_NOT_FOUND;
+        if (err == 0) err = group_view_read(task, found.chat, rpc->user, &group);
+    }
+    if (err != 0) return err;
+
+    struct buf *out = rpc->reply;
+    out_object(out);
+    out_key_string(out, "u", found.bot);
+    out_key_string(out, "name", found.name);
+    if (owner.len > 0) out_key_string(out, "owner", owner);
+    out_key_uint(out, "since", get_u64(created.value.data));
+    out_key_bool(out, "suspended", permit->refusal == REFUSAL_SUSPENDED);
+    if (found.chat.len > 0) out_key_string(out, "c", found.chat);
+    if (group.title.len > 0) out_key_string(out, "title", group.title);
+    if (found.url.len > 0) out_key_string(out, "host", host_of(task, found.url));
+    if (found.help.len > 0) out_key_string(out, "help", found.help);
+    out_object_end(out);
+    return 0;
+}
+
+static void free_words(void *words)
+{
+    words_free(words);
+}
+
+static int op_integrations(struct rpc *rpc)
+{
+    static const char *const PREFIXES[] = {[KIND_BOT] = DIRECTORY_SUBJECT USER_STREAM BOT_ID,
+                                           [KIND_INCOMING] = DIRECTORY_SUBJECT USER_STREAM BOT_ID,
+                                           [KIND_OUTGOING] = HOOKS_TARGET,
+                                           [KIND_COMMAND] = HOOKS_COMMAND};
+    struct task *task = rpc->task;
+    enum kind kind = (enum kind)arg_choice(rpc->args, "kind");
+    struct words *words = task_alloc_with(task, sizeof(*words), free_words);
+    words_normalized(arg_text(rpc->args, "q"), words);
+    struct store_query query =
+        query_attributes(slice_str(kind <= KIND_INCOMING ? DIRECTORY_PEOPLE : HOOKS_STREAM),
+                         slice_str(PREFIXES[kind]), SCAN_ENTRIES_MAX);
+    query.after = arg_text(rpc->args, "from");
+    if (query.after.len > 0 && !slice_starts(query.after, PREFIXES[kind]))
+        return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
+    int err = db_query(task, &query);
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+
+    struct slice rows = buf_bytes(&query.rows), last = query.after;
+    const struct task_block *mark = task_mark(task);
+    int64_t room = arg_number(rpc->args, "limit");
+    out_key(rpc->reply, "integrations");
+    out_array(rpc->reply);
+    for (struct item_view item; room > 0 && next_item(&rows, &item); task_free_since(task, mark)) {
+        struct integration found = {0};
+        err = kind == KIND_COMMAND    ? from_command(&item, &found)
+              : kind == KIND_OUTGOING ? from_relay(&item, &found)
+                                      : from_directory(task, &item, kind, &found);
+        if (err == 0) err = write_integration(rpc, found, words);
+        if (err != 0 && err != ERR_NOT_FOUND) return err;
+        room -= err == 0;
+        last = item.key;
+    }
+    out_array_end(rpc->reply);
+    bool more = rows.len > 0 || query.more;
+    if (more) out_key_string(rpc->reply, "next", last);
+    out_key_bool(rpc->reply, "more", more);
+    return 0;
+}
+
+const struct op_row INTEGRATION_OPS[] = {
+    {.name = "integrations",
+     .run = op_integrations,
+     .flags = OP_ORG_ADMIN,
+     .does = "Lists the bots, webhooks or slash commands of the organization, in no particular "
+             "order. `bot.remove` removes any of them. For administrators of the organization.",
+     .fields = FIELDS(
+         REQUIRED("kind", CHOICE, "`bot`, `incoming` or `outgoing` for webhooks, or `command`",
+                  CHOICES(KINDS)),
+         OPTIONAL("q", STRING, "the beginnings of words in a name", .max = 256),
+         OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                  .max = KEY_BYTES_MAX),
+         OPTIONAL("limit", INT, "entries per page; default 50", .min = 1, .max = 100,
+                  .absent = 50)),
+     .answers =
+         FIELDS(ALWAYS("integrations", "integration[]",
+                       "a page of them; it may be short or empty even though more pages follow"),
+                MAYBE("next", "string",
+                      "if there are more results: pass this as `from` to read the next page"),
+                ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"kind\":\"command\"}",
+     .answer = "{\"integrations\":[{\"u\":\"bot:abcdefghijklmno\",\"name\":\"deploy\","
+               "\"since\":1790000000000,\n           \"suspended\":false,"
+               "\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"host\":\"ci.example.org\"}],"
+               "\"more\":false}"},
+    {0},
+};

@@ -1,0 +1,107 @@
+/* chatd/admin/op_retention.c -- retention and retention.set: how long messages are kept.
+ *
+ * The audit log has these changes under the same actions as those of `parley retention` and
+ * `parley org retention`. */
+#include "chatd/admin/group_view.h"
+#include "chatd/admin/retention.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/level.h"
+
+static const char *const KINDS[RETENTION_KINDS] = {"groups", "direct"};
+
+static int require_visible(struct rpc *rpc, struct slice chat)
+{
+    struct group_view group;
+    int err = group_view_read(rpc->task, chat, rpc->user, &group);
+    return err != 0 || group.visible ? err : rpc_refuse(rpc, (struct fault){.kind = FAULT_NOCHAT});
+}
+
+/* A limit that is not a whole number of days must not read as 0, which means forever. */
+static void write_days(struct buf *out, const char *key, uint64_t ms)
+{
+    out_key_uint(out, key, ms / DAY_MS + (ms % DAY_MS != 0));
+}
+
+static int op_retention(struct rpc *rpc)
+{
+    struct slice chat = arg_text(rpc->args, "c");
+    struct item_view own = {0};
+    bool partial = false;
+    int err = chat.len > 0 ? require_visible(rpc, chat) : 0;
+    if (err == 0 && chat.len > 0) err = db_get(rpc->task, chat, slice_str(KEEP_MS), &own);
+    for (unsigned kind = 0; kind < RETENTION_KINDS && err == 0; kind++) {
+        uint64_t ms;
+        err = retention_default(rpc->task, kind, &ms, &partial);
+        write_days(rpc->reply, KINDS[kind], ms);
+    }
+    if (own.version != 0) write_days(rpc->reply, "days", keep_number(own.value));
+    out_key_bool(rpc->reply, "partial", partial);
+    return err;
+}
+
+static int set_default(struct rpc *rpc, uint64_t days)
+{
+    enum retention_kind kind = (enum retention_kind)arg_choice(rpc->args, "kind");
+    if (!arg_given(rpc->args, "days")) return rpc_bad_field(rpc, "days", "is required with kind");
+    int err =
+        rpc_audit_as(rpc, "org.keep", slice_str(""), retention_default_text(rpc->task, kind, days));
+    if (err != 0) return err;
+    /* After any error some partitions may have the rule, so the client must repeat the request. */
+    return retention_set_default(rpc->task, kind, days) == 0 ? 0 : ERR_UNKNOWN;
+}
+
+static int op_retention_set(struct rpc *rpc)
+{
+    struct slice chat = arg_text(rpc->args, "c");
+    struct retention policy = {.days = (uint64_t)arg_number(rpc->args, "days")};
+    policy.forever = policy.days == 0 && arg_given(rpc->args, "days");
+    if ((chat.len > 0) == arg_given(rpc->args, "kind"))
+        return rpc_bad_field(rpc, "kind", "or c is required, but not both");
+    if (client_level(rpc->task->client) < LEVEL_TOLD)
+        return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
+    if (chat.len == 0) return set_default(rpc, policy.days);
+
+    int err = rpc_audit_as(rpc, "keep", chat, retention_text(rpc->task, policy));
+    if (err == 0) err = require_visible(rpc, chat);
+    if (err != 0) return err;
+    struct db_txn *txn = db_txn(rpc->task, chat);
+    retention_put(txn, policy);
+    return db_commit(txn);
+}
+
+const struct op_row RETENTION_OPS[] = {
+    {.name = "retention",
+     .run = op_retention,
+     .flags = OP_ORG_ADMIN,
+     .does = "Returns for how many days messages are kept, where 0 means forever. For "
+             "administrators of the organization.",
+     .fields =
+         FIELDS(OPTIONAL("c", CHAT, "a group that is open, or of which the caller is a member")),
+     .answers =
+         FIELDS(ALWAYS("groups", "int", "the default for groups"),
+                ALWAYS("direct", "int", "the default for direct chats"),
+                MAYBE("days", "int", "the policy of the group `c`, unless it follows the default"),
+                ALWAYS("partial", "bool",
+                       "`true` if a default applies to only some chats, because its change was "
+                       "interrupted. Set it again")),
+     .example = "{}",
+     .answer = "{\"groups\":0,\"direct\":365,\"partial\":false}"},
+
+    {.name = "retention.set",
+     .run = op_retention_set,
+     .flags = OP_ORG_ADMIN,
+     .does = "Sets a default retention policy, or the policy of one group. Older messages are "
+             "deleted permanently. For administrators of the organization.",
+     .fields = FIELDS(
+         OPTIONAL("kind", CHOICE, "the default to set: `groups` or `direct`", CHOICES(KINDS)),
+         OPTIONAL("c", CHAT,
+                  "instead of `kind`: a group that is open, or of which the caller is a member"),
+         OPTIONAL("days", INT,
+                  "how long to keep messages; 0 means forever. Without this field, the group `c` "
+                  "follows the default again",
+                  .max = KEEP_DAYS_MAX)),
+     .answers = NO_FIELDS,
+     .example = "{\"kind\":\"direct\",\"days\":365}",
+     .answer = "{}"},
+    {0},
+};

@@ -1,0 +1,66 @@
+/* chatd/admin/op_settings.c -- admin.settings and admin.set: the settings of the organization. */
+#include "chatd/admin/settings.h"
+#include "chatd/rpc/rpc.h"
+
+static const char *const NAMES[SETTINGS_COUNT] = {[SETTING_VISIBILITY] = "visibility",
+                                                  [SETTING_NOTIFICATIONS] = "notifications",
+                                                  [SETTING_ENCRYPTION] = "encryption",
+                                                  [SETTING_NOTIFY_DEFAULT] = "notify_default",
+                                                  [SETTING_SECOND_FACTOR] = "second_factor"};
+
+static int op_admin_settings(struct rpc *rpc)
+{
+    for (size_t i = 0; i < SETTINGS_COUNT; i++) {
+        const struct org_value *value;
+        int err = setting_read(rpc->task, &ORG_SETTINGS[i], &value);
+        if (err != 0) return err;
+        out_key_string(rpc->reply, NAMES[i], slice_str(value->name));
+    }
+    return 0;
+}
+
+static int op_admin_set(struct rpc *rpc)
+{
+    const struct org_setting *setting = &ORG_SETTINGS[arg_choice(rpc->args, "setting")];
+    const struct org_value *value = setting_value(setting, arg_text(rpc->args, "value"));
+    if (value == NULL) return rpc_fail(rpc, FAULT_FIELD, "value must be %s", setting->expected);
+    if (!setting_available(rpc->task->client, setting, value))
+        return rpc_bad_field(rpc, "value",
+                             "is not available until the cluster upgrade is finalized");
+    int err = rpc_audit_as(rpc, setting->action, slice_str(""), slice_str(value->name));
+    return err != 0 ? err : setting_write(rpc->task, setting, value);
+}
+
+const struct op_row SETTINGS_OPS[] = {
+    {.name = "admin.settings",
+     .run = op_admin_settings,
+     .flags = OP_ORG_ADMIN,
+     .does = "Returns the settings of the organization. For its administrators.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(
+         ALWAYS("visibility", "string",
+                "whom users can see: `all`, or `shared` for those who share a group with them"),
+         ALWAYS("notifications", "string",
+                "how much of a message a push notification shows: `text`, `name` or `none`"),
+         ALWAYS("encryption", "string",
+                "the end-to-end encryption policy: `off`, `allowed` or `default`"),
+         ALWAYS("notify_default", "string",
+                "what notifies a user who has not chosen a rule: `all` or `mentions`"),
+         ALWAYS("second_factor", "string",
+                "who must set up a second factor: `optional`, `admins` or `everyone`")),
+     .example = "{}",
+     .answer = "{\"visibility\":\"all\",\"notifications\":\"text\",\"encryption\":\"allowed\","
+               "\n           \"notify_default\":\"all\",\"second_factor\":\"optional\"}"},
+
+    {.name = "admin.set",
+     .run = op_admin_set,
+     .flags = OP_ORG_ADMIN,
+     .does = "Changes one setting of the organization. For its administrators.",
+     .fields = FIELDS(REQUIRED("setting", CHOICE,
+                               "the name of a field that `admin.settings` returns", CHOICES(NAMES)),
+                      REQUIRED("value", STRING, "one of that field's values", .max = 32)),
+     .answers = NO_FIELDS,
+     .example = "{\"setting\":\"notifications\",\"value\":\"text\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -1,0 +1,211 @@
+/* chatd/admin/op_users.c -- admin.users, user.role, user.deactivate and user.activate.
+ *
+ * An administrator cannot change another one, which is checked at the commit point. Otherwise they
+ * could demote that user, reset their password, and act as them. */
+#include "chatd/admin/people.h"
+#include "chatd/admin/user_state.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+enum { SCAN_ENTRIES_MAX = 1000 }; /* For one page, however few of them match. */
+
+enum filter { FILTER_ALL, FILTER_ADMINS, FILTER_GUESTS, FILTER_DEACTIVATED };
+static const char *const FILTERS[] = {"all", "admins", "guests", "deactivated"};
+static const char *const ROLES_BY_NAME[] = {RANK_ADMIN, RANK_MEMBER, RANK_GUEST};
+
+/* ---- listing ---- */
+
+struct user_list {
+    struct rpc *rpc;
+    struct person_view *by_login; /* The user whose login is the query. They are listed first. */
+};
+
+static void write_user(struct rpc *rpc, const struct person_view *user)
+{
+    struct buf *out = rpc->reply;
+    const char *role = user->guest ? RANK_GUEST : user->admin ? RANK_ADMIN : RANK_MEMBER;
+    out_object(out);
+    out_key_string(out, "u", slice_str(user->id));
+    if (user->name != NULL) out_key_string(out, "name", slice_str(user->name));
+    if (user->login != NULL) out_key_string(out, "login", slice_str(user->login));
+    out_key_string(out, "rank", slice_str(role));
+    out_key_bool(out, "active", !user->off);
+    if (user->joined_ms > 0) out_key_uint(out, "joined", (uint64_t)user->joined_ms);
+    if (user->seen_ms > 0) out_key_uint(out, "seen", (uint64_t)user->seen_ms);
+    if (user->silent_ms > env_wall_ms(rpc->task->env))
+        out_key_uint(out, "silent", (uint64_t)user->silent_ms);
+    out_object_end(out);
+}
+
+static void write_listed(void *arg, const struct person_view *user)
+{
+    struct user_list *list = arg;
+    if (strcmp(user->id, list->by_login->id) != 0) write_user(list->rpc, user);
+}
+
+static int write_by_login(struct user_list *list, const struct people_wanted *wanted)
+{
+    struct task *task = list->rpc->task;
+    struct person_view *user = list->by_login;
+    int err = people_by_login(task, slice_str(wanted->words), user->id);
+    if (err != 0 || user->id[0] == '\0' || wanted->after[0] != '\0') return err;
+    struct store_query query = {.kind = STORE_HEAD,
+                                .stream = db_name(task, USER_STREAM, slice_str(user->id)),
+                                .checks = wanted->checks,
+                                .checks_count = wanted->checks_count};
+    err = db_query(task, &query);
+    if (err == 0) err = people_read(task, user, 1);
+    if (err == 0) write_user(list->rpc, user);
+    return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
+}
+
+static int op_admin_users(struct rpc *rpc)
+{
+    const struct txn_check by_filter[] = {
+        [FILTER_ALL] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_ERASED)},
+        [FILTER_ADMINS] = {TXN_IF_EQUALS, slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)},
+        [FILTER_GUESTS] = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_GUEST)},
+        [FILTER_DEACTIVATED] = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_OFF)}};
+    const struct txn_check checks[] = {by_filter[FILTER_ALL],
+                                       by_filter[arg_choice(rpc->args, "filter")]};
+    const struct people_wanted wanted = {
+        .words = task_copy(rpc->task, arg_text(rpc->args, "q")).data,
+        .after = task_copy(rpc->task, arg_text(rpc->args, "from")).data,
+        .limit = (unsigned)arg_number(rpc->args, "limit"),
+        .scan_max = SCAN_ENTRIES_MAX,
+        .no_bots = true,
+        .checks = checks,
+        .checks_count = ARRAY_COUNT(checks)};
+    struct user_list list = {.rpc = rpc, .by_login = person_new(rpc->task)};
+    char next[DIRECTORY_KEY_BYTES + 1];
+    out_key(rpc->reply, "users");
+    out_array(rpc->reply);
+    int err = wanted.words[0] == '\0' ? 0 : write_by_login(&list, &wanted);
+    if (err == 0) err = people_list(rpc->task, &wanted, write_listed, &list, next);
+    if (err != 0) return err;
+    out_array_end(rpc->reply);
+    if (next[0] != '\0') out_key_string(rpc->reply, "next", slice_str(next));
+    out_key_bool(rpc->reply, "more", next[0] != '\0');
+    return 0;
+}
+
+/* ---- changing ---- */
+
+static int check_person(struct rpc *rpc)
+{
+    bool bot = id_is_bot(arg_text(rpc->args, "user"));
+    return bot ? rpc_bad_field(rpc, "user", "must not be a bot") : 0;
+}
+
+/* of_admins: the change may be applied to an administrator. */
+static int change_user(struct rpc *rpc, const char *how, struct user_state state, bool of_admins)
+{
+    enum { CHECK_NOT_ERASED, CHECK_NOT_ADMIN };
+    struct slice user = arg_text(rpc->args, "user");
+    struct db_txn *txn = db_txn(rpc->task, db_name(rpc->task, USER_STREAM, user));
+    struct stream_head head;
+    int err = rpc_audit(rpc, user, slice_str(how));
+    if (err == 0) err = db_head(rpc->task, txn->txn.stream, &head);
+    if (err != 0) return err;
+    if (head.version == 0) return rpc_bad_field(rpc, "user", "must be an existing user");
+
+    db_if_absent(txn, slice_str(USER_ERASED));
+    if (!of_admins) db_if_absent(txn, slice_str(USER_RANK));
+    err = user_state_commit(txn, &state);
+    if (txn->outcome.status != ERR_REJECTED)
+        return err != 0 && txn->outcome.version != 0 ? ERR_UNKNOWN : err;
+    if (txn->outcome.failed == CHECK_NOT_ADMIN)
+        return rpc_fail(rpc, FAULT_DENIED, "only an operator can do this to an administrator");
+    return rpc_bad_field(rpc, "user", "must not be an erased user");
+}
+
+static int op_user_role(struct rpc *rpc)
+{
+    const char *role = ROLES_BY_NAME[arg_choice(rpc->args, "rank")];
+    if (strcmp(role, RANK_GUEST) == 0 && client_level(rpc->task->client) < LEVEL_GUESTS)
+        return rpc_bad_field(rpc, "rank", "cannot be guest until the cluster upgrade is finalized");
+    bool own = slice_equal(arg_text(rpc->args, "user"), rpc->user);
+    /* A request that repeats a promotion succeeds. One that promotes its own sender must not, or it
+     * could undo a demotion that an operator has just made. */
+    if (own && strcmp(role, RANK_ADMIN) == 0)
+        return rpc_bad_field(rpc, "user", "is an administrator already");
+    return change_user(rpc, role, user_state_role(rpc->task, role),
+                       own || strcmp(role, RANK_ADMIN) == 0);
+}
+
+static int op_user_deactivate(struct rpc *rpc)
+{
+    return change_user(rpc, "", user_state_active(rpc->task, false), false);
+}
+
+static int op_user_activate(struct rpc *rpc)
+{
+    return change_user(rpc, "", user_state_active(rpc->task, true), false);
+}
+
+const struct op_row ADMIN_USER_OPS[] = {
+    {.name = "admin.users",
+     .run = op_admin_users,
+     .flags = OP_ORG_ADMIN,
+     .does = "Lists users with their logins and roles, sorted by name. Bots and erased users are "
+             "left out. For administrators of the organization.",
+     .fields = FIELDS(
+         OPTIONAL("q", STRING,
+                  "the beginnings of words in a name, or a whole login. The user with that login "
+                  "comes first, and does not count toward `limit`",
+                  .max = 256),
+         OPTIONAL("filter", CHOICE, "`all` (the default), `admins`, `guests` or `deactivated`",
+                  CHOICES(FILTERS)),
+         OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                  .max = DIRECTORY_KEY_BYTES),
+         OPTIONAL("limit", INT, "users per page; default 50", .min = 1, .max = PAGE_PEOPLE,
+                  .absent = 50)),
+     .answers =
+         FIELDS(ALWAYS("users", "account[]",
+                       "a page of users. A request examines about 1,000 users at most, so the page "
+                       "may be short or empty even though more pages follow"),
+                MAYBE("next", "string",
+                      "if there are more results: pass this as `from` to read the next page"),
+                ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"q\":\"zoe\"}",
+     .answer = "{\"users\":[{\"u\":\"ua2b3c4d5e6f7g2h\",\"name\":\"Zoe\",\"rank\":\"member\","
+               "\"active\":true,\n           \"joined\":1790000000000}],\"more\":false}"},
+
+    {.name = "user.role",
+     .run = op_user_role,
+     .precheck = check_person,
+     .flags = OP_ORG_ADMIN,
+     .does = "Sets a user's role in the organization. For administrators of the organization. They "
+             "can give up their own role, but only an operator can demote another administrator.",
+     .fields = FIELDS(REQUIRED("user", USER, "the user"),
+                      REQUIRED("rank", CHOICE, "`admin`, `member` or [`guest`](PROTOCOL.md#guests)",
+                               CHOICES(ROLES_BY_NAME))),
+     .answers = NO_FIELDS,
+     .example = "{\"user\":\"mallory\",\"rank\":\"member\"}",
+     .answer = "{}"},
+
+    {.name = "user.deactivate",
+     .run = op_user_deactivate,
+     .precheck = check_person,
+     .flags = OP_ORG_ADMIN,
+     .does = "Closes a user's connections and refuses their logins. Their messages are kept. For "
+             "administrators of the organization. Only an operator can deactivate an "
+             "administrator.",
+     .fields = FIELDS(REQUIRED("user", USER, "the user")),
+     .answers = NO_FIELDS,
+     .example = "{\"user\":\"mallory\"}",
+     .answer = "{}"},
+
+    {.name = "user.activate",
+     .run = op_user_activate,
+     .precheck = check_person,
+     .flags = OP_ORG_ADMIN,
+     .does = "Lets a deactivated user log in again. For administrators of the organization. Only "
+             "an operator can reactivate an administrator.",
+     .fields = FIELDS(REQUIRED("user", USER, "the user")),
+     .answers = NO_FIELDS,
+     .example = "{\"user\":\"mallory\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -1,0 +1,265 @@
+/* chatd/admin/people.c -- see people.h. */
+#include "chatd/admin/people.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/accounts/login.h"
+#include "chatd/db/access_rows.h"
+#include "log/base/bytes.h"
+
+enum { PAGE_ENTRIES_MIN = 25 };
+
+/* ---- one user ---- */
+
+/* The attributes that a view is made of, each with the number of rows to read. */
+static const struct {
+    const char *prefix;
+    uint32_t count;
+} PARTS[] = {{USER_NAME, 1},    {LOGIN_NAMES, 1}, {USER_RANK, 1},
+             {USER_GUEST, 1},   {USER_OFF, 1},    {USER_ACCOUNT, 1},
+             {USER_SILENCE, 1}, {USER_SEEN, 1},   {USER_DEVICE, ACCESS_DEVICES_MAX}};
+
+static void take_item(struct person_view *person, const struct item_view *item)
+{
+    struct reader reader = reader_of(item->value);
+    int64_t time_ms = (int64_t)read_u64(&reader), seen_ms = 0;
+    struct device_value device;
+    if (slice_is(item->key, USER_NAME) && item->value.len > 0)
+        person->name = mem_string(item->value);
+    if (slice_starts(item->key, LOGIN_NAMES)) person->login = mem_string(item->value);
+    if (slice_is(item->key, USER_RANK)) person->admin = slice_is(item->value, RANK_ADMIN);
+    if (slice_is(item->key, USER_GUEST)) person->guest = true;
+    if (slice_is(item->key, USER_OFF)) person->off = true;
+    if (slice_is(item->key, USER_ACCOUNT)) person->joined_ms = time_ms;
+    if (slice_is(item->key, USER_SILENCE)) person->silent_ms = time_ms;
+    if (slice_is(item->key, USER_SEEN)) seen_ms = slice_integer(item->value);
+    /* A user who is online may never have left. */
+    if (slice_starts(item->key, USER_DEVICE) && device_decode(item->value, &device) == 0)
+        seen_ms = device.last_ms;
+    if (seen_ms > person->seen_ms) person->seen_ms = seen_ms;
+}
+
+int people_read(struct task *task, struct person_view *people, unsigned count)
+{
+    enum { EACH = ARRAY_COUNT(PARTS) };
+    const struct task_block *mark = task_mark(task);
+    size_t total = (size_t)count * EACH;
+    struct store_query *queries = task_alloc(task, total * sizeof(*queries));
+    int *errs = task_alloc(task, total * sizeof(*errs)), err = 0;
+    for (size_t i = 0; i < total; i++)
+        queries[i] = query_attributes(db_name(task, USER_STREAM, slice_str(people[i / EACH].id)),
+                                      slice_str(PARTS[i % EACH].prefix), PARTS[i % EACH].count);
+    db_query_all(task, queries, errs, total);
+    for (size_t i = 0; i < total; i++) {
+        struct slice rows = buf_bytes(&queries[i].rows);
+        if (errs[i] == 0) people[i / EACH].known = true;
+        if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) err = errs[i];
+        for (struct item_view item; next_item(&rows, &item);)
+            take_item(&people[i / EACH], &item);
+    }
+    task_free_since(task, mark);
+    return err;
+}
+
+static void person_free(void *person)
+{
+    people_free(person, 1);
+}
+
+struct person_view *person_new(struct task *task)
+{
+    return task_alloc_with(task, sizeof(struct person_view), person_free);
+}
+
+void people_free(struct person_view *people, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        free(people[i].name);
+        free(people[i].login);
+    }
+}
+
+int people_by_login(struct task *task, struct slice login, char id[ID_BYTES_MAX + 1])
+{
+    char name[LOGIN_STREAM_BYTES];
+    struct item_view item = {0};
+    struct slice stream;
+    id[0] = '\0';
+    int err = login_resolve(task, login, name, &stream);
+    if (err == 0) err = db_get(task, stream, slice_str(LOGIN_USER), &item);
+    if (err == 0 && id_valid(item.value)) id[key_join(id, ID_BYTES_MAX, "", item.value).len] = '\0';
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
+/* ---- the directory ---- */
+
+/* One page of it. The slices are in the task's memory. */
+struct page {
+    unsigned count;
+    bool more;
+    struct slice last; /* The last key that was read. */
+    struct page_entry {
+        struct slice key;
+        struct directory_entry entry;
+    } entries[PAGE_PEOPLE];
+};
+
+static int read_page(struct task *task, struct store_query query, struct page *page)
+{
+    int err = db_query(task, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    *page = (struct page){.more = query.more, .last = query.after};
+    for (struct item_view item; page->count < PAGE_PEOPLE && next_item(&rows, &item);) {
+        struct page_entry *at = &page->entries[page->count];
+        if (item.key.len > DIRECTORY_KEY_BYTES) return ERR_CORRUPT;
+        page->last = at->key = item.key;
+        page->count +=
+            directory_decode(&item, &at->entry) == 0 && at->entry.subject.len <= USER_STREAM_BYTES;
+    }
+    return err == ERR_NO_STREAM ? 0 : err;
+}
+
+static struct slice user_of(const struct page_entry *at)
+{
+    return slice_from(at->entry.subject, strlen(USER_STREAM));
+}
+
+/* people: zeroed. */
+static int read_views(struct task *task, const struct page *page, struct person_view people[])
+{
+    for (unsigned i = 0; i < page->count; i++)
+        (void)KEY_IN(people[i].id, "", user_of(&page->entries[i]));
+    return people_read(task, people, page->count);
+}
+
+int people_by_name(struct task *task, struct slice words, bool exact, struct people_named *out)
+{
+    static const char SUBJECT[] = " " USER_STREAM; /* It follows the words of a name. */
+    char bytes[DIRECTORY_KEY_BYTES];
+    struct slice prefix = directory_called(bytes, words);
+    struct page *page = task_alloc(task, sizeof(*page));
+    if (!exact) prefix.len -= strlen(SUBJECT);
+    int err =
+        read_page(task, query_attributes(slice_str(DIRECTORY_PEOPLE), prefix, PAGE_PEOPLE), page);
+    *out = (struct people_named){.count = page->count, .more = page->more};
+    return err != 0 ? err : read_views(task, page, out->people);
+}
+
+/* ---- listing ---- */
+
+struct search {
+    struct task *task;
+    const struct people_wanted *wanted;
+    struct words words;
+    void (*each)(void *arg, const struct person_view *person);
+    void *arg;
+    unsigned count, scanned;
+    bool full; /* The page has ended, and the list goes on after `next`. */
+    char *next;
+};
+
+static void set_next(struct search *search, struct slice key)
+{
+    search->next[key_join(search->next, DIRECTORY_KEY_BYTES, "", key).len] = '\0';
+}
+
+/* A user is listed under each word of their name, and counts under the first that matches. */
+static bool name_matches(const struct search *search, struct slice name, struct slice word)
+{
+    const struct words *asked = &search->words;
+    return asked->count == 0 ||
+           (directory_first_word(name, asked->at[0], word) && words_match(name, asked));
+}
+
+/* A view takes nine reads, so first drop the entries that at most one read rules out. The entry of
+ * a deactivated user has no title. */
+static int filter_page(struct search *search, struct page *page)
+{
+    const struct people_wanted *wanted = search->wanted;
+    struct store_query *queries = task_alloc(search->task, PAGE_PEOPLE * sizeof(*queries));
+    int errs[PAGE_PEOPLE] = {0};
+    unsigned count = 0;
+    for (const struct page_entry *at = page->entries; at < page->entries + page->count; at++) {
+        if (wanted->no_bots && id_is_bot(user_of(at))) continue;
+        if (at->entry.title.len > 0 && !name_matches(search, at->entry.title, at->entry.word))
+            continue;
+        queries[count] = (struct store_query){.kind = STORE_HEAD,
+                                              .stream = at->entry.subject,
+                                              .checks = wanted->checks,
+                                              .checks_count = wanted->checks_count};
+        page->entries[count++] = *at;
+    }
+    if (wanted->checks_count > 0) db_query_all(search->task, queries, errs, count);
+    page->count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        if (errs[i] == 0) page->entries[page->count++] = page->entries[i];
+        if (errs[i] != 0 && errs[i] != ERR_REJECTED && errs[i] != ERR_NO_STREAM) return errs[i];
+    }
+    return 0;
+}
+
+static int list_page(struct search *search, const struct page *page)
+{
+    struct person_view *people = task_alloc(search->task, PAGE_PEOPLE * sizeof(*people));
+    int err = read_views(search->task, page, people);
+    for (unsigned i = 0; i < page->count && err == 0; i++) {
+        struct slice word = page->entries[i].entry.word;
+        /* A user who has just got or lost a name may be in both parts of the directory. */
+        if ((people[i].name == NULL) != (word.data == NULL)) continue;
+        if (word.data != NULL && !name_matches(search, slice_str(people[i].name), word)) continue;
+        search->full = search->count == search->wanted->limit;
+        if (search->full) break;
+        search->each(search->arg, &people[i]);
+        search->count++;
+        set_next(search, page->entries[i].key);
+    }
+    people_free(people, page->count);
+    return err;
+}
+
+/* List the users whose keys start with prefix. */
+static int list_part(struct search *search, struct slice prefix)
+{
+    const struct people_wanted *wanted = search->wanted;
+    struct task *task = search->task;
+    unsigned limit = wanted->limit < PAGE_PEOPLE ? wanted->limit + 1 : PAGE_PEOPLE;
+    struct store_query query = query_attributes(
+        slice_str(DIRECTORY_PEOPLE), prefix, limit < PAGE_ENTRIES_MIN ? PAGE_ENTRIES_MIN : limit);
+    struct slice after = slice_str(wanted->after);
+    if (after.len > prefix.len && memcmp(after.data, prefix.data, prefix.len) == 0)
+        query.after = after;
+    struct page *page = task_alloc(task, sizeof(*page));
+    const struct task_block *mark = task_mark(task);
+    for (;;) {
+        int err = read_page(task, query, page);
+        if (err == 0) err = filter_page(search, page);
+        if (err == 0) err = list_page(search, page);
+        if (err != 0 || search->full || !page->more) return err;
+        set_next(search, page->last);
+        query.after = slice_str(search->next);
+        task_free_since(task, mark);
+        search->scanned += query.limit_count;
+        search->full = wanted->scan_max > 0 && search->scanned >= wanted->scan_max;
+        if (search->full) return 0;
+    }
+}
+
+int people_list(struct task *task, const struct people_wanted *wanted,
+                void (*each)(void *arg, const struct person_view *person), void *arg,
+                char next[DIRECTORY_KEY_BYTES + 1])
+{
+    char prefix[DIRECTORY_KEY_BYTES];
+    struct search search = {.task = task, .wanted = wanted, .each = each, .arg = arg, .next = next};
+    struct slice id = slice_str(wanted->words);
+    int err = 0;
+    directory_words(task->client, slice_str(wanted->words), &search.words);
+    bool named = !starts_with(wanted->after, DIRECTORY_NAMELESS);
+    if (named && (search.words.count > 0 || id.len == 0))
+        err = list_part(&search, directory_prefix(prefix, search.words.at[0]));
+    if (err == 0 && !search.full && id.len <= ID_BYTES_MAX)
+        err = list_part(&search, KEY_IN(prefix, DIRECTORY_NAMELESS USER_STREAM, id));
+    if (!search.full) next[0] = '\0';
+    words_free(&search.words);
+    return err;
+}

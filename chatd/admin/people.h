@@ -1,0 +1,57 @@
+/* chatd/admin/people.h -- users as administrators and operators see them, including deactivated
+ * users and those without a name.
+ *
+ * Owns: the texts of a view, until people_free. Thread: the task's. Errors: those of db_query. */
+#ifndef CHATD_ADMIN_PEOPLE_H_
+#define CHATD_ADMIN_PEOPLE_H_
+
+#include "chatd/db/db.h"
+#include "chatd/db/directory.h"
+
+enum { PAGE_PEOPLE = 100 };
+
+struct person_view {
+    char id[ID_BYTES_MAX + 1];
+    char *name, *login; /* NULL if the user has none. */
+    bool known;         /* Their stream exists: they have logged in, or an operator changed them. */
+    bool admin, guest, off;
+    int64_t joined_ms; /* When their account was created; 0 if they have none. */
+    int64_t seen_ms;   /* When they were last online; 0 if never. */
+    int64_t silent_ms; /* Until when they are silenced; 0 if they are not. */
+};
+
+/* Fill in views whose ids are set. */
+MUST_CHECK int people_read(struct task *task, struct person_view *people, unsigned count);
+void people_free(struct person_view *people, unsigned count); /* Frees their texts. */
+struct person_view *person_new(struct task *task); /* An empty one that the task frees. */
+
+/* Copy the id of the user who has this login to id, which is empty if nobody has it. */
+MUST_CHECK int people_by_login(struct task *task, struct slice login, char id[ID_BYTES_MAX + 1]);
+
+/* Read the first users whose name is these words (chatd/proto/words.h), or begins with them. The
+ * caller frees the views, even after an error. */
+struct people_named {
+    unsigned count;
+    bool more;
+    struct person_view people[PAGE_PEOPLE];
+};
+MUST_CHECK int people_by_name(struct task *task, struct slice words, bool exact,
+                              struct people_named *out);
+
+/* Which users to list. */
+struct people_wanted {
+    const char *words; /* Prefixes of the words of a name, or of a nameless id; empty for all. */
+    const char *after; /* The `next` of the previous page, or empty. */
+    unsigned limit;
+    unsigned scan_max; /* Optional: end the page after about this many directory entries. */
+    bool no_bots;
+    const struct txn_check *checks; /* Optional: conditions on each user's stream. */
+    unsigned checks_count;
+};
+/* Call each for them, in order of name, and then for those without a name. next is empty at the
+ * end of the list. */
+MUST_CHECK int people_list(struct task *task, const struct people_wanted *wanted,
+                           void (*each)(void *arg, const struct person_view *person), void *arg,
+                           char next[DIRECTORY_KEY_BYTES + 1]);
+
+#endif /* CHATD_ADMIN_PEOPLE_H_ */

@@ -1,0 +1,97 @@
+/* chatd/admin/retention.c -- see retention.h. */
+#include "chatd/admin/retention.h"
+
+#include "chatd/db/partition_stream.h"
+#include "log/base/bytes.h"
+
+enum { ATTEMPTS_MAX = 4 }; /* To write a rule whose outcome stays unknown. */
+
+static const char *const RULE_KEYS[RETENTION_KINDS] = {KEEP_RULE GROUP_STREAM,
+                                                       KEEP_RULE DIRECT_STREAM};
+
+const char *retention_kind_name(enum retention_kind kind)
+{
+    static const char *const NAMES[] = {"groups", "direct chats", "chats"};
+    return NAMES[kind];
+}
+
+static struct slice rule_stream(struct task *task, unsigned part)
+{
+    return partition_stream(client_partitions(task->client), (part_t)part, RULE_STREAMS,
+                            task_alloc(task, PARTITION_STREAM_BYTES));
+}
+
+static int read_rule(struct task *task, unsigned part, enum retention_kind kind, uint64_t *ms)
+{
+    struct item_view item = {0};
+    int err = db_get(task, rule_stream(task, part), slice_str(RULE_KEYS[kind]), &item);
+    *ms = keep_number(item.value);
+    return err;
+}
+
+int retention_default(struct task *task, enum retention_kind kind, uint64_t *ms, bool *partial)
+{
+    const struct task_block *mark = task_mark(task);
+    int err = read_rule(task, 0, kind, ms);
+    for (unsigned part = 1; part < client_partitions(task->client) && err == 0; part++) {
+        uint64_t other;
+        err = read_rule(task, part, kind, &other);
+        if (other != *ms) *partial = true;
+        if (other != 0 && (*ms == 0 || other < *ms)) *ms = other;
+        task_free_since(task, mark);
+    }
+    return err;
+}
+
+int retention_default_of(struct task *task, struct slice chat, uint64_t *ms)
+{
+    enum chat_kind kind = chat_parse(chat, NULL, NULL);
+    *ms = 0;
+    if (kind == CHAT_INVALID) return 0;
+    return read_rule(task, client_partition_of(task->client, chat),
+                     kind == CHAT_DIRECT ? RETENTION_DIRECT : RETENTION_GROUPS, ms);
+}
+
+int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days)
+{
+    const struct task_block *mark = task_mark(task);
+    int err = 0;
+    for (unsigned part = 0; part < client_partitions(task->client) && err == 0; part++) {
+        struct db_txn *txn = db_txn(task, rule_stream(task, part));
+        for (unsigned i = 0; i < RETENTION_KINDS; i++)
+            if (kind == RETENTION_KINDS || kind == i)
+                db_set_or_drop(txn, slice_str(RULE_KEYS[i]), keep_value(task, days * DAY_MS));
+        err = ERR_UNKNOWN;
+        for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_UNKNOWN; i++)
+            err = db_commit(txn);
+        task_free_since(task, mark);
+    }
+    return err;
+}
+
+struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days)
+{
+    struct slice period =
+        retention_text(task, (struct retention){.days = days, .forever = days == 0});
+    return task_format(task, "%s keep: %s", retention_kind_name(kind), (const char *)period.data);
+}
+
+void retention_put(struct db_txn *txn, struct retention policy)
+{
+    /* An explicit "0" overrides the organization's default. */
+    db_set_or_drop(txn, slice_str(KEEP_MS),
+                   policy.forever ? slice_str("0") : keep_value(txn->task, policy.days * DAY_MS));
+    db_set_or_drop(txn, slice_str(KEEP_BYTES), keep_value(txn->task, policy.bytes));
+}
+
+struct slice retention_text(struct task *task, struct retention policy)
+{
+    struct buf *text = task_buf(task);
+    if (policy.days > 0)
+        buf_printf(text, "%" PRIu64 " day%s", policy.days, policy.days == 1 ? "" : "s");
+    if (policy.bytes > 0)
+        buf_printf(text, "%s%" PRIu64 " byte%s", text->len > 0 ? " " : "", policy.bytes,
+                   policy.bytes == 1 ? "" : "s");
+    if (text->len == 0) buf_str(text, policy.forever ? "forever" : "as all chats");
+    return task_copy(task, buf_bytes(text));
+}

@@ -1,0 +1,50 @@
+/* chatd/admin/retention.h -- read and write retention policies (raft/part/keep.h).
+ *
+ * A stream may have a policy of its own. The defaults for groups and for direct chats are stored as
+ * a rule in each partition. Thread: the task's. Errors: those of db_query and db_commit. */
+#ifndef CHATD_ADMIN_RETENTION_H_
+#define CHATD_ADMIN_RETENTION_H_
+
+#include <inttypes.h>
+
+#include "chatd/db/db.h"
+#include "raft/part/keep.h"
+
+enum { DAY_MS = 24 * 3600 * 1000, KEEP_DAYS_MAX = 36500 };
+
+/* A limit as it is stored, for db_set_or_drop: empty for 0. */
+static inline struct slice keep_value(struct task *task, uint64_t limit)
+{
+    return limit == 0 ? slice_str("") : task_format(task, "%" PRIu64, limit);
+}
+
+/* ---- the defaults, which need LEVEL_TOLD ---- */
+
+/* Where a function takes RETENTION_KINDS, it means both kinds. */
+enum retention_kind { RETENTION_GROUPS, RETENTION_DIRECT, RETENTION_KINDS };
+const char *retention_kind_name(enum retention_kind kind); /* In static storage. */
+
+/* *ms is 0 if there is no limit. *partial is set if the partitions differ, because a change was
+ * interrupted; *ms is then the shortest limit. */
+MUST_CHECK int retention_default(struct task *task, enum retention_kind kind, uint64_t *ms,
+                                 bool *partial);
+/* The default that applies to this stream. *ms is 0 if there is none, or it is not a chat. */
+MUST_CHECK int retention_default_of(struct task *task, struct slice chat, uint64_t *ms);
+/* days: 0 for no limit. After an error, only some partitions may have the new rule. */
+MUST_CHECK int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days);
+/* That change in words, for the audit log: a C string in the task's memory. */
+struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days);
+
+/* ---- the policy of one stream, which needs LEVEL_TRIM ---- */
+
+/* All zeroes: the stream follows the default. */
+struct retention {
+    uint64_t days, bytes;
+    bool forever;
+};
+/* Add the policy to a transaction on its stream. It replaces the previous one. */
+void retention_put(struct db_txn *txn, struct retention policy);
+/* The policy in words, for the audit log: a C string in the task's memory. */
+struct slice retention_text(struct task *task, struct retention policy);
+
+#endif /* CHATD_ADMIN_RETENTION_H_ */

@@ -1,0 +1,82 @@
+/* chatd/admin/settings.c -- see settings.h. */
+#include "chatd/admin/settings.h"
+
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
+    [SETTING_VISIBILITY] = {.key = ORG_PEOPLE,
+                            .action = "org.people",
+                            .expected = "all or shared",
+                            .values = {{PEOPLE_ALL, "users see everyone in the organization"},
+                                       {PEOPLE_SHARED,
+                                        "users see only people who share a group with them"}}},
+    [SETTING_NOTIFICATIONS] =
+        {.key = ORG_NOTICES,
+         .action = "org.notices",
+         .expected = "text, name or none",
+         .values = {{NOTICES_TEXT, "push notifications show the sender and the text"},
+                    {NOTICES_NAME, "push notifications show the sender and the chat"},
+                    {NOTICES_NONE, "push notifications say only that there is a message"}}},
+    [SETTING_ENCRYPTION] =
+        {.key = ORG_ENCRYPTION,
+         .action = "org.encrypt",
+         .expected = "off, allowed or default",
+         .values = {{ENCRYPTION_OFF,
+                     "users cannot turn on end-to-end encryption; encrypted chats stay encrypted"},
+                    {ENCRYPTION_ALLOWED,
+                     "users can turn on end-to-end encryption in direct chats and private groups"},
+                    {ENCRYPTION_DEFAULT,
+                     "new direct chats and small private groups are end-to-end encrypted"}},
+         .level = LEVEL_ENCRYPTION,
+         .initial = 1},
+    [SETTING_NOTIFY_DEFAULT] =
+        {.key = ORG_NOTIFY_RULE,
+         .action = "org.notify",
+         .expected = "all or mentions",
+         .values = {{NOTIFY_ALL, "by default, users are notified of every message"},
+                    {NOTIFY_MENTIONS,
+                     "by default, users are notified of direct messages, mentions and keywords"}},
+         .level = LEVEL_WORKPLACE},
+    [SETTING_SECOND_FACTOR] =
+        {.key = ORG_FACTOR,
+         .action = "org.factor",
+         .expected = "optional, admins or everyone",
+         .values = {{FACTOR_OPTIONAL, "a second factor is optional"},
+                    {FACTOR_ADMINS, "administrators need an authenticator app or a passkey"},
+                    {FACTOR_EVERYONE, "everyone needs an authenticator app or a passkey"}},
+         .level = LEVEL_WORKPLACE},
+};
+
+const struct org_value *setting_value(const struct org_setting *setting, struct slice name)
+{
+    for (const struct org_value *value = setting->values; value->name != NULL; value++)
+        if (slice_is(name, value->name)) return value;
+    return NULL;
+}
+
+bool setting_available(const struct client *client, const struct org_setting *setting,
+                       const struct org_value *value)
+{
+    return value == setting->values || client_level(client) >= setting->level;
+}
+
+int setting_read(struct task *task, const struct org_setting *setting,
+                 const struct org_value **value)
+{
+    struct item_view item;
+    int err = db_get(task, slice_str(ORG_STREAM), slice_str(setting->key), &item);
+    if (err != 0) return err;
+    bool unlocked = client_level(task->client) >= setting->level;
+    *value = setting_value(setting, item.value);
+    if (*value == NULL) *value = &setting->values[unlocked ? setting->initial : 0];
+    return 0;
+}
+
+int setting_write(struct task *task, const struct org_setting *setting,
+                  const struct org_value *value)
+{
+    struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
+    db_set(txn, slice_str(setting->key), slice_str(value->name));
+    return db_commit(txn);
+}

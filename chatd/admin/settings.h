@@ -1,0 +1,45 @@
+/* chatd/admin/settings.h -- the settings of the organization that have one of a few values.
+ *
+ * They are attributes of ORG_STREAM, which every worker follows (chatd/live/org.h).
+ * Thread: the task's. Errors: those of db_query and db_commit. */
+#ifndef CHATD_ADMIN_SETTINGS_H_
+#define CHATD_ADMIN_SETTINGS_H_
+
+#include "chatd/db/db.h"
+
+enum org_setting_id {
+    SETTING_VISIBILITY,
+    SETTING_NOTIFICATIONS,
+    SETTING_ENCRYPTION,
+    SETTING_NOTIFY_DEFAULT,
+    SETTING_SECOND_FACTOR,
+    SETTINGS_COUNT
+};
+
+struct org_value {
+    const char *name, *meaning;
+};
+
+struct org_setting {
+    const char *key;
+    const char *action;         /* For the audit log. */
+    const char *expected;       /* The values, for error messages. */
+    struct org_value values[4]; /* The last has no name. */
+    unsigned level;             /* Below this cluster level, only the first value exists. */
+    unsigned initial;           /* From that level on, the position of the default. */
+};
+extern const struct org_setting ORG_SETTINGS[SETTINGS_COUNT];
+
+/* NULL if the setting has no such value. */
+const struct org_value *setting_value(const struct org_setting *setting, struct slice name);
+/* Whether the cluster's level allows the value. */
+bool setting_available(const struct client *client, const struct org_setting *setting,
+                       const struct org_value *value);
+
+/* *value is in static storage. */
+MUST_CHECK int setting_read(struct task *task, const struct org_setting *setting,
+                            const struct org_value **value);
+MUST_CHECK int setting_write(struct task *task, const struct org_setting *setting,
+                             const struct org_value *value);
+
+#endif /* CHATD_ADMIN_SETTINGS_H_ */

@@ -1,0 +1,48 @@
+/* chatd/admin/user_state.c -- see user_state.h. */
+#include "chatd/admin/user_state.h"
+
+#include "chatd/accounts/reset_link.h"
+#include "chatd/db/directory.h"
+#include "chatd/db/roster.h"
+#include "log/base/bytes.h"
+
+static struct txn_set set_now_or_drop(struct task *task, const char *key, bool set)
+{
+    if (!set) return (struct txn_set){.key = slice_str(key), .flags = TXN_SET_DROP};
+    return (struct txn_set){.key = slice_str(key), .value = db_time(task, env_wall_ms(task->env))};
+}
+
+struct user_state user_state_role(struct task *task, const char *role)
+{
+    struct user_state state = {
+        .sets = {{.key = slice_str(USER_RANK), .flags = TXN_SET_DROP},
+                 set_now_or_drop(task, USER_GUEST, strcmp(role, RANK_GUEST) == 0)}};
+    if (strcmp(role, RANK_ADMIN) == 0)
+        state.sets[0] =
+            (struct txn_set){.key = slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)};
+    return state;
+}
+
+struct user_state user_state_active(struct task *task, bool active)
+{
+    struct user_state state = {.sets = {set_now_or_drop(task, USER_OFF, !active)}, .fences = true};
+    if (!active) state.sets[1] = reset_links_cut(task);
+    return state;
+}
+
+int user_state_commit(struct db_txn *txn, const struct user_state *state)
+{
+    struct task *task = txn->task;
+    for (size_t i = 0; i < ARRAY_COUNT(state->sets); i++)
+        if (state->sets[i].key.len > 0) db_put(txn, state->sets[i]);
+    /* A new version of the profile makes the user's devices read it again. */
+    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    int err = db_commit(txn);
+    if (err == 0 && state->fences)
+        err = roster_fence_account(task, slice_from(txn->txn.stream, strlen(USER_STREAM)));
+    if (err != 0) return err;
+    /* The directory shows who is active. If this fails, the next login or change updates it. */
+    directory_update(task->client, txn->txn.stream, task_wake, task);
+    (void)task_wait(task);
+    return 0;
+}

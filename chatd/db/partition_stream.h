@@ -1,0 +1,25 @@
+/* chatd/db/partition_stream.h -- the name of a stream that is in a given partition.
+ *
+ * Thread: any; no state. */
+#ifndef CHATD_DB_PARTITION_STREAM_H_
+#define CHATD_DB_PARTITION_STREAM_H_
+
+#include <stdio.h>
+
+#include "log/base/pack.h"
+
+enum { PARTITION_STREAM_BYTES = 48 };
+
+/* The name is prefix, of at most 32 bytes, and the first number that puts it into the partition.
+ * The result borrows from out. */
+static inline struct slice partition_stream(unsigned parts_count, part_t part, const char *prefix,
+                                            char out[PARTITION_STREAM_BYTES])
+{
+    CHECK(part < parts_count);
+    for (unsigned number = 0;; number++) {
+        snprintf(out, PARTITION_STREAM_BYTES, "%s%u", prefix, number);
+        if (partition_of(slice_str(out), parts_count) == part) return slice_str(out);
+    }
+}
+
+#endif /* CHATD_DB_PARTITION_STREAM_H_ */

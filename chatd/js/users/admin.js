@@ -1,0 +1,110 @@
+/* admin.js -- what administrators of the organization can read and change. REFERENCE.md describes
+ * the operations. */
+
+/**
+ * @typedef {object} Account
+ * @property {string} u
+ * @property {string} [name]
+ * @property {string} [login]
+ * @property {'admin' | 'member' | 'guest'} rank
+ * @property {boolean} active
+ * @property {number} [joined]
+ * @property {number} [seen]
+ * @property {number} [silent] - until when the user is silenced
+ */
+
+/**
+ * @typedef {object} Integration
+ * @property {string} u - its bot
+ * @property {string} name
+ * @property {string} [owner] - missing if an operator owns it
+ * @property {number} since
+ * @property {boolean} suspended
+ * @property {string} [c]
+ * @property {string} [title]
+ * @property {string} [host]
+ * @property {string} [help]
+ */
+
+/**
+ * @typedef {object} Act - an entry of the audit log
+ * @property {number} ts
+ * @property {string} [by]
+ * @property {string} [operator]
+ * @property {string} [from]
+ * @property {string} what
+ * @property {string} [on]
+ * @property {string} [how]
+ * @property {string} [end]
+ */
+
+/** @typedef {{q?: string, from?: string, limit?: number}} Search - from: `next` of the previous page */
+
+export class Admin {
+    /** @param {import('../client.js').Client} client */
+    constructor(client) {
+        this.client = client;
+    }
+
+    /**
+     * @param {Search & {filter?: string}} [search] - filter: all, admins, guests or deactivated
+     * @returns {Promise<{users: Account[], next?: string}>}
+     */
+    users(search = {}) {
+        return this.client.session.request('admin.users', search);
+    }
+
+    /** @param {string} user @param {Account['rank']} rank */
+    async setRole(user, rank) {
+        await this.client.session.request('user.role', { user, rank });
+    }
+
+    /** @param {string} user @param {boolean} active */
+    async setActive(user, active) {
+        await this.client.session.request(active ? 'user.activate' : 'user.deactivate', { user });
+    }
+
+    /** @returns {Promise<Record<string, string>>} */
+    settings() {
+        return this.client.session.request('admin.settings', {});
+    }
+
+    /** @param {string} setting @param {string} value */
+    async set(setting, value) {
+        await this.client.session.request('admin.set', { setting, value });
+    }
+
+    /**
+     * Returns periods in days, where 0 means forever.
+     * @param {string} [c] - a group, whose own policy is `days`
+     * @returns {Promise<{groups: number, direct: number, days?: number, partial: boolean}>}
+     */
+    retention(c) {
+        return this.client.session.request('retention', { c });
+    }
+
+    /**
+     * Permanently deletes older messages.
+     * @param {{kind: 'groups' | 'direct'} | {c: string}} target
+     * @param {number} [days] - without it, the group follows the default
+     */
+    async setRetention(target, days) {
+        await this.client.session.request('retention.set', { ...target, days });
+    }
+
+    /**
+     * @param {Search & {kind: 'bot' | 'incoming' | 'outgoing' | 'command'}} search
+     * @returns {Promise<{integrations: Integration[], next?: string}>}
+     */
+    integrations(search) {
+        return this.client.session.request('integrations', search);
+    }
+
+    /**
+     * @param {{user?: string, action?: string, before?: number}} [filter]
+     * @returns {Promise<{acts: Act[], before?: number}>}
+     */
+    audit(filter = {}) {
+        return this.client.session.request('audit', { limit: 50, ...filter });
+    }
+}

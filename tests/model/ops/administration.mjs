@@ -1,0 +1,118 @@
+/* tests/model/ops/administration.mjs -- the admin console's users, settings and retention. */
+import { revocationsApply } from '../barriers.mjs';
+import { expectEqual } from '../findings.mjs';
+import { needsOrgAdmin, refuse } from '../rules.mjs';
+import { endLinks } from './accounts.mjs';
+import { settingApplies } from './people.mjs';
+
+const CENTURY_DAYS = 36500; // Nothing expires during a run.
+
+const FILTERS = {
+    all: () => true,
+    admins: (user) => user.isAdmin,
+    guests: (user) => user.rank === 'guest',
+    deactivated: (user) => user.deactivated,
+};
+
+const changeRules = (user, other, ...further) => [
+    refuse(422, other.isProgram, 'a bot'),
+    ...needsOrgAdmin(user, refuse(422, other.erased, 'erased'), ...further),
+];
+
+const activation = (op, deactivated, weight) => ({
+    weight,
+    async run(t, { user = t.choose.orgAdmin() }) {
+        const other = t.choose.subject((each) => each.deactivated !== deactivated);
+        if (!other) return;
+        const rules = changeRules(user, other, refuse(403, other.isAdmin, 'an administrator'));
+        if (!(await t.request(user, op, { user: other.id }, rules))) return;
+        other.deactivated = deactivated;
+        if (deactivated) endLinks(t, other, 'deactivated');
+        revocationsApply(t);
+    },
+});
+
+const groupRules = (user, chat) =>
+    needsOrgAdmin(user, refuse(404, !chat.isOpen && !chat.members.has(user), 'a private group'));
+
+export default {
+    'admin.users': {
+        weight: 1,
+        readOnly: true,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            const filter = t.random.pick(Object.keys(FILTERS));
+            const describe = (id, rank, active) => `${id} ${rank} ${active}`;
+            const expected = t.choose.actors
+                .filter((each) => !each.isProgram && !each.erased && FILTERS[filter](each))
+                .map((each) => describe(each.id, each.rank, !each.deactivated));
+            const fields = { filter, limit: 100 };
+            await t.poll(user, 'admin.users', fields, needsOrgAdmin(user), ({ users, more }) => {
+                const listed = users
+                    .filter(({ u }) => t.world.user(u))
+                    .map(({ u, rank, active }) => describe(u, rank, active));
+                if (!more)
+                    expectEqual(listed.sort(), expected.sort(), 'admin.users differs', filter);
+            });
+        },
+    },
+
+    'user.role': {
+        weight: 0.6,
+        async run(t, { user = t.choose.orgAdmin(), other = t.choose.subject() }) {
+            const rank = t.random.pick(['admin', 'member', 'member', 'guest']);
+            const own = other === user;
+            const rules = changeRules(
+                user,
+                other,
+                refuse(422, own && rank === 'admin', 'promoting oneself'),
+                refuse(403, !own && other.isAdmin && rank !== 'admin', 'an administrator'),
+            );
+            const fields = { user: other.id, rank };
+            if (!(await t.request(user, 'user.role', fields, rules, { once: own }))) return;
+            other.rank = rank;
+            revocationsApply(t);
+        },
+    },
+
+    'user.deactivate': activation('user.deactivate', true, 0.3),
+    'user.activate': activation('user.activate', false, 0.6),
+
+    'admin.settings': {
+        weight: 0.3,
+        readOnly: true,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            const ok = await t.request(user, 'admin.settings', {}, needsOrgAdmin(user));
+            const expected = [t.world.people, t.world.notices];
+            if (ok) expectEqual([ok.visibility, ok.notifications], expected, 'settings differ');
+        },
+    },
+
+    'admin.set': {
+        weight: 0.3,
+        async run(t, { user = t.choose.orgAdmin(), value = t.random.pick(['all', 'shared']) }) {
+            const fields = { setting: 'visibility', value };
+            if (!(await t.request(user, 'admin.set', fields, needsOrgAdmin(user)))) return;
+            t.world.people = value;
+            await settingApplies(t);
+        },
+    },
+
+    retention: {
+        weight: 0.3,
+        readOnly: true,
+        async run(t, { user = t.choose.orgAdmin(), chat = t.choose.group() }) {
+            const ok = await t.request(user, 'retention', { c: chat.id }, groupRules(user, chat));
+            if (ok) expectEqual(ok.days, chat.retentionDays, 'retention differs', chat.id);
+        },
+    },
+
+    'retention.set': {
+        weight: 0.3,
+        async run(t, { user = t.choose.orgAdmin(), chat = t.choose.group() }) {
+            const days = t.random.pick([undefined, 0, CENTURY_DAYS]);
+            const fields = { c: chat.id, days };
+            if (await t.request(user, 'retention.set', fields, groupRules(user, chat)))
+                chat.retentionDays = days;
+        },
+    },
+};
