@@ -61,6 +61,7 @@
     X(BLOCK_OPS)         /* users/ */      \
     X(DIRECTORY_OPS)     /* search/ */     \
     X(SEARCH_OPS)        /* search/ */     \
+    X(ARCHIVE_OPS)       /* groups/ */     \
     X(DEVICE_OPS)        /* accounts/ */   \
     X(PASSWORD_OPS)      /* accounts/ */   \
     X(PASSKEY_OPS)       /* accounts/ */   \

@@ -36,7 +36,7 @@ struct revocation {
     seq_t first;    /* MESSAGES: those before were dropped by retention. */
     seq_t last;     /* MESSAGES: the last deletion that is noted. */
     enum role role; /* MEMBER: theirs now; ROLE_NONE: they are out. */
-    bool banned;    /* MEMBER. */
+    bool banned;    /* MEMBER. Without a user: the group is deleted. */
     /* MESSAGES: varint seq of each deleted one. MEMBER: who did it. ACCESS: slice key, slice value
      * of each attribute that has a rule. */
     struct buf bytes;

@@ -249,6 +249,19 @@ static int events_note(struct noting *noting, seq_t last)
     return err;
 }
 
+/* The events of a deleted group are trimmed, so only its attribute tells. */
+static int group_deletion_note(struct noting *noting, bool *deleted)
+{
+    struct item_view item;
+    int err = db_get(noting->link->task, noting->stream, slice_str(CHAT_DELETED), &item);
+    *deleted = err == 0 && item.version != 0;
+    if (!*deleted) return err;
+    struct revocation *one = entry_touch(noting, REVOKED_MEMBER, slice_str(""));
+    one->role = ROLE_NONE;
+    one->banned = true;
+    return 0;
+}
+
 static int stream_note(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct noting *noting = arg;
@@ -262,7 +275,9 @@ static int stream_note(void *arg, struct slice stream, const struct stream_head 
     if (head->first > 1) entry_touch(noting, REVOKED_MESSAGES, slice_str(""))->first = head->first;
     /* Messages are counted, and these events are not. */
     if (head->last == head->ordinal || head->time_ms < noting->since_ms) return 0;
-    return events_note(noting, head->last);
+    bool deleted = false;
+    int err = head->first > 1 ? group_deletion_note(noting, &deleted) : 0;
+    return err != 0 || deleted ? err : events_note(noting, head->last);
 }
 
 int revocations_note(struct cli_link *link, struct revocations *revocations)

@@ -11,6 +11,7 @@
 #include "admin/data/batch.h"
 #include "admin/data/erase.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -190,9 +191,19 @@ static int group_lower(struct redoing *redoing, const struct revocation *group)
     return err != 0 ? err : scan->err;
 }
 
+static int group_delete(struct redoing *redoing, struct slice chat)
+{
+    struct group_state state;
+    int err = group_state_read(redoing->task, chat, &state);
+    if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    state.held = false; /* The policy was changed after the backup. */
+    return group_act(redoing->task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
+}
+
 static int member_redo(struct redoing *redoing, const struct revocation *one)
 {
-    if (one->user.len == 0) return group_lower(redoing, one);
+    if (one->user.len == 0)
+        return one->banned ? group_delete(redoing, one->stream) : group_lower(redoing, one);
     struct slice key = KEY(CHAT_BAN, one->user);
     int err = member_lower(redoing, one);
     if (err != 0 || !one->banned) return err;

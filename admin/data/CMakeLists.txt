@@ -2,6 +2,7 @@
 target_sources(parley PRIVATE
   batch.c
   bytes.c
+  chat_archive.c
   chat_export.c
   chat_list.c
   chat_post.c

@@ -1,7 +1,7 @@
 /* admin/data/chat_post.c -- parley chat post: send a message as the operator. */
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
-#include "chatd/db/chat_codec.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
 
@@ -27,10 +27,13 @@ static int run(struct cli *cli)
     notice_encode(payload, slice_str("operator"), buf_bytes(body));
     db_if_present(txn, slice_str(CHAT_KIND));
     roster_if_plain(txn);
+    group_if_not_archived(txn);
     db_append(txn, (struct txn_record){
                        .kind = EVENT_MSG, .flags = RECORD_COUNTED, .payload = buf_bytes(payload)});
     int err = db_commit(txn);
     record_end(cli->link, audit, err);
+    if (err == ERR_REJECTED && txn->outcome.failed > 1)
+        return cli_fail(EXIT_FAILED, "%s is archived or deleted: nothing was posted", chat);
     if (err == ERR_REJECTED && txn->outcome.failed > 0)
         return cli_fail(EXIT_FAILED, "%s has just been encrypted: nothing was posted", chat);
     if (txn->outcome.status != 0) return cli_fail(EXIT_FAILED, "%s: no such chat", cli->words[0]);

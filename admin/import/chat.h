@@ -19,6 +19,7 @@ struct imported_chat {
     enum staged_kind kind;
     bool titled, archived;
     struct slice title; /* Also a C string. */
+    struct slice topic; /* Empty: none. */
     uint64_t origin;    /* The hash of the source and the key. */
 
     /* Where it is stored, as chat_locate found it. */

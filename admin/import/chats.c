@@ -12,8 +12,10 @@
 #include "admin/import/chat.h"
 #include "admin/import/report.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 #include "log/stream/times.h"
 
 /* ---- creating the chat ---- */
@@ -53,6 +55,21 @@ static int open_chat(struct imported_chat *chat)
 
 /* ---- writing the chat ---- */
 
+/* A channel gets the settings that it has in Slack and Mattermost, as far as the cluster has them.
+ * Before LEVEL_WORKPLACE, the nearest thing to an archived group is one where only admins write. */
+static void describe_channel(const struct imported_chat *chat, struct db_txn *txn)
+{
+    bool upgraded = client_level(chat->task->client) >= LEVEL_WORKPLACE;
+    bool open = chat->kind == STAGED_OPEN;
+    struct slice settings =
+        task_format(chat->task, "{\"history\":\"all\"%s%s%s%s}", open ? ",\"join\":\"open\"" : "",
+                    chat->archived && !upgraded ? ",\"send\":\"admins\"" : "",
+                    open && upgraded ? ",\"preview\":\"open\"" : "",
+                    open && upgraded ? ",\"add\":\"members\"" : "");
+    group_describe(txn, settings.data, chat->archived && upgraded);
+    if (chat->topic.len > 0 && upgraded) db_set(txn, slice_str(CHAT_TOPIC), chat->topic);
+}
+
 /* The members of a direct chat join only now. A stamp of zeroes lets them read from the start. */
 static int complete_chat(struct imported_chat *chat, struct plan *plan)
 {
@@ -60,16 +77,13 @@ static int complete_chat(struct imported_chat *chat, struct plan *plan)
     struct db_txn *txn = db_txn(chat->task, chat->id);
     struct slice users[2];
     bool direct = chat_parse(chat->id, &users[0], &users[1]) == CHAT_DIRECT;
-    const char *kind = direct ? KIND_DIRECT : chat->archived ? KIND_QUIET : KIND_GROUP;
     db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
     db_set(txn, slice_str(CHAT_IMPORT_WHOLE), slice_str(""));
-    db_set(txn, slice_str(CHAT_KIND), slice_str(kind));
     db_set(txn, slice_str(KEEP_TIMES), stored_times_extend(plan));
-    if (chat->titled)
-        db_set(txn, slice_str(CHAT_SETTINGS),
-               task_format(chat->task, "{\"history\":\"all\"%s%s}",
-                           chat->kind == STAGED_OPEN ? ",\"join\":\"open\"" : "",
-                           chat->archived ? ",\"send\":\"admins\"" : ""));
+    if (chat->titled && !direct)
+        describe_channel(chat, txn);
+    else
+        db_set(txn, slice_str(CHAT_KIND), slice_str(direct ? KIND_DIRECT : KIND_GROUP));
     for (unsigned i = 0; i < 2 && direct; i++) {
         db_set(txn, db_name(chat->task, CHAT_MEMBER, users[i]),
                (struct slice){MEMBER, sizeof(MEMBER) - 1});
@@ -188,6 +202,12 @@ static int import_chat(struct imported_chat *chat)
     struct roster roster;
     err = roster_read(chat->task, chat->id, &roster);
     if (roster.since != 0) return skip_chat(chat, &plan, "chats that are end-to-end encrypted");
+    struct item_view deleted = {0};
+    if (err == 0) err = db_get(chat->task, chat->id, slice_str(CHAT_DELETED), &deleted);
+    if (deleted.version != 0) return skip_chat(chat, &plan, "chats that have been deleted here");
+    if (chat->topic.len > 0 && client_level(chat->task->client) < LEVEL_WORKPLACE)
+        stage_left_out(chat->stage, "channel topics, which need `parley cluster upgrade`",
+                       chat->title.data);
     if (err == 0) err = write_chat(chat, &plan);
     if (err != ERR_FOREIGN) return err;
     import->count.chats_other++;

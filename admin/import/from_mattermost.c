@@ -92,8 +92,8 @@ static int channel_take(struct mattermost *from, json_t *channel)
         from->stage,
         channel_key(key, json_member_text(channel, "team"), json_member_text(channel, "name")),
         open ? STAGED_OPEN : STAGED_PRIVATE, title, time_of(channel, "deleted_at") > 0);
-    if (has_text(channel, "header") || has_text(channel, "purpose"))
-        stage_left_out(from->stage, LEFT_TOPICS, title);
+    stage_topic(from->stage, key, json_member_text(channel, "header"),
+                json_member_text(channel, "purpose"));
     return 0;
 }
 
@@ -187,7 +187,7 @@ static int direct_take(struct mattermost *from, json_t *channel)
     if (json_array_size(members) == 0) members = json_object_get(channel, "members");
     if (!direct_stage(from, members, key))
         return skip(from, STAGED_CHAT, "direct chats without members, or with more than 8", "");
-    if (has_text(channel, "header")) stage_left_out(from->stage, LEFT_TOPICS, key);
+    if (has_text(channel, "header")) stage_left_out(from->stage, "headers of direct messages", key);
     return 0;
 }
 

@@ -10,6 +10,7 @@
 #include "admin/import/source.h"
 #include "admin/import/values.h"
 #include "chatd/proto/json.h"
+#include "chatd/slack/convert.h"
 #include "log/base/bytes.h"
 
 #define DAYS "*/[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].json"
@@ -69,6 +70,23 @@ static bool is_named(const struct slack *slack, const json_t *chat)
            json_member_text(chat, slack->list->folder)[0] != '\0';
 }
 
+/* Both texts are in mrkdwn. */
+static void topic_take(struct slack *slack, const char *key, const json_t *chat)
+{
+    static const char *const NAMES[] = {"topic", "purpose"};
+    struct buf texts[2] = {{0}};
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
+        json_t *message =
+            json_pack("{s:s}", "text", json_member_text(json_object_get(chat, NAMES[i]), "value"));
+        slack_convert(&(struct slack_options){0}, message, &texts[i]);
+        buf_u8(&texts[i], 0);
+        json_decref(message);
+    }
+    stage_topic(slack->stage, key, (const char *)texts[0].data, (const char *)texts[1].data);
+    buf_free(&texts[0]);
+    buf_free(&texts[1]);
+}
+
 static int chat_take(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
@@ -92,10 +110,7 @@ static int chat_take(void *arg, json_t *chat)
         else
             stage_skip(slack->stage, STAGED_MEMBER, "members without an id", first_of(title, key));
     }
-    if (title[0] != '\0' &&
-        (json_member_text(json_object_get(chat, "topic"), "value")[0] != '\0' ||
-         json_member_text(json_object_get(chat, "purpose"), "value")[0] != '\0'))
-        stage_left_out(slack->stage, LEFT_TOPICS, title);
+    if (title[0] != '\0') topic_take(slack, key, chat);
     return 0;
 }
 

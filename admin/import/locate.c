@@ -3,12 +3,13 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-enum { KEY, KIND, TITLE, ARCHIVED, PLACE }; /* The columns of chats_select. */
+enum { KEY, KIND, TITLE, ARCHIVED, TOPIC, PLACE }; /* The columns of chats_select. */
 
 sqlite3_stmt *chats_select(struct stage *stage)
 {
-    return stage_ask(stage,
-                     "SELECT key, kind, title, archived, file, line FROM chats ORDER BY rowid", "");
+    return stage_ask(
+        stage, "SELECT key, kind, title, archived, topic, file, line FROM chats ORDER BY rowid",
+        "");
 }
 
 struct imported_chat chat_of(struct import *import, sqlite3_stmt *row)
@@ -26,6 +27,7 @@ struct imported_chat chat_of(struct import *import, sqlite3_stmt *row)
     stage_place_from(&import->stage, row, PLACE);
     members_plan(&chat);
     chat.title = task_copy(import->task, chat.titled ? title : members_title(&chat));
+    chat.topic = task_copy(import->task, sql_text(row, TOPIC));
     return chat;
 }
 

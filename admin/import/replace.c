@@ -14,6 +14,7 @@
 #include "admin/data/batch.h"
 #include "admin/import/chat.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/group_state.h"
 #include "log/base/bytes.h"
 #include "raft/part/keep.h"
 
@@ -184,9 +185,9 @@ static int retire(struct imported_chat *chat)
         txn->txn.trim = last + 1;
         return sync_commit(txn);
     }
-    db_set(txn, slice_str(CHAT_KIND), slice_str(KIND_QUIET));
-    db_set(txn, slice_str(CHAT_SETTINGS), slice_str("{\"send\":\"admins\"}"));
+    group_describe(txn, "{\"send\":\"admins\"}", false);
     db_drop(txn, slice_str(CHAT_TITLE));
+    db_drop(txn, slice_str(CHAT_TOPIC));
     int err = kick_members(txn);
     return err == 0 || err == ERR_NOT_FOUND ? close_group(task, chat->id) : err;
 }

@@ -25,7 +25,6 @@ MUST_CHECK int source_recognize(struct archive *archive, const struct source **s
 #define LEFT_REACTIONS "reactions without a user or an emoji"
 #define LEFT_NAMELESS_USERS "users without an id"
 #define LEFT_NAMELESS_CHATS "chats without an id or a name"
-#define LEFT_TOPICS "channel topics and descriptions"
 #define LEFT_PHOTOS "profile photos"
 #define LEFT_ADMINS "administrator roles"
 

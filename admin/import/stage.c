@@ -8,6 +8,7 @@
 #include "admin/cli/output.h"
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
+#include "chatd/db/group_state.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -44,7 +45,7 @@ static const char TABLES[] =
     "CREATE TABLE erased(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     "CREATE TABLE exports(top TEXT, depth INT, lines TEXT, UNIQUE(top, lines));" /* recognize.c */
     "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT, file INT,"
-    "    line INT);"
+    "    line INT, topic TEXT);"
     "CREATE TABLE members(chat TEXT, person TEXT, leads INT, file INT, line INT, guessed INT,"
     "    UNIQUE(chat, person));"
     /* kind: of the record; about: the key of a thread's root, or of the message that it changes. */
@@ -244,12 +245,26 @@ bool stage_mention(struct stage *stage, const char *key, struct buf *text, json_
 void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, const char *title,
                 bool archived)
 {
-    stage_do(stage, "INSERT OR IGNORE INTO chats VALUES(?, ?, ?, ?, ?, ?)", "sibiii", key,
+    stage_do(stage, "INSERT OR IGNORE INTO chats VALUES(?, ?, ?, ?, ?, ?, NULL)", "sibiii", key,
              (int64_t)kind, cut(title, TITLE_BYTES_MAX), (int64_t)archived, stage->file,
              stage->line);
     if (archived && title[0] != '\0' && sqlite3_changes(stage->db) > 0)
-        stage_remark(stage, "note",
-                     "archived channels, in which only the owner and admins can write", title);
+        stage_remark(stage, "note", "archived channels, which are read-only", title);
+}
+
+void stage_topic(struct stage *stage, const char *key, const char *topic, const char *description)
+{
+    struct buf text = {0};
+    struct slice first = cut(topic, TOPIC_BYTES_MAX), second = cut(description, TOPIC_BYTES_MAX);
+    if (slice_equal(first, second)) second.len = 0;
+    buf_append(&text, first);
+    if (first.len > 0 && second.len > 0) buf_str(&text, " - ");
+    buf_append(&text, second);
+    buf_u8(&text, 0);
+    if (text.len > 1)
+        stage_do(stage, "UPDATE chats SET topic = ? WHERE key = ? AND topic IS NULL", "bs",
+                 cut((const char *)text.data, TOPIC_BYTES_MAX), key);
+    buf_free(&text);
 }
 
 void stage_member(struct stage *stage, const char *chat, const char *person, bool leads)

@@ -68,9 +68,11 @@ enum staged_kind {
     STAGED_PRIVATE, /* Another group; without a title it is called after its members. */
     STAGED_DIRECT,
 };
-/* Likewise the first counts. archived: only its owner and admins write there. */
+/* Likewise the first counts. */
 void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, const char *title,
                 bool archived);
+/* Give a staged chat a topic that is made of both texts, which may be empty. */
+void stage_topic(struct stage *stage, const char *key, const char *topic, const char *description);
 /* leads: they made the chat, or look after it. */
 void stage_member(struct stage *stage, const char *chat, const char *person, bool leads);
 

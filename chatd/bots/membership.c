@@ -29,10 +29,11 @@ static int commit_change(struct db_txn *txn, enum event_kind kind, struct slice 
 int bot_join_group(struct task *task, struct slice chat, struct slice id, struct slice by,
                    seq_t *seq)
 {
-    enum { CHECK_GROUP, CHECK_NOT_BANNED, CHECK_NOT_ENCRYPTED };
+    enum { CHECK_GROUP, CHECK_NOT_DELETED, CHECK_NOT_BANNED, CHECK_NOT_ENCRYPTED };
     struct slice member = db_name(task, CHAT_MEMBER, id);
     struct db_txn *txn = db_txn(task, chat);
     db_if_present(txn, slice_str(CHAT_KIND));
+    db_if_absent(txn, slice_str(CHAT_DELETED));
     db_if_absent(txn, db_name(task, CHAT_BAN, id));
     roster_if_plain(txn);
     db_if_absent(txn, member);
@@ -46,7 +47,7 @@ int bot_join_group(struct task *task, struct slice chat, struct slice id, struct
     int err = commit_change(txn, EVENT_JOIN, id, by);
     *seq = err == 0 ? txn->outcome.last : 0;
     if (txn->outcome.status != ERR_REJECTED) return err;
-    if (txn->outcome.failed == CHECK_GROUP) return ERR_NO_STREAM;
+    if (txn->outcome.failed <= CHECK_NOT_DELETED) return ERR_NO_STREAM;
     return txn->outcome.failed <= CHECK_NOT_ENCRYPTED ? ERR_PERM : 0;
 }
 

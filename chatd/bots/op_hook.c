@@ -47,6 +47,7 @@ static int check_group(struct rpc *rpc, const struct bot *bot)
     int err = rpc_enter_chat(rpc, arg_text(rpc->args, "c"));
     if (err == 0) err = rpc_permit(rpc, &room);
     if (err != 0) return err;
+    if (room->about.archived) return rpc_fail(rpc, FAULT_DENIED, WHY_ARCHIVED);
     if (room->about.roster.since != 0)
         return rpc_fail(rpc, FAULT_ENCRYPTED, "webhooks do not work in an encrypted group");
     return quota_webhook(rpc->worker, rpc->user, &fault) ? 0 : rpc_refuse(rpc, fault);

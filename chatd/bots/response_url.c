@@ -110,7 +110,8 @@ static int check_user(struct rpc *rpc, const struct invocation *invocation)
     struct item_view silence = find_item(buf_bytes(&permit.user.rows), slice_str(USER_SILENCE));
     enum role needed = slice_is(kind.value, KIND_QUIET) ? ROLE_ADMIN : ROLE_MEMBER;
     bool silenced = access_row_ms(&silence) > env_wall_ms(rpc->task->env);
-    return permit.member.role < needed || silenced ? ERR_PERM : 0;
+    bool archived = slice_is(kind.value, KIND_ARCHIVED);
+    return permit.member.role < needed || silenced || archived ? ERR_PERM : 0;
 }
 
 /* ERR_TOO_BIG: none is left. A conflict means that another request took one, so this ends. */

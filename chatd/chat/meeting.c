@@ -91,7 +91,7 @@ static bool attends(struct room *room, const struct attendee *attendee)
     const struct room_member *member = room_member_find(room, attendee_user(attendee));
     enum role least = room->about.rules.admins_write ? ROLE_ADMIN : ROLE_MEMBER;
     return member != NULL && member->member && member->value.joined == attendee->joined &&
-           member->value.role >= least;
+           member->value.role >= least && !room->about.archived;
 }
 
 void meeting_now(struct room *room, struct attendance *out)

@@ -5,12 +5,14 @@ target_sources(parley_chat PRIVATE
   db.c
   directory.c
   followed.c
+  group_state.c
   keys.c
   lists.c
   message_ref.c
   org_profile.c
   photo.c
   picks.c
+  preview.c
   rank.c
   roster.c
   rows.c

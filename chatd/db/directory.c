@@ -62,7 +62,7 @@ struct update {
     unsigned attempts_count;
     uint64_t version; /* Of title and settings. */
     char *title;      /* NULL: none. */
-    bool open;
+    bool open, preview;
     bool off; /* A user who is deactivated. */
 };
 
@@ -136,6 +136,17 @@ struct slice directory_called(char out[DIRECTORY_KEY_BYTES], struct slice words)
     struct slice sort = sort_of(words);
     int len = snprintf(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD " %.*s " USER_STREAM, (int)sort.len,
                        (const char *)sort.data);
+    return (struct slice){out, (size_t)len};
+}
+
+struct slice directory_titled(char out[DIRECTORY_KEY_BYTES], struct slice title)
+{
+    struct words words;
+    words_of(title, &words);
+    struct slice sort = sort_of(buf_bytes(&words.text));
+    int len = snprintf(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD " %.*s " GROUP_STREAM,
+                       (int)sort.len, (const char *)sort.data);
+    words_free(&words);
     return (struct slice){out, (size_t)len};
 }
 
@@ -266,9 +277,9 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
 static void update_write(struct update *update, struct entry old, uint64_t version)
 {
     struct keys now = {.count = 0}, before = {.count = 0};
-    struct txn_set sets[2 * KEYS_MAX + 1];
+    struct txn_set sets[2 * KEYS_MAX + 2];
     struct buf value = {0};
-    char name[CHAT_KEY_BYTES];
+    char name[CHAT_KEY_BYTES], preview[CHAT_KEY_BYTES];
     unsigned count = 0;
     struct slice title = slice_str(update->open ? update->title : "");
     struct words extra = {.count = 0};
@@ -286,6 +297,10 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
     for (unsigned i = 0; i < now.count; i++)
         sets[count++] = (struct txn_set){.key = {now.bytes[i], now.len[i]},
                                          .value = update->off ? (struct slice){"", 0} : title};
+    if (update->source == &GROUPS && (update->preview || old.form != ENTRY_UNLISTED))
+        sets[count++] =
+            (struct txn_set){.key = KEY_IN(preview, DIRECTORY_PREVIEW, update_subject(update)),
+                             .flags = update->preview ? 0 : TXN_SET_DROP};
     entry_encode(entry, &value);
     words_free(&extra);
     struct slice key = KEY_IN(name, DIRECTORY_SUBJECT, update_subject(update));
@@ -339,6 +354,7 @@ static void update_take(struct update *update, const struct item_view *item)
             update->off = update->source == &PEOPLE && item->version != 0;
             settings = item->version == 0 ? NULL : mem_string(item->value);
             update->open = update->source == &PEOPLE || chat_rules_of(settings).open;
+            update->preview = update->source == &GROUPS && chat_rules_of(settings).preview;
             free(settings);
             if (!update->open && update->version == 1)
                 update_end(update, 0); /* As most groups are made: it never was there. */
@@ -351,6 +367,7 @@ static void update_take(struct update *update, const struct item_view *item)
                             : update->source == &PEOPLE ? mem_string(NAMELESS)
                                                         : NULL;
             update->open &= update->title != NULL;
+            update->preview &= update->open;
             update_read(update, STEP_ENTRY);
             return;
         default:

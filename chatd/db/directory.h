@@ -13,7 +13,8 @@
  * each word of it, and for an empty one. So the keys that begin with a word are the subjects that
  * have it, by title; those of the empty one are all. A user's title is their name. Whoever is
  * deactivated has an empty one there: operators find them by the key, and others do not. Users
- * without a name stand under "n/<subject>" instead, for operators.
+ * without a name stand under "n/<subject>" instead, for operators. A group
+ * whose settings allow previews also has the key "p/<subject>".
  *
  * Those words are the basic ones (chatd/proto/words.h). From LEVEL_NORMALIZED on, a title also has
  * a key for each normalized word that differs. Version 0.2 would leave such keys behind when a
@@ -56,6 +57,10 @@ struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part);
 /* What the key begins with of everybody who is called just so: text of chatd/proto/words.h.
  * Borrowed from out. */
 struct slice directory_called(char out[DIRECTORY_KEY_BYTES], struct slice words);
+
+/* What the key begins with of every group whose title has the same words as this one. Borrowed from
+ * out. */
+struct slice directory_titled(char out[DIRECTORY_KEY_BYTES], struct slice title);
 
 /* A subject under one of its words, or without any; all borrowed from the item. */
 struct directory_entry {

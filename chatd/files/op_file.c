@@ -9,6 +9,7 @@
  * uploads their own copy, under another id. */
 #include "chatd/files/op_file.h"
 
+#include "chatd/db/preview.h"
 #include "chatd/files/quota.h"
 #include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
@@ -223,14 +224,27 @@ static int may_access(struct rpc *rpc, const struct file *file, struct slice cha
     return err == 0 && found.seq == 0 ? ERR_NOT_FOUND : err;
 }
 
+/* For a user who is not a member of chat. */
+static int may_preview(struct rpc *rpc, struct slice id, struct slice chat)
+{
+    const struct txn_check previews = {.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_PREVIEW)};
+    struct reference found;
+    bool allowed = false;
+    int err = reference_find(rpc->task, chat, id, 0, &previews, &found);
+    if (err == 0 && found.seq != 0) err = preview_allowed(rpc->task, rpc->user, chat, &allowed);
+    return err != 0 || allowed ? err : ERR_NOT_FOUND;
+}
+
 static int op_file_get(struct rpc *rpc)
 {
     struct slice id = arg_text(rpc->args, "id"), chat = arg_text(rpc->args, "c");
     struct file file;
     int err = file_id_valid(id) ? file_read(rpc->task, id, &file) : ERR_NOT_FOUND;
-    if (err == 0)
-        err = may_access(rpc, &file, chat.len > 0 ? chat : file.chat,
-                         arg_flag(rpc->args, "upload") && !file.done);
+    if (err == 0) {
+        if (chat.len == 0) chat = file.chat;
+        err = may_access(rpc, &file, chat, arg_flag(rpc->args, "upload") && !file.done);
+        if (err == ERR_REJECTED && file.done) err = may_preview(rpc, id, chat);
+    }
     if (err == ERR_NOT_FOUND || err == ERR_REJECTED || err == ERR_NO_STREAM)
         return rpc_fail(rpc, FAULT_NOCHAT, FILE_WHY_MISSING);
     if (err != 0) return err;

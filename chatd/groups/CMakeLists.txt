@@ -2,6 +2,7 @@ target_sources(parley_chat PRIVATE
   change.c
   encrypted.c
   group_txn.c
+  op_archive.c
   op_ban.c
   op_chat.c
   op_encrypt.c
@@ -9,4 +10,5 @@ target_sources(parley_chat PRIVATE
   op_join.c
   op_members.c
   op_owner.c
-  repair.c)
+  repair.c
+  unique_title.c)

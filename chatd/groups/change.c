@@ -2,6 +2,7 @@
 #include "chatd/groups/change.h"
 
 #include "chatd/db/directory.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/live/block.h"
@@ -215,6 +216,9 @@ static int load_and_check(struct rpc *rpc, struct change *change, uint64_t versi
     struct store_query head = {.kind = STORE_HEAD, .stream = change->chat};
     int err = version == 0 ? db_query(rpc->task, &head) : 0;
     if (err == 0) err = change_load(rpc, change, version == 0 ? head.head.version : version, room);
+    if (err == 0 && (rpc->op->flags & OP_SPEAKS) && (*room)->about.archived &&
+        room_role(*room, rpc->user) != ROLE_NONE)
+        err = rpc_fail(rpc, FAULT_DENIED, WHY_ARCHIVED);
     if (err == 0 && !change->kind->own_permission) err = change_check_permission(rpc, *room);
     return err != 0 ? err : change->kind->check(rpc, change, *room);
 }
@@ -243,6 +247,7 @@ static int apply(struct rpc *rpc, struct change *change)
         struct db_txn *txn = db_txn(rpc->task, change->chat);
         kind->write(change, room, txn);
         if (kind->effect != TARGETS_STAY) write_roster(room, txn);
+        if (rpc->op->flags & OP_SPEAKS) group_if_not_archived(txn);
         err = change_commit(change, txn);
         outcome = txn->outcome;
         task_free_since(rpc->task, mark);

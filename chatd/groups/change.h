@@ -7,6 +7,7 @@
  *     load the chat -> check -> commit -> update chat lists and the directory -> answer
  *           ^-- rejected: the chat changed --'
  *
+ * An archived group refuses the operations that have OP_SPEAKS.
  * Changes are idempotent, so a client that got no answer repeats its request.
  * Thread: the worker's. Bounds: CHANGES_MAX open changes per connection. Tests: groups_test. */
 #ifndef CHATD_GROUPS_CHANGE_H_

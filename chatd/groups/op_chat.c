@@ -1,6 +1,9 @@
-/* chatd/groups/op_chat.c -- chat.new and chat.set: creating a group, and its title and settings. */
+/* chatd/groups/op_chat.c -- chat.new and chat.set: creating a group, and changing its description.
+ */
+#include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
 #include "chatd/groups/group_txn.h"
+#include "chatd/groups/unique_title.h"
 #include "chatd/live/sight.h"
 #include "chatd/proto/json.h"
 #include "log/base/level.h"
@@ -13,8 +16,10 @@ enum {
 
 /* A request's fields. */
 struct description {
-    const char *title, *settings; /* NULL: not given. */
-    uint64_t if_version;          /* For chat.set; 0: any. */
+    const char *title, *topic, *settings; /* NULL: not given. */
+    uint64_t if_version;                  /* For chat.set; 0: any. */
+    bool unique;
+    struct title_lock lock;
 };
 
 static const char *given_text(struct rpc *rpc, const char *field)
@@ -23,11 +28,16 @@ static const char *given_text(struct rpc *rpc, const char *field)
     return task_copy(rpc->task, arg_text(rpc->args, field)).data;
 }
 
-/* "join", "send" and "pace" had no meaning in the first release, so its clients may store any
- * values under these names. */
+/* Only "history" had a meaning in the first release, so its clients may store any values under the
+ * names of the other settings. */
 static int read_description(struct rpc *rpc, struct description *out)
 {
-    *out = (struct description){given_text(rpc, "title"), given_text(rpc, "settings"), 0};
+    bool upgraded = client_level(rpc->task->client) >= LEVEL_WORKPLACE;
+    *out = (struct description){.title = given_text(rpc, "title"),
+                                .topic = given_text(rpc, "topic"),
+                                .settings = given_text(rpc, "settings"),
+                                .unique = arg_flag(rpc->args, "unique")};
+    if (out->topic != NULL && !upgraded) return rpc_bad_field(rpc, "topic", WHY_UPGRADE_PENDING);
     if (out->settings == NULL) return 0;
     json_t *tree = json_loads(out->settings, 0, NULL);
     const json_t *history = json_object_get(tree, "history");
@@ -37,19 +47,33 @@ static int read_description(struct rpc *rpc, struct description *out)
     else if (json_is_text(json_object_get(tree, "send"), "admins") &&
              client_level(rpc->task->client) < LEVEL_DIFFERS)
         err = rpc_bad_field(rpc, "settings.send", WHY_UPGRADE_PENDING);
+    else if (json_is_text(json_object_get(tree, "add"), "members") && !upgraded)
+        err = rpc_bad_field(rpc, "settings.add", WHY_UPGRADE_PENDING);
+    else if (json_is_text(json_object_get(tree, "preview"), "open") && !upgraded)
+        err = rpc_bad_field(rpc, "settings.preview", WHY_UPGRADE_PENDING);
     json_decref(tree);
     return err;
 }
 
-static void set_kind(struct db_txn *txn, struct chat_rules rules)
+/* current: the rules that stay if the request has no settings. */
+static void write_settings(struct db_txn *txn, const struct description *wanted,
+                           struct chat_rules current)
 {
-    db_set(txn, slice_str(CHAT_KIND), slice_str(rules.admins_write ? KIND_QUIET : KIND_GROUP));
+    if (wanted->settings != NULL)
+        group_describe(txn, wanted->settings, false);
+    else
+        db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(current, false)));
+}
+
+static bool has_text(const char *text)
+{
+    return text != NULL && text[0] != '\0';
 }
 
 /* ---- chat.new ---- */
 
 /* *exists: the group was created before, and nothing was written. */
-static int create_group(struct rpc *rpc, struct change *change, const struct description *wanted,
+static int create_group(struct rpc *rpc, struct change *change, struct description *wanted,
                         bool *exists)
 {
     /* Programs repeat chat.new to find a group's id. That adds nothing, so no limit applies. */
@@ -60,17 +84,18 @@ static int create_group(struct rpc *rpc, struct change *change, const struct des
     if (err != ERR_NO_STREAM) return err;
 
     err = change_check_size(rpc, change, NULL);
+    if (err == 0 && wanted->unique && has_text(wanted->title) &&
+        chat_rules_of(wanted->settings).open)
+        err = title_lock(rpc, change->chat, wanted->title, &wanted->lock);
     if (err == 0 && !quota_group(rpc->worker, rpc->user, &fault)) err = rpc_refuse(rpc, fault);
     if (err == 0) err = change_charge_adds(rpc, change);
     if (err != 0) return err;
 
     struct db_txn *txn = db_txn(rpc->task, change->chat);
     db_check(txn, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
-    set_kind(txn, chat_rules_of(wanted->settings));
-    if (wanted->title != NULL && wanted->title[0] != '\0')
-        db_set(txn, slice_str(CHAT_TITLE), slice_str(wanted->title));
-    if (wanted->settings != NULL)
-        db_set(txn, slice_str(CHAT_SETTINGS), slice_str(wanted->settings));
+    write_settings(txn, wanted, (struct chat_rules){0});
+    if (has_text(wanted->title)) db_set(txn, slice_str(CHAT_TITLE), slice_str(wanted->title));
+    if (has_text(wanted->topic)) db_set(txn, slice_str(CHAT_TOPIC), slice_str(wanted->topic));
     for (size_t i = 0; i < change->targets_count; i++)
         group_add_member(txn, change->targets[i].user, i == 0 ? ROLE_OWNER : ROLE_MEMBER);
     group_targets_event(txn, change, EVENT_JOIN);
@@ -122,7 +147,9 @@ static int op_chat_new(struct rpc *rpc)
     if (exists) err = load_existing(rpc, &change, &n);
     out_key_string(rpc->reply, "c", change.chat);
     out_key_uint(rpc->reply, "n", n);
-    return change_end(rpc, &change, err);
+    err = change_end(rpc, &change, err);
+    title_unlock(rpc, &wanted.lock, err);
+    return err;
 }
 
 /* ---- chat.set ---- */
@@ -134,10 +161,27 @@ static bool unchanged(const char *wanted, const char *current, const char *if_no
     return wanted == NULL || strcmp(wanted, current != NULL ? current : if_none) == 0;
 }
 
+/* A title that an open group keeps is not checked, so duplicates do not block other changes. */
+static int check_unique(struct rpc *rpc, struct change *change, const struct room_about *about)
+{
+    struct description *wanted = change->arg;
+    const char *title = wanted->title != NULL ? wanted->title : about->title;
+    bool open = wanted->settings != NULL ? chat_rules_of(wanted->settings).open : about->rules.open;
+    bool kept = about->rules.open && unchanged(title, about->title, "");
+    if (!wanted->unique || !open || !has_text(title) || kept) return CHANGE_COMMIT;
+    if (wanted->lock.version != 0) /* If it differs, the group was renamed meanwhile. */
+        return slice_equal(wanted->lock.title, slice_str(title))
+                   ? CHANGE_COMMIT
+                   : rpc_refuse(rpc, (struct fault){.kind = FAULT_RATE});
+    int err = title_lock(rpc, change->chat, title, &wanted->lock);
+    return err != 0 ? err : CHANGE_RECHECK;
+}
+
 static int check_set(struct rpc *rpc, struct change *change, struct room *room)
 {
     const struct description *wanted = change->arg;
     bool same = unchanged(wanted->title, room->about.title, "") &&
+                unchanged(wanted->topic, room->about.topic, "") &&
                 unchanged(wanted->settings, room->about.settings, "{}") &&
                 (wanted->if_version == 0 || wanted->if_version == room->about.version);
     if (room->about.roster.since != 0 && chat_rules_of(wanted->settings).open)
@@ -146,10 +190,10 @@ static int check_set(struct rpc *rpc, struct change *change, struct room *room)
     /* A retry finds the group closed already, but the first attempt may have left it listed. */
     change->update_directory =
         same || room->about.rules.open || chat_rules_of(wanted->settings).open;
-    return same ? CHANGE_NOT_NEEDED : CHANGE_COMMIT;
+    return same ? CHANGE_NOT_NEEDED : check_unique(rpc, change, &room->about);
 }
 
-/* CHAT_KIND is always rewritten, because its version covers the title and the settings. Its value
+/* CHAT_KIND is always rewritten, because its version covers the whole description. Its value
  * follows from the settings, so those must not have changed in the meantime. */
 static void write_set(const struct change *change, struct room *room, struct db_txn *txn)
 {
@@ -157,7 +201,7 @@ static void write_set(const struct change *change, struct room *room, struct db_
     group_if_same_role(txn, room, change->user);
     db_if_version(txn, slice_str(CHAT_KIND),
                   wanted->if_version != 0 ? wanted->if_version : room->about.version);
-    set_kind(txn, wanted->settings != NULL ? chat_rules_of(wanted->settings) : room->about.rules);
+    write_settings(txn, wanted, room->about.rules);
     if (chat_rules_of(wanted->settings).open) roster_if_plain(txn);
     if (wanted->title != NULL) {
         struct buf *body = group_event_body(txn);
@@ -165,11 +209,16 @@ static void write_set(const struct change *change, struct room *room, struct db_
         group_event(txn, change, EVENT_TITLE, body);
         db_set_or_drop(txn, slice_str(CHAT_TITLE), slice_str(wanted->title));
     }
+    if (wanted->topic != NULL) {
+        struct buf *body = group_event_body(txn);
+        out_key_string(body, "topic", slice_str(wanted->topic));
+        group_event(txn, change, EVENT_TOPIC, body);
+        db_set_or_drop(txn, slice_str(CHAT_TOPIC), slice_str(wanted->topic));
+    }
     if (wanted->settings != NULL) {
         struct buf *body = group_event_body(txn);
         out_key_raw(body, "settings", slice_str(wanted->settings));
         group_event(txn, change, EVENT_SETTINGS, body);
-        db_set(txn, slice_str(CHAT_SETTINGS), slice_str(wanted->settings));
     }
 }
 
@@ -189,11 +238,18 @@ static int op_chat_set(struct rpc *rpc)
     struct description wanted;
     int err = read_description(rpc, &wanted);
     if (err != 0) return err;
-    if (wanted.title == NULL && wanted.settings == NULL)
-        return rpc_bad_field(rpc, "title", "or settings must be given");
+    if (wanted.title == NULL && wanted.topic == NULL && wanted.settings == NULL)
+        return rpc_bad_field(rpc, "title", "or topic or settings must be given");
     wanted.if_version = (uint64_t)arg_number(rpc->args, "if_ver");
-    return change_run(rpc, &SET, NULL, 0, &wanted);
+    err = change_run(rpc, &SET, NULL, 0, &wanted);
+    title_unlock(rpc, &wanted.lock, err);
+    return err;
 }
+
+#define UNIQUE_FIELD                                                                        \
+    OPTIONAL("unique", BOOL,                                                                \
+             "`true`: fail with 409 `TAKEN` if the group would be open, with the title of " \
+             "another open group. Case and accents are ignored")
 
 const struct op_row CHAT_OPS[] = {
     {.name = "chat.new",
@@ -204,9 +260,13 @@ const struct op_row CHAT_OPS[] = {
      .fields = FIELDS(REQUIRED("key", STRING,
                                "an idempotency key: any text that is different for each new group",
                                .max = KEY_TEXT_BYTES_MAX),
-                      OPTIONAL("title", STRING, "its title", .max = TITLE_BYTES_MAX),
+                      OPTIONAL("title", STRING,
+                               "its title; without one, clients name the group after its members",
+                               .max = TITLE_BYTES_MAX),
+                      OPTIONAL("topic", STRING, "what it is about", .max = TOPIC_BYTES_MAX),
                       OPTIONAL("users", USERS, "the other members", .max = CHANGE_USERS_MAX),
-                      OPTIONAL("settings", OBJECT, "as in `chat.set`", .max = SETTINGS_BYTES_MAX)),
+                      OPTIONAL("settings", OBJECT, "as in `chat.set`", .max = SETTINGS_BYTES_MAX),
+                      UNIQUE_FIELD),
      .answers = FIELDS(
          ALWAYS("c", "chat", "the group's id"),
          ALWAYS("n", "int",
@@ -219,26 +279,36 @@ const struct op_row CHAT_OPS[] = {
      .run = op_chat_set,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can change the title and settings"),
      .flags = OP_SPEAKS,
-     .does = "Changes a group's title or settings. Only owners and admins may do this. Members get "
+     .does = "Changes a group's title, topic or settings. Only owners and admins may do this. "
+             "Members get "
              "an event.",
      .fields = FIELDS(
          GROUP_FIELD,
          OPTIONAL("title", STRING,
-                  "the new title, or an empty string to remove the title. At least one of `title` "
+                  "the new title, or an empty string to remove the title. At least one of `title`, "
+                  "`topic` "
                   "and `settings` is required",
                   .max = TITLE_BYTES_MAX),
-         OPTIONAL("settings", OBJECT,
-                  "the new settings, which replace all existing settings. The `history` setting "
-                  "controls what members can read: `joined` (the default: only events since they "
-                  "joined) or `all`. The `join` setting controls how users become members: `added` "
-                  "(the default: owners and admins add them) or `open` (anybody can find the group "
-                  "by its title, and join). The `send` setting controls who can write: `members` "
-                  "(the default) or `admins` (only owners and admins). The `pace` setting turns on "
-                  "slow mode: it is the number of seconds that a member must wait between two "
-                  "messages, up to a day. Slow mode does not apply to owners and admins. Clients "
-                  "may also store keys of their own in the settings, and may give `join`, `send` "
-                  "and `pace` values that are not listed here",
-                  .max = SETTINGS_BYTES_MAX),
+         OPTIONAL("topic", STRING, "the new topic, or an empty string to remove the topic",
+                  .max = TOPIC_BYTES_MAX),
+         OPTIONAL(
+             "settings", OBJECT,
+             "the new settings, which replace all existing settings. The `history` setting "
+             "controls what members can read: `joined` (the default: only events since they "
+             "joined) or `all`. The `join` setting controls how users become members: `added` "
+             "(the default: owners and admins add them) or `open` (anybody can find the group "
+             "by its title, and join). The `send` setting controls who can write: `members` "
+             "(the default) or `admins` (only owners and admins). The `pace` setting turns on "
+             "slow mode: it is the number of seconds that a member must wait between two "
+             "messages, up to a day. Slow mode does not apply to owners and admins. The `add` "
+             "setting controls who can add people: `admins` (the default) or `members`. The "
+             "`preview` setting controls who can read an open group whose `history` is `all`: "
+             "`members` (the default) or `open` (also users who have [not "
+             "joined](PROTOCOL.md#reading-before-joining)). Clients "
+             "may also store keys of their own in the settings, and may give all but `history` "
+             "values that are not listed here",
+             .max = SETTINGS_BYTES_MAX),
+         UNIQUE_FIELD,
          OPTIONAL("if_ver", INT,
                   "make the change only if the group's `ver` still has this value; otherwise the "
                   "request fails with 409 `VER`",

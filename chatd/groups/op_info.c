@@ -1,6 +1,6 @@
 /* chatd/groups/op_info.c -- chat.get and chat.members: reading a chat's details and members.
  *
- * Both require that the user is a member at the read point. */
+ * Both require that the user is a member at the read point, or may preview the group. */
 #include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
 
@@ -8,7 +8,22 @@ enum {
     MEMBERS_PAGE_MAX = 1000,
     MEMBERS_PAGE_DEFAULT = 200,
     READ_ATTEMPTS_MAX = 16, /* Each but the last has met a change of the roster. */
+    NAMING_MEMBERS_MAX = 9,
 };
+
+/* Clients name a group that has no title after these. */
+static void write_some_members(const struct room *room, struct buf *out)
+{
+    unsigned count = 0;
+    out_key(out, "users");
+    out_array(out);
+    for (const struct room_member *at = room->members.first;
+         at != NULL && count < NAMING_MEMBERS_MAX; at = at->next) {
+        if (at->member) out_string(out, (struct slice){at->user, at->user_len});
+        count += at->member;
+    }
+    out_array_end(out);
+}
 
 static int op_chat_get(struct rpc *rpc)
 {
@@ -20,23 +35,28 @@ static int op_chat_get(struct rpc *rpc)
                                 .limit_count = 1};
     struct room *room;
     int err = rpc_enter_chat(rpc, chat);
+    if (err == 0) err = rpc_try_preview(rpc, chat);
     if (err == 0) err = rpc_read_chat(rpc, &query);
     /* The answer describes one moment, which is no earlier than the request. */
     if (err == 0) err = rpc_await_room(rpc, query.head.version, &room);
     if (err != 0) return err;
     enum role role = room_role(room, rpc->user);
-    if (role == ROLE_NONE) return ERR_NO_STREAM; /* The user was removed after the read. */
+    const struct room_member *me = room_member_find(room, rpc->user);
+    bool preview = rpc_previewing(rpc) && room->about.rules.preview && (me == NULL || !me->banned);
+    if (role == ROLE_NONE && !preview) return ERR_NO_STREAM; /* Access ended after the read. */
 
     struct buf *out = rpc->reply;
-    const struct room_member *me = room_member_find(room, rpc->user);
-    seq_t visible = room_first_visible(room, rpc->user);
+    seq_t visible = preview ? 1 : room_first_visible(room, rpc->user);
     bool group = chat_parse(chat, NULL, NULL) == CHAT_GROUP;
     out_key_string(out, "c", chat);
     out_key_string(out, "kind", slice_str(group ? "group" : "direct"));
     if (room->about.title != NULL) out_key_string(out, "title", slice_str(room->about.title));
+    if (room->about.title == NULL && group) write_some_members(room, out);
+    if (room->about.topic != NULL) out_key_string(out, "topic", slice_str(room->about.topic));
+    if (room->about.archived) out_key_bool(out, "archived", true);
     out_key_raw(out, "settings",
                 slice_str(room->about.settings == NULL ? "{}" : room->about.settings));
-    out_key_string(out, "role", slice_str(role_name(role)));
+    out_key_string(out, "role", slice_str(role == ROLE_NONE ? "none" : role_name(role)));
     out_key_uint(out, "count", room->members_count);
     out_key_uint(out, "head", room->head.last);
     out_key_uint(out, "first", room->head.first > visible ? room->head.first : visible);
@@ -101,7 +121,10 @@ static int op_chat_members(struct rpc *rpc)
     struct slice proofs = {0};
     struct roster roster = {0};
     int err = rpc_enter_chat(rpc, chat);
-    if (err == 0) err = read_members(rpc, &page, &proofs, &roster);
+    if (err == 0) err = rpc_try_preview(rpc, chat);
+    if (err == 0)
+        err = rpc_previewing(rpc) ? rpc_read_chat(rpc, &page)
+                                  : read_members(rpc, &page, &proofs, &roster);
     if (err != 0) return err;
 
     struct buf *out = rpc->reply;
@@ -131,12 +154,18 @@ const struct op_row INFO_OPS[] = {
      .run = op_chat_get,
      .allow = ALLOW_MEMBERS,
      .does = "Returns a chat's details, and the caller's role and read position in it.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), PREVIEW_FIELD),
      .answers = FIELDS(
          ALWAYS("c", "chat", "the chat"), ALWAYS("kind", "string", "`group` or `direct`"),
          MAYBE("title", "string", "the chat's title, if it has one"),
+         MAYBE("users", "user[]",
+               "for a group without a title: up to 9 of its members, to name it by"),
+         MAYBE("topic", "string", "the group's topic, if it has one"),
+         MAYBE("archived", "bool", "`true` if the group is archived"),
          ALWAYS("settings", "object", "as in `chat.set`"),
-         ALWAYS("role", "string", "the caller's role: `owner`, `admin`, `member` or `reader`"),
+         ALWAYS("role", "string",
+                "the caller's role: `owner`, `admin`, `member` or `reader`; with `preview`, `none` "
+                "if they are not a member"),
          ALWAYS("count", "int", "the number of members"), ALWAYS("head", "seq", "the last event"),
          ALWAYS("first", "seq", "the first event that the caller can read"),
          ALWAYS("recv", "seq", "the last event that the caller has received"),
@@ -144,7 +173,7 @@ const struct op_row INFO_OPS[] = {
          ALWAYS("n", "int",
                 "the last send number (the `n` of `send`) that this device used in the chat"),
          ALWAYS("ver", "int",
-                "the version of the title and settings; pass it to `chat.set` as `if_ver`"),
+                "the version of the title, topic and settings; pass it to `chat.set` as `if_ver`"),
          MAYBE("encrypted", "seq", "the `encrypt` event, if the chat is end-to-end encrypted")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"kind\":\"group\","
@@ -159,7 +188,8 @@ const struct op_row INFO_OPS[] = {
          REQUIRED("c", CHAT, "the chat"),
          OPTIONAL("from", USER, "start after this user; pass the last user of the previous page"),
          OPTIONAL("limit", INT, "members per page; default 200", .min = 1, .max = MEMBERS_PAGE_MAX,
-                  .absent = MEMBERS_PAGE_DEFAULT)),
+                  .absent = MEMBERS_PAGE_DEFAULT),
+         PREVIEW_FIELD),
      .answers =
          FIELDS(ALWAYS("members", "member[]", "a page of members"),
                 ALWAYS("more", "bool", "whether there are more"),

@@ -12,6 +12,7 @@ static int check_join(struct rpc *rpc, struct change *change, struct room *room)
         int err = change_check_permission(rpc, room);
         return err != 0 ? err : CHANGE_NOT_NEEDED;
     }
+    if (room->about.archived) return rpc_fail(rpc, FAULT_DENIED, WHY_ARCHIVED);
     change->targets[0].affected = true;
     return change_check_size(rpc, change, room);
 }
@@ -20,7 +21,7 @@ static void write_join(const struct change *change, struct room *room, struct db
 {
     group_if_not_member(txn, change->user);
     db_if_absent(txn, db_name(txn->task, CHAT_BAN, change->user));
-    /* This version covers the settings, so the group is still open. */
+    /* This version covers the settings, so the group is still open, and not archived. */
     db_if_version(txn, slice_str(CHAT_KIND), room->about.version);
     group_add_member(txn, change->user, ROLE_MEMBER);
     if (change->near_limit) group_if_no_new_bans(txn, change, room);

@@ -41,8 +41,23 @@ static int check_encrypted_add(struct rpc *rpc, struct change *change, struct ro
     return encrypted_enroll(rpc, &addition->enrollment, room, users, count);
 }
 
+/* The setting does not extend to guests, to adding bots, which can pass messages on to outside
+ * services, or to the invitations and webhooks of a user who is no longer an admin. */
+static bool adds_by_setting(struct rpc *rpc, const struct change *change, struct room *room)
+{
+    const struct session *session = rpc_session(rpc);
+    bool allowed = room->about.rules.members_add && room_role(room, rpc->user) == ROLE_MEMBER &&
+                   !session->person->guest.is && !session->errand &&
+                   client_level(rpc->task->client) >= LEVEL_WORKPLACE;
+    for (size_t i = 0; i < change->targets_count; i++)
+        allowed &= !id_is_bot(change->targets[i].user);
+    return allowed;
+}
+
 static int check_add(struct rpc *rpc, struct change *change, struct room *room)
 {
+    int err = adds_by_setting(rpc, change, room) ? 0 : change_check_permission(rpc, room);
+    if (err != 0) return err;
     for (size_t i = 0; i < change->targets_count; i++) {
         const struct room_member *found = room_member_find(room, change->targets[i].user);
         if (found != NULL && found->banned && !found->member)
@@ -50,7 +65,7 @@ static int check_add(struct rpc *rpc, struct change *change, struct room *room)
                             (int)found->user_len, found->user);
     }
     if (!affect(change, false)) return CHANGE_NOT_NEEDED;
-    int err = change_check_size(rpc, change, room);
+    err = change_check_size(rpc, change, room);
     if (err != 0) return err;
     return room->about.roster.since != 0 ? check_encrypted_add(rpc, change, room)
                                          : change_charge_adds(rpc, change);
@@ -69,6 +84,8 @@ static void write_proof(const struct change *change, struct slice user, struct d
 static void write_add(const struct change *change, struct room *room, struct db_txn *txn)
 {
     group_if_same_role(txn, room, change->user);
+    if (room_role(room, change->user) < ROLE_ADMIN) /* This version covers the settings. */
+        db_if_version(txn, slice_str(CHAT_KIND), room->about.version);
     /* A condition for each user's ban would give the transaction too many parts. */
     group_if_no_new_bans(txn, change, room);
     for (size_t i = 0; i < change->targets_count; i++) {
@@ -86,7 +103,7 @@ static void write_add(const struct change *change, struct room *room, struct db_
 static int op_chat_add(struct rpc *rpc)
 {
     static const struct change_kind ADD = {
-        .effect = TARGETS_JOIN, .check = check_add, .write = write_add};
+        .effect = TARGETS_JOIN, .own_permission = true, .check = check_add, .write = write_add};
     struct addition addition = {.proofs = arg_value(rpc->args, "proofs")};
     bool valid = addition.proofs == NULL || value_is(addition.proofs, VALUE_OBJECT);
     for (const struct value *proof = NULL;
@@ -166,7 +183,9 @@ const struct op_row MEMBERS_OPS[] = {
      .run = op_chat_add,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
      .flags = OP_SPEAKS,
-     .does = "Adds members to a group. Only owners and admins may do this. Existing members are "
+     .does = "Adds members to a group. Owners and admins may do this. If the group's `add` setting "
+             "is `members`, then members who are not guests may also add people, but not bots. "
+             "Existing members are "
              "unchanged. Adding a user who has not set up encryption to an encrypted group fails "
              "with 409 `NOKEYS`.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the new members"),

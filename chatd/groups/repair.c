@@ -13,6 +13,7 @@
 
 #include "chatd/db/db.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/files/gc.h"
@@ -150,6 +151,11 @@ static int repair_directory(struct task *task, const struct repair_item *item)
     return task_wait(task);
 }
 
+static int repair_deletion(struct task *task, const struct repair_item *item)
+{
+    return group_finish_deletion(task, item->stream, item->body);
+}
+
 /* List what a record of a chat calls for, and return how many items that is. They borrow from the
  * stream and the record. */
 static unsigned chat_items(struct slice stream, const struct record_view *record,
@@ -172,6 +178,10 @@ static unsigned chat_items(struct slice stream, const struct record_view *record
     if (group && (kind == EVENT_JOIN || kind == EVENT_LEAVE || kind == EVENT_KICK)) {
         items[count].body = event_body(record);
         items[count++].run = repair_lists;
+    }
+    if (group && kind == EVENT_GROUP_DELETED) {
+        items[count].body = event_user(record);
+        items[count++].run = repair_deletion;
     }
     return count;
 }

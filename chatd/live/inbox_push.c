@@ -60,6 +60,7 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     if (mentioned < thread_counts_mentioned(seat)) mentioned = thread_counts_mentioned(seat);
     mine_write(&mine, room, me->read, mentioned, env_wall_ms(seat->session->worker->env), out);
     meeting_write(room, out);
+    if (room->about.archived) out_key_bool(out, "archived", true);
     if (room->about.roster.since != 0) out_key_uint(out, "encrypted", room->about.roster.since);
     out_object_end(out);
     return true;

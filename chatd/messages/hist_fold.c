@@ -54,7 +54,7 @@ static int find_first_visible(struct page *page, const struct stream_head *head)
     struct room *room;
     int err = rpc_await_room(page->rpc, head->version, &room);
     if (err != 0) return err;
-    page->first = room_first_visible(room, page->rpc->user);
+    page->first = rpc_first_visible(page->rpc, room);
     if (page->first < head->first) page->first = head->first;
     return 0;
 }
@@ -307,10 +307,11 @@ static int read_page(struct page *page)
 {
     const struct hist_request *request = page->request;
     struct room *room;
-    int err = rpc_await_room(page->rpc, 0, &room);
+    int err = rpc_try_preview(page->rpc, request->chat);
+    if (err == 0) err = rpc_await_room(page->rpc, 0, &room);
     if (err != 0) return err;
-    err = request->thread != 0 ? read_thread(page)
-                               : read_events(page, hist_first_to_read(room, page->rpc->user));
+    seq_t first = rpc_previewing(page->rpc) ? 1 : hist_first_to_read(room, page->rpc->user);
+    err = request->thread != 0 ? read_thread(page) : read_events(page, first);
     if (err != 0) return err;
     struct slice seqs = fold_seqs(&page->fold);
     return request->fold && seqs.len > 0 ? read_changes(page, seqs) : 0;

@@ -240,6 +240,7 @@ static void op_hist_plain(struct session *session, struct op *op, struct args *a
 {
     struct hist_request request = read_request(args);
     struct hist *hist = mem_zero(sizeof(*hist));
+    if (arg_flag(args, "preview")) args_refuse(args, "preview", "needs fold or th");
     if (!reading_begin(&hist->reading, session, op, args, request.chat)) return;
     hist->back = request.back;
     hist->hot = request.hot;
@@ -324,7 +325,8 @@ const struct op_row HIST_OPS[] = {
          OPTIONAL("th", SEQ,
                   "return this message followed by the replies in its thread. In that case, `from` "
                   "and `next` count the replies (1, 2, 3 ...) instead of being sequence numbers",
-                  .min = 1)),
+                  .min = 1),
+         PREVIEW_FIELD),
      .answers = FIELDS(
          ALWAYS("ev", "event[]", "the events"),
          ALWAYS("next", "seq", "pass this as `from` to read the next page"),

@@ -55,6 +55,7 @@ static int op_pins(struct rpc *rpc)
     struct slice chat = arg_text(rpc->args, "c");
     struct store_query query;
     int err = rpc_enter_chat(rpc, chat);
+    if (err == 0) err = rpc_try_preview(rpc, chat);
     if (err == 0) err = read_pins(rpc, chat, &query);
     if (err != 0) return err;
     out_key(rpc->reply, "pins");
@@ -63,7 +64,7 @@ static int op_pins(struct rpc *rpc)
         struct room *room;
         err = rpc_await_room(rpc, query.head.version, &room);
         if (err != 0) return err;
-        write_pins(buf_bytes(&query.rows), room_first_visible(room, rpc->user), rpc->reply);
+        write_pins(buf_bytes(&query.rows), rpc_first_visible(rpc, room), rpc->reply);
     }
     out_array_end(rpc->reply);
     return 0;
@@ -76,7 +77,7 @@ const struct op_row PINS_OPS[] = {
      .allow = ALLOW_MEMBERS,
      .does = "Lists the pinned messages of a chat, the most recently pinned first. The list is "
              "built from the chat's last 99 pin and unpin events.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), PREVIEW_FIELD),
      .answers = FIELDS(ALWAYS("pins", "pinned[]", "the pinned messages")),
      .example = "{\"c\":\"<CHAT>\"}",
      .answer = "{\"pins\":[{\"s\":1,\"ts\":1790000000000,\"u\":\"alice\"}]}"},

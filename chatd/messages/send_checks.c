@@ -7,7 +7,8 @@
 #include "log/base/mutant.h"
 
 /* The positions of the checks without a target and with one. The checks of the role follow,
- * and then that of the roster. The position that failed is stored: never change them. */
+ * then that of the roster, and then that the group is not archived. The position that failed is
+ * stored: never change them. */
 enum { PLAIN_MEMBER, PLAIN_HEAD, PLAIN_CHECKS };
 enum { TARGET_MEMBER, TARGET_EXISTS, TARGET_ALLOWED, TARGET_HEAD, TARGET_CHECKS };
 
@@ -80,11 +81,8 @@ static struct txn_check roster_check(const struct send *send)
     return check;
 }
 
-unsigned send_checks(struct send *send, struct slice member,
-                     struct txn_check checks[SEND_REFUSED_END])
+static unsigned add_roster_check(struct send *send, struct txn_check checks[], unsigned count)
 {
-    if (send->refused != 0) return refused_checks(send->refused, checks);
-    unsigned count = access_checks(send, member, checks);
     if (!kind_is_encryptable(send->kind)) return count;
     /* An ordinary send has no use for the position of if_head, so its check costs nothing more. */
     bool ordinary = send->commit.roster == 0 && send->if_head < 0;
@@ -92,6 +90,27 @@ unsigned send_checks(struct send *send, struct slice member,
     send->commit.roster_check_at = ordinary ? head_position(send) : count++;
     checks[send->commit.roster_check_at] = roster_check(send);
     return count;
+}
+
+/* An ordinary member's message needs none, because the checks of its role require KIND_GROUP. */
+static unsigned add_archive_check(struct send *send, struct txn_check checks[], unsigned count)
+{
+    unsigned role_checks_end = send->commit.role_checks_at + send->commit.role_checks_count;
+    if (send_is_direct(send) || send->commit.role_checks_count == 0 ||
+        checks[role_checks_end - 1].kind == TXN_IF_EQUALS)
+        return count;
+    send->commit.archive_check_at = count;
+    checks[count] = (struct txn_check){
+        .kind = TXN_IF_DIFFERS, .key = slice_str(CHAT_KIND), .value = slice_str(KIND_ARCHIVED)};
+    return count + 1;
+}
+
+unsigned send_checks(struct send *send, struct slice member,
+                     struct txn_check checks[SEND_REFUSED_END])
+{
+    if (send->refused != 0) return refused_checks(send->refused, checks);
+    unsigned count = access_checks(send, member, checks);
+    return add_archive_check(send, checks, add_roster_check(send, checks, count));
 }
 
 bool send_check_is_ambiguous(const struct send *send, unsigned failed)
@@ -146,8 +165,12 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
     struct fault fault = {.kind = FAULT_NOCHAT};
     bool has_target = send_target(send) != 0;
     if (failed >= SEND_SILENCED && failed < SEND_REFUSED_END) return refused_fault(send, failed);
-    if (failed >= send->commit.role_checks_at &&
-        failed < send->commit.role_checks_at + send->commit.role_checks_count)
+    bool by_role = failed >= send->commit.role_checks_at &&
+                   failed < send->commit.role_checks_at + send->commit.role_checks_count;
+    if ((by_role && send->sender.archived) ||
+        (failed > 0 && failed == send->commit.archive_check_at))
+        return (struct fault){.kind = FAULT_DENIED, .msg = WHY_ARCHIVED};
+    if (by_role)
         return send_is_direct(send) ? send_block_fault(send)
                                     : permission_fault(send_permission(send->kind));
     if (failed == (has_target ? TARGET_MEMBER : PLAIN_MEMBER)) return fault;

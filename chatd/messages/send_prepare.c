@@ -34,6 +34,7 @@ static bool has_permission(const struct send *send, struct room *room)
 static void note_sender(struct send *send, struct room *room)
 {
     send->sender.role = room_role(room, send_user(send));
+    send->sender.archived = room->about.archived;
     send->sender.announcements = room->about.rules.admins_write;
     send->target.readable = send_target(send) >= room_first_visible(room, send_user(send));
 }

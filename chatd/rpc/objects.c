@@ -43,8 +43,10 @@ static const struct op_object OBJECTS[] = {
                 "are `edit`, `del`, `react`, `pin` and `told`. Membership changes are `join`, "
                 "`leave`, `kick`, `ban` and `unban`, which list the users in `b.users`. Role "
                 "changes are `role` (with `b.users` and `b.role`) and `owner` (with `b.user`). "
-                "Changes to the group are `title` (with `b.title`) and `settings` (with "
-                "`b.settings`). `encrypt` turns on end-to-end encryption. Ignore unknown kinds, "
+                "Changes to the group are `title` (with `b.title`), `topic` (with `b.topic`), "
+                "`settings` (with "
+                "`b.settings`), `archive`, `unarchive` and `delete`. `encrypt` turns on end-to-end "
+                "encryption. Ignore unknown kinds, "
                 "because more may be added"),
          MAYBE("re", "seq", "the message that this event changes or replies to"),
          MAYBE("encrypted", "bool", "`true` if it was sent with a `roster`, so `b` is ciphertext"),
@@ -175,6 +177,7 @@ static const struct op_object OBJECTS[] = {
                "the message from which the chat is marked as unread; the counts ignore it"),
          MAYBE("section", "int", "the `id` of its sidebar section, which may no longer exist"),
          MAYBE("call", "call", "the group's current or most recent call, if it has ever had one"),
+         MAYBE("archived", "bool", "`true` if the group is archived"),
          MAYBE("encrypted", "seq", "the `encrypt` event, if the chat is end-to-end encrypted"))},
     {"section", "A section of the user's sidebar.",
      FIELDS(ALWAYS("id", "int", "a number that the client chooses, from 1 to 2147483647"),
@@ -225,8 +228,13 @@ static const struct op_object OBJECTS[] = {
                 "does not match the search, then text that matches, and so on. For a file, the "
                 "excerpt is the file's name"))},
     {"group", "An open group in search results.",
-     FIELDS(ALWAYS("c", "chat", "the group"), ALWAYS("title", "string", "its title"),
-            ALWAYS("member", "bool", "whether the user is a member"))},
+     FIELDS(
+         ALWAYS("c", "chat", "the group"), ALWAYS("title", "string", "its title"),
+         ALWAYS("member", "bool", "whether the user is a member"),
+         MAYBE("archived", "bool", "`true` if the group is archived"),
+         MAYBE("topic", "string", "with `details`: its topic, if it has one"),
+         MAYBE("count", "int", "with `details`: the number of members; 100 means 100 or more"),
+         MAYBE("preview", "bool", "with `details`: whether the user can read it without joining"))},
     {"named", "A user in search results.",
      FIELDS(ALWAYS("u", "user", "the user"), ALWAYS("name", "string", "their display name"))},
     {"report", "A report of a message, or a record that a report was closed.",

@@ -9,9 +9,12 @@ bool permission_held(const struct permission *permission, struct room *room, str
     enum role least = direct                           ? permission->direct
                       : room->about.rules.admins_write ? permission->announcements
                                                        : permission->group;
-    if (role >= least) return true;
+    bool frozen = room->about.archived && permission->group == ROLE_MEMBER;
+    if (role >= least && !frozen) return true;
     if (role == ROLE_NONE)
         *fault = (struct fault){.kind = FAULT_NOCHAT};
+    else if (frozen)
+        *fault = (struct fault){.kind = FAULT_DENIED, .msg = WHY_ARCHIVED};
     else if (direct)
         (void)fault_set(
             fault, FAULT_DENIED,

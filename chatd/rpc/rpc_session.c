@@ -4,6 +4,7 @@
  * Whatever may take long is waited for before the request gets a stack: its turn among the
  * connection's large answers, a place in its pool, and a place among the user's running handlers.
  */
+#include "chatd/db/preview.h"
 #include "chatd/rpc/rpc_impl.h"
 
 enum {
@@ -240,7 +241,36 @@ int read_as_member(struct task *task, struct call *call, struct slice user,
     return read_checked(task, call, false, user, query);
 }
 
+int rpc_try_preview(struct rpc *rpc, struct slice chat)
+{
+    if (!arg_flag(rpc->args, "preview")) return 0;
+    return preview_allowed(rpc->task, rpc->user, chat, &rpc_impl(rpc)->previewing);
+}
+
+bool rpc_previewing(const struct rpc *rpc)
+{
+    return rpc_impl(rpc)->previewing;
+}
+
+seq_t rpc_first_visible(const struct rpc *rpc, struct room *room)
+{
+    return rpc_previewing(rpc) ? 1 : room_first_visible(room, rpc->user);
+}
+
+static int read_preview(struct rpc *rpc, struct store_query *query)
+{
+    preview_require(rpc->task, rpc->user, query);
+    int err = read_chat(rpc->task, rpc->call, rpc_impl(rpc)->has_turn, query);
+    query->checks = NULL;
+    query->checks_count = 0;
+    /* The user may have become a guest during a long wait for cold history. */
+    const struct session *session = rpc_session(rpc);
+    bool guest = session != NULL && session->person->guest.is;
+    return err == ERR_REJECTED || guest ? ERR_NO_STREAM : err;
+}
+
 int rpc_read_chat(struct rpc *rpc, struct store_query *query)
 {
+    if (rpc_previewing(rpc)) return read_preview(rpc, query);
     return read_checked(rpc->task, rpc->call, rpc_impl(rpc)->has_turn, rpc->user, query);
 }

@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   directory_backfill.c
   find_remote.c
+  group_listing.c
   index.c
   index_copy.c
   index_key.c
@@ -11,6 +12,7 @@ target_sources(parley_chat PRIVATE
   match.c
   op_directory.c
   op_search.c
+  previewed.c
   rekey.c
   remains.c
   shelf.c

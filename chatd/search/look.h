@@ -60,7 +60,7 @@ struct look {
 
     struct look_hit hits[LOOK_HITS_MAX + 1]; /* Answers. */
     unsigned hits_count;
-    bool more;  /* There are others behind the last one. */
+    bool more;  /* There are others behind the last one. hits[hits_count] has the next place. */
     bool whole; /* It looked at all it had to. */
 };
 

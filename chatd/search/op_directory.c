@@ -11,6 +11,7 @@
 #include "chatd/live/sight.h"
 #include "chatd/proto/secret.h"
 #include "chatd/rpc/rpc.h"
+#include "chatd/search/group_listing.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -20,7 +21,8 @@ enum {
     READ_ENTRIES = 200,    /* A word with more entries is common. */
     READ_BYTES = 64 * 1024,
     SCAN_COST_MAX = 1000,
-    SIGHT_COST = 5, /* Checking whether a user is visible costs as much as this many entries. */
+    SIGHT_COST =
+        5, /* Checking whether a user or group is visible costs as much as this many entries. */
     CANDIDATES_MAX = 4,
     CURSOR_BYTES_MAX = 640,
     CURSOR_SEALED = '~', /* The first byte of an encrypted cursor. No directory key has it. */
@@ -171,20 +173,14 @@ static unsigned take_matches(struct search *search, const struct store_query *qu
 
 /* ---- the answer ---- */
 
-static void write_groups(struct search *search, const struct directory_entry groups[],
-                         unsigned count)
+static int write_groups(struct search *search, const struct directory_entry groups[],
+                        unsigned count)
 {
-    const struct person *person = rpc_session(search->rpc)->person;
-    struct buf *out = search->rpc->reply;
-    for (unsigned i = 0; i < count; i++) {
-        out_object(out);
-        out_key_string(out, "c", groups[i].subject);
-        out_key_string(out, "title", groups[i].title);
-        out_key_bool(out, "member",
-                     person != NULL && person_chat_find(person, groups[i].subject) != NULL);
-        out_object_end(out);
-    }
-    search->found += count;
+    unsigned written = 0;
+    int err = group_listing_write(search->rpc, groups, count, &written);
+    search->found += written;
+    search->cost += SIGHT_COST * (count - written);
+    return err;
 }
 
 static int write_users(struct search *search, const struct directory_entry entries[],
@@ -222,7 +218,7 @@ static int write_matches(struct search *search)
         if (search->users)
             err = write_users(search, entries, count);
         else
-            write_groups(search, entries, count);
+            err = write_groups(search, entries, count);
         if (!search->more || search->found == search->limit || search->cost >= SCAN_COST_MAX) break;
         if (err == 0) err = read_entries(search, &query);
     }
@@ -277,7 +273,11 @@ const struct op_row DIRECTORY_OPS[] = {
                       OPTIONAL("from", STRING, "the `next` that the previous page returned",
                                .max = DIRECTORY_KEY_BYTES),
                       OPTIONAL("limit", INT, "groups per page; default 20", .min = 1,
-                               .max = FIND_PAGE_MAX, .absent = FIND_PAGE_DEFAULT)),
+                               .max = FIND_PAGE_MAX, .absent = FIND_PAGE_DEFAULT),
+                      OPTIONAL("archived", BOOL, "`true`: include archived groups"),
+                      OPTIONAL("details", BOOL,
+                               "`true`: add what a channel browser shows. A group that has banned "
+                               "the caller gets no details")),
      .answers =
          FIELDS(ALWAYS("groups", "group[]",
                        "a page of groups. If the combination of words is rare, the page may be "

@@ -7,8 +7,10 @@
 #include <stdlib.h>
 
 #include "chatd/db/directory.h"
+#include "chatd/db/preview.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/search/lookers.h"
+#include "chatd/search/previewed.h"
 #include "log/base/bytes.h"
 #include "log/env/env_uv_cpu.h"
 
@@ -179,11 +181,34 @@ static int search_index(struct rpc *rpc, struct look *look)
     return search.err == 0 && rpc_session(rpc) == NULL ? ERR_CANCELED : search.err;
 }
 
+/* The hits decide `more` and `next`, so it is not enough to leave out those that the user may not
+ * preview: the search must be repeated without their groups. */
+static int search_with_previews(struct rpc *rpc, struct look *look, struct previewed *previewed)
+{
+    size_t own_bytes = look->chats.len;
+    for (bool first = true;; first = false) {
+        bool denied = false;
+        look->chats.len = own_bytes;
+        previewed_append(previewed, &look->chats);
+        int err = search_index(rpc, look);
+        if (err == 0) err = previewed_check_hits(rpc, previewed, look, &denied);
+        look->whole &= !previewed->incomplete;
+        if (err != 0 || !denied) return err;
+        if (!first) return ERR_BUSY;
+        while (look->hits_count > 0)
+            buf_free(&look->hits[--look->hits_count].excerpt);
+        look->late = false;
+        err = previewed_check_all(rpc, previewed);
+        if (err != 0) return err;
+    }
+}
+
 /* ---- checking the hits ---- */
 
 /* A chat that has hits. */
 struct hit_chat {
     struct slice name;
+    bool previewed;       /* The user reads it without being a member. */
     struct buf *seqs;     /* Of its hits: u64 each, in ascending order. */
     struct slice records; /* Those hits as they are now; empty if the user is not a member. */
     seq_t first_visible;
@@ -236,12 +261,13 @@ static int read_hits(struct rpc *rpc, struct hit_chats *chats)
                                  .hot_only = true, /* A stub says whether it is deleted. */
                                  .limit_count = LOOK_HITS_MAX,
                                  .limit_bytes = SERVER_FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX};
+        if (chat->previewed) preview_require(rpc->task, rpc->user, &queries[i][1]);
     }
     int err = query_chats(rpc->task, (struct store_query *)queries, 2 * (size_t)chats->count);
     for (unsigned i = 0; i < chats->count && err == 0; i++) {
         struct item_view item = find_item(buf_bytes(&queries[i][0].rows), member.key);
-        struct member_value value;
-        if (item.version == 0 || member_decode(item.value, &value) != 0) continue;
+        struct member_value value = {0};
+        if (!chats->all[i].previewed && member_decode(item.value, &value) != 0) continue;
         chats->all[i].records = buf_bytes(&queries[i][1].rows);
         chats->all[i].first_visible = value.joined;
     }
@@ -268,10 +294,12 @@ static int apply_history_settings(struct task *task, struct hit_chats *chats)
     return err;
 }
 
-static int check_hits(struct rpc *rpc, const struct look *look, struct hit_chats *chats)
+static int check_hits(struct rpc *rpc, const struct look *look, const struct previewed *previewed,
+                      struct hit_chats *chats)
 {
     for (unsigned i = 0; i < look->hits_count; i++) {
         struct hit_chat *chat = chat_of(chats, &look->hits[i]);
+        chat->previewed = previewed_has(previewed, chat->name);
         if (chat->seqs == NULL) chat->seqs = task_buf(rpc->task);
         buf_u64(chat->seqs, look->hits[i].place.seq);
     }
@@ -338,8 +366,13 @@ static int op_find(struct rpc *rpc)
     if (err != 0) return err;
     err = look->only_len > 0 ? list_one_chat(rpc, arg_text(rpc->args, "c"), &look->chats)
                              : list_chats(rpc, &look->chats);
-    if (err == 0) err = search_index(rpc, look);
-    if (err == 0) err = check_hits(rpc, look, &chats);
+    struct previewed previewed = {0};
+    if (arg_flag(rpc->args, "open") && look->only_len > 0 && err == ERR_NO_STREAM)
+        err = previewed_only(rpc, arg_text(rpc->args, "c"), &previewed);
+    if (arg_flag(rpc->args, "open") && look->only_len == 0 && err == 0)
+        err = previewed_list(rpc, buf_bytes(&look->chats), &previewed);
+    if (err == 0) err = search_with_previews(rpc, look, &previewed);
+    if (err == 0) err = check_hits(rpc, look, &previewed, &chats);
     if (err == 0) write_answer(rpc, look, &chats);
     return err;
 }
@@ -358,6 +391,9 @@ const struct op_row SEARCH_OPS[] = {
          OPTIONAL("q", STRING, "what to search for; optional if another field narrows the search",
                   .max = SIFT_QUERY_BYTES_MAX),
          OPTIONAL("c", CHAT, "only in this chat"),
+         OPTIONAL("open", BOOL,
+                  "`true`: also search the groups that the user can [read without "
+                  "joining](PROTOCOL.md#reading-before-joining)"),
          OPTIONAL("u", USER, "only messages by this user"),
          OPTIONAL("from", TIME, "only messages sent at or after this time"),
          OPTIONAL("to", TIME, "only messages sent before this time", .absent = INT_MAX_53),

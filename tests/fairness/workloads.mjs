@@ -269,6 +269,31 @@ const GROUPS = {
     'chat.members': inBigGroup('chat.members', { limit: 1000 }),
     'chat.mine': inBigGroup('chat.mine', () => ({ mute: FAR + Date.now() })),
     'chat.find': repeated('chat.find', { q: 'g o m', limit: 100 }),
+    'chat.find: with details': {
+        async run(f) {
+            const settings = { join: 'open' };
+            for (let i = 0; i < 10; i++)
+                await f.group({
+                    title: words(256),
+                    topic: words(1000),
+                    settings,
+                    users: f.strangers(),
+                });
+            await f.requests('chat.find', { details: true, archived: true, limit: 100 });
+        },
+    },
+    'chat.archive': inOwnGroup([['chat.archive'], ['chat.unarchive']]),
+    'chat.unarchive': inOwnGroup([['chat.unarchive']]),
+    'chat.delete': {
+        async run(f) {
+            const connection = await f.user.connect();
+            f.repeat(4, async () => {
+                const fields = { key: f.unique(), users: f.strangers() };
+                const { c } = await connection.ask('chat.new', fields);
+                await connection.request('chat.delete', { c });
+            });
+        },
+    },
     'hook.new': inOwnGroup([['hook.new', () => ({ name: words(128) })]]),
     'call.join': inBigGroup('call.join'),
     'call.leave': inBigGroup('call.leave'),

@@ -105,6 +105,8 @@ export class Chat {
     events = new Map(); // By seq.
     titles = []; // Each {s, marker}; the last one is current.
     settings = {};
+    archived = false;
+    world = null; // Set for a group that may allow previews.
     head = 0; // The last seq that the model knows; the server may have added events since.
 
     /* pair: the two users of a direct chat, which exists only after its first message. */
@@ -126,6 +128,14 @@ export class Chat {
 
     get writerRole() {
         return this.settings.send === 'admins' ? 'admin' : 'member';
+    }
+
+    /* Whether the user may read all of it without being a member. */
+    previews(user) {
+        const { history, preview } = this.settings;
+        const allowed = this.isOpen && history === 'all' && preview === 'open';
+        const barred = user.rank === 'guest' || user.isProgram || this.banned.has(user);
+        return allowed && !barred && this.world.people === 'all';
     }
 
     role(user) {
@@ -190,6 +200,7 @@ export class World {
     directs = new Map(); // By id.
     files = []; // Each {id, chat, name, content, complete, uploaders, ...}.
     reports = [];
+    auditedTitles = new Set(); // Markers that the audit log may have.
     links = []; // Password reset links.
     invitations = [];
     markers = new Map(); // Marker -> {kind, author}.

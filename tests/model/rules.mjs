@@ -20,15 +20,18 @@ export function needsRole(chat, user, role, ...further) {
     if (isLeftByBlock(chat, user))
         return [{ codes: [403, 404, 422], optional: true, opaque: true }];
     if (!chat.members.has(user)) return [refuse(404, true, 'not a member')];
-    return [refuse(403, !chat.holds(user, role), `role below ${role}`), ...further];
+    const frozen = role === 'member' ? notArchived(chat) : null;
+    return [refuse(403, !chat.holds(user, role), `role below ${role}`), frozen, ...further];
 }
 
 export const needsMember = (chat, user, ...further) => needsRole(chat, user, 'reader', ...further);
 
 export const needsWriter = (chat, user, ...further) => [
-    ...needsRole(chat, user, chat.writerRole, ...further),
+    ...needsRole(chat, user, chat.writerRole, notArchived(chat), ...further),
     notSilenced(user),
 ];
+
+export const notArchived = (chat) => refuse(403, chat.archived, 'archived');
 
 export const needsGroup = (chat) => refuse(403, chat.pair, 'not a group');
 
@@ -53,6 +56,11 @@ export const carries = (chat, user, file) =>
     chat.messages.some((message) => message.files.includes(file) && chat.shows(user, message));
 
 export function canReadFile(chat, user, file) {
+    if (
+        chat.previews(user) &&
+        chat.messages.some((each) => !each.gone && each.files.includes(file))
+    )
+        return true;
     const inChat = chat.members.has(user) || chat.pair?.includes(user);
     return carries(chat, user, file) || (inChat && chat === file.chat && file.uploaders.has(user));
 }
@@ -110,6 +118,16 @@ function addVisibleInChat(visible, chat, user) {
     }
 }
 
+/* A preview has no presence and no pushes. */
+function addVisibleInPreview(visible, chat) {
+    for (const title of chat.titles) visible.add(title.marker);
+    for (const event of chat.events.values()) {
+        if (event.gone) continue;
+        for (const marker of event.allMarkers) visible.add(marker);
+        for (const file of event.files) visible.add(file.content);
+    }
+}
+
 /* All markers and facts that the user may be shown now. */
 export function visibleTo(world, user) {
     if (!user.active) return new Set();
@@ -117,6 +135,7 @@ export function visibleTo(world, user) {
     if (world.notices === 'text') visible.add(FACT.noticeText);
     for (const chat of world.chats) {
         if (chat.members.has(user)) addVisibleInChat(visible, chat, user);
+        else if (chat.previews(user)) addVisibleInPreview(visible, chat);
         else if (chat.isOpen && user.rank !== 'guest') visible.add(chat.titles.at(-1).marker);
     }
     for (const chat of world.directs.values()) {
@@ -126,6 +145,7 @@ export function visibleTo(world, user) {
         if (file.uploaders.has(user) && canReadFile(file.chat, user, file))
             visible.add(file.name).add(file.content);
     }
+    for (const title of user.isAdmin ? world.auditedTitles : []) visible.add(title);
     for (const report of user.isAdmin ? world.reports : []) {
         if (!report.gone) for (const marker of report.markers) visible.add(marker);
     }

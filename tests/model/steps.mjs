@@ -6,6 +6,7 @@ import accounts from './ops/accounts.mjs';
 import activity from './ops/activity.mjs';
 import administration from './ops/administration.mjs';
 import audits from './ops/audits.mjs';
+import channels from './ops/channels.mjs';
 import connections from './ops/connections.mjs';
 import deliveries from './ops/deliveries.mjs';
 import devices from './ops/devices.mjs';
@@ -30,6 +31,7 @@ export const STEPS = {
     ...activity,
     ...administration,
     ...audits,
+    ...channels,
     ...connections,
     ...deliveries,
     ...devices,

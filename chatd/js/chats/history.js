@@ -135,7 +135,7 @@ export class Past {
         if (this.asked || !client.session.online) return;
         const asked = (this.asked = page);
         try {
-            const fields = { c, ...this.one.readFields, fold: true, limit: PAGE, ...page };
+            const fields = { ...this.one.readFields, fold: true, limit: PAGE, ...page };
             const { ev, head, ...reply } = await client.session.request('hist', fields);
             if (this.asked !== asked) return;
             take({

@@ -194,6 +194,8 @@ class OnACluster(unittest.TestCase):
                     ["org", "profile", "--name", "Acme"],
                     ["org", "people", "all"], ["org", "notices", "text"], ["org", "keep", "--forever"],
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
+                    ["chat", "archive", chat], ["chat", "unarchive", chat],
+                    ["chat", "delete", self.alice.ask("chat.new", key=f"doomed {new}")["c"]],
                     ["cluster", "regions", "--round-trip", 0]]
         return [(words, False) for words in looking] + [(words, True) for words in changing]
 

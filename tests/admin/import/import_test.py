@@ -42,6 +42,7 @@ class Slack(unittest.TestCase):
         files = slack(
             "one",
             channels=[{"id": "C1", "name": "caf\u00e9", "creator": "Uoneb",
+                       "topic": {"value": "Q&amp;A at <https://example.org>"}, "purpose": {"value": "Coffee"},
                        "members": ["Uonea", "Uoneb", "Uonec"]}],
             groups=[{"id": "G1", "name": "secret", "members": ["Uonea"], "is_archived": True}],
             mpims=[{"id": "G2", "name": "mpdm-1", "members": ["Uonea", "Uoneb", "Uonec"]}],
@@ -113,6 +114,11 @@ class Slack(unittest.TestCase):
         self.assertEqual(self.bob.ask("chat.join", c=secret)["code"], 404)
         self.assertEqual(self.bob.ask("chat.get", c=self.cafe)["role"], "owner")
         self.assertIn(self.cafe, json.dumps(User("dave").ask("chat.find", q="caf")))
+
+    def test_topics_and_archived_channels_come_along(self):
+        cafe = User("dave").ask("chat.get", c=self.cafe, preview=True)
+        self.assertEqual(cafe["topic"], "Q&A at https://example.org - Coffee")
+        self.assertEqual([name for name, entry in self.chats.items() if entry.get("archived")], ["secret"])
 
     def test_people_take_their_accounts_over_and_go_on(self):
         code = helper("user", "reset", "alice@one.example").split("#reset=")[1].strip()

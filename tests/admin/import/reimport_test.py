@@ -114,6 +114,15 @@ class Later(unittest.TestCase):
         self.assertIn("end-to-end encrypted", REPORT.read_text())
         self.assertEqual((texts(alice, chat), alice.ask("chat.get", c=chat)["count"]), (["before"], 2))
 
+    def test_a_deleted_group_stays_deleted(self):
+        team = Team("deleted")
+        alice, chat = team.first([team.said("alice", 10, "before")])
+        helper("chat", "delete", chat)
+        imported(team.archive([team.said("alice", 10, "before"), team.said("carol", 20, "after")],
+                              members=["alice", "bob", "carol"]), program="RELEASE")
+        self.assertIn("deleted here", REPORT.read_text())
+        self.assertEqual(team.user("carol").ask("hist", c=chat)["code"], 404)
+
     def test_a_repaired_archive_adds_only_what_is_missing(self):
         team = Team("repair")
         said = team.said

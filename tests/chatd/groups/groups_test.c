@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/db/user_codec.h"
 #include "tests/chatd/lib/people.h"
 
@@ -526,4 +527,37 @@ Test(groups, a_connection_has_at_most_16_open_changes)
     for (int i = 0; i < OPEN_MAX; i++)
         json_decref(hear(&alice, "ok"));
     (void)change(&alice, "chat.join", ""); /* There is room again. */
+}
+
+/* A front-end that dies right after the first step of chat.delete leaves this state behind. */
+Test(groups, the_repair_job_completes_a_deletion)
+{
+    struct buf payload = {0};
+    make_group("\"users\":[\"bob\"]");
+    change(&bob, "open", "");
+    notice_encode(&payload, slice_str("alice"), slice_str("{}"));
+    const struct txn_set sets[] = {{.key = slice_str(CHAT_KIND), .value = slice_str(KIND_ARCHIVED)},
+                                   {.key = slice_str(CHAT_DELETED), .flags = TXN_SET_STAMP}};
+    const struct txn_record event = {.kind = EVENT_GROUP_DELETED, .payload = buf_bytes(&payload)};
+    put_txn(&cluster, (struct txn){.stream = slice_str(group),
+                                   .sets = sets,
+                                   .sets_count = ARRAY_COUNT(sets),
+                                   .records = &event,
+                                   .records_count = 1});
+    buf_free(&payload);
+    json_decref(hear(&bob, "closed"));
+    cannot(&alice, "hist", "", 404, "NOCHAT");
+}
+
+/* Version 0.2 stored any key in the settings, and its groups must stay closed to readers. */
+Test(groups, settings_from_before_the_upgrade_allow_no_preview)
+{
+    make_group("\"title\":\"Old\"");
+    put_attribute(
+        &cluster, group,
+        (struct txn_set){
+            .key = slice_str(CHAT_SETTINGS),
+            .value = slice_str("{\"join\":\"open\",\"history\":\"all\",\"preview\":\"open\"}")});
+    change(&alice, "chat.set", "\"title\":\"Older\"");
+    cannot(&bob, "hist", "\"fold\":true,\"preview\":true", 404, "NOCHAT");
 }

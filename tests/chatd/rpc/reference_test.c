@@ -299,6 +299,14 @@ static void report_again(json_t *args)
     json_decref(sent);
 }
 
+/* The other examples still need theirs. */
+static void use_spare_group(json_t *args)
+{
+    json_t *made = ask_ok(&alice, "chat.new", json_pack("{s:s}", "key", "spare"));
+    json_object_set(args, "c", json_object_get(made, "c"));
+    json_decref(made);
+}
+
 /* Alice runs all of them, in the table's order, but for those that are about an account. */
 static void run_examples(void)
 {
@@ -313,6 +321,8 @@ static void run_examples(void)
         if (strcmp(rows[i].name, "report.delete") == 0) report_again(args);
         if (strcmp(rows[i].name, "find") == 0) await_found();
         if (strcmp(rows[i].name, "command") == 0) add_command();
+        if (strstr(rows[i].name, "archive") != NULL || strcmp(rows[i].name, "chat.delete") == 0)
+            use_spare_group(args);
         json_t *ok = strcmp(rows[i].name, "chat.encrypt") == 0
                          ? encrypt_as_frank(args)
                          : ask_ok(own ? &zoe : &alice, rows[i].name, args);
@@ -445,10 +455,15 @@ static void hear_refusals(void)
 /* Two open groups, and room for one in the answer; a chat that is muted until 2100. */
 static void hear_groups(void)
 {
-    json_decref(ask_ok(&alice, "chat.new",
-                       json_pack("{s:s, s:s, s:{s:s}}", "key", "second", "title", "Picnic, too",
-                                 "settings", "join", "open")));
+    json_t *made = ask_ok(&alice, "chat.new",
+                          json_pack("{s:s, s:s, s:s, s:{s:s}}", "key", "second", "title",
+                                    "Picnic, too", "topic", "Food", "settings", "join", "open"));
+    json_t *chat = json_object_get(made, "c");
     json_decref(ask_ok(&alice, "chat.find", json_pack("{s:s, s:i}", "q", "picnic", "limit", 1)));
+    json_decref(ask_ok(&alice, "chat.archive", json_pack("{s:O}", "c", chat)));
+    json_decref(ask_ok(&alice, "chat.get", json_pack("{s:O}", "c", chat)));
+    json_decref(ask_ok(&alice, "chat.find", json_pack("{s:b, s:b}", "details", 1, "archived", 1)));
+    json_decref(made);
     json_decref(ask_ok(&alice, "chat.mine",
                        json_pack("{s:s, s:I, s:s}", "c", "d/alice/bob", "mute",
                                  (json_int_t)4102444800000, "rule", "all")));

@@ -148,6 +148,9 @@ static const struct line LINES[] = {
     {"chat.role", "{\"c\":\"<C>\",\"users\":[\"victim\"],\"role\":\"member\"}", "444433yy",
      "444433yy", "444433yy", "43"},
     {"chat.owner", "{\"c\":\"<C>\",\"user\":\"victim\"}", "4444333y", "4444333y", "4444333y", "43"},
+    {"chat.archive", "{\"c\":\"<C>\"}", "444433yy", "444433yy", "444433yy", "43"},
+    {"chat.unarchive", "{\"c\":\"<C>\"}", "444433yy", "444433yy", "444433yy", "43"},
+    {"chat.delete", "{\"c\":\"<C>\"}", "4444333y", "4444333y", "4444333y", "43"},
     {"chat.leave", "{\"c\":\"<C>\"}", "4yyyyyy3", "4yyyyyy3", "4yyyyyy3", "43"},
 };
 

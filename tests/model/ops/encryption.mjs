@@ -9,7 +9,7 @@ import { needsRole, notSilenced, refuse } from '../rules.mjs';
 
 const CHANGES = 6;
 
-function outsider(t) {
+export function outsider(t) {
     const id = t.name('outsider');
     const credential = { token: t.deployment.token(id, 1), front: t.random.pick(FRONTS) };
     return new Client(new User('token', id, id), 'phone', credential);

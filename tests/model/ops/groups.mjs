@@ -7,6 +7,7 @@ import {
     needsGroup,
     needsMember,
     needsRole,
+    notArchived,
     notSilenced,
     refuse,
     seesPerson,
@@ -16,10 +17,14 @@ const MAX_GROUPS = 6; // With more, too little happens in each.
 
 const ids = (users) => [...users].map(({ id }) => id);
 
-const randomSettings = ({ random }) => ({
+const randomSettings = ({ random, features }) => ({
     history: random.prefer(0.4, ['joined'], ['joined', 'all']),
     join: random.pick(['added', 'open']),
     send: random.prefer(0.7, ['members'], ['members', 'admins']),
+    ...(features.has('chat.archive') && {
+        add: random.pick(['admins', 'members']),
+        preview: random.pick(['members', 'open']),
+    }),
 });
 
 /* Users who have blocked the caller, or whom the caller does not see, are left out silently. */
@@ -44,7 +49,11 @@ const areMembers = (chat, users) =>
     );
 
 /* A step in which an owner or admin does something to a list of users. */
-function membership(op, weight, { candidates, extra = () => ({}), rules, apply }) {
+function membership(
+    op,
+    weight,
+    { candidates, extra = () => ({}), role = () => 'admin', rules, apply },
+) {
     const run = async (t, given) => {
         const { chat = t.random.chance(0.05) ? t.choose.chat() : t.choose.group() } = given;
         const likely = [...candidates(t, chat)].filter(exists);
@@ -58,7 +67,12 @@ function membership(op, weight, { candidates, extra = () => ({}), rules, apply }
         } = given;
         const more = extra(t, given);
         const all = [
-            ...needsRole(chat, user, 'admin', ...rules(t, chat, user, users, more)),
+            ...needsRole(
+                chat,
+                user,
+                role(chat, user, addable(t, user, users)),
+                ...rules(t, chat, user, users, more),
+            ),
             op === 'chat.add' ? notSilenced(user) : null,
         ];
         const ok = await t.request(user, op, { c: chat.id, users: ids(users), ...more }, all);
@@ -89,7 +103,11 @@ export default {
             const chat = new Chat(ok.c, `group${t.world.groups.length + 1}`);
             chat.add(user, ok.seq, 'owner');
             for (const other of addable(t, user, users)) chat.add(other, ok.seq);
-            Object.assign(chat, { settings, titles: [{ s: ok.seq, marker: title }] });
+            Object.assign(chat, {
+                world: t.world,
+                settings,
+                titles: [{ s: ok.seq, marker: title }],
+            });
             t.world.groups.push(chat);
             chatSettles(t, chat);
             return (t.choose.focus.chat = chat);
@@ -102,7 +120,7 @@ export default {
             const change = t.random.chance(0.3)
                 ? { title: t.world.marker('title', user) }
                 : { settings: randomSettings(t) };
-            const rules = [...needsRole(chat, user, 'admin'), notSilenced(user)];
+            const rules = [...needsRole(chat, user, 'admin', notArchived(chat)), notSilenced(user)];
             const ok = await t.request(user, 'chat.set', { c: chat.id, ...change }, rules);
             if (!ok) return;
             if (change.title) chat.titles.push({ s: ok.seq, marker: change.title });
@@ -114,7 +132,14 @@ export default {
 
     'chat.add': membership('chat.add', 9, {
         candidates: (t, chat) => t.choose.actors.filter((user) => !chat.members.has(user)),
+        role: (chat, user, users) =>
+            chat.settings.add === 'members' &&
+            user.rank !== 'guest' &&
+            !users.some((other) => other.isProgram)
+                ? 'member'
+                : 'admin',
         rules: (t, chat, user, users) => [
+            notArchived(chat),
             refuse(
                 403,
                 addable(t, user, users).some((other) => chat.banned.has(other)),
@@ -222,6 +247,7 @@ export default {
                       refuse(404, !chat.isOpen, 'not open'),
                       refuse(404, chat.banned.has(user), 'banned'),
                       refuse(404, isGuest, 'a guest'),
+                      notArchived(chat),
                   ];
             const ok = await t.request(user, 'chat.join', { c: chat.id }, rules);
             if (!ok) return;
@@ -235,7 +261,7 @@ export default {
         readOnly: true,
         async run(t, { user = t.choose.actor() }) {
             const expected = t.world.groups
-                .filter((chat) => chat.isOpen && user.rank !== 'guest')
+                .filter((chat) => chat.isOpen && !chat.archived && user.rank !== 'guest')
                 .map((chat) => `${chat.id} ${chat.titles.at(-1).marker} ${chat.members.has(user)}`);
             await t.poll(user, 'chat.find', {}, [], ({ groups }) => {
                 const actual = groups.map(({ c, title, member }) => `${c} ${title} ${member}`);

@@ -29,7 +29,14 @@ beforeEach(() => {
     chat.begin({ head: HEAD });
     chat.fill(HEAD - 49, range(HEAD - 49, HEAD + 1), HEAD + 1);
     const client = { session: { online: true, request: hist }, changed() {} };
-    past = new Past({ c: 'c/1', chat, client, outbox: {}, others: () => [] });
+    past = new Past({
+        c: 'c/1',
+        readFields: { c: 'c/1' },
+        chat,
+        client,
+        outbox: {},
+        others: () => [],
+    });
 });
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));

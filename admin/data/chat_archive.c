@@ -1,0 +1,103 @@
+/* admin/data/chat_archive.c -- parley chat archive, chat unarchive and chat delete. */
+#include "admin/cli/audit.h"
+#include "admin/cli/find_chat.h"
+#include "chatd/db/group_state.h"
+#include "log/base/level.h"
+
+enum { ATTEMPTS_MAX = 8 }; /* Each but the last has met another change, or a new leader. */
+
+#define GROUP_ARGUMENT_HELP "GROUP is a group's id from `parley chat list`, or its exact title."
+
+static const struct {
+    const char *audited, *done;
+} ACTIONS[] = {[GROUP_ARCHIVE] = {"chat.archive", "archived"},
+               [GROUP_UNARCHIVE] = {"chat.unarchive", "unarchived"},
+               [GROUP_DELETE] = {"chat.delete", "deleted"}};
+
+static int apply(struct task *task, struct group_state *state, enum group_action action)
+{
+    for (unsigned i = 1;; i++) {
+        int err = group_act(task, state, action, slice_str("operator"), ROLE_NONE);
+        if ((err != ERR_REJECTED && err != ERR_UNKNOWN) || i == ATTEMPTS_MAX) return err;
+        err = group_state_read(task, state->chat, state);
+        if (err != 0) return err;
+    }
+}
+
+static int run(struct cli *cli, enum group_action action)
+{
+    const char *chat = cli->words[0];
+    struct group_state state;
+    struct audit *audit;
+    int rv = find_chat_check(chat, FIND_GROUP);
+    if (rv == 0) rv = cli_connect_to_change(cli);
+    if (rv == 0 && client_level(cli->link->client) < LEVEL_WORKPLACE)
+        rv = cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
+    if (rv == 0) rv = find_chat(cli->link, chat, FIND_GROUP, &chat);
+    if (rv != 0) return rv;
+
+    int err = group_state_read(cli->link->task, slice_str(chat), &state);
+    if (err == 0) {
+        const char *title = state.rules.open ? state.title.data : "";
+        rv = record_begin(cli, cli->link, ACTIONS[action].audited, chat, title, &audit);
+        if (rv != 0) return rv;
+        err = apply(cli->link->task, &state, action);
+        record_end(cli->link, audit, err);
+    }
+    if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such group", chat);
+    if (err == ERR_PERM)
+        return cli_fail(EXIT_FAILED,
+                        "%s was not deleted, because its retention policy is --forever; change "
+                        "that with `parley retention` first",
+                        chat);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));
+    return output_result(json_pack("{s:s, s:o}", "c", chat, "seq", json_of_uint(state.last)),
+                         "%s %s\n", ACTIONS[action].done, chat);
+}
+
+static int run_archive(struct cli *cli)
+{
+    return run(cli, GROUP_ARCHIVE);
+}
+
+static int run_unarchive(struct cli *cli)
+{
+    return run(cli, GROUP_UNARCHIVE);
+}
+
+static int run_delete(struct cli *cli)
+{
+    return run(cli, GROUP_DELETE);
+}
+
+const struct command COMMAND_CHAT_ARCHIVE = {
+    .name = "chat archive",
+    .arguments = "GROUP",
+    .summary = "Make a group read-only, and hide it from the list of open groups",
+    .details = "Its members can still read and search it. " GROUP_ARGUMENT_HELP,
+    .example = "parley chat archive 'Summer party'",
+    .shared = CLI_CLUSTER,
+    .run = run_archive,
+};
+
+const struct command COMMAND_CHAT_UNARCHIVE = {
+    .name = "chat unarchive",
+    .arguments = "GROUP",
+    .summary = "Let the members of an archived group write again",
+    .details = GROUP_ARGUMENT_HELP,
+    .example = "parley chat unarchive 'Summer party'",
+    .shared = CLI_CLUSTER,
+    .run = run_unarchive,
+};
+
+const struct command COMMAND_CHAT_DELETE = {
+    .name = "chat delete",
+    .arguments = "GROUP",
+    .summary = "Delete a group with all its messages and files",
+    .details =
+        "This cannot be undone. To keep a copy, run `parley chat export` first. A group whose "
+        "retention policy is --forever cannot be deleted. " GROUP_ARGUMENT_HELP,
+    .example = "parley chat delete 'Summer party'",
+    .shared = CLI_CLUSTER,
+    .run = run_delete,
+};

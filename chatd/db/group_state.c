@@ -1,0 +1,178 @@
+/* chatd/db/group_state.c -- see group_state.h. */
+#include "chatd/db/group_state.h"
+
+#include "chatd/db/directory.h"
+#include "chatd/db/lists.h"
+#include "chatd/db/roster.h"
+#include "chatd/proto/out.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+#include "log/base/pack.h"
+#include "raft/part/keep.h"
+
+enum { KICKS_MAX = 500 }; /* In one event, which is as many as the repair job handles. */
+
+const char *group_kind(struct chat_rules rules, bool archived)
+{
+    return archived ? KIND_ARCHIVED : rules.admins_write ? KIND_QUIET : KIND_GROUP;
+}
+
+/* CHAT_PREVIEW is dropped at any level, because this client may not know of an upgrade yet. */
+void group_describe(struct db_txn *txn, const char *settings, bool archived)
+{
+    struct chat_rules rules = chat_rules_of(settings);
+    bool preview = rules.preview && client_level(txn->task->client) >= LEVEL_WORKPLACE;
+    db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(rules, archived)));
+    db_set(txn, slice_str(CHAT_SETTINGS), slice_str(settings));
+    db_set_or_drop(txn, slice_str(CHAT_PREVIEW), slice_str(preview ? VALUE_SET : ""));
+}
+
+void group_if_not_archived(struct db_txn *txn)
+{
+    if (client_level(txn->task->client) < LEVEL_DIFFERS) return;
+    db_check(txn, (struct txn_check){.kind = TXN_IF_DIFFERS,
+                                     .key = slice_str(CHAT_KIND),
+                                     .value = slice_str(KIND_ARCHIVED)});
+}
+
+/* The version is read first, so a transaction that requires it fails if the rest is newer. */
+int group_state_read(struct task *task, struct slice chat, struct group_state *out)
+{
+    struct store_query query = query_attributes(chat, slice_str(CHAT_KIND), 1);
+    if (chat_parse(chat, NULL, NULL) != CHAT_GROUP) return ERR_NO_STREAM;
+    int err = db_query(task, &query);
+    struct item_view kind = find_item(buf_bytes(&query.rows), slice_str(CHAT_KIND));
+    struct item_view settings, title, deleted, retention;
+    if (err == 0 && kind.version == 0) err = ERR_NO_STREAM; /* Its import is not complete. */
+    if (err == 0) err = db_get(task, chat, slice_str(CHAT_SETTINGS), &settings);
+    if (err == 0) err = db_get(task, chat, slice_str(CHAT_TITLE), &title);
+    if (err == 0) err = db_get(task, chat, slice_str(CHAT_DELETED), &deleted);
+    if (err == 0) err = db_get(task, chat, slice_str(KEEP_MS), &retention);
+    if (err != 0) return err;
+    *out = (struct group_state){.chat = chat,
+                                .title = task_copy(task, title.value),
+                                .rules = chat_rules_of(task_copy(task, settings.value).data),
+                                .archived = slice_is(kind.value, KIND_ARCHIVED),
+                                .deleted = deleted.version != 0,
+                                .held = slice_is(retention.value, "0"),
+                                .last = query.head.last,
+                                .version = kind.version,
+                                .retention_version = retention.version};
+    return 0;
+}
+
+static void append_event(struct db_txn *txn, enum event_kind kind, struct slice by,
+                         struct slice body)
+{
+    struct buf *payload = task_buf(txn->task);
+    notice_encode(payload, by, body);
+    db_append(txn, (struct txn_record){.kind = (uint16_t)kind, .payload = buf_bytes(payload)});
+}
+
+/* ---- completing a deletion ---- */
+
+/* Events may have been added between the read of the state and the first step. */
+static int trim_events(struct task *task, struct slice chat)
+{
+    struct store_query query = query_attributes(chat, slice_str(CHAT_DELETED), 1);
+    int err = db_query(task, &query);
+    struct slice stamp = find_item(buf_bytes(&query.rows), slice_str(CHAT_DELETED)).value;
+    if (err == 0 && stamp.len < TXN_STAMP_BYTES) err = ERR_NOT_FOUND;
+    if (err != 0 || query.head.first >= get_u64(stamp.data)) return err;
+    struct db_txn *txn = db_txn(task, chat);
+    txn->txn.trim = get_u64(stamp.data);
+    return db_commit(txn);
+}
+
+/* Remove up to KICKS_MAX members. ERR_NOT_FOUND: there are none. ERR_REJECTED: somebody else has
+ * removed one of them. */
+static int kick_members(struct task *task, struct slice chat, struct slice by, bool write_lists)
+{
+    struct list_entry *entries = task_alloc(task, KICKS_MAX * sizeof(*entries));
+    struct slice rows, user;
+    struct roster roster;
+    int err = db_list(task, chat, slice_str(CHAT_MEMBER), KICKS_MAX, &rows);
+    if (err == 0 && rows.len == 0) err = ERR_NOT_FOUND;
+    if (err == 0) err = roster_read(task, chat, &roster);
+    if (err != 0) return err;
+
+    struct db_txn *txn = db_txn(task, chat);
+    struct buf *body = task_buf(task);
+    size_t count = 0;
+    out_object(body);
+    out_key(body, "users");
+    out_array(body);
+    for (struct item_view item; next_item(&rows, &item); count++) {
+        CHECK(count < KICKS_MAX && key_strip(item.key, CHAT_MEMBER, &user));
+        db_if_present(txn, item.key);
+        db_drop(txn, item.key);
+        if (roster.since != 0) db_drop(txn, db_name(task, CHAT_PROOF, user));
+        out_string(body, user);
+        entries[count].user = user;
+    }
+    out_array_end(body);
+    out_object_end(body);
+    if (roster.since != 0) roster_rewrite(txn);
+    append_event(txn, EVENT_KICK, by, buf_bytes(body));
+    err = db_commit(txn);
+    if (err != 0 || !write_lists) return err;
+    for (size_t i = 0; i < count; i++)
+        entries[i].listing = (struct listing){false, txn->outcome.last};
+    lists_write(task->client, chat, entries, count, task_wake, task);
+    return task_wait(task);
+}
+
+/* The loop ends because nobody can join. The chat lists of a large group are left to the repair
+ * job, which sees the events, so that the caller does not wait for them all. */
+int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
+{
+    int err = trim_events(task, chat);
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    const struct task_block *mark = task_mark(task);
+    for (bool first = true; err == 0 || err == ERR_REJECTED; first = false) {
+        err = kick_members(task, chat, by, first);
+        task_free_since(task, mark);
+    }
+    if (err != ERR_NOT_FOUND) return err;
+    directory_update(task->client, chat, task_wake, task);
+    return task_wait(task);
+}
+
+/* ---- the actions ---- */
+
+static void write_deletion(struct db_txn *txn, const struct group_state *state)
+{
+    static const char *const DROPPED[] = {CHAT_TITLE, CHAT_TOPIC, CHAT_SETTINGS, CHAT_PREVIEW,
+                                          KEEP_TIMES};
+    db_if_version(txn, slice_str(KEEP_MS), state->retention_version);
+    for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)
+        db_drop(txn, slice_str(DROPPED[i]));
+    db_put(txn, (struct txn_set){.key = slice_str(CHAT_DELETED), .flags = TXN_SET_STAMP});
+    txn->txn.trim = state->last + 1;
+}
+
+int group_act(struct task *task, struct group_state *state, enum group_action action,
+              struct slice by, enum role role)
+{
+    static const enum event_kind EVENTS[] = {[GROUP_ARCHIVE] = EVENT_ARCHIVE,
+                                             [GROUP_UNARCHIVE] = EVENT_UNARCHIVE,
+                                             [GROUP_DELETE] = EVENT_GROUP_DELETED};
+    bool deletion = action == GROUP_DELETE, archived = action != GROUP_UNARCHIVE;
+    if (state->deleted)
+        return deletion ? group_finish_deletion(task, state->chat, by) : ERR_NO_STREAM;
+    if (deletion && state->held) return ERR_PERM;
+    if (!deletion && state->archived == archived) return 0;
+
+    struct db_txn *txn = db_txn(task, state->chat);
+    db_if_version(txn, slice_str(CHAT_KIND), state->version);
+    if (role != ROLE_NONE)
+        db_if_equals(txn, db_name(task, CHAT_MEMBER, by), slice_str(role_name(role)));
+    db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(state->rules, archived)));
+    if (deletion) write_deletion(txn, state);
+    append_event(txn, EVENTS[action], by, slice_str("{}"));
+    int err = db_commit(txn);
+    if (err != 0) return err;
+    state->last = txn->outcome.last;
+    /* The group is deleted by now, so a failure must not claim that nothing was changed. */
+    return deletion && group_finish_deletion(task, state->chat, by) != 0 ? ERR_UNKNOWN : 0;
+}

@@ -1,0 +1,50 @@
+/* chatd/db/group_state.h -- archiving, unarchiving and deleting a group, for chatd and parley.
+ *
+ *     active <-> archived
+ *        \         /
+ *          deleted: description dropped -> events trimmed -> members removed -> directory updated
+ *
+ * A deleted group is stored as an archived one with CHAT_DELETED, so nobody can write in it or join
+ * it from the first step on. That step appends an event, on which the repair job completes the rest
+ * if the caller dies (chatd/groups/repair.h). The garbage collector removes the files, as it does
+ * after retention. All of this needs LEVEL_WORKPLACE.
+ * Thread: the task's. Errors: those of chatd/db/db.h. Tests: channels_test. */
+#ifndef CHATD_DB_GROUP_STATE_H_
+#define CHATD_DB_GROUP_STATE_H_
+
+#include "chatd/db/chat_codec.h"
+#include "chatd/db/db.h"
+
+enum { TOPIC_BYTES_MAX = 1000 };
+
+/* Write a group's settings (JSON text), and the attributes that follow from them. */
+void group_describe(struct db_txn *txn, const char *settings, bool archived);
+const char *group_kind(struct chat_rules rules, bool archived); /* The value of CHAT_KIND. */
+/* Require at the commit point that the chat is not archived. */
+void group_if_not_archived(struct db_txn *txn);
+
+/* The slices are in the task's memory. */
+struct group_state {
+    struct slice chat, title;
+    struct chat_rules rules;
+    bool archived, deleted;
+    bool held;        /* Its retention policy is to keep everything, which forbids deleting it. */
+    seq_t last;       /* Its last event. */
+    uint64_t version; /* Of CHAT_KIND. */
+    uint64_t retention_version;
+};
+/* ERR_NO_STREAM: there is no such group. */
+MUST_CHECK int group_state_read(struct task *task, struct slice chat, struct group_state *out);
+
+enum group_action { GROUP_ARCHIVE, GROUP_UNARCHIVE, GROUP_DELETE };
+
+/* Do the action as the user `by`, unless it is done already, and update state->last. Unless role is
+ * ROLE_NONE, the user must still have it at the commit point.
+ * ERR_REJECTED: the state or the role has changed since it was read. ERR_PERM: the group is held.
+ * ERR_NO_STREAM: it is deleted, and the action is another one. */
+MUST_CHECK int group_act(struct task *task, struct group_state *state, enum group_action action,
+                         struct slice by, enum role role);
+/* Complete a deletion. This may be repeated, and may run twice at a time. */
+MUST_CHECK int group_finish_deletion(struct task *task, struct slice chat, struct slice by);
+
+#endif /* CHATD_DB_GROUP_STATE_H_ */

@@ -1,0 +1,25 @@
+/* chatd/db/preview.h -- who may read a group without joining it.
+ *
+ * A group allows that while it has CHAT_PREVIEW, which is written together with its settings
+ * (chatd/db/group_state.h). Those must make it open, with all its history, so a preview shows only
+ * what the user could read by joining. The settings alone are not enough, because clients have
+ * always been able to store keys of their own there.
+ * Thread: the task's. Errors: those of db_query. Tests: channels_test. */
+#ifndef CHATD_DB_PREVIEW_H_
+#define CHATD_DB_PREVIEW_H_
+
+#include "chatd/db/db.h"
+
+/* Whether the user may preview groups at all. Guests and bots may not. Nobody may while users see
+ * only those with whom they share a group, because a preview would show them others. */
+MUST_CHECK int preview_user_allowed(struct task *task, struct slice user, bool *allowed);
+
+/* Make a query on a group require, at its read point, that the group allows previews and has not
+ * banned the user. This replaces the query's checks. */
+void preview_require(struct task *task, struct slice user, struct store_query *query);
+
+/* Whether both hold now. */
+MUST_CHECK int preview_allowed(struct task *task, struct slice user, struct slice chat,
+                               bool *allowed);
+
+#endif /* CHATD_DB_PREVIEW_H_ */

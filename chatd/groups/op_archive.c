@@ -1,0 +1,113 @@
+/* chatd/groups/op_archive.c -- chat.archive, chat.unarchive and chat.delete.
+ *
+ * Besides those who run the group, administrators of the organization may do these, but only to a
+ * group that is open or that they are in. The changes are in chatd/db/group_state.h. */
+#include "chatd/db/group_state.h"
+#include "chatd/db/rank.h"
+#include "chatd/groups/change.h"
+#include "log/base/level.h"
+
+enum { ATTEMPTS_MAX = 8 }; /* Each but the last has met another change of the group. */
+
+static int read_role(struct rpc *rpc, struct slice chat, enum role *role)
+{
+    struct member_value member = {.role = ROLE_NONE};
+    struct item_view item;
+    int err = db_get(rpc->task, chat, KEY(CHAT_MEMBER, rpc->user), &item);
+    if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
+    *role = member.role;
+    return err;
+}
+
+/* *role is the user's in the group. If it is too low, they act as an administrator. */
+static int authorize(struct rpc *rpc, struct group_state *state, enum role *role)
+{
+    struct slice chat = arg_text(rpc->args, "c");
+    bool admin = false;
+    int err = read_role(rpc, chat, role);
+    if (err == 0 && *role != ROLE_NONE && chat_parse(chat, NULL, NULL) == CHAT_DIRECT)
+        return rpc_fail(rpc, FAULT_DENIED, "a direct chat cannot be archived or deleted");
+    if (err == 0 && *role < rpc->op->allow.group) err = rank_is_admin(rpc->task, rpc->user, &admin);
+    if (err != 0) return err;
+    if (*role < rpc->op->allow.group && !admin)
+        return *role == ROLE_NONE ? ERR_NO_STREAM
+                                  : rpc_refuse(rpc, permission_fault(&rpc->op->allow));
+    err = group_state_read(rpc->task, chat, state);
+    return err == 0 && *role == ROLE_NONE && !state->rules.open ? ERR_NO_STREAM : err;
+}
+
+static int act(struct rpc *rpc, enum group_action action)
+{
+    if (client_level(rpc->task->client) < LEVEL_WORKPLACE)
+        return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
+    bool audited = false;
+    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
+        struct group_state state = {0};
+        enum role role;
+        int err = authorize(rpc, &state, &role);
+        if (err == 0 && !audited && (action == GROUP_DELETE || role < rpc->op->allow.group)) {
+            audited = true;
+            /* The title tells which group it was, but a private one is not for administrators. */
+            err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));
+        }
+        if (err != 0) return err;
+        err = group_act(rpc->task, &state, action, rpc->user, role);
+        if (err == ERR_PERM)
+            return rpc_fail(rpc, FAULT_DENIED,
+                            "this group's retention policy is to keep all messages: archive it "
+                            "instead, or ask an administrator to change the policy");
+        if (err == 0) out_key_uint(rpc->reply, "seq", state.last);
+        if (err != ERR_REJECTED) return err;
+    }
+    return ERR_BUSY;
+}
+
+static int op_chat_archive(struct rpc *rpc)
+{
+    return act(rpc, GROUP_ARCHIVE);
+}
+
+static int op_chat_unarchive(struct rpc *rpc)
+{
+    return act(rpc, GROUP_UNARCHIVE);
+}
+
+static int op_chat_delete(struct rpc *rpc)
+{
+    return act(rpc, GROUP_DELETE);
+}
+
+const struct op_row ARCHIVE_OPS[] = {
+    {.name = "chat.archive",
+     .run = op_chat_archive,
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can archive a group"),
+     .does = "[Archives](PROTOCOL.md#archiving-and-deleting) a group, which makes it read-only and "
+             "hides it from `chat.find`. Its owner and admins may do this. So may administrators "
+             "of the organization, if the group is open or they are members.",
+     .fields = FIELDS(GROUP_FIELD),
+     .answers = CHANGE_ANSWERS,
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"seq\":8}"},
+
+    {.name = "chat.unarchive",
+     .run = op_chat_unarchive,
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can unarchive a group"),
+     .does = "Reverses `chat.archive`, and needs the same permission.",
+     .fields = FIELDS(GROUP_FIELD),
+     .answers = CHANGE_ANSWERS,
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"seq\":9}"},
+
+    {.name = "chat.delete",
+     .run = op_chat_delete,
+     .allow = ALLOW(OWNER, OWNER, NOBODY, "only the owner can delete a group"),
+     .does = "[Deletes](PROTOCOL.md#archiving-and-deleting) a group with all its messages and "
+             "files, permanently. Its owner may do this. So may administrators of the "
+             "organization, if the group is open or they are members. Repeating the request "
+             "afterwards returns 404.",
+     .fields = FIELDS(GROUP_FIELD),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the `delete` event")),
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"seq\":10}"},
+    {0},
+};
