@@ -132,7 +132,7 @@ test('reports, followed threads and search results are listed', async () => {
             .filter(({ name }) => forms.includes(name.split(':')[0]))
             .reduce((sum, { accepted }) => sum + accepted, 0);
     await reader.click('button.notice', 'reported message');
-    assert.equal(await reader.expectDialog('reports'), acceptedOf('report', 'reported'));
+    assert.equal(await reader.expectList('reports', '.page'), acceptedOf('report', 'reported'));
     await reader.click('a.place', 'Threads');
     assert.equal(await reader.expectList('threads', '.page'), acceptedOf('thread root'));
     for (const words of ['needle', 'a', 'http', 'script']) {

@@ -1,6 +1,6 @@
 /* audit_text.js -- what an administrator or an operator did, in words. */
 
-import { t } from '../i18n/i18n.js';
+import { t } from './console_kit.js';
 
 /** "admin", or "admin, by the identity provider". @param {{on: string, how: string}} about */
 function roleText({ on, how: said }) {
@@ -18,6 +18,10 @@ function roleText({ on, how: said }) {
  */
 const WORDS = new Map([
     ['user.add', ({ on }) => t('Created an account for {on}', { on })],
+    [
+        'user.join',
+        ({ on }) => (on === '' ? t('Signed up') : t('Signed up, invited by {on}', { on })),
+    ],
     ['user.deactivate', ({ on }) => t('Deactivated {on}', { on })],
     ['user.activate', ({ on }) => t('Reactivated {on}', { on })],
     [
@@ -52,9 +56,13 @@ const WORDS = new Map([
     ],
     ['invite.end', () => t('Revoked an invitation')],
     ['bot.add', ({ how }) => t('Created the bot {how}', { how })],
+    ['hook.add', ({ on, how }) => t('Created the webhook {how} in {on}', { on, how })],
+    ['command.add', ({ on, how }) => t('Created the command /{how} in {on}', { on, how })],
     ['bot.adopt', ({ on }) => t('Took ownership of {on}', { on })],
     ['bot.remove', ({ on }) => t('Removed {on}', { on })],
     ['report.close', ({ on }) => t('Closed {on}', { on })],
+    ['report.delete', ({ on }) => t('Deleted the message of {on}', { on })],
+    ['message.delete', ({ on, how }) => t('Deleted a message by {on} in {how}', { on, how })],
     ['chat.owner', ({ on, how }) => t('Transferred ownership of {on} {how}', { on, how })],
     ['chat.export', ({ on }) => (on === '' ? t('Exported all chats') : t('Exported {on}', { on }))],
     ['user.export', ({ on }) => t('Exported data for {on}', { on })],
@@ -75,6 +83,7 @@ const WORDS = new Map([
     ['org.set', ({ how }) => t('Changed the organization profile: {how}', { how })],
     ['org.encrypt', ({ how }) => t('Set end-to-end encryption: {how}', { how })],
     ['keys.identity', () => t('Reset their encryption keys')],
+    ['org.notify', ({ how }) => t('Set default notifications: {how}', { how })],
     ['org.notices', ({ how }) => t('Set notification content: {how}', { how })],
     ['cluster.add', ({ on }) => t('Added {on} to the cluster', { on })],
     ['cluster.remove', ({ on }) => t('Removed {on} from the cluster', { on })],

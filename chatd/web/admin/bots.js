@@ -1,4 +1,4 @@
-/* bots.js -- administrators make a bot, and copy its token; end one, or take one over. */
+/* bots.js -- administrators remove a bot, or take one over. */
 
 import { isBot } from '../../js/base/ids.js';
 import { madeLink } from '../auth/invite.js';
@@ -6,32 +6,12 @@ import { t } from '../i18n/i18n.js';
 import { chooseDialog, confirmDialog, sheet, toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
-import { field, form } from '../ui/form.js';
-import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
 
 /** @import { Refusal } from '../../js/base/types.js' */
 
-/** @param {import('../../js/client.js').Client} client */
-export const mayAddBot = ({ rank, feat }) => rank === 'admin' && feat.has('bot.add');
-
 /** @param {import('../../js/client.js').Client} client @param {string} user */
-export const mayRemoveBot = (client, user) => mayAddBot(client) && isBot(user);
-
-/** @param {import('../../js/client.js').Client} client */
-export function botsDialog(client, show = sheet) {
-    const made = madeLink(t('Token'));
-    const input = field(t('Name'), { name: 'name', required: true });
-    limited(input, NAME_BYTES_MAX);
-    const body = form([input], t('Create bot'), async ({ name }) => {
-        const { token } = await client.session.request('bot.add', { name });
-        made.show(token);
-        body.reset(); // A second click makes no second one.
-    });
-    const about = t(
-        'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.',
-    );
-    show(t('Bots'), h('p.quiet-text', {}, about), body, made.root);
-}
+export const mayRemoveBot = ({ rank, feat }, user) =>
+    rank === 'admin' && feat.has('bot.remove') && isBot(user);
 
 /** @param {import('../../js/client.js').Client} client @param {string} user */
 export async function removeBot(client, user) {

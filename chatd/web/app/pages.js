@@ -1,5 +1,6 @@
 /* pages.js -- the pages that take the place of a chat. The address of one is `#page=NAME&PARAM=...`. */
 
+import { consolePage, hasConsole } from '../admin/console.js';
 import { ActivityView, unreadMentions } from '../activity/activity_view.js';
 import { SavedView } from '../activity/saved_view.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
@@ -51,6 +52,11 @@ export const PAGES = {
         },
         available: ({ feat }) => feat.has('user.find'),
         link: { icon: 'people', label: () => t('People') },
+    },
+    admin: {
+        create: consolePage,
+        available: hasConsole,
+        link: { icon: 'shield', label: () => t('Admin') },
     },
     search: { create: (app, params) => new SearchView(app, params) },
 };

@@ -1,9 +1,6 @@
 /* preferences.js -- what I set for myself, on one screen: its parts at the side, and the one that
  * was chosen. On a phone first the parts, then the one. */
 
-import { auditDialog, mayAudit } from '../admin/audit.js';
-import { botsDialog, mayAddBot } from '../admin/bots.js';
-import { reportsDialog } from '../admin/reports.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { mayAddPasskey, passkeysDialog } from '../auth/passkeys.js';
 import { passwordDialog } from '../auth/password.js';
@@ -30,7 +27,7 @@ import { appearance } from './theme.js';
 
 /** @param {import('../app/app.js').App} app @returns {Part[]} */
 function partsOf({ client, list, login }) {
-    const { account, feat, rank } = client;
+    const { account, feat } = client;
     /** @param {string} name @param {boolean} may @param {Part['open']} open */
     const part = (name, may, open) => ({ name, may, open });
     return [
@@ -49,9 +46,6 @@ function partsOf({ client, list, login }) {
         ),
         part(t('Organization'), client.org.editable, (show) => organizationDialog(client, show)),
         part(t('Invite people'), mayInvite(client), (show) => inviteDialog(client, null, show)),
-        part(t('Bots'), mayAddBot(client), (show) => botsDialog(client, show)),
-        part(t('Reports'), rank === 'admin', (show) => reportsDialog(client, show)),
-        part(t('Audit log'), mayAudit(client), (show) => auditDialog(client, show)),
     ].filter(({ may }) => may);
 }
 

@@ -3,7 +3,7 @@
 import { html, nothing, render } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
 
-import { reportsDialog } from '../admin/reports.js';
+import { resetNotice } from '../admin/reset_notice.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { passwordReminder } from '../auth/password.js';
 import { chatMenu } from '../chat/chat_menu.js';
@@ -204,10 +204,10 @@ export class ListView {
     notices() {
         const { client } = this.app;
         const { open } = client.reports;
-        const reports = html`<button type="button" class="notice" @click=${() => reportsDialog(client)}>
+        const reports = html`<button type="button" class="notice" @click=${() => this.app.openPage('admin', { tab: 'reports' })}>
             ${tn('{n} reported message', '{n} reported messages', open)}
         </button>`;
-        return [this.offer.root, this.reminder, this.keyNotices.root, open > 0 ? reports : nothing];
+        return [resetNotice(this.app), this.offer.root, this.reminder, this.keyNotices.root, open > 0 ? reports : nothing];
     }
 
     section(section) {

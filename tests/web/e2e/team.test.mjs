@@ -446,19 +446,16 @@ test('a message is reported; an administrator of the organisation reads it, and 
     await pages.cluster.parley('user', 'role', 'alice', 'member');
     const dave = await pages.visit(1, 'dave');
     await dave.getByRole('button', { name: '1 reported message' }).click();
-    const report = dave.getByRole('dialog').getByRole('listitem');
+    const report = dave.getByRole('main').getByRole('listitem');
     await report.filter({ hasText: 'an advertisement' }).getByText('buy <b>this</b>!').waitFor();
     await dave.getByRole('button', { name: 'Close the report about carol' }).click();
     await report.waitFor({ state: 'detached' });
-    await dave.keyboard.press('Escape');
     await dave.getByText('1 reported message').waitFor({ state: 'hidden' });
-    await dave.getByRole('button', { name: 'Your profile' }).click();
     await dave.getByRole('button', { name: 'Audit log' }).click();
-    const acts = dave.getByRole('dialog').getByRole('listitem');
+    const acts = dave.getByRole('main').getByRole('listitem');
     await acts.filter({ hasText: 'Closed report 1' }).getByText('dave').waitFor();
     await acts.filter({ hasText: 'Made dave an administrator' }).getByText('operator').waitFor();
     await acts.filter({ hasText: '(alice)' }).waitFor(); // Whom this browser never met.
-    await dave.keyboard.press('Escape');
 
     await writeTo(dave, 'carol');
     await dave.getByRole('button', { name: 'User profile' }).click();

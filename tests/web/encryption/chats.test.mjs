@@ -551,8 +551,8 @@ soak('a report has the text, and administrators learn that it is unverified', as
     await carol.reload();
     await press(carol, '1 reported message');
     await scene(carol, 'reports', 'comes from the reporter');
-    await dialog(carol).getByText('nothing secret').waitFor();
-    await carol.keyboard.press('Escape');
+    await carol.locator('.page').getByText('nothing secret').waitFor();
+    await carol.goBack();
 });
 
 soak(

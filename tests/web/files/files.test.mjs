@@ -218,12 +218,13 @@ test('a link gets a preview, for which its site is asked once', async (t) => {
 });
 
 test('an administrator makes a bot, which writes until it is removed', async () => {
-    await ada.getByRole('button', { name: 'Settings' }).click();
-    await ada.getByRole('button', { name: 'Bots' }).click();
+    await ada.getByRole('link', { name: 'Admin' }).click();
+    await ada.getByRole('button', { name: 'Integrations' }).click();
+    await ada.getByRole('button', { name: 'Create bot' }).click();
     await ada.getByRole('textbox', { name: 'Name' }).fill('Ferry bot');
     await ada.keyboard.press('Enter');
     const token = await ada.getByRole('textbox', { name: 'Token' }).inputValue();
-    assert.equal(await ada.getByRole('textbox', { name: 'Name' }).inputValue(), '');
+    assert.equal(await ada.getByRole('textbox', { name: 'Name' }).count(), 0); // No second bot.
     const ask = (op, fields) =>
         fetch(`${pages.cluster.url(1)}v1/${op}`, {
             method: 'POST',

@@ -92,6 +92,12 @@ const onPage = (name, row) => async (page) => {
     await page.locator(row).first().waitFor();
 };
 
+const inConsole = (tab) => async (page) => {
+    await page.getByRole('link', { name: 'Admin' }).click();
+    await page.locator('.page .tabs').getByRole('button', { name: tab }).click();
+    await page.locator('.page :is(.entry, .empty-state)').first().waitFor();
+};
+
 /* From the menu of the open chat. */
 const ofChat =
     (...labels) =>
@@ -372,8 +378,14 @@ export const SCENES = [
     { name: 'people', go: onPage('People', '.directory li') },
     { name: 'settings-organization', go: inSettings('Organization') },
     { name: 'settings-invite', go: inSettings('Invite people') },
-    { name: 'settings-reports', alike: true, go: inSettings('Reports') },
-    { name: 'settings-audit', alike: true, go: inSettings('Audit log') },
+    { name: 'admin-people', go: inConsole('People') },
+    ...['Invitations', 'Channels', 'Integrations', 'Reports', 'Settings', 'Audit log'].map(
+        (tab) => ({
+            name: `admin-${tab.split(' ')[0].toLowerCase()}`,
+            alike: true,
+            go: inConsole(tab),
+        }),
+    ),
     {
         name: 'notifications',
         alike: true,

@@ -1,0 +1,91 @@
+/* console_audit.js -- the audit log, filtered by the kind of action and by user. */
+
+import { actText } from './audit_text.js';
+import { dateAndTime, emptyState, html, nameAndId, nothing, t } from './console_kit.js';
+import { entry, List, named, placeName, select } from './console_parts.js';
+
+/** @import { Client } from '../../js/client.js' */
+/** @import { Act } from '../../js/users/admin.js' */
+/** @import { App } from '../app/app.js' */
+
+const NAMESAKES_MAX = 5;
+
+/** The user to whom it was done, if any. @param {Act} act */
+const targetUser = ({ what, on }) => (/^(user|bot|message)\./.test(what) ? on : undefined);
+
+/** An operator without a certificate is recorded as "operator". @param {string} [name] */
+const operatorText = (name = 'operator') =>
+    name === 'operator' ? t('an operator') : t('operator {who}', { who: name });
+
+/** @param {Client} client @param {Act} act */
+function row(client, act) {
+    const { ts, by, operator, from, what, on = '', how = '', end } = act;
+    /** The id stands for a chat whose name this user does not know. @param {string} text */
+    const chat = (text) => (client.inbox.rows.has(text) ? placeName(client, text) : text);
+    const target = targetUser(act) ? nameAndId(client, on) : chat(on);
+    const failure = end !== 'done' && (end ?? t('outcome unknown'));
+    return entry(nothing, named(actText(what, target, chat(how)), failure), [
+        by ? nameAndId(client, by) : operatorText(operator),
+        dateAndTime(ts),
+        from,
+    ]);
+}
+
+/** @param {App} app @returns {import('./console_parts.js').Screen} */
+export function auditScreen(app) {
+    const { client } = app;
+    let action = '';
+    let user = '';
+    /** @type {[string, string][]} The users who match the search. The log shows one of them. */
+    let matches = [];
+    let searched = '';
+    const list = new List(app, async (q, cursor) => {
+        if (q !== searched) {
+            const found = q ? (await client.admin.users({ q, limit: NAMESAKES_MAX })).users : [];
+            if (q !== list.query.trim()) return { items: [] };
+            matches = found.map(({ u, name, login }) => [u, `${name ?? u} (${login ?? u})`]);
+            // An erased user can still be found by id.
+            user = found[0]?.u ?? q;
+            searched = q;
+        }
+        if (!/^[\w.:@-]*$/.test(user)) return { items: [] };
+        const filter = { user: user || undefined, action, before: cursor };
+        const { acts, before } = await client.admin.audit(filter);
+        return { items: acts, next: before };
+    });
+    const actions = Object.entries({
+        '': t('All actions'),
+        user: t('People'),
+        'user.join': t('Sign-ups'),
+        login: t('Logins'),
+        invite: t('Invitations'),
+        chat: t('Channels'),
+        message: t('Deleted messages'),
+        report: t('Reports'),
+        bot: t('Bots'),
+        hook: t('Webhooks'),
+        command: t('Slash commands'),
+        org: t('Settings'),
+    });
+    /** @param {(value: string) => void} set @returns {(value: string) => void} */
+    const reloading = (set) => (value) => {
+        set(value);
+        list.pager.reload();
+    };
+    const [chooseUser, chooseAction] = [
+        reloading((u) => (user = u)),
+        reloading((a) => (action = a)),
+    ];
+    const render = () =>
+        html`<div class="toolbar">
+                ${list.search(t('Search by name or email'))}
+                ${matches.length > 1 ? select(t('People'), matches, user, chooseUser) : nothing}
+                ${select(t('Filter'), actions, action, chooseAction)}
+            </div>
+            ${list.render(
+                t('Audit events'),
+                (act) => row(client, act),
+                emptyState('clock', t('No results')),
+            )}`;
+    return { render, close: () => list.pager.stop() };
+}

@@ -1,0 +1,93 @@
+/* console_channels.js -- the public channels: archiving, deleting and retention. */
+
+import { confirmDialog, emptyState, glyph, html, t, tn } from './console_kit.js';
+import { attempt, entry, formDialog, List, named, rowMenu, select } from './console_parts.js';
+import { retentionChoices, retentionText, retentionWarning } from './console_parts.js';
+
+/** @import { OpenGroup } from '../../js/chats/groups.js' */
+/** @import { Client } from '../../js/client.js' */
+/** @import { App } from '../app/app.js' */
+
+const COUNT_MAX = 100; // The server counts members up to here.
+
+/** @param {Client} client @param {OpenGroup} channel */
+async function retentionDialog(client, { c, title }) {
+    const { groups, days } = await client.admin.retention(c);
+    const inherited = t('Organization default ({period})', { period: retentionText(groups) });
+    /** @type {[string, string][]} */
+    const choices = [['', inherited], ...retentionChoices(days ?? 0)];
+    let chosen = String(days ?? '');
+    /** @param {() => void} draw */
+    const fields = (draw) => {
+        const limit = chosen === '' ? groups : Number(chosen);
+        /** @param {string} value */
+        const choose = (value) => {
+            chosen = value;
+            draw();
+        };
+        return html`<label class="field">
+                <span>${t('Keep messages')}</span>
+                ${select(t('Keep messages'), choices, chosen, choose)}
+            </label>
+            <p class="quiet-text" role="status">${limit > 0 ? retentionWarning(limit) : ''}</p>`;
+    };
+    formDialog(t('Message retention in {name}', { name: `#${title}` }), fields, t('Save'), () =>
+        client.admin.setRetention({ c }, chosen === '' ? undefined : Number(chosen)),
+    );
+}
+
+/** @param {App} app @returns {import('./console_parts.js').Screen} */
+export function channelsScreen(app) {
+    const { client } = app;
+    const list = new List(app, async (q, from) => {
+        const { groups, next } = await client.groups.browse(q, { from, archived: true, limit: 50 });
+        return { items: groups, next };
+    });
+    /** @param {OpenGroup} channel */
+    const actions = (channel) => {
+        const { c, title, archived } = channel;
+        const archive = async () => {
+            await (archived ? client.groups.unarchive(c) : client.groups.archive(c));
+            channel.archived = !archived;
+        };
+        const remove = async () => {
+            const question = t('Delete {name} and all its messages? This cannot be undone.', {
+                name: `#${title}`,
+            });
+            if (!(await confirmDialog(question, t('Delete channel')))) return;
+            await client.groups.delete(c);
+            list.remove(channel);
+        };
+        const able = client.feat.has('chat.archive');
+        return [
+            {
+                label: t('Message retention'),
+                act: attempt(app, () => retentionDialog(client, channel)),
+            },
+            able && {
+                label: archived ? t('Unarchive channel') : t('Archive channel'),
+                act: attempt(app, archive),
+            },
+            able && { label: t('Delete channel'), act: attempt(app, remove), danger: true },
+        ];
+    };
+    /** @param {OpenGroup} channel */
+    const row = (channel) => {
+        const { title, topic, count = 0, archived } = channel;
+        const members =
+            count < COUNT_MAX
+                ? tn('{n} member', '{n} members', count)
+                : t('{n} or more members', { n: COUNT_MAX });
+        return entry(
+            glyph(archived ? 'archive' : 'hash'),
+            named(title, archived && t('Archived')),
+            [count > 0 && members, topic],
+            rowMenu(title, () => actions(channel)),
+        );
+    };
+    const render = () =>
+        html`<div class="toolbar">${list.search(t('Search channels'))}</div>
+            <p class="quiet-text">${t('Private channels are visible only to their members.')}</p>
+            ${list.render(t('Channels'), row, emptyState('hash', t('No results')))}`;
+    return { render, close: () => list.pager.stop() };
+}

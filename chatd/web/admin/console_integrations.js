@@ -1,0 +1,164 @@
+/* console_integrations.js -- bots, webhooks and slash commands: listing, creating and removing. */
+
+import { adoptBot, confirmDialog, emptyState, glyph, html, t } from './console_kit.js';
+import { chatLabel, isChannel, nothing } from './console_kit.js';
+import { attempt, entry, formDialog, List, named, placeName } from './console_parts.js';
+import { rowMenu, select } from './console_parts.js';
+
+/** @import { Client } from '../../js/client.js' */
+/** @import { Integration } from '../../js/users/admin.js' */
+/** @import { App } from '../app/app.js' */
+
+/** By kind: the name of its list, the title of its form, and the operation that creates one. */
+const kinds = () => ({
+    bot: { list: t('Bots'), title: t('Create bot'), op: 'bot.add' },
+    incoming: { list: t('Incoming webhooks'), title: t('Add a webhook'), op: 'hook.new' },
+    outgoing: { list: t('Outgoing webhooks'), title: t('Add a webhook'), op: 'webhook.add' },
+    command: { list: t('Slash commands'), title: t('Add a slash command'), op: 'command.add' },
+});
+/** @typedef {keyof ReturnType<typeof kinds>} Kind */
+
+/** The user's channels that can take an integration. @param {Client} client @returns {[string, string][]} */
+const ownChannels = (client) =>
+    [...client.inbox.rows.values()]
+        .filter(({ c, archived, encrypted }) => isChannel(client, c) && !archived && !encrypted)
+        .map(({ c }) => /** @type {[string, string]} */ ([c, chatLabel(client, c)]))
+        .sort(([, a], [, b]) => a.localeCompare(b));
+
+/** @param {Client} client @param {Kind} kind */
+function fieldsOf(client, kind) {
+    const channels = ownChannels(client);
+    let channel = channels[0]?.[0] ?? '';
+    const calls = kind === 'outgoing' || kind === 'command';
+    const pattern = kind === 'command' ? '[a-z][a-z0-9_\\-]{0,31}' : nothing;
+    return () =>
+        html`<label class="field">
+                <span
+                    >${kind === 'command' ? t('Command, in lowercase and without the slash') : t('Name')}</span
+                >
+                <input
+                    type="text"
+                    name="name"
+                    required
+                    autofocus
+                    maxlength="64"
+                    pattern=${pattern}
+                />
+            </label>
+            ${
+                kind === 'bot'
+                    ? nothing
+                    : html`<label class="field">
+                              <span>${t('Channel')}</span>
+                              ${select(t('Channel'), channels, channel, (c) => (channel = c), 'c')}
+                          </label>
+                          <p class="quiet-text">
+                              ${t('You must be the owner or an admin of the channel.')}
+                          </p>`
+            }
+            ${
+                calls
+                    ? html`<label class="field">
+                          <span>${t('Request URL')}</span>
+                          <input type="url" name="url" dir="ltr" required maxlength="1000" />
+                      </label>`
+                    : nothing
+            }
+            ${
+                kind === 'command'
+                    ? html`<label class="field">
+                          <span>${t('Description')}</span>
+                          <input type="text" name="help" maxlength="66" />
+                      </label>`
+                    : nothing
+            }`;
+}
+
+/** @param {Client} client @param {Kind} kind @param {() => void} created */
+function createDialog(client, kind, created) {
+    const { title, op } = kinds()[kind];
+    formDialog(title, fieldsOf(client, kind), t('Create'), async (values) => {
+        const { token, secret, path } = await client.session.request(op, values);
+        created();
+        /** @type {[string, string][]} */
+        const secrets = [
+            [t('Token'), token],
+            [t('Signing secret'), secret],
+            [t('Webhook URL'), path && `${location.origin}${path}`],
+        ];
+        return secrets.filter(([, value]) => value);
+    });
+}
+
+/** @param {App} app @returns {import('./console_parts.js').Screen} */
+export function integrationsScreen(app) {
+    const { client } = app;
+    /** @type {Kind} */
+    let kind = 'bot';
+    const list = new List(app, async (q, from) => {
+        const { integrations, next } = await client.admin.integrations({ kind, q, from });
+        return { items: integrations, next };
+    });
+    const reload = () => list.pager.reload();
+    /** @param {Integration} integration */
+    const actions = ({ u, name, c, host, suspended }) => {
+        const remove = async () => {
+            const question = t('Remove {name}? It will stop working in all channels.', { name });
+            if (!(await confirmDialog(question, t('Remove')))) return;
+            await client.session.request('bot.remove', { user: u });
+            list.pager.items = list.pager.items.filter((other) => other.u !== u);
+        };
+        return [
+            // One that calls a server would go on calling its former owner's.
+            suspended &&
+                !host && {
+                    label: t('Take ownership'),
+                    act: () =>
+                        client.people
+                            .load([u])
+                            .then(() => adoptBot(client, u, c))
+                            .then(reload),
+                },
+            { label: t('Remove'), act: attempt(app, remove), danger: true },
+        ];
+    };
+    /** @param {Integration} integration */
+    const row = (integration) => {
+        const { u, name, owner, c, title, host, help, suspended } = integration;
+        return entry(
+            nothing,
+            named(kind === 'command' ? `/${name}` : name, suspended && t('Suspended')),
+            [
+                c && placeName(client, c, title),
+                host,
+                help,
+                owner ? t('by {who}', { who: client.people.name(owner) }) : t('by an operator'),
+            ],
+            rowMenu(name, () => actions(integration)),
+        );
+    };
+    /** @param {string} value */
+    const choose = (value) => {
+        kind = /** @type {Kind} */ (value);
+        list.pager.items = [];
+        reload();
+    };
+    const render = () => {
+        const all = kinds();
+        /** @type {[string, string][]} */
+        const choices = Object.entries(all).map(([key, about]) => [key, about.list]);
+        return html`<div class="toolbar">
+                ${list.search(t('Search by name'))} ${select(t('Filter'), choices, kind, choose)}
+                <button
+                    type="button"
+                    class="secondary"
+                    ?disabled=${!client.feat.has(all[kind].op)}
+                    @click=${() => createDialog(client, kind, reload)}
+                >
+                    ${glyph('plus')} ${all[kind].title}
+                </button>
+            </div>
+            ${list.render(all[kind].list, row, emptyState('link', t('No results')))}`;
+    };
+    return { render, close: () => list.pager.stop() };
+}

@@ -1,0 +1,63 @@
+/* console_invitations.js -- the invitation links that are still valid. */
+
+import { busy, dateAndTime, emptyState, glyph, html, inviteDialog, t, tn } from './console_kit.js';
+import { entry, List, named, placeName } from './console_parts.js';
+
+/** @import { App } from '../app/app.js' */
+/** @import { Invite } from '../auth/invite.js' */
+
+/** @param {App} app @returns {import('./console_parts.js').Screen} */
+export function invitationsScreen(app) {
+    const { client } = app;
+    const list = new List(app, async () => {
+        /** @type {{invites: Invite[]}} */
+        const { invites } = await client.session.request('invites', {});
+        return { items: invites.sort((a, b) => b.made - a.made) };
+    });
+    const invite = async () => {
+        await inviteDialog(client);
+        document
+            .querySelector('dialog[open]')
+            ?.addEventListener('close', () => list.pager.reload());
+    };
+    /** @param {Invite} invitation */
+    const row = (invitation) => {
+        const { id, by, c, rank, note, left, until } = invitation;
+        const revoke = async () => {
+            await client.session.request('invite.end', { id });
+            list.remove(invitation);
+            app.draw();
+        };
+        const time = dateAndTime(until);
+        return entry(
+            glyph('link'),
+            named(
+                tn('For {n} person, expires {time}', 'For {n} people, expires {time}', left, {
+                    time,
+                }),
+                rank === 'admin' && t('Administrator'),
+                rank === 'guest' && t('Guest'),
+            ),
+            [
+                by ? t('by {who}', { who: client.people.name(by) }) : t('by an operator'),
+                c && placeName(client, c),
+                note,
+            ],
+            html`<button
+                type="button"
+                class="secondary"
+                @click=${(/** @type {Event} */ event) => busy(event.currentTarget, revoke)}
+            >
+                ${t('Revoke')}
+            </button>`,
+        );
+    };
+    const render = () =>
+        html`<div class="toolbar">
+                <button type="button" class="secondary" @click=${invite}>
+                    ${glyph('invite')} ${t('Invite people')}
+                </button>
+            </div>
+            ${list.render(t('Invitations'), row, emptyState('link', t('No active invitations')))}`;
+    return { render, close: () => list.pager.stop() };
+}

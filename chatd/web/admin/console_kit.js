@@ -1,0 +1,21 @@
+/* console_kit.js -- the parts of the page that the screens use, once console.js has passed them in. */
+
+/** @import { Kit } from './console.js' */
+
+/** Types only: the values are assigned before any screen opens. */
+const unset = /** @type {Kit} */ ({});
+
+export let { html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, nameAndId } = unset;
+export let { whyNot, busy, chooseDialog, confirmDialog, toast, showDialog, showMenu } = unset;
+export let { Pager, emptyState, glyph, iconAction, portrait, searchBox, tabs } = unset;
+export let { adoptBot, inviteDialog, mayReset, resetDialog } = unset;
+export let { chatLabel, isChannel, silenceMenu } = unset;
+
+/** @param {Kit} kit */
+export function useKit(kit) {
+    ({ html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, nameAndId } = kit);
+    ({ whyNot, busy, chooseDialog, confirmDialog, toast, showDialog, showMenu } = kit);
+    ({ Pager, emptyState, glyph, iconAction, portrait, searchBox, tabs } = kit);
+    ({ adoptBot, inviteDialog, mayReset, resetDialog } = kit);
+    ({ chatLabel, isChannel, silenceMenu } = kit);
+}

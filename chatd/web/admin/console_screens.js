@@ -1,0 +1,63 @@
+/* console_screens.js -- the admin console: a row of tabs, and the screen that is chosen. */
+
+import { auditScreen } from './console_audit.js';
+import { channelsScreen } from './console_channels.js';
+import { integrationsScreen } from './console_integrations.js';
+import { invitationsScreen } from './console_invitations.js';
+import { html, t, tabs } from './console_kit.js';
+import { peopleScreen } from './console_people.js';
+import { reportsScreen } from './console_reports.js';
+import { settingsScreen } from './console_settings.js';
+
+export { useKit } from './console_kit.js';
+
+/** @import { App } from '../app/app.js' */
+/** @import { Screen } from './console_parts.js' */
+
+/** @type {Record<string, (app: App) => Screen>} */
+const SCREENS = {
+    people: peopleScreen,
+    invitations: invitationsScreen,
+    channels: channelsScreen,
+    integrations: integrationsScreen,
+    reports: reportsScreen,
+    settings: settingsScreen,
+    audit: auditScreen,
+};
+
+export class Console {
+    /** @param {App} app @param {string} [tab] - from the address, so it may be anything */
+    constructor(app, tab = '') {
+        this.app = app;
+        this.tab = Object.hasOwn(SCREENS, tab) ? tab : 'people';
+        this.screen = SCREENS[this.tab](app);
+    }
+
+    /** @param {string} tab */
+    choose(tab) {
+        this.close();
+        this.tab = tab;
+        this.screen = SCREENS[tab](this.app);
+        this.app.setPageParams({ tab });
+        this.app.schedule();
+    }
+
+    close() {
+        this.screen.close();
+    }
+
+    render() {
+        const { open } = this.app.client.reports;
+        const labels = {
+            people: t('People'),
+            invitations: t('Invitations'),
+            channels: t('Channels'),
+            integrations: t('Integrations'),
+            reports: open > 0 ? `${t('Reports')} (${open})` : t('Reports'),
+            settings: t('Settings'),
+            audit: t('Audit log'),
+        };
+        return html`${tabs(t('Admin console'), labels, this.tab, (tab) => this.choose(tab))}
+        ${this.screen.render()}`;
+    }
+}

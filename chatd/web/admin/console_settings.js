@@ -1,0 +1,117 @@
+/* console_settings.js -- the settings of the organization, and its default retention. */
+
+import { busy, html, nothing, t, toast, confirmDialog } from './console_kit.js';
+import { List, retentionChoices, retentionWarning, select } from './console_parts.js';
+
+/** @import { App } from '../app/app.js' */
+
+/** By the names of `admin.settings`: a label, and the text of each value. */
+const settings = () => ({
+    second_factor: {
+        label: t('Two-factor authentication'),
+        values: {
+            optional: t('Optional'),
+            admins: t('Required for administrators'),
+            everyone: t('Required for everyone'),
+        },
+    },
+    visibility: {
+        label: t('Who members can see'),
+        values: { all: t('Everyone'), shared: t('People in their channels') },
+    },
+    encryption: {
+        label: t('End-to-end encryption'),
+        values: { off: t('Off'), allowed: t('Optional'), default: t('On by default') },
+    },
+    notify_default: {
+        label: t('Default notifications'),
+        values: { all: t('All messages'), mentions: t('Mentions and direct messages') },
+    },
+    notifications: {
+        label: t('Push notifications show'),
+        values: { text: t('Sender and message'), name: t('Sender only'), none: t('No details') },
+    },
+});
+
+/**
+ * @typedef {object} Setting
+ * @property {string} key
+ * @property {string} label
+ * @property {[string, string][]} choices
+ * @property {string} stored
+ * @property {string} chosen - it is saved only on request, because arrow keys change a select
+ */
+
+/** @param {App} app @returns {Promise<Setting[]>} */
+async function load({ client }) {
+    const [values, days] = await Promise.all([client.admin.settings(), client.admin.retention()]);
+    const retention = [
+        { key: 'groups', label: t('Keep messages in channels'), now: days.groups },
+        { key: 'direct', label: t('Keep direct messages'), now: days.direct },
+    ].map(({ key, label, now }) => ({
+        key,
+        label,
+        choices: retentionChoices(now),
+        // After an interrupted change, saving the same value completes it.
+        stored: days.partial ? '' : String(now),
+        chosen: String(now),
+    }));
+    const others = Object.entries(settings())
+        .filter(([key]) => key in values)
+        .map(([key, { label, values: texts }]) => {
+            const stored = values[key];
+            return { key, label, choices: Object.entries(texts), stored, chosen: stored };
+        });
+    return [...others, ...retention];
+}
+
+/** @param {App} app @param {Setting} setting */
+async function save({ client }, setting) {
+    const { key, chosen } = setting;
+    if (key === 'groups' || key === 'direct') {
+        const days = Number(chosen);
+        if (days > 0 && !(await confirmDialog(retentionWarning(days), t('Save')))) return;
+        await client.admin.setRetention({ kind: key }, days);
+    } else {
+        await client.admin.set(key, chosen);
+    }
+    setting.stored = chosen;
+    toast(t('Saved'));
+}
+
+/** @param {App} app @param {Setting} setting */
+function row(app, setting) {
+    const { label, choices, stored, chosen } = setting;
+    /** @param {string} value */
+    const choose = (value) => {
+        setting.chosen = value;
+        app.schedule();
+    };
+    /** @param {any} event */
+    const submit = async ({ currentTarget: button }) => {
+        const control = button.parentElement.querySelector('select');
+        await busy(button, () => save(app, setting));
+        app.draw();
+        control.focus();
+    };
+    return html`<li class="entry console-setting">
+        <strong class="entry-text">${label}</strong>
+        <div class="toolbar">
+            ${select(label, choices, chosen, choose)}
+            ${
+                chosen === stored
+                    ? nothing
+                    : html`<button type="button" class="primary" @click=${submit}>
+                          ${t('Save')}
+                      </button>`
+            }
+        </div>
+    </li>`;
+}
+
+/** @param {App} app @returns {import('./console_parts.js').Screen} */
+export function settingsScreen(app) {
+    const list = new List(app, async () => ({ items: await load(app) }));
+    const render = () => list.render(t('Settings'), (setting) => row(app, setting), nothing);
+    return { render, close: () => list.pager.stop() };
+}

@@ -1,0 +1,194 @@
+/* tests/web/admin/console.test.mjs -- an administrator uses every screen of the admin console.
+ *
+ * Each screen is checked with axe. If SCREENSHOTS names a folder, pictures are saved there. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { Reader } from '../../robustness/reader.mjs';
+import { violationsIn } from '../lib/axe.mjs';
+import { startBrowser } from '../lib/pages.mjs';
+import { program, Site } from '../lib/push_site.mjs';
+
+const PEOPLE = 60; // More than one page.
+const PASSWORD = 'correct horse battery';
+
+let site, browser, reader, page, boss, ann, general;
+
+const press = (name, within = page) => within.getByRole('button', { name, exact: true }).click();
+const row = (text) => page.locator('.page .entry', { hasText: text });
+const dialog = () => page.locator('dialog[open]');
+const openTab = (name) => page.locator('.page .tabs').getByRole('button', { name }).click();
+const choose = (name, label) => page.getByRole('combobox', { name }).selectOption({ label });
+
+async function act(text, item, confirmation) {
+    await row(text).getByRole('button', { name: 'Actions for' }).click();
+    await page.getByRole('menuitem', { name: item }).click();
+    if (confirmation) await press(confirmation, dialog());
+}
+
+async function check(name) {
+    assert.deepEqual(await violationsIn(page), [], name);
+    assert.deepEqual(reader.errors, []);
+    for (const [width, colorScheme] of [
+        [390, 'dark'],
+        [1440, 'light'],
+    ]) {
+        await page.setViewportSize({ width, height: 900 });
+        await page.emulateMedia({ colorScheme });
+        const overflow = await page
+            .locator('.page .scroll')
+            .evaluate((box) => box.scrollWidth - box.clientWidth);
+        assert.equal(overflow, 0, `${name} at ${width} px`);
+        const folder = process.env.SCREENSHOTS;
+        if (folder) await page.screenshot({ path: `${folder}/${name}-${width}.png` });
+    }
+}
+
+async function signUp(name, login) {
+    const { code } = await boss.ask('invite.new', { uses: 2, note: 'New colleagues' });
+    const context = await browser.newContext();
+    const joined = await context.request.post(`${site.origin()}/v1/join`, {
+        data: { code, name, login, password: PASSWORD },
+        headers: { Origin: site.origin() },
+    });
+    return { context, id: (await joined.json()).user };
+}
+
+before(async () => {
+    [site, browser] = await Promise.all([Site.open(), startBrowser()]);
+    await site.startFront(1, ['--web', program('web')]);
+    await site.parley('user', 'role', 'boss', 'admin');
+    boss = site.person('boss');
+    await boss.ask('me.set', { name: 'Bea Okafor' });
+    for (let i = 0; i < PEOPLE; i++)
+        await site.person(`user${i}`).ask('me.set', { name: `Colleague ${100 + i}` });
+    ann = await signUp('Ann Berg', 'a.berg@example.org');
+    const channel = { key: 'g', title: 'general', settings: { join: 'open' }, users: ['user1'] };
+    ({ c: general } = await boss.ask('chat.new', channel));
+    reader = await Reader.open(browser, site, 'boss');
+    ({ page } = reader);
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await page.getByRole('link', { name: 'Admin' }).click();
+});
+
+after(async () => {
+    await browser?.close();
+    await site?.close();
+});
+
+test('people are paged, searched, filtered and changed', async () => {
+    await press('Show more');
+    await row('Colleague 159').waitFor();
+    await act('Colleague 100', 'Make guest');
+    await act('Colleague 101', 'Make administrator', 'Make administrator');
+    await act('Colleague 102', 'Deactivate', 'Deactivate');
+    await row('Colleague 102').getByText('Deactivated').waitFor();
+    await assert.rejects(site.person('user2').ask('me.get', {}));
+    await check('people');
+
+    await choose('Filter', 'Guests');
+    await row('Colleague 101').waitFor({ state: 'detached' });
+    assert.equal(await row('Colleague').count(), 1);
+    await choose('Filter', 'Everyone');
+    await page.getByRole('searchbox', { name: 'Search by name' }).fill('a.berg@example.org');
+    await row('Ann Berg').waitFor();
+    await row('Colleague').first().waitFor({ state: 'detached' });
+});
+
+test('a user is told of a reset, until they dismiss the notice', async () => {
+    const own = await ann.context.newPage();
+    await own.goto(site.origin());
+    await own.getByText('Ann Berg').first().waitFor();
+    await act('Ann Berg', 'Reset password', 'Create link');
+    const notice = own.getByRole('alert').filter({ hasText: 'created by Bea Okafor' });
+    await notice.waitFor();
+    assert.deepEqual(await violationsIn(own), []);
+    await press('Dismiss', notice);
+    await notice.waitFor({ state: 'detached' });
+    await ann.context.close();
+    await page.keyboard.press('Escape');
+});
+
+test('an invitation is revoked', async () => {
+    await openTab('Invitations');
+    await row('New colleagues').waitFor();
+    await check('invitations');
+    await press('Revoke');
+    await page.getByText('No active invitations').waitFor();
+    assert.deepEqual((await boss.ask('invites', {})).invites, []);
+});
+
+test('a slash command is created and removed', async () => {
+    await openTab('Integrations');
+    await choose('Filter', 'Slash commands');
+    await press('Add a slash command');
+    await dialog().getByLabel('Command').fill('deploy');
+    await dialog().getByLabel('Request URL').fill(`${site.origin()}/healthz`);
+    await check('command-form');
+    await press('Create');
+    assert.match(await dialog().getByLabel('Signing secret').inputValue(), /^whsec_/);
+    await check('command-secret');
+    await page.keyboard.press('Escape');
+    await row('/deploy').getByText('#general').waitFor();
+    await check('integrations');
+    await act('/deploy', 'Remove', 'Remove');
+    await row('/deploy').waitFor({ state: 'detached' });
+    assert.deepEqual((await boss.ask('commands', { c: general })).commands, []);
+});
+
+test('a reported message is deleted', async () => {
+    const message = { c: general, key: '1', k: 'msg', b: { text: 'Buy my coins!' } };
+    const { s } = await site.person('user1').ask('send', message);
+    await boss.ask('report', { c: general, s, why: 'Spam' });
+    await press('1 reported message');
+    await row('Buy my coins!').getByText('#general').waitFor();
+    await check('reports');
+    await act('Buy my coins!', 'Delete message', 'Delete');
+    await page.getByText('No open reports.').waitFor();
+    assert.doesNotMatch(JSON.stringify(await boss.ask('hist', { c: general })), /coins/);
+});
+
+test('a setting changes only when it is saved', async () => {
+    await openTab('Settings');
+    await choose('Keep direct messages', '365 days');
+    await check('settings');
+    assert.equal((await boss.ask('retention', {})).direct, 0);
+    await press('Save');
+    await press('Save', dialog());
+    await page.getByText('Saved', { exact: true }).last().waitFor();
+    await row('Keep direct').getByRole('button').waitFor({ state: 'detached' });
+    assert.equal((await boss.ask('retention', {})).direct, 365);
+    await choose('Push notifications show', 'Sender only');
+    await press('Save');
+    await row('Push notifications').getByRole('button').waitFor({ state: 'detached' });
+    assert.equal((await boss.ask('admin.settings', {})).notifications, 'name');
+});
+
+test('a channel gets its own retention, is archived, and is deleted', async () => {
+    await openTab('Channels');
+    await act('general', 'Message retention');
+    await choose('Keep messages', '90 days');
+    await dialog().getByText('older than 90 days').waitFor();
+    await press('Save');
+    await dialog().waitFor({ state: 'detached' });
+    assert.equal((await boss.ask('retention', { c: general })).days, 90);
+    await act('general', 'Archive channel');
+    await row('general').getByText('Archived').waitFor();
+    await check('channels');
+    await act('general', 'Delete channel', 'Delete channel');
+    await row('general').waitFor({ state: 'detached' });
+});
+
+test('the audit log is filtered by action and by user', async () => {
+    await openTab('Audit log');
+    await row('Deactivated Colleague 102').waitFor();
+    await check('audit');
+    await choose('Filter', 'Sign-ups');
+    await row('Deactivated').waitFor({ state: 'detached' });
+    await row('Signed up, invited by Bea Okafor').getByText('Ann Berg').waitFor();
+    await choose('Filter', 'All actions');
+    await page.getByRole('searchbox', { name: 'Search by name' }).fill('colleague 100');
+    await row('Made Colleague 100').waitFor();
+    await row('Signed up').waitFor({ state: 'detached' });
+    assert.equal(await page.locator('.page .entry').count(), 1);
+});
