@@ -48,11 +48,12 @@ static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
     if (deactivated) err = db_query(rpc->task, &query);
     if (err != 0 && err != ERR_NO_STREAM) return err;
 
-    write_profile(rpc->reply, user, buf_bytes(deactivated ? &query.rows : &checked.rows));
+    struct slice rows = buf_bytes(deactivated ? &query.rows : &checked.rows);
+    write_profile(rpc->reply, user, rows);
     if (deactivated) out_key_bool(rpc->reply, "deactivated", true);
     if (with_rank && permit_rank(permit) != NULL)
         out_key_string(rpc->reply, "rank", slice_str(permit_rank(permit)));
-    struct slice reset = find_item(buf_bytes(&query.rows), slice_str(USER_RESET_NOTICE)).value;
+    struct slice reset = find_item(rows, slice_str(USER_RESET_NOTICE)).value;
     if (reset.len > 0 && slice_equal(user, rpc->user)) out_key_raw(rpc->reply, "reset", reset);
     if (permit->refusal == REFUSAL_SUSPENDED) out_key_bool(rpc->reply, "suspended", true);
     return 0;
