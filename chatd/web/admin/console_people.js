@@ -69,9 +69,7 @@ function row(app, user) {
         !active && t('Deactivated'),
         silent !== undefined && t('Muted'),
     );
-    const activity = seen
-        ? t('Last active {time}', { time: dateAndTime(seen) })
-        : t('Has not logged in yet');
+    const activity = seen && t('Last active {time}', { time: dateAndTime(seen) });
     const fixed = rank === 'admin' && u !== app.client.me; // Only an operator can change them.
     return entry(
         portrait(app.client.people.face(u)),

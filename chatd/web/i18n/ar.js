@@ -352,7 +352,6 @@ export default {
     'Has a file': 'يحتوي على ملف',
     'Has a link': 'يحتوي على رابط',
     'Has an image': 'يحتوي على صورة',
-    'Has not logged in yet': 'لم يسجّل الدخول بعد',
     'Hide until the next message': 'إخفاء حتى الرسالة التالية',
     'Home': 'الرئيسية',
     'I already have an account': 'لديّ حساب',

@@ -358,7 +358,6 @@ export default {
     'Has a file': 'Enthält eine Datei',
     'Has a link': 'Enthält einen Link',
     'Has an image': 'Enthält ein Bild',
-    'Has not logged in yet': 'Noch nie angemeldet',
     'Hide until the next message': 'Bis zur nächsten Nachricht ausblenden',
     'Home': 'Start',
     'I already have an account': 'Ich habe ein Konto',

@@ -357,7 +357,6 @@ export default {
     'Has a file': 'Tiene un archivo',
     'Has a link': 'Tiene un enlace',
     'Has an image': 'Tiene una imagen',
-    'Has not logged in yet': 'Aún no ha iniciado sesión',
     'Hide until the next message': 'Ocultar hasta el próximo mensaje',
     'Home': 'Inicio',
     'I already have an account': 'Ya tengo una cuenta',

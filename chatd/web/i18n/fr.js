@@ -363,7 +363,6 @@ export default {
     'Has a file': 'Contient un fichier',
     'Has a link': 'Contient un lien',
     'Has an image': 'Contient une image',
-    'Has not logged in yet': 'Aucune connexion pour l’instant',
     'Hide until the next message': 'Masquer jusqu’au prochain message',
     'Home': 'Accueil',
     'I already have an account': 'J’ai un compte',

@@ -352,7 +352,6 @@ export default {
     'Has a file': 'ファイルを含む',
     'Has a link': 'リンクを含む',
     'Has an image': '画像を含む',
-    'Has not logged in yet': 'まだログインしていません',
     'Hide until the next message': '次のメッセージまで非表示',
     'Home': 'ホーム',
     'I already have an account': 'アカウントを持っています',

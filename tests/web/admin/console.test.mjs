@@ -67,6 +67,7 @@ before(async () => {
     ({ c: general } = await boss.ask('chat.new', channel));
     reader = await Reader.open(browser, site, 'boss');
     ({ page } = reader);
+    page.setDefaultTimeout(20000);
     await page.setViewportSize({ width: 1440, height: 900 });
     await page.getByRole('link', { name: 'Admin' }).click();
 });
