@@ -246,7 +246,11 @@ export default {
             ]);
             const ok = await t.request(user, 'integrations', { kind }, needsOrgAdmin(user));
             if (!ok || ok.more) return;
-            const listed = ok.integrations.map(({ u }) => u).filter((id) => t.world.user(id));
+            // The bot of an outgoing webhook that has ended becomes an ordinary one after a while.
+            const ended = (bot) => kind === 'bot' && bot.relay && !isInstalled(bot) && !bot.removed;
+            const listed = ok.integrations
+                .map(({ u }) => u)
+                .filter((id) => t.world.user(id) && !ended(t.world.user(id)));
             expectEqual(
                 listed.sort(),
                 all.map(({ id }) => id).sort(),
