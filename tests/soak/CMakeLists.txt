@@ -32,6 +32,9 @@ foreach(name grid_place grid_replace grid_resize) # More crash points, with thei
   soak(${name} "./${name}_test -j1" ${name}_test)
 endforeach()
 
+# Accounts.
+soak(second_factor "./second_factor_test -j1" second_factor_test sanitized)
+
 # Whole clusters, simulated and real, and the checker of their histories.
 soak(sim_seeds "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)

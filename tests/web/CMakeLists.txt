@@ -137,6 +137,8 @@ foreach(file auth/oidc notifications/push notifications/push_apps notifications/
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} sanitized)
 endforeach()
+web_test(web_oidc_soak auth/oidc release)
+parley_soak(web_oidc_soak)
 web_test(inbox_test server/inbox sanitized)
 web_test(web_push_failover_soak notifications/push_failover sanitized)
 set_property(TEST web_push_failover_soak APPEND PROPERTY FIXTURES_REQUIRED release_0_2)

@@ -138,6 +138,7 @@ test('who is in the group of administrators is one', async () => {
     assert.deepEqual(
         acts.map(({ what, how }) => `${what}: ${how}`),
         [
+            'user.join: by single sign-on',
             'user.role: admin, by the identity provider',
             'user.role: member, by the identity provider',
         ],
@@ -211,7 +212,7 @@ test('who has an account links that of the company, unless it is another personâ
         .map((line) => JSON.parse(line));
     assert.deepEqual(
         acts.map(({ what, end }) => `${what}: ${end}`),
-        ['oidc.link: done', 'oidc.unlink: done'],
+        ['user.join: done', 'oidc.link: done', 'oidc.unlink: done'],
     );
 });
 
@@ -225,6 +226,23 @@ test('who comes by the provider can make no other way in', async () => {
         data: { login: 'boss', new: 'correct horse' },
     });
     assert.deepEqual([answer.status(), (await answer.json()).t], [403, 'DENIED']);
+    await boss.context().close();
+});
+
+const SOAK = { skip: process.env.PARLEY_SEED === undefined && 'only in a soak run' };
+
+test('the provider is trusted with the second factor, but linking needs it', SOAK, async (t) => {
+    const lena = await invited('lena');
+    await pages.cluster.parley('org', 'second-factor', 'everyone');
+    t.after(() => pages.cluster.parley('org', 'second-factor', 'optional'));
+    await lena.getByText('Your organization requires').waitFor();
+    const { origin } = new URL(lena.url());
+    const request = { headers: { origin }, data: { old: 'correct horse' } };
+    const answer = await lena.request.post(`${origin}/v1/oidc/link`, request);
+    assert.equal((await answer.json()).t, 'FACTOR');
+    await lena.context().close();
+    const boss = await arrive('boss');
+    await online(boss);
     await boss.context().close();
 });
 

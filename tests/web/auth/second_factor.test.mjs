@@ -36,11 +36,9 @@ async function check(page, name, text) {
 
 async function join(login, width, options) {
     const code = (await pages.cluster.parley('invite')).match(/#join=(\S+)/)[1];
-    const page = await open(home, width, options);
-    const { origin } = new URL(home);
-    const data = { code, name: login, login, password: PASSWORD };
-    assert.ok((await page.request.post(`${origin}/v1/join`, { headers: { origin }, data })).ok());
-    await page.reload();
+    const page = await open(`${home}#join=${code}`, width, options);
+    await page.getByLabel('Your name').fill(login);
+    await logIn(page, login); // The join form has the same two fields.
     return page;
 }
 

@@ -368,6 +368,7 @@ export const SCENES = [
     { name: 'settings-password', alike: true, go: inSettings('Login and password') },
     {
         name: 'settings-two-factor',
+        alike: true,
         async go(page) {
             await inSettings('Two-factor authentication')(page);
             await press(page, 'Set up an authenticator app');
