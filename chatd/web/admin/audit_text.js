@@ -12,6 +12,15 @@ function roleText({ on, how: said }) {
     return t('Made {on} a regular member', { on });
 }
 
+/** how: such as "direct chats keep: 30 days". @param {{how: string}} about */
+function defaultRetentionText({ how: said }) {
+    const [kind, how = said] = said.split(' keep: ');
+    const on = { groups: t('Channels'), 'direct chats': t('Direct messages') }[kind];
+    return on
+        ? t('Set the retention policy for {on}: {how}', { on, how })
+        : t('Set the retention policy for all chats: {how}', { how });
+}
+
 /**
  * By the act's code. on: as people call it; how: in the words of the server.
  * @type {Map<string, (about: {on: string, how: string}) => string>}
@@ -69,7 +78,7 @@ const WORDS = new Map([
     ['user.erase', ({ on }) => t('Erased {on}', { on })],
     ['trace', ({ on }) => t('Traced requests from {on}', { on })],
     ['import', ({ how }) => t('Imported an archive of {how}', { how })],
-    ['org.keep', ({ how }) => t('Set the retention policy for all chats: {how}', { how })],
+    ['org.keep', defaultRetentionText],
     ['chat.tail', ({ on }) => t('Read {on}', { on })],
     ['chat.post', ({ on }) => t('Posted in {on}', { on })],
     ['keep', ({ on, how }) => t('Set the retention policy for {on}: {how}', { on, how })],

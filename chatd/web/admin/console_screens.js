@@ -57,7 +57,9 @@ export class Console {
             settings: t('Settings'),
             audit: t('Audit log'),
         };
-        return html`${tabs(t('Admin console'), labels, this.tab, (tab) => this.choose(tab))}
-        ${this.screen.render()}`;
+        return html`<div class="console-tabs">
+                ${tabs(t('Admin console'), labels, this.tab, (tab) => this.choose(tab))}
+            </div>
+            ${this.screen.render()}`;
     }
 }
