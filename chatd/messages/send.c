@@ -90,7 +90,7 @@ static void queue_answer(struct send *send, const struct fault *fault)
 {
     struct seat *seat = send_seat(send);
     int result = fault == NULL ? 0 : fault->kind == FAULT_UNKNOWN ? ERR_UNKNOWN : ERR_REJECTED;
-    audit_end(send->audit, result, NULL, NULL);
+    audit_end(send->commit.audit, result, NULL, NULL);
     const struct answered answered = {.id = send->call.id,
                                       .chat = send_chat(send),
                                       .fault = fault,

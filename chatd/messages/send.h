@@ -74,6 +74,7 @@ struct send_commit {
     bool has_outcome;
     bool trimmed; /* It is a duplicate whose record has expired. */
     struct outcome outcome;
+    struct audit *audit; /* An administrator deletes the message of another user. */
 };
 
 struct send {
@@ -100,7 +101,6 @@ struct send {
     struct buf file_tags;    /* One slice for each attached file. */
     struct buf online_users; /* The ids that mention_online has added. */
     struct send_reply reply;
-    struct audit *audit; /* An administrator deletes the message of another user. */
 
     struct send_commit commit;
     struct buf answer;

@@ -141,12 +141,13 @@ static int audit_deletion(struct task *task, struct send *send)
     if (send->call.session != NULL) sock_host_text(send->call.session->who.address, from);
     int err = rank_is_admin(task, send_user(send), &admin);
     if (err != 0 || !admin) return err;
-    send->audit = audit_make(&(struct audit_act){.by = send_user(send),
-                                                 .from = slice_str(from),
-                                                 .what = slice_str("message.delete"),
-                                                 .on = {send->reply.author, send->reply.author_len},
-                                                 .how = send_chat(send)});
-    audit_begin(send->audit, task->client, task_wake, task);
+    send->commit.audit =
+        audit_make(&(struct audit_act){.by = send_user(send),
+                                       .from = slice_str(from),
+                                       .what = slice_str("message.delete"),
+                                       .on = {send->reply.author, send->reply.author_len},
+                                       .how = send_chat(send)});
+    audit_begin(send->commit.audit, task->client, task_wake, task);
     return task_wait(task);
 }
 

@@ -159,11 +159,8 @@ int rpc_audit_as(struct rpc *rpc, const char *action, struct slice on, struct sl
     char from[SOCK_HOST_BYTES];
     CHECK(impl->audit == NULL);
     sock_host_text(rpc->address, from);
-    impl->audit = audit_make(&(struct audit_act){.by = rpc->user,
-                                                 .from = slice_str(from),
-                                                 .what = slice_str(action),
-                                                 .on = on,
-                                                 .how = how});
+    impl->audit = audit_make(&(struct audit_act){
+        .by = rpc->user, .from = slice_str(from), .what = slice_str(action), .on = on, .how = how});
     audit_begin(impl->audit, rpc->task->client, task_wake, rpc->task);
     return task_wait(rpc->task);
 }

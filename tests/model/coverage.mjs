@@ -41,6 +41,9 @@ const PREPARATIONS = {
     'invite.end': ['invite.new'],
     'report.close': ['report'],
     'report.delete': ['report'],
+    'webhook.add': ['make a group admin an administrator'],
+    'command.add': ['make a group admin an administrator'],
+    'user.activate': ['user.deactivate'],
 };
 
 const lacking = (run, kind, names) => names.filter((name) => !run.coverage.has(`${kind} ${name}`));

@@ -41,6 +41,7 @@ export function auditScreen(app) {
     let searched = '';
     const list = new List(app, async (q, cursor) => {
         if (q !== searched) {
+            /** @type {import('../../js/users/admin.js').Account[]} */
             const found = q ? (await client.admin.users({ q, limit: NAMESAKES_MAX })).users : [];
             if (q !== list.query.trim()) return { items: [] };
             matches = found.map(({ u, name, login }) => [u, `${name ?? u} (${login ?? u})`]);

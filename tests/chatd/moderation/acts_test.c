@@ -145,7 +145,8 @@ Test(acts, log_ins_of_administrators_are_told)
 Test(acts, are_told_in_words)
 {
     char *out = NULL, *save, *code = invite(&b, "--uses 2");
-    static const char *const WORDS[] = {"created an invitation: 2 uses until ", "made Ben (u",
+    static const char *const WORDS[] = {"created an invitation: 2 uses until ",
+                                        "signed up by an invitation", "made Ben (u",
                                         "silenced Ben (u"};
     size_t i = 0;
     cr_assert_eq(join(&b, code, "Ben", ""), 200);
@@ -158,8 +159,9 @@ Test(acts, are_told_in_words)
         if (strstr(line, "created an invitation: 1 use") != NULL) continue; /* `parley dev` did. */
         cr_assert_lt(i, ARRAY_COUNT(WORDS));
         cr_assert_not_null(strstr(line, WORDS[i]), "%s: %s", WORDS[i], line);
-        cr_expect_not_null(strstr(line, "  operator"), "%s", line);
-        cr_expect_not_null(strstr(line, ", from "), "%s", line);
+        bool by_ben = i == 1; /* He is on the server's machine, so he has no address. */
+        cr_expect_not_null(strstr(line, by_ben ? "  Ben (u" : "  operator"), "%s", line);
+        cr_expect(by_ben || strstr(line, ", from ") != NULL, "%s", line);
         i++;
     }
     cr_expect_eq(i, ARRAY_COUNT(WORDS));

@@ -1,5 +1,5 @@
 /* tests/model/ops/integrations.mjs -- bots, webhooks, slash commands and link previews. */
-import { chatSettles, revoke, revocationsApply } from '../barriers.mjs';
+import { chatSettles, revoke, revocationsApply, validClient } from '../barriers.mjs';
 import { FRONTS } from '../deployment.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { markersIn } from '../reference.mjs';
@@ -66,10 +66,13 @@ async function renewToken(t, bot, maker, token) {
     await addClient(t, bot, { token });
 }
 
+const managesGroup = (t, user) =>
+    !user.silenced && t.world.groups.some((chat) => chat.holds(user, 'admin'));
+
 /* The model does not follow the suspension of outgoing webhooks and commands, so the new one is
  * removed in the same step. */
 async function addAsAdministrator(t, op) {
-    const user = t.choose.orgAdmin();
+    const user = t.choose.actor((each) => each.isAdmin && managesGroup(t, each));
     const own = t.world.groups.filter((chat) => chat.holds(user, 'admin'));
     const chat = t.random.prefer(0.8, own, t.world.groups);
     const rules = [
@@ -227,6 +230,16 @@ export default {
             const flags = ['--chat', chat.id, '--to', url, '--url', t.deployment.origin()];
             const added = JSON.parse(await t.operator('command', 'add', command.name, ...flags));
             await install(t, chat, added.user, { command, path: new URL(added.url).pathname });
+        },
+    },
+
+    'make a group admin an administrator': {
+        weight: 0,
+        async run(t) {
+            const user = t.choose.subject(
+                (each) => !each.isProgram && validClient(each) && managesGroup(t, each),
+            );
+            if (user) await t.do('parley user role', { user, rank: 'admin' });
         },
     },
 
