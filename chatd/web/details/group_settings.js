@@ -11,7 +11,7 @@ import { attempt, busy, confirmDialog, sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { chatLabel, isChannel } from '../users/chat_label.js';
-import { nameAndId } from '../users/names.js';
+import { distinctName } from '../users/names.js';
 import { command } from './parts.js';
 import { paceSelect } from './slow_mode_setting.js';
 
@@ -152,7 +152,7 @@ async function bansDialog(client, c) {
             'li.member',
             {},
             avatar(client.people.face(user)),
-            h('span.member-text', { dir: 'auto' }, nameAndId(client, user)),
+            h('span.member-text', { dir: 'auto' }, distinctName(client, user)),
             button,
         );
         return root;

@@ -10,8 +10,9 @@ import { t } from '../i18n/i18n.js';
 import { attempt, confirmDialog } from '../ui/dialogs.js';
 import { iconAction, portrait } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
-import { nameAndId } from '../users/names.js';
+import { distinctName } from '../users/names.js';
 import { presenceOf } from '../users/presence.js';
+import { showProfile } from '../users/profile_card.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { Conversation } from '../../js/chats/conversation.js' */
@@ -68,10 +69,14 @@ function line(app, one, { u, role }) {
         <span class="face">
             ${portrait(client.people.face(u))}${state ? html`<span class="presence ${state}"></span>` : nothing}
         </span>
-        <span class="member-text">
+        <button
+            type="button"
+            class="member-text opens-profile"
+            @click=${(/** @type {Event} */ event) => showProfile(app, u, event)}
+        >
             <span dir="auto">${name}</span>
             <span class="quiet-text">${about}</span>
-        </span>
+        </button>
         ${labels.filter(Boolean).map((label) => html`<span class="tag">${label}</span>`)}
         ${u === client.me ? nothing : iconAction('more', t('More actions for {who}', { who: name }), menu)}
     </li>`;
@@ -119,7 +124,7 @@ function deeds(client, one, { user, role }) {
     const orphaned =
         mine === 'admin' &&
         !one.members.some((/** @type {Member} */ member) => member.role === 'owner');
-    const who = nameAndId(client, user);
+    const who = distinctName(client, user);
     /** @param {'admin' | 'member' | 'reader'} wanted */
     const setRole = (wanted) => () => groups.setRole(one.c, user, wanted);
     return [

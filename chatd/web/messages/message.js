@@ -56,8 +56,9 @@ const REASONS = {
  */
 
 /** @param {any} row - of kind 'msg' (rows.js) */
-export function messageClass(row) {
+export function messageClass(row, active = false) {
     const classes = ['row', 'msg', row.mine ? 'mine' : 'theirs', row.state || 'plain'];
+    if (active) classes.push('active');
     if (row.first) classes.push('first');
     if (row.pinned) classes.push('pinned');
     if (row.erased) classes.push('erased');

@@ -17,9 +17,10 @@ import { ThreadSummaries } from './thread_summaries.js';
 
 /** @import { Media } from '../../js/files/uploads.js' */
 
-const SHOWN = 300; // Rows in the page.
-const AROUND = 80; // At least so many of them are before and behind the one that is read.
-const STEP = 25; // They move on by so many in a frame.
+const SHOWN = 200; // Rows in the page.
+const AROUND = 70; // At least so many of them are before and behind the one that is read.
+const STEP = 4; // They move on by so many in a frame.
+const LAST_ROWS = 10; // With fewer rows left above the screen, small steps would not keep up.
 const NEAR_END_PX = 60;
 const ABOVE_PX = 90; // Seen of what stands above a message to which one goes.
 const POINTED_OUT_MS = 2000;
@@ -82,7 +83,8 @@ export class MessagesView {
         this.root = h('div.messages', attributes, this.cold.root, ...above, this.rows);
         this.root.addEventListener('scroll', () => this.scrolled());
         const { rows } = this;
-        rows.addEventListener('pointerover', (/** @type {PointerEvent} */ { target }) =>
+        // With pointerover or :hover, each row that scrolls past a resting pointer would be redrawn.
+        rows.addEventListener('pointermove', (/** @type {PointerEvent} */ { target }) =>
             this.came('pointed', target),
         );
         rows.addEventListener('pointerleave', () => this.came('pointed', null));
@@ -161,7 +163,7 @@ export class MessagesView {
         const from = indexOf(shown.find(({ s }) => s !== undefined));
         if (from < 0 || at < from || at > from + SHOWN) return Math.max(0, at - AROUND);
         // Whoever has come to the last of them wants more at once.
-        const step = at === from || at > from + SHOWN - STEP ? AROUND : STEP;
+        const step = at < from + LAST_ROWS || at > from + SHOWN - AROUND / 2 ? AROUND : STEP;
         if (at < from + AROUND) return Math.max(0, from - step);
         const ends = from + SHOWN >= all.length;
         return ends || at <= from + SHOWN - AROUND ? from : from + step;
@@ -258,6 +260,7 @@ export class MessagesView {
      */
     came(which, target) {
         const before = this[which];
+        if (this.elements.get(before)?.element.contains(target)) return;
         const child = [...this.rows.children].findIndex((row) => row.contains(target));
         this[which] = this.shown[child]?.key ?? '';
         if (this[which] === before) return;
@@ -329,10 +332,11 @@ export class MessagesView {
         this.settleTimer = setTimeout(() => this.settled(), SETTLED_MS);
     }
 
-    /* Only threads that stay on the screen are worth a request. */
+    /* Scrolling has stopped. Only threads that stay on the screen are worth a request. */
     settled() {
         const { root, reader, shown } = this;
         const [first, last] = [0, root.clientHeight].map((y) => this.rowAt(root.scrollTop + y));
+        if (this.pointed) this.came('pointed', this.rows.querySelector(':scope > :hover'));
         if (reader) this.threads.load(reader.one.c, shown.slice(first, last + 1));
     }
 

@@ -19,7 +19,7 @@ const link = (text, onclick) =>
 /** The classes and the content of each kind of row.
  * @type {Record<string, (row: any, context: any) => [string, unknown]>} */
 const KINDS = {
-    msg: (row, context) => [messageClass(row), message(row, context)],
+    msg: (row, context) => [messageClass(row, context.active), message(row, context)],
     day: ({ ts }, { now }) => ['row day', html`<span>${dayName(ts, now)}</span>`],
     unread: () => ['row unread-line', html`<span role="separator">${t('New messages')}</span>`],
     replies: ({ n }) => [
