@@ -7,6 +7,8 @@
 
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/rows.h"
+#include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
 
 enum { PAGE_ROWS = 1000 };
 
@@ -18,6 +20,7 @@ struct audience {
     struct buf subscribers; /* The subscribers among them, in the same format. */
     uint64_t additions;     /* That counter of struct subscribers when they were picked. */
     struct buf title;
+    bool group_dm;
     bool stale; /* The group changed while it was being read. */
     struct audience_ask *asks;
     char chat[CHAT_BYTES_MAX];
@@ -65,6 +68,7 @@ static void answer(struct audience *audience, int err)
     if (err == 0) pick_subscribers(audience);
     LL_FOREACH_SAFE(asks, ask, next)
     {
+        ask->group_dm = audience->group_dm;
         ask->done(ask, err, buf_bytes(&audience->subscribers), buf_bytes(&audience->title));
     }
 }
@@ -95,15 +99,33 @@ static void read_page(struct audience *audience, const char *prefix, struct slic
     buf_free(&previous);
 }
 
+static void read_end(struct audience *audience, int err)
+{
+    buf_free(&audience->query.query.rows);
+    evict_others(audience);
+    answer(audience, err);
+    if (err != 0 || audience->stale) audience_free(audience);
+}
+
+static void settings_read(struct client_query *query, int err)
+{
+    struct audience *audience = CONTAINER_OF(query, struct audience, query);
+    struct slice rows = buf_bytes(&query->query.rows), add;
+    struct slice settings = find_item(rows, slice_str(CHAT_SETTINGS)).value;
+    audience->group_dm =
+        settings.len > 0 && scan_member(settings, "add", &add) && slice_is(add, "\"members\"");
+    read_end(audience, err);
+}
+
 static void title_read(struct client_query *query, int err)
 {
     struct audience *audience = CONTAINER_OF(query, struct audience, query);
     struct slice rows = buf_bytes(&query->query.rows);
     if (err == 0) buf_keep(&audience->title, find_item(rows, slice_str(CHAT_TITLE)).value);
-    buf_free(&query->query.rows);
-    evict_others(audience);
-    answer(audience, err);
-    if (err != 0 || audience->stale) audience_free(audience);
+    if (err == 0 && audience->title.len == 0)
+        read_page(audience, CHAT_SETTINGS, (struct slice){0}, settings_read);
+    else
+        read_end(audience, err);
 }
 
 static void members_read(struct client_query *query, int err)
@@ -118,7 +140,7 @@ static void members_read(struct client_query *query, int err)
         buf_varint(&audience->members, value.joined);
     }
     if (err != 0)
-        title_read(query, err);
+        read_end(audience, err);
     else if (query->query.more)
         read_page(audience, CHAT_MEMBER, last, members_read);
     else

@@ -23,6 +23,9 @@ struct audience_ask {
     /* users: for each a slice with the id, and a varint with the seq of their join. Like title, it
      * is borrowed until return. */
     void (*done)(struct audience_ask *ask, int err, struct slice users, struct slice title);
+    /* Set before done: the group has no title and lets its members add people, so it is a group
+     * direct message. */
+    bool group_dm;
     struct audience_ask *next; /* Private. */
 };
 void audience_ask(struct audiences *all, struct slice chat, struct audience_ask *ask);

@@ -39,6 +39,7 @@ struct news {
     struct news *prev, *next; /* In its batch. */
     bool withdrawal;          /* Not a message: the chat was read up to seq. It has no batch. */
     bool encrypted;           /* Only the recipient's device can read the text. */
+    bool group_dm;            /* Its group notifies like a direct chat (audience.h). */
     seq_t seq;
     int64_t time_ms;
     struct buf tags;              /* As in struct record_view. */

@@ -141,6 +141,7 @@ static void audience_known(struct audience_ask *ask, int err, struct slice subsc
         fanout_end(fanout);
         return;
     }
+    fanout->news->group_dm = ask->group_dm;
     buf_put(&fanout->users, subscribers.data, subscribers.len);
     buf_put(&fanout->title, title.data, title.len);
     fanout->query =

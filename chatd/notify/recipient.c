@@ -105,7 +105,7 @@ static bool wants(const struct recipient *recipient, struct news *news, int64_t 
 {
     const struct mine mine = mine_find(&recipient->mines, news_chat(news));
     bool muted = mine.muted && (mine.until_ms == 0 || mine.until_ms > now_ms);
-    bool direct = chat_parse(news_chat(news), NULL, NULL) == CHAT_DIRECT;
+    bool direct = news->group_dm || chat_parse(news_chat(news), NULL, NULL) == CHAT_DIRECT;
     struct prefs prefs = recipient->prefs;
     prefs.rule = prefs_rule_in(&prefs, &recipient->all->deliveries->worker->org);
     if (is_active(recipient)) return false;

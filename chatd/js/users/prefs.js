@@ -113,6 +113,14 @@ export class Prefs {
         return this.keywords.some((word) => contains(normalized, plain(word)));
     }
 
+    /** A direct chat or a group without a title. A group whose title is still being loaded may be a
+     * new one of those. @param {string} c */
+    #isPersonal(c) {
+        if (isDirect(c)) return true;
+        this.client.titles.want(c);
+        return !this.client.titles.seen(c);
+    }
+
     /**
      * Whether to notify the user of an event that the client reported as `news`. A reply is news only
      * in a thread that the user follows.
@@ -126,7 +134,7 @@ export class Prefs {
         if (rule === 'nothing') return false;
         if (client.mentioned(ev)) return true;
         if (client.inbox.muted(row, client.now())) return false;
-        if (rule === 'all' || (!own && isDirect(ev.c))) return true;
+        if (rule === 'all' || (!own && this.#isPersonal(ev.c))) return true;
         return Boolean(ev.th) || this.matchesKeyword(ev.b?.text);
     }
 }

@@ -28,7 +28,8 @@ const rowOf = async (person, c) => (await person.ask('inbox')).chats.find((row) 
 
 async function group(owner, members, key = 'group') {
     const users = members.map((member) => member.name ?? member);
-    return (await owner.ask('chat.new', { key, users, settings: { history: 'all' } })).c;
+    return (await owner.ask('chat.new', { key, title: key, users, settings: { history: 'all' } }))
+        .c;
 }
 
 async function connect({ name, headers }) {
@@ -266,41 +267,52 @@ describe('the inbox', { concurrency: true }, () => {
         });
     });
 
-    test('keywords notify as whole words, on the server and in the SDK', LIMIT, async () => {
-        const [quin, rae] = people('quin', 'rae');
-        const [c, muted] = await Promise.all(['a', 'b'].map((key) => group(quin, [rae], key)));
-        await rae.ask('push.set', { rule: 'mentions' });
-        await rae.ask('chat.mine', { c: muted, mute: true });
-        await rae.ask('me.prefs', { keywords: ['Café', 'on call', 'c++', '障害'] });
-        await rae.ask('push.get'); // This creates the server's key.
-        await rae.ask('push.add', service.subscribe('/rae').toJSON());
-        const client = await connect(rae);
-        client.setAway(true);
-        await until('the preferences', () => client.prefs.rule === 'mentions');
-        const heard = () => service.told.filter(({ path }) => path === '/rae');
-        await until('she is away', async () => (await quin.say(c, 'cafe')) && heard().length > 0);
+    test(
+        'with the rule `mentions`, keywords and group direct messages notify too',
+        LIMIT,
+        async () => {
+            const [quin, rae] = people('quin', 'rae');
+            const [c, muted] = await Promise.all(['a', 'b'].map((key) => group(quin, [rae], key)));
+            const settings = { add: 'members' };
+            const { c: dm } = await quin.ask('chat.new', { key: 'dm', users: ['rae'], settings });
+            await rae.ask('push.set', { rule: 'mentions' });
+            await rae.ask('chat.mine', { c: muted, mute: true });
+            await rae.ask('me.prefs', { keywords: ['Café', 'on call', 'c++', '障害'] });
+            await rae.ask('push.get'); // This creates the server's key.
+            await rae.ask('push.add', service.subscribe('/rae').toJSON());
+            const client = await connect(rae);
+            client.setAway(true);
+            await until('the preferences', () => client.prefs.rule === 'mentions');
+            await until('the titles', () => [c, muted, dm].every((chat) => client.title(chat)));
+            const heard = () => service.told.filter(({ path }) => path === '/rae');
+            await until(
+                'she is away',
+                async () => (await quin.say(c, 'cafe')) && heard().length > 0,
+            );
 
-        const cases = [
-            [c, 'cafeteria, c and decafe', false],
-            [muted, 'cafe', false],
-            [c, 'To the CAFE!', true],
-            [c, 'Who is on\ncall?', true],
-            [c, 'c++20', true],
-            [c, '大きな障害です', true],
-            [c, `${'far '.repeat(400)}café`, true],
-        ];
-        const sent = [];
-        for (const [chat, text, notifies] of cases) {
-            assert.equal(client.prefs.notifies({ c: chat, b: { text } }), notifies, text);
-            const { s } = await quin.say(chat, text);
-            sent.push(() => heard().some(({ notice }) => notice.c === chat && notice.s === s));
-            if (notifies) await until(text, sent.at(-1));
-        }
-        assert.deepEqual(
-            sent.map((wasHeard) => wasHeard()),
-            cases.map(([, , notifies]) => notifies),
-        );
-        for (const keywords of [[''], ['a\nb'], [7], Array(31).fill('a')])
-            assert.match(await rae.refusal('me.prefs', { keywords }), /keywords must/);
-    });
+            const cases = [
+                [c, 'cafeteria, c and decafe', false],
+                [muted, 'cafe', false],
+                [dm, 'anything', true],
+                [c, 'To the CAFE!', true],
+                [c, 'Who is on\ncall?', true],
+                [c, 'c++20', true],
+                [c, '大きな障害です', true],
+                [c, `${'far '.repeat(400)}café`, true],
+            ];
+            const sent = [];
+            for (const [chat, text, notifies] of cases) {
+                assert.equal(client.prefs.notifies({ c: chat, b: { text } }), notifies, text);
+                const { s } = await quin.say(chat, text);
+                sent.push(() => heard().some(({ notice }) => notice.c === chat && notice.s === s));
+                if (notifies) await until(text, sent.at(-1));
+            }
+            assert.deepEqual(
+                sent.map((wasHeard) => wasHeard()),
+                cases.map(([, , notifies]) => notifies),
+            );
+            for (const keywords of [[''], ['a\nb'], [7], Array(31).fill('a')])
+                assert.match(await rae.refusal('me.prefs', { keywords }), /keywords must/);
+        },
+    );
 });
