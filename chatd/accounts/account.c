@@ -105,14 +105,13 @@ int account_audit(struct task *task, uint64_t address, struct audit_act act, str
     return task_wait(task);
 }
 
-void account_audit_sign_up(struct task *task, uint64_t address, const struct account *account,
-                           const char *how)
+void account_audit_sign_up(struct task *task, const struct account *account, const char *how)
 {
     const struct audit_act act = {.by = account->user,
                                   .what = slice_str("user.join"),
                                   .on = account->by,
                                   .how = slice_str(how)};
     struct audit *audit;
-    int err = account_audit(task, address, act, &audit);
+    int err = account_audit(task, 0, act, &audit);
     audit_end(audit, err, NULL, NULL);
 }

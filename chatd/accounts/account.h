@@ -66,9 +66,9 @@ MUST_CHECK int account_commit(struct db_txn *txn);
 MUST_CHECK int account_audit(struct task *task, uint64_t address, struct audit_act act,
                              struct audit **audit);
 
-/* Record in the audit log that the user at this address has just created their account. The account
- * exists either way, so an error is ignored. how: such as "by an invitation". */
-void account_audit_sign_up(struct task *task, uint64_t address, const struct account *account,
-                           const char *how);
+/* Record in the audit log that the user has just created their account. Their address is left out,
+ * because the log outlives an erasure. The account exists either way, so an error is ignored. how:
+ * such as "by an invitation". */
+void account_audit_sign_up(struct task *task, const struct account *account, const char *how);
 
 #endif /* CHATD_ACCOUNTS_ACCOUNT_H_ */

@@ -202,7 +202,7 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
     if (err == ERR_NOT_FOUND) {
         err = account_create(task, account); /* Another tab may have been faster. */
         created = err == 0;
-        if (err == 0) account_audit_sign_up(task, call->rpc->address, account, "by single sign-on");
+        if (err == 0) account_audit_sign_up(task, account, "by single sign-on");
         if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account, true);
     }
     if (err != 0) return err;

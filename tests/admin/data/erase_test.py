@@ -55,9 +55,9 @@ class Person(unittest.TestCase):
             return [entry["what"] for entry in map(json.loads, out.splitlines())]
 
         helper("user", "role", self.zoe.id, "admin")
-        self.assertEqual(actions(self.login), ["user.role"])
+        self.assertEqual(actions(self.login), ["user.join", "user.role"])
         helper("user", "erase", self.zoe.id)
-        self.assertEqual(actions(self.zoe.id), ["user.role", "user.erase"])
+        self.assertEqual(actions(self.zoe.id), ["user.join", "user.role", "user.erase"])
         for gone in (self.login, "Zoe hers id"):
             self.assertEqual(actions(gone), [])
 

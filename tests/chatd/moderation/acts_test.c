@@ -159,7 +159,7 @@ Test(acts, are_told_in_words)
         if (strstr(line, "created an invitation: 1 use") != NULL) continue; /* `parley dev` did. */
         cr_assert_lt(i, ARRAY_COUNT(WORDS));
         cr_assert_not_null(strstr(line, WORDS[i]), "%s: %s", WORDS[i], line);
-        bool by_ben = i == 1; /* He is on the server's machine, so he has no address. */
+        bool by_ben = i == 1; /* A sign-up has no address. */
         cr_expect_not_null(strstr(line, by_ben ? "  Ben (u" : "  operator"), "%s", line);
         cr_expect(by_ben || strstr(line, ", from ") != NULL, "%s", line);
         i++;
