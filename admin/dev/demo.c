@@ -7,11 +7,12 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "admin/cli/find_chat.h"
 #include "admin/dev/demo_archive.h"
 #include "admin/dev/process.h"
 #include "chatd/accounts/login.h"
+#include "chatd/db/directory.h"
 #include "chatd/db/org_profile.h"
+#include "log/base/bytes.h"
 
 static int failed(int err)
 {
@@ -81,6 +82,24 @@ static int complete_person(struct cli_link *link, size_t index)
     return failed(db_commit(txn));
 }
 
+static int add_default_channels(struct task *task, struct org_change *change)
+{
+    char prefix[DIRECTORY_KEY_BYTES];
+    struct directory_entry group;
+    struct slice groups;
+    int err = db_list(task, slice_str(DIRECTORY_GROUPS), directory_prefix(prefix, slice_str("")),
+                      DEMO_CHANNELS_COUNT, &groups);
+    for (size_t i = 0; err == 0 && i < DEMO_CHANNELS_COUNT; i++) {
+        struct slice rows = groups;
+        if (DEMO_CHANNELS[i].access != DEMO_DEFAULT) continue;
+        for (struct item_view item; next_item(&rows, &item);)
+            if (directory_decode(&item, &group) == 0 &&
+                slice_is(group.title, DEMO_CHANNELS[i].name))
+                CHECK(org_change_add_channel(change, group.subject));
+    }
+    return failed(err);
+}
+
 static int complete_company(struct cli_link *link)
 {
     struct org_change change = {
@@ -88,12 +107,7 @@ static int complete_company(struct cli_link *link)
     int rv = 0;
     for (size_t i = 0; i < DEMO_PEOPLE_COUNT && rv == 0; i++)
         rv = complete_person(link, i);
-    for (size_t i = 0; i < DEMO_CHANNELS_COUNT && rv == 0; i++) {
-        const char *chat;
-        if (DEMO_CHANNELS[i].access != DEMO_DEFAULT) continue;
-        rv = find_chat(link, DEMO_CHANNELS[i].name, FIND_GROUP, &chat);
-        if (rv == 0) CHECK(org_change_add_channel(&change, slice_str(chat)));
-    }
+    if (rv == 0) rv = add_default_channels(link->task, &change);
     return rv != 0 ? rv : failed(org_change_apply(link->task, &change));
 }
 

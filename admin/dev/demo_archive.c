@@ -18,7 +18,7 @@ const struct demo_person DEMO_PEOPLE[] = {
     {"omar", "Omar", "Haddad", "Fleet Operations"},
     {"tom", "Tom", "Lindqvist", "Marketing Manager"},
 };
-enum { PRIVATE_MEMBERS = 3 }; /* So many of the first people are in the private channel. */
+enum { PRIVATE_MEMBERS = 3 }; /* The private channel has the first three people. */
 
 const struct demo_channel DEMO_CHANNELS[] = {
     {"general", "Sample data: Fernway Bikes and its people are fictional", DEMO_DEFAULT},

@@ -69,7 +69,7 @@ export function localLinkWarning() {
 
 function guestSwitch() {
     const input = h('input', { type: 'checkbox', role: 'switch', name: 'rank', value: 'guest' });
-    const about = t('Guests see only the groups they are added to and the people in them.');
+    const about = t('Guests see only the channels they are added to and the people in them.');
     const label = h('label.check', {}, input, h('span', {}, t('Invite as guests')));
     return h('div', {}, label, h('p.quiet-text', {}, about));
 }
@@ -119,7 +119,7 @@ function line(client, invite, here) {
     const maker = by ? t('by {who}', { who: client.people.name(by) }) : t('by an operator');
     const about = [
         by === client.me ? '' : maker,
-        c && c !== here ? t('to {group}', { group: client.title(c) ?? t('Group') }) : '',
+        c && c !== here ? t('to {group}', { group: client.title(c) ?? t('Channel') }) : '',
         rank === 'admin' ? t('as administrators') : '',
         rank === 'guest' ? t('as guests') : '',
         note,

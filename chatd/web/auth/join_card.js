@@ -56,14 +56,14 @@ export class JoinCard {
                 <form class="fields" @submit=${(/** @type {Event} */ event) => this.submit(event)}>
                     ${this.fields()}
                     <div class="namesake" role="status">${this.question()}</div>
-                    <button class="primary" type="submit">
+                    <button class=${this.namesake ? 'secondary' : 'primary'} type="submit">
                         ${this.namesake ? t('No, create a new account') : submit}
                     </button>
                     <p class="why" role="alert">${this.error}</p>
                 </form>
                 <button
                     type="button"
-                    class="secondary"
+                    class=${this.namesake ? 'primary' : 'secondary'}
                     ?hidden=${founder}
                     @click=${() => this.enter(null)}
                 >

@@ -346,8 +346,8 @@ export default {
     'Group direct message': 'رسالة مباشرة جماعية',
     'Guest': 'ضيف',
     'Guests': 'الضيوف',
-    'Guests see only the groups they are added to and the people in them.':
-        'لا يرى الضيوف إلا المجموعات التي أُضيفوا إليها وأعضاءها.',
+    'Guests see only the channels they are added to and the people in them.':
+        'لا يرى الضيوف إلا القنوات التي يُضافون إليها والأشخاص الموجودين فيها.',
     'Hang up': 'إنهاء المكالمة',
     'Has a file': 'يحتوي على ملف',
     'Has a link': 'يحتوي على رابط',

@@ -352,8 +352,8 @@ export default {
     'Group direct message': 'Gruppen-Direktnachricht',
     'Guest': 'Gast',
     'Guests': 'Gäste',
-    'Guests see only the groups they are added to and the people in them.':
-        'Gäste sehen nur die Gruppen, zu denen sie hinzugefügt wurden, und deren Mitglieder.',
+    'Guests see only the channels they are added to and the people in them.':
+        'Gäste sehen nur die Channels, zu denen sie hinzugefügt wurden, und die Personen darin.',
     'Hang up': 'Auflegen',
     'Has a file': 'Enthält eine Datei',
     'Has a link': 'Enthält einen Link',

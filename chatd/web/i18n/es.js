@@ -351,8 +351,8 @@ export default {
     'Group direct message': 'Mensaje directo de grupo',
     'Guest': 'Invitado',
     'Guests': 'Invitados',
-    'Guests see only the groups they are added to and the people in them.':
-        'Los invitados solo ven los grupos a los que se les añade y a sus miembros.',
+    'Guests see only the channels they are added to and the people in them.':
+        'Los invitados solo ven los canales a los que se les añade y a las personas que hay en ellos.',
     'Hang up': 'Colgar',
     'Has a file': 'Tiene un archivo',
     'Has a link': 'Tiene un enlace',

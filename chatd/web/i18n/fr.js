@@ -357,8 +357,8 @@ export default {
     'Group direct message': 'Message direct de groupe',
     'Guest': 'Invité',
     'Guests': 'Invités',
-    'Guests see only the groups they are added to and the people in them.':
-        'Les invités ne voient que les groupes auxquels ils sont ajoutés et leurs membres.',
+    'Guests see only the channels they are added to and the people in them.':
+        'Les invités ne voient que les canaux auxquels ils sont ajoutés et les personnes qui y sont.',
     'Hang up': 'Raccrocher',
     'Has a file': 'Contient un fichier',
     'Has a link': 'Contient un lien',

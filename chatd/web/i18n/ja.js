@@ -346,8 +346,8 @@ export default {
     'Group direct message': 'グループダイレクトメッセージ',
     'Guest': 'ゲスト',
     'Guests': 'ゲスト',
-    'Guests see only the groups they are added to and the people in them.':
-        'ゲストには、追加されたグループとそのメンバーだけが表示されます。',
+    'Guests see only the channels they are added to and the people in them.':
+        'ゲストには、追加されたチャンネルとそのメンバーだけが表示されます。',
     'Hang up': '通話を終了',
     'Has a file': 'ファイルを含む',
     'Has a link': 'リンクを含む',

@@ -89,7 +89,12 @@ class OrganizationForm {
         const { pinned, pager } = this;
         const found = pager.items.filter(({ c }) => !pinned.some((other) => other.c === c));
         const channels = [...pinned, ...found];
-        return html`<fieldset class="default-channels">
+        // Enter in the search box must not save the form.
+        const keydown = (/** @type {KeyboardEvent} */ event) => {
+            const { type } = /** @type {HTMLInputElement} */ (event.target);
+            if (event.key === 'Enter' && type === 'search') event.preventDefault();
+        };
+        return html`<fieldset class="default-channels" @keydown=${keydown}>
             <legend>${t('Default channels')}</legend>
             <p class="quiet-text">${t('New members join these channels. Guests do not.')}</p>
             ${searchBox(t('Search channels'), this.query, (query) => this.search(query, channels))}

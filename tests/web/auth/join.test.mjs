@@ -78,7 +78,7 @@ test('a colleague reads the history, and is recognized on a second device', asyn
     assert.deepEqual(pages.complaints, []);
 });
 
-test('an uploaded photo and a job title appear in the directory', async () => {
+test('others see an uploaded photo, a job title, and that an account is deactivated', async () => {
     await press(yara, 'Settings');
     const input = yara.locator('dialog input[type=file]');
     const file = { name: 'me.png', mimeType: 'image/png', buffer: Buffer.from('not an image') };
@@ -97,8 +97,16 @@ test('an uploaded photo and a job title appear in the directory', async () => {
     await alice.locator('.directory li').nth(1).waitFor({ state: 'detached' });
     const photo = alice.locator('.directory li', { hasText: 'Engineer' }).locator('img');
     assert.equal(await photo.evaluate((img) => img.decode().then(() => img.naturalWidth)), 256);
-    await alice.context().close();
+
+    await alice.locator('.directory button').click();
+    await press(alice, 'Send a message');
+    await say(alice, 'Goodbye');
+    await has(alice, 'Goodbye');
+    await alice.getByRole('img', { name: 'Sending' }).waitFor({ state: 'detached' });
     await yara.context().close();
+    await pages.cluster.parley('user', 'deactivate', 'yara');
+    await alice.getByText('This account has been deactivated.').waitFor();
+    await alice.context().close();
     assert.deepEqual(pages.complaints, []);
 });
 

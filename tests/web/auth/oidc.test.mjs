@@ -44,6 +44,13 @@ before(async () => {
     mailbox = await Mailbox.open();
     await connect(1);
     await connect(2);
+    const token = (await pages.cluster.parley('token', 'founder')).trim();
+    await fetch(`${pages.cluster.url(1)}v1/chat.new`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${token}` },
+        body: JSON.stringify({ key: 'k', title: 'general', settings: { join: 'open' } }),
+    });
+    await pages.cluster.parley('org', 'profile', '--channels', 'general');
 });
 
 after(async () => {
@@ -86,6 +93,8 @@ test('a person has one account, wherever they log in, and the name they have at 
     assert.equal(rank, undefined);
     await online(phone);
     assert.equal((await profile(phone)).u, u);
+    const { channels } = await ask(zoe, 'org.get');
+    assert.equal((await ask(zoe, 'chat.get', { c: channels[0] })).role, 'member');
     assert.deepEqual(await ask(zoe, 'push.set', { mail: true }), {});
     assert.equal(await digestAddress(zoe), 'zoe@example.org');
 
@@ -110,6 +119,7 @@ test('the group of guests makes a guest, even of an administrator', async (t) =>
         const page = await arrive(name);
         await online(page);
         const { rank } = await profile(page);
+        assert.deepEqual((await ask(page, 'inbox')).chats, [], 'a guest joins no default channel');
         await page.context().close();
         return rank;
     };
