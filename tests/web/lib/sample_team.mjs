@@ -17,6 +17,8 @@ const SURNAMES = {
 };
 const USERS = Object.keys(SURNAMES);
 const PRIVATE = ['hiring'];
+/** @type {Record<string, string>} */
+const TOPICS = { 'checkout-launch': 'One-page checkout, launching today' };
 const DAY = 24 * 60;
 
 /**
@@ -143,6 +145,7 @@ async function writeExport(folder) {
             team,
             name: slug(title),
             display_name: title,
+            header: TOPICS[title],
             type: PRIVATE.includes(title) ? 'P' : 'O',
         });
     for (const name of USERS) {
@@ -194,6 +197,7 @@ export async function addSampleTeam(cluster) {
             body: JSON.stringify(fields),
         });
         if (!response.ok) throw new Error(`${operation} by ${name}: ${await response.text()}`);
+        return response.json();
     };
     for (const [chat, name, text] of UNREAD) {
         const b = text.includes('@Alice') ? { text, mentions: [ids.Alice] } : { text };
@@ -202,6 +206,9 @@ export async function addSampleTeam(cluster) {
     const launch = chats['checkout-launch'];
     await request('Alice', 'chat.mine', { c: launch, pin: true });
     await request('Alice', 'chat.mine', { c: chats.lunch, mute: true });
+    const { ev } = await request('Alice', 'hist', { c: launch, fold: true });
+    const th = ev.find((/** @type {{t?: number[]}} */ { t }) => t?.[0]).s;
+    await request('Alice', 'chat.thread', { c: launch, th, follow: true });
     await cluster.parley('user', 'role', ids.Alice, 'admin');
     await request('Alice', 'org.set', { name: 'Northwind' });
     return ids;
