@@ -108,7 +108,7 @@ static void person_changed(struct person *person, const char *operation)
 
 static void person_prefs(struct person *person, const struct item_view *item)
 {
-    if (slice_is(item->key, USER_RECEIPTS)) person->receipts_off = !item->dropped;
+    if (slice_is(item->key, USER_RECEIPTS)) person->privacy.receipts_off = !item->dropped;
     person_changed(person, "me.prefs");
 }
 
@@ -125,7 +125,7 @@ static void person_item(void *arg, const struct item_view *item)
     } else if (slice_equal(item->key, slice_str(USER_SEEN))) {
         person->seen_ms = slice_integer(item->value);
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {
-        person->quiet_ms = slice_integer(item->value);
+        person->privacy.quiet_ms = slice_integer(item->value);
     } else if (slice_equal(item->key, slice_str(USER_PROFILE_VERSION))) {
         person_profile(person, item->version);
     } else if (key_strip(item->key, USER_BLOCK, &user)) {
@@ -249,7 +249,7 @@ static void person_ended(void *arg, int err)
     (void)err;
     client_tail_close(person->tail);
     person->tail = NULL;
-    person->quiet_ms = 0;
+    person->privacy.quiet_ms = 0;
     blocks_stale(person);
     env_timer_start(person->worker->env, &person->timers.retry, PERSON_RETRY_MS);
 }
@@ -306,8 +306,8 @@ void person_write(const struct person *person, struct slice watcher, struct buf 
     else if (person->seen_ms > 0)
         out_key_uint(out, "last", (uint64_t)person->seen_ms);
     if (person_away(person)) out_key_bool(out, "away", true);
-    if (person->quiet_ms > env_wall_ms(person->worker->env))
-        out_key_uint(out, "dnd", (uint64_t)person->quiet_ms);
+    if (person->privacy.quiet_ms > env_wall_ms(person->worker->env))
+        out_key_uint(out, "dnd", (uint64_t)person->privacy.quiet_ms);
     if (person->profile > 0) out_key_uint(out, "ver", person->profile);
     out_object_end(out);
 }

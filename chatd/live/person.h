@@ -60,19 +60,23 @@ struct person_timers {
     struct env_task push;   /* The watchers are told at the end of the turn. */
 };
 
+struct person_privacy {
+    int64_t quiet_ms;  /* Do not disturb until then. */
+    bool receipts_off; /* Others must not see how far they have read. */
+};
+
 struct person {
     UT_hash_handle hh; /* The worker's, by user. */
     struct worker *worker;
     char user[ID_BYTES_MAX];
     uint8_t user_len;
-    bool loaded;       /* The list of chats is known, and who is blocked. */
-    uint64_t version;  /* Of the user's stream, */
-    seq_t last;        /* and its last record. */
-    uint64_t profile;  /* Version of their profile; 0: there is none. */
-    uint64_t barred;   /* Of the last change of who may come in; access.c writes it. */
-    int64_t seen_ms;   /* Last online; 0: never, or not known. */
-    int64_t quiet_ms;  /* Do not disturb until then. */
-    bool receipts_off; /* Others must not see how far they have read. */
+    bool loaded;      /* The list of chats is known, and who is blocked. */
+    uint64_t version; /* Of the user's stream, */
+    seq_t last;       /* and its last record. */
+    uint64_t profile; /* Version of their profile; 0: there is none. */
+    uint64_t barred;  /* Of the last change of who may come in; access.c writes it. */
+    int64_t seen_ms;  /* Last online; 0: never, or not known. */
+    struct person_privacy privacy;
     struct silence silence;
     struct person_guest guest;
     struct alert alert;

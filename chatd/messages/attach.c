@@ -128,7 +128,7 @@ int attach_files(struct task *task, struct send *send, struct fault *fault)
     int err = 0;
     for (const struct attachment *one = files.all; one < files.all + files.count; one++) {
         char tag[FILE_STREAM_BYTES];
-        buf_slice(&send->file_tags, file_tag(tag, one->id));
+        buf_slice(&send->tags.files, file_tag(tag, one->id));
         if (one->err == ERR_NOT_FOUND || one->err == ERR_REJECTED)
             send->refused = SEND_NO_FILE;
         else if (one->err != 0)

@@ -76,13 +76,14 @@ void mention_online(struct task *task, struct send *send)
     poll_members(task, members, count);
 
     struct mentions narrowed = send->mentions;
-    buf_reserve(&send->online_users, (size_t)count * ID_BYTES_MAX); /* The tags point into it. */
+    buf_reserve(&send->tags.online_users,
+                (size_t)count * ID_BYTES_MAX); /* The tags point into it. */
     for (const struct member *member = members; member < members + count; member++) {
         if (member->answered && !member->online) continue;
         if (narrowed.count >= RECORD_TAGS_MAX - MEDIA_MAX) return;
-        buf_append(&send->online_users, member->user);
-        mentions_add(&narrowed, slice_from(buf_bytes(&send->online_users),
-                                           send->online_users.len - member->user.len));
+        buf_append(&send->tags.online_users, member->user);
+        mentions_add(&narrowed, slice_from(buf_bytes(&send->tags.online_users),
+                                           send->tags.online_users.len - member->user.len));
     }
     narrowed.all = false;
     send->mentions = narrowed;

@@ -15,8 +15,8 @@ static void deliver_answer(struct sending *sending)
     buf_free(&send->commit.query.query.rows);
     buf_free(&send->answer);
     buf_free(&send->payload);
-    buf_free(&send->file_tags);
-    buf_free(&send->online_users);
+    buf_free(&send->tags.files);
+    buf_free(&send->tags.online_users);
     buf_free(&send->reply.followers);
     free(send);
 }

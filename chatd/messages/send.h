@@ -77,6 +77,12 @@ struct send_commit {
     struct audit *audit; /* An administrator deletes the message of another user. */
 };
 
+/* Storage for the record's tags that the server derives. */
+struct send_tags {
+    struct buf files;        /* One slice for each attached file. */
+    struct buf online_users; /* The ids that mention_online has added. */
+};
+
 struct send {
     struct call call;
     struct sending sending;
@@ -98,8 +104,7 @@ struct send {
     enum send_refused refused; /* Or 0. */
     struct send_sender sender;
     struct target target;
-    struct buf file_tags;    /* One slice for each attached file. */
-    struct buf online_users; /* The ids that mention_online has added. */
+    struct send_tags tags;
     struct send_reply reply;
 
     struct send_commit commit;

@@ -25,7 +25,7 @@ static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX
 {
     const struct slice *users = send->mentions.tags;
     unsigned count = 0, tagged = 0;
-    for (struct reader files = reader_of(buf_bytes(&send->file_tags)); reader_left(&files) > 0;)
+    for (struct reader files = reader_of(buf_bytes(&send->tags.files)); reader_left(&files) > 0;)
         tags[count++] = read_slice(&files, KEY_BYTES_MAX);
     if (send->mentions.all) {
         tags[count++] = slice_str(MENTION_ALL);

@@ -1,14 +1,8 @@
 /* chatd/notify/keywords.c -- see keywords.h. */
 #include "chatd/notify/keywords.h"
 
-#include <unictype.h>
-#include <unistr.h>
-
 #include "chatd/proto/normalize.h"
 #include "chatd/proto/value.h"
-
-/* Thai is the first script that runs words together. Korean attaches its particles to them. */
-enum { UNSPACED_SCRIPTS = 0x0E00 };
 
 void keywords_load(struct buf *keywords, struct slice json)
 {
@@ -26,25 +20,11 @@ void keywords_load(struct buf *keywords, struct slice json)
     values_free(&values);
 }
 
-static bool is_word_part(ucs4_t c)
-{
-    return c < UNSPACED_SCRIPTS && uc_is_alnum(c);
-}
-
-static bool is_inside_word(struct slice text, const uint8_t *at)
-{
-    const uint8_t *begin = text.data, *end = begin + text.len;
-    ucs4_t before, after;
-    if (at == end || u8_prev(&before, at, begin) == NULL) return false;
-    (void)u8_mbtouc(&after, at, (size_t)(end - at));
-    return is_word_part(before) && is_word_part(after);
-}
-
 static bool contains(struct slice text, struct slice word)
 {
     const uint8_t *at = text.data, *end = at + text.len;
     for (; (at = memmem(at, (size_t)(end - at), word.data, word.len)) != NULL; at++)
-        if (!is_inside_word(text, at) && !is_inside_word(text, at + word.len)) return true;
+        if (!char_splits_word(text, at) && !char_splits_word(text, at + word.len)) return true;
     return false;
 }
 

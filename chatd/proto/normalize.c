@@ -16,6 +16,8 @@
 enum {
     BREVE = 0x306,
     CYRILLIC_I = 0x438,
+    /* Thai is the first script that runs words together. Korean attaches its particles to them. */
+    UNSPACED_SCRIPTS = 0x0E00,
 };
 
 unsigned normalize_tables_version(void)
@@ -213,4 +215,18 @@ uint32_t normalize_syntax_take(struct slice *text)
     if (c >= 0xFF01 && c <= 0xFF5E) return c - 0xFF01 + '!';
     if (uc_is_property_white_space(c)) return ' ';
     return char_in(c, QUOTES, ARRAY_COUNT(QUOTES)) ? '"' : ascii_digit(c);
+}
+
+static bool is_word_part(ucs4_t c)
+{
+    return c < UNSPACED_SCRIPTS && uc_is_alnum(c);
+}
+
+bool char_splits_word(struct slice text, const uint8_t *at)
+{
+    const uint8_t *begin = text.data, *end = begin + text.len;
+    ucs4_t before, after;
+    if (at == end || u8_prev(&before, at, begin) == NULL) return false;
+    (void)u8_mbtouc(&after, at, (size_t)(end - at));
+    return is_word_part(before) && is_word_part(after);
 }

@@ -53,6 +53,9 @@ unsigned normalize_tables_version(void);
 /* Whether c is in one of these inclusive ranges, which are in ascending order. */
 bool char_in(uint32_t c, const uint32_t ranges[][2], size_t count);
 
+/* Whether the position `at` in text lies inside a word. Scripts without spaces have no words. */
+bool char_splits_word(struct slice text, const uint8_t *at);
+
 /* Write c as UTF-8, and return how many bytes that took. */
 size_t char_encode(uint32_t c, char out[4]);
 

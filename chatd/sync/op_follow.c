@@ -330,7 +330,7 @@ static void mark_loaded(struct room_waiter *waiter, int err)
     struct client *client = reading->call.worker->client;
     const struct person *person = seat->session->person;
     if (person->loaded || marking->read == 0 || client_level(client) < LEVEL_WORKPLACE) {
-        mark_prepare(marking, seat, person->receipts_off);
+        mark_prepare(marking, seat, person->privacy.receipts_off);
         return;
     }
     reading->request =
