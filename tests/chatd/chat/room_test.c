@@ -126,6 +126,10 @@ void request_reply(struct request *request, int status, const char *type, struct
 {
     (void)request, (void)status, (void)type, (void)body;
 }
+void request_cache(struct request *request, const char *cache)
+{
+    (void)request, (void)cache;
+}
 const char *request_path(const struct request *request)
 {
     (void)request;
