@@ -162,6 +162,8 @@ parley_test(hist_test parley_chat
 parley_test(room_test parley_chat
   chat/room_test.c)
 target_link_libraries(room_test PRIVATE parley_sim)
+# The operations also link the HTTP routes, and with them the real connection. The test's comes first.
+target_link_options(room_test PRIVATE LINKER:--allow-multiple-definition)
 parley_test(index_test parley_chat
   search/index_test.c)
 parley_test(indexer_test parley_chat

@@ -117,24 +117,6 @@ void conn_inner_free(struct conn *conn)
 {
     (void)conn;
 }
-void request_json(struct request *request, int status, uint32_t retry_ms, struct slice body)
-{
-    (void)request, (void)status, (void)retry_ms, (void)body;
-}
-
-void request_reply(struct request *request, int status, const char *type, struct slice body)
-{
-    (void)request, (void)status, (void)type, (void)body;
-}
-void request_cache(struct request *request, const char *cache)
-{
-    (void)request, (void)cache;
-}
-const char *request_path(const struct request *request)
-{
-    (void)request;
-    return "";
-}
 
 /* Whether text was said since the last call. */
 static bool heard(const char *text)
