@@ -70,7 +70,7 @@ const WORDS = new Map([
     ['bot.adopt', ({ on }) => t('Took ownership of {on}', { on })],
     ['bot.remove', ({ on }) => t('Removed {on}', { on })],
     ['report.close', ({ on }) => t('Closed {on}', { on })],
-    ['report.delete', ({ on }) => t('Deleted the message of {on}', { on })],
+    ['report.delete', ({ on }) => t('Deleted the message in {on}', { on })],
     ['message.delete', ({ on, how }) => t('Deleted a message by {on} in {how}', { on, how })],
     ['chat.owner', ({ on, how }) => t('Transferred ownership of {on} {how}', { on, how })],
     ['chat.export', ({ on }) => (on === '' ? t('Exported all chats') : t('Exported {on}', { on }))],
@@ -87,7 +87,7 @@ const WORDS = new Map([
         ({ how }) =>
             how === 'all'
                 ? t('Allowed users to see everyone')
-                : t('Limited users to seeing people who share a group with them'),
+                : t('Limited users to seeing people who share a channel with them'),
     ],
     ['org.set', ({ how }) => t('Changed the organization profile: {how}', { how })],
     ['org.encrypt', ({ how }) => t('Set end-to-end encryption: {how}', { how })],

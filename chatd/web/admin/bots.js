@@ -16,7 +16,7 @@ export const mayRemoveBot = ({ rank, feat }, user) =>
 /** @param {import('../../js/client.js').Client} client @param {string} user */
 export async function removeBot(client, user) {
     const who = client.people.name(user);
-    const asked = t('Remove {who}? Its token will be revoked and it will leave all its groups.', {
+    const asked = t('Remove {who}? Its token will be revoked and it will leave all its channels.', {
         who,
     });
     if (!(await confirmDialog(asked, t('Remove')))) return;

@@ -76,7 +76,7 @@ async function save({ client }, setting) {
         await client.admin.set(key, chosen);
     }
     setting.stored = chosen;
-    toast(t('Saved'));
+    toast(t('Saved.'));
 }
 
 /** @param {App} app @param {Setting} setting */

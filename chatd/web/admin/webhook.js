@@ -22,7 +22,7 @@ export function hookDialog(client, c) {
         made.show(`${location.origin}${path}`);
     });
     const about = t(
-        'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.',
+        'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the channel.',
     );
     sheet(t('Add a webhook'), h('p.quiet-text', {}, about), body, made.root);
 }

@@ -179,7 +179,7 @@ export function secondFactorSettings(show) {
     const steps = new Steps();
     /** @param {Status} status */
     const enabled = (status) => html`
-        ${lead(t('Two-factor authentication is on. Logging in with your password also takes a code from your authenticator app.'))}
+        ${lead(t('Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.'))}
         <p>
             ${tn('You have {n} recovery code left.', 'You have {n} recovery codes left.', status.codes_left)}
         </p>

@@ -78,7 +78,7 @@ export class MentionHint {
         const refused = this.composer.th
             ? t('{mention} does not notify anyone in a thread.', { mention: group })
             : t('Only admins can use {mention} in a channel this large.', { mention: group });
-        const unclear = t('{mention} notified nobody. Pick a name from the suggestions.', {
+        const unclear = t('{mention} did not notify anyone. Pick a name from the suggestions.', {
             mention: listNames(unknown),
         });
         return [outsiders.length > 0 ? absent : '', group && refused, unknown[0] && unclear].filter(

@@ -158,7 +158,7 @@ export class Mentions {
         const proposals = users.map((user) => this.proposal(one, user));
         const groups = {
             channel: t('Notify everyone in this channel'),
-            here: t('Notify the members who are online'),
+            here: t('Notify members who are online'),
         };
         for (const [word, text] of Object.entries(groups)) {
             if (!this.mayAll(one) || !word.startsWith(plain(wanted))) continue;

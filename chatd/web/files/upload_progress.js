@@ -30,7 +30,7 @@ export function loadingNode(key, paused, one) {
     draw();
     uploads.watchers.set(key, draw);
     const go = paused
-        ? iconButton('play', t('Continue'), () => one.pauseFiles(key, false))
+        ? iconButton('play', t('Resume'), () => one.pauseFiles(key, false))
         : iconButton('pause', t('Pause'), () => one.pauseFiles(key, true));
     const stop = iconButton('close', t('Discard'), () => one.giveUp(key));
     return h('div.loading', {}, bar, text, go, stop);

@@ -30,9 +30,7 @@ export class EncryptedRows {
     begin({ events: [ev], first }, me) {
         const addsMe = ev?.k === 'join' && ev.b?.users?.includes(me);
         if (!addsMe || ev.s !== first || this.from === 0 || this.from > ev.s) return;
-        const text = t(
-            'This group does not show new members the messages from before they joined.',
-        );
+        const text = t('New members of this channel cannot see messages from before they joined.');
         this.rows.push({ key: 'hidden', kind: 'encryption', text, ts: ev.ts, s: ev.s });
     }
 

@@ -349,13 +349,13 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
             return did(k, users);
         case 'settings':
             return mine
-                ? t('You changed the group settings')
-                : t('{who} changed the group settings', { who });
+                ? t('You changed the channel settings')
+                : t('{who} changed the channel settings', { who });
         case 'title': {
             const title = b?.title ?? '';
             return mine
-                ? t('You named the group \u201c{title}\u201d', { title })
-                : t('{who} named the group \u201c{title}\u201d', { who, title });
+                ? t('You named the channel \u201c{title}\u201d', { title })
+                : t('{who} named the channel \u201c{title}\u201d', { who, title });
         }
         case 'topic':
             if (!b?.topic) return t('{who} removed the topic', { who });
@@ -371,8 +371,8 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
         case 'owner':
             if (b?.user !== u) return did('owner', b?.user ? [b.user] : []);
             return mine
-                ? t('You took ownership of the group')
-                : t('{who} took ownership of the group', { who });
+                ? t('You took ownership of the channel')
+                : t('{who} took ownership of the channel', { who });
         default:
             return null;
     }

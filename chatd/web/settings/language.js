@@ -23,5 +23,8 @@ export function languages(login, show) {
     };
     const button = h('button.primary', { type: 'button', onclick: save }, t('Save'));
     const field = h('label.check', {}, h('span', {}, t('Language')), select);
-    show(languageName(), field, h('div.buttons', {}, button));
+    const note = t(
+        'Translations were made by a language model and have not been reviewed by native speakers.',
+    );
+    show(languageName(), field, h('p.quiet-text', {}, note), h('div.buttons', {}, button));
 }

@@ -264,7 +264,7 @@ export class ListView {
         const { inbox, inboxLoaded } = this.app.client;
         if (this.rows.length > 0 || (inbox.rows.size > 0 && !this.unreadOnly)) return nothing;
         let text = inboxLoaded ? t('No chats yet.') : t('Loading your chats\u2026');
-        if (this.unreadOnly) text = t('Nothing is unread.');
+        if (this.unreadOnly) text = t('No unread messages.');
         return html`<p class="list-note">${text}</p>`;
     }
 }

@@ -156,7 +156,7 @@ test('a setting changes only when it is saved', async () => {
     assert.equal((await boss.ask('retention', {})).direct, 0);
     await press('Save');
     await press('Save', dialog());
-    await page.getByText('Saved', { exact: true }).last().waitFor();
+    await page.getByText('Saved.', { exact: true }).last().waitFor();
     await row('Keep direct').getByRole('button').waitFor({ state: 'detached' });
     assert.equal((await boss.ask('retention', {})).direct, 365);
     await choose('Push notifications show', 'Sender only');

@@ -80,7 +80,7 @@ test('in slow mode the page says when one can post again; admins need not wait',
     await chat(bob, 'Tea');
     await alice.getByRole('button', { name: 'Members' }).click();
     await alice.getByLabel('Slow mode').selectOption('Once every 10 seconds');
-    await bob.locator('.system', { hasText: 'changed the group settings' }).waitFor();
+    await bob.locator('.system', { hasText: 'changed the channel settings' }).waitFor();
     await say(bob, 'one');
     const note = bob.locator('.thread').getByRole('timer');
     await note.filter({ hasText: /you can post again in 0:\d\d/ }).waitFor();

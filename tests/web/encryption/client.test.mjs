@@ -104,7 +104,7 @@ test('a late joiner learns of earlier messages once the group shows them', LIMIT
         rowsOf(client.open(c).past.view, {
             me: client.me,
             encryptedFrom: client.encryption.encryptedFrom(c),
-        }).filter(({ text }) => /does not show new members/.test(text)).length;
+        }).filter(({ text }) => /New members of this channel/.test(text)).length;
     await expect(() => [alice, bob].map(hints), [0, 1]);
     await alice.session.request('chat.set', { c, settings: { history: 'all' } });
     await expect(() => bob.texts(c), ['<before-join>']);
