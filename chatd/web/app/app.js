@@ -216,7 +216,6 @@ export class App {
         this.thread.root.hidden = this.page.view !== null;
         this.trust.update(this.active);
         this.call.draw();
-        this.meet.draw();
         this.thread.draw();
         this.readWhatIsSeen();
         this.list.draw();

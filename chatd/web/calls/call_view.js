@@ -2,16 +2,16 @@
  *
  * It takes no focus from whoever is writing; F6 leads to it, as it is said aloud. */
 
-import { duration } from '../../js/base/duration.js';
+import { html, nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { notify } from '../notifications/desktop.js';
-import { avatar } from '../ui/avatar.js';
 import { toast } from '../ui/dialogs.js';
-import { h, icon, iconButton, setText } from '../ui/dom.js';
 import { insecurePageText, microphoneErrors } from '../ui/errors.js';
+import { glyph, iconAction, portrait } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
-import { CallControls } from './controls.js';
-import { canCall, canShare } from './peer.js';
+import { CallScreen } from './call_screen.js';
+import { canCall } from './peer.js';
 import { Ring } from './ringtone.js';
 
 /** @import { Call } from './calls.js' */
@@ -45,83 +45,63 @@ export class CallView {
     /** @param {import('../app/app.js').App} app */
     constructor(app) {
         this.app = app;
+        /** @type {string | null} */
         this.drawn = null; // The call that is shown, and its phase.
         this.ring = new Ring();
-        const { calls } = app;
-        this.face = h('span.face');
-        this.name = h('div.bar-title', { dir: 'auto' });
-        this.text = h('span', { role: 'status' });
-        this.time = h('span.call-time', { role: 'timer' });
-        this.take = h(
-            'button.primary',
-            { type: 'button', 'aria-label': t('Answer'), onclick: () => calls.take(false) },
-            icon('phone'),
-            h('span', {}, t('Answer')), // Phones have no room for it.
-        );
-        this.film = iconButton('video', t('Answer with video'), () => calls.take(true));
-        this.controls = new CallControls(this, () => calls.call?.peer);
-        this.end = iconButton('hangup', t('Hang up'), () => calls.hangUp(), 'call-end');
-        this.remote = h('video', { autoplay: true, playsinline: true });
-        this.own = h('video.call-own', {
-            autoplay: true,
-            playsinline: true,
-            'aria-hidden': 'true',
-        });
-        this.own.muted = true;
-        this.picture = h('div.call-picture', {}, this.remote, this.own);
-        this.root = h(
-            'section.call',
-            { 'aria-label': t('Call'), tabindex: '-1', hidden: true },
-            this.picture,
-            h(
-                'div.bar',
-                {},
-                this.face,
-                h('div.bar-text', {}, this.name, h('div.call-state', {}, this.text, this.time)),
-                this.take,
-                this.film,
-                ...this.controls.buttons,
-                this.end,
-            ),
-        );
-        document.addEventListener('keydown', (event) => this.key(event));
-        window.addEventListener('pagehide', () => calls.leave());
-    }
-
-    /** @param {KeyboardEvent} event */
-    key(event) {
-        if (event.key !== 'F6' || this.root.hidden) return;
-        event.preventDefault();
-        this.root.focus();
+        this.screen = new CallScreen(app.client, 'direct', () => this.draw());
+        this.root = this.screen.root;
+        window.addEventListener('pagehide', () => app.calls.leave());
     }
 
     draw() {
         const { call } = this.app.calls;
-        this.root.hidden = call === null;
-        if (call === null) {
-            this.drawn = null;
-            return;
-        }
-        if (this.drawn !== `${call.c} ${call.re} ${call.phase}`) this.enter(call);
-        this.drawn = `${call.c} ${call.re} ${call.phase}`;
-        setText(this.time, call.phase === 'on' ? duration(performance.now() - call.onAt) : '');
-        this.drawButtons(call);
-        this.drawPicture(call);
+        const drawn = call && `${call.c} ${call.re} ${call.phase}`;
+        if (call && drawn !== this.drawn) this.enter(call);
+        if (call || this.drawn) this.screen.draw(call && this.stateOf(call));
+        this.drawn = drawn;
+    }
+
+    /** @param {Call} call @returns {import('./call_screen.js').State} */
+    stateOf(call) {
+        const { people } = this.app.client;
+        const { user, phase } = call;
+        const peer = phase === 'over' ? null : call.peer;
+        return {
+            icon: portrait(people.face(user)),
+            title: people.name(user),
+            text: this.textOf(call),
+            since: phase === 'on' ? call.onAt : 0,
+            devices: peer,
+            others: peer ? [{ user, dev: '', stream: peer.remote, shows: peer.picture }] : [],
+            actions: phase === 'over' ? nothing : this.actions(phase === 'called'),
+        };
+    }
+
+    /** @param {boolean} called */
+    actions(called) {
+        const { calls } = this.app;
+        const answer = html`<button
+                type="button"
+                class="primary"
+                aria-label=${t('Answer')}
+                @click=${() => calls.take(false)}
+            >
+                ${glyph('phone')}<span>${t('Answer')}</span>
+            </button>
+            ${iconAction('video', t('Answer with video'), () => calls.take(true))}`;
+        const end = called ? t('Decline') : t('Hang up');
+        return html`${called && canCall() ? answer : nothing}
+        ${iconAction('hangup', end, () => calls.hangUp(), 'call-end')}`;
     }
 
     /** Another call, or another phase of it. @param {Call} call */
     enter(call) {
-        const { people } = this.app.client;
-        this.face.replaceChildren(avatar(people.face(call.user)));
-        const name = people.name(call.user);
-        setText(this.name, name);
-        setText(this.text, this.textOf(call));
+        const name = this.app.client.people.name(call.user);
         const called = call.phase === 'called';
         if (called) this.announce(call, name);
         else this.notice?.close();
         const heard = called ? !this.app.quiet(call.c) : call.phase === 'ringing';
         this.ring.set(heard, called);
-        if (call.phase === 'over') this.root.classList.remove('is-large');
         if (!this.root.contains(document.activeElement)) return;
         if (call.phase === 'over') this.app.thread.focus();
         else if (!called) this.root.focus(); // Its button is gone; pressing it twice hangs nothing up.
@@ -143,35 +123,6 @@ export class CallView {
         this.notice = notify(call.c, name, t('Incoming call'), app.client.store, () =>
             app.go(call.c),
         );
-    }
-
-    /** @param {Call} call */
-    drawButtons({ phase, peer }) {
-        const called = phase === 'called';
-        this.take.hidden = this.film.hidden = !called || !canCall();
-        const { mute, camera, screen } = this.controls;
-        mute.hidden = camera.hidden = called || phase === 'over' || !peer;
-        screen.hidden = camera.hidden || !canShare();
-        this.end.hidden = phase === 'over';
-        const label = called ? t('Decline') : t('Hang up');
-        this.end.title = label;
-        this.end.setAttribute('aria-label', label);
-        this.controls.draw();
-    }
-
-    /** @param {Call} call */
-    drawPicture({ phase, peer }) {
-        const live = peer && phase !== 'over';
-        const shown = Boolean(live && (peer.picture || peer.shows));
-        this.picture.classList.toggle('is-shown', shown); // Hidden, it still plays the sound.
-        this.picture.classList.toggle('is-own', Boolean(live && !peer.picture));
-        this.own.hidden = !live || !peer.shows;
-        this.own.classList.toggle('is-camera', Boolean(live) && peer?.shows === 'camera');
-        this.controls.large.hidden = !shown;
-        const remote = live ? peer.remote : null;
-        const own = live ? peer.stream : null;
-        if (this.remote.srcObject !== remote) this.remote.srcObject = remote;
-        if (this.own.srcObject !== own) this.own.srcObject = own;
     }
 }
 

@@ -381,6 +381,14 @@ export class Meeting {
         this.changed();
     }
 
+    /** @param {string} id */
+    async useMicrophone(id) {
+        if (!this.stream) return;
+        await this.kit.changeMicrophone(this.stream, id);
+        if (this.over) for (const track of this.stream.getTracks()) track.stop();
+        await Promise.all([...this.links.values()].map(({ peer }) => peer?.send('audio')));
+    }
+
     /** What I show: '' for nothing, 'camera' or 'screen'. */
     get shows() {
         return this.kit.shownOf(this.stream);

@@ -4,19 +4,21 @@
  * The call itself, meeting.js and meeting_view.js, is loaded when somebody first joins one. That script
  * must share no other with the page's, which is one: it gets what it needs as KIT. */
 
-import { duration } from '../../js/base/duration.js';
+import { html, nothing } from 'lit-html';
+
 import { randomId } from '../../js/base/ids.js';
 import { whyClosed } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
 import { notify } from '../notifications/desktop.js';
-import { avatar } from '../ui/avatar.js';
 import { toast } from '../ui/dialogs.js';
-import { arrange, h, icon, iconButton, setText } from '../ui/dom.js';
 import { insecurePageText, whyNot } from '../ui/errors.js';
+import { glyph, iconAction } from '../ui/kit.js';
+import { chatIcon } from '../users/chat_label.js';
 import { listNames } from '../users/names.js';
+import { CallScreen } from './call_screen.js';
 import { ends } from './call_view.js';
-import { CallControls } from './controls.js';
-import { attemptOf, canCall, canShare, changePicture, openMedia, Peer, shownOf } from './peer.js';
+import { attemptOf, canCall, changeMicrophone, changePicture } from './peer.js';
+import { openMedia, Peer, shownOf } from './peer.js';
 
 /** @import { Meeting } from './meeting.js' */
 
@@ -24,8 +26,8 @@ import { attemptOf, canCall, canShare, changePicture, openMedia, Peer, shownOf }
 const makePeer = (servers, stream, on) => new Peer(servers, stream, on, true);
 
 const KIT = {
-    ...{ t, tn, arrange, h, icon, iconButton, setText, avatar, duration, ends, CallControls },
-    ...{ randomId, attemptOf, canShare, changePicture, openMedia, makePeer, shownOf, whyNot },
+    ...{ t, chatIcon, iconAction, ends, CallScreen, randomId, whyNot },
+    ...{ attemptOf, changeMicrophone, changePicture, openMedia, makePeer, shownOf },
 };
 /** @typedef {typeof KIT} Kit */
 
@@ -40,15 +42,6 @@ export class Meet {
         this.online = false;
         /** @type {Map<string, number>} With which event the last call of a chat began. */
         this.begun = new Map();
-        this.text = h('span.pin-text', { dir: 'auto' });
-        this.way = h('span.call-join', {}, t('Join'));
-        this.bar = h(
-            'button.call-on',
-            { type: 'button', hidden: true, onclick: () => this.join(app.active.c, false) },
-            icon('phone'),
-            this.text,
-            this.way,
-        );
     }
 
     get able() {
@@ -140,16 +133,17 @@ export class Meet {
     }
 
     /* The way in, above the messages of a chat whose call is on. */
-    draw() {
+    banner() {
         const { client, active } = this.app;
-        const there = active ? this.there(active.c) : [];
-        this.bar.hidden = there.length === 0 || this.meeting?.c === active.c || !this.able;
-        if (this.bar.hidden) return;
-        this.bar.disabled = this.way.hidden = whyClosed(active) !== '';
+        const there = this.there(active.c);
+        if (there.length === 0 || this.meeting?.c === active.c || !this.able) return nothing;
+        const closed = whyClosed(active) !== '';
         const names = listNames(there.map(({ u }) => client.people.name(u)));
-        setText(
-            this.text,
-            tn('{names} is in a call', '{names} are in a call', there.length, { names }),
-        );
+        const text = tn('{names} is in a call', '{names} are in a call', there.length, { names });
+        const join = () => this.join(active.c, false);
+        return html`<button type="button" class="call-on" ?disabled=${closed} @click=${join}>
+            ${glyph('phone')}<span class="pin-text" dir="auto">${text}</span>
+            ${closed ? nothing : html`<span class="call-join">${t('Join')}</span>`}
+        </button>`;
     }
 }

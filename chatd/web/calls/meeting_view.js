@@ -10,8 +10,6 @@ import { Meeting } from './meeting.js';
 const SPEAKS_MS = 70; // How often it is looked at who speaks: a syllable is longer.
 const OVER_MS = 4000; // To read why it is over.
 
-/** @typedef {Partial<Link> & {user: string, dev: string, own?: boolean}} Participant */
-
 /**
  * @param {import('../app/app.js').App} app
  * @param {import('./meeting_bar.js').Kit} kit
@@ -28,39 +26,18 @@ export class MeetingView {
      * @param {import('./meeting_bar.js').Kit} kit
      */
     constructor(app, kit) {
-        const { t, h, iconButton } = kit;
         this.app = app;
         this.kit = kit;
         /** @type {Meeting | null} */
         this.meeting = null;
-        /** @type {Map<string, any>} Tiles, by person and device. */
-        this.tiles = new Map();
-        this.grid = h('ul.tiles', { 'aria-label': t('In this call') });
-        this.name = h('div.bar-title', { dir: 'auto' });
-        this.text = h('span', { role: 'status' });
-        this.time = h('span.call-time', { role: 'timer' });
-        this.controls = new kit.CallControls(this, () => this.meeting);
-        this.end = iconButton('hangup', t('Leave call'), () => this.leave(), 'call-end');
-        const says = h('div.call-state', {}, this.text, this.time);
-        const buttons = [...this.controls.buttons, this.end];
-        this.root = h(
-            'section.call.meeting',
-            { 'aria-label': t('Group call'), tabindex: '-1', hidden: true },
-            this.grid,
-            h('div.bar', {}, h('div.bar-text', {}, this.name, says), ...buttons),
-        );
-        document.addEventListener('keydown', (event) => this.key(event));
+        this.screen = new kit.CallScreen(app.client, 'meeting', () => this.draw());
+        this.root = this.screen.root;
+        /** @type {Link[]} */
+        this.speakers = [];
         window.addEventListener('pagehide', () => this.meeting?.leave());
         this.timer = 0;
         /** @type {Set<string> | null} Who was there when it was last said aloud. */
         this.seen = null;
-    }
-
-    /** @param {KeyboardEvent} event */
-    key(event) {
-        if (event.key !== 'F6' || event.defaultPrevented || this.root.hidden) return;
-        event.preventDefault();
-        this.root.focus();
     }
 
     /** @param {string} c @param {boolean} video */
@@ -108,23 +85,39 @@ export class MeetingView {
 
     draw() {
         const { meeting } = this;
-        const { setText, duration } = this.kit;
-        this.root.hidden = meeting === null;
-        this.grid.hidden = !meeting || meeting.over;
-        if (!meeting) this.root.classList.remove('is-large');
         const others = meeting?.others ?? [];
-        this.drawTiles(meeting, others);
-        if (!meeting) return;
-        setText(this.name, this.app.client.title(meeting.c) ?? '\u2026');
-        setText(this.text, this.textOf(meeting, others));
-        const time = meeting.phase === 'on' && others.length > 0; // Then there is no text.
-        setText(this.time, time ? duration(performance.now() - meeting.onAt) : '');
-        const ready = meeting.stream !== null && !meeting.over;
-        for (const button of this.controls.buttons) button.hidden = !ready;
-        this.controls.screen.hidden ||= !this.kit.canShare();
-        this.end.hidden = meeting.over;
-        this.controls.draw();
-        this.announce(meeting, others);
+        this.screen.draw(meeting && this.stateOf(meeting, others));
+        if (meeting) this.announce(meeting, others);
+    }
+
+    /** @param {Meeting} meeting @param {Link[]} others @returns {import('./call_screen.js').State} */
+    stateOf(meeting, others) {
+        const { t, chatIcon, iconAction } = this.kit;
+        const { client } = this.app;
+        const leave = iconAction('hangup', t('Leave call'), () => this.leave(), 'call-end');
+        return {
+            icon: chatIcon(client, meeting.c),
+            title: client.title(meeting.c) ?? '\u2026',
+            text: this.textOf(meeting, others),
+            since: meeting.phase === 'on' && others.length > 0 ? meeting.onAt : 0,
+            devices: meeting.stream && !meeting.over ? meeting : null,
+            others: others.map((link) => this.participant(link)),
+            actions: meeting.over ? null : leave,
+        };
+    }
+
+    /** @param {Link} link @returns {import('./call_screen.js').Participant} */
+    participant(link) {
+        const { t } = this.kit;
+        const { user, dev, peer, phase } = link;
+        const notes = {
+            joining: t('Connecting\u2026'),
+            lost: t('Connection lost. Reconnecting\u2026'),
+            on: '',
+        };
+        const shows = phase === 'on' && peer ? peer.picture : '';
+        const speaks = this.speakers.includes(link);
+        return { user, dev, stream: peer?.remote ?? null, shows, speaks, note: notes[phase] };
     }
 
     /** @param {Meeting} meeting @param {Link[]} others */
@@ -156,64 +149,10 @@ export class MeetingView {
             if (!now.has(user)) this.app.say(t('{who} left the call.', { who: people.name(user) }));
     }
 
-    // ---- Pictures --------------------------------------------------------------------------
-
-    /** @param {Meeting | null} meeting @param {Link[]} others */
-    drawTiles(meeting, others) {
-        const { me, dev } = this.app.client;
-        const all =
-            meeting?.stream && !meeting.over ? [{ user: me, dev, own: true }, ...others] : [];
-        const keys = new Set(all.map(({ user, dev: d }) => `${user}/${d}`));
-        for (const key of this.tiles.keys()) if (!keys.has(key)) this.tiles.delete(key);
-        const tiles = meeting ? all.map((one) => this.drawTile(one, meeting)) : [];
-        this.kit.arrange(this.grid, tiles);
-        this.grid.dataset.count = String(tiles.length);
-    }
-
-    /** @param {Participant} one @param {Meeting} meeting */
-    drawTile(one, meeting) {
-        const { t, setText } = this.kit;
-        const key = `${one.user}/${one.dev}`;
-        const tile = this.tiles.get(key) ?? this.makeTile(key, one);
-        const [video, , name, state] = tile.children;
-        const { phase = 'on', peer } = one;
-        const stream = one.own ? meeting.stream : (peer?.remote ?? null);
-        if (video.srcObject !== stream) video.srcObject = stream;
-        const shown = one.own ? meeting.shows !== '' : phase === 'on' && peer?.picture === true;
-        tile.classList.toggle('has-picture', shown);
-        tile.classList.toggle('is-camera', Boolean(one.own) && meeting.shows === 'camera');
-        setText(name, one.own ? t('You') : this.app.client.people.name(one.user));
-        /** @type {Record<string, string>} */
-        const texts = {
-            joining: t('Connecting\u2026'),
-            lost: t('Connection lost. Reconnecting\u2026'),
-        };
-        setText(state, texts[phase] ?? '');
-        return tile;
-    }
-
-    /** @param {string} key @param {Participant} participant */
-    makeTile(key, { user, own }) {
-        const { h, avatar } = this.kit;
-        const video = h('video', { autoplay: true, playsinline: true });
-        video.muted = Boolean(own); // Else one would hear oneself.
-        const face = avatar(this.app.client.people.face(user));
-        const tile = h(
-            'li.tile',
-            {},
-            video,
-            face,
-            h('span.tile-name', { dir: 'auto' }),
-            h('span.tile-state'),
-        );
-        this.tiles.set(key, tile);
-        return tile;
-    }
-
     drawSpeakers() {
-        for (const { user, dev, peer, phase } of this.meeting?.links.values() ?? [])
-            this.tiles
-                .get(`${user}/${dev}`)
-                ?.classList.toggle('is-speaking', phase === 'on' && peer?.speaks === true);
+        const before = this.speakers;
+        const now = (this.meeting?.others ?? []).filter(({ phase, peer }) => phase === 'on' && peer?.speaks);
+        this.speakers = now;
+        if (now.length !== before.length || now.some((link, at) => link !== before[at])) this.draw();
     }
 }

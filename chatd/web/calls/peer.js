@@ -8,6 +8,7 @@ const GATHER_MS = 1000; // Nearby candidates take milliseconds, relays some more
 const LOUD = 0.02; // Of 1: what is said, and not the room.
 const PAUSE_MS = 500; // Between words one still speaks.
 const CANDIDATES_MAX = 64; // Kept before there is a description that they belong to.
+const MICROPHONE = 'parley.microphone'; // In localStorage: the one that the user chose.
 
 /** Whether this page may use microphone and camera at all: browsers want https, or localhost. */
 export const canCall = () =>
@@ -19,12 +20,54 @@ export const canCall = () =>
  * @returns {Promise<MediaStream>}
  */
 export async function openMedia(video) {
-    try {
-        return await navigator.mediaDevices.getUserMedia({ audio: true, video });
-    } catch (/** @type {any} */ error) {
-        if (!video || error.name === 'NotAllowedError') throw error;
-        return navigator.mediaDevices.getUserMedia({ audio: true });
+    const chosen = chosenMicrophone();
+    const microphones = chosen ? [{ deviceId: { exact: chosen } }, true] : [true];
+    const cameras = video ? [true, false] : [false];
+    let failure;
+    // The chosen microphone may be unplugged, and the camera may be missing or in use.
+    for (const camera of cameras) {
+        for (const audio of microphones) {
+            try {
+                return await navigator.mediaDevices.getUserMedia({ audio, video: camera });
+            } catch (/** @type {any} */ error) {
+                if (error.name === 'NotAllowedError') throw error;
+                failure = error;
+            }
+        }
     }
+    throw failure;
+}
+
+/** @param {string} [id] - to store */
+function chosenMicrophone(id) {
+    try {
+        if (id) localStorage.setItem(MICROPHONE, id);
+        return localStorage.getItem(MICROPHONE);
+    } catch {
+        return null; // Without storage, the choice lasts for one call.
+    }
+}
+
+export async function listMicrophones() {
+    const devices = await navigator.mediaDevices.enumerateDevices().catch(() => []);
+    return devices.filter(({ kind, deviceId }) => kind === 'audioinput' && deviceId !== '');
+}
+
+/**
+ * Replaces the stream's microphone, also for later calls. A muted stream stays muted.
+ * @param {MediaStream} stream
+ * @param {string} id
+ */
+export async function changeMicrophone(stream, id) {
+    const opened = await navigator.mediaDevices.getUserMedia({ audio: { deviceId: { exact: id } } });
+    const [track] = opened.getAudioTracks();
+    for (const old of stream.getAudioTracks()) {
+        track.enabled = old.enabled;
+        old.stop();
+        stream.removeTrack(old);
+    }
+    stream.addTrack(track);
+    chosenMicrophone(id);
 }
 
 /** Whether this browser can show others its screen. */
@@ -80,7 +123,8 @@ export class Peer {
         this.shared = shared;
         this.on = on;
         this.remote = new MediaStream();
-        this.picture = false; // The other's camera is on.
+        /** @type {'' | 'camera' | 'screen'} What the other side shows. */
+        this.picture = '';
         this.loudMs = 0; // When the other one was heard last.
         this.told = false; // The description is on its way; what is found later is not in it.
         /** @type {object[]} */
@@ -93,8 +137,11 @@ export class Peer {
         pc.ontrack = ({ track }) => this.remote.addTrack(track);
         this.channel = pc.createDataChannel('state', { negotiated: true, id: 0 });
         this.channel.onopen = () => this.tellPicture();
+        let previous = '';
         this.channel.onmessage = ({ data }) => {
-            this.picture = data === 'video';
+            if (data === 'video') this.picture = previous === 'screen' ? 'screen' : 'camera';
+            else if (data !== 'screen') this.picture = '';
+            previous = data;
             on.picture();
         };
         this.channel.onclose = () => on.closed();
@@ -182,17 +229,34 @@ export class Peer {
     /** @param {'' | 'camera' | 'screen'} what */
     async show(what) {
         await changePicture(this.stream, what, () => this.show(''));
+        if (this.stopIfClosed()) return;
         await this.showPicture();
         this.on.picture();
     }
 
+    /** @param {string} id */
+    async useMicrophone(id) {
+        await changeMicrophone(this.stream, id);
+        if (!this.stopIfClosed()) await this.send('audio');
+    }
+
+    /** The call may have ended while the browser was opening a device. */
+    stopIfClosed() {
+        const closed = this.pc.signalingState === 'closed';
+        if (closed) this.close();
+        return closed;
+    }
+
     /* The stream has another picture, or none. */
     async showPicture() {
-        const sender = this.pc
-            .getTransceivers()
-            .find((one) => one.receiver.track.kind === 'video')?.sender;
-        await sender?.replaceTrack(this.trackOf('video'));
+        await this.send('video');
         this.tellPicture();
+    }
+
+    /** Sends the stream's current track of a kind. @param {string} kind */
+    async send(kind) {
+        const transceiver = this.pc.getTransceivers().find((one) => one.receiver.track.kind === kind);
+        await transceiver?.sender.replaceTrack(this.trackOf(kind));
     }
 
     /** Whether the other one is heard just now. */
@@ -204,7 +268,10 @@ export class Peer {
     }
 
     tellPicture() {
-        if (this.channel.readyState === 'open') this.channel.send(this.shows ? 'video' : 'audio');
+        if (this.channel.readyState !== 'open') return;
+        // Version 0.2 shows a picture only after 'video', so 'screen' is a prefix to that.
+        if (this.shows === 'screen') this.channel.send('screen');
+        this.channel.send(this.shows ? 'video' : 'audio');
     }
 
     close() {

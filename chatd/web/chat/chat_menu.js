@@ -119,7 +119,8 @@ function ruleMenu(client, { c, rule: now = 'default' }, event) {
         ['nothing', t('Nothing')],
     ];
     const items = rules.map(([rule, label]) => ({
-        label: rule === now ? `\u2713 ${label}` : label,
+        label,
+        checked: rule === now,
         act: () => change(client, c, { rule }),
     }));
     showMenu(t('Notifications'), event, items);

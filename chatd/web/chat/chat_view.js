@@ -1,6 +1,6 @@
 /* chat_view.js -- the open chat: its head, its messages, the way back to the latest, the composer. */
 
-import { render } from 'lit-html';
+import { html, render } from 'lit-html';
 
 import { isDirect } from '../../js/base/ids.js';
 import { Composer } from '../composer/composer.js';
@@ -28,7 +28,7 @@ export class ThreadView {
         this.seenTo = 0; // Last seq that was on the screen's end.
         /** @type {WeakMap<object, import('../messages/message_list.js').Place | null>} */
         this.places = new WeakMap(); // Where conversations were left.
-        this.head = h('header.bar');
+        this.head = h('div.chat-head');
         this.footer = h('div.chat-footer'); // Takes the place of the composer.
         this.pins = new PinBar(app);
         this.note = h('div.thread-note');
@@ -57,7 +57,6 @@ export class ThreadView {
             'div.thread-pane',
             { hidden: true },
             this.head,
-            app.meet.bar,
             this.pins.root,
             h('div.messages-box', {}, this.messages.root, this.day, this.jump),
             this.typing,
@@ -96,7 +95,8 @@ export class ThreadView {
             render(welcome(this.app), this.empty);
             return;
         }
-        render(chatHeader(this.app, this.one), this.head);
+        const header = html`<header class="bar">${chatHeader(this.app, this.one)}</header>`;
+        render([header, this.app.meet.banner()], this.head);
         const notice = footerNotice(this.app, this.one);
         render(notice, this.footer);
         this.footer.hidden = notice === null;

@@ -1,7 +1,9 @@
 /* menu.js -- a menu at a place on the page, by mouse, finger and keyboard. */
 
+import { html, nothing, render } from 'lit-html';
+
 import { openDialog } from './dialogs.js';
-import { h } from './dom.js';
+import { glyph } from './kit.js';
 
 const EDGE_PX = 8; // From the edges of the window.
 const PRESS_MS = 500; // As long as phones take for it.
@@ -12,6 +14,7 @@ const PRESS_MS = 500; // As long as phones take for it.
  * @property {(event?: any) => void} act - its event opens a next menu under the chosen item, where a
  *     double click does not meet it
  * @property {boolean} [danger]
+ * @property {boolean} [checked] - set for the items of a choice
  */
 
 /**
@@ -31,21 +34,33 @@ export function showMenu(label, event, entries) {
             dialog.close();
             act({ under });
         };
-    const buttons = items.map(({ label: text, act, danger = false }) => {
-        const attributes = { type: 'button', role: 'menuitem', onclick: choose(act) };
-        return h(danger ? 'button.bad' : 'button', attributes, text);
-    });
+    /** @param {Item} item */
+    const button = ({ label: text, act, danger, checked }) =>
+        html`<button
+            type="button"
+            class=${danger ? 'bad' : nothing}
+            role=${checked === undefined ? 'menuitem' : 'menuitemradio'}
+            aria-checked=${checked ?? nothing}
+            @click=${choose(act)}
+        >${text}${checked ? glyph('one') : nothing}</button>`;
     /** @param {KeyboardEvent} key */
     const walk = (key) => {
-        const at = buttons.indexOf(document.activeElement);
+        const buttons = [...dialog.querySelectorAll('button')];
+        const at = buttons.findIndex((one) => one === document.activeElement);
         const next = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 }[key.key];
         if (next === undefined) return;
         key.preventDefault();
-        buttons.at(next % buttons.length).focus();
+        buttons.at(next % buttons.length)?.focus();
     };
-    const body = h('div.menu-body', { role: 'menu', 'aria-label': label, onkeydown: walk });
-    body.append(...buttons);
-    const dialog = h('dialog.menu', { 'aria-label': label }, body);
+    const dialog = document.createElement('dialog');
+    dialog.className = 'menu';
+    dialog.setAttribute('aria-label', label);
+    render(
+        html`<div class="menu-body" role="menu" aria-label=${label} @keydown=${walk}>
+            ${items.map(button)}
+        </div>`,
+        dialog,
+    );
     // The second half of a double click on what opened the menu chooses nothing, nor ends it.
     dialog.addEventListener(
         'click',

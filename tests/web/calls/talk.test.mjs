@@ -52,8 +52,7 @@ async function ring(page, label) {
 /* What comes of the other one: sound, and how wide the picture is. */
 const comes = (page) =>
     page
-        .locator('.call video')
-        .first()
+        .locator('.call .tile:not(.is-own) video')
         .evaluate((video) => {
             const [sound] = video.srcObject?.getAudioTracks() ?? [];
             return { sound: sound?.muted === false, width: video.videoWidth, paused: video.paused };
@@ -81,11 +80,41 @@ test('a call rings on all devices; where it is taken they see and hear each othe
 test('the camera goes off and on; the chat is there meanwhile', async () => {
     await call(phone).getByRole('button', { name: 'Camera' }).click();
     await call(alice).getByRole('button', { name: 'Camera' }).click();
-    await alice.locator('.call-picture.is-shown').waitFor({ state: 'detached' });
+    await alice.locator('.call.is-voice').waitFor();
+    assert.ok((await call(alice).boundingBox()).height < 80, 'a voice call is only a bar');
     await say(alice, 'I hear you well');
     await laptop.locator('.chat', { hasText: 'I hear you well' }).waitFor();
     await call(phone).getByRole('button', { name: 'Camera' }).click();
-    await alice.locator('.call-picture.is-shown').waitFor();
+    await alice.locator('.call.is-video').waitFor();
+});
+
+test('a shared screen takes most of the window', async () => {
+    const share = call(phone).getByRole('button', { name: 'Share screen' });
+    await phone.evaluate(() => {
+        const devices = navigator.mediaDevices;
+        devices.getDisplayMedia = devices.getUserMedia; // A real screen takes more CPU time.
+    });
+    await share.click();
+    const { width, height } = await alice.locator('.tile.is-main').boundingBox();
+    assert.ok(width > 800 && height > 400, `it is ${width} x ${height}`);
+    await share.click();
+    await alice.locator('.call.is-voice').waitFor();
+});
+
+test('another microphone is used at once, and a muted user stays muted', async () => {
+    const mute = call(alice).getByRole('button', { name: 'Microphone', exact: true });
+    const sent = () =>
+        alice.evaluate(() => {
+            const tracks = window.connection.getSenders().map(({ track }) => track);
+            const { label, enabled, readyState } = tracks.find((track) => track?.kind === 'audio');
+            return `${label}, ${readyState}, ${enabled ? 'audible' : 'muted'}`;
+        });
+    await mute.click();
+    await call(alice).getByRole('button', { name: 'Choose a microphone' }).click();
+    await alice.getByRole('menuitemradio', { name: 'Input 2', checked: false }).click();
+    await until('it is sent', async () => /Input 2, live, muted/.test(await sent()) || sent());
+    await mute.click();
+    assert.match(await sent(), /Input 2, live, audible/);
 });
 
 test('the network is lost and comes back; the call goes on, and the chat tells how long it was', async () => {
@@ -108,6 +137,9 @@ test('who declines is left alone; who did not answer finds a missed call', async
     await alice.locator('.call-row', { hasText: 'Call, declined' }).waitFor();
     await ring(alice, 'Call');
     await call(laptop).getByText('Incoming call').waitFor();
+    await call(alice).getByRole('button', { name: 'Choose a microphone' }).click();
+    await alice.getByRole('menuitemradio', { name: 'Input 2', checked: true }).waitFor();
+    await alice.keyboard.press('Escape');
     await call(alice).getByRole('button', { name: 'Hang up' }).click();
     await laptop.locator('.chat').first().click();
     await laptop.locator('.call-row.missed', { hasText: 'Missed call' }).waitFor();

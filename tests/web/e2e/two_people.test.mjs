@@ -371,10 +371,10 @@ test('who looks elsewhere is told of news by the system, once a message', async 
     await until('he has chosen not to be told', async () => {
         await dave.locator('.chat').click({ button: 'right' });
         await dave.getByRole('menuitem', { name: 'Notify me about' }).press('Enter');
-        const item = dave.getByRole('menuitem', { name: 'Nothing' });
-        const label = await item.textContent();
+        const item = dave.getByRole('menuitemradio', { name: 'Nothing' });
+        const checked = await item.isChecked();
         await item.press('Enter');
-        return label === '\u2713 Nothing' || label;
+        return checked;
     });
     await say(bob, 'three');
     await dave.locator('.chat', { hasText: 'three' }).waitFor();

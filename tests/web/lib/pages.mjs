@@ -38,7 +38,7 @@ function saveCpu() {
     const raw = { echoCancellation: false, noiseSuppression: false, autoGainControl: false };
     const small = { width: 160, height: 120 };
     devices.getUserMedia = ({ audio, video }) =>
-        open({ audio: audio && raw, video: video && small });
+        open({ audio: audio && { ...raw, deviceId: audio.deviceId }, video: video && small });
 }
 
 /**

@@ -36,12 +36,13 @@ export async function startRelay(cluster, ...options) {
     return relay;
 }
 
-/* In the page, before all else: connections by relays alone. */
+/* In the page, before all else: connections by relays alone. `window.connection` is the latest. */
 export function byRelay() {
     const Connection = window.RTCPeerConnection;
     window.RTCPeerConnection = class extends Connection {
         constructor(options) {
             super({ ...options, iceTransportPolicy: 'relay' });
+            window.connection = this;
         }
     };
 }
