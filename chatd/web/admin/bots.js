@@ -1,11 +1,11 @@
 /* bots.js -- administrators remove a bot, or take one over. */
 
 import { isBot } from '../../js/base/ids.js';
-import { madeLink } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
-import { chooseDialog, confirmDialog, sheet, toast } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { chooseDialog, confirmDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { copyField, hint, offerCopy } from '../ui/forms.js';
+import { showDialog } from '../ui/kit.js';
 
 /** @import { Refusal } from '../../js/base/types.js' */
 
@@ -57,12 +57,14 @@ export async function adoptBot(client, user, c) {
     const asBot = (refusal) => (c && refusal.t === 'FIELD' ? adopt({}) : Promise.reject(refusal));
     try {
         const { token, path } = await adopt({ c }).catch(asBot);
-        const made = madeLink(token ? t('Token') : t('Link'));
+        const secret = copyField(
+            token ? t('Token') : t('Link'),
+            token ?? `${location.origin}${path}`,
+        );
         const about = t(
             'The new secret is shown only once. Copy it into the program that uses it.',
         );
-        sheet(who, h('p.quiet-text', {}, about), made.root);
-        made.show(token ?? `${location.origin}${path}`);
+        offerCopy(showDialog(who, () => [hint(about), secret]));
     } catch (refusal) {
         toast(whyNot(refusal));
     }

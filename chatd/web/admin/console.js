@@ -10,16 +10,18 @@ import { repeat } from 'lit-html/directives/repeat.js';
 import { isDirect } from '../../js/base/ids.js';
 import { inviteDialog } from '../auth/invite.js';
 import { mayReset, resetDialog } from '../auth/password_reset.js';
+import { exportChat } from '../encryption/chat_export.js';
 import { t, tn } from '../i18n/i18n.js';
 import { textOf } from '../messages/rows.js';
 import { busy, chooseDialog, confirmDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { copyField, form, hint, labeled, offerCopy } from '../ui/forms.js';
 import { emptyState, glyph, iconAction, portrait, searchBox, showDialog, tabs } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
 import { Pager } from '../ui/pager.js';
 import { dateAndTime } from '../ui/time.js';
 import { chatLabel, isChannel } from '../users/chat_label.js';
-import { nameAndId } from '../users/names.js';
+import { distinctName } from '../users/names.js';
 import { adoptBot } from './bots.js';
 import { silenceMenu } from './mute_user.js';
 
@@ -28,10 +30,11 @@ import { silenceMenu } from './mute_user.js';
 /** @import { View } from '../ui/view_host.js' */
 
 const KIT = {
-    ...{ html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, nameAndId, whyNot },
+    ...{ html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, distinctName, whyNot },
     ...{ busy, chooseDialog, confirmDialog, toast, showDialog, showMenu, Pager },
     ...{ emptyState, glyph, iconAction, portrait, searchBox, tabs, chatLabel, isChannel },
-    ...{ adoptBot, inviteDialog, mayReset, resetDialog, silenceMenu },
+    ...{ adoptBot, inviteDialog, mayReset, resetDialog, silenceMenu, exportChat },
+    ...{ copyField, form, hint, labeled, offerCopy },
 };
 /** @typedef {typeof KIT} Kit */
 

@@ -1,7 +1,16 @@
 /* console_audit.js -- the audit log, filtered by the kind of action and by user. */
 
 import { actText } from './audit_text.js';
-import { dateAndTime, emptyState, html, nameAndId, nothing, t } from './console_kit.js';
+import {
+    dateAndTime,
+    emptyState,
+    distinctName,
+    glyph,
+    html,
+    nothing,
+    portrait,
+    t,
+} from './console_kit.js';
 import { entry, List, named, placeName, select } from './console_parts.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -22,13 +31,19 @@ function row(client, act) {
     const { ts, by, operator, from, what, on = '', how = '', end } = act;
     /** The id stands for a chat whose name this user does not know. @param {string} text */
     const chat = (text) => (client.inbox.rows.has(text) ? placeName(client, text) : text);
-    const target = targetUser(act) ? nameAndId(client, on) : chat(on);
+    const target = targetUser(act) ? distinctName(client, on) : chat(on);
     const failure = end !== 'done' && (end ?? t('outcome unknown'));
-    return entry(nothing, named(actText(what, target, chat(how)), failure), [
-        by ? nameAndId(client, by) : operatorText(operator),
-        dateAndTime(ts),
-        from,
-    ]);
+    return entry(
+        by ? portrait(client.people.face(by)) : glyph('code'),
+        named(actText(what, target, chat(how)), failure),
+        [
+            by
+                ? html`<span title=${by}>${distinctName(client, by)}</span>`
+                : operatorText(operator),
+            dateAndTime(ts),
+            from,
+        ],
+    );
 }
 
 /** @param {App} app @returns {import('./console_parts.js').Screen} */

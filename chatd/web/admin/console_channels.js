@@ -1,6 +1,6 @@
-/* console_channels.js -- the public channels: archiving, deleting and retention. */
+/* console_channels.js -- the public channels: retention, export, archiving and deleting. */
 
-import { confirmDialog, emptyState, glyph, html, t, tn } from './console_kit.js';
+import { confirmDialog, emptyState, exportChat, glyph, html, t, tn } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, rowMenu, select } from './console_parts.js';
 import { retentionChoices, retentionText, retentionWarning } from './console_parts.js';
 
@@ -45,7 +45,7 @@ export function channelsScreen(app) {
     });
     /** @param {OpenGroup} channel */
     const actions = (channel) => {
-        const { c, title, archived } = channel;
+        const { c, title, archived, member } = channel;
         const archive = async () => {
             await (archived ? client.groups.unarchive(c) : client.groups.archive(c));
             channel.archived = !archived;
@@ -64,6 +64,7 @@ export function channelsScreen(app) {
                 label: t('Message retention'),
                 act: attempt(app, () => retentionDialog(client, channel)),
             },
+            member && { label: t('Export chat\u2026'), act: () => exportChat(app, c) },
             able && {
                 label: archived ? t('Unarchive channel') : t('Archive channel'),
                 act: attempt(app, archive),

@@ -1,7 +1,7 @@
 /* console_integrations.js -- bots, webhooks and slash commands: listing, creating and removing. */
 
 import { adoptBot, confirmDialog, emptyState, glyph, html, t } from './console_kit.js';
-import { chatLabel, isChannel, nothing } from './console_kit.js';
+import { chatLabel, hint, isChannel, labeled, nothing } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, placeName } from './console_parts.js';
 import { rowMenu, select } from './console_parts.js';
 
@@ -31,47 +31,32 @@ function fieldsOf(client, kind) {
     let channel = channels[0]?.[0] ?? '';
     const calls = kind === 'outgoing' || kind === 'command';
     const pattern = kind === 'command' ? '[a-z][a-z0-9_\\-]{0,31}' : nothing;
-    return () =>
-        html`<label class="field">
-                <span
-                    >${kind === 'command' ? t('Command, in lowercase and without the slash') : t('Name')}</span
-                >
-                <input
-                    type="text"
-                    name="name"
-                    required
-                    autofocus
-                    maxlength="64"
-                    pattern=${pattern}
-                />
-            </label>
-            ${
-                kind === 'bot'
-                    ? nothing
-                    : html`<label class="field">
-                              <span>${t('Channel')}</span>
-                              ${select(t('Channel'), channels, channel, (c) => (channel = c), 'c')}
-                          </label>
-                          <p class="quiet-text">
-                              ${t('You must be the owner or an admin of the channel.')}
-                          </p>`
-            }
-            ${
-                calls
-                    ? html`<label class="field">
-                          <span>${t('Request URL')}</span>
-                          <input type="url" name="url" dir="ltr" required maxlength="1000" />
-                      </label>`
-                    : nothing
-            }
-            ${
-                kind === 'command'
-                    ? html`<label class="field">
-                          <span>${t('Description')}</span>
-                          <input type="text" name="help" maxlength="66" />
-                      </label>`
-                    : nothing
-            }`;
+    const name = html`<input
+        type="text"
+        name="name"
+        required
+        autofocus
+        maxlength="64"
+        pattern=${pattern}
+    />`;
+    const url = html`<input type="url" name="url" dir="ltr" required maxlength="1000" />`;
+    const help = html`<input type="text" name="help" maxlength="66" />`;
+    const place = () => [
+        labeled(
+            t('Channel'),
+            select(t('Channel'), channels, channel, (c) => (channel = c), 'c'),
+        ),
+        hint(t('You must be the owner or an admin of the channel.')),
+    ];
+    return () => [
+        labeled(
+            kind === 'command' ? t('Command, in lowercase and without the slash') : t('Name'),
+            name,
+        ),
+        kind === 'bot' ? nothing : place(),
+        calls ? labeled(t('Request URL'), url) : nothing,
+        kind === 'command' ? labeled(t('Description'), help) : nothing,
+    ];
 }
 
 /** @param {Client} client @param {Kind} kind @param {() => void} created */
@@ -124,9 +109,9 @@ export function integrationsScreen(app) {
     };
     /** @param {Integration} integration */
     const row = (integration) => {
-        const { u, name, owner, c, title, host, help, suspended } = integration;
+        const { name, owner, c, title, host, help, suspended } = integration;
         return entry(
-            nothing,
+            glyph(kind === 'command' ? 'codeblock' : 'link'),
             named(kind === 'command' ? `/${name}` : name, suspended && t('Suspended')),
             [
                 c && placeName(client, c, title),

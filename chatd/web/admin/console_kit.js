@@ -5,17 +5,20 @@
 /** Types only: the values are assigned before any screen opens. */
 const unset = /** @type {Kit} */ ({});
 
-export let { html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, nameAndId } = unset;
+export let { html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, distinctName } =
+    unset;
 export let { whyNot, busy, chooseDialog, confirmDialog, toast, showDialog, showMenu } = unset;
 export let { Pager, emptyState, glyph, iconAction, portrait, searchBox, tabs } = unset;
 export let { adoptBot, inviteDialog, mayReset, resetDialog } = unset;
-export let { chatLabel, isChannel, silenceMenu } = unset;
+export let { chatLabel, isChannel, silenceMenu, exportChat } = unset;
+export let { copyField, form, hint, labeled, offerCopy } = unset;
 
 /** @param {Kit} kit */
 export function useKit(kit) {
-    ({ html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, nameAndId } = kit);
+    ({ html, nothing, live, repeat, t, tn, isDirect, textOf, dateAndTime, distinctName } = kit);
     ({ whyNot, busy, chooseDialog, confirmDialog, toast, showDialog, showMenu } = kit);
     ({ Pager, emptyState, glyph, iconAction, portrait, searchBox, tabs } = kit);
     ({ adoptBot, inviteDialog, mayReset, resetDialog } = kit);
-    ({ chatLabel, isChannel, silenceMenu } = kit);
+    ({ chatLabel, isChannel, silenceMenu, exportChat } = kit);
+    ({ copyField, form, hint, labeled, offerCopy } = kit);
 }

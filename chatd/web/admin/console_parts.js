@@ -1,15 +1,8 @@
 /* console_parts.js -- the lists, forms and controls that the console's screens share. */
 
-import { busy, html, iconAction, live, nothing, Pager, repeat, t, tn } from './console_kit.js';
-import {
-    chatLabel,
-    isDirect,
-    searchBox,
-    showDialog,
-    showMenu,
-    toast,
-    whyNot,
-} from './console_kit.js';
+import { chatLabel, copyField, form, hint, html, iconAction, isDirect } from './console_kit.js';
+import { live, nothing, offerCopy, Pager, repeat, searchBox, showDialog } from './console_kit.js';
+import { showMenu, t, tn, toast, whyNot } from './console_kit.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { App } from '../app/app.js' */
@@ -150,21 +143,9 @@ export function placeName(client, c, title) {
     return client.inbox.rows.has(c) ? chatLabel(client, c) : t('Private channel');
 }
 
-/** @param {string} label @param {string} value */
-function secretField(label, value) {
-    /** Pages without TLS have no navigator.clipboard. @param {any} event */
-    const copy = (event) => {
-        event.currentTarget.previousElementSibling.select();
-        toast(document.execCommand('copy') ? t('Copied') : t('Copy it manually'));
-    };
-    return html`<div class="field">
-        <span>${label}</span>
-        <div class="made-link">
-            <input type="text" readonly dir="ltr" aria-label=${label} .value=${value} />
-            <button type="button" class="primary" @click=${copy}>${t('Copy')}</button>
-        </div>
-    </div>`;
-}
+/** @param {[string, string]} secret - its label and value */
+const secretField = ([label, value]) =>
+    html`<div class="field"><span>${label}</span>${copyField(label, value)}</div>`;
 
 /**
  * Opens a form. It closes once `submit` has succeeded, unless that returns secrets to show.
@@ -176,27 +157,15 @@ function secretField(label, value) {
 export function formDialog(title, fields, yes, submit) {
     /** @type {[string, string][] | void} */
     let secrets;
-    let why = '';
-    /** @param {any} event */
-    const onsubmit = async (event) => {
-        event.preventDefault();
-        const values = /** @type {any} */ (Object.fromEntries(new FormData(event.target)));
-        const work = async () => {
-            secrets = await submit(values);
-            if (!secrets) dialog.close();
-        };
-        await busy(event.target.querySelector('[type=submit]'), work, (text) => (why = text));
-        dialog.draw();
-        if (secrets) dialog.element.querySelector('input')?.focus();
+    /** @param {Record<string, string>} values */
+    const save = async (values) => {
+        secrets = await submit(values);
+        if (secrets) offerCopy(dialog);
+        else dialog.close();
     };
     const dialog = showDialog(title, ({ draw }) =>
         secrets
-            ? html`<p class="quiet-text">${t('Copy this now. It is shown only once.')}</p>
-                  ${secrets.map(([label, value]) => secretField(label, value))}`
-            : html`<form class="fields console-form" @submit=${onsubmit}>
-                  ${fields(draw)}
-                  <button type="submit" class="primary">${yes}</button>
-                  <p class="why" role="alert">${why}</p>
-              </form>`,
+            ? [hint(t('Copy this now. It is shown only once.')), secrets.map(secretField)]
+            : form(fields(draw), yes, save),
     );
 }

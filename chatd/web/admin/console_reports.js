@@ -1,7 +1,7 @@
 /* console_reports.js -- the messages that members have reported, and what to do about them. */
 
 import { busy, confirmDialog, dateAndTime, emptyState, glyph, html } from './console_kit.js';
-import { nameAndId, nothing, silenceMenu, t, textOf, toast } from './console_kit.js';
+import { distinctName, nothing, silenceMenu, t, textOf, toast } from './console_kit.js';
 import { attempt, List, placeName, rowMenu } from './console_parts.js';
 
 /** @import { App } from '../app/app.js' */
@@ -74,7 +74,7 @@ function row(app, list, report) {
     return html`<li class="entry console-entry">
         <div class="entry-text">
             <div class="console-title">
-                <strong dir="auto">${nameAndId(client, u)}</strong>
+                <strong dir="auto" title=${u}>${distinctName(client, u)}</strong>
                 <bdi class="tag">${placeName(client, c, title)}</bdi>
             </div>
             <blockquote

@@ -5,10 +5,11 @@ import { List, retentionChoices, retentionWarning, select } from './console_part
 
 /** @import { App } from '../app/app.js' */
 
-/** By the names of `admin.settings`: a label, and the text of each value. */
+/** By the names of `admin.settings`: a label, an explanation, and the text of each value. */
 const settings = () => ({
     second_factor: {
         label: t('Two-factor authentication'),
+        about: t('Who must use an authenticator app or a passkey to log in.'),
         values: {
             optional: t('Optional'),
             admins: t('Required for administrators'),
@@ -17,18 +18,24 @@ const settings = () => ({
     },
     visibility: {
         label: t('Who members can see'),
+        about: t('Applies to the directory, search and profiles.'),
         values: { all: t('Everyone'), shared: t('People in their channels') },
     },
     encryption: {
         label: t('End-to-end encryption'),
+        about: t(
+            'For direct messages and private channels. The server cannot read encrypted chats.',
+        ),
         values: { off: t('Off'), allowed: t('Optional'), default: t('On by default') },
     },
     notify_default: {
         label: t('Default notifications'),
+        about: t('For members who have not chosen their own.'),
         values: { all: t('All messages'), mentions: t('Mentions and direct messages') },
     },
     notifications: {
         label: t('Push notifications show'),
+        about: t('What may appear on a lock screen.'),
         values: { text: t('Sender and message'), name: t('Sender only'), none: t('No details') },
     },
 });
@@ -37,6 +44,7 @@ const settings = () => ({
  * @typedef {object} Setting
  * @property {string} key
  * @property {string} label
+ * @property {string} about
  * @property {[string, string][]} choices
  * @property {string} stored
  * @property {string} chosen - it is saved only on request, because arrow keys change a select
@@ -51,6 +59,7 @@ async function load({ client }) {
     ].map(({ key, label, now }) => ({
         key,
         label,
+        about: t('Older messages are deleted permanently.'),
         choices: retentionChoices(now),
         // After an interrupted change, saving the same value completes it.
         stored: days.partial ? '' : String(now),
@@ -58,9 +67,9 @@ async function load({ client }) {
     }));
     const others = Object.entries(settings())
         .filter(([key]) => key in values)
-        .map(([key, { label, values: texts }]) => {
+        .map(([key, { label, about, values: texts }]) => {
             const stored = values[key];
-            return { key, label, choices: Object.entries(texts), stored, chosen: stored };
+            return { key, label, about, choices: Object.entries(texts), stored, chosen: stored };
         });
     return [...others, ...retention];
 }
@@ -81,7 +90,7 @@ async function save({ client }, setting) {
 
 /** @param {App} app @param {Setting} setting */
 function row(app, setting) {
-    const { label, choices, stored, chosen } = setting;
+    const { label, about, choices, stored, chosen } = setting;
     /** @param {string} value */
     const choose = (value) => {
         setting.chosen = value;
@@ -95,7 +104,9 @@ function row(app, setting) {
         control.focus();
     };
     return html`<li class="entry console-setting">
-        <strong class="entry-text">${label}</strong>
+        <div class="entry-text">
+            <strong>${label}</strong><span class="quiet-text">${about}</span>
+        </div>
         <div class="toolbar">
             ${select(label, choices, chosen, choose)}
             ${
@@ -112,6 +123,18 @@ function row(app, setting) {
 /** @param {App} app @returns {import('./console_parts.js').Screen} */
 export function settingsScreen(app) {
     const list = new List(app, async () => ({ items: await load(app) }));
-    const render = () => list.render(t('Settings'), (setting) => row(app, setting), nothing);
+    const exports = html`<div class="entry console-export">
+        <div class="entry-text">
+            <strong>${t('Export')}</strong>
+            <span class="quiet-text"
+                >${t('To save one of your channels as a text file, use the Channels tab. An operator can export everything with this command:')}</span
+            >
+            <code dir="ltr">parley chat export all ./export</code>
+        </div>
+    </div>`;
+    const render = () => [
+        list.render(t('Settings'), (setting) => row(app, setting), nothing),
+        exports,
+    ];
     return { render, close: () => list.pager.stop() };
 }

@@ -1,28 +1,40 @@
 /* webhook.js -- an address by which tools write into a group: making it, and copying it. */
 
-import { madeLink } from '../auth/invite.js';
+import { html, nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
-import { sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { form } from '../ui/form.js';
+import { copyField, form, hint, labeled, offerCopy } from '../ui/forms.js';
+import { showDialog } from '../ui/kit.js';
 
 const NAME_MAX = 64;
 
 /** @param {import('../../js/client.js').Client} client @param {string} c */
 export function hookDialog(client, c) {
-    const made = madeLink();
-    const input = h('input', { type: 'text', name: 'name', required: true, maxlength: NAME_MAX });
-    const field = h('label.field', {}, h('span', {}, t('Webhook name')), input);
-    const allow = h('input', { type: 'checkbox', role: 'switch', name: 'mentions' });
-    const option = h('label.check', {}, allow, h('span', {}, t('Allow mentions such as @channel')));
-    const body = form([field, option], t('Create link'), async ({ name, mentions }) => {
+    let link = '';
+    const inputs = [
+        labeled(
+            t('Webhook name'),
+            html`<input type="text" name="name" required autofocus maxlength=${NAME_MAX} />`,
+        ),
+        html`<label class="check">
+            <input type="checkbox" role="switch" name="mentions" />
+            <span>${t('Allow mentions such as @channel')}</span>
+        </label>`,
+    ];
+    /** @param {Record<string, string>} values */
+    const create = async ({ name, mentions }) => {
         const fields = mentions ? { c, name, mentions: true } : { c, name };
         const { path } = await client.session.request('hook.new', fields);
         client.conversation(c).refreshInfo();
-        made.show(`${location.origin}${path}`);
-    });
+        link = `${location.origin}${path}`;
+        offerCopy(dialog);
+    };
     const about = t(
         'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the channel.',
     );
-    sheet(t('Add a webhook'), h('p.quiet-text', {}, about), body, made.root);
+    const dialog = showDialog(t('Add a webhook'), () => [
+        hint(about),
+        form(inputs, t('Create link'), create),
+        link ? copyField(t('Link'), link) : nothing,
+    ]);
 }

@@ -5,7 +5,7 @@
 
 import { html } from 'lit-html';
 
-import { isDirect, peerOf } from '../../js/base/ids.js';
+import { isDirect } from '../../js/base/ids.js';
 import { overView } from '../auth/signin.js';
 import { CallView } from '../calls/call_view.js';
 import { Calls } from '../calls/calls.js';
@@ -444,16 +444,5 @@ export class App {
         if (this.hasPanel || this.pageRoute || isNarrow()) this.back();
         else if (this.client.inbox.rows.has(this.active?.c) && this.trust.readable)
             this.client.readAll(this.active.c);
-    }
-
-    /**
-     * What stands for a chat: the other one's face, or the group's; its name is as title() gives it.
-     * @param {string} c
-     * @returns {import('../../js/users/people.js').Face}
-     */
-    face(c) {
-        const name = this.client.title(c) ?? '\u2026';
-        if (!isDirect(c)) return { name, group: true };
-        return { ...this.client.people.face(peerOf(c, this.client.me)), name };
     }
 }

@@ -2,10 +2,14 @@
  *
  * With an account of one's own these are browsers; by the tokens of another application, devices. */
 
+import { html, nothing } from 'lit-html';
+import { repeat } from 'lit-html/directives/repeat.js';
+
 import { t } from '../i18n/i18n.js';
-import { busy, confirmDialog, sheet, toast } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { confirmDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { linkAction, memberRow, status } from '../ui/forms.js';
+import { showDialog } from '../ui/kit.js';
 import { dateAndTime, lastUsed } from '../ui/time.js';
 import { browserOf } from './user_agent.js';
 
@@ -28,49 +32,66 @@ import { browserOf } from './user_agent.js';
 
 /**
  * @param {import('../../js/client.js').Client} client
- * @param {(title: string, ...children: Node[]) => unknown} show
+ * @param {import('../ui/kit.js').Show} show
  * @param {OnStolen} [onStolen]
  */
-export async function devicesDialog(client, show = sheet, onStolen) {
+export async function devicesDialog(client, show = showDialog, onStolen) {
     const own = client.account.able;
-    const list = h('ul.members', { 'aria-label': t('Devices') });
-    const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
-    const tell = () => {
-        const alone = list.children.length < 2;
-        if (alone) note.textContent = t('You are not logged in on any other device.');
-        else if (own)
-            note.textContent = t(
-                'If you log out a device, you will need to log in again to use it.',
-            );
-        else
-            note.textContent = t(
-                'If you log out a device, you will need a new login link to use it.',
-            );
-        const focused = document.activeElement === all;
-        all.hidden = own && alone;
-        if (focused && all.hidden) all.closest('dialog')?.querySelector('button')?.focus();
-    };
+    /** @type {Place[]} */
+    let places = [];
+    let note = t('Loading\u2026');
     /** @type {OnStolen | undefined} */
     const stolen = onStolen && ((place) => onStolen(place).then(load));
     const load = async () => {
         try {
-            const places = await (own ? browsers(client) : devices(client));
-            await addEncryptionDevices(client, places);
+            const all = await (own ? browsers(client) : devices(client));
+            await addEncryptionDevices(client, all);
             /** @param {Place} place */
             const rank = ({ here, on }) => (here ? 2 : Number(on));
-            places.sort((a, b) => rank(b) - rank(a) || b.last - a.last);
-            list.replaceChildren(...places.map((place) => line(client, place, tell, stolen)));
-            tell();
+            places = all.sort((a, b) => rank(b) - rank(a) || b.last - a.last);
+            note = '';
         } catch (refusal) {
-            note.textContent = whyNot(refusal);
+            note = whyNot(refusal);
         }
+        dialog.draw();
     };
-    const end = own ? () => endOthers(client).then(load) : () => dropAll(client);
-    const everywhere = own ? t('Log out all other devices') : t('Log out all devices');
-    const all = h('button.danger', { type: 'button', hidden: own, onclick: end }, everywhere);
-    show(t('Logged-in devices'), note, list, all);
-    closeWhenLoggedOut(client, list);
+    /** @param {Place} place */
+    const row = (place) => {
+        const end = async () => {
+            await place.end();
+            places = places.filter(({ id }) => id !== place.id);
+            dialog.draw();
+        };
+        return line(client, place, end, stolen);
+    };
+    const endAll = async () => {
+        if (!own) return dropAll(client);
+        await endOthers(client).then(load);
+        if (document.activeElement === document.body)
+            dialog.element.querySelector('button')?.focus();
+        return undefined;
+    };
+    const all = html`<button type="button" class="danger" @click=${endAll}>
+        ${own ? t('Log out all other devices') : t('Log out all devices')}
+    </button>`;
+    const dialog = show(t('Logged-in devices'), () => [
+        status(note || advice(own, places.length)),
+        html`<ul class="members devices" aria-label=${t('Devices')}>
+            ${repeat(places, ({ id }) => id, row)}
+        </ul>`,
+        own && places.length < 2 ? nothing : all,
+    ]);
+    const list = dialog.element.querySelector('.devices');
+    if (list) closeWhenLoggedOut(client, list);
     await load();
+}
+
+/** @param {boolean} own - whether the user logs in with an account @param {number} count */
+function advice(own, count) {
+    if (count < 2) return t('You are not logged in on any other device.');
+    return own
+        ? t('If you log out a device, you will need to log in again to use it.')
+        : t('If you log out a device, you will need a new login link to use it.');
 }
 
 /**
@@ -155,43 +176,29 @@ const deviceOfKey = (key) => key.slice(0, key.indexOf('/'));
 /**
  * @param {import('../../js/client.js').Client} client
  * @param {Place} place
- * @param {() => void} gone
+ * @param {() => Promise<void>} end
  * @param {OnStolen} [stolen]
  */
-function line(client, place, gone, stolen) {
-    const { id, name, first, last, on, here, end, unlocked } = place;
-    const drop = async () => {
-        await end();
-        root.remove();
-        gone();
-    };
-    const attributes = {
-        type: 'button',
-        'aria-label': t('Log out {name}', { name }),
-        onclick: () => busy(button, drop),
-    };
-    const button = h('button.link', { ...attributes, hidden: here }, t('Log out'));
-    const seen = here ? t('now') : on ? t('connected') : lastUsed(last, client.now());
+function line(client, place, end, stolen) {
+    const { name, first, last, on, here, unlocked } = place;
     const keys = unlocked ? t('Can read encrypted chats') : t('Cannot read encrypted chats');
     const mayReport = stolen && unlocked && !here && client.encryption.status.state === 'ready';
-    const report = { type: 'button', onclick: () => stolen?.(place) };
-    const root = h(
-        'li.member',
-        {},
-        h(
-            'span.member-text',
-            { title: id },
-            h('span', { dir: 'auto' }, here ? t('This browser') : name),
-            h('span.quiet-text', {}, seen),
-            first
-                ? h('span.quiet-text', {}, t('Logged in: {time}', { time: dateAndTime(first) }))
-                : null,
-            unlocked === undefined ? null : h('span.quiet-text', {}, keys),
-            mayReport ? h('button.link.stolen', report, t('Report as lost or stolen')) : null,
-        ),
-        button,
+    const report = html`<button type="button" class="link stolen" @click=${() => stolen?.(place)}>
+        ${t('Report as lost or stolen')}
+    </button>`;
+    const details = [
+        here ? t('now') : on ? t('connected') : lastUsed(last, client.now()),
+        first && t('Logged in: {time}', { time: dateAndTime(first) }),
+        unlocked !== undefined && keys,
+        mayReport && report,
+    ];
+    if (here) return memberRow(nothing, t('This browser'), details);
+    return memberRow(
+        nothing,
+        name,
+        details,
+        linkAction(t('Log out'), end, t('Log out {name}', { name })),
     );
-    return root;
 }
 
 /** @param {Client} client */

@@ -1,8 +1,9 @@
 /* join.js -- coming in without a token: by an invitation, or by a password; and going. */
 
+import { html } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { chooseDialog } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
 import { post } from './api.js';
 import { JoinCard } from './join_card.js';
 import { canReturn } from './password.js';
@@ -29,8 +30,9 @@ export async function join(invitation) {
     const found = await post('invitation', { code: invitation.code }).catch((why) => why);
     return askWithCard((enter) => {
         if (!found.msg) return new JoinCard(found, invitation, enter).root;
-        const leave = { type: 'button', onclick: () => enter(null) };
-        const back = h('button', leave, t('I already have an account'));
+        const back = html`<button type="button" @click=${() => enter(null)}>
+            ${t('I already have an account')}
+        </button>`;
         const text = t(
             'It has expired or has already been used. If you used it yourself, log in. Otherwise, ask for a new link.',
         );

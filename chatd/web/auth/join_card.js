@@ -6,10 +6,11 @@ import { html, nothing, render } from 'lit-html';
 import { photoPath } from '../../js/users/people.js';
 import { t } from '../i18n/i18n.js';
 import { busy } from '../ui/dialogs.js';
+import { copyField } from '../ui/forms.js';
 import { glyph } from '../ui/kit.js';
 import { checkBytes, LOGIN_BYTES_MAX, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { post } from './api.js';
-import { localLinkWarning, madeLink } from './invite.js';
+import { localLinkWarning } from './invite.js';
 import { checkLength, LETTERS_MIN } from './password.js';
 
 const TEAM_INVITATION = { uses: 100, days: 7 };
@@ -177,18 +178,17 @@ export class JoinCard {
 
     /** @param {string} code @param {() => void} proceed */
     inviteTeam(code, proceed) {
-        const link = madeLink();
         this.show(
             t('Invite your team'),
             html`<p>
                     ${t('Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.', TEAM_INVITATION)}
                 </p>
-                ${link.root} ${localLinkWarning()}
+                ${copyField(t('Link'), `${location.origin}/#join=${code}`)} ${localLinkWarning()}
                 <button type="button" class="secondary" @click=${proceed}>
                     ${t('Go to #general')}
                 </button>`,
         );
-        link.show(`${location.origin}/#join=${code}`);
+        /** @type {HTMLElement} */ (this.root.querySelector('.made-link button')).focus();
     }
 }
 

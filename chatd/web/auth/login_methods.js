@@ -4,12 +4,13 @@
 import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
+import { labeled } from '../ui/forms.js';
 import { post } from './api.js';
 import { withSecondFactor } from './otp.js';
 import { logInWithPasskey } from './passkeys.js';
-import { loginInput } from './password_reset.js';
+import { loginInput } from './password.js';
 import { linkForm, signInText } from './signin.js';
-import { heading, labeled, stepsCard } from './steps.js';
+import { heading, stepsCard } from './steps.js';
 import { passkeysWork } from './webauthn.js';
 
 class LoginPage {

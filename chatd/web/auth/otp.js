@@ -3,7 +3,8 @@
 import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { heading, labeled } from './steps.js';
+import { labeled } from '../ui/forms.js';
+import { heading } from './steps.js';
 
 /** @import { Steps } from './steps.js' */
 

@@ -1,16 +1,19 @@
 /* passkeys.js -- logging in by a passkey; and those that I have: a dialog. */
 
+import { html, nothing } from 'lit-html';
+import { repeat } from 'lit-html/directives/repeat.js';
+
 import { t } from '../i18n/i18n.js';
-import { busy, sheet, toast } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
-import { field, form } from '../ui/form.js';
-import { limited, PASSKEY_NAME_BYTES_MAX } from '../ui/length_limit.js';
-import { exactTime } from '../ui/time.js';
+import { attempt } from '../ui/dialogs.js';
+import { form, hint, labeled, linkAction, memberRow } from '../ui/forms.js';
+import { checkBytes, PASSKEY_NAME_BYTES_MAX } from '../ui/length_limit.js';
+import { dateAndTime } from '../ui/time.js';
 import { post } from './api.js';
-import { passwordField, withOld } from './password.js';
+import { oldPasswordField, withOld } from './password.js';
 import { browserOf } from './user_agent.js';
 import { makePasskey, passkeysWork, usePasskey } from './webauthn.js';
+
+/** @typedef {{id: string, name: string, made: number, last: number}} Passkey */
 
 /** Resolves to the user whose cookie the browser has afterwards. @returns {Promise<string>} */
 export async function logInWithPasskey() {
@@ -30,56 +33,57 @@ export function mayAddPasskey(client) {
     return client.account.chooses && client.feat.has('me.passkeys') && passkeysWork();
 }
 
-/** @param {import('../../js/client.js').Client} client */
-export async function passkeysDialog(client, show = sheet) {
-    const list = h('ul.members', { 'aria-label': t('Passkeys') });
-    const text = t('A passkey lets you log in with your fingerprint, face or device PIN.');
-    /** @type {string[]} */
-    let known = [];
-    const load = async () => {
-        const passkeys = await client.account.passkeys();
-        known = passkeys.map(({ id }) => id);
-        list.replaceChildren(...passkeys.map((passkey) => line(client, passkey)));
-    };
-    const name = field(t('Name'), { name: 'name', required: true });
-    limited(name, PASSKEY_NAME_BYTES_MAX);
-    name.value = browserOf(navigator.userAgent) || t('My device');
+/** @param {import('../../js/client.js').Client} client @param {import('../ui/kit.js').Show} show */
+export async function passkeysDialog(client, show) {
     const { login } = client.account;
-    const old = { name: 'old', autocomplete: 'current-password' };
-    const inputs = login ? [name, passwordField(t('Your password'), old)] : [name];
-    const add = form(inputs, t('Add a passkey'), async (fields) => {
+    /** @type {Passkey[]} */
+    let passkeys = [];
+    const load = async () => {
+        passkeys = await client.account.passkeys();
+        dialog.draw();
+    };
+    /** @param {Record<string, string>} fields */
+    const add = async (fields) => {
         const { challenge } = await post('challenge', {});
         const user = { id: client.me, name: login || client.people.of(client.me).name };
-        const made = await makePasskey(challenge, user, known);
+        const made = await makePasskey(
+            challenge,
+            user,
+            passkeys.map(({ id }) => id),
+        );
         await withOld(client.account.addPasskey({ ...fields, ...made }));
         await load();
-    });
-    show(t('Passkeys'), h('p.quiet-text', {}, text), list, add);
-    await load().catch((refusal) => toast(whyNot(refusal)));
-}
-
-/**
- * @param {import('../../js/client.js').Client} client
- * @param {{id: string, name: string, made: number, last: number}} passkey
- */
-function line(client, { id, name, made, last }) {
-    const drop = async () => {
-        await client.account.dropPasskey(id);
-        root.remove();
     };
-    const attributes = {
-        type: 'button',
-        'aria-label': t('Remove {name}', { name }),
-        onclick: () => busy(button, drop),
+    /** @param {Passkey} passkey */
+    const row = ({ id, name, made, last }) => {
+        const remove = async () => {
+            await client.account.dropPasskey(id);
+            passkeys = passkeys.filter((other) => other.id !== id);
+            dialog.draw();
+        };
+        const time = dateAndTime(last);
+        const seen = last > made ? t('Last used {time}', { time }) : t('Added {time}', { time });
+        return memberRow(
+            nothing,
+            name,
+            [seen],
+            linkAction(t('Remove'), remove, t('Remove {name}', { name })),
+        );
     };
-    const button = h('button.link', attributes, t('Remove'));
-    const time = exactTime(last);
-    const seen = last > made ? t('Last used {time}', { time }) : t('Added {time}', { time });
-    const root = h(
-        'li.member',
-        {},
-        h('span.member-text', {}, h('span', { dir: 'auto' }, name), h('span.quiet-text', {}, seen)),
-        button,
-    );
-    return root;
+    const nameInput = html`<input
+        type="text"
+        name="name"
+        required
+        value=${browserOf(navigator.userAgent) || t('My device')}
+        @input=${checkBytes(PASSKEY_NAME_BYTES_MAX)}
+    />`;
+    const inputs = [labeled(t('Name'), nameInput), login ? oldPasswordField() : nothing];
+    const dialog = show(t('Passkeys'), () => [
+        hint(t('A passkey lets you log in with your fingerprint, face or device PIN.')),
+        html`<ul class="members" aria-label=${t('Passkeys')}>
+            ${repeat(passkeys, ({ id }) => id, row)}
+        </ul>`,
+        form(inputs, t('Add a passkey'), add),
+    ]);
+    await attempt(load());
 }

@@ -1,11 +1,13 @@
 /* password.js -- choosing the name and the password that one logs in with. */
 
+import { html, nothing } from 'lit-html';
+
 import { plain } from '../../js/base/words.js';
 import { t } from '../i18n/i18n.js';
-import { sheet, toast } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { field, form } from '../ui/form.js';
-import { limited, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
+import { toast } from '../ui/dialogs.js';
+import { form, hint, labeled } from '../ui/forms.js';
+import { showDialog } from '../ui/kit.js';
+import { checkBytes, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
 import { confirmAddress } from './confirm_email.js';
 import { passkeysWork } from './webauthn.js';
 
@@ -14,28 +16,33 @@ import { passkeysWork } from './webauthn.js';
 export const LETTERS_MIN = 8; // As the server takes them.
 const SAME_MAX = 100; // People looked through for those who are called as I am.
 
-export function loginField(attributes = {}) {
-    const input = field(t('Username or email'), {
-        name: 'login',
-        autocomplete: 'username',
-        autocapitalize: 'off',
-        spellcheck: 'false',
-        required: true,
-        ...attributes,
-    });
-    limited(input, LOGIN_BYTES_MAX);
-    return input;
-}
+/** @param {string} value */
+export const loginInput = (value, readonly = false, label = t('Username or email')) =>
+    labeled(
+        label,
+        html`<input
+            name="login"
+            value=${value}
+            ?readonly=${readonly}
+            @input=${checkBytes(LOGIN_BYTES_MAX)}
+            autocomplete="username"
+            autocapitalize="off"
+            spellcheck="false"
+            required
+        />`,
+    );
 
-/** @param {string} label @param {Record<string, any>} attributes */
-export const passwordField = (label, attributes) =>
-    field(label, { type: 'password', name: 'password', required: true, ...attributes });
+export const oldPasswordField = (label = t('Your password')) =>
+    labeled(
+        label,
+        html`<input type="password" name="old" autocomplete="current-password" required />`,
+    );
 
-/* For one that is chosen now. */
 export const newPasswordField = () =>
-    passwordField(t('New password (at least {n} characters)', { n: LETTERS_MIN }), {
-        autocomplete: 'new-password',
-    });
+    labeled(
+        t('New password (at least {n} characters)', { n: LETTERS_MIN }),
+        html`<input type="password" name="password" autocomplete="new-password" required />`,
+    );
 
 /** @param {string} password */
 export function checkLength(password) {
@@ -76,31 +83,30 @@ async function freeName({ me, feat, people }) {
 /**
  * Resolves to whether it was saved.
  * @param {Client} client
- * @param {{title: string, texts: string[], yes: string, more?: Node[]}} dialog
+ * @param {{title: string, texts: string[], yes: string, more?: unknown}} dialog
  */
-async function ask(client, { title, texts, yes, more = [] }, show = sheet) {
+async function ask(client, { title, texts, yes, more = nothing }, show = showDialog) {
     const { login } = client.account;
     const value = login || (await freeName(client));
-    return new Promise((resolve) => {
-        let saved = false;
-        const old = { name: 'old', autocomplete: 'current-password' };
-        const label = t('Choose a username, or use your email address');
-        const name = loginField({ value, 'aria-label': label });
-        const passwords = [
-            ...(login ? [passwordField(t('Current password'), old)] : []),
-            newPasswordField(),
-        ];
-        const inputs = [h('label.field', {}, h('span', {}, label), name), ...passwords];
-        const body = form(inputs, yes, async (fields) => {
-            await save(client, fields);
-            saved = true;
-            dialog.close();
-        });
-        const told = texts.map((text) => h('p.quiet-text', {}, text));
-        const dialog = show(title, ...told, body, ...more);
-        dialog.addEventListener('close', () => resolve(saved));
-        (value ? passwords[0] : name).focus();
-    });
+    let saved = false;
+    const inputs = [
+        loginInput(value, false, t('Choose a username, or use your email address')),
+        login ? oldPasswordField(t('Current password')) : nothing,
+        newPasswordField(),
+    ];
+    /** @param {Record<string, string>} fields */
+    const submit = async (fields) => {
+        await save(client, fields);
+        saved = true;
+        close();
+    };
+    const { element, close } = show(title, () => [
+        texts.map(hint),
+        form(inputs, yes, submit),
+        more,
+    ]);
+    element.querySelectorAll('input')[value ? 1 : 0]?.focus();
+    return new Promise((resolve) => element.addEventListener('close', () => resolve(saved)));
 }
 
 /**
@@ -114,15 +120,17 @@ async function known(client) {
 }
 
 /** @param {import('../../js/client.js').Client} client */
-export async function passwordDialog(client, show = sheet) {
+export async function passwordDialog(client, show = showDialog) {
     if ((await known(client)) === null) return;
     const texts = [t('Use these to log in on another phone or computer.')];
     if (await client.account.isElsewhere())
         texts.push(t('Saving will log you out of other browsers.'));
-    const confirm = { type: 'button', onclick: () => confirmAddress() };
-    const more = client.account.unconfirmed
-        ? [h('button.link', confirm, t('Confirm your email address'))]
-        : [];
+    const confirm = html`<div>
+        <button type="button" class="link" @click=${() => confirmAddress()}>
+            ${t('Confirm your email address')}
+        </button>
+    </div>`;
+    const more = client.account.unconfirmed ? confirm : nothing;
     const asked = { title: t('Login and password'), texts, yes: t('Save'), more };
     const saved = await ask(client, asked, show);
     if (saved && client.account.unconfirmed) await confirmAddress();
@@ -143,6 +151,8 @@ export async function canReturn(client) {
 
 /** For the list of chats, while there is no way back. @param {import('../../js/client.js').Client} client */
 export function passwordReminder(client) {
-    const attributes = { type: 'button', hidden: true, onclick: () => passwordDialog(client) };
-    return h('button.notice', attributes, t('Set a password to log in elsewhere'));
+    if (!client.account.stranded) return nothing;
+    return html`<button type="button" class="notice" @click=${() => passwordDialog(client)}>
+        ${t('Set a password to log in elsewhere')}
+    </button>`;
 }

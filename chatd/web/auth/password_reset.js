@@ -1,35 +1,17 @@
 /* password_reset.js -- password reset links: opening one, and creating one for another user. */
 
-import { html } from 'lit-html';
-import { ref } from 'lit-html/directives/ref.js';
+import { html, nothing } from 'lit-html';
 
 import { isAccount } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
+import { copyField, form, hint, offerCopy, status } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
-import { limited, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
 import { untilTime } from '../ui/time.js';
 import { post } from './api.js';
-import { madeLink } from './invite.js';
 import { withSecondFactor } from './otp.js';
-import { checkLength, LETTERS_MIN } from './password.js';
+import { checkLength, loginInput, newPasswordField } from './password.js';
 import { askWithCard, refusedLinkCard } from './signin.js';
-import { heading, labeled, Steps, stepsCard } from './steps.js';
-
-/** @param {string} value @param {boolean} [readonly] */
-export const loginInput = (value, readonly = false) =>
-    labeled(
-        t('Username or email'),
-        html`<input
-            name="login"
-            value=${value}
-            ?readonly=${readonly}
-            ${ref((input) => input && limited(/** @type {HTMLInputElement} */ (input), LOGIN_BYTES_MAX))}
-            autocomplete="username"
-            autocapitalize="off"
-            spellcheck="false"
-            required
-        />`,
-    );
+import { heading, stepsCard } from './steps.js';
 
 /**
  * Ask for a password; the browser has a cookie then. The user's id, or null when the link is not
@@ -71,13 +53,7 @@ function passwordText({ login, factor }) {
  */
 function passwordCard(code, link, enter) {
     const { steps, element } = stepsCard(t('Welcome to Parley'));
-    const inputs = [
-        loginInput(link.login ?? '', Boolean(link.login)),
-        labeled(
-            t('New password (at least {n} characters)', { n: LETTERS_MIN }),
-            html`<input type="password" name="password" autocomplete="new-password" required />`,
-        ),
-    ];
+    const inputs = [loginInput(link.login ?? '', Boolean(link.login)), newPasswordField()];
     /** @param {Record<string, string>} fields */
     const save = (fields) => {
         checkLength(fields.password);
@@ -103,8 +79,6 @@ export const mayReset = ({ rank, feat }, user) =>
 /** @param {import('../../js/client.js').Client} client @param {string} user */
 export function resetDialog(client, user) {
     const name = client.people.name(user);
-    const made = madeLink();
-    const steps = new Steps();
     const text = t(
         'Anyone who opens this link can log in as {who}. Do not share it with anyone else.',
         { who: name },
@@ -113,21 +87,20 @@ export function resetDialog(client, user) {
         <input type="checkbox" name="factor" />${t('Also reset two-factor authentication')}
     </label>`;
     let note = '';
+    let link = '';
     /** @param {Record<string, string>} fields */
     const create = async ({ factor }) => {
         const fields = factor ? { user, factor: true } : { user };
         const { code, until } = await client.session.request('user.reset', fields);
         const time = untilTime(until, client.now());
         note = t('The link can be used once and expires {time}.', { time });
-        dialog.draw();
-        made.show(`${location.origin}/#reset=${code}`);
+        link = `${location.origin}/#reset=${code}`;
+        offerCopy(dialog);
     };
-    steps.show(steps.form(client.feat.has('factor') ? option : '', t('Create link'), create));
-    const dialog = showDialog(
-        t('Reset password for {who}', { who: name }),
-        () =>
-            html`<p class="quiet-text">${text}</p>
-                ${steps.root} ${made.root}
-                <p class="quiet-text" role="status">${note}</p>`,
-    );
+    const dialog = showDialog(t('Reset password for {who}', { who: name }), () => [
+        hint(text),
+        form(client.feat.has('factor') ? option : nothing, t('Create link'), create),
+        link ? copyField(t('Link'), link) : nothing,
+        status(note),
+    ]);
 }

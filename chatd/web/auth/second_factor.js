@@ -8,11 +8,12 @@ import { html } from 'lit-html';
 import { t, tn } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { labeled } from '../ui/forms.js';
 import { copyText, downloadText } from '../ui/save_text.js';
 import { post } from './api.js';
 import { asciiCode, codeField } from './otp.js';
 import { logInWithPasskey } from './passkeys.js';
-import { failure, heading, labeled, lead, Steps, stepsCard } from './steps.js';
+import { failure, heading, lead, Steps, stepsCard } from './steps.js';
 import { browserOf } from './user_agent.js';
 import { makePasskey, passkeysWork } from './webauthn.js';
 
@@ -174,7 +175,7 @@ class Setup {
 /** @param {import('../../js/client.js').Client} client */
 export const mayUseSecondFactor = ({ account, feat }) => account.chooses && feat.has('factor');
 
-/** The section of the settings. @param {import('../settings/preferences.js').Show} show */
+/** The section of the settings. @param {import('../ui/kit.js').Show} show */
 export function secondFactorSettings(show) {
     const steps = new Steps();
     /** @param {Status} status */
@@ -202,7 +203,7 @@ export function secondFactorSettings(show) {
             failure,
         ]),
     );
-    show(t('Two-factor authentication'), steps.root);
+    show(t('Two-factor authentication'), () => steps.root);
     return setup.start();
 }
 

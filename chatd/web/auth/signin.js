@@ -6,8 +6,9 @@ import { readFragment } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { chooseDialog } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { labeled } from '../ui/forms.js';
 import { secondFactorCard } from './second_factor.js';
-import { card, labeled, Steps } from './steps.js';
+import { card, Steps } from './steps.js';
 
 export { card };
 

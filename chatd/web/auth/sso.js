@@ -1,18 +1,19 @@
 /* sso.js -- the account at my company's identity provider: whether it lets me in, too. */
 
+import { nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { form } from '../ui/form.js';
+import { form, hint } from '../ui/forms.js';
 import { post } from './api.js';
-import { passwordField, withOld } from './password.js';
+import { oldPasswordField, withOld } from './password.js';
 
 /** @import { Account } from '../../js/users/account.js' */
 
 /** @param {import('../../js/client.js').Client} client */
 export const mayLink = ({ account, feat }) => account.chooses && feat.has('oidc.link');
 
-/** @param {import('../../js/client.js').Client} client @param {import('../settings/preferences.js').Show} show */
+/** @param {import('../../js/client.js').Client} client @param {import('../ui/kit.js').Show} show */
 export function companyDialog({ account }, show) {
     const text = account.provided
         ? t('You can log in with single sign-on.')
@@ -20,14 +21,12 @@ export function companyDialog({ account }, show) {
               'Link an account to also log in with single sign-on. You will choose the account on your provider\u2019s login page.',
           );
     const body = account.provided ? unlinkForm(account, () => dialog.close()) : linkForm(account);
-    const dialog = show(t('Single sign-on'), h('p.quiet-text', {}, text), body);
+    const dialog = show(t('Single sign-on'), () => [hint(text), body]);
 }
 
 /** The browser goes to the company, and comes back to this page. @param {Account} account */
 function linkForm({ login }) {
-    const old = { name: 'old', autocomplete: 'current-password' };
-    const inputs = login ? [passwordField(t('Your password'), old)] : [];
-    return form(inputs, t('Link account'), async (fields) => {
+    return form(login ? oldPasswordField() : nothing, t('Link account'), async (fields) => {
         await withOld(post('oidc/link', fields));
         location.assign('/v1/oidc/login?link=1');
     });
@@ -35,7 +34,7 @@ function linkForm({ login }) {
 
 /** @param {Account} account @param {() => void} close */
 function unlinkForm(account, close) {
-    return form([], t('Unlink account'), async () => {
+    return form(nothing, t('Unlink account'), async () => {
         await post('oidc/unlink', {});
         account.provided = false;
         close();

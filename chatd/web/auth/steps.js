@@ -3,10 +3,10 @@
 import { html, render } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 
-import { busy } from '../ui/dialogs.js';
+import { working } from '../ui/forms.js';
 import { glyph } from '../ui/kit.js';
 
-/** @typedef {(fields: Record<string, string>) => unknown} Work - throws a refusal or {msg} */
+/** @import { Work } from '../ui/forms.js' */
 
 export class Steps {
     root = document.createElement('div');
@@ -32,22 +32,7 @@ export class Steps {
 
     /** Returns a listener that disables its button while it works, and shows a failure. @param {Work} work */
     action(work) {
-        return (/** @type {any} */ event) => {
-            event.preventDefault();
-            const target = event.currentTarget;
-            const isForm = target instanceof HTMLFormElement;
-            const fields = /** @type {any} */ (
-                isForm ? Object.fromEntries(new FormData(target)) : {}
-            );
-            /** @param {string} text */
-            const tell = (text) => this.root.querySelector('.why')?.replaceChildren(text);
-            tell('');
-            busy(
-                isForm ? target.querySelector('[type=submit]') : target,
-                async () => work(fields),
-                tell,
-            );
-        };
+        return working(work, (text) => this.root.querySelector('.why')?.replaceChildren(text));
     }
 
     /** @param {string} label @param {Work} work @param {string} [look] - the class */
@@ -71,10 +56,6 @@ export const failure = html`<p class="why" role="alert"></p>`;
 
 /** @param {string} text */
 export const lead = (text) => html`<p class="step-lead" tabindex="-1" data-start>${text}</p>`;
-
-/** @param {string} label @param {unknown} input */
-export const labeled = (label, input) =>
-    html`<label class="field"><span>${label}</span>${input}</label>`;
 
 /** @param {string} title @param {string} [text] */
 export const heading = (title, text) =>

@@ -151,8 +151,11 @@ export class MeetingView {
 
     drawSpeakers() {
         const before = this.speakers;
-        const now = (this.meeting?.others ?? []).filter(({ phase, peer }) => phase === 'on' && peer?.speaks);
+        const now = (this.meeting?.others ?? []).filter(
+            ({ phase, peer }) => phase === 'on' && peer?.speaks,
+        );
         this.speakers = now;
-        if (now.length !== before.length || now.some((link, at) => link !== before[at])) this.draw();
+        if (now.length !== before.length || now.some((link, at) => link !== before[at]))
+            this.draw();
     }
 }

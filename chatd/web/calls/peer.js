@@ -59,7 +59,9 @@ export async function listMicrophones() {
  * @param {string} id
  */
 export async function changeMicrophone(stream, id) {
-    const opened = await navigator.mediaDevices.getUserMedia({ audio: { deviceId: { exact: id } } });
+    const opened = await navigator.mediaDevices.getUserMedia({
+        audio: { deviceId: { exact: id } },
+    });
     const [track] = opened.getAudioTracks();
     for (const old of stream.getAudioTracks()) {
         track.enabled = old.enabled;
@@ -255,7 +257,9 @@ export class Peer {
 
     /** Sends the stream's current track of a kind. @param {string} kind */
     async send(kind) {
-        const transceiver = this.pc.getTransceivers().find((one) => one.receiver.track.kind === kind);
+        const transceiver = this.pc
+            .getTransceivers()
+            .find((one) => one.receiver.track.kind === kind);
         await transceiver?.sender.replaceTrack(this.trackOf(kind));
     }
 

@@ -57,7 +57,6 @@ export class ThreadView {
             'div.thread-pane',
             { hidden: true },
             this.head,
-            this.pins.root,
             h('div.messages-box', {}, this.messages.root, this.day, this.jump),
             this.typing,
             this.composer.root,
@@ -96,7 +95,7 @@ export class ThreadView {
             return;
         }
         const header = html`<header class="bar">${chatHeader(this.app, this.one)}</header>`;
-        render([header, this.app.meet.banner()], this.head);
+        render([header, this.app.meet.banner(), this.pins.render()], this.head);
         const notice = footerNotice(this.app, this.one);
         render(notice, this.footer);
         this.footer.hidden = notice === null;

@@ -1,8 +1,10 @@
 /* pin_bar.js -- above the messages: what was pinned last, and the way to it. */
 
+import { html, nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { excerptOf, textOf } from '../messages/rows.js';
-import { h, icon, iconButton, setText } from '../ui/dom.js';
+import { glyph, iconAction } from '../ui/kit.js';
 import { pinsVersion, PinsView } from './pins.js';
 
 /** @import { Conversation } from '../../js/chats/conversation.js' */
@@ -17,20 +19,31 @@ export class PinBar {
         /** @type {import('../../js/chats/conversation.js').Conversation | null} */
         this.one = null;
         this.asOf = -1; // The event that may have changed the pins last; -1: they were not asked for.
-        this.text = h('span.pin-text', { dir: 'auto' });
-        const go = () => this.app.thread.goTo(this.s);
-        const label = { type: 'button', title: t('Go to pinned message'), onclick: go };
+        /** @type {{s: number, text: string, more: boolean} | null} */
+        this.latest = null;
+    }
+
+    render() {
+        const { app, latest } = this;
+        if (latest === null) return nothing;
         const all = () => app.openPanel(new PinsView(app));
-        this.all = iconButton('more', t('Pinned messages'), all);
-        this.root = h('div.pin-bar', { hidden: true }, h('button', label, icon('pin'), this.text));
-        this.root.append(this.all);
+        return html`<div class="pin-bar">
+            <button
+                type="button"
+                title=${t('Go to pinned message')}
+                @click=${() => app.thread.goTo(latest.s)}
+            >
+                ${glyph('pin')}<span class="pin-text" dir="auto">${latest.text}</span>
+            </button>
+            ${latest.more ? iconAction('more', t('Pinned messages'), all) : nothing}
+        </div>`;
     }
 
     /** @param {import('../../js/chats/conversation.js').Conversation | null} one */
     show(one) {
         this.one = one;
         this.asOf = -1;
-        this.root.hidden = true;
+        this.latest = null;
     }
 
     /* Ask again when a message was pinned, edited or deleted. */
@@ -51,11 +64,9 @@ export class PinBar {
             const [pin] = pins;
             const message = pin ? await client.threads.message(one.c, pin.s) : null;
             if (this.one !== one || this.asOf !== asOf) return;
-            this.s = pin?.s;
-            const text = message ? textOf(message.b, message.media) : '';
-            setText(this.text, excerptOf(text, TEXT_MAX));
-            this.all.hidden = pins.length < 2;
-            this.root.hidden = message === null;
+            const text = message && excerptOf(textOf(message.b, message.media), TEXT_MAX);
+            this.latest = message ? { s: pin.s, text, more: pins.length > 1 } : null;
+            this.app.schedule();
         } catch (/** @type {any} */ refusal) {
             if (refusal.t === 'COLD') await new Promise((go) => setTimeout(go, COLD_PAUSE_MS));
             if (this.asOf === asOf) this.asOf = -1; // The next drawing asks again.

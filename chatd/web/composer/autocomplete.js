@@ -4,6 +4,8 @@
  * What is asked for may come late, and in parts: only what fits to the word that stands there now is
  * shown. The focus stays where one writes. */
 
+import { html, render } from 'lit-html';
+
 import { randomId } from '../../js/base/ids.js';
 import { h } from '../ui/dom.js';
 import { composes } from '../ui/keyboard.js';
@@ -14,7 +16,7 @@ const BEFORE_MAX = 80; // Letters before the cursor that may belong to the word.
 /**
  * @typedef {object} Proposal
  * @property {string} text - what stands there when it is chosen
- * @property {(Node | string)[]} label
+ * @property {unknown} label - a template
  * @property {() => void} [chosen]
  *
  * @typedef {object} Source
@@ -98,12 +100,10 @@ export class Completion {
         }
         /** @param {Proposal} one @param {number} at */
         const line = (one, at) =>
-            h(
-                'li',
-                { role: 'option', id: `${this.root.id}-${at}`, onclick: () => this.choose(one) },
-                ...one.label,
-            );
-        this.root.replaceChildren(...found.map(line));
+            html`<li role="option" id="${this.root.id}-${at}" @click=${() => this.choose(one)}>
+                ${one.label}
+            </li>`;
+        render(found.map(line), this.root);
         this.root.hidden = found.length === 0;
         const same = this.at > 0 ? found.findIndex(({ text }) => text === before) : 0;
         this.mark(Math.max(0, same));

@@ -2,11 +2,13 @@
  *
  * The message lists them in `b.channels`, so the link also works for a reader who is not a member. */
 
+import { html } from 'lit-html';
+
 import { isDirect } from '../../js/base/ids.js';
 import { namedLike, referencesIn } from '../../js/base/mentions.js';
 import { plain } from '../../js/base/words.js';
 import { proseOf, read } from '../markdown/markdown.js';
-import { h, icon } from '../ui/dom.js';
+import { glyph } from '../ui/kit.js';
 
 const PAUSE_MS = 200; // After the last key.
 const SUGGESTED_MAX = 8;
@@ -75,7 +77,8 @@ export class ChannelLinks {
         const { name } = channel;
         return {
             text: `#${name}`,
-            label: [h('span.emoji-sign', {}, icon('hash')), h('span', { dir: 'auto' }, name)],
+            label: html`<span class="emoji-sign">${glyph('hash')}</span
+                ><span dir="auto">${name}</span>`,
             chosen: () => (this.picked = [...this.picked, channel].slice(-LINKED_MAX)),
         };
     }

@@ -1,11 +1,14 @@
 /* commands.js -- slash commands where one writes: `/deploy web` asks a server, and its answer stands
  * above the field, for whoever asked alone. `//deploy` and `/a/path` are text. */
 
+import { html } from 'lit-html';
+import { guard } from 'lit-html/directives/guard.js';
+
 import { t } from '../i18n/i18n.js';
 import { textNodes } from '../markdown/render.js';
 import { toast } from '../ui/dialogs.js';
-import { h, iconButton } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { iconAction } from '../ui/kit.js';
 
 const COMMAND = /^\/([a-z][a-z0-9_-]{0,31})(?:\s+([^]*))?$/;
 const RESPONSES_MAX = 20; // In all chats together.
@@ -25,13 +28,6 @@ export class Commands {
         this.composer = composer;
         /** @type {{c: string, text: string}[]} The responses that the user has not closed. */
         this.responses = [];
-        this.text = h('div.answer-text', { dir: 'auto' });
-        this.root = h(
-            'div.editing.answer',
-            { role: 'status', hidden: true },
-            this.text,
-            iconButton('close', t('Close'), () => this.clear()),
-        );
         /** @type {import('./autocomplete.js').Source} */
         this.source = {
             pattern: /^\/([a-z0-9_-]*)$/,
@@ -59,7 +55,8 @@ export class Commands {
         /** @param {{name: string, help: string}} command */
         const line = ({ name, help }) => ({
             text: `/${name}`,
-            label: [h('strong', {}, `/${name}`), h('span.quiet-text', { dir: 'auto' }, help)],
+            label: html`<strong>/${name}</strong
+                ><span class="quiet-text" dir="auto">${help}</span>`,
         });
         show(found.filter(({ name }) => name.startsWith(wanted)).map(line));
     }
@@ -72,18 +69,22 @@ export class Commands {
     add(c, text) {
         if (text === '') return;
         this.responses = [...this.responses, { c, text }].slice(-RESPONSES_MAX);
-        this.draw();
+        this.composer.draw();
     }
 
     clear() {
         this.responses = this.responses.filter(({ c }) => c !== this.composer.one?.c);
-        this.draw();
+        this.composer.draw();
     }
 
-    draw() {
+    render() {
         const shown = this.responses.filter(({ c }) => c === this.composer.one?.c);
-        this.text.replaceChildren(...shown.map(({ text }) => h('div', {}, textNodes(text))));
-        this.root.hidden = shown.length === 0;
+        /** @param {{text: string}} response */
+        const line = ({ text }) => html`<div>${guard([text], () => textNodes(text))}</div>`;
+        return html`<div class="editing answer" role="status" ?hidden=${shown.length === 0}>
+            <div class="answer-text" dir="auto">${shown.map(line)}</div>
+            ${iconAction('close', t('Close'), () => this.clear())}
+        </div>`;
     }
 
     /**

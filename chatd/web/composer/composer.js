@@ -114,7 +114,6 @@ export class Composer {
                 if (!this.recorder.active) this.focus();
             },
         );
-        this.lock = lockMark();
         this.notice = new ChatNotice(app, () => this.focus());
         this.root = h('div.composer-box');
         this.draw();
@@ -151,7 +150,6 @@ export class Composer {
     show(one, th = 0) {
         this.editEnd();
         this.one = one;
-        this.commands.draw();
         this.hint.clear();
         this.th = th;
         this.free = true;
@@ -189,10 +187,8 @@ export class Composer {
         if (free && !this.free) this.app.say(t('You can post again.'));
         this.free = free;
         const notice = one && !closed ? this.app.trust.notice : null;
-        this.notice.draw(notice);
         tray.encrypted = this.encrypted;
         tray.root.hidden = tray.files.length === 0 || edited !== null;
-        this.lock.hidden = !this.encrypted || recorder.active;
         this.area.hidden = recorder.active;
         if (this.area.placeholder !== this.placeholder) this.area.placeholder = this.placeholder;
         recorder.root.hidden = !recorder.active;
@@ -200,8 +196,8 @@ export class Composer {
             ${t('Cancel')}
         </button>`;
         const above = [
-            this.notice.root,
-            this.commands.root,
+            html`<div role="status">${this.notice.render(notice)}</div>`,
+            this.commands.render(),
             html`<div role="status">${this.hint.render()}</div>`,
             edited ? html`<div class="editing"><span>${t('Editing message')}</span>${cancel}</div>` : nothing,
             wait && !edited && !closed ? html`<div class="editing" role="timer">${wait}</div>` : nothing,
@@ -231,7 +227,7 @@ export class Composer {
                 @submit=${(event) => this.submit(event)}
             >
                 ${takesFiles && !speaks ? iconAction('clip', t('Attach files'), () => tray.choose()) : nothing}
-                ${tray.input}${area}${speaks ? nothing : formatBar(area)}${this.lock}
+                ${tray.input}${area}${speaks ? nothing : formatBar(area)}${this.encrypted && !speaks ? lockMark() : nothing}
                 ${speaks ? nothing : iconAction('smile', t('Emoji'), emoji)}
                 ${recorder.root}${recorder.button}
                 <button

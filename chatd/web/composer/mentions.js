@@ -3,13 +3,14 @@
  * Members whose names are known are found here. For others the server is asked, when somebody has
  * stopped typing for a moment. */
 
+import { html } from 'lit-html';
+
 import { isAccount } from '../../js/base/ids.js';
 import { GROUP_MENTIONS, namedLike, referencesIn, usersByName } from '../../js/base/mentions.js';
 import { plain } from '../../js/base/words.js';
 import { t } from '../i18n/i18n.js';
 import { proseOf, read } from '../markdown/markdown.js';
-import { avatar } from '../ui/avatar.js';
-import { h, icon } from '../ui/dom.js';
+import { glyph, portrait } from '../ui/kit.js';
 
 /** @import { Member } from '../../js/base/types.js' */
 /** @import { Proposal } from './autocomplete.js' */
@@ -162,11 +163,8 @@ export class Mentions {
         };
         for (const [word, text] of Object.entries(groups)) {
             if (!this.mayAll(one) || !word.startsWith(plain(wanted))) continue;
-            const label = [
-                h('span.emoji-sign', {}, icon('people')),
-                h('span', {}, `@${word}`),
-                about(text),
-            ];
+            const label = html`<span class="emoji-sign">${glyph('people')}</span
+                ><span>@${word}</span>${about(text)}`;
             proposals.push({ text: `@${word}`, label });
         }
         // Who has typed all of it wants to go on, and Enter sends.
@@ -181,8 +179,8 @@ export class Mentions {
         const outside = this.outsiders.has(`${one.c} ${user}`);
         const detail = outside ? t('Not in this channel') : this.client.people.of(user).title;
         const label = [
-            avatar({ ...this.client.people.face(user), name }),
-            h('span', { dir: 'auto' }, name),
+            portrait({ ...this.client.people.face(user), name }),
+            html`<span dir="auto">${name}</span>`,
             about(detail || (user === name || isAccount(user) ? '' : user)),
         ];
         return { text: `@${name}`, label, chosen: () => this.chosenIn(one).set(user, name) };
@@ -233,4 +231,4 @@ export class Mentions {
 }
 
 /** @param {string} text */
-const about = (text) => h('span.quiet-text', { dir: 'auto' }, text);
+const about = (text) => html`<span class="quiet-text" dir="auto">${text}</span>`;

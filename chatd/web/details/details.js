@@ -43,10 +43,9 @@ export class DetailsView {
 
     render() {
         const { app, one } = this;
-        this.encryption.draw(one);
         const leaves = one.phase !== 'gone' && one.info?.role !== 'owner'; // An owner may not leave.
         const leave = isChannel(app.client, one.c) ? t('Leave channel') : t('Leave conversation');
-        return html`${this.about()} ${contentLinks(app)} ${this.encryption.root} ${this.members()}
+        return html`${this.about()} ${contentLinks(app)} ${this.encryption.render(one)} ${this.members()}
             ${this.edits ? groupSettings(app, one) : nothing}
             <div class="commands">
                 ${command(leaves, 'leave', leave, () => attempt(this.leave()), 'bad')}

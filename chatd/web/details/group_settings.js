@@ -2,14 +2,15 @@
 
 import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
+import { repeat } from 'lit-html/directives/repeat.js';
 
 import { hookDialog } from '../admin/webhook.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
-import { avatar } from '../ui/avatar.js';
-import { attempt, busy, confirmDialog, sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
+import { attempt, busy, confirmDialog } from '../ui/dialogs.js';
+import { hint, linkAction, memberRow } from '../ui/forms.js';
+import { portrait, showDialog } from '../ui/kit.js';
+import { Pager } from '../ui/pager.js';
 import { chatLabel, isChannel } from '../users/chat_label.js';
 import { distinctName } from '../users/names.js';
 import { command } from './parts.js';
@@ -136,33 +137,34 @@ export function lifecycleCommands(app, one) {
  * @param {import('../../js/client.js').Client} client
  * @param {string} c
  */
-async function bansDialog(client, c) {
-    const list = h('ul.members', { 'aria-label': t('Banned') });
-    const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
-    sheet(t('Banned users'), note, list);
+function bansDialog(client, c) {
+    const load = async () => {
+        const items = await client.groups.bans(c);
+        await client.people.load(items);
+        return { items };
+    };
+    /** @type {Pager<string>} */
+    const pager = new Pager(load, () => dialog.draw());
     /** @param {string} user */
-    const line = (user) => {
+    const row = (user) => {
         const unban = async () => {
             await client.groups.unban(c, user);
-            root.remove();
+            pager.items = pager.items.filter((other) => other !== user);
+            dialog.draw();
         };
-        const attributes = { type: 'button', onclick: () => busy(button, unban) };
-        const button = h('button.link', attributes, t('Unban'));
-        const root = h(
-            'li.member',
-            {},
-            avatar(client.people.face(user)),
-            h('span.member-text', { dir: 'auto' }, distinctName(client, user)),
-            button,
+        return memberRow(
+            portrait(client.people.face(user)),
+            distinctName(client, user),
+            [],
+            linkAction(t('Unban'), unban),
         );
-        return root;
     };
-    try {
-        const users = await client.groups.bans(c);
-        list.append(...users.map(line));
-        note.textContent =
-            users.length > 0 ? t('Banned users cannot join or be added.') : t('No banned users.');
-    } catch (refusal) {
-        note.textContent = whyNot(refusal);
-    }
+    const body = () =>
+        html`${pager.items.length > 0 ? hint(t('Banned users cannot join or be added.')) : nothing}
+            <ul class="members" aria-label=${t('Banned')}>
+                ${repeat(pager.items, (user) => user, row)}
+            </ul>
+            ${pager.footer(t('No banned users.'))}`;
+    const dialog = showDialog(t('Banned users'), body, () => pager.stop());
+    pager.reload();
 }

@@ -25,17 +25,19 @@ export class PersonView {
         this.one = one;
         this.user = peerOf(one.c, app.client.me);
         this.encryption = new EncryptionSwitch(app, 'direct-encryption');
-        this.identity = new IdentityView(app);
+        this.identity = new IdentityView(app, this.user);
+    }
+
+    close() {
+        this.identity.close();
     }
 
     render() {
         const { app, user } = this;
         const { client } = app;
-        this.encryption.draw(this.one);
-        this.identity.draw(user);
         const block = client.blocks.users.has(user) ? t('Unblock') : t('Block');
-        return html`${this.about()} ${contentLinks(app)} ${this.encryption.root}
-            ${this.identity.root}
+        return html`${this.about()} ${contentLinks(app)} ${this.encryption.render(this.one)}
+            ${this.identity.render()}
             <div class="commands">
                 ${command(mayAdoptBot(client, user), 'person', t('Take ownership'), () => adoptBot(client, user))}
                 ${command(client.blocks.able, 'ban', block, () => this.toggleBlock(), 'bad')}

@@ -2,6 +2,8 @@
  *
  * The focus stays in the search, and the arrows go through the emoji below it. */
 
+import { html } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { h, setText } from '../ui/dom.js';
 import { composes } from '../ui/keyboard.js';
@@ -47,8 +49,8 @@ export function emojiSource({ client }) {
     /** @param {Emoji} one */
     const proposal = (one) => {
         const emoji = withTone(one, use.tone);
-        const code = h('span.quiet-text', { dir: 'ltr' }, `:${one.codes[0] || one.name}:`);
-        const label = [h('span.emoji-sign', {}, emoji), h('span', {}, one.name), code];
+        const label = html`<span class="emoji-sign">${emoji}</span><span>${one.name}</span>
+            <span class="quiet-text" dir="ltr">:${one.codes[0] || one.name}:</span>`;
         return { text: emoji, label, chosen: () => use.add(emoji) };
     };
     return {

@@ -1,45 +1,37 @@
-/* chat_export.js -- saves an encrypted chat as a text file. The server can export only ciphertext. */
+/* chat_export.js -- saves a chat as a text file. For an encrypted chat, the server can export only ciphertext. */
 
-import { html, nothing, render } from 'lit-html';
+import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { busy, sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { form, status } from '../ui/forms.js';
+import { showDialog } from '../ui/kit.js';
+import { downloadText } from '../ui/save_text.js';
 import { unlockDevice } from './keys.js';
-
-const REVOKE_MS = 60000; // The browser has started the download by then.
 
 /** @param {import('../app/app.js').App} app @param {string} c */
 export async function exportChat(app, c) {
     const { client } = app;
-    if (!(await unlockDevice(app))) return;
+    const encrypted = client.encryption.isEncrypted(c);
+    if (encrypted && !(await unlockDevice(app))) return;
     const canceled = new AbortController();
-    const body = h('div.chat-export');
-    const dialog = sheet(t('Export chat'), body);
-    dialog.addEventListener('close', () => canceled.abort());
+    let note = '';
+    /** @param {string} text */
+    const tell = (text) => {
+        note = text;
+        dialog.draw();
+    };
     const save = async () => {
-        draw(t('Decrypting\u2026'), '');
-        const file = await client.encryption.exportChat(c, { signal: canceled.signal });
+        tell(encrypted ? t('Decrypting\u2026') : t('Loading\u2026'));
+        const file = await client.encryption
+            .exportChat(c, { signal: canceled.signal })
+            .finally(() => tell(''));
         if (canceled.signal.aborted) return;
-        const href = URL.createObjectURL(file);
-        h('a', { href, download: `${client.title(c) ?? 'Parley'}.txt` }).click();
-        setTimeout(() => URL.revokeObjectURL(href), REVOKE_MS);
+        downloadText(`${client.title(c) ?? 'Parley'}.txt`, file);
         dialog.close();
     };
-    /** @param {Event} event */
-    const click = ({ currentTarget }) => busy(currentTarget, save, (why) => void draw('', why));
-    /** @param {string} status @param {string} why */
-    const draw = (status, why) =>
-        render(
-            html`<p>
-                    ${t('This saves the messages as a text file, which is not encrypted. Attachments are not included.')}
-                </p>
-                <p class="quiet-text" role="status">${status}</p>
-                ${why ? html`<p class="why" role="alert">${why}</p>` : nothing}
-                <div class="buttons">
-                    <button type="button" class="primary" @click=${click}>${t('Export')}</button>
-                </div>`,
-            body,
-        );
-    draw('', '');
+    const about = t(
+        'This saves the messages as a text file, which is not encrypted. Attachments are not included.',
+    );
+    const body = () => form([html`<p>${about}</p>`, status(note)], t('Export'), save);
+    const dialog = showDialog(t('Export chat'), body, () => canceled.abort());
 }

@@ -1,11 +1,11 @@
 /* chat_notice.js -- the notice above an encrypted chat's composer: a locked device, a member whom the
  * server added, a changed identity, or the progress of sharing a key. */
 
-import { html, nothing, render } from 'lit-html';
+import { html, nothing } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
 import { busy } from '../ui/dialogs.js';
-import { h, icon } from '../ui/dom.js';
+import { glyph } from '../ui/kit.js';
 import { listNames, nameAmong, nameAndId } from '../users/names.js';
 import { failureText, unlockDevice, verifyUser } from './keys.js';
 
@@ -15,9 +15,7 @@ const NAMED_MAX = 5; // A notice is about this many users at a time, so that it 
 const PERMANENT = ['insecure', 'no-webassembly', 'no-ed25519']; // A reload does not fix these.
 
 export class ChatNotice {
-    root = h('div', { role: 'status' });
     text = '';
-    icons = { lock: icon('lock'), warning: icon('warning') };
 
     /**
      * @param {import('../app/app.js').App} app
@@ -29,22 +27,16 @@ export class ChatNotice {
     }
 
     /** @param {Notice | null} notice */
-    draw(notice) {
-        if (notice === null) {
-            render(nothing, this.root);
-            return;
-        }
+    render(notice) {
+        if (notice === null) return nothing;
         const shown = { ...notice, users: notice.users.slice(0, NAMED_MAX) };
         const calm = notice.kind === 'locked' || notice.kind === 'progress';
         this.text = this.textOf(shown);
-        render(
-            html`<div class="encryption-notice ${calm ? '' : 'warns'}">
-                ${calm ? this.icons.lock : this.icons.warning}
-                <p dir="auto">${this.text}</p>
-                <div class="buttons">${this.controls(shown)}</div>
-            </div>`,
-            this.root,
-        );
+        return html`<div class="encryption-notice ${calm ? '' : 'warns'}">
+            ${glyph(calm ? 'lock' : 'warning')}
+            <p dir="auto">${this.text}</p>
+            <div class="buttons">${this.controls(shown)}</div>
+        </div>`;
     }
 
     /** @param {Notice} notice */

@@ -1,13 +1,13 @@
 /* chat_switch.js -- turns encryption on in a chat: the checks, the confirmation, and the switch in the
  * chat's details. */
 
-import { html, nothing, render } from 'lit-html';
+import { html, nothing } from 'lit-html';
 
 import { isBot, peerOf } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { busy, chooseDialog, toast } from '../ui/dialogs.js';
-import { h, icon } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { glyph } from '../ui/kit.js';
 import { listNames } from '../users/names.js';
 import { ensureRecovery } from './keys.js';
 
@@ -94,8 +94,6 @@ export const turnOnFromMenu = (app) =>
 
 /** The section of a chat's details. */
 export class EncryptionSwitch {
-    root = h('section.encryption-switch');
-    lock = icon('shield');
     /** Why the last attempt failed, and in which chat. */
     failure = { c: '', text: '' };
 
@@ -106,11 +104,10 @@ export class EncryptionSwitch {
     }
 
     /** @param {Conversation} one */
-    draw(one) {
+    render(one) {
         const { client } = this.app;
         const on = client.encryption.isEncrypted(one.c);
-        this.root.hidden = !on && !(mayEncrypt(client) && isKnown(one));
-        if (this.root.hidden) return;
+        if (!on && !(mayEncrypt(client) && isKnown(one))) return nothing;
         const why = on ? '' : whyNotOffered(one);
         const about = on
             ? t(
@@ -119,22 +116,21 @@ export class EncryptionSwitch {
             : why || t('Make new messages, files and calls readable only by the members.');
         const failure = !on && this.failure.c === one.c && this.failure.text;
         // It stays focusable when it cannot be changed, so that a screen reader reaches the reason.
-        render(
-            html`<label class="check">
-                    <input
-                        type="checkbox"
-                        role="switch"
-                        aria-describedby=${this.id}
-                        aria-disabled=${String(on || why !== '')}
-                        .checked=${on}
-                        @click=${(/** @type {Event} */ event) => this.clicked(event, one)}
-                    />
-                    <span>${t('End-to-end encryption')}</span>${this.lock}
-                </label>
-                <p class="quiet-text" id=${this.id}>${about}</p>
-                ${failure ? html`<p class="why" role="alert">${failure}</p>` : nothing}`,
-            this.root,
-        );
+        return html`<section class="encryption-switch">
+            <label class="check">
+                <input
+                    type="checkbox"
+                    role="switch"
+                    aria-describedby=${this.id}
+                    aria-disabled=${String(on || why !== '')}
+                    .checked=${on}
+                    @click=${(/** @type {Event} */ event) => this.clicked(event, one)}
+                />
+                <span>${t('End-to-end encryption')}</span>${glyph('shield')}
+            </label>
+            <p class="quiet-text" id=${this.id}>${about}</p>
+            ${failure ? html`<p class="why" role="alert">${failure}</p>` : nothing}
+        </section>`;
     }
 
     /** @param {Event} event @param {Conversation} one */

@@ -1,11 +1,11 @@
 /* identity_view.js -- whether another user's identity is verified or has changed, in their profile. */
 
-import { html, nothing, render } from 'lit-html';
+import { html, nothing } from 'lit-html';
 
 import { isBot } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { busy } from '../ui/dialogs.js';
-import { h, icon } from '../ui/dom.js';
+import { glyph } from '../ui/kit.js';
 import { verifyUser } from './keys.js';
 
 const REFRESH_MS = 10_000; // The server does not push changes of other users' keys.
@@ -13,52 +13,52 @@ const REFRESH_MS = 10_000; // The server does not push changes of other users' k
 /** @typedef {{known: boolean, verified: boolean, changed: boolean}} Identity */
 
 export class IdentityView {
-    root = h('div.identity', { hidden: true });
-    user = '';
+    /** @type {Identity | null} */
+    identity = null;
     loadedAt = -Infinity;
 
-    /** @param {{client: import('../../js/client.js').Client}} app */
-    constructor(app) {
+    /** @param {import('../app/app.js').App} app @param {string} user */
+    constructor(app, user) {
         this.app = app;
-        app.client.subscribe((/** @type {string} */ kind, /** @type {any} */ detail) => {
-            if (kind === 'encryption' && ['identity', 'status'].includes(detail.what))
-                this.loadedAt = -Infinity;
-        });
-    }
-
-    /** @param {string} user */
-    draw(user) {
-        if (user === this.user && performance.now() - this.loadedAt < REFRESH_MS) return;
-        if (user !== this.user) this.root.hidden = true;
         this.user = user;
-        this.loadedAt = performance.now();
-        this.load(user);
+        this.close = app.client.subscribe(
+            (/** @type {string} */ kind, /** @type {any} */ detail) => {
+                if (kind === 'encryption' && ['identity', 'status'].includes(detail.what))
+                    this.loadedAt = -Infinity;
+            },
+        );
     }
 
-    /** @param {string} user */
-    async load(user) {
-        const { encryption, me } = this.app.client;
-        const usable = user !== me && encryption.status.state === 'ready';
-        /** @type {Identity | null} */
-        const identity = usable ? await encryption.call('identity', user).catch(() => null) : null;
-        if (user !== this.user) return;
+    render() {
+        const { user, identity } = this;
+        if (performance.now() - this.loadedAt >= REFRESH_MS) this.load();
         // A bot cannot compare emoji, so only a change of its identity is worth showing.
-        this.root.hidden = !identity?.known || (isBot(user) && !identity.changed);
-        if (identity?.known) render(this.view(user, identity), this.root);
+        if (!identity?.known || (isBot(user) && !identity.changed)) return nothing;
+        return html`<div class="identity">${this.view(user, identity)}</div>`;
+    }
+
+    async load() {
+        const { encryption, me } = this.app.client;
+        this.loadedAt = performance.now();
+        const usable = this.user !== me && encryption.status.state === 'ready';
+        this.identity = usable
+            ? await encryption.call('identity', this.user).catch(() => null)
+            : null;
+        this.app.schedule();
     }
 
     /** @param {string} user @param {Identity} identity */
     view(user, { verified, changed }) {
         const { client } = this.app;
         if (verified && !changed)
-            return html`<p class="identity-state good">${icon('shield')}${t('Verified')}</p>`;
+            return html`<p class="identity-state good">${glyph('shield')}${t('Verified')}</p>`;
         const name = client.people.name(user);
         const accept = (/** @type {Event} */ event) =>
             busy(event.currentTarget, () => client.encryption.call('acceptIdentity', user));
         const verify = () => verifyUser(this.app, user);
         const state = changed
-            ? html`<p class="identity-state bad">${icon('warning')}${t('Identity changed')}</p>`
-            : html`<p class="identity-state">${icon('lock')}${t('Not verified')}</p>`;
+            ? html`<p class="identity-state bad">${glyph('warning')}${t('Identity changed')}</p>`
+            : html`<p class="identity-state">${glyph('lock')}${t('Not verified')}</p>`;
         const text = changed
             ? t(
                   '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.',

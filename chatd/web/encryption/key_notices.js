@@ -1,10 +1,9 @@
 /* key_notices.js -- what needs the user's attention about their keys: a reminder in the chat list,
  * and alerts for verification requests and new devices. */
 
-import { html, render } from 'lit-html';
+import { html, nothing, render } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { h, setText } from '../ui/dom.js';
 import { hasEncryptedChats, hasRecovery } from './key_status.js';
 import { deviceList, ensureRecovery, unlockDevice, withScreens } from './keys.js';
 
@@ -35,9 +34,9 @@ export class KeyNotices {
     /** @param {{client: Client}} app */
     constructor(app) {
         this.client = app.client;
-        const remind = () => (this.state === 'ready' ? ensureRecovery(app) : unlockDevice(app));
-        this.root = h('button.notice', { type: 'button', hidden: true, onclick: remind });
-        this.alert = h('section.key-alert', { 'aria-label': t('Encryption') });
+        this.alert = document.createElement('section');
+        this.alert.className = 'key-alert';
+        this.alert.setAttribute('aria-label', t('Encryption'));
         app.client.subscribe((/** @type {string} */ kind, /** @type {any} */ detail) => {
             if (kind === 'encryption' && detail.what === 'verification') this.follow(detail);
             if (kind === 'encryption' && detail.what === 'device') this.addDevice(detail);
@@ -68,10 +67,15 @@ export class KeyNotices {
         this.client.store.set(NEW_DEVICES, all.slice(-NEW_DEVICES_MAX));
     }
 
+    button() {
+        const text = this.reminder();
+        const remind = () => (this.state === 'ready' ? ensureRecovery(this) : unlockDevice(this));
+        return text
+            ? html`<button type="button" class="notice" @click=${remind}>${text}</button>`
+            : nothing;
+    }
+
     draw() {
-        const reminder = this.reminder();
-        this.root.hidden = reminder === '';
-        setText(this.root, reminder);
         const view = this.state === 'ready' ? (this.requestView() ?? this.deviceView()) : null;
         if (view === null) {
             this.alert.remove();

@@ -3,26 +3,27 @@
  * The screens are loaded on first use. They import nothing from the page, whose script would
  * otherwise be split in two, and get what they need as a kit. */
 
-import { html, nothing, render } from 'lit-html';
+import { html, nothing } from 'lit-html';
 
 import { randomId } from '../../js/base/ids.js';
 import { devicesDialog } from '../auth/devices.js';
 import { passkeysWork, promptForPasskey, toBytes, toText } from '../auth/webauthn.js';
 import { loadEmoji } from '../emoji/emoji.js';
 import { t } from '../i18n/i18n.js';
-import { busy, confirmDialog, sheet, toast } from '../ui/dialogs.js';
-import { h, icon } from '../ui/dom.js';
+import { confirmDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { working } from '../ui/forms.js';
+import { glyph, showDialog } from '../ui/kit.js';
 import { copyText, downloadText } from '../ui/save_text.js';
 import { failureText, hasRecovery } from './key_status.js';
 
 /** @import { Client } from '../../js/client.js' */
-/** @import { Show } from '../settings/preferences.js' */
+/** @import { Show } from '../ui/kit.js' */
 
 export { failureText };
 
 const KIT = {
-    ...{ html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot, randomId },
+    ...{ html, nothing, t, glyph, working, confirmDialog, showDialog, toast, whyNot, randomId },
     ...{ passkeysWork, promptForPasskey, toBytes, toText, loadEmoji, failureText, hasRecovery },
     ...{ deviceList, copyText, downloadText },
 };

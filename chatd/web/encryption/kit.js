@@ -5,13 +5,13 @@
 /** Types only: the values are assigned before any screen opens. */
 const unset = /** @type {Kit} */ ({});
 
-export let { html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot } = unset;
+export let { html, nothing, t, glyph, working, confirmDialog, showDialog, toast, whyNot } = unset;
 export let { randomId, passkeysWork, promptForPasskey, toBytes, toText, loadEmoji } = unset;
 export let { failureText, hasRecovery, deviceList, copyText, downloadText } = unset;
 
 /** @param {Kit} kit */
 export function useKit(kit) {
-    ({ html, nothing, render, t, h, icon, busy, confirmDialog, sheet, toast, whyNot } = kit);
+    ({ html, nothing, t, glyph, working, confirmDialog, showDialog, toast, whyNot } = kit);
     ({ randomId, passkeysWork, promptForPasskey, toBytes, toText, loadEmoji } = kit);
     ({ failureText, hasRecovery, deviceList, copyText, downloadText } = kit);
 }

@@ -1,8 +1,9 @@
 /* log_out.js -- what logging out does to this device's encryption keys. */
 
+import { html } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
-import { sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { showDialog } from '../ui/kit.js';
 import { hasEncryptedChats, hasRecovery, usesEncryption } from './key_status.js';
 import { withScreens } from './keys.js';
 
@@ -32,17 +33,20 @@ function askOnLastDevice(recoverable) {
           );
     /** @param {string} label @param {string} answer @param {string} [look] - the class */
     const choice = (label, answer, look = '') =>
-        h('button', { type: 'button', class: look, onclick: () => dialog.close(answer) }, label);
+        html`<button type="button" class=${look} @click=${() => element.close(answer)}>
+            ${label}
+        </button>`;
     const choices = recoverable
         ? [choice(t('Log out'), 'leave', 'primary'), choice(t('Save a new recovery key'), 'save')]
         : [
               choice(t('Save your recovery key'), 'save', 'primary'),
               choice(t('Log out anyway'), 'leave', 'final'),
           ];
-    const buttons = h('div.buttons.stacked', {}, ...choices, choice(t('Cancel'), ''));
-    const dialog = sheet(t('Log out'), h('p', {}, text), buttons);
+    const body = html`<p>${text}</p>
+        <div class="buttons stacked">${choices} ${choice(t('Cancel'), '')}</div>`;
+    const { element } = showDialog(t('Log out'), () => body);
     return new Promise((resolve) =>
-        dialog.addEventListener('close', () => resolve(dialog.returnValue)),
+        element.addEventListener('close', () => resolve(element.returnValue)),
     );
 }
 

@@ -3,7 +3,7 @@
 import decodeQR from 'qr/decode.js';
 
 import { qrPath } from '../auth/qr_path.js';
-import { h, html, t } from './kit.js';
+import { html, t } from './kit.js';
 
 const SCAN_INTERVAL_MS = 150;
 
@@ -16,10 +16,13 @@ export function qrCode(text) {
 }
 
 export class Scanner {
-    /** @type {HTMLVideoElement} */
-    video = h('video.qr-camera', { autoplay: true, playsinline: true, 'aria-hidden': 'true' });
-    /** @type {HTMLCanvasElement} */
-    canvas = h('canvas');
+    video = Object.assign(document.createElement('video'), {
+        className: 'qr-camera',
+        autoplay: true,
+        playsInline: true,
+        ariaHidden: 'true',
+    });
+    canvas = document.createElement('canvas');
     /** @type {MediaStream | null} */
     stream = null;
     stopped = false;

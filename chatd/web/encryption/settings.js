@@ -1,15 +1,6 @@
 /* settings.js -- the Encryption section of the settings. */
 
-import {
-    confirmDialog,
-    failureText,
-    h,
-    hasRecovery,
-    html,
-    passkeysWork,
-    render,
-    t,
-} from './kit.js';
+import { confirmDialog, failureText, hasRecovery, html, passkeysWork, t } from './kit.js';
 import { addPasskey, setUpRecovery } from './recovery.js';
 import { replaceKeys } from './reset.js';
 import { unlock } from './unlock.js';
@@ -82,23 +73,23 @@ function view(client) {
     `;
 }
 
-/** @param {Client} client @param {import('../settings/preferences.js').Show} show */
+/** @param {Client} client @param {import('../ui/kit.js').Show} show */
 export function showSettings(client, show) {
-    const content = h('div.key-step');
     const text = t(
         'In an encrypted chat, only the members\u2019 devices can read messages. This feature is a preview.',
     );
-    const root = h(
-        'div.key-screen',
-        {},
-        h('p.quiet-text', {}, text),
-        content,
-        h('p.why', { role: 'alert' }),
+    const dialog = show(
+        t('Encryption'),
+        () =>
+            html`<div class="key-screen">
+                <p class="quiet-text">${text}</p>
+                <div class="key-step">${view(client)}</div>
+                <p class="why" role="alert"></p>
+            </div>`,
     );
-    render(view(client), content);
+    const root = dialog.element.querySelector('.key-screen');
     const stop = onEncryption(client, ({ what }) => {
-        if (!root.isConnected) stop();
-        else if (what === 'status') render(view(client), content);
+        if (!root?.isConnected) stop();
+        else if (what === 'status') dialog.draw();
     });
-    show(t('Encryption'), root);
 }

@@ -1,6 +1,6 @@
 /* wizard.js -- a dialog that shows one step at a time, and the parts that steps are made of. */
 
-import { busy, failureText, h, html, icon, render, sheet, t, whyNot } from './kit.js';
+import { failureText, glyph, html, showDialog, t, whyNot, working } from './kit.js';
 
 /** @import { Client } from '../../js/client.js' */
 
@@ -38,16 +38,11 @@ async function explained(work) {
  * @param {(fields: Record<string, string>) => unknown} work - gets a form's fields
  */
 export const action = (work) => (/** @type {any} */ event) => {
-    event.preventDefault();
-    const target = event.currentTarget;
-    const isForm = target instanceof HTMLFormElement;
-    const fields = /** @type {any} */ (isForm ? Object.fromEntries(new FormData(target)) : {});
-    const why = target.closest('.key-screen').querySelector('.why');
-    why.textContent = '';
-    const control = isForm ? target.querySelector('[type=submit]') : target;
-    /** @param {string} text */
-    const tell = (text) => (why.textContent = text);
-    busy(control, () => explained(() => work(fields)), tell);
+    const why = event.currentTarget.closest('.key-screen').querySelector('.why');
+    working(
+        (fields) => explained(() => work(fields)),
+        (text) => why.replaceChildren(text),
+    )(event);
 };
 
 /** @param {string} label @param {() => unknown} work @param {string} [look] - the class */
@@ -70,12 +65,21 @@ export function onEncryption(client, listener) {
 
 export class Wizard {
     succeeded = false;
-    steps = h('div.key-step');
-    why = h('p.why', { role: 'alert' });
+    /** @type {unknown} */
+    step = '';
 
     /** @param {string} title */
     constructor(title) {
-        this.dialog = sheet(title, h('div.key-screen', {}, this.steps, this.why));
+        const body = () =>
+            html`<div class="key-screen">
+                <div class="key-step">${this.step}</div>
+                <p class="why" role="alert"></p>
+            </div>`;
+        const { element, draw } = showDialog(title, body);
+        this.dialog = element;
+        this.draw = draw;
+        this.steps = /** @type {HTMLElement} */ (element.querySelector('.key-step'));
+        this.why = /** @type {HTMLElement} */ (element.querySelector('.why'));
         /** @type {Promise<boolean>} Whether it succeeded, once the dialog has closed. */
         this.closed = new Promise((resolve) =>
             this.dialog.addEventListener('close', () => resolve(this.succeeded)),
@@ -85,17 +89,19 @@ export class Wizard {
     /** @param {unknown} step - a template */
     show(step) {
         const before = this.steps.textContent;
-        render(step, this.steps);
+        this.step = step;
+        this.draw();
         if (this.steps.textContent === before) return;
         this.why.textContent = '';
-        (this.steps.querySelector('input') ?? this.steps.querySelector('.key-lead'))?.focus();
+        const first = this.steps.querySelector('input') ?? this.steps.querySelector('.key-lead');
+        /** @type {HTMLElement | null} */ (first)?.focus();
     }
 
     /** Shows the last step. @param {string} text @param {unknown} [more] - a template below the text */
     succeed(text, more = '') {
         this.succeeded = true;
         this.show(html`
-            <span class="key-result good">${icon('shield')}</span>${lead(text)} ${more}
+            <span class="key-result good">${glyph('shield')}</span>${lead(text)} ${more}
             <div class="buttons">${button(t('Done'), () => this.dialog.close(), 'primary')}</div>
         `);
     }
@@ -103,7 +109,7 @@ export class Wizard {
     /** @param {string} text @param {string} [label] @param {() => unknown} [remedy] */
     fail(text, label, remedy) {
         this.show(html`
-            <span class="key-result bad">${icon('warning')}</span>${lead(text)}
+            <span class="key-result bad">${glyph('warning')}</span>${lead(text)}
             <div class="buttons">
                 ${button(t('OK'), () => this.dialog.close())}
                 ${label && remedy ? button(label, remedy, 'primary') : ''}

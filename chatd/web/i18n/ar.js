@@ -68,6 +68,7 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'يمكن لأي شخص يفتح هذا الرابط تسجيل الدخول باسم {who}. لا تشاركه مع أي شخص آخر.',
     'Appearance': 'المظهر',
+    'Applies to the directory, search and profiles.': 'ينطبق على الدليل والبحث والملفات الشخصية.',
     'Approve a new device': 'الموافقة على جهاز جديد',
     'Archive': 'أرشفة',
     'Archive channel': 'أرشفة القناة',
@@ -136,6 +137,7 @@ export default {
     'Chats': 'المحادثات',
     'Check that both devices show the same emoji in the same order.':
         'تأكد من أن الجهازين يعرضان الرموز التعبيرية نفسها بالترتيب نفسه.',
+    'Choose a microphone': 'اختيار ميكروفون',
     'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
         'اختر كلمة مرور جديدة. سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى وإزالة مفاتيح المرور وتطبيق المصادقة.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
@@ -319,6 +321,9 @@ export default {
     'Food and drink': 'طعام وشراب',
     'For 1 hour': 'لمدة ساعة',
     'For 8 hours': 'لمدة 8 ساعات',
+    'For direct messages and private channels. The server cannot read encrypted chats.':
+        'للرسائل المباشرة والقنوات الخاصة. لا يستطيع الخادم قراءة المحادثات المشفرة.',
+    'For members who have not chosen their own.': 'للأعضاء الذين لم يختاروا إعداداتهم.',
     'For {n} people, expires {time}': {
         zero: 'لـ {n} شخص، صالحة حتى {time}',
         one: 'لشخص واحد، صالحة حتى {time}',
@@ -765,6 +770,7 @@ export default {
     'Offline': 'غير متصل',
     'offline': 'غير متصل',
     'OK': 'حسنًا',
+    'Older messages are deleted permanently.': 'تُحذف الرسائل الأقدم نهائيًا.',
     'Older messages are temporarily unavailable.': 'الرسائل الأقدم غير متاحة مؤقتًا.',
     'On by default': 'مفعّل افتراضيًا',
     'On vacation': 'في إجازة',
@@ -1196,6 +1202,8 @@ export default {
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'للمتابعة، افتح رابط تسجيل دخول جديدًا أو الصقه هنا. لا تزال رسائلك غير المرسلة محفوظة في هذا المتصفح.',
     'to {group}': 'إلى {group}',
+    'To save one of your channels as a text file, use the Channels tab. An operator can export everything with this command:':
+        'لحفظ إحدى قنواتك كملف نصي، استخدم علامة تبويب القنوات. يستطيع المشغّل تصدير كل شيء بهذا الأمر:',
     'to {who}': 'إلى {who}',
     'Today': 'اليوم',
     'Token': 'رمز الوصول',
@@ -1312,6 +1320,7 @@ export default {
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'لا يمكن أن تكون خطافات الويب والبوتات التي لا تدعم التشفير في محادثة مشفّرة: {names}.',
     'Welcome to Parley': 'مرحبًا بك في Parley',
+    'What may appear on a lock screen.': 'ما يمكن أن يظهر على شاشة القفل.',
     'When I am away, notify me about': 'عند غيابي، أشعرني بشأن',
     '{who} added {names}': 'تمت إضافة {names} بواسطة {who}',
     '{who} added you': 'أضافك {who}',
@@ -1336,6 +1345,8 @@ export default {
     '{who} made {names} read-only': 'قصر {who} صلاحيات {names} على القراءة',
     '{who} made you read-only': 'قصر {who} صلاحياتك على القراءة',
     'Who members can see': 'من يمكن للأعضاء رؤيتهم',
+    'Who must use an authenticator app or a passkey to log in.':
+        'من يجب عليه استخدام تطبيق مصادقة أو مفتاح مرور لتسجيل الدخول.',
     '{who} named the channel “{title}”': 'سمّى {who} القناة «{title}»',
     '{who} pinned a message': 'ثبّت {who} رسالة',
     '{who} promoted {names} to admin': 'منح {who} دور المشرف لـ {names}',

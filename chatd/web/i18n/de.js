@@ -70,6 +70,8 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Alle, die diesen Link öffnen, können sich als {who} anmelden. Gib ihn an niemand anderen weiter.',
     'Appearance': 'Darstellung',
+    'Applies to the directory, search and profiles.':
+        'Gilt für das Verzeichnis, die Suche und Profile.',
     'Approve a new device': 'Neues Gerät freigeben',
     'Archive': 'Archivieren',
     'Archive channel': 'Channel archivieren',
@@ -138,6 +140,7 @@ export default {
     'Chats': 'Chats',
     'Check that both devices show the same emoji in the same order.':
         'Prüfe, ob beide Geräte dieselben Emojis in derselben Reihenfolge zeigen.',
+    'Choose a microphone': 'Mikrofon auswählen',
     'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
         'Wähle ein neues Passwort. Dadurch wirst du in anderen Browsern abgemeldet, und deine Passkeys und deine Authentifizierungs-App werden entfernt.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
@@ -327,6 +330,9 @@ export default {
     'Food and drink': 'Essen und Trinken',
     'For 1 hour': 'Für 1 Stunde',
     'For 8 hours': 'Für 8 Stunden',
+    'For direct messages and private channels. The server cannot read encrypted chats.':
+        'Für Direktnachrichten und private Channels. Der Server kann verschlüsselte Chats nicht lesen.',
+    'For members who have not chosen their own.': 'Für Mitglieder ohne eigene Einstellung.',
     'For {n} people, expires {time}': {
         one: 'Für {n} Person, gültig bis {time}',
         other: 'Für {n} Personen, gültig bis {time}',
@@ -692,6 +698,7 @@ export default {
     'Offline': 'Offline',
     'offline': 'offline',
     'OK': 'OK',
+    'Older messages are deleted permanently.': 'Ältere Nachrichten werden endgültig gelöscht.',
     'Older messages are temporarily unavailable.':
         'Ältere Nachrichten sind vorübergehend nicht verfügbar.',
     'On by default': 'Standardmäßig an',
@@ -1121,6 +1128,8 @@ export default {
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Öffne einen neuen Anmeldelink oder füge ihn hier ein, um fortzufahren. Deine nicht gesendeten Nachrichten sind weiterhin in diesem Browser gespeichert.',
     'to {group}': 'zu {group}',
+    'To save one of your channels as a text file, use the Channels tab. An operator can export everything with this command:':
+        'Einen deiner Channels kannst du im Tab „Channels“ als Textdatei speichern. Ein Betreiber kann mit diesem Befehl alles exportieren:',
     'to {who}': 'an {who}',
     'Today': 'Heute',
     'Token': 'Token',
@@ -1233,6 +1242,7 @@ export default {
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Webhooks und Bots ohne Verschlüsselung können nicht in einem verschlüsselten Chat sein: {names}.',
     'Welcome to Parley': 'Willkommen bei Parley',
+    'What may appear on a lock screen.': 'Was auf dem Sperrbildschirm erscheinen darf.',
     'When I am away, notify me about': 'Bei Abwesenheit benachrichtigen über',
     '{who} added {names}': '{who} hat {names} hinzugefügt',
     '{who} added you': '{who} hat dich hinzugefügt',
@@ -1257,6 +1267,8 @@ export default {
     '{who} made {names} read-only': '{who} hat {names} auf Lesezugriff beschränkt',
     '{who} made you read-only': '{who} hat dich auf Lesezugriff beschränkt',
     'Who members can see': 'Wen Mitglieder sehen können',
+    'Who must use an authenticator app or a passkey to log in.':
+        'Wer sich mit einer Authenticator-App oder einem Passkey anmelden muss.',
     '{who} named the channel “{title}”': '{who} hat den Channel „{title}“ genannt',
     '{who} pinned a message': '{who} hat eine Nachricht angepinnt',
     '{who} promoted {names} to admin': '{who} hat {names} zum Admin gemacht',

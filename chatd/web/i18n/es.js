@@ -69,6 +69,8 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Cualquiera que abra este enlace puede iniciar sesión como {who}. No lo compartas con nadie más.',
     'Appearance': 'Apariencia',
+    'Applies to the directory, search and profiles.':
+        'Se aplica al directorio, la búsqueda y los perfiles.',
     'Approve a new device': 'Aprobar un dispositivo nuevo',
     'Archive': 'Archivar',
     'Archive channel': 'Archivar canal',
@@ -138,6 +140,7 @@ export default {
     'Chats': 'Chats',
     'Check that both devices show the same emoji in the same order.':
         'Comprueba que ambos dispositivos muestran los mismos emojis en el mismo orden.',
+    'Choose a microphone': 'Elegir un micrófono',
     'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
         'Elige una contraseña nueva. Se cerrará la sesión en los demás navegadores y se quitarán tus llaves de acceso y tu aplicación de autenticación.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
@@ -326,6 +329,9 @@ export default {
     'Food and drink': 'Comida y bebida',
     'For 1 hour': 'Durante 1 hora',
     'For 8 hours': 'Durante 8 horas',
+    'For direct messages and private channels. The server cannot read encrypted chats.':
+        'Para mensajes directos y canales privados. El servidor no puede leer los chats cifrados.',
+    'For members who have not chosen their own.': 'Para los miembros que no han elegido las suyas.',
     'For {n} people, expires {time}': {
         one: 'Para {n} persona, válida hasta {time}',
         other: 'Para {n} personas, válida hasta {time}',
@@ -685,6 +691,8 @@ export default {
     'Offline': 'Sin conexión',
     'offline': 'desconectado',
     'OK': 'Entendido',
+    'Older messages are deleted permanently.':
+        'Los mensajes más antiguos se eliminan de forma permanente.',
     'Older messages are temporarily unavailable.':
         'Los mensajes antiguos no están disponibles temporalmente.',
     'On by default': 'Activado de forma predeterminada',
@@ -1108,6 +1116,8 @@ export default {
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Para continuar, abre un nuevo enlace de inicio de sesión o pégalo aquí. Tus mensajes sin enviar siguen guardados en este navegador.',
     'to {group}': 'a {group}',
+    'To save one of your channels as a text file, use the Channels tab. An operator can export everything with this command:':
+        'Para guardar uno de tus canales como archivo de texto, usa la pestaña Canales. Un operador puede exportarlo todo con este comando:',
     'to {who}': 'para {who}',
     'Today': 'Hoy',
     'Token': 'Token',
@@ -1219,6 +1229,7 @@ export default {
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Los webhooks y los bots sin cifrado no pueden estar en un chat cifrado: {names}.',
     'Welcome to Parley': 'Te damos la bienvenida a Parley',
+    'What may appear on a lock screen.': 'Lo que puede aparecer en la pantalla de bloqueo.',
     'When I am away, notify me about': 'Cuando esté ausente, notificarme sobre',
     '{who} added {names}': '{who} añadió a {names}',
     '{who} added you': '{who} te añadió',
@@ -1243,6 +1254,8 @@ export default {
     '{who} made {names} read-only': '{who} limitó a {names} a solo lectura',
     '{who} made you read-only': '{who} te limitó a solo lectura',
     'Who members can see': 'A quién pueden ver los miembros',
+    'Who must use an authenticator app or a passkey to log in.':
+        'Quién debe usar una aplicación de autenticación o una llave de acceso para iniciar sesión.',
     '{who} named the channel “{title}”': '{who} cambió el nombre del canal a «{title}»',
     '{who} pinned a message': '{who} fijó un mensaje',
     '{who} promoted {names} to admin': '{who} dio permisos de administrador a {names}',

@@ -71,6 +71,8 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Toute personne qui ouvre ce lien peut se connecter en tant que {who}. Ne le communiquez à personne d’autre.',
     'Appearance': 'Apparence',
+    'Applies to the directory, search and profiles.':
+        'S’applique à l’annuaire, à la recherche et aux profils.',
     'Approve a new device': 'Approuver un nouvel appareil',
     'Archive': 'Archiver',
     'Archive channel': 'Archiver le canal',
@@ -140,6 +142,7 @@ export default {
     'Chats': 'Conversations',
     'Check that both devices show the same emoji in the same order.':
         'Vérifiez que les deux appareils affichent les mêmes émojis dans le même ordre.',
+    'Choose a microphone': 'Choisir un micro',
     'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
         'Choisissez un nouveau mot de passe. Les autres navigateurs seront déconnectés, et vos clés d’accès et votre application d’authentification seront supprimées.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
@@ -331,6 +334,10 @@ export default {
     'Food and drink': 'Nourriture et boissons',
     'For 1 hour': 'Pendant 1 heure',
     'For 8 hours': 'Pendant 8 heures',
+    'For direct messages and private channels. The server cannot read encrypted chats.':
+        'Pour les messages directs et les canaux privés. Le serveur ne peut pas lire les conversations chiffrées.',
+    'For members who have not chosen their own.':
+        'Pour les membres qui n’ont pas choisi les leurs.',
     'For {n} people, expires {time}': {
         one: 'Pour {n} personne, expiration\u00a0: {time}',
         other: 'Pour {n} personnes, expiration\u00a0: {time}',
@@ -700,6 +707,8 @@ export default {
     'Offline': 'Hors ligne',
     'offline': 'hors ligne',
     'OK': 'OK',
+    'Older messages are deleted permanently.':
+        'Les messages plus anciens sont supprimés définitivement.',
     'Older messages are temporarily unavailable.':
         'Les anciens messages sont temporairement indisponibles.',
     'On by default': 'Activé par défaut',
@@ -1134,6 +1143,8 @@ export default {
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Pour continuer, ouvrez un nouveau lien de connexion ou collez-le ici. Vos messages non envoyés sont toujours enregistrés dans ce navigateur.',
     'to {group}': 'dans {group}',
+    'To save one of your channels as a text file, use the Channels tab. An operator can export everything with this command:':
+        'Pour enregistrer l’un de vos canaux dans un fichier texte, utilisez l’onglet Canaux. Un opérateur peut tout exporter avec cette commande :',
     'to {who}': 'à {who}',
     'Today': 'Aujourd’hui',
     'Token': 'Jeton',
@@ -1246,6 +1257,7 @@ export default {
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Les webhooks et les bots sans chiffrement ne peuvent pas faire partie d’une conversation chiffrée\u00a0: {names}.',
     'Welcome to Parley': 'Bienvenue sur Parley',
+    'What may appear on a lock screen.': 'Ce qui peut apparaître sur l’écran de verrouillage.',
     'When I am away, notify me about': 'En mon absence, m’avertir pour',
     '{who} added {names}': '{who} a ajouté {names}',
     '{who} added you': '{who} vous a ajouté',
@@ -1270,6 +1282,8 @@ export default {
     '{who} made {names} read-only': '{who} a passé {names} en lecture seule',
     '{who} made you read-only': '{who} vous a passé en lecture seule',
     'Who members can see': 'Personnes visibles par les membres',
+    'Who must use an authenticator app or a passkey to log in.':
+        'Qui doit utiliser une application d’authentification ou une clé d’accès pour se connecter.',
     '{who} named the channel “{title}”': '{who} a nommé le canal «\u00a0{title}\u00a0»',
     '{who} pinned a message': '{who} a épinglé un message',
     '{who} promoted {names} to admin': '{who} a attribué le rôle d’administrateur à {names}',

@@ -69,6 +69,8 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'このリンクを開いた人は誰でも{who}さんとしてログインできます。ほかの人には共有しないでください。',
     'Appearance': '外観',
+    'Applies to the directory, search and profiles.':
+        'メンバー一覧、検索、プロフィールに適用されます。',
     'Approve a new device': '新しいデバイスを承認',
     'Archive': 'アーカイブ',
     'Archive channel': 'チャンネルをアーカイブ',
@@ -137,6 +139,7 @@ export default {
     'Chats': 'チャット',
     'Check that both devices show the same emoji in the same order.':
         '両方のデバイスに同じ絵文字が同じ順序で表示されていることを確認してください。',
+    'Choose a microphone': 'マイクを選択',
     'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.':
         '新しいパスワードを設定してください。ほかのブラウザからはログアウトされ、パスキーと認証アプリは削除されます。',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
@@ -324,6 +327,9 @@ export default {
     'Food and drink': '食べ物と飲み物',
     'For 1 hour': '1時間',
     'For 8 hours': '8時間',
+    'For direct messages and private channels. The server cannot read encrypted chats.':
+        'ダイレクトメッセージとプライベートチャンネルが対象です。サーバーは暗号化されたチャットを読めません。',
+    'For members who have not chosen their own.': '自分で設定していないメンバーに適用されます。',
     'For {n} people, expires {time}': { other: '{n}人用、有効期限：{time}' },
     'Forever': '無期限',
     'Forgot your password?': 'パスワードをお忘れですか？',
@@ -675,6 +681,7 @@ export default {
     'Offline': 'オフライン',
     'offline': 'オフライン',
     'OK': 'OK',
+    'Older messages are deleted permanently.': '期間を過ぎたメッセージは完全に削除されます。',
     'Older messages are temporarily unavailable.': '古いメッセージは一時的に利用できません。',
     'On by default': 'デフォルトでオン',
     'On vacation': '休暇中',
@@ -1094,6 +1101,8 @@ export default {
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         '続けるには、新しいログインリンクを開くか、ここに貼り付けてください。未送信のメッセージはこのブラウザに保存されています。',
     'to {group}': '招待先：{group}',
+    'To save one of your channels as a text file, use the Channels tab. An operator can export everything with this command:':
+        '参加中のチャンネルは「チャンネル」タブからテキストファイルとして保存できます。運用者は次のコマンドですべてをエクスポートできます：',
     'to {who}': '{who}宛て',
     'Today': '今日',
     'Token': 'トークン',
@@ -1205,6 +1214,7 @@ export default {
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Webhookと暗号化に対応していないボットは暗号化チャットに参加できません：{names}',
     'Welcome to Parley': 'Parleyへようこそ',
+    'What may appear on a lock screen.': 'ロック画面に表示される内容です。',
     'When I am away, notify me about': '離席中に通知する内容',
     '{who} added {names}': '{who}さんが{names}を追加しました',
     '{who} added you': '{who}さんがあなたを追加しました',
@@ -1229,6 +1239,8 @@ export default {
     '{who} made {names} read-only': '{who}さんが{names}を閲覧のみにしました',
     '{who} made you read-only': '{who}さんがあなたを閲覧のみにしました',
     'Who members can see': 'メンバーに表示される人',
+    'Who must use an authenticator app or a passkey to log in.':
+        'ログインに認証アプリまたはパスキーが必要なユーザーです。',
     '{who} named the channel “{title}”': '{who}さんがチャンネル名を「{title}」に設定しました',
     '{who} pinned a message': '{who}さんがメッセージをピン留めしました',
     '{who} promoted {names} to admin': '{who}さんが{names}を管理者にしました',

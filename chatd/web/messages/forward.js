@@ -1,13 +1,15 @@
 /* forward.js -- sending a message on to another chat: a dialog that asks which. */
 
+import { html, nothing } from 'lit-html';
+
 import { isDirect, peerOf, randomId } from '../../js/base/ids.js';
 import { plain } from '../../js/base/words.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { t } from '../i18n/i18n.js';
-import { avatar } from '../ui/avatar.js';
-import { chooseDialog, sheet, toast } from '../ui/dialogs.js';
-import { arrange, h } from '../ui/dom.js';
+import { chooseDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { searchBox, showDialog } from '../ui/kit.js';
+import { chatIcon } from '../users/chat_label.js';
 
 /** @import { InboxRow } from '../../js/base/types.js' */
 
@@ -21,17 +23,12 @@ const SHOWN_MAX = 50; // The latest; typing finds the others.
 export function forwardDialog(app, c, s) {
     const { client } = app;
     const key = randomId(); // Trying again sends it once.
-    const why = h('p.why', { role: 'alert' });
-    const list = h('ul.chats.scroll', { 'aria-label': t('Chats') });
-    const input = h('input', {
-        type: 'search',
-        'aria-label': t('Search chats'),
-        placeholder: t('Search chats'),
-        oninput: () => draw(),
-    });
+    let why = '';
+    let query = '';
     /** @param {string} to */
     const send = async (to) => {
-        why.textContent = '';
+        why = '';
+        dialog.draw();
         try {
             const [source, target] = [c, to].map((chat) => client.encryption.isEncrypted(chat));
             const exposed = t(
@@ -45,36 +42,37 @@ export function forwardDialog(app, c, s) {
             dialog.close();
             toast(t('Forwarded to {chat}.', { chat: client.title(to) ?? '' }));
         } catch (refusal) {
-            why.textContent = whyNot(refusal);
+            why = whyNot(refusal);
+            dialog.draw();
         }
     };
     /** @param {InboxRow} row */
-    const line = ({ c: to }) => {
-        const attributes = { type: 'button', onclick: () => send(to) };
-        const name = h('span.chat-title', { dir: 'auto' }, client.title(to) ?? '\u2026');
-        return h(
-            'li',
-            {},
-            h(
-                'button.chat',
-                attributes,
-                avatar(app.face(to)),
-                name,
-                lockMark(client.encryption.isEncrypted(to)),
-            ),
-        );
+    const line = ({ c: to }) =>
+        html`<li>
+            <button type="button" class="chat" @click=${() => send(to)}>
+                <span class="face">${chatIcon(client, to)}</span>
+                <span class="chat-title" dir="auto">${client.title(to) ?? '\u2026'}</span>
+                ${client.encryption.isEncrypted(to) ? lockMark() : nothing}
+            </button>
+        </li>`;
+    /** @param {string} to */
+    const words = (to) =>
+        plain(`${client.title(to) ?? ''} ${isDirect(to) ? peerOf(to, client.me) : ''}`);
+    /** @param {string} text */
+    const search = (text) => {
+        query = text;
+        dialog.draw();
     };
-    const draw = () => {
-        const wanted = plain(input.value.trim());
-        /** @param {string} to */
-        const words = (to) =>
-            plain(`${client.title(to) ?? ''} ${isDirect(to) ? peerOf(to, client.me) : ''}`);
+    const dialog = showDialog(t('Forward to'), () => {
+        const wanted = plain(query.trim());
         const found = client.inbox
             .list(wanted !== '')
             .filter((/** @type {InboxRow} */ { c: to }) => words(to).includes(wanted));
-        arrange(list, found.slice(0, SHOWN_MAX).map(line));
-    };
-    const dialog = sheet(t('Forward to'), h('label.field', {}, input), why, list);
-    draw();
-    input.focus();
+        return html`${searchBox(t('Search chats'), query, search)}
+            <p class="why" role="alert">${why || nothing}</p>
+            <ul class="chats scroll" aria-label=${t('Chats')}>
+                ${found.slice(0, SHOWN_MAX).map(line)}
+            </ul>`;
+    });
+    dialog.element.querySelector('input')?.focus();
 }

@@ -1,12 +1,16 @@
 /* moderate.js -- reporting and deleting events other than messages: calls, reactions and pins. */
 
+import { html } from 'lit-html';
+import { repeat } from 'lit-html/directives/repeat.js';
+
 import { randomId } from '../../js/base/ids.js';
 import { notTaken } from '../composer/composer.js';
 import { t } from '../i18n/i18n.js';
-import { confirmDialog, sheet, toast } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
+import { confirmDialog, toast } from '../ui/dialogs.js';
+import { linkAction, memberRow } from '../ui/forms.js';
+import { portrait, showDialog } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
+import { Pager } from '../ui/pager.js';
 import { distinctName } from '../users/names.js';
 import { reportDialog } from './report.js';
 
@@ -43,7 +47,11 @@ export function callRowMenu(one, { s, mine }) {
     /** @type {Item[]} */
     const items = [];
     if (!mine)
-        items.push({ label: t('Report\u2026'), act: () => reportDialog(one.client, one.c, s) });
+        items.push({
+            label: t('Report\u2026'),
+            act: () =>
+                reportDialog(one.client, one.c, { s, unreadable: true } /* A call has no text. */),
+        });
     if (mine || one.manages) items.push({ label: t('Delete'), act: confirm, danger: true });
     return (event) => showMenu(t('Call'), event, items);
 }
@@ -54,46 +62,44 @@ export function callRowMenu(one, { s, mine }) {
  * @param {Conversation} one
  * @param {number} s
  */
-export async function reactionsDialog(one, s) {
+export function reactionsDialog(one, s) {
     const { client, c } = one;
     const title = t('Reactions and pins');
-    const note = h('p.quiet-text', { role: 'status' });
-    const list = h('ul.members', { 'aria-label': title });
-    const more = h('button.link', { type: 'button', onclick: () => load() }, t('Show more'));
-    sheet(title, list, note, more);
     /** @param {WireEvent} event */
     const isListed = ({ k, re, b }) =>
         (k === 'react' || k === 'pin') && re === s && b !== undefined && b.on !== false;
-    /** @type {{ev: WireEvent[], next: number, more: boolean}} */
-    let page = { ev: [], next: s + 1, more: true };
-    const load = async () => {
-        more.hidden = true;
-        note.textContent = t('Loading\u2026');
-        try {
-            for (let pages = 0; pages < PAGES_MAX && page.more; pages++) {
-                page = await client.session.request('hist', { c, from: page.next, limit: PAGE });
-                const events = page.ev.filter(isListed);
-                await client.people.load(events.map(({ u }) => u));
-                list.append(...events.map((ev) => line(one, ev)));
-            }
-            note.textContent = list.children.length > 0 || page.more ? '' : t('Nothing here yet.');
-        } catch (refusal) {
-            note.textContent = whyNot(refusal);
+    const load = async (from = s + 1) => {
+        /** @type {WireEvent[]} */
+        const items = [];
+        let page = { ev: [], next: from, more: true };
+        for (let pages = 0; pages < PAGES_MAX && page.more; pages++) {
+            page = await client.session.request('hist', { c, from: page.next, limit: PAGE });
+            items.push(...page.ev.filter(isListed));
         }
-        more.hidden = !page.more;
+        await client.people.load(items.map(({ u }) => u));
+        return { items, next: page.more ? page.next : undefined };
     };
-    await load();
-}
-
-/** @param {Conversation} one @param {WireEvent} event */
-function line(one, { s, u, k, b }) {
-    const onclick = () => remove(one, s) && root.remove();
-    const root = h(
-        'li.member',
-        {},
-        h('span.member-text', { dir: 'auto' }, distinctName(one.client, u)),
-        h('span', { dir: 'auto' }, k === 'pin' ? t('pinned') : b.e),
-        h('button.link', { type: 'button', onclick }, t('Delete')),
-    );
-    return root;
+    const pager = new Pager(load, () => dialog.draw());
+    /** @param {WireEvent} event */
+    const row = (event) => {
+        const { u, k, b } = event;
+        const drop = () => {
+            if (remove(one, event.s)) pager.items = pager.items.filter((other) => other !== event);
+            dialog.draw();
+        };
+        const details = [k === 'pin' ? t('pinned') : b.e];
+        return memberRow(
+            portrait(client.people.face(u)),
+            distinctName(client, u),
+            details,
+            linkAction(t('Delete'), drop),
+        );
+    };
+    const body = () =>
+        html`<ul class="members" aria-label=${title}>
+                ${repeat(pager.items, (event) => event.s, row)}
+            </ul>
+            ${pager.footer(t('Nothing here yet.'))}`;
+    const dialog = showDialog(title, body, () => pager.stop());
+    pager.reload();
 }

@@ -1,10 +1,11 @@
 /* read_receipts.js -- who has received and read a message of a group: a dialog. */
 
+import { html, nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
-import { avatar } from '../ui/avatar.js';
-import { sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { memberRow, status } from '../ui/forms.js';
+import { portrait, showDialog } from '../ui/kit.js';
 import { distinctName } from '../users/names.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -20,26 +21,31 @@ const MEMBERS_MAX = 1000; // As in the details of a group.
  * @param {{s: number, user: string}} row - the message
  */
 export async function seenDialog(client, c, { s, user }) {
-    const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
-    const lists = h('div.scroll.seen', { tabindex: '0' });
-    sheet(t('Read receipts'), note, lists);
+    let note = t('Loading\u2026');
+    /** @type {unknown[]} */
+    let lists = [];
+    const dialog = showDialog(t('Read receipts'), () => [
+        status(note),
+        html`<div class="scroll seen" tabindex="0">${lists}</div>`,
+    ]);
     try {
         const { receipts, more } = await load(client, c, s);
         const others = receipts.filter(({ u }) => u !== user);
         const read = others.filter((one) => one.read);
         const received = others.filter((one) => one.recv && !one.read);
         const missing = others.filter((one) => !one.recv);
-        note.textContent = more
+        note = more
             ? t('Read by {n} of the first {all} members.', { n: read.length, all: receipts.length })
             : t('Read by {n} of {all}.', { n: read.length, all: others.length });
-        lists.append(
-            ...part(client, t('Read'), read),
-            ...part(client, t('Delivered, not read yet'), received),
-            ...part(client, t('Not delivered yet'), missing),
-        );
+        lists = [
+            part(client, t('Read'), read),
+            part(client, t('Delivered, not read yet'), received),
+            part(client, t('Not delivered yet'), missing),
+        ];
     } catch (refusal) {
-        note.textContent = whyNot(refusal);
+        note = whyNot(refusal);
     }
+    dialog.draw();
 }
 
 /**
@@ -62,21 +68,15 @@ async function load(client, c, s) {
 
 /** @param {Client} client @param {string} title @param {Receipt[]} receipts */
 function part(client, title, receipts) {
-    if (receipts.length === 0) return [];
+    if (receipts.length === 0) return nothing;
     /** @param {Receipt} receipt */
     const line = ({ u }) =>
-        h(
-            'li.member',
-            {},
-            avatar(client.people.face(u)),
-            h(
-                'span.member-text',
-                { dir: 'auto' },
-                u === client.me ? t('You') : distinctName(client, u),
-            ),
+        memberRow(
+            portrait(client.people.face(u)),
+            u === client.me ? t('You') : distinctName(client, u),
         );
-    return [
-        h('h3.list-title', {}, `${title} \u00b7 ${receipts.length}`),
-        h('ul.members', { 'aria-label': title }, ...receipts.map(line)),
-    ];
+    return html`<h3 class="list-title">${title} · ${receipts.length}</h3>
+        <ul class="members" aria-label=${title}>
+            ${receipts.map(line)}
+        </ul>`;
 }

@@ -1,9 +1,11 @@
 /* bell.js -- the bell: whether I am told of news, and not being disturbed for a while. */
 
+import { html, nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
-import { h, icon, iconButton } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { iconAction } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
 import { pauses, untilTime } from '../ui/time.js';
 import { askPermission, permission } from './desktop.js';
@@ -18,8 +20,6 @@ export class Bell {
     constructor(client) {
         this.client = client;
         this.push = new Push(client);
-        this.root = iconButton('bell', t('Notifications'), (event) => this.menu(event));
-        this.drawn = '';
     }
 
     /** Until when I am not to be disturbed; '' when I may be. */
@@ -30,17 +30,13 @@ export class Bell {
         return quiet > now ? untilTime(quiet, now) : '';
     }
 
-    draw() {
-        this.root.hidden = !this.client.feat.has('me.set') && permission() !== 'default';
+    button() {
+        if (!this.client.feat.has('me.set') && permission() !== 'default') return nothing;
         const { quiet } = this;
-        if (this.drawn === quiet) return;
-        this.drawn = quiet;
         const label = quiet
             ? t('Notifications: do not disturb until {time}', { time: quiet })
             : t('Notifications');
-        this.root.title = label;
-        this.root.setAttribute('aria-label', label);
-        this.root.replaceChildren(icon(quiet ? 'mute' : 'bell'));
+        return iconAction(quiet ? 'mute' : 'bell', label, (event) => this.menu(event));
     }
 
     /** @param {Event} event */
@@ -85,7 +81,7 @@ export class Bell {
     }
 }
 
-/** The same among the settings. @param {Bell} bell @param {import('../settings/preferences.js').Show} show */
+/** The same among the settings. @param {Bell} bell @param {import('../ui/kit.js').Show} show */
 export function notifications(bell, show) {
     const told = {
         default: t('Notifications are not enabled in this browser yet.'),
@@ -94,22 +90,25 @@ export function notifications(bell, show) {
         ),
         granted: t('This browser notifies you of new messages when you are not looking at Parley.'),
     };
+    const none = t('This browser does not support notifications.');
     /** @param {Item} item */
     const choice = ({ label, act }) => {
         const choose = async () => {
             await act();
-            notifications(bell, show).querySelector('.part-body')?.querySelector('button')?.focus();
+            dialog.draw();
+            dialog.element.querySelector('.part-body')?.querySelector('button')?.focus();
         };
-        return h('button', { type: 'button', onclick: choose }, label);
+        return html`<button type="button" class="secondary" @click=${choose}>${label}</button>`;
     };
-    const quiet = bell.quiet ? t('Do not disturb until {time}', { time: bell.quiet }) : '';
-    const none = t('This browser does not support notifications.');
-    return show(
+    const { client } = bell;
+    const rules = client.feat.has('push') ? pushRules(client, () => dialog.draw()) : null;
+    const prefs = client.prefs.available ? prefsSettings(client) : nothing;
+    const dialog = show(
         t('Notifications'),
-        h('p', {}, told[permission()] ?? none),
-        h('p', {}, quiet),
-        h('div.buttons.beside', {}, ...bell.items().map(choice)),
-        bell.client.feat.has('push') ? pushRules(bell.client) : null,
-        ...(bell.client.prefs.available ? [prefsSettings(bell.client)] : []),
+        () =>
+            html`<p>${told[permission()] ?? none}</p>
+                ${bell.quiet ? html`<p>${t('Do not disturb until {time}', { time: bell.quiet })}</p>` : nothing}
+                <div class="toolbar">${bell.items().map(choice)}</div>
+                ${rules?.()} ${prefs}`,
     );
 }

@@ -1,6 +1,6 @@
 /* prefs_settings.js -- the settings for keywords and read receipts. */
 
-import { html, render } from 'lit-html';
+import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
@@ -36,28 +36,22 @@ export function prefsSettings({ prefs }) {
             toast(whyNot(refusal));
         });
     };
-    const root = document.createElement('div');
-    root.className = 'fields';
-    render(
-        html`<label class="field">
-                <span>${t('My keywords')}</span>
-                <input
-                    type="text"
-                    dir="auto"
-                    autocomplete="off"
-                    aria-describedby="keywords-hint"
-                    .value=${prefs.keywords.join(', ')}
-                    @change=${saveKeywords}
-                />
-            </label>
-            <p id="keywords-hint" class="quiet-text">
-                ${t('You are notified when a message contains one of these words. Separate them with commas.')}
-            </p>
-            <label class="check">
-                <input type="checkbox" .checked=${prefs.receipts} @change=${saveReceipts} />
-                <span>${t('Let others see when I have read their messages')}</span>
-            </label>`,
-        root,
-    );
-    return root;
+    return html`<label class="field">
+            <span>${t('My keywords')}</span>
+            <input
+                type="text"
+                dir="auto"
+                autocomplete="off"
+                aria-describedby="keywords-hint"
+                .value=${prefs.keywords.join(', ')}
+                @change=${saveKeywords}
+            />
+        </label>
+        <p id="keywords-hint" class="quiet-text">
+            ${t('You are notified when a message contains one of these words. Separate them with commas.')}
+        </p>
+        <label class="check">
+            <input type="checkbox" .checked=${prefs.receipts} @change=${saveReceipts} />
+            <span>${t('Let others see when I have read their messages')}</span>
+        </label>`;
 }

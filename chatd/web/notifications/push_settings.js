@@ -1,97 +1,98 @@
 /* push_settings.js -- of what my devices tell me while I look at none of them, among the settings; and the
  * offer that this one does. */
 
+import { html, nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { busy } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { labeled } from '../ui/forms.js';
 import { askPermission, permission } from './desktop.js';
 
 /** @import { Client } from '../../js/client.js' */
 
 const NIGHT = '22:00-07:00';
 
-/** @param {import('../../js/client.js').Client} client */
-export function pushRules(client) {
-    const { session } = client;
-    const rules = [
-        ['all', t('All messages')],
-        ['mentions', t('Mentions and direct messages')],
-        ['nothing', t('Nothing')],
-    ];
-    /** @param {string[]} rule */
-    const option = ([value, text]) => h('option', { value }, text);
+/**
+ * Loads the rules, and returns a function that renders their form.
+ * @param {Client} client
+ * @param {() => void} changed
+ */
+export function pushRules({ session }, changed) {
     const tz = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    /** @param {any} control @param {object} fields */
-    const set = (control, fields) => busy(control, () => session.request('push.set', fields));
-    const rule = h('select', {}, ...rules.map(option));
-    const quiet = h('input', { type: 'checkbox' });
-    const from = h('input', { type: 'time', required: true, 'aria-label': t('From') });
-    const to = h('input', { type: 'time', required: true, 'aria-label': t('Until') });
-    const times = h('div.field.times', {}, from, to);
-    const mail = h('input', { type: 'checkbox' });
-    const mailText = h('span', {});
-    const mailRow = h('label.check', { hidden: true }, mail, mailText);
-    /** @param {string} text */
-    const fill = (text) => {
-        quiet.checked = text !== '';
-        times.hidden = text === '';
-        [from.value, to.value] = (text || NIGHT).split('-');
-    };
-    /** @param {Event} event */
-    const save = (event) => {
-        times.hidden = !quiet.checked;
-        if (!from.value || !to.value) return;
-        const text = quiet.checked ? `${from.value}-${to.value}` : '';
-        set(event.target, { quiet: text, tz });
-    };
-    rule.onchange = () => set(rule, { rule: rule.value });
-    mail.onchange = () => set(mail, { mail: mail.checked });
-    for (const control of [quiet, from, to]) control.onchange = save;
-    const root = h(
-        'fieldset.fields.push-rules',
-        { disabled: true },
-        h('legend', {}, t('When I am away, notify me about')),
-        h('label.check', {}, rule),
-        h('label.check', {}, quiet, h('span', {}, t('Quiet hours'))),
-        times,
-        mailRow,
-    );
-    fill('');
+    /** @type {{rule: string, quiet?: string, mail?: boolean, to?: string} | null} */
+    let stored = null; // The form stays disabled without an answer from the server.
     session.request('push.get', {}).then(
-        (now) => {
-            rule.value = now.rule;
-            fill(now.quiet ?? '');
-            mail.checked = now.mail === true;
-            mailRow.hidden = !now.to;
-            mailText.textContent = t('Email a digest to {to} after 1 hour away', { to: now.to });
-            root.disabled = false;
+        (reply) => {
+            stored = reply;
+            changed();
         },
-        () => {}, // It stays as it is: nothing can be chosen without the server.
+        () => {},
     );
-    return root;
+    /** Saves the control that has changed. @param {any} event */
+    const save = ({ target, currentTarget: { elements } }) => {
+        const { rule, quiet, from, to, mail } = elements;
+        /** @type {object} */
+        let fields = { quiet: quiet.checked ? `${from.value}-${to.value}` : '', tz };
+        if (target === rule) fields = { rule: rule.value };
+        else if (target === mail) fields = { mail: mail.checked };
+        else if (!from.value || !to.value) return;
+        busy(target, () => session.request('push.set', fields));
+    };
+    return () => {
+        const { rule, quiet, mail, to } = stored ?? {};
+        const [start, end] = (quiet || NIGHT).split('-');
+        const options = Object.entries({
+            all: t('All messages'),
+            mentions: t('Mentions and direct messages'),
+            nothing: t('Nothing'),
+        }).map(
+            ([value, text]) =>
+                html`<option value=${value} .selected=${value === rule}>${text}</option>`,
+        );
+        const digest = html`<label class="check">
+            <input type="checkbox" name="mail" .checked=${mail === true} />
+            <span>${t('Email a digest to {to} after 1 hour away', { to: to ?? '' })}</span>
+        </label>`;
+        return html`<fieldset
+            class="fields push-rules"
+            ?disabled=${stored === null}
+            @change=${save}
+        >
+            ${labeled(
+                t('When I am away, notify me about'),
+                html`<select name="rule">
+                    ${options}
+                </select>`,
+            )}
+            <label class="check">
+                <input type="checkbox" name="quiet" .checked=${Boolean(quiet)} />
+                <span>${t('Quiet hours')}</span>
+            </label>
+            <div class="field times">
+                <input type="time" name="from" required aria-label=${t('From')} .value=${start} />
+                <input type="time" name="to" required aria-label=${t('Until')} .value=${end} />
+            </div>
+            ${to ? digest : nothing}
+        </fieldset>`;
+    };
 }
 
-/** Offered above the chats when I have said something and may wait for the answer; once. */
-export class PushOffer {
-    /** @param {Client} client @param {import('./push.js').Push} push */
-    constructor(client, push) {
-        this.client = client;
-        this.push = push;
-        const text = t('Turn on notifications');
-        this.root = h('button.notice', { type: 'button', onclick: () => this.take() }, text);
-    }
-
-    draw() {
-        const { inbox, me, store } = this.client;
-        const open = permission() === 'default' && this.push.possible && !store.get('offered');
-        const waits = () => [...inbox.rows.values()].some(({ last }) => last?.u === me);
-        this.root.hidden = !open || !waits();
-    }
-
-    async take() {
-        this.client.store.set('offered', true);
-        this.root.hidden = true;
+/**
+ * Offered above the chats when I have said something and may wait for the answer; once.
+ * @param {import('../app/app.js').App} app
+ * @param {import('./push.js').Push} push
+ */
+export function pushOffer(app, push) {
+    const { inbox, me, store } = app.client;
+    const open = permission() === 'default' && push.possible && !store.get('offered');
+    if (!open || ![...inbox.rows.values()].some(({ last }) => last?.u === me)) return nothing;
+    const take = async () => {
+        store.set('offered', true);
+        app.schedule();
         await askPermission();
-        await this.push.begin();
-    }
+        await push.begin();
+    };
+    return html`<button type="button" class="notice" @click=${take}>
+        ${t('Turn on notifications')}
+    </button>`;
 }

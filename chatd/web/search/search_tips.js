@@ -1,8 +1,9 @@
 /* search_tips.js -- the dialog that explains the search syntax. */
 
+import { html } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
-import { sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { showDialog } from '../ui/kit.js';
 
 const tips = () => [
     ['"next week"', t('An exact phrase')],
@@ -17,12 +18,13 @@ const tips = () => [
     ],
 ];
 
-/** @param {string} example */
-const exampleLine = (example) => h('div', {}, h('kbd', { dir: 'ltr' }, example));
+/** @param {string[]} tip */
+const row = ([examples, text]) =>
+    html`<div>
+        <dt dir="ltr">${examples.split('\n').map((example) => html`<kbd>${example}</kbd>`)}</dt>
+        <dd>${text}</dd>
+    </div>`;
 
 export function searchTipsDialog() {
-    const rows = tips().map(([examples, text]) =>
-        h('div', {}, h('dt', {}, ...examples.split('\n').map(exampleLine)), h('dd', {}, text)),
-    );
-    return sheet(t('Search tips'), h('dl.keys', {}, ...rows));
+    showDialog(t('Search tips'), () => html`<dl class="keys">${tips().map(row)}</dl>`);
 }

@@ -5,8 +5,8 @@ import { live } from 'lit-html/directives/live.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 
 import { t } from '../i18n/i18n.js';
-import { busy, sheet, toast } from '../ui/dialogs.js';
-import { portrait, searchBox } from '../ui/kit.js';
+import { busy, toast } from '../ui/dialogs.js';
+import { portrait, searchBox, showDialog } from '../ui/kit.js';
 import { checkBytes, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { Pager } from '../ui/pager.js';
 import { photoPicker } from './photo_picker.js';
@@ -20,13 +20,13 @@ const SEARCH_DELAY_MS = 200;
 
 /**
  * @param {Client} client
- * @param {import('./preferences.js').Show} show
+ * @param {import('../ui/kit.js').Show} show
  */
-export async function organizationDialog(client, show = sheet) {
+export async function organizationDialog(client, show = showDialog) {
     await client.org.load(); // Another administrator may have changed it.
     const defaults = await Promise.all(client.org.channels.map((c) => describe(client, c)));
     const form = new OrganizationForm(client, defaults, () => dialog.close());
-    const dialog = show(t('Organization'), form.root);
+    const dialog = show(t('Organization'), () => form.root);
 }
 
 /** @param {Client} client @param {string} c @returns {Promise<Channel>} */

@@ -1,6 +1,9 @@
 /* preferences.js -- what I set for myself, on one screen: its parts at the side, and the one that
  * was chosen. On a phone first the parts, then the one. */
 
+import { html, nothing, render } from 'lit-html';
+import { keyed } from 'lit-html/directives/keyed.js';
+
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { mayAddPasskey, passkeysDialog } from '../auth/passkeys.js';
 import { passwordDialog } from '../auth/password.js';
@@ -11,92 +14,133 @@ import { deviceList, encryptionSettings } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { notifications } from '../notifications/bell.js';
 import { openDialog } from '../ui/dialogs.js';
-import { h, iconButton, setText } from '../ui/dom.js';
+import { glyph, iconAction } from '../ui/kit.js';
 import { languageName, languages } from './language.js';
 import { organizationDialog } from './organization.js';
 import { profile } from './profile.js';
 import { keysDialog } from './shortcuts.js';
 import { appearance } from './theme.js';
 
-/**
- * Shows a part; what it returns can be closed. sheet() of ui/dialogs.js is one.
- * @typedef {(title: string, ...children: Node[]) => HTMLDialogElement} Show
- */
+/** @import { Dialog, Show } from '../ui/kit.js' */
 
-/** @typedef {{name: string, may: boolean, open: (show: Show) => any}} Part */
+/** @typedef {{icon: string, name: string, may: boolean, open: (show: Show) => any}} Part */
 
 /** @param {import('../app/app.js').App} app @returns {Part[]} */
 function partsOf({ client, list, login }) {
     const { account, feat } = client;
-    /** @param {string} name @param {boolean} may @param {Part['open']} open */
-    const part = (name, may, open) => ({ name, may, open });
+    /** @param {string} icon @param {string} name @param {boolean} may @param {Part['open']} open */
+    const part = (icon, name, may, open) => ({ icon, name, may, open });
     return [
-        part(t('Profile'), feat.has('me.set'), (show) => profile(client, show)),
-        part(t('Notifications'), true, (show) => notifications(list.bell, show)),
-        part(t('Appearance'), login !== null, (show) => appearance(login, show)),
-        part(languageName(), login !== null, (show) => languages(login, show)),
-        part(t('Keyboard shortcuts'), matchMedia('(hover: hover)').matches, keysDialog),
-        part(t('Devices'), feat.has('me.devices'), (show) => deviceList(client, show)),
-        part(t('Encryption'), usesEncryption(client), (show) => encryptionSettings(client, show)),
-        part(t('Login and password'), account.chooses, (show) => passwordDialog(client, show)),
-        part(t('Two-factor authentication'), mayUseSecondFactor(client), secondFactorSettings),
-        part(t('Passkeys'), mayAddPasskey(client), (show) => passkeysDialog(client, show)),
-        part(t('Single sign-on'), login !== null && mayLink(client), (show) =>
+        part('person', t('Profile'), feat.has('me.set'), (show) => profile(client, show)),
+        part('bell', t('Notifications'), true, (show) => notifications(list.bell, show)),
+        part('theme', t('Appearance'), login !== null, (show) => appearance(login, show)),
+        part('globe', languageName(), login !== null, (show) => languages(login, show)),
+        part('keyboard', t('Keyboard shortcuts'), matchMedia('(hover: hover)').matches, keysDialog),
+        part('screen', t('Devices'), feat.has('me.devices'), (show) => deviceList(client, show)),
+        part('shield', t('Encryption'), usesEncryption(client), (show) =>
+            encryptionSettings(client, show),
+        ),
+        part('lock', t('Login and password'), account.chooses, (show) =>
+            passwordDialog(client, show),
+        ),
+        part(
+            'mobile',
+            t('Two-factor authentication'),
+            mayUseSecondFactor(client),
+            secondFactorSettings,
+        ),
+        part('key', t('Passkeys'), mayAddPasskey(client), (show) => passkeysDialog(client, show)),
+        part('link', t('Single sign-on'), login !== null && mayLink(client), (show) =>
             companyDialog(client, show),
         ),
-        part(t('Organization'), client.org.editable, (show) => organizationDialog(client, show)),
-        part(t('Invite people'), mayInvite(client), (show) => inviteDialog(client, null, show)),
+        part('home', t('Organization'), client.org.editable, (show) =>
+            organizationDialog(client, show),
+        ),
+        part('invite', t('Invite people'), mayInvite(client), (show) =>
+            inviteDialog(client, null, show),
+        ),
     ].filter(({ may }) => may);
 }
 
-/** @param {import('../app/app.js').App} app */
-export function preferencesDialog(app) {
-    const narrow = matchMedia('(max-width: 720px)').matches;
-    const parts = partsOf(app);
+class Preferences {
+    element = document.createElement('dialog');
+    narrow = matchMedia('(max-width: 720px)').matches;
     /** @type {Part | null} */
-    let shown = null; // The part.
-    const title = h('h2', {}, t('Settings'));
-    const body = h('div.part-body');
+    chosen = null;
+    /** @type {{title: string, body: () => unknown} | null} What the chosen part has shown. */
+    content = null;
+
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        this.parts = partsOf(app);
+        this.element.className = 'preferences';
+        this.element.setAttribute('aria-label', t('Settings'));
+        this.draw();
+        openDialog(this.element);
+        if (!this.narrow) this.choose(this.parts[0]);
+    }
+
     /** @param {Part | null} part */
-    const choose = (part) => {
-        shown = part;
-        parts.forEach((one, i) => buttons[i].setAttribute('aria-current', String(one === part)));
-        dialog.classList.toggle('has-part', part !== null);
-        setText(title, part?.name ?? t('Settings'));
-        body.replaceChildren();
-        part?.open((name, ...children) => {
-            if (shown !== part) return dialog; // Somebody was quicker than the server.
-            setText(title, name);
-            body.replaceChildren(...children);
+    choose(part) {
+        this.chosen = part;
+        this.content = null;
+        this.draw();
+        part?.open((title, body) => {
+            const { element } = this;
+            /** @type {Dialog} */
+            const dialog = { element, draw: () => this.draw(), close: () => element.close() };
+            // The user may have chosen another part while this one waited for the server.
+            if (this.chosen === part) this.content = { title, body: () => body(dialog) };
+            this.draw();
             return dialog;
         });
-    };
-    const buttons = parts.map((part) => {
-        const open = () => {
-            choose(part);
-            if (narrow) back.focus(); // The button is gone.
+    }
+
+    /** @param {string} selector */
+    focus(selector) {
+        /** @type {HTMLElement | null} */ (this.element.querySelector(selector))?.focus();
+    }
+
+    draw() {
+        const { app, chosen, content, element } = this;
+        const back = () => {
+            this.choose(null);
+            this.focus(`.parts :nth-child(${this.parts.findIndex((part) => part === chosen) + 1})`);
         };
-        return h('button', { type: 'button', onclick: open }, part.name);
-    });
-    const leavePart = () => {
-        const from = parts.findIndex((part) => part === shown);
-        choose(null);
-        buttons[from].focus();
-    };
-    const back = iconButton('back', t('Back to settings'), leavePart, 'back');
-    const leave = () => {
-        dialog.close();
-        app.signOut();
-    };
-    const out = h('button.bad', { type: 'button', onclick: leave }, t('Log out'));
-    const close = iconButton('close', t('Close'), () => dialog.close());
-    const dialog = h(
-        'dialog.preferences',
-        { 'aria-label': t('Settings') },
-        h('nav.parts', { 'aria-label': t('Settings') }, ...buttons, ...(app.signOut ? [out] : [])),
-        h('div.dialog-head', {}, back, title, close),
-        body,
-    );
-    openDialog(dialog);
-    choose(narrow ? null : parts[0]);
+        const leave = () => {
+            element.close();
+            app.signOut();
+        };
+        const logOut = html`<button type="button" class="bad" @click=${leave}>
+            ${glyph('leave')}${t('Log out')}
+        </button>`;
+        element.classList.toggle('has-part', chosen !== null);
+        render(
+            html`<nav class="parts" aria-label=${t('Settings')}>
+                    ${this.parts.map((part) => this.button(part))} ${app.signOut ? logOut : nothing}
+                </nav>
+                <div class="dialog-head">
+                    ${iconAction('back', t('Back to settings'), back, 'back')}
+                    <h2>${content?.title ?? chosen?.name ?? t('Settings')}</h2>
+                    ${iconAction('close', t('Close'), () => element.close())}
+                </div>
+                <div class="part-body">${keyed(content, content?.body())}</div>`,
+            element,
+        );
+    }
+
+    /** @param {Part} part */
+    button(part) {
+        const open = () => {
+            this.choose(part);
+            if (this.narrow) this.focus('.back'); // The button is gone.
+        };
+        return html`<button type="button" aria-current=${part === this.chosen} @click=${open}>
+            ${glyph(part.icon)}${part.name}
+        </button>`;
+    }
 }
+
+/** @param {import('../app/app.js').App} app */
+export const preferencesDialog = (app) => void new Preferences(app);

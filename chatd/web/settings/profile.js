@@ -12,7 +12,7 @@ const STATUS_BYTES_MAX = 512; // The server's limit.
 
 /**
  * @param {import('../../js/client.js').Client} client
- * @param {import('./preferences.js').Show} show
+ * @param {import('../ui/kit.js').Show} show
  */
 export function profile(client, show) {
     const { me, people, feat } = client;
@@ -86,5 +86,5 @@ export function profile(client, show) {
         render(form, root);
     };
     draw();
-    const dialog = show(t('Profile'), root);
+    const dialog = show(t('Profile'), () => root);
 }

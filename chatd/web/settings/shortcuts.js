@@ -2,10 +2,11 @@
  *
  * Keys of one place (the list, the messages, the composer) are handled there; told here. */
 
+import { html } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
-import { sheet } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
 import { command, composes, MAC } from '../ui/keyboard.js';
+import { showDialog } from '../ui/kit.js';
 
 const told = () => [
     [MAC ? '\u2318 K' : 'Ctrl K', t('Search channels, people and messages')],
@@ -29,12 +30,15 @@ const told = () => [
     ['?', t('Show keyboard shortcuts')],
 ];
 
-/** @param {import('./preferences.js').Show} show */
-export function keysDialog(show = sheet) {
-    const rows = told().map(([keys, text]) =>
-        h('div', {}, h('dt', {}, h('kbd', {}, keys)), h('dd', {}, text)),
-    );
-    return show(t('Keyboard shortcuts'), h('dl.keys', {}, ...rows));
+/** @param {import('../ui/kit.js').Show} show */
+export function keysDialog(show = showDialog) {
+    /** @param {string[]} shortcut */
+    const row = ([keys, text]) =>
+        html`<div>
+            <dt dir="ltr">${keys.split(' ').map((key) => html`<kbd>${key}</kbd>`)}</dt>
+            <dd>${text}</dd>
+        </div>`;
+    show(t('Keyboard shortcuts'), () => html`<dl class="keys">${told().map(row)}</dl>`);
 }
 
 /** @param {any} element */

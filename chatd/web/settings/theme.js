@@ -1,7 +1,8 @@
 /* theme.js -- light or dark: as the device is, or as the person chose for this browser. */
 
+import { html } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
-import { h } from '../ui/dom.js';
 
 /** Show the page so. @param {string | null} theme - light, dark; null: as the device */
 export function applyTheme(theme) {
@@ -10,7 +11,7 @@ export function applyTheme(theme) {
     else dataset.theme = theme;
 }
 
-/** Among the settings. @param {import('../auth/login.js').Login} login @param {import('./preferences.js').Show} show */
+/** Among the settings. @param {import('../auth/login.js').Login} login @param {import('../ui/kit.js').Show} show */
 export function appearance(login, show) {
     /** @param {'light' | 'dark' | null} theme @param {string} label */
     const choice = (theme, label) => {
@@ -18,16 +19,13 @@ export function appearance(login, show) {
             login.theme = theme;
             applyTheme(theme);
         };
-        const checked = login.theme === theme;
-        const input = h('input', { type: 'radio', name: 'theme', checked, onchange: choose });
-        return h('label.choice', {}, input, h('span', {}, label));
+        return html`<label class="choice">
+            <input type="radio" name="theme" .checked=${login.theme === theme} @change=${choose} />
+            <span>${label}</span>
+        </label>`;
     };
-    const choices = h(
-        'div.choices',
-        { role: 'radiogroup', 'aria-label': t('Theme') },
-        choice(null, t('Automatic')),
-        choice('light', t('Light')),
-        choice('dark', t('Dark')),
-    );
-    show(t('Appearance'), choices);
+    const choices = html`<div class="choices" role="radiogroup" aria-label=${t('Theme')}>
+        ${choice(null, t('Automatic'))} ${choice('light', t('Light'))} ${choice('dark', t('Dark'))}
+    </div>`;
+    show(t('Appearance'), () => choices);
 }

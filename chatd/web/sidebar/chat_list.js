@@ -7,11 +7,11 @@ import { resetNotice } from '../admin/reset_notice.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { passwordReminder } from '../auth/password.js';
 import { chatMenu } from '../chat/chat_menu.js';
-import { TroubleLine } from '../chat/connection_status.js';
+import { troubleLine } from '../chat/connection_status.js';
 import { KeyNotices } from '../encryption/key_notices.js';
 import { t, tn } from '../i18n/i18n.js';
 import { Bell } from '../notifications/bell.js';
-import { PushOffer } from '../notifications/push_settings.js';
+import { pushOffer } from '../notifications/push_settings.js';
 import { openSwitcher } from '../search/switcher.js';
 import { preferencesDialog } from '../settings/preferences.js';
 import { attempt } from '../ui/dialogs.js';
@@ -40,10 +40,7 @@ export class ListView {
     constructor(app) {
         const { client } = app;
         this.app = app;
-        this.trouble = new TroubleLine(client.session);
         this.bell = new Bell(client);
-        this.offer = new PushOffer(client, this.bell.push);
-        this.reminder = passwordReminder(client);
         this.keyNotices = new KeyNotices(app);
         this.collapsed = client.store.get(COLLAPSED, []);
         this.unreadOnly = false;
@@ -104,8 +101,7 @@ export class ListView {
     draw() {
         const { app, collapsed, unreadOnly, directMax } = this;
         const open = app.active?.c;
-        for (const part of [this.bell, this.trouble, this.offer, this.keyNotices]) part.draw();
-        this.reminder.hidden = !app.client.account.stranded;
+        this.keyNotices.draw();
         const sections = sectionsOf(app.client, { open, collapsed, unreadOnly, directMax });
         this.rows = sections.flatMap(({ rows }) => rows);
         const focused = this.root.contains(document.activeElement) && chatOf(document.activeElement);
@@ -113,7 +109,7 @@ export class ListView {
         render(
             html`${this.header()} ${this.own()}
                 <div class="list-body">
-                    ${this.trouble.root} ${this.searchRow()} ${this.notices()}
+                    ${troubleLine(app.client.session)} ${this.searchRow()} ${this.notices()}
                     <div class="scroll" @click=${click} @keydown=${(event) => this.key(event)}>
                         ${repeat(sections, ({ id }) => id, (section) => this.section(section))}
                         ${this.note()}
@@ -176,7 +172,7 @@ export class ListView {
         const open = () => preferencesDialog(this.app);
         const label = t('Your profile');
         return html`<div class="own">
-            ${this.bell.root} ${iconAction('settings', t('Settings'), open)}
+            ${this.bell.button()} ${iconAction('settings', t('Settings'), open)}
             <button type="button" class="me" aria-label=${label} title=${label} @click=${open}>
                 ${portrait(people.face(me))}
             </button>
@@ -207,7 +203,7 @@ export class ListView {
         const reports = html`<button type="button" class="notice" @click=${() => this.app.openPage('admin', { tab: 'reports' })}>
             ${tn('{n} reported message', '{n} reported messages', open)}
         </button>`;
-        return [resetNotice(this.app), this.offer.root, this.reminder, this.keyNotices.root, open > 0 ? reports : nothing];
+        return [resetNotice(this.app), pushOffer(this.app, this.bell.push), passwordReminder(client), this.keyNotices.button(), open > 0 ? reports : nothing];
     }
 
     section(section) {

@@ -5,6 +5,7 @@ import { guard } from 'lit-html/directives/guard.js';
 
 import { isDirect, peerOf } from '../../js/base/ids.js';
 import { mentionsOf } from '../../js/chats/inbox.js';
+import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
 import { previewOf } from '../messages/rows.js';
 import { glyph } from '../ui/kit.js';
@@ -70,13 +71,6 @@ function spoken({ presence, unread, unseen, mentioned, pinned, muted, draft, fai
 const mark = (name, title) =>
     html`<span class="chat-mark" aria-hidden="true" title=${title}>${glyph(name)}</span>`;
 
-const lock = () => {
-    const label = t('End-to-end encrypted');
-    return html`<span class="lock-mark" role="img" aria-label=${label} title=${label}>
-        ${glyph('shield')}
-    </span>`;
-};
-
 /** @param {number} count */
 export const badge = (count, classes = '') =>
     count > 0
@@ -114,7 +108,8 @@ export function chatRow(client, row, { current, tabStop, hasDraft }) {
                 </span>
                 ${state.failed ? mark('failed', t('Sending failed')) : nothing}
                 ${state.draft ? mark('pen', t('Draft')) : nothing}
-                ${muted ? mark('mute', t('Muted')) : nothing} ${state.encrypted ? lock() : nothing}
+                ${muted ? mark('mute', t('Muted')) : nothing}
+                ${state.encrypted ? lockMark() : nothing}
                 ${badge(state.count, state.mentioned ? 'mention' : '')}
             </button>
         </li>`;

@@ -6,9 +6,9 @@ import { checkMembers, mayEncrypt } from '../encryption/chat_switch.js';
 import { ensureRecovery, isRecoverable } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { busy, inPlaceOf } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
+import { labeled } from '../ui/forms.js';
 import { glyph, showDialog } from '../ui/kit.js';
-import { limited, TITLE_BYTES_MAX, TOPIC_BYTES_MAX } from '../ui/length_limit.js';
+import { checkBytes, TITLE_BYTES_MAX, TOPIC_BYTES_MAX } from '../ui/length_limit.js';
 import { NamesField } from '../users/user_picker.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -26,13 +26,8 @@ class NewChat {
     isChannel = false;
     isPublic = true;
     why = '';
-    title = h('input', {
-        type: 'text',
-        name: 'title',
-        placeholder: t('e.g. marketing'),
-        autocomplete: 'off',
-    });
-    topic = h('input', { type: 'text', name: 'topic', autocomplete: 'off' });
+    title = '';
+    topic = '';
 
     /** @param {Client} client @param {(c: string) => void} go */
     constructor(client, go) {
@@ -43,8 +38,6 @@ class NewChat {
         this.encrypt = this.byDefault;
         this.hasGroups = client.feat.has('chat.archive') && !client.isGuest;
         this.people = new NamesField({ client }, 'new-chat-names', { name: 'people' });
-        limited(this.title, TITLE_BYTES_MAX);
-        limited(this.topic, TOPIC_BYTES_MAX);
         this.dialog = showDialog(t('New chat'), () => this.form());
     }
 
@@ -72,7 +65,10 @@ class NewChat {
         this.set({ isChannel, why: '' });
         this.people.input.required = !isChannel;
         this.people.take(isChannel || this.hasGroups);
-        (isChannel ? this.title : this.people.input).focus();
+        const title = /** @type {HTMLElement | null} */ (
+            this.dialog.element.querySelector('[name=title]')
+        );
+        (title ?? this.people.input).focus();
     }
 
     /** @param {SubmitEvent} event */
@@ -123,11 +119,11 @@ class NewChat {
     /** @param {string[]} users */
     async makeChannel(users) {
         const { groups, feat } = this.client;
-        const title = this.title.value.replace(/^\s*#/, '').trim();
+        const title = this.title.replace(/^\s*#/, '').trim();
         if (title === '') throw new Error(t('Enter a channel name.'));
         const settings = groups.channelSettings(this.isPublic);
         const unique = (this.isPublic && feat.has('chat.archive')) || undefined;
-        return this.make(title, users, { settings, unique, topic: this.topic.value.trim() });
+        return this.make(title, users, { settings, unique, topic: this.topic.trim() });
     }
 
     /** @param {string} title @param {string[]} users @param {object} options */
@@ -194,10 +190,23 @@ class NewChat {
                     <span class="quiet-text">${about}</span>
                 </span>
             </label>`;
-        const topic = html`<label class="field"
-            ><span>${t('Topic (optional)')}</span>${this.topic}</label
-        >`;
-        return html`<label class="field"><span>${t('Channel name')}</span>${this.title}</label>
+        /** @param {'title' | 'topic'} name @param {number} bytes @param {string} [placeholder] */
+        const input = (name, bytes, placeholder) => {
+            const typed = (/** @type {any} */ event) => {
+                checkBytes(bytes)(event);
+                this[name] = event.target.value;
+            };
+            return html`<input
+                type="text"
+                name=${name}
+                autocomplete="off"
+                placeholder=${placeholder ?? nothing}
+                value=${this[name]}
+                @input=${typed}
+            />`;
+        };
+        const topic = labeled(t('Topic (optional)'), input('topic', TOPIC_BYTES_MAX));
+        return html`${labeled(t('Channel name'), input('title', TITLE_BYTES_MAX, t('e.g. marketing')))}
             ${this.client.feat.has('chat.archive') ? topic : nothing}
             <div class="amounts" role="radiogroup" aria-label=${t('Visibility')}>
                 ${option(true, t('Public'), t('Anyone can read and join'))}

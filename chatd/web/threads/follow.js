@@ -1,9 +1,11 @@
 /* follow.js -- the bell of a thread: whether I hear of what is said there. */
 
+import { html, nothing } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
-import { icon, iconButton } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { glyph } from '../ui/kit.js';
 
 export class FollowButton {
     /** @param {import('../app/app.js').App} app */
@@ -13,8 +15,22 @@ export class FollowButton {
         this.follow = null; // Not known yet.
         /** @type {import('./replies.js').Replies | null} */
         this.replies = null;
-        this.root = iconButton('bell', t('Follow this thread'), () => this.toggle());
-        this.root.hidden = true;
+    }
+
+    render() {
+        const { follow } = this;
+        if (follow === null) return nothing;
+        const label = t('Follow this thread');
+        return html`<button
+            type="button"
+            class="round"
+            aria-label=${label}
+            title=${label}
+            aria-pressed=${follow}
+            @click=${() => this.toggle()}
+        >
+            ${glyph(follow ? 'bell' : 'mute')}
+        </button>`;
     }
 
     /** Look again, for the thread that is shown. @param {import('./replies.js').Replies} replies */
@@ -35,9 +51,7 @@ export class FollowButton {
     show(follow) {
         if (this.follow === follow) return;
         this.follow = follow;
-        this.root.hidden = follow === null;
-        this.root.setAttribute('aria-pressed', String(follow));
-        this.root.replaceChildren(icon(follow ? 'bell' : 'mute'));
+        this.app.schedule();
     }
 
     async toggle() {

@@ -56,14 +56,14 @@ export class RepliesView {
     draw() {
         this.root.hidden = this.replies === null;
         if (this.replies === null) return;
+        if (this.changed) this.drawRows();
         const { app } = this;
         const head = html`<div class="bar-text">
                 <h2 class="bar-title">${t('Thread')}</h2>
                 <bdi class="bar-sub">${chatLabel(app.client, this.replies.one.c)}</bdi>
             </div>
-            ${this.follow.root} ${iconAction('close', t('Close'), () => app.openThread(0))}`;
+            ${this.follow.render()} ${iconAction('close', t('Close'), () => app.openThread(0))}`;
         render(head, this.head);
-        if (this.changed) this.drawRows();
         this.composer.draw();
         this.markSoon();
     }

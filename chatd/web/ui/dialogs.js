@@ -1,16 +1,19 @@
 /* dialogs.js -- modal dialogs, confirmations and toasts. */
 
+import { html, nothing, render } from 'lit-html';
+
 import { t } from '../i18n/i18n.js';
-import { h, iconButton } from './dom.js';
 import { whyNot } from './errors.js';
-import { limited, TITLE_BYTES_MAX } from './length_limit.js';
+import { checkBytes, TITLE_BYTES_MAX } from './length_limit.js';
 
 const TOAST_MS = 5000;
 
 /* A notice at the foot of the page, or of the dialog that covers it. */
 export function toast(text) {
     document.querySelector('.toast')?.remove();
-    const element = h('div.toast', { role: 'status' }, text);
+    const element = Object.assign(document.createElement('div'), { className: 'toast' });
+    element.setAttribute('role', 'status');
+    element.textContent = text;
     ([...document.querySelectorAll('dialog[open]')].at(-1) ?? document.body).append(element);
     setTimeout(() => element.remove(), TOAST_MS);
 }
@@ -72,23 +75,24 @@ export async function inPlaceOf(dialog, work) {
     }
 }
 
-/** Returns the title bar of a dialog. @param {string} title @param {() => void} close */
-export function dialogHead(title, close) {
-    return h('div.dialog-head', {}, h('h2', {}, title), iconButton('close', t('Close'), close));
-}
-
 /**
- * Show a dialog with a title, and a way to close it.
- * @param {string} title
- * @param {...Node} children
+ * Opens a dialog that has no title bar. Resolves to the argument of `answer`, or to undefined if the user dismisses it.
+ * @param {string} label
+ * @param {(answer: (value?: any) => void) => unknown} body - returns the template
  */
-export function sheet(title, ...children) {
-    const head = dialogHead(title, () => dialog.close());
-    const dialog = h('dialog', { 'aria-label': title });
-    dialog.append(h('div.dialog-body', {}, head, ...children));
-    openDialog(dialog);
-    dialog.querySelector('input[type=text]:not([readonly])')?.focus();
-    return dialog;
+function ask(label, body) {
+    const dialog = document.createElement('dialog');
+    dialog.setAttribute('aria-label', label);
+    return new Promise((resolve) => {
+        let result;
+        const answer = (value) => {
+            result = value;
+            dialog.close();
+        };
+        render(body(answer), dialog);
+        openDialog(dialog, () => resolve(result));
+        dialog.querySelector('input')?.select();
+    });
 }
 
 /* Before what cannot be taken back: resolves to whether the person wants it. */
@@ -97,59 +101,35 @@ export function confirmDialog(text, yes) {
 }
 
 /* Resolves to whether the person said yes. */
-export function chooseDialog(text, yes, no, look = 'primary') {
-    return new Promise((resolve) => {
-        let agreed = false;
-        const answer = (value) => () => {
-            agreed = value;
-            dialog.close();
-        };
-        const dialog = h(
-            'dialog',
-            { 'aria-label': text },
-            h(
-                'div.dialog-body',
-                {},
-                h('p', {}, text),
-                h(
-                    'div.buttons',
-                    {},
-                    h('button', { type: 'button', onclick: answer(false) }, no),
-                    h(`button.${look}`, { type: 'button', onclick: answer(true) }, yes),
-                ),
-            ),
-        );
-        openDialog(dialog, () => resolve(agreed));
-    });
+export async function chooseDialog(text, yes, no, look = 'primary') {
+    const body = (answer) =>
+        html`<div class="dialog-body">
+            <p>${text}</p>
+            <div class="buttons">
+                <button type="button" @click=${() => answer(false)}>${no}</button>
+                <button type="button" class=${look} @click=${() => answer(true)}>${yes}</button>
+            </div>
+        </div>`;
+    return (await ask(text, body)) ?? false;
 }
 
 /* Resolves to the text that the person gave for label, or to null. */
-export function textDialog(label, value, yes, { bytes = TITLE_BYTES_MAX, required = true } = {}) {
-    return new Promise((resolve) => {
-        let answer = null;
-        const input = h('input', { type: 'text', required, value });
-        limited(input, bytes);
+export async function textDialog(label, value, yes, { bytes = TITLE_BYTES_MAX, required = true } = {}) {
+    const body = (answer) => {
         const submit = (event) => {
             event.preventDefault();
-            answer = input.value.trim() || (required ? null : '');
-            dialog.close();
+            answer(event.target.querySelector('input').value.trim() || (required ? null : ''));
         };
-        const dialog = h(
-            'dialog',
-            { 'aria-label': label },
-            h(
-                'form.dialog-body',
-                { onsubmit: submit },
-                h('label.field', {}, h('span', {}, label), input),
-                h(
-                    'div.buttons',
-                    {},
-                    h('button', { type: 'button', onclick: () => dialog.close() }, t('Cancel')),
-                    h('button.primary', { type: 'submit' }, yes),
-                ),
-            ),
-        );
-        openDialog(dialog, () => resolve(answer));
-        input.select();
-    });
+        return html`<form class="dialog-body" @submit=${submit}>
+            <label class="field">
+                <span>${label}</span>
+                <input type="text" ?required=${required} value=${value ?? nothing} @input=${checkBytes(bytes)} />
+            </label>
+            <div class="buttons">
+                <button type="button" @click=${() => answer(null)}>${t('Cancel')}</button>
+                <button type="submit" class="primary">${yes}</button>
+            </div>
+        </form>`;
+    };
+    return (await ask(label, body)) ?? null;
 }

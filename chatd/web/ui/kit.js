@@ -80,6 +80,7 @@ export const emptyState = (name, title, more) =>
     </div>`;
 
 /** @typedef {{element: HTMLDialogElement, draw(): void, close(): void}} Dialog */
+/** @typedef {typeof showDialog} Show - the settings pass their own, which shows a part of their dialog */
 
 /**
  * Opens a modal dialog. The element with `autofocus` gets the focus.

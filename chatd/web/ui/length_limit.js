@@ -8,15 +8,7 @@ export const PASSKEY_NAME_BYTES_MAX = 128;
 export const TITLE_BYTES_MAX = 256;
 export const TOPIC_BYTES_MAX = 1000;
 
-/**
- * The form it stands in is not sent while it is too long.
- * @param {HTMLInputElement} input @param {number} bytes
- */
-export function limited(input, bytes) {
-    input.addEventListener('input', checkBytes(bytes));
-}
-
-/** The same as a listener for a template's `@input`. @param {number} bytes */
+/** Returns a listener for `@input`. The form cannot be submitted while the text is too long. @param {number} bytes */
 export function checkBytes(bytes) {
     return (/** @type {Event} */ event) => {
         const input = /** @type {HTMLInputElement} */ (event.target);

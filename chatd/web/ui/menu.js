@@ -42,7 +42,9 @@ export function showMenu(label, event, entries) {
             role=${checked === undefined ? 'menuitem' : 'menuitemradio'}
             aria-checked=${checked ?? nothing}
             @click=${choose(act)}
-        >${text}${checked ? glyph('one') : nothing}</button>`;
+        >
+            ${text}${checked ? glyph('one') : nothing}
+        </button>`;
     /** @param {KeyboardEvent} key */
     const walk = (key) => {
         const buttons = [...dialog.querySelectorAll('button')];

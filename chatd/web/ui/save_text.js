@@ -15,7 +15,7 @@ export async function copyText(text) {
     }
 }
 
-/** @param {string} name @param {string} text */
+/** @param {string} name @param {string | Blob} text */
 export function downloadText(name, text) {
     const href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
     Object.assign(document.createElement('a'), { href, download: name }).click();

@@ -4,13 +4,15 @@
  * Several are parted by commas; ids by spaces, too. Who came by a token may name ids that were never
  * here, since others come so as well; who has an account only people that the server knows. */
 
+import { html, render } from 'lit-html';
+
 import { isAccount, isDirect, isUser, peerOf } from '../../js/base/ids.js';
 import { namedLike } from '../../js/base/mentions.js';
 import { plain } from '../../js/base/words.js';
 import { t } from '../i18n/i18n.js';
-import { avatar } from '../ui/avatar.js';
 import { h } from '../ui/dom.js';
 import { composes } from '../ui/keyboard.js';
+import { portrait } from '../ui/kit.js';
 
 const PAUSE_MS = 200; // After the last key.
 const SHOWN = 6;
@@ -147,16 +149,25 @@ export class NamesField {
     show(found) {
         const marked = this.found[this.at]?.user;
         this.found = found;
+        const { people } = this.owner.client;
         /** @param {{user: string, name: string}} one @param {number} at */
-        const line = (one, at) =>
-            h(
-                'li',
-                { role: 'option', id: `${this.list.id}-${at}`, onclick: () => this.choose(one) },
-                avatar({ ...this.owner.client.people.face(one.user), name: one.name }),
-                h('span', { dir: 'auto' }, one.name),
-                h('span.quiet-text', {}, one.user),
-            );
-        this.list.replaceChildren(...found.map(line));
+        const line = (one, at) => {
+            const { user, name } = one;
+            const twin = found.some((other) => other !== one && plain(other.name) === plain(name));
+            // The id of an account is random, so it is shown only to tell namesakes apart.
+            const id = twin || (!isAccount(user) && user !== name) ? user : '';
+            const about = [people.of(user).title, id].filter(Boolean).join(' \u00b7 ');
+            return html`<li
+                role="option"
+                id="${this.list.id}-${at}"
+                @click=${() => this.choose(one)}
+            >
+                ${portrait({ ...people.face(user), name })}
+                <span dir="auto">${name}</span>
+                <span class="quiet-text" dir="auto">${about}</span>
+            </li>`;
+        };
+        render(found.map(line), this.list);
         this.list.hidden = found.length === 0;
         this.input.setAttribute('aria-expanded', String(found.length > 0));
         this.mark(found.findIndex(({ user }) => user === marked));

@@ -51,12 +51,10 @@ async function ring(page, label) {
 
 /* What comes of the other one: sound, and how wide the picture is. */
 const comes = (page) =>
-    page
-        .locator('.call .tile:not(.is-own) video')
-        .evaluate((video) => {
-            const [sound] = video.srcObject?.getAudioTracks() ?? [];
-            return { sound: sound?.muted === false, width: video.videoWidth, paused: video.paused };
-        });
+    page.locator('.call .tile:not(.is-own) video').evaluate((video) => {
+        const [sound] = video.srcObject?.getAudioTracks() ?? [];
+        return { sound: sound?.muted === false, width: video.videoWidth, paused: video.paused };
+    });
 
 test('a call rings on all devices; where it is taken they see and hear each other', async () => {
     await ring(alice, 'Start video call');
