@@ -106,6 +106,13 @@ const ofChat =
         for (const label of labels) await page.getByRole('menuitem', { name: label }).click();
     };
 
+/* A command in the details of a channel. */
+const inDetails = (label) =>
+    inChat('harbour', async (page) => {
+        await press(page, 'Members');
+        await press(page, label);
+    });
+
 /* The tools of a message, and what its menu offers. */
 const ofMessage =
     (text, ...labels) =>
@@ -330,6 +337,8 @@ export const SCENES = [
         }),
     },
     { name: 'details-group', go: inChat('harbour', (page) => press(page, 'Members')) },
+    { name: 'webhook', alike: true, go: inDetails('Add a webhook') },
+    { name: 'banned-users', alike: true, go: inDetails('Banned users') },
     {
         name: 'details-person',
         alike: true,
@@ -354,6 +363,8 @@ export const SCENES = [
     { name: 'settings-profile', go: inSettings('Profile') },
     { name: 'settings-notifications', alike: true, go: inSettings('Notifications') },
     { name: 'settings-appearance', alike: true, go: inSettings('Appearance') },
+    { name: 'settings-language', alike: true, go: inSettings('Language') },
+    { name: 'settings-shortcuts', alike: true, go: inSettings('Keyboard shortcuts') },
     { name: 'settings-devices', go: inSettings('Devices') },
     { name: 'settings-encryption', alike: true, out: true, go: withKeys() },
     {
