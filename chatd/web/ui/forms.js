@@ -1,9 +1,10 @@
 /* forms.js -- the templates that dialogs are made of: forms, fields, and rows with an action. */
 
 import { html, nothing } from 'lit-html';
+import { keyed } from 'lit-html/directives/keyed.js';
 
 import { t } from '../i18n/i18n.js';
-import { busy, toast } from './dialogs.js';
+import { busy } from './dialogs.js';
 
 /** @typedef {(fields: Record<string, string>) => unknown} Work - throws a refusal or {msg} */
 
@@ -82,12 +83,15 @@ export function copyField(label, value) {
     /** Pages without TLS have no navigator.clipboard. @param {any} event */
     const copy = ({ currentTarget }) => {
         currentTarget.previousElementSibling.select();
-        toast(document.execCommand('copy') ? t('Copied') : t('Copy it manually'));
+        currentTarget.textContent = document.execCommand('copy')
+            ? t('Copied')
+            : t('Copy it manually');
     };
-    return html`<div class="made-link">
+    const field = html`<div class="made-link">
         <input type="text" readonly dir="ltr" aria-label=${label} .value=${value} />
-        <button type="button" class="primary" @click=${copy}>${t('Copy')}</button>
+        <button type="button" class="primary" @click=${copy} .textContent=${t('Copy')}></button>
     </div>`;
+    return keyed(value, field); // A new value has not been copied yet.
 }
 
 /** Redraws a dialog that now has a copyField(), and focuses its button. @param {import('./kit.js').Dialog} dialog */
