@@ -170,7 +170,17 @@ export class NamesField {
         render(found.map(line), this.list);
         this.list.hidden = found.length === 0;
         this.input.setAttribute('aria-expanded', String(found.length > 0));
-        this.mark(found.findIndex(({ user }) => user === marked));
+        const at = found.findIndex(({ user }) => user === marked);
+        this.mark(at < 0 && this.isIncomplete ? 0 : at);
+    }
+
+    /** Whether what is typed names nobody yet, so that Enter should pick the first suggestion. */
+    get isIncomplete() {
+        const { found, wanted, owner } = this;
+        const isNamed = found.some(
+            ({ user, name }) => user === wanted || plain(name) === plain(wanted),
+        );
+        return isAccount(owner.client.me) && wanted !== '' && found.length > 0 && !isNamed;
     }
 
     /** @param {number} at - -1: none */

@@ -31,6 +31,8 @@ test('an administrator invites a guest, who is not offered groups', async () => 
     const guest = await browser.newPage();
     await guest.goto(link);
     await guest.locator('input[name=name]').fill('Gwen');
+    await guest.getByLabel('Username or email').fill('gwen');
+    await guest.getByLabel('Password').fill('correct horse');
     await guest.getByRole('button', { name: 'Join' }).click();
     await guest.locator('.dot.online').waitFor();
     for (const [page, offered] of [
@@ -80,7 +82,7 @@ test('an administrator takes over the webhook and the bots of a deactivated user
     const takeOverMember = async (name) => {
         const line = admin.locator('.details .member', { hasText: name });
         await line.getByText('suspended').waitFor();
-        await line.getByRole('button').click();
+        await line.getByRole('button', { name: 'More actions' }).click();
         await admin.getByRole('menuitem', { name: 'Take ownership' }).click();
         const secret = await takeOver();
         await line.getByText('suspended').waitFor({ state: 'hidden' });

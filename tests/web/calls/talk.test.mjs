@@ -123,7 +123,7 @@ test('the network is lost and comes back; the call goes on, and the chat tells h
     await call(phone).getByRole('timer').filter({ hasText: ':' }).waitFor();
     await call(phone).getByRole('button', { name: 'Hang up' }).click();
     await call(alice).getByText('Call ended').waitFor();
-    await alice.locator('.call-row', { hasText: /^Video call, \d+:\d\d$/ }).waitFor();
+    await alice.locator('.call-row span', { hasText: /^Video call, \d+:\d\d$/ }).waitFor();
     await call(alice).waitFor({ state: 'hidden' });
 });
 
@@ -202,7 +202,7 @@ test('three people talk in a group, each with each; who calls somebody leaves it
     await carol.getByRole('button', { name: 'Leave call' }).click();
     await see(alice, []);
     await alice.getByRole('button', { name: 'Leave call' }).click();
-    await alice.locator('.call-row', { hasText: /^Group call, \d+:\d\d$/ }).waitFor();
+    await alice.locator('.call-row span', { hasText: /^Group call, \d+:\d\d$/ }).waitFor();
     await carol.context().close();
 });
 
