@@ -79,6 +79,10 @@ const WORDS = new Map([
     ['trace', ({ on }) => t('Traced requests from {on}', { on })],
     ['import', ({ how }) => t('Imported an archive of {how}', { how })],
     ['org.keep', defaultRetentionText],
+    ['chat.archive', ({ on }) => t('Archived {on}', { on })],
+    ['chat.unarchive', ({ on }) => t('Unarchived {on}', { on })],
+    // A deleted channel has no title left to look up, so the entry has it.
+    ['chat.delete', ({ on, how }) => t('Deleted the channel {on}', { on: how || on })],
     ['chat.tail', ({ on }) => t('Read {on}', { on })],
     ['chat.post', ({ on }) => t('Posted in {on}', { on })],
     ['keep', ({ on, how }) => t('Set the retention policy for {on}: {how}', { on, how })],

@@ -75,6 +75,7 @@ export default {
     'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
         'هل تريد أرشفة {channel}؟ تبقى رسائلها قابلة للقراءة ولا يمكن لأحد النشر. يمكنك إلغاء الأرشفة لاحقًا.',
     'Archived': 'مؤرشفة',
+    'Archived {on}': 'أرشف {on}',
     'as administrators': 'كمسؤولين',
     'as guests': 'كضيوف',
     'Ask an administrator for a link to reset your password.':
@@ -232,6 +233,7 @@ export default {
     'Delete this message for everyone?': 'هل تريد حذف هذه الرسالة لدى الجميع؟',
     'Deleted a message by {on} in {how}': 'حذف رسالة من {on} في {how}',
     'Deleted messages': 'الرسائل المحذوفة',
+    'Deleted the channel {on}': 'حذف القناة {on}',
     'Deleted the message in {on}': 'حذف الرسالة الواردة في {on}',
     'Delivered': 'تم التسليم',
     'Delivered, not read yet': 'تم التسليم ولم تُقرأ بعد',
@@ -1254,6 +1256,7 @@ export default {
     'typing': 'يكتب',
     'typing…': 'يكتب…',
     'Unarchive channel': 'إلغاء أرشفة القناة',
+    'Unarchived {on}': 'ألغى أرشفة {on}',
     'Unavailable channel': 'قناة غير متاحة',
     'Unban': 'إلغاء المنع',
     'Unblock': 'إلغاء الحظر',

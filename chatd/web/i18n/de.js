@@ -78,6 +78,7 @@ export default {
     'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
         '{channel} archivieren? Die Nachrichten bleiben lesbar, aber niemand kann mehr posten. Du kannst die Archivierung später aufheben.',
     'Archived': 'Archiviert',
+    'Archived {on}': 'Hat {on} archiviert',
     'as administrators': 'als Administratoren',
     'as guests': 'als Gäste',
     'Ask an administrator for a link to reset your password.':
@@ -240,6 +241,7 @@ export default {
     'Delete this message for everyone?': 'Diese Nachricht für alle löschen?',
     'Deleted a message by {on} in {how}': 'Hat eine Nachricht von {on} in {how} gelöscht',
     'Deleted messages': 'Gelöschte Nachrichten',
+    'Deleted the channel {on}': 'Hat den Channel {on} gelöscht',
     'Deleted the message in {on}': 'Hat die Nachricht aus {on} gelöscht',
     'Delivered': 'Zugestellt',
     'Delivered, not read yet': 'Zugestellt, noch nicht gelesen',
@@ -1173,6 +1175,7 @@ export default {
     'typing': 'schreibt',
     'typing…': 'schreibt…',
     'Unarchive channel': 'Archivierung aufheben',
+    'Unarchived {on}': 'Hat die Archivierung von {on} aufgehoben',
     'Unavailable channel': 'Nicht verfügbarer Channel',
     'Unban': 'Sperre aufheben',
     'Unblock': 'Blockierung aufheben',

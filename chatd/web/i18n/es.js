@@ -77,6 +77,7 @@ export default {
     'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
         '¿Archivar {channel}? Sus mensajes se podrán leer, pero nadie podrá publicar. Puedes desarchivarlo más tarde.',
     'Archived': 'Archivado',
+    'Archived {on}': 'Archivó {on}',
     'as administrators': 'como administradores',
     'as guests': 'como invitados',
     'Ask an administrator for a link to reset your password.':
@@ -239,6 +240,7 @@ export default {
     'Delete this message for everyone?': '¿Eliminar este mensaje para todos?',
     'Deleted a message by {on} in {how}': 'Eliminó un mensaje de {on} en {how}',
     'Deleted messages': 'Mensajes eliminados',
+    'Deleted the channel {on}': 'Eliminó el canal {on}',
     'Deleted the message in {on}': 'Eliminó el mensaje de {on}',
     'Delivered': 'Entregado',
     'Delivered, not read yet': 'Entregado, aún sin leer',
@@ -1161,6 +1163,7 @@ export default {
     'typing': 'escribiendo',
     'typing…': 'escribiendo…',
     'Unarchive channel': 'Desarchivar canal',
+    'Unarchived {on}': 'Desarchivó {on}',
     'Unavailable channel': 'Canal no disponible',
     'Unban': 'Readmitir',
     'Unblock': 'Desbloquear',

@@ -79,6 +79,7 @@ export default {
     'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
         'Archiver {channel}\u00a0? Ses messages restent lisibles, mais personne ne peut publier. Vous pourrez le désarchiver plus tard.',
     'Archived': 'Archivé',
+    'Archived {on}': 'A archivé {on}',
     'as administrators': 'en tant qu’administrateurs',
     'as guests': 'en tant qu’invités',
     'Ask an administrator for a link to reset your password.':
@@ -243,6 +244,7 @@ export default {
     'Delete this message for everyone?': 'Supprimer ce message pour tout le monde\u00a0?',
     'Deleted a message by {on} in {how}': 'A supprimé un message de {on} dans {how}',
     'Deleted messages': 'Messages supprimés',
+    'Deleted the channel {on}': 'A supprimé le canal {on}',
     'Deleted the message in {on}': 'A supprimé le message de {on}',
     'Delivered': 'Distribué',
     'Delivered, not read yet': 'Distribué, pas encore lu',
@@ -1188,6 +1190,7 @@ export default {
     'typing': 'en train d’écrire',
     'typing…': 'écrit…',
     'Unarchive channel': 'Désarchiver le canal',
+    'Unarchived {on}': 'A désarchivé {on}',
     'Unavailable channel': 'Canal indisponible',
     'Unban': 'Lever le bannissement',
     'Unblock': 'Débloquer',

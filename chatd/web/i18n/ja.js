@@ -77,6 +77,7 @@ export default {
     'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
         '{channel}をアーカイブしますか？メッセージは閲覧できますが、投稿はできなくなります。後で解除できます。',
     'Archived': 'アーカイブ済み',
+    'Archived {on}': '{on}をアーカイブしました',
     'as administrators': '管理者として',
     'as guests': 'ゲストとして',
     'Ask an administrator for a link to reset your password.':
@@ -238,6 +239,7 @@ export default {
         'このメッセージを削除しますか？全員の画面から削除されます。',
     'Deleted a message by {on} in {how}': '{how}で{on}のメッセージを削除しました',
     'Deleted messages': '削除されたメッセージ',
+    'Deleted the channel {on}': 'チャンネル{on}を削除しました',
     'Deleted the message in {on}': '{on}のメッセージを削除しました',
     'Delivered': '配信済み',
     'Delivered, not read yet': '配信済み、未読',
@@ -1145,6 +1147,7 @@ export default {
     'typing': '入力中',
     'typing…': '入力中…',
     'Unarchive channel': 'チャンネルのアーカイブを解除',
+    'Unarchived {on}': '{on}のアーカイブを解除しました',
     'Unavailable channel': '利用できないチャンネル',
     'Unban': '参加禁止を解除',
     'Unblock': 'ブロックを解除',
