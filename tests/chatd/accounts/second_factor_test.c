@@ -290,6 +290,20 @@ static void a_passkey_meets_the_requirement_and_the_password_then_is_not_enough(
     EXPECT("ok", "", "login", LOGIN);
 }
 
+/* Each change is audited. Without a password, nothing else would slow this user down. */
+static void one_user_cannot_fill_the_audit_log(void)
+{
+    unsigned count = 0;
+    char *code = invite(&b, "");
+    EXPECT("ok", "", "join", "'code':'%s','name':'Max'", code);
+    free(code);
+    keep_cookie(zoe);
+    cr_expect_str_eq(set_up_app(""), "ok");
+    while (count < 100 && strcmp(request(zoe, "factor/codes", " "), "ok") == 0)
+        count++;
+    cr_expect_str_eq(said(&b, "t"), "QUOTA");
+}
+
 /* Starting a cluster costs as much as a part does, so they share one. Each leaves Zoe without a
  * second factor, and the second leaves the requirement for everyone. */
 Test(second_factor, no_login_gets_around_it)
@@ -297,4 +311,5 @@ Test(second_factor, no_login_gets_around_it)
     a_code_works_once_and_guesses_are_counted_across_front_ends();
     a_requirement_shuts_out_sessions_until_the_user_has_an_app();
     if (soaking()) a_passkey_meets_the_requirement_and_the_password_then_is_not_enough();
+    one_user_cannot_fill_the_audit_log();
 }
