@@ -120,6 +120,36 @@ static int change_user(struct rpc *rpc, const char *how, struct user_state state
     return rpc_bad_field(rpc, "user", "must not be an erased user");
 }
 
+struct admin_search {
+    struct slice user;
+    bool found_other;
+};
+
+static void note_admin(void *arg, const struct person_view *admin)
+{
+    struct admin_search *search = arg;
+    search->found_other |= !slice_is(search->user, admin->id);
+}
+
+/* If the last two step down at the same moment, an operator has to appoint a new one. */
+static int require_other_admin(struct rpc *rpc)
+{
+    const struct txn_check checks[] = {
+        {TXN_IF_EQUALS, slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)},
+        {.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)}};
+    const struct people_wanted wanted = {.words = "",
+                                         .after = "",
+                                         .limit = PAGE_PEOPLE,
+                                         .no_bots = true,
+                                         .checks = checks,
+                                         .checks_count = ARRAY_COUNT(checks)};
+    char next[DIRECTORY_KEY_BYTES + 1];
+    struct admin_search search = {.user = rpc->user};
+    int err = people_list(rpc->task, &wanted, note_admin, &search, next);
+    if (err != 0 || search.found_other) return err;
+    return rpc_fail(rpc, FAULT_DENIED, "you are the only administrator: appoint another one first");
+}
+
 static int op_user_role(struct rpc *rpc)
 {
     const char *role = ROLES_BY_NAME[arg_choice(rpc->args, "rank")];
@@ -130,6 +160,8 @@ static int op_user_role(struct rpc *rpc)
      * could undo a demotion that an operator has just made. */
     if (own && strcmp(role, RANK_ADMIN) == 0)
         return rpc_bad_field(rpc, "user", "is an administrator already");
+    int err = own ? require_other_admin(rpc) : 0;
+    if (err != 0) return err;
     return change_user(rpc, role, user_state_role(rpc->task, role),
                        own || strcmp(role, RANK_ADMIN) == 0);
 }
@@ -177,7 +209,8 @@ const struct op_row ADMIN_USER_OPS[] = {
      .precheck = check_person,
      .flags = OP_ORG_ADMIN,
      .does = "Sets a user's role in the organization. For administrators of the organization. They "
-             "can give up their own role, but only an operator can demote another administrator.",
+             "can give up their own role while another administrator is active, but only an "
+             "operator can demote another administrator.",
      .fields = FIELDS(REQUIRED("user", USER, "the user"),
                       REQUIRED("rank", CHOICE, "`admin`, `member` or [`guest`](PROTOCOL.md#guests)",
                                CHOICES(ROLES_BY_NAME))),

@@ -12,7 +12,8 @@
 enum {
     SAVED_MAX = 1000, /* One read returns all of them. */
     PAGE_DEFAULT = 50,
-    ATTEMPTS_MAX = 10, /* One fails only if another device saves a message at the same moment. */
+    SWEEP_CHANGES = 100,
+    ATTEMPTS_MAX = 10, /* One fails only if the list is changed at the same moment. */
 };
 
 static struct slice saved_stream(struct rpc *rpc)
@@ -74,24 +75,48 @@ static int find_message(struct rpc *rpc, struct message_ref *ref)
     return 0;
 }
 
-/* ERR_REJECTED: another message was saved in the meantime. */
-static int try_add(struct rpc *rpc, struct slice key, struct slice value)
+/* A removed message leaves a tombstone, which every read of the list has to step over. So now and
+ * then all messages are written again, and the store forgets what is older. */
+static void sweep(struct db_txn *txn, struct slice rows, struct slice except, uint64_t version)
+{
+    if (version % SWEEP_CHANGES != SWEEP_CHANGES - 1) return;
+    for (struct item_view item; next_item(&rows, &item);)
+        if (!slice_equal(item.key, slice_str(SAVED_FENCE)) && !slice_equal(item.key, except))
+            db_set(txn, item.key, item.value);
+    txn->txn.forget = version;
+}
+
+/* An empty value removes the message. ERR_REJECTED: the list was changed in the meantime. */
+static int try_change(struct rpc *rpc, struct slice key, struct slice value)
 {
     struct slice rows, fence = slice_str(SAVED_FENCE);
     unsigned count = 0;
     int err = read_rows(rpc, &rows);
-    if (err != 0 || find_item(rows, key).version != 0) return err;
+    if (err != 0 || (find_item(rows, key).version != 0) == (value.len > 0)) return err;
     uint64_t version = find_item(rows, fence).version;
-    for (struct item_view item; next_item(&rows, &item);)
+    struct slice rest = rows;
+    for (struct item_view item; next_item(&rest, &item);)
         count += !slice_equal(item.key, fence);
-    if (count >= SAVED_MAX)
+    if (value.len > 0 && count >= SAVED_MAX)
         return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %d saved messages",
                         SAVED_MAX);
     struct db_txn *txn = db_txn(rpc->task, saved_stream(rpc));
     db_if_version(txn, fence, version);
     db_set(txn, fence, slice_str(VALUE_SET));
-    db_set(txn, key, value);
+    db_set_or_drop(txn, key, value);
+    sweep(txn, rows, key, version);
     return db_commit(txn);
+}
+
+static int change(struct rpc *rpc, struct slice key, struct slice value)
+{
+    const struct task_block *mark = task_mark(rpc->task);
+    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
+        int err = try_change(rpc, key, value);
+        if (err != ERR_REJECTED) return err;
+        task_free_since(rpc->task, mark);
+    }
+    return ERR_BUSY;
 }
 
 static int add(struct rpc *rpc, struct message_ref *ref, struct slice key)
@@ -99,25 +124,9 @@ static int add(struct rpc *rpc, struct message_ref *ref, struct slice key)
     int err = find_message(rpc, ref);
     if (err != 0) return err;
     struct buf *value = task_buf(rpc->task);
-    const struct task_block *mark = task_mark(rpc->task);
     ref->time_ms = env_wall_ms(rpc->task->env);
     saved_encode(ref, value);
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        err = try_add(rpc, key, buf_bytes(value));
-        if (err != ERR_REJECTED) return err;
-        task_free_since(rpc->task, mark);
-    }
-    return ERR_BUSY;
-}
-
-/* The check keeps the stream from remembering keys that it never had. */
-static int drop(struct rpc *rpc, struct slice key)
-{
-    struct db_txn *txn = db_txn(rpc->task, saved_stream(rpc));
-    db_if_present(txn, key);
-    db_drop(txn, key);
-    int err = db_commit(txn);
-    return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
+    return change(rpc, key, buf_bytes(value));
 }
 
 static int op_saved_set(struct rpc *rpc)
@@ -127,7 +136,7 @@ static int op_saved_set(struct rpc *rpc)
     if (client_level(rpc->task->client) < LEVEL_WORKPLACE) return ERR_LEVEL;
     struct slice key = task_format(rpc->task, SAVED_MESSAGE "%.*s/%llu", (int)ref.chat.len,
                                    (const char *)ref.chat.data, (unsigned long long)ref.seq);
-    int err = arg_flag(rpc->args, "saved") ? add(rpc, &ref, key) : drop(rpc, key);
+    int err = arg_flag(rpc->args, "saved") ? add(rpc, &ref, key) : change(rpc, key, slice_str(""));
     if (err != 0) return err;
     /* This also follows a request that changed nothing, which may repeat one that ended here. */
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);

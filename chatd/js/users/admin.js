@@ -1,6 +1,8 @@
 /* admin.js -- what administrators of the organization can read and change. REFERENCE.md describes
  * the operations. */
 
+const EMPTY_PAGES_MAX = 100; // The server examines 1,000 users for each.
+
 /**
  * @typedef {object} Account
  * @property {string} u
@@ -50,8 +52,13 @@ export class Admin {
      * @param {Search & {filter?: string}} [search] - filter: all, admins, guests or deactivated
      * @returns {Promise<{users: Account[], next?: string}>}
      */
-    users(search = {}) {
-        return this.client.session.request('admin.users', search);
+    async users(search = {}) {
+        // A filter that few users match gives empty pages in a large organization.
+        for (let from = search.from, pages = 1; ; pages++) {
+            const page = await this.client.session.request('admin.users', { ...search, from });
+            if (page.users.length > 0 || !page.next || pages === EMPTY_PAGES_MAX) return page;
+            from = page.next;
+        }
     }
 
     /** @param {string} user @param {Account['rank']} rank */

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/rows.h"
 #include "chatd/db/schema.h"
 #include "tests/chatd/lib/browser.h"
 #include "tests/chatd/lib/receiver.h"
@@ -133,6 +134,8 @@ Test(console, users_are_listed_changed_and_told_of_a_reset)
     expect_audit(next, "how", "by an invitation ");
     expect_audit("'action':'use'", "what", "");
 
+    cr_expect_eq(ask(&alice, "user.role", "{'user':'alice','rank':'member'}"), 403, "the last one");
+
     /* Demoting Bob would let Alice reset his password. */
     OK(&alice, "user.role", "{'user':'bob','rank':'admin'}");
     cr_expect_eq(ask(&alice, "user.role", "{'user':'bob','rank':'member'}"), 403);
@@ -149,6 +152,27 @@ Test(console, users_are_listed_changed_and_told_of_a_reset)
     ws_close(&ann.ws);
     browser_close(&browser);
     free(code);
+}
+
+/* Each read of the list would step over their tombstones. */
+Test(console, removed_saved_messages_are_forgotten)
+{
+    enum { COUNT = 60 };
+    for (unsigned s = 1; s <= COUNT; s++) {
+        OK(&bob, "send", "{'c':'d/alice/bob','n':%u,'k':'msg','b':{}}", s);
+        OK(&bob, "saved.set", "{'c':'d/alice/bob','s':%u,'saved':true}", s);
+        if (s > 2) OK(&bob, "saved.set", "{'c':'d/alice/bob','s':%u,'saved':false}", s);
+    }
+    OK(&bob, "saved", "{}");
+    cr_expect_eq(json_array_size(got("items")), 2);
+    struct buf rows =
+        read_rows(&cluster, query_page(STORE_CHANGES, slice_str(SAVED_STREAM "bob"), 1000));
+    struct slice rest = buf_bytes(&rows);
+    unsigned count = 0;
+    for (struct item_view item; next_item(&rest, &item);)
+        count += item.dropped;
+    cr_expect(count > 0 && count < COUNT / 2, "%u tombstones", count);
+    buf_free(&rows);
 }
 
 /* The directory's entries are written directly. Only the last of them is a user. */

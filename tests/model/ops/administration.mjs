@@ -61,10 +61,12 @@ export default {
         async run(t, { user = t.choose.orgAdmin(), other = t.choose.subject() }) {
             const rank = t.random.pick(['admin', 'member', 'member', 'guest']);
             const own = other === user;
+            const succeeds = (each) => each !== user && each.isAdmin && each.active;
             const rules = changeRules(
                 user,
                 other,
                 refuse(422, own && rank === 'admin', 'promoting oneself'),
+                refuse(403, own && user.isAdmin && !t.world.users.some(succeeds), 'the last one'),
                 refuse(403, !own && other.isAdmin && rank !== 'admin', 'an administrator'),
             );
             const fields = { user: other.id, rank };
