@@ -26,6 +26,7 @@ export class Inbox {
             const kept = { ...old };
             delete kept.unread_from;
             delete kept.section;
+            delete kept.archived;
             this.rows.set(row.c, { ...kept, until: undefined, rule: undefined, ...row, call });
             changed.add(row.c);
         }

@@ -274,3 +274,10 @@ test('what happened to a group is said in a sentence', () => {
     assert.equal(say('bob', 'kick', { users: ['carol'] }), 'bob removed carol');
     assert.equal(say('bob', 'msg', {}), null);
 });
+
+test('a group is no longer archived once its row does not say so', () => {
+    const inbox = new Inbox();
+    inbox.take({ chats: [row('c/1', 1, { archived: true })] });
+    inbox.take({ chats: [row('c/1', 2)] });
+    assert.equal(inbox.rows.get('c/1').archived, undefined);
+});
