@@ -65,7 +65,7 @@ static const struct {
     {"saved", LEVEL_WORKPLACE, NULL},
     {"saved.set", LEVEL_WORKPLACE, NULL},
     {"me.prefs", LEVEL_WORKPLACE, NULL},
-    {"ment.online", 0, NULL},
+    {"ment.online", LEVEL_WORKPLACE, NULL},
     {"report.delete", LEVEL_DELETE_ANY, NULL},
     {"webhook.add", LEVEL_WORKPLACE, NULL},
     {"command.add", LEVEL_WORKPLACE, NULL},
