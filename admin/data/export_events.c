@@ -196,6 +196,15 @@ static int write_members(struct chat_out *chat)
     return scan->err;
 }
 
+/* The topic that a group was created or imported with is in no event. */
+static int write_topic(struct chat_out *chat)
+{
+    struct item_view topic;
+    int err = db_get(chat->export->task, chat->id, slice_str(CHAT_TOPIC), &topic);
+    if (topic.value.len > 0) out_key_string(chat->line, "topic", topic.value);
+    return err;
+}
+
 /* Add the chat to chats.jsonl and index.html. */
 static int end_chat(struct chat_out *chat)
 {
@@ -209,6 +218,7 @@ static int end_chat(struct chat_out *chat)
     int err = roster_read(export->task, chat->id, &roster);
     if (roster.since != 0) out_key_uint(chat->line, "encrypted", roster.since);
     export->encrypted_count += roster.since != 0;
+    if (err == 0 && export->user.len == 0) err = write_topic(chat);
     if (err == 0 && export->user.len == 0) err = write_members(chat);
     out_object_end(chat->line);
     buf_u8(chat->line, '\n');

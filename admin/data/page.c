@@ -133,7 +133,7 @@ static void put_deed(struct buf *out, struct names *names, const struct page_eve
 /* A message without a text, which another program sent, is shown as its JSON. */
 static void put_said(struct buf *out, const struct record_view *record, const json_t *body)
 {
-    static const char *const KEYS[] = {"text", "e", "title", "role"};
+    static const char *const KEYS[] = {"text", "e", "title", "topic", "role"};
     const json_t *text = NULL;
     bool message = record->kind == EVENT_MSG || record->kind == EVENT_EDIT;
     for (size_t i = 0; i < (message ? 1 : ARRAY_COUNT(KEYS)) && !json_is_string(text); i++)

@@ -65,7 +65,7 @@ static void describe_channel(const struct imported_chat *chat, struct db_txn *tx
         task_format(chat->task, "{\"history\":\"all\"%s%s%s%s}", open ? ",\"join\":\"open\"" : "",
                     chat->archived && !upgraded ? ",\"send\":\"admins\"" : "",
                     open && upgraded ? ",\"preview\":\"open\"" : "",
-                    open && upgraded ? ",\"add\":\"members\"" : "");
+                    open && upgraded ? ",\"add\":\"members\",\"topic\":\"members\"" : "");
     group_describe(txn, settings.data, chat->archived && upgraded);
     if (chat->topic.len > 0 && upgraded) db_set(txn, slice_str(CHAT_TOPIC), chat->topic);
 }

@@ -48,7 +48,8 @@ static int read_channels(struct cli_link *link, const char *text, struct org_cha
     }
     int err = org_change_check(link->task, change, &invalid);
     if (err == ERR_INVAL)
-        return cli_fail(EXIT_FAILED, "%s is not an open group, so new members could not join it",
+        return cli_fail(EXIT_FAILED,
+                        "%s is archived or not an open group, so new members could not join it",
                         (const char *)invalid.data);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }

@@ -40,7 +40,8 @@ static int require_group_admin(struct rpc *rpc, struct slice chat)
     if (member.role < ROLE_ADMIN)
         return rpc_fail(rpc, FAULT_DENIED,
                         "only the group's owner and admins can invite people to it");
-    return 0;
+    err = db_get(rpc->task, chat, slice_str(CHAT_KIND), &item);
+    return slice_is(item.value, KIND_ARCHIVED) ? rpc_fail(rpc, FAULT_DENIED, WHY_ARCHIVED) : err;
 }
 
 static int require_plain(struct rpc *rpc, struct slice chat)

@@ -6,10 +6,11 @@
 #include "log/base/level.h"
 
 #define GENERAL_KEY "general" /* With the same key, a repeated request finds the same group. */
-#define GENERAL_FIELDS                       \
-    "{\"key\":\"" GENERAL_KEY                \
-    "\",\"title\":\"general\",\"settings\":" \
-    "{\"join\":\"open\",\"history\":\"all\",\"preview\":\"open\",\"add\":\"members\"}}"
+#define GENERAL_FIELDS                                                                 \
+    "{\"key\":\"" GENERAL_KEY                                                          \
+    "\",\"title\":\"general\",\"settings\":"                                           \
+    "{\"join\":\"open\",\"history\":\"all\",\"preview\":\"open\",\"add\":\"members\"," \
+    "\"topic\":\"members\"}}"
 
 int welcome_is_new(struct task *task, const struct org_profile *org, bool *is_new)
 {

@@ -2,6 +2,7 @@
 #include "chatd/db/org_profile.h"
 
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/photo.h"
 #include "log/base/bytes.h"
 
@@ -39,14 +40,12 @@ int org_change_check(struct task *task, const struct org_change *change, struct 
     int err = org_profile_read(task, &org);
     if (err != 0) return err;
     for (unsigned i = 0; i < change->channels_count; i++) {
-        struct item_view settings;
+        struct group_state group;
         *invalid = change->channels[i];
         if (slice_in(*invalid, org.channels, org.channels_count)) continue;
-        if (chat_parse(*invalid, NULL, NULL) != CHAT_GROUP) return ERR_INVAL;
-        err = db_get(task, *invalid, slice_str(CHAT_SETTINGS), &settings);
-        if (err != 0) return err;
-        if (settings.version == 0 || !chat_rules_of(task_copy(task, settings.value).data).open)
-            return ERR_INVAL;
+        err = group_state_read(task, *invalid, &group);
+        if (err != 0) return err == ERR_NO_STREAM ? ERR_INVAL : err;
+        if (!group.rules.open || group.archived) return ERR_INVAL;
     }
     return 0;
 }

@@ -30,7 +30,7 @@ struct org_change {
 };
 /* Append a default channel unless the change has it already. False: there are too many. */
 MUST_CHECK bool org_change_add_channel(struct org_change *change, struct slice chat);
-/* ERR_INVAL: *invalid would become a default channel, but is not an open group. */
+/* ERR_INVAL: *invalid would become a default channel, but is archived or not an open group. */
 MUST_CHECK int org_change_check(struct task *task, const struct org_change *change,
                                 struct slice *invalid);
 /* Describe it for the audit log: "name Acme, 2 default channels". */

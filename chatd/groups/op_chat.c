@@ -1,17 +1,22 @@
 /* chatd/groups/op_chat.c -- chat.new and chat.set: creating a group, and changing its description.
  */
+#include <stdlib.h>
+
 #include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
 #include "chatd/groups/group_txn.h"
 #include "chatd/groups/unique_title.h"
 #include "chatd/live/sight.h"
 #include "chatd/proto/json.h"
+#include "chatd/proto/scan.h"
 #include "log/base/level.h"
 
 enum {
     TITLE_BYTES_MAX = 256,
     KEY_TEXT_BYTES_MAX = 128,
     SETTINGS_BYTES_MAX = 4096,
+    DIRECT_MEMBERS_MAX = 9, /* In a new group direct message. */
+    DIRECT_IDS_MAX = 8,     /* For one set of members. Further groups get their id from the key. */
 };
 
 /* A request's fields. */
@@ -122,6 +127,53 @@ static int load_existing(struct rpc *rpc, struct change *change, uint64_t *n)
     return err;
 }
 
+static int user_order(const void *a, const void *b)
+{
+    return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
+}
+
+/* *usable: the group does not exist, or is still a group direct message of exactly the targets. */
+static int check_direct(struct task *task, const struct change *change, bool *usable)
+{
+    struct group_state state;
+    struct slice rows = {0};
+    int err = group_state_read(task, change->chat, &state);
+    *usable = err == ERR_NO_STREAM;
+    if (err != 0) return *usable ? 0 : err;
+    err = db_list(task, change->chat, slice_str(CHAT_MEMBER), DIRECT_MEMBERS_MAX + 1, &rows);
+    size_t count = 0;
+    *usable = state.title.len == 0 && !state.archived && !state.rules.open;
+    for (size_t i = 0; i < change->targets_count; i++)
+        *usable &= find_item(rows, KEY(CHAT_MEMBER, change->targets[i].user)).version != 0;
+    for (struct item_view item; next_item(&rows, &item);)
+        count++;
+    *usable &= count == change->targets_count;
+    return err;
+}
+
+/* All the members derive the same sequence of ids, and take the first that is usable. No other
+ * group has one of these ids, because no user has an empty id. */
+static int choose_direct(struct task *task, struct change *change)
+{
+    struct slice users[DIRECT_MEMBERS_MAX], by_key = change->chat;
+    struct buf *name = task_buf(task);
+    char *id = task_alloc(task, GROUP_BYTES);
+    for (size_t i = 0; i < change->targets_count; i++)
+        users[i] = change->targets[i].user;
+    qsort(users, change->targets_count, sizeof(*users), user_order);
+    for (size_t i = 0; i < change->targets_count; i++)
+        buf_slice(name, users[i]);
+    for (unsigned i = 0; i < DIRECT_IDS_MAX; i++) {
+        bool usable;
+        buf_u8(name, 0);
+        change->chat = chat_group(slice_str(""), buf_bytes(name), id);
+        int err = check_direct(task, change, &usable);
+        if (err != 0 || usable) return err;
+    }
+    change->chat = by_key;
+    return 0;
+}
+
 static int op_chat_new(struct rpc *rpc)
 {
     static const struct change_kind NEW = {.effect = TARGETS_JOIN};
@@ -136,6 +188,12 @@ static int op_chat_new(struct rpc *rpc)
     for (size_t i = 1; i <= given; i++)
         if (!slice_equal(users[i], rpc->user)) users[count++] = users[i];
 
+    bool direct = arg_flag(rpc->args, "direct");
+    if (direct && (count > DIRECT_MEMBERS_MAX || has_text(wanted.title) ||
+                   chat_rules_of(wanted.settings).open))
+        return rpc_bad_field(rpc, "direct",
+                             "is only for a closed group of at most 9 members without a title");
+
     struct slice key = arg_text(rpc->args, "key");
     struct change change = {.kind = &NEW,
                             .chat = chat_group(rpc->user, key, task_alloc(rpc->task, GROUP_BYTES)),
@@ -143,6 +201,7 @@ static int op_chat_new(struct rpc *rpc)
     bool exists = false;
     uint64_t n = 0;
     err = change_begin(rpc, &change, users, count);
+    if (err == 0 && direct) err = choose_direct(rpc->task, &change);
     if (err == 0) err = create_group(rpc, &change, &wanted, &exists);
     if (exists) err = load_existing(rpc, &change, &n);
     out_key_string(rpc->reply, "c", change.chat);
@@ -177,9 +236,23 @@ static int check_unique(struct rpc *rpc, struct change *change, const struct roo
     return err != 0 ? err : CHANGE_RECHECK;
 }
 
+/* A topic must not be a way around the restrictions on messages. */
+static bool sets_topic_by_setting(struct rpc *rpc, const struct description *wanted,
+                                  struct room *room)
+{
+    const struct room_about *about = &room->about;
+    struct slice who;
+    return wanted->title == NULL && wanted->settings == NULL &&
+           room_role(room, rpc->user) == ROLE_MEMBER && !about->rules.admins_write &&
+           about->rules.pace_s == 0 && about->settings != NULL &&
+           scan_member(slice_str(about->settings), "topic", &who) && slice_is(who, "\"members\"");
+}
+
 static int check_set(struct rpc *rpc, struct change *change, struct room *room)
 {
     const struct description *wanted = change->arg;
+    int err = sets_topic_by_setting(rpc, wanted, room) ? 0 : change_check_permission(rpc, room);
+    if (err != 0) return err;
     bool same = unchanged(wanted->title, room->about.title, "") &&
                 unchanged(wanted->topic, room->about.topic, "") &&
                 unchanged(wanted->settings, room->about.settings, "{}") &&
@@ -201,6 +274,8 @@ static void write_set(const struct change *change, struct room *room, struct db_
     group_if_same_role(txn, room, change->user);
     db_if_version(txn, slice_str(CHAT_KIND),
                   wanted->if_version != 0 ? wanted->if_version : room->about.version);
+    if (room_role(room, change->user) < ROLE_ADMIN) /* The settings that allow it still hold. */
+        db_if_version(txn, slice_str(CHAT_KIND), room->about.version);
     write_settings(txn, wanted, room->about.rules);
     if (chat_rules_of(wanted->settings).open) roster_if_plain(txn);
     if (wanted->title != NULL) {
@@ -233,8 +308,11 @@ static int set_rejected(struct rpc *rpc, const struct change *change, const stru
 
 static int op_chat_set(struct rpc *rpc)
 {
-    static const struct change_kind SET = {
-        .answers_version = true, .check = check_set, .write = write_set, .rejected = set_rejected};
+    static const struct change_kind SET = {.answers_version = true,
+                                           .own_permission = true,
+                                           .check = check_set,
+                                           .write = write_set,
+                                           .rejected = set_rejected};
     struct description wanted;
     int err = read_description(rpc, &wanted);
     if (err != 0) return err;
@@ -266,6 +344,9 @@ const struct op_row CHAT_OPS[] = {
                       OPTIONAL("topic", STRING, "what it is about", .max = TOPIC_BYTES_MAX),
                       OPTIONAL("users", USERS, "the other members", .max = CHANGE_USERS_MAX),
                       OPTIONAL("settings", OBJECT, "as in `chat.set`", .max = SETTINGS_BYTES_MAX),
+                      OPTIONAL("direct", BOOL,
+                               "`true`: create a group direct message of at most 9 members, or "
+                               "return the one that exactly these users already have"),
                       UNIQUE_FIELD),
      .answers = FIELDS(
          ALWAYS("c", "chat", "the group's id"),
@@ -279,9 +360,8 @@ const struct op_row CHAT_OPS[] = {
      .run = op_chat_set,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can change the title and settings"),
      .flags = OP_SPEAKS,
-     .does = "Changes a group's title, topic or settings. Only owners and admins may do this. "
-             "Members get "
-             "an event.",
+     .does = "Changes a group's title, topic or settings. Only owners and admins may do this, "
+             "unless the `topic` setting lets members change the topic. Members get an event.",
      .fields = FIELDS(
          GROUP_FIELD,
          OPTIONAL("title", STRING,
@@ -302,6 +382,8 @@ const struct op_row CHAT_OPS[] = {
              "slow mode: it is the number of seconds that a member must wait between two "
              "messages, up to a day. Slow mode does not apply to owners and admins. The `add` "
              "setting controls who can add people: `admins` (the default) or `members`. The "
+             "`topic` setting controls who can change the topic: `admins` (the default) or "
+             "`members` (except in slow mode, or if only admins can write). The "
              "`preview` setting controls who can read an open group whose `history` is `all`: "
              "`members` (the default) or `open` (also users who have [not "
              "joined](PROTOCOL.md#reading-before-joining)). Clients "

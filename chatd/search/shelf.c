@@ -672,6 +672,7 @@ static void records_take(struct shelf *shelf, struct chat *chat, struct slice re
         if (record->kind == EVENT_EDIT || record->kind == EVENT_DEL)
             change_take(shelf, chat, entries, record);
         if (record->kind == EVENT_TITLE || record->kind == EVENT_SETTINGS) told_take(chat, record);
+        if (record->kind == EVENT_GROUP_DELETED) title_take(chat, slice_str(""));
         if (record->kind != EVENT_MSG || (record->flags & RECORD_ERASED) != 0) continue;
         if (event_encrypted(record)) continue;
         if (entries->count == entries->room) {

@@ -61,7 +61,8 @@ static int op_org_set(struct rpc *rpc)
     if (err != 0) return err;
     err = org_change_check(rpc->task, &change, &invalid);
     if (err == ERR_INVAL)
-        return rpc_fail(rpc, FAULT_FIELD, "channels has %.*s, which is not an open group",
+        return rpc_fail(rpc, FAULT_FIELD,
+                        "channels has %.*s, which is archived or not an open group",
                         (int)invalid.len, (const char *)invalid.data);
     if (err == 0) err = rpc_audit(rpc, slice_str(""), org_change_text(rpc->task, &change));
     if (err == 0) err = org_change_apply(rpc->task, &change);

@@ -78,6 +78,12 @@ export class Conversation {
         return role !== 'reader' && (settings?.send !== 'admins' || this.manages);
     }
 
+    get setsTopic() {
+        const { settings, archived } = this.info ?? {};
+        if (this.phase === 'gone' || archived || !this.client.feat.has('chat.archive')) return false;
+        return this.manages || (settings?.topic === 'members' && !(settings.pace > 0) && this.writes);
+    }
+
     /* Whether I read an open group without having joined it. No new events arrive meanwhile. */
     get previewing() {
         return this.phase !== 'open' && this.info?.role === 'none';

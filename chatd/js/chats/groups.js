@@ -9,6 +9,7 @@ const BANS_MAX = 1000; // Shown; a longer list ends there.
  * @property {'members' | 'admins'} [send]
  * @property {'joined' | 'all'} [history]
  * @property {'admins' | 'members'} [add]
+ * @property {'admins' | 'members'} [topic]
  * @property {'members' | 'open'} [preview]
  * @property {number} [pace] - seconds
  */
@@ -40,16 +41,20 @@ export class Groups {
      * @param {string} key - asking twice with one key makes one group
      * @param {string} title
      * @param {string[]} users
-     * @param {{encrypt?: boolean, settings?: Settings, topic?: string, unique?: boolean}} [options] -
+     * @param {{encrypt?: boolean, settings?: Settings, topic?: string, unique?: boolean, direct?: boolean}} [options] -
      *     encrypt: by default the organization's policy decides, unless the group is open; unique:
-     *     reject with TAKEN if the group is open, and another open group has this title
+     *     reject with TAKEN if the group is open, and another open group has this title; direct: return the
+     *     group direct message of these users if they have one
      * @returns {Promise<string>} its id
      */
-    async make(key, title, users, { encrypt, settings, topic, unique } = {}) {
-        const fields = { key, title, users, settings, topic: topic || undefined, unique };
+    async make(key, title, users, { encrypt, settings, topic, unique, direct } = {}) {
+        const fields = { key, title, users, settings, topic: topic || undefined, unique, direct };
         const { c, n } = await this.client.session.request('chat.new', fields);
         this.client.conversation(c).outbox.floor(n ?? 0);
         const { encryption, me } = this.client;
+        // The group may have existed, and only its owner and admins can turn encryption on.
+        const info = direct ? await this.client.session.request('chat.get', { c }) : null;
+        if (info?.encrypted || (info && info.role !== 'owner' && !encrypt)) return c;
         if (encrypt) await encryption.enable(c);
         else if (encrypt === undefined && settings?.join !== 'open')
             await encryption.applyPolicy(c, new Set([me, ...users]).size);
@@ -66,7 +71,7 @@ export class Groups {
         return {
             history: 'all',
             ...(open && { join: 'open' }),
-            ...(recent && { add: 'members' }),
+            ...(recent && { add: 'members', topic: 'members' }),
             ...(recent && open && { preview: 'open' }),
         };
     }

@@ -57,7 +57,7 @@ export class DetailsView {
         const { client } = this.app;
         const { c, info } = this.one;
         const kinds = { public: t('Public channel'), private: t('Private channel'), group: t('Group direct message') };
-        const setsTopic = this.edits && client.feat.has('chat.archive');
+        const setsTopic = this.one.setsTopic;
         const topic = html`<div class="details-line">
             <p class="entry-text">
                 <span class="quiet-text">${t('Topic')}</span>

@@ -108,7 +108,7 @@ class NewChat {
             others.length > 1
                 ? existingGroup(client, [client.me, ...others])
                 : client.direct(others[0] ?? client.me);
-        if (!c) return this.make('', others, { settings: { add: 'members' } });
+        if (!c) return this.make('', others, { settings: { add: 'members' }, direct: true });
         if (this.encrypts && !client.encryption.isEncrypted(c)) {
             if (!(await this.prepare(users))) return null;
             await client.encryption.enable(c);

@@ -1,10 +1,12 @@
 """Groups as channels: previews, topics, unique titles, adding by members, archiving and deleting."""
 import functools
 import json
+import sqlite3
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 
-from rig import PORT, WORK, User, helper, parley, until
+from rig import PORT, WORK, User, helper, lines, parley, until
 
 OPEN = {"join": "open", "history": "all"}
 PUBLIC = {**OPEN, "preview": "open", "add": "members"}
@@ -136,6 +138,37 @@ class Description(Channel):
         self.assertEqual([event["b"] for event in self.ben.events(chat) if event["k"] == "topic"],
                          [{"topic": "Dinner"}, {"topic": ""}])
 
+    def test_members_set_only_the_topic_and_only_where_they_write_freely(self):
+        chat = self.group({"topic": "members"}, users=["ben", "eve"], topic="First")
+        parley("chat", "export", chat, WORK / "topic")
+        self.assertEqual(lines(WORK / "topic/chats.jsonl")[0]["topic"], "First")
+        self.ana.do("chat.role", c=chat, users=["eve"], role="reader")
+        self.ben.do("chat.set", c=chat, topic="Mine")
+        for who, more in (self.eve, {}), (self.ben, {"title": "Mine"}), (self.ben, {"settings": {}}):
+            self.assertEqual(status(who.ask("chat.set", c=chat, topic="No", **more)), 403, more)
+        for limit in {"pace": 60}, {"send": "admins"}:
+            self.ana.do("chat.set", c=chat, settings={"topic": "members", **limit})
+            self.assertEqual(status(self.ben.ask("chat.set", c=chat, topic="No")), 403, limit)
+        self.assertEqual(self.ben.ask("chat.get", c=chat)["topic"], "Mine")
+
+    def test_the_same_people_share_one_group_direct_message(self):
+        def new(i):
+            who = (self.ana, self.ben, self.eve)[i % 3]
+            return who.ask("chat.new", key=f"dm {i}", users=["eve", "ben", "ana"], direct=True)["c"]
+
+        with ThreadPoolExecutor(6) as pool:
+            seen = list(set(pool.map(new, range(6))))
+        self.assertEqual(len(seen), 1)
+        owner = next(user(m["u"]) for m in self.ana.ask("chat.members", c=seen[0])["members"] if m["role"] == "owner")
+        for op, fields in [("chat.add", {"users": ["zoe"]}), ("chat.set", {"title": "Named"}), ("chat.delete", {}),
+                           ("chat.kick", {"users": ["ben"]})]:
+            owner.do(op, c=seen[-1], **fields)
+            owner, chat = self.ana, new(0)
+            self.assertNotIn(chat, seen, op)
+            self.assertEqual(new(1), chat)
+            seen.append(chat)
+        self.assertEqual(status(self.ana.ask("chat.new", key="dm", title="Named", direct=True)), 422)
+
     def test_a_group_without_a_title_names_some_members(self):
         few, many = self.group({}, title=""), self.group({}, title="", users=[f"u{i}" for i in range(20)])
         self.assertEqual(sorted(self.ben.ask("chat.get", c=few)["users"]), ["ana", "ben"])
@@ -204,6 +237,13 @@ class Archive(Channel):
         self.ben.send(chat, "after")
         self.assertEqual(list(self.listed(self.eve)), [chat])
 
+    def test_newcomers_are_not_promised_an_archived_group(self):
+        boss = with_rank("boss", "admin")
+        chat = boss.ask("chat.new", key=self.word, title=self.word, settings=PUBLIC)["c"]
+        boss.do("chat.archive", c=chat)
+        for op, fields in ("invite.new", {"c": chat}), ("org.set", {"channels": [chat]}):
+            self.assertIn("archived", boss.ask(op, **fields).get("msg", ""), op)
+
     def test_unarchiving_keeps_a_group_for_announcements(self):
         chat = self.group({"send": "admins"})
         self.ana.do("chat.archive", c=chat)
@@ -246,6 +286,11 @@ class Delete(Channel):
         self.assert_gone(chat, self.ana, self.ben, self.eve, user("zoe"))
         self.assertEqual([who.download(chat, file) for who in (self.ana, self.eve)], [404, 404])
         self.assertIn("no such group", parley("chat", "unarchive", chat, code=1))
+        audited = [act.get("by") for act in map(json.loads, helper("audit", "--json").splitlines())
+                   if act.get("on") == chat and act["what"] == "chat.delete"]
+        self.assertEqual(audited.count("ana"), 1, "an owner's refused deletion is not recorded")
+        with closing(sqlite3.connect(next(WORK.glob("data/*/search.db")))) as index:
+            until(lambda: not index.execute("SELECT title FROM chat WHERE name=?", [chat]).fetchall()[0][0])
 
 
 class Restore(Delete):
