@@ -324,7 +324,7 @@ export default {
     'For 1 hour': 'لمدة ساعة',
     'For 8 hours': 'لمدة 8 ساعات',
     'For direct messages and private channels. The server cannot read encrypted chats.':
-        'للرسائل المباشرة والقنوات الخاصة. لا يستطيع الخادم قراءة المحادثات المشفرة.',
+        'للرسائل المباشرة والقنوات الخاصة. لا يستطيع الخادم قراءة المحادثات المشفّرة.',
     'For members who have not chosen their own.': 'للأعضاء الذين لم يختاروا إعداداتهم.',
     'For {n} people, expires {time}': {
         zero: 'لـ {n} شخص، صالحة حتى {time}',
@@ -1193,7 +1193,7 @@ export default {
         'تُحفظ الرسائل في ملف نصي غير مشفّر. لا يتضمن المرفقات.',
     'This will log you out of other browsers.': 'سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى.',
     'Thread': 'سلسلة الردود',
-    'Threads': 'سلاسل الردود',
+    'Threads': 'السلاسل',
     '{time} local time': '{time} بالتوقيت المحلي',
     '{time}, by {who}': '{time}، بواسطة {who}',
     '{time}, by {who}: {why}': '{time}، بواسطة {who}: {why}',

@@ -533,8 +533,8 @@ export default {
     'Messages in a channel, or in your direct messages with a person':
         'Nachrichten in einem Channel oder in deinen Direktnachrichten mit einer Person',
     'Messages older than {n} days will be deleted permanently.': {
-        one: 'Nachrichten, die älter als {n} Tag sind, werden dauerhaft gelöscht.',
-        other: 'Nachrichten, die älter als {n} Tage sind, werden dauerhaft gelöscht.',
+        one: 'Nachrichten, die älter als {n} Tag sind, werden endgültig gelöscht.',
+        other: 'Nachrichten, die älter als {n} Tage sind, werden endgültig gelöscht.',
     },
     'Messages sent while your account was deactivated cannot be read.':
         'Nachrichten aus der Zeit, in der dein Konto deaktiviert war, sind nicht lesbar.',
@@ -801,7 +801,7 @@ export default {
     'Remove admin role': 'Adminrolle entziehen',
     'Remove authenticator app': 'Authentifizierungs-App entfernen',
     'Remove filter: {filter}': 'Filter entfernen: {filter}',
-    'Remove from saved': 'Aus „Gespeichert“ entfernen',
+    'Remove from saved': 'Aus „Später“ entfernen',
     'Remove from section': 'Aus Abschnitt entfernen',
     'Remove logo': 'Logo entfernen',
     'Remove {name}': '{name} entfernen',
@@ -815,7 +815,7 @@ export default {
     'Remove {who} from the channel?': '{who} aus dem Channel entfernen?',
     'Remove {who}? Its token will be revoked and it will leave all its channels.':
         '{who} entfernen? Das Token des Bots wird widerrufen, und er verlässt alle seine Channels.',
-    'Removed from saved': 'Aus „Gespeichert“ entfernt',
+    'Removed from saved': 'Aus „Später“ entfernt',
     'Removed {on}': 'Hat {on} entfernt',
     'Removed {on} from the cluster': 'Hat {on} aus dem Cluster entfernt',
     'Removed their authenticator app': 'Hat die eigene Authentifizierungs-App entfernt',
@@ -864,7 +864,7 @@ export default {
     'Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.':
         'Bewahre diese Wiederherstellungscodes sicher auf. Wenn du deine Authentifizierungs-App verlierst, kannst du dich mit jedem Code einmal anmelden. Sie werden nicht noch einmal angezeigt.',
     'Save your recovery key': 'Wiederherstellungsschlüssel speichern',
-    'Saved': 'Gespeichert',
+    'Saved': 'Später',
     'Saved for later': 'Für später gespeichert',
     'Saved.': 'Gespeichert.',
     'Saving will log you out of other browsers.':
@@ -1271,7 +1271,7 @@ export default {
     '{who} made you read-only': '{who} hat dich auf Lesezugriff beschränkt',
     'Who members can see': 'Wen Mitglieder sehen können',
     'Who must use an authenticator app or a passkey to log in.':
-        'Wer sich mit einer Authenticator-App oder einem Passkey anmelden muss.',
+        'Wer sich mit einer Authentifizierungs-App oder einem Passkey anmelden muss.',
     '{who} named the channel “{title}”': '{who} hat den Channel „{title}“ genannt',
     '{who} pinned a message': '{who} hat eine Nachricht angepinnt',
     '{who} promoted {names} to admin': '{who} hat {names} zum Admin gemacht',

@@ -694,7 +694,7 @@ export default {
     'offline': 'desconectado',
     'OK': 'Entendido',
     'Older messages are deleted permanently.':
-        'Los mensajes más antiguos se eliminan de forma permanente.',
+        'Los mensajes más antiguos se eliminan definitivamente.',
     'Older messages are temporarily unavailable.':
         'Los mensajes antiguos no están disponibles temporalmente.',
     'On by default': 'Activado de forma predeterminada',

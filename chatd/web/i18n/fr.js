@@ -1134,7 +1134,7 @@ export default {
         'Les messages sont enregistrés dans un fichier texte non chiffré. Les pièces jointes ne sont pas incluses.',
     'This will log you out of other browsers.': 'Les autres navigateurs seront déconnectés.',
     'Thread': 'Fil de discussion',
-    'Threads': 'Fils de discussion',
+    'Threads': 'Fils',
     '{time} local time': '{time}, heure locale',
     '{time}, by {who}': '{time}, par {who}',
     '{time}, by {who}: {why}': '{time}, par {who}\u00a0: {why}',
@@ -1146,7 +1146,7 @@ export default {
         'Pour continuer, ouvrez un nouveau lien de connexion ou collez-le ici. Vos messages non envoyés sont toujours enregistrés dans ce navigateur.',
     'to {group}': 'dans {group}',
     'To save one of your channels as a text file, use the Channels tab. An operator can export everything with this command:':
-        'Pour enregistrer l’un de vos canaux dans un fichier texte, utilisez l’onglet Canaux. Un opérateur peut tout exporter avec cette commande :',
+        'Pour enregistrer l’un de vos canaux dans un fichier texte, utilisez l’onglet Canaux. Un opérateur peut tout exporter avec cette commande\u00a0:',
     'to {who}': 'à {who}',
     'Today': 'Aujourd’hui',
     'Token': 'Jeton',

@@ -330,7 +330,7 @@ export default {
     'For 1 hour': '1時間',
     'For 8 hours': '8時間',
     'For direct messages and private channels. The server cannot read encrypted chats.':
-        'ダイレクトメッセージとプライベートチャンネルが対象です。サーバーは暗号化されたチャットを読めません。',
+        'ダイレクトメッセージとプライベートチャンネルが対象です。サーバーは暗号化チャットを読めません。',
     'For members who have not chosen their own.': '自分で設定していないメンバーに適用されます。',
     'For {n} people, expires {time}': { other: '{n}人用、有効期限：{time}' },
     'Forever': '無期限',
