@@ -24,14 +24,15 @@ const tooLargeText = () =>
 export const mayEncrypt = ({ encryption }) =>
     ['allowed', 'default'].includes(encryption.policy ?? '');
 
-/** @param {Conversation} one */
-const isKnown = ({ direct, members, info, phase }) =>
-    Boolean(direct || (members && info)) && phase !== 'gone';
+/** A public channel can never be encrypted, so it has no switch. @param {Client} client @param {Conversation} one */
+const isOffered = (client, { direct, members, info, phase }) =>
+    mayEncrypt(client) &&
+    phase !== 'gone' &&
+    Boolean(direct || (members && info && info.settings.join !== 'open'));
 
 /** Why the user cannot encrypt this chat, or '' if they can. @param {Conversation} one */
-function whyNotOffered({ direct, manages, info, members }) {
+function whyNotOffered({ direct, manages, members }) {
     if (direct) return '';
-    if (info?.settings.join === 'open') return t('A public channel cannot be encrypted.');
     if (members?.length > MEMBERS_MAX) return tooLargeText();
     return manages ? '' : t('Only the channel\u2019s admins can turn on encryption.');
 }
@@ -84,8 +85,8 @@ async function turnOn(app, { c, direct, members }) {
 
 /** Whether the chat's menu offers it. Only the open chat's members are known. @param {App} app @param {string} c */
 export function mayTurnOn({ client, active }, c) {
-    if (active?.c !== c || !mayEncrypt(client) || client.encryption.isEncrypted(c)) return false;
-    return isKnown(active) && whyNotOffered(active) === '';
+    if (active?.c !== c || client.encryption.isEncrypted(c)) return false;
+    return isOffered(client, active) && whyNotOffered(active) === '';
 }
 
 /** @param {App} app */
@@ -107,7 +108,7 @@ export class EncryptionSwitch {
     render(one) {
         const { client } = this.app;
         const on = client.encryption.isEncrypted(one.c);
-        if (!on && !(mayEncrypt(client) && isKnown(one))) return nothing;
+        if (!on && !isOffered(client, one)) return nothing;
         const why = on ? '' : whyNotOffered(one);
         const about = on
             ? t(

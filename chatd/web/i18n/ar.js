@@ -16,7 +16,6 @@ export default {
         'يتيح لك مفتاح المرور تسجيل الدخول ببصمتك أو وجهك أو رمز قفل جهازك.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'أنشأ {who} رابطًا لإعادة تعيين كلمة مرور حسابك في {time}. إذا لم تطلب ذلك، فتواصل مع المسؤولين.',
-    'A public channel cannot be encrypted.': 'لا يمكن تشفير قناة عامة.',
     'Accept': 'قبول',
     'Accept new identity': 'قبول الهوية الجديدة',
     'Actions for {name}': 'إجراءات {name}',

@@ -16,8 +16,6 @@ export default {
         'Mit einem Passkey meldest du dich per Fingerabdruck, Gesichtserkennung oder Geräte-PIN an.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'Am {time} hat {who} einen Link zum Zurücksetzen deines Passworts erstellt. Wenn du nicht darum gebeten hast, wende dich an deine Administratoren.',
-    'A public channel cannot be encrypted.':
-        'Ein öffentlicher Channel lässt sich nicht verschlüsseln.',
     'Accept': 'Akzeptieren',
     'Accept new identity': 'Neue Identität akzeptieren',
     'Actions for {name}': 'Aktionen für {name}',

@@ -16,7 +16,6 @@ export default {
         'Una llave de acceso te permite iniciar sesión con tu huella, tu cara o el PIN de tu dispositivo.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'El {time}, {who} creó un enlace para restablecer la contraseña de tu cuenta. Si no lo pediste, contacta con tus administradores.',
-    'A public channel cannot be encrypted.': 'Un canal público no se puede cifrar.',
     'Accept': 'Aceptar',
     'Accept new identity': 'Aceptar la nueva identidad',
     'Actions for {name}': 'Acciones para {name}',

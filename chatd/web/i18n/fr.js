@@ -17,7 +17,6 @@ export default {
         'Une clé d’accès vous permet de vous connecter avec votre empreinte digitale, votre visage ou le code de votre appareil.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'Un lien de réinitialisation de votre mot de passe a été créé par {who} le {time}. Si vous ne l’avez pas demandé, contactez vos administrateurs.',
-    'A public channel cannot be encrypted.': 'Un canal public ne peut pas être chiffré.',
     'Accept': 'Accepter',
     'Accept new identity': 'Accepter la nouvelle identité',
     'Actions for {name}': 'Actions pour {name}',

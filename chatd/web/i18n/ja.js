@@ -17,7 +17,6 @@ export default {
         'パスキーを使うと、指紋、顔認証、またはデバイスのPINでログインできます。',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         '{time}に{who}があなたのアカウントのパスワードリセット用リンクを作成しました。依頼していない場合は管理者に連絡してください。',
-    'A public channel cannot be encrypted.': 'パブリックチャンネルは暗号化できません。',
     'Accept': '承認',
     'Accept new identity': '新しいIDを承認',
     'Actions for {name}': '{name}の操作',

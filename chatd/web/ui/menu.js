@@ -6,6 +6,7 @@ import { openDialog } from './dialogs.js';
 import { glyph } from './kit.js';
 
 const EDGE_PX = 8; // From the edges of the window.
+const GAP_PX = 4; // From the button that opened it.
 const PRESS_MS = 500; // As long as phones take for it.
 
 /**
@@ -18,7 +19,7 @@ const PRESS_MS = 500; // As long as phones take for it.
  */
 
 /**
- * Show items at the pointer, or below the element when the event came from the keyboard.
+ * Shows items beside the button that was clicked, or at the pointer for a context menu.
  * @param {string} label
  * @param {Event} event
  * @param {(Item | false | null | undefined)[]} entries - only the items are shown
@@ -89,8 +90,10 @@ export function openAt(dialog, event) {
 }
 
 /** @param {any} event */
-function placeOf({ clientX = 0, clientY = 0, currentTarget, target, under }) {
-    if (under) return { x: under.left, y: under.bottom, above: under.top };
+function placeOf({ type, clientX = 0, clientY = 0, currentTarget, target, under }) {
+    const isButton = type === 'click' && currentTarget instanceof HTMLButtonElement;
+    const box = under ?? (isButton ? currentTarget.getBoundingClientRect() : null);
+    if (box) return { x: box.left, y: box.bottom + GAP_PX, above: box.top - GAP_PX };
     if (clientX > 0 || clientY > 0) return { x: clientX, y: clientY };
     const { left, bottom } = (target ?? currentTarget).getBoundingClientRect();
     return { x: left, y: bottom };

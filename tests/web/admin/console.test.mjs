@@ -2,6 +2,7 @@
  *
  * Each screen is checked with axe. If SCREENSHOTS names a folder, pictures are saved there. */
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 
 import { Reader } from '../../robustness/reader.mjs';
@@ -163,6 +164,16 @@ test('a setting changes only when it is saved', async () => {
     await press('Save');
     await row('Push notifications').getByRole('button').waitFor({ state: 'detached' });
     assert.equal((await boss.ask('admin.settings', {})).notifications, 'name');
+});
+
+test('a channel is exported as text', async () => {
+    await boss.ask('send', { c: general, key: 'kept', k: 'msg', b: { text: 'For the record' } });
+    await openTab('Channels');
+    const download = page.waitForEvent('download');
+    await act('general', 'Export chat', 'Export');
+    const text = await readFile(await (await download).path(), 'utf8');
+    assert.match(text, /^general\n[^]*Bea Okafor.*\n +For the record/);
+    assert.doesNotMatch(text, /coins/);
 });
 
 test('a channel gets its own retention, is archived, and is deleted', async () => {

@@ -152,6 +152,13 @@ test('people find each other by name, by keyboard, too; nobody writes to nobody'
     await zoe.locator('dialog .why', { hasText: 'No one named \u201cBen\u201d' }).waitFor();
     await zoe.keyboard.press('Escape');
     await zoe.locator('dialog').waitFor({ state: 'detached' });
+
+    await zoe.getByRole('button', { name: 'New chat' }).click();
+    await zoe.locator('input[name=people]').fill('zo');
+    await zoe.getByRole('option', { name: /^Zo\u00eb$/, selected: true }).waitFor();
+    await zoe.keyboard.press('Enter');
+    assert.match(await zoe.locator('input[name=people]').inputValue(), /^Zo\u00eb/);
+    await zoe.locator('dialog').getByRole('button', { name: 'Close' }).click();
     await alice.context().close();
     assert.deepEqual(pages.complaints, []);
 });

@@ -364,7 +364,11 @@ export const SCENES = [
     { name: 'settings-notifications', alike: true, go: inSettings('Notifications') },
     { name: 'settings-appearance', alike: true, go: inSettings('Appearance') },
     { name: 'settings-language', alike: true, go: inSettings('Language') },
-    { name: 'settings-shortcuts', alike: true, go: inSettings('Keyboard shortcuts') },
+    {
+        name: 'shortcuts',
+        alike: true,
+        go: (page) => page.getByRole('button', { name: 'New chat' }).press('?'),
+    },
     { name: 'settings-devices', go: inSettings('Devices') },
     { name: 'settings-encryption', alike: true, out: true, go: withKeys() },
     {
@@ -410,7 +414,7 @@ export const SCENES = [
             await page.context().setOffline(true);
             await page.locator('.dot:not(.online)').waitFor({ state: 'attached' });
             await page.getByRole('textbox', { name: 'Message' }).fill('Does this arrive?');
-            await page.keyboard.press('Enter');
+            await press(page.locator('.thread .composer'), 'Send');
             await page.locator('.tick.sending').waitFor();
         }),
     },

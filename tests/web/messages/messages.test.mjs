@@ -72,12 +72,16 @@ test('an edited forward is no longer attributed to the first author', async () =
     assert.equal(await page.locator('.forwarded').count(), 0);
 });
 
-test("a moderator deletes a member's call and reaction", async () => {
+test("a moderator reports a member's call, and deletes it and a reaction", async () => {
     const c = await openGroup();
     const { s } = await ann.say(c, 'a message');
     const reaction = await send(c, { k: 'react', re: s, b: { e: 'rude' } });
     const call = await send(c, { k: 'call', b: { video: true } });
 
+    await page.locator('.call-row').getByRole('button', { name: 'More' }).click();
+    await page.getByRole('menuitem', { name: 'Report' }).click();
+    await page.locator('dialog').getByRole('button', { name: 'Report' }).click();
+    await page.getByText('Report sent').waitFor();
     await page.locator('.call-row').getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'Delete' }).click();
     await page.locator('dialog').getByRole('button', { name: 'Delete' }).click();
