@@ -352,9 +352,15 @@ export class App {
     }
 
     toggleDetails() {
+        const { view } = this.panel;
+        if (view instanceof PersonView || view instanceof DetailsView) this.openPanel(null);
+        else this.showDetails();
+    }
+
+    showDetails() {
         const Details = isDirect(this.active.c) ? PersonView : DetailsView;
         this.active.refreshInfo();
-        this.openPanel(this.panel.view instanceof Details ? null : new Details(this, this.active));
+        this.openPanel(new Details(this, this.active));
     }
 
     /** Show the thread of a message of the open chat, beside it. @param {number} root - 0: none */

@@ -17,6 +17,9 @@ import { troubleText } from './connection_status.js';
 
 const FACES_MAX = 3;
 
+/** Notes to self have none. @param {App['client']} client @param {string} c */
+const hasDetails = (client, c) => c !== client.direct(client.me);
+
 /** A channel's topic, or what the other person is doing. @param {App} app @param {Conversation} one */
 function subtitle({ client }, { c, direct, info }) {
     const trouble = troubleText(client.session);
@@ -48,7 +51,7 @@ function callButton({ calls, client, meet, trust }, one) {
 function detailsButton(app, { c, direct, members }) {
     const { client } = app;
     const open = () => app.toggleDetails();
-    if (c === client.direct(client.me)) return nothing;
+    if (!hasDetails(client, c)) return nothing;
     if (direct) return iconAction('info', t('User profile'), open);
     const label = t('Members');
     /** @param {{u: string}} member */
@@ -81,6 +84,8 @@ export function chatHeader(app, one) {
     >
         <span class="lock-mark">${glyph('shield')}</span>
     </button>`;
+    // A shortcut for the pointer. The keyboard has the button beside the title.
+    const open = () => hasDetails(client, c) && app.toggleDetails();
     const hasMenu = client.feat.has('chat.mine') && client.inbox.rows.has(c);
     return html`${iconAction('back', t('Back to chats'), () => app.back(), 'back')}
         <span class="face">
@@ -88,7 +93,13 @@ export function chatHeader(app, one) {
         </span>
         <div class="bar-text">
             <div class="title-line">
-                <h1 class="bar-title" dir="auto">${client.title(c) ?? '\u2026'}</h1>
+                <h1
+                    class="bar-title ${hasDetails(client, c) ? 'opens-details' : ''}"
+                    dir="auto"
+                    @click=${open}
+                >
+                    ${client.title(c) ?? '\u2026'}
+                </h1>
                 ${client.encryption.isEncrypted(c) ? lock : nothing}
             </div>
             <bdi class="bar-sub" title=${sub}>${sub}</bdi>

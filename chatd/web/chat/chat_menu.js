@@ -1,14 +1,15 @@
-/* chat_menu.js -- what one can do with a chat for oneself alone: pin, mute, hide, mark; and the
- * way to what is pinned there. */
+/* chat_menu.js -- the menu of a chat: the user's own settings for it, its side panels, and leaving it. */
 
+import { isDirect } from '../../js/base/ids.js';
 import { exportChat } from '../encryption/chat_export.js';
 import { mayTurnOn, turnOnFromMenu } from '../encryption/chat_switch.js';
 import { FilesView } from '../files/files_view.js';
 import { t } from '../i18n/i18n.js';
-import { attempt, textDialog, toast } from '../ui/dialogs.js';
+import { attempt, confirmDialog, textDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
 import { pauses } from '../ui/time.js';
+import { chatLabel, isChannel } from '../users/chat_label.js';
 import { PinsView } from './pins.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -42,6 +43,10 @@ export function chatMenu(app, c, event) {
         if (app.active?.c !== c) app.go(c);
         app.openPanel(new View(app));
     };
+    const details = () => {
+        if (app.active?.c !== c) app.go(c);
+        app.showDetails();
+    };
     showMenu(client.title(c) ?? t('Chat'), event, [
         { label: row.pin ? t('Unpin') : t('Pin to top'), act: set({ pin: !row.pin }) },
         client.prefs.available && {
@@ -62,6 +67,7 @@ export function chatMenu(app, c, event) {
         unread
             ? { label: t('Mark as read'), act: readAll }
             : { label: t('Mark as unread'), act: away({ unseen: true }) },
+        !isDirect(c) && { label: t('Members and settings'), act: details },
         ...(client.feat.has('find') || encrypted
             ? [{ label: t('Search in this chat'), act: () => app.openPage('search', { c }) }]
             : []),
@@ -72,7 +78,33 @@ export function chatMenu(app, c, event) {
             ? [{ label: t('Turn on encryption\u2026'), act: () => turnOnFromMenu(app) }]
             : []),
         { label: t('Hide until the next message'), act: away({ hide: true }) },
+        !isDirect(c) && {
+            label: leaveLabel(client, c),
+            act: () => attempt(leave(app, c)),
+            danger: true,
+        },
     ]);
+}
+
+/** @param {Client} client @param {string} c */
+export const leaveLabel = (client, c) =>
+    isChannel(client, c) ? t('Leave channel') : t('Leave conversation');
+
+/** Leaves a group after a confirmation. @param {import('../app/app.js').App} app @param {string} c */
+export async function leave(app, c) {
+    const { client } = app;
+    const chat = chatLabel(client, c);
+    const { role } = await client.session.request('chat.get', { c });
+    if (role === 'owner') {
+        toast(
+            t('You own {chat}. Transfer ownership to another member before you leave.', { chat }),
+        );
+        return;
+    }
+    const question = t('Leave {chat}? You will no longer receive its messages.', { chat });
+    if (!(await confirmDialog(question, t('Leave')))) return;
+    await client.groups.leave(c);
+    if (app.active?.c === c) app.close();
 }
 
 /** Asks for a name. Resolves to the new section's id, or to null. @param {Client} client */

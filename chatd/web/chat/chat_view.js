@@ -12,7 +12,7 @@ import { dayName } from '../ui/time.js';
 import { listNames } from '../users/names.js';
 import { chatHeader } from './chat_header.js';
 import { PinBar } from './pin_bar.js';
-import { footerNotice, welcome } from './placeholders.js';
+import { channelIntro, footerNotice, welcome } from './placeholders.js';
 
 const DAY_PX = 40; // Of the screen's top, where the day stands.
 const DAY_MS = 1500; // It is shown while one scrolls, and so much longer.
@@ -32,10 +32,11 @@ export class ThreadView {
         this.footer = h('div.chat-footer'); // Takes the place of the composer.
         this.pins = new PinBar(app);
         this.note = h('div.thread-note');
+        this.intro = h('div.channel-intro', { hidden: true });
         this.composer = new Composer(app);
         const { composer } = this;
         const moved = () => this.moved();
-        this.messages = new MessagesView(app, { label: t('Messages'), composer, moved }, this.note);
+        this.messages = new MessagesView(app, { label: t('Messages'), composer, moved }, this.note, this.intro);
         this.day = h('div.floating-day', { 'aria-hidden': 'true' }, h('span'));
         this.dayTimer = this.movedTimer = 0;
         this.messages.root.addEventListener('scroll', () => this.showDay());
@@ -140,6 +141,9 @@ export class ThreadView {
             calls: (s) => this.app.calls.lives(this.one.c, s),
         });
         this.drawNote(rows.length);
+        const intro = rows.length > 0 ? channelIntro(this.app, this.one) : null;
+        render(intro, this.intro);
+        this.intro.hidden = intro === null;
         this.pins.draw();
         this.messages.draw(rows);
         if (!this.toUnread || !this.loaded) return;

@@ -1,11 +1,11 @@
-/* placeholders.js -- what is shown in place of a chat, or in place of its composer. */
+/* placeholders.js -- what is shown in place of a chat, in place of its composer, or above its first message. */
 
 import { html, nothing } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
 import { busy, toast } from '../ui/dialogs.js';
-import { emptyState } from '../ui/kit.js';
-import { chatLabel } from '../users/chat_label.js';
+import { emptyState, glyph } from '../ui/kit.js';
+import { chatLabel, isChannel } from '../users/chat_label.js';
 
 /** @import { App } from '../app/app.js' */
 
@@ -43,4 +43,22 @@ export function footerNotice(app, { c, info, previewing }) {
     const onclick = (/** @type {Event} */ event) => join(app, c, event.currentTarget);
     return html`<p>${t('You are previewing {channel}.', { channel })}</p>
         <button type="button" class="primary" @click=${onclick}>${t('Join channel')}</button>`;
+}
+
+/**
+ * Returns null unless the list starts with the first event of a channel.
+ * @param {App} app
+ * @param {import('../../js/chats/conversation.js').Conversation} one
+ */
+export function channelIntro(app, { c, chat, past, info, members, manages }) {
+    const { client } = app;
+    if (!info || chat.first > 1 || !past.whole || !isChannel(client, c)) return null;
+    const alone = manages && members?.length === 1 && !info.archived;
+    const add = html`<button type="button" class="secondary" @click=${() => app.showDetails()}>
+        ${glyph('people')} ${t('Add people')}
+    </button>`;
+    return html`<p>
+            ${t('This is the beginning of {channel}.', { channel: chatLabel(client, c) })}
+        </p>
+        ${alone ? add : nothing}`;
 }

@@ -2,13 +2,14 @@
 
 import { html, nothing } from 'lit-html';
 
+import { leave, leaveLabel } from '../chat/chat_menu.js';
 import { checkMembers, EncryptionSwitch } from '../encryption/chat_switch.js';
 import { t, tn } from '../i18n/i18n.js';
-import { attempt, confirmDialog, textDialog, toast } from '../ui/dialogs.js';
+import { attempt, textDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { glyph, iconAction } from '../ui/kit.js';
 import { TOPIC_BYTES_MAX } from '../ui/length_limit.js';
-import { chatIcon, isChannel, kindOf } from '../users/chat_label.js';
+import { chatIcon, kindOf } from '../users/chat_label.js';
 import { NamesField } from '../users/user_picker.js';
 import { groupSettings, lifecycleCommands } from './group_settings.js';
 import { memberList } from './members.js';
@@ -44,11 +45,10 @@ export class DetailsView {
     render() {
         const { app, one } = this;
         const leaves = one.phase !== 'gone' && one.info?.role !== 'owner'; // An owner may not leave.
-        const leave = isChannel(app.client, one.c) ? t('Leave channel') : t('Leave conversation');
         return html`${this.about()} ${contentLinks(app)} ${this.encryption.render(one)} ${this.members()}
             ${this.edits ? groupSettings(app, one) : nothing}
             <div class="commands">
-                ${command(leaves, 'leave', leave, () => attempt(this.leave()), 'bad')}
+                ${command(leaves, 'leave', leaveLabel(app.client, one.c), () => attempt(leave(app, one.c)), 'bad')}
                 ${lifecycleCommands(app, one)}
             </div>`;
     }
@@ -136,13 +136,5 @@ export class DetailsView {
         const options = { bytes: TOPIC_BYTES_MAX, required: false };
         const topic = await textDialog(t('Topic'), info.topic ?? '', t('Save'), options);
         if (topic !== null && topic !== (info.topic ?? '')) await this.app.client.groups.setTopic(c, topic);
-    }
-
-    async leave() {
-        const { app, one } = this;
-        const question = t('Leave {chat}? You will no longer receive its messages.', { chat: app.client.title(one.c) });
-        if (!(await confirmDialog(question, t('Leave')))) return;
-        await app.client.groups.leave(one.c);
-        if (app.active === one) app.close();
     }
 }

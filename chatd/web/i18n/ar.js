@@ -27,6 +27,7 @@ export default {
     'Add a slash command': 'إضافة أمر شرطة مائلة',
     'Add a webhook': 'إضافة خطاف ويب',
     'Add channels': 'إضافة قنوات',
+    'Add people': 'إضافة أشخاص',
     'Add people (optional)': 'إضافة أشخاص (اختياري)',
     'Add people by name': 'إضافة أشخاص بالاسم',
     'Add to channel': 'إضافة إلى القناة',
@@ -500,6 +501,7 @@ export default {
     'Mark unread': 'تمييز كغير مقروءة',
     'marked as unread': 'مميّزة كغير مقروءة',
     'Members': 'الأعضاء',
+    'Members and settings': 'الأعضاء والإعدادات',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         'لم ترسل الإشارة {mention} إشعارًا إلى أحد. اختر اسمًا من الاقتراحات.',
     '{mention} does not notify anyone in a thread.':
@@ -1157,6 +1159,7 @@ export default {
     'This is not the key that was shown. Go back and save it again.':
         'هذا ليس المفتاح الذي عُرض. ارجع واحفظه مرة أخرى.',
     'This is not the QR code of this verification.': 'هذا ليس رمز QR الخاص بهذا التحقق.',
+    'This is the beginning of {channel}.': 'هذه بداية {channel}.',
     'This is too long.': 'هذا طويل جدًا.',
     'This link has expired or has already been used. Ask for a new one.':
         'انتهت صلاحية هذا الرابط أو سبق استخدامه. اطلب رابطًا جديدًا.',
@@ -1423,6 +1426,8 @@ export default {
     'You made {names} read-only': 'قصرت صلاحيات {names} على القراءة',
     'You must be the owner or an admin of the channel.': 'يجب أن تكون مالك القناة أو مشرفًا فيها.',
     'You named the channel “{title}”': 'سمّيت القناة «{title}»',
+    'You own {chat}. Transfer ownership to another member before you leave.':
+        'أنت مالك {chat}. انقل الملكية إلى عضو آخر قبل المغادرة.',
     'You pinned a message': 'ثبّتَّ رسالة',
     'You promoted {names} to admin': 'منحت دور المشرف لـ {names}',
     'You reacted with {emoji}': 'تفاعلت بـ {emoji}',

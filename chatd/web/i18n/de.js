@@ -27,6 +27,7 @@ export default {
     'Add a slash command': 'Slash-Befehl hinzufügen',
     'Add a webhook': 'Webhook hinzufügen',
     'Add channels': 'Channels hinzufügen',
+    'Add people': 'Personen hinzufügen',
     'Add people (optional)': 'Personen hinzufügen (optional)',
     'Add people by name': 'Personen nach Namen hinzufügen',
     'Add to channel': 'Zum Channel hinzufügen',
@@ -505,6 +506,7 @@ export default {
     'Mark unread': 'Als ungelesen markieren',
     'marked as unread': 'als ungelesen markiert',
     'Members': 'Mitglieder',
+    'Members and settings': 'Mitglieder und Einstellungen',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} hat niemanden benachrichtigt. Wähle einen Namen aus den Vorschlägen.',
     '{mention} does not notify anyone in a thread.':
@@ -1078,6 +1080,7 @@ export default {
         'Das ist nicht der angezeigte Schlüssel. Geh zurück und speichere ihn noch einmal.',
     'This is not the QR code of this verification.':
         'Das ist nicht der QR-Code dieser Verifizierung.',
+    'This is the beginning of {channel}.': 'Hier beginnt {channel}.',
     'This is too long.': 'Das ist zu lang.',
     'This link has expired or has already been used. Ask for a new one.':
         'Dieser Link ist abgelaufen oder wurde bereits verwendet. Bitte um einen neuen.',
@@ -1343,6 +1346,8 @@ export default {
     'You must be the owner or an admin of the channel.':
         'Du musst Inhaber oder Admin des Channels sein.',
     'You named the channel “{title}”': 'Du hast den Channel „{title}“ genannt',
+    'You own {chat}. Transfer ownership to another member before you leave.':
+        '{chat} gehört dir. Übertrage die Inhaberschaft an ein anderes Mitglied, bevor du gehst.',
     'You pinned a message': 'Du hast eine Nachricht angepinnt',
     'You promoted {names} to admin': 'Du hast {names} zum Admin gemacht',
     'You reacted with {emoji}': 'Du hast mit {emoji} reagiert',

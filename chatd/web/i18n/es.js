@@ -27,6 +27,7 @@ export default {
     'Add a slash command': 'Añadir un comando de barra diagonal',
     'Add a webhook': 'Añadir un webhook',
     'Add channels': 'Añadir canales',
+    'Add people': 'Añadir personas',
     'Add people (optional)': 'Añadir personas (opcional)',
     'Add people by name': 'Añadir personas por nombre',
     'Add to channel': 'Añadir al canal',
@@ -505,6 +506,7 @@ export default {
     'Mark unread': 'Marcar como no leído',
     'marked as unread': 'marcado como no leído',
     'Members': 'Miembros',
+    'Members and settings': 'Miembros y ajustes',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} no notificó a nadie. Elige un nombre de las sugerencias.',
     '{mention} does not notify anyone in a thread.': '{mention} no notifica a nadie en un hilo.',
@@ -1069,6 +1071,7 @@ export default {
         'Esta no es la clave que se mostró. Vuelve atrás y guárdala de nuevo.',
     'This is not the QR code of this verification.':
         'Este no es el código QR de esta verificación.',
+    'This is the beginning of {channel}.': 'Este es el comienzo de {channel}.',
     'This is too long.': 'El texto es demasiado largo.',
     'This link has expired or has already been used. Ask for a new one.':
         'Este enlace ha caducado o ya se ha usado. Pide uno nuevo.',
@@ -1333,6 +1336,8 @@ export default {
     'You must be the owner or an admin of the channel.':
         'Debes ser propietario o administrador del canal.',
     'You named the channel “{title}”': 'Cambiaste el nombre del canal a «{title}»',
+    'You own {chat}. Transfer ownership to another member before you leave.':
+        '{chat} es de tu propiedad. Transfiere la propiedad a otro miembro antes de salir.',
     'You pinned a message': 'Fijaste un mensaje',
     'You promoted {names} to admin': 'Diste permisos de administrador a {names}',
     'You reacted with {emoji}': 'Reaccionaste con {emoji}',

@@ -28,6 +28,7 @@ export default {
     'Add a slash command': 'Ajouter une commande slash',
     'Add a webhook': 'Ajouter un webhook',
     'Add channels': 'Ajouter des canaux',
+    'Add people': 'Ajouter des personnes',
     'Add people (optional)': 'Ajouter des personnes (facultatif)',
     'Add people by name': 'Ajouter des personnes par nom',
     'Add to channel': 'Ajouter au canal',
@@ -512,6 +513,7 @@ export default {
     'Mark unread': 'Marquer comme non lu',
     'marked as unread': 'marqué comme non lu',
     'Members': 'Membres',
+    'Members and settings': 'Membres et paramètres',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} n’a notifié personne. Choisissez un nom dans les suggestions.',
     '{mention} does not notify anyone in a thread.':
@@ -1095,6 +1097,7 @@ export default {
         'Ce n’est pas la clé affichée. Revenez en arrière et enregistrez-la de nouveau.',
     'This is not the QR code of this verification.':
         'Ce n’est pas le code QR de cette vérification.',
+    'This is the beginning of {channel}.': 'Ceci est le début de {channel}.',
     'This is too long.': 'Ce texte est trop long.',
     'This link has expired or has already been used. Ask for a new one.':
         'Ce lien a expiré ou a déjà été utilisé. Demandez-en un nouveau.',
@@ -1363,6 +1366,8 @@ export default {
     'You must be the owner or an admin of the channel.':
         'Vous devez être propriétaire ou administrateur du canal.',
     'You named the channel “{title}”': 'Vous avez nommé le canal «\u00a0{title}\u00a0»',
+    'You own {chat}. Transfer ownership to another member before you leave.':
+        'Vous êtes propriétaire de {chat}. Transférez la propriété à un autre membre avant de partir.',
     'You pinned a message': 'Vous avez épinglé un message',
     'You promoted {names} to admin': 'Vous avez attribué le rôle d’administrateur à {names}',
     'You reacted with {emoji}': 'Vous avez réagi avec {emoji}',

@@ -28,6 +28,7 @@ export default {
     'Add a slash command': 'スラッシュコマンドを追加',
     'Add a webhook': 'Webhookを追加',
     'Add channels': 'チャンネルを追加',
+    'Add people': 'メンバーを追加',
     'Add people (optional)': 'メンバーを追加（任意）',
     'Add people by name': '名前でメンバーを追加',
     'Add to channel': 'チャンネルに追加',
@@ -499,6 +500,7 @@ export default {
     'Mark unread': '未読にする',
     'marked as unread': '未読としてマーク済み',
     'Members': 'メンバー',
+    'Members and settings': 'メンバーと設定',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} は誰にも通知されませんでした。候補から名前を選んでください。',
     '{mention} does not notify anyone in a thread.':
@@ -1053,6 +1055,7 @@ export default {
     'This is not the key that was shown. Go back and save it again.':
         '表示されたキーと違います。戻ってもう一度保存してください。',
     'This is not the QR code of this verification.': 'この確認用のQRコードではありません。',
+    'This is the beginning of {channel}.': 'ここが {channel} の始まりです。',
     'This is too long.': '長すぎます。',
     'This link has expired or has already been used. Ask for a new one.':
         'このリンクは有効期限が切れているか、すでに使用されています。新しいリンクを依頼してください。',
@@ -1314,6 +1317,8 @@ export default {
     'You must be the owner or an admin of the channel.':
         'チャンネルのオーナーまたは管理者である必要があります。',
     'You named the channel “{title}”': 'あなたがチャンネル名を「{title}」に設定しました',
+    'You own {chat}. Transfer ownership to another member before you leave.':
+        'あなたは {chat} のオーナーです。退出する前に、他のメンバーにオーナー権限を譲渡してください。',
     'You pinned a message': 'あなたがメッセージをピン留めしました',
     'You promoted {names} to admin': 'あなたが{names}を管理者にしました',
     'You reacted with {emoji}': 'あなたが{emoji}でリアクションしました',

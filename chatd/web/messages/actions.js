@@ -4,7 +4,7 @@ import { randomId } from '../../js/base/ids.js';
 import { notTaken } from '../composer/composer.js';
 import { pickEmoji } from '../emoji/picker.js';
 import { t } from '../i18n/i18n.js';
-import { confirmDialog, toast } from '../ui/dialogs.js';
+import { attempt, confirmDialog, toast } from '../ui/dialogs.js';
 import { copySaid, messageMenu } from './message_menu.js';
 
 /**
@@ -12,6 +12,7 @@ import { copySaid, messageMenu } from './message_menu.js';
  * @property {((emoji: string, on: boolean) => void) | null} react
  * @property {((event: Event) => void) | null} reactOther - one chooses the emoji
  * @property {((on: boolean) => void) | null} pin
+ * @property {((on: boolean) => void) | null} save
  * @property {(() => void) | null} reply
  * @property {(() => void) | null} copy - its text
  * @property {(() => void) | null} edit
@@ -28,7 +29,7 @@ import { copySaid, messageMenu } from './message_menu.js';
  * @returns {Actions | null} null when it is not stored or deleted, or I am gone
  */
 export function actionsOf(app, one, row, composer) {
-    const { feat } = app.client;
+    const { feat, saved } = app.client;
     if (!row.s || row.erased || !feat.has('react') || one.phase === 'gone') return null;
     /** @param {string} k @param {object} [b] */
     const send = (k, b) => {
@@ -52,6 +53,11 @@ export function actionsOf(app, one, row, composer) {
     const remove = async () => {
         if (await confirmDialog(t('Delete this message for everyone?'), t('Delete'))) send('del');
     };
+    /** @param {boolean} on */
+    const save = async (on) => {
+        await saved.set(one.c, row.s, on);
+        toast(on ? t('Saved for later') : t('Removed from saved'));
+    };
     const threads = feat.has('th') && row.th === undefined;
     const reads = one.info?.role === 'reader' || row.unreadable; // A reaction needs the message's key.
     /** @type {Omit<Actions, 'more'>} */
@@ -59,6 +65,7 @@ export function actionsOf(app, one, row, composer) {
         react: reads ? null : react,
         reactOther: reads ? null : (event) => pickEmoji(app, event, (emoji) => react(emoji, true)),
         pin: one.writes ? (on) => send('pin', { on }) : null,
+        save: saved.available ? (on) => attempt(save(on)) : null,
         reply: one.writes && threads ? () => app.openThread(row.s) : null,
         copy: row.written ? () => copySaid(row.text) : null,
         edit: one.writes && row.mine && row.written ? edit : null,

@@ -44,6 +44,7 @@ const REASONS = {
  * @property {number} now
  * @property {import('./thread_summaries.js').Summary | null} thread
  * @property {boolean} active - somebody is at it: offer what one can do
+ * @property {boolean} saved - known only for the active message
  * @property {boolean} whole - all of a long text
  * @property {import('./actions.js').Actions | null} actions
  * @property {() => void} retry - for failed ones
@@ -95,7 +96,7 @@ export function message(row, context) {
     return html`${row.first ? face() : active ? time(row.ts, 'gutter') : nothing}
         <div class="msg-body">${parts}</div>
         ${row.mine ? tick(row, context) : nothing}
-        ${actions ? toolbar(row, actions, active) : nothing}`;
+        ${actions ? toolbar(actions, context) : nothing}`;
 }
 
 /** @param {string} name - a class @param {string} [text] */

@@ -184,17 +184,18 @@ export class MessagesView {
         const { manages, writes, phase, info } = one;
         const now = this.app.client.now();
         const active = row.key === this.pointed || row.key === this.focused;
+        const saved = active && this.app.client.saved.has(one.c, row.s);
         const whole = this.unfolded.has(row.key);
         const thread = row.replies > 0 ? this.threads.of(one.c, row) : null;
         const day = (row.kind === 'day' || thread) && new Date(now).toDateString();
-        const about = [manages, writes, phase === 'gone', info?.role, active, whole, day];
+        const about = [manages, writes, phase === 'gone', info?.role, active, saved, whole, day];
         const state = `${about} ${thread && JSON.stringify(thread)}`;
         const had = this.elements.get(row.key);
         const text = had && had.row === row ? had.text : JSON.stringify(row);
         const element = had?.element ?? h('div', row.kind === 'msg' ? { tabindex: '-1' } : {});
         this.elements.set(row.key, { element, row, text, state });
         if (had?.text === text && had.state === state) return element;
-        drawRow(element, row, { ...this.context(row), now, active, whole, thread });
+        drawRow(element, row, { ...this.context(row), now, active, saved, whole, thread });
         if (!had && this.atEnd && row.ts > this.newest) element.classList.add('fresh');
         return element;
     }

@@ -27,20 +27,16 @@ export function copySaid(text) {
  * @param {Omit<import('./actions.js').Actions, 'more'>} actions
  * @param {Event} event
  */
-export function messageMenu(app, one, row, { edit, pin, remove }, event) {
+export function messageMenu(app, one, row, { edit, pin, save, remove }, event) {
     const { client } = app;
     /** @type {import('../ui/menu.js').Item[]} */
     const items = [];
     if (edit) items.push({ label: t('Edit'), act: edit });
     if (pin) items.push({ label: row.pinned ? t('Unpin') : t('Pin'), act: () => pin(!row.pinned) });
-    if (client.saved.available) {
+    if (save) {
         const saved = client.saved.has(one.c, row.s);
         const label = saved ? t('Remove from saved') : t('Save for later');
-        const done = () => toast(saved ? t('Removed from saved') : t('Saved for later'));
-        items.push({
-            label,
-            act: () => client.saved.set(one.c, row.s, !saved).then(done, refused),
-        });
+        items.push({ label, act: () => save(!saved) });
     }
     if (row.th === undefined && client.feat.has('chat.mine') && client.inbox.rows.has(one.c)) {
         const done = () => app.thread.showUnreadFrom(one, row.s);

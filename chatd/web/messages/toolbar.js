@@ -37,12 +37,11 @@ function tool(icon, label, onclick, short = label) {
 /**
  * Only the active message has all the buttons. The last one is always there, so that screen readers
  * find it.
- * @param {{pinned?: boolean}} row
  * @param {import('./actions.js').Actions} actions
- * @param {boolean} active
+ * @param {{active: boolean, saved: boolean}} state
  */
-export function toolbar({ pinned }, actions, active) {
-    const { react, reactOther, pin, reply, copy, edit, remove, more } = actions;
+export function toolbar(actions, { active, saved }) {
+    const { react, reactOther, save, reply, copy, edit, remove, more } = actions;
     /** @param {string} emoji */
     const quickReaction = (emoji) =>
         html`<button
@@ -53,17 +52,18 @@ export function toolbar({ pinned }, actions, active) {
         >
             ${emoji}
         </button>`;
+    const saveLabel = saved ? t('Remove from saved') : t('Save for later');
     const tools = () => [
         react ? QUICK_REACTIONS.map(quickReaction) : nothing,
         tool('smile', t('React with another emoji'), reactOther, t('Emoji')),
         tool('bubble', t('Reply in thread'), reply, t('Reply')),
-        tool('pin', pinned ? t('Unpin') : t('Pin'), pin && (() => pin(!pinned))),
+        tool('star', saveLabel, save && (() => save(!saved)), saved ? t('Saved') : t('Save')),
         tool('copy', t('Copy text'), copy, t('Copy')),
         tool('pen', t('Edit'), edit),
         tool('bin', t('Delete'), remove),
     ];
     return html`<div
-        class="tools"
+        class="tools ${saved ? 'is-saved' : ''}"
         role="toolbar"
         aria-label=${t('Message')}
         @click=${closeAfterTap}

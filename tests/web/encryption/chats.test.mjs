@@ -346,7 +346,7 @@ soak('threads, pins and voice messages work', async () => {
     await press(alice, '1 reply');
     await alice.locator('.replies .msg', { hasText: 'in a thread' }).waitFor();
     for (const page of [alice, bob]) await press(page.locator('.replies'), 'Close');
-    await useTool(alice, 'while you were away', 'Pin');
+    await useTool(alice, 'while you were away', 'More', /^Pin$/);
     await bob.locator('.pin-bar', { hasText: 'while you were away' }).waitFor();
     await press(alice, 'Voice message');
     await alice

@@ -196,6 +196,44 @@ test('a message is saved and marked unread, and its thread shows unread replies'
     await page.locator('.replies').getByRole('button', { name: 'Close' }).click();
 });
 
+test('after a reload, the toolbar shows that a message is saved, and can undo that', async () => {
+    const c = await openGroup();
+    const { s } = await ben.say(c, 'keep this');
+    await ann.ask('saved.set', { c, s, saved: true });
+    await page.reload();
+    const row = page.locator('.thread .msg', { hasText: 'keep this' });
+    await row.hover();
+    await row.getByRole('button', { name: 'Remove from saved' }).click();
+    await row.getByRole('button', { name: 'Save for later' }).waitFor();
+    assert.ok((await ann.ask('saved')).items.every((item) => item.c !== c));
+});
+
+test('a new channel offers to add people, and its name and menu lead to its details', async () => {
+    const c = await openGroup('plans', []);
+    const details = page.getByRole('complementary', { name: 'Details' });
+    const add = page.locator('.channel-intro').getByRole('button', { name: 'Add people' });
+    const choose = async (name) => {
+        await page.locator('.thread .bar').getByRole('button', { name: 'More' }).click();
+        await page.getByRole('menuitem', { name }).click();
+    };
+    await page.getByText('This is the beginning of #plans.').waitFor();
+    await add.click();
+    await details.getByLabel('Add people by name').fill('ben');
+    await details.getByRole('button', { name: 'Add', exact: true }).click();
+    await gone(add);
+    await page.locator('.thread .bar-title').click();
+    await gone(details);
+    await choose('Members and settings');
+    await details.waitFor();
+
+    await choose('Leave channel');
+    await page.getByText('You own #plans.').waitFor();
+    await ann.ask('chat.owner', { c, user: 'ben' });
+    await choose('Leave channel');
+    await page.locator('dialog').getByRole('button', { name: 'Leave' }).click();
+    await gone(page.locator(`[data-chat="${c}"]`));
+});
+
 /* In the page: the texts in the list that a message's toolbar lies on. */
 function coveredBy(tools) {
     const box = tools.getBoundingClientRect();
