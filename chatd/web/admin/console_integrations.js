@@ -1,7 +1,7 @@
 /* console_integrations.js -- bots, webhooks and slash commands: listing, creating and removing. */
 
 import { adoptBot, confirmDialog, emptyState, glyph, html, t } from './console_kit.js';
-import { chatLabel, hint, isChannel, labeled, nothing } from './console_kit.js';
+import { chatLabel, hint, isChannel, labeled, nothing, tabs } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, placeName } from './console_parts.js';
 import { rowMenu, select } from './console_parts.js';
 
@@ -9,12 +9,32 @@ import { rowMenu, select } from './console_parts.js';
 /** @import { Integration } from '../../js/users/admin.js' */
 /** @import { App } from '../app/app.js' */
 
-/** By kind: the name of its list, the title of its form, and the operation that creates one. */
+/** By kind: the name of its list, the title of its form, what it is for, and the operation that creates one. */
 const kinds = () => ({
-    bot: { list: t('Bots'), title: t('Create bot'), op: 'bot.add' },
-    incoming: { list: t('Incoming webhooks'), title: t('Add a webhook'), op: 'hook.new' },
-    outgoing: { list: t('Outgoing webhooks'), title: t('Add a webhook'), op: 'webhook.add' },
-    command: { list: t('Slash commands'), title: t('Add a slash command'), op: 'command.add' },
+    bot: {
+        list: t('Bots'),
+        title: t('Create bot'),
+        about: t('A bot reads and sends messages through the API.'),
+        op: 'bot.add',
+    },
+    incoming: {
+        list: t('Incoming webhooks'),
+        title: t('Add a webhook'),
+        about: t('An incoming webhook lets another tool post to a channel.'),
+        op: 'hook.new',
+    },
+    outgoing: {
+        list: t('Outgoing webhooks'),
+        title: t('Add a webhook'),
+        about: t('An outgoing webhook sends a channel\u2019s messages to your server.'),
+        op: 'webhook.add',
+    },
+    command: {
+        list: t('Slash commands'),
+        title: t('Add a slash command'),
+        about: t('A slash command calls your server when someone types it.'),
+        op: 'command.add',
+    },
 });
 /** @typedef {keyof ReturnType<typeof kinds>} Kind */
 
@@ -65,11 +85,13 @@ function createDialog(client, kind, created) {
     formDialog(title, fieldsOf(client, kind), t('Create'), async (values) => {
         const { token, secret, path } = await client.session.request(op, values);
         created();
+        const url = path && `${location.origin}${path}`;
         /** @type {[string, string][]} */
         const secrets = [
             [t('Token'), token],
             [t('Signing secret'), secret],
-            [t('Webhook URL'), path && `${location.origin}${path}`],
+            [t('Webhook URL'), url],
+            [t('Command to send a test message'), url && `curl ${url} -d '{"text":"Hello"}'`],
         ];
         return secrets.filter(([, value]) => value);
     });
@@ -130,10 +152,15 @@ export function integrationsScreen(app) {
     };
     const render = () => {
         const all = kinds();
-        /** @type {[string, string][]} */
-        const choices = Object.entries(all).map(([key, about]) => [key, about.list]);
-        return html`<div class="toolbar">
-                ${list.search(t('Search by name'))} ${select(t('Filter'), choices, kind, choose)}
+        const choices = Object.fromEntries(
+            Object.entries(all).map(([key, { list: name }]) => [key, name]),
+        );
+        const empty = list.query.trim()
+            ? emptyState('link', t('No results'))
+            : emptyState('link', t('None yet'), all[kind].about);
+        return html`<div class="toolbar">${tabs(t('Integrations'), choices, kind, choose)}</div>
+            <div class="toolbar">
+                ${list.search(t('Search by name'))}
                 <button
                     type="button"
                     class="secondary"
@@ -143,7 +170,7 @@ export function integrationsScreen(app) {
                     ${glyph('plus')} ${all[kind].title}
                 </button>
             </div>
-            ${list.render(all[kind].list, row, emptyState('link', t('No results')))}`;
+            ${list.render(all[kind].list, row, empty)}`;
     };
     return { render, close: () => list.pager.stop() };
 }

@@ -69,7 +69,11 @@ function row(app, user) {
         !active && t('Deactivated'),
         silent !== undefined && t('Muted'),
     );
-    const activity = seen && t('Last active {time}', { time: dateAndTime(seen) });
+    // The stored time does not advance while a user stays connected.
+    const online = u === app.client.me || app.client.presence.get(u)?.on;
+    const activity = online
+        ? t('online')
+        : seen && t('Last active {time}', { time: dateAndTime(seen) });
     const fixed = rank === 'admin' && u !== app.client.me; // Only an operator can change them.
     return entry(
         portrait(app.client.people.face(u)),

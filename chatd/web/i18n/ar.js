@@ -7,6 +7,7 @@ export default {
     '/{name} is not a command in this chat.': 'لا يوجد أمر /{name} في هذه المحادثة.',
     '6-digit code': 'رمز من 6 أرقام',
     '[no text]': '[بلا نص]',
+    'A bot reads and sends messages through the API.': 'يقرأ البوت الرسائل ويرسلها عبر واجهة API.',
     'A message from before you joined': 'رسالة سابقة لانضمامك',
     'A new device ({name}) can now read your encrypted chats.':
         'أصبح بإمكان جهاز جديد ({name}) قراءة محادثاتك المشفّرة.',
@@ -16,6 +17,8 @@ export default {
         'يتيح لك مفتاح المرور تسجيل الدخول ببصمتك أو وجهك أو رمز قفل جهازك.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'أنشأ {who} رابطًا لإعادة تعيين كلمة مرور حسابك في {time}. إذا لم تطلب ذلك، فتواصل مع المسؤولين.',
+    'A slash command calls your server when someone types it.':
+        'يستدعي الأمر خادمك عندما يكتبه أحد.',
     'Accept': 'قبول',
     'Accept new identity': 'قبول الهوية الجديدة',
     'Actions for {name}': 'إجراءات {name}',
@@ -51,7 +54,11 @@ export default {
     'An encrypted channel can have at most {most} members.':
         'لا يتجاوز عدد أعضاء القناة المشفّرة {most}.',
     'An exact phrase': 'عبارة مطابقة تمامًا',
+    'An incoming webhook lets another tool post to a channel.':
+        'يتيح خطاف الويب الوارد لأداة أخرى النشر في قناة.',
     'an operator': 'مشغّل',
+    'An outgoing webhook sends a channel’s messages to your server.':
+        'يرسل خطاف الويب الصادر رسائل القناة إلى خادمك.',
     'Animals and nature': 'حيوانات وطبيعة',
     'Another app is using your microphone.': 'يستخدم تطبيق آخر الميكروفون.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
@@ -158,6 +165,7 @@ export default {
     'Code': 'شيفرة برمجية',
     'Code block': 'كتلة شيفرة برمجية',
     'Code scanned. Confirm on the other device.': 'تم مسح الرمز. أكّد على الجهاز الآخر.',
+    'Command to send a test message': 'أمر لإرسال رسالة تجريبية',
     'Command, in lowercase and without the slash': 'الأمر، بأحرف لاتينية صغيرة ودون الشرطة المائلة',
     'Compare emoji': 'مقارنة الرموز التعبيرية',
     'Completed': 'مكتملة',
@@ -722,6 +730,7 @@ export default {
     'No topic yet': 'لا يوجد موضوع بعد',
     'No unread messages.': 'لا توجد رسائل غير مقروءة.',
     'No, create a new account': 'لا، إنشاء حساب جديد',
+    'None yet': 'لا يوجد شيء بعد',
     'Not completed': 'غير مكتملة',
     'Not delivered yet': 'لم تُسلَّم بعد',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':

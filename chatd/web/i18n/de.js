@@ -7,6 +7,8 @@ export default {
     '/{name} is not a command in this chat.': '/{name} ist in diesem Chat kein Befehl.',
     '6-digit code': '6-stelliger Code',
     '[no text]': '[kein Text]',
+    'A bot reads and sends messages through the API.':
+        'Ein Bot liest und sendet Nachrichten über die API.',
     'A message from before you joined': 'Eine Nachricht aus der Zeit vor deinem Beitritt',
     'A new device ({name}) can now read your encrypted chats.':
         'Ein neues Gerät ({name}) kann jetzt deine verschlüsselten Chats lesen.',
@@ -16,6 +18,8 @@ export default {
         'Mit einem Passkey meldest du dich per Fingerabdruck, Gesichtserkennung oder Geräte-PIN an.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'Am {time} hat {who} einen Link zum Zurücksetzen deines Passworts erstellt. Wenn du nicht darum gebeten hast, wende dich an deine Administratoren.',
+    'A slash command calls your server when someone types it.':
+        'Ein Slash-Befehl ruft deinen Server auf, wenn ihn jemand eingibt.',
     'Accept': 'Akzeptieren',
     'Accept new identity': 'Neue Identität akzeptieren',
     'Actions for {name}': 'Aktionen für {name}',
@@ -52,7 +56,11 @@ export default {
     'An encrypted channel can have at most {most} members.':
         'Ein verschlüsselter Channel kann höchstens {most} Mitglieder haben.',
     'An exact phrase': 'Eine genaue Wortfolge',
+    'An incoming webhook lets another tool post to a channel.':
+        'Mit einem eingehenden Webhook kann ein anderes Tool in einem Channel posten.',
     'an operator': 'ein Betreiber',
+    'An outgoing webhook sends a channel’s messages to your server.':
+        'Ein ausgehender Webhook sendet die Nachrichten eines Channels an deinen Server.',
     'Animals and nature': 'Tiere und Natur',
     'Another app is using your microphone.': 'Eine andere App verwendet dein Mikrofon.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
@@ -161,6 +169,7 @@ export default {
     'Code': 'Code',
     'Code block': 'Codeblock',
     'Code scanned. Confirm on the other device.': 'Code gescannt. Bestätige auf dem anderen Gerät.',
+    'Command to send a test message': 'Befehl zum Senden einer Testnachricht',
     'Command, in lowercase and without the slash':
         'Befehl, in Kleinbuchstaben und ohne Schrägstrich',
     'Compare emoji': 'Emojis vergleichen',
@@ -641,6 +650,7 @@ export default {
     'No topic yet': 'Noch kein Thema',
     'No unread messages.': 'Keine ungelesenen Nachrichten.',
     'No, create a new account': 'Nein, neues Konto erstellen',
+    'None yet': 'Noch keine vorhanden',
     'Not completed': 'Nicht erledigt',
     'Not delivered yet': 'Noch nicht zugestellt',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':

@@ -7,6 +7,8 @@ export default {
     '/{name} is not a command in this chat.': '/{name} no es un comando en este chat.',
     '6-digit code': 'Código de 6 dígitos',
     '[no text]': '[sin texto]',
+    'A bot reads and sends messages through the API.':
+        'Un bot lee y envía mensajes a través de la API.',
     'A message from before you joined': 'Un mensaje anterior a tu llegada',
     'A new device ({name}) can now read your encrypted chats.':
         'Un dispositivo nuevo ({name}) ya puede leer tus chats cifrados.',
@@ -16,6 +18,8 @@ export default {
         'Una llave de acceso te permite iniciar sesión con tu huella, tu cara o el PIN de tu dispositivo.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'El {time}, {who} creó un enlace para restablecer la contraseña de tu cuenta. Si no lo pediste, contacta con tus administradores.',
+    'A slash command calls your server when someone types it.':
+        'Un comando de barra diagonal llama a tu servidor cuando alguien lo escribe.',
     'Accept': 'Aceptar',
     'Accept new identity': 'Aceptar la nueva identidad',
     'Actions for {name}': 'Acciones para {name}',
@@ -52,7 +56,11 @@ export default {
     'An encrypted channel can have at most {most} members.':
         'Un canal cifrado puede tener como máximo {most} miembros.',
     'An exact phrase': 'Una frase exacta',
+    'An incoming webhook lets another tool post to a channel.':
+        'Un webhook entrante permite que otra herramienta publique en un canal.',
     'an operator': 'un operador',
+    'An outgoing webhook sends a channel’s messages to your server.':
+        'Un webhook saliente envía los mensajes de un canal a tu servidor.',
     'Animals and nature': 'Animales y naturaleza',
     'Another app is using your microphone.': 'Otra aplicación está usando tu micrófono.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
@@ -163,6 +171,7 @@ export default {
     'Code block': 'Bloque de código',
     'Code scanned. Confirm on the other device.':
         'Código escaneado. Confirma en el otro dispositivo.',
+    'Command to send a test message': 'Comando para enviar un mensaje de prueba',
     'Command, in lowercase and without the slash': 'Comando, en minúsculas y sin la barra',
     'Compare emoji': 'Comparar emojis',
     'Completed': 'Completada',
@@ -640,6 +649,7 @@ export default {
     'No topic yet': 'Aún no hay tema',
     'No unread messages.': 'No hay mensajes sin leer.',
     'No, create a new account': 'No, crear una cuenta nueva',
+    'None yet': 'Aún no hay nada',
     'Not completed': 'Sin completar',
     'Not delivered yet': 'Aún sin entregar',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':

@@ -8,6 +8,8 @@ export default {
         '/{name} n’est pas une commande dans cette conversation.',
     '6-digit code': 'Code à 6 chiffres',
     '[no text]': '[aucun texte]',
+    'A bot reads and sends messages through the API.':
+        'Un bot lit et envoie des messages via l’API.',
     'A message from before you joined': 'Un message antérieur à votre arrivée',
     'A new device ({name}) can now read your encrypted chats.':
         'Un nouvel appareil ({name}) peut désormais lire vos conversations chiffrées.',
@@ -17,6 +19,8 @@ export default {
         'Une clé d’accès vous permet de vous connecter avec votre empreinte digitale, votre visage ou le code de votre appareil.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'Un lien de réinitialisation de votre mot de passe a été créé par {who} le {time}. Si vous ne l’avez pas demandé, contactez vos administrateurs.',
+    'A slash command calls your server when someone types it.':
+        'Une commande slash appelle votre serveur lorsque quelqu’un la saisit.',
     'Accept': 'Accepter',
     'Accept new identity': 'Accepter la nouvelle identité',
     'Actions for {name}': 'Actions pour {name}',
@@ -54,7 +58,11 @@ export default {
     'An encrypted channel can have at most {most} members.':
         'Un canal chiffré peut compter au plus {most} membres.',
     'An exact phrase': 'Une expression exacte',
+    'An incoming webhook lets another tool post to a channel.':
+        'Un webhook entrant permet à un autre outil de publier dans un canal.',
     'an operator': 'un opérateur',
+    'An outgoing webhook sends a channel’s messages to your server.':
+        'Un webhook sortant envoie les messages d’un canal à votre serveur.',
     'Animals and nature': 'Animaux et nature',
     'Another app is using your microphone.': 'Une autre application utilise votre micro.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
@@ -165,6 +173,7 @@ export default {
     'Code': 'Code',
     'Code block': 'Bloc de code',
     'Code scanned. Confirm on the other device.': 'Code scanné. Confirmez sur l’autre appareil.',
+    'Command to send a test message': 'Commande pour envoyer un message de test',
     'Command, in lowercase and without the slash':
         'Commande, en minuscules et sans la barre oblique',
     'Compare emoji': 'Comparer des émojis',
@@ -650,6 +659,7 @@ export default {
     'No topic yet': 'Aucun sujet pour le moment',
     'No unread messages.': 'Aucun message non lu.',
     'No, create a new account': 'Non, créer un nouveau compte',
+    'None yet': 'Rien pour le moment',
     'Not completed': 'Non terminée',
     'Not delivered yet': 'Pas encore distribué',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':

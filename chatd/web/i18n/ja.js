@@ -8,6 +8,8 @@ export default {
         '/{name} はこのチャットで使えるコマンドではありません。',
     '6-digit code': '6桁のコード',
     '[no text]': '[テキストなし]',
+    'A bot reads and sends messages through the API.':
+        'ボットはAPIを通じてメッセージを読み取り、送信します。',
     'A message from before you joined': '参加前のメッセージ',
     'A new device ({name}) can now read your encrypted chats.':
         '新しいデバイス（{name}）で暗号化チャットを読めるようになりました。',
@@ -17,6 +19,8 @@ export default {
         'パスキーを使うと、指紋、顔認証、またはデバイスのPINでログインできます。',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         '{time}に{who}があなたのアカウントのパスワードリセット用リンクを作成しました。依頼していない場合は管理者に連絡してください。',
+    'A slash command calls your server when someone types it.':
+        'スラッシュコマンドが入力されると、指定のサーバーが呼び出されます。',
     'Accept': '承認',
     'Accept new identity': '新しいIDを承認',
     'Actions for {name}': '{name}の操作',
@@ -52,7 +56,11 @@ export default {
     'An encrypted channel can have at most {most} members.':
         '暗号化されたチャンネルのメンバーは{most}人までです。',
     'An exact phrase': '完全に一致するフレーズ',
+    'An incoming webhook lets another tool post to a channel.':
+        '着信Webhookを使うと、他のツールからチャンネルに投稿できます。',
     'an operator': '運用者',
+    'An outgoing webhook sends a channel’s messages to your server.':
+        '発信Webhookはチャンネルのメッセージを指定のサーバーに送ります。',
     'Animals and nature': '動物と自然',
     'Another app is using your microphone.': '別のアプリがマイクを使用中です。',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
@@ -161,6 +169,7 @@ export default {
     'Code block': 'コードブロック',
     'Code scanned. Confirm on the other device.':
         'スキャン完了。もう一方のデバイスで確認してください。',
+    'Command to send a test message': 'テストメッセージを送信するコマンド',
     'Command, in lowercase and without the slash': 'コマンド（小文字、スラッシュなし）',
     'Compare emoji': '絵文字を比較',
     'Completed': '完了',
@@ -629,6 +638,7 @@ export default {
     'No topic yet': 'トピックは未設定です',
     'No unread messages.': '未読メッセージはありません。',
     'No, create a new account': 'いいえ、新しいアカウントを作成する',
+    'None yet': 'まだありません',
     'Not completed': '未完了',
     'Not delivered yet': '未配信',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':

@@ -2,6 +2,7 @@
  *
  * Each screen is checked with axe. If SCREENSHOTS names a folder, pictures are saved there. */
 import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 
@@ -122,7 +123,7 @@ test('an invitation is revoked', async () => {
 
 test('a slash command is created and removed', async () => {
     await openTab('Integrations');
-    await choose('Filter', 'Slash commands');
+    await openTab('Slash commands');
     await press('Add a slash command');
     await dialog().getByLabel('Command').fill('deploy');
     await dialog().getByLabel('Request URL').fill(`${site.origin()}/healthz`);
@@ -136,6 +137,19 @@ test('a slash command is created and removed', async () => {
     await act('/deploy', 'Remove', 'Remove');
     await row('/deploy').waitFor({ state: 'detached' });
     assert.deepEqual((await boss.ask('commands', { c: general })).commands, []);
+});
+
+test('a new webhook comes with a command that posts a message', async () => {
+    await openTab('Incoming webhooks');
+    await page.getByText('lets another tool post').waitFor();
+    await check('no-webhooks');
+    await press('Add a webhook');
+    await dialog().getByLabel('Name').fill('Builds');
+    await press('Create');
+    const command = await dialog().getByLabel('Command to send a test message').inputValue();
+    assert.equal(execSync(command, { encoding: 'utf8', stdio: 'pipe' }).trim(), 'ok');
+    await page.keyboard.press('Escape');
+    await act('Builds', 'Remove', 'Remove');
 });
 
 test('a reported message is deleted', async () => {
