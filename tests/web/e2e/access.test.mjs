@@ -135,7 +135,7 @@ test('where a row goes, the focus goes to the next', async () => {
     await rows.first().getByRole('button', { name: 'Revoke' }).focus();
     await page.keyboard.press('Enter');
     await rows.nth(1).waitFor({ state: 'detached' });
-    assert.equal(await page.locator(':focus').textContent(), 'Revoke');
+    assert.equal(await page.locator(':focus').innerText(), 'Revoke');
 });
 
 test('the pages had nothing to complain about', () => {

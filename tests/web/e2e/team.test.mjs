@@ -455,7 +455,7 @@ test('a message is reported; an administrator of the organisation reads it, and 
     const acts = dave.getByRole('main').getByRole('listitem');
     await acts.filter({ hasText: 'Closed report 1' }).getByText('dave').waitFor();
     await acts.filter({ hasText: 'Made dave an administrator' }).getByText('operator').waitFor();
-    await acts.filter({ hasText: '(alice)' }).waitFor(); // Whom this browser never met.
+    await acts.filter({ hasText: 'Alice L.' }).waitFor(); // Whom this browser never met.
 
     await writeTo(dave, 'carol');
     await dave.getByRole('button', { name: 'User profile' }).click();

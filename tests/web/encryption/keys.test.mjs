@@ -170,7 +170,7 @@ test('a user with an encrypted chat is reminded to save a recovery key', async (
     }
     const c = `d/${[alice, SOAKING ? 'bob' : alice].sort().join('/')}`;
     assert.ok((await post(laptop, 'chat.encrypt', { c })).seq > 0);
-    await (SOAKING ? writeTo(bob, alice) : press(laptop, 'Notes to self'));
+    await (SOAKING ? writeTo(bob, alice) : laptop.locator(`.chat[data-chat="${c}"]`).click());
     await say(bob ?? laptop, SECRET);
     await has(bob ?? laptop, SECRET);
     await laptop.getByRole('img', { name: 'Sending' }).waitFor({ state: 'detached' });
