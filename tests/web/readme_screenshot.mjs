@@ -30,7 +30,7 @@ const pages = await Pages.open(['--font-render-hinting=none']);
 try {
     const ids = await addSampleTeam(pages.cluster);
     const page = await pages.visit(1, ids.Alice, {
-        viewport: { width: 1440, height: 780 },
+        viewport: { width: 1440, height: 824 },
         deviceScaleFactor: 2,
         locale: 'en-US',
         timezoneId: lateMorningZone(),
