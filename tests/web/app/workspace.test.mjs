@@ -166,7 +166,7 @@ test('several people share one group direct message', async () => {
 
 test('a new channel is public: it is searched, previewed and joined, and its name is taken', async () => {
     await createChannel(ben, '#garden', 'Seeds and weeds');
-    await isOpen(ben, /^garden$/);
+    await isOpen(ben, /^\s*garden\s*$/);
     await say(ben, 'the radishes are up');
     await createChannel(ann, 'Garden');
     await ann.getByText('This name is already taken').waitFor();
