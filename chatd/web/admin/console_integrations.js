@@ -158,7 +158,9 @@ export function integrationsScreen(app) {
         const empty = list.query.trim()
             ? emptyState('link', t('No results'))
             : emptyState('link', t('None yet'), all[kind].about);
-        return html`<div class="toolbar">${tabs(t('Integrations'), choices, kind, choose)}</div>
+        return html`<div class="console-tabs">
+                ${tabs(t('Integrations'), choices, kind, choose)}
+            </div>
             <div class="toolbar">
                 ${list.search(t('Search by name'))}
                 <button
