@@ -86,6 +86,8 @@ export function chatHeader(app, one) {
     </button>`;
     // A shortcut for the pointer. The keyboard has the button beside the title.
     const open = () => hasDetails(client, c) && app.toggleDetails();
+    const classes = hasDetails(client, c) ? 'bar-title opens-details' : 'bar-title';
+    const title = client.title(c) ?? '\u2026';
     const hasMenu = client.feat.has('chat.mine') && client.inbox.rows.has(c);
     return html`${iconAction('back', t('Back to chats'), () => app.back(), 'back')}
         <span class="face">
@@ -93,13 +95,7 @@ export function chatHeader(app, one) {
         </span>
         <div class="bar-text">
             <div class="title-line">
-                <h1
-                    class="bar-title ${hasDetails(client, c) ? 'opens-details' : ''}"
-                    dir="auto"
-                    @click=${open}
-                >
-                    ${client.title(c) ?? '\u2026'}
-                </h1>
+                <h1 class=${classes} dir="auto" @click=${open}>${title}</h1>
                 ${client.encryption.isEncrypted(c) ? lock : nothing}
             </div>
             <bdi class="bar-sub" title=${sub}>${sub}</bdi>
