@@ -67,6 +67,9 @@ static int op_admin_users(struct rpc *rpc)
         [FILTER_ADMINS] = {TXN_IF_EQUALS, slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)},
         [FILTER_GUESTS] = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_GUEST)},
         [FILTER_DEACTIVATED] = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_OFF)}};
+    static const enum directory_list LISTS[] = {[FILTER_ADMINS] = DIRECTORY_ADMINS,
+                                                [FILTER_GUESTS] = DIRECTORY_GUESTS,
+                                                [FILTER_DEACTIVATED] = DIRECTORY_DEACTIVATED};
     const struct txn_check checks[] = {by_filter[FILTER_ALL],
                                        by_filter[arg_choice(rpc->args, "filter")]};
     const struct people_wanted wanted = {
@@ -75,6 +78,7 @@ static int op_admin_users(struct rpc *rpc)
         .limit = (unsigned)arg_number(rpc->args, "limit"),
         .scan_max = SCAN_ENTRIES_MAX,
         .no_bots = true,
+        .list = LISTS[arg_choice(rpc->args, "filter")],
         .checks = checks,
         .checks_count = ARRAY_COUNT(checks)};
     struct user_list list = {.rpc = rpc, .by_login = person_new(rpc->task)};
@@ -141,6 +145,7 @@ static int require_other_admin(struct rpc *rpc)
                                          .after = "",
                                          .limit = PAGE_PEOPLE,
                                          .no_bots = true,
+                                         .list = DIRECTORY_ADMINS,
                                          .checks = checks,
                                          .checks_count = ARRAY_COUNT(checks)};
     char next[DIRECTORY_KEY_BYTES + 1];

@@ -8,7 +8,11 @@
 #include "chatd/db/access_rows.h"
 #include "log/base/bytes.h"
 
-enum { PAGE_ENTRIES_MIN = 25 };
+enum {
+    PAGE_ENTRIES_MIN = 25,
+    RARE_ENTRIES_MAX = 200,
+    CANDIDATE_WORDS_MAX = 4,
+};
 
 /* ---- one user ---- */
 
@@ -152,6 +156,8 @@ struct search {
     struct task *task;
     const struct people_wanted *wanted;
     struct words words;
+    struct slice word; /* The one of them that is looked up, */
+    bool in_list;      /* unless wanted->list is read instead. */
     void (*each)(void *arg, const struct person_view *person);
     void *arg;
     unsigned count, scanned;
@@ -169,7 +175,24 @@ static bool name_matches(const struct search *search, struct slice name, struct 
 {
     const struct words *asked = &search->words;
     return asked->count == 0 ||
-           (directory_first_word(name, asked->at[0], word) && words_match(name, asked));
+           (directory_first_word(name, search->word, word) && words_match(name, asked));
+}
+
+/* A list has each user once, with their name even if they are deactivated. */
+static bool entry_matches(const struct search *search, const struct page_entry *at)
+{
+    struct slice name = at->entry.title;
+    if (!search->in_list) return name.len == 0 || name_matches(search, name, at->entry.word);
+    if (name.len == 0 || search->wanted->words[0] == '\0')
+        return slice_starts(user_of(at), search->wanted->words);
+    return search->words.count > 0 && words_match(name, &search->words);
+}
+
+static bool view_matches(const struct search *search, const char *name, struct slice word)
+{
+    /* A user who has just got or lost a name may be in both parts of the directory. */
+    if ((name == NULL) != (word.data == NULL)) return false;
+    return name == NULL || name_matches(search, slice_str(name), word);
 }
 
 /* A view takes nine reads, so first drop the entries that at most one read rules out. The entry of
@@ -182,8 +205,7 @@ static int filter_page(struct search *search, struct page *page)
     unsigned count = 0;
     for (const struct page_entry *at = page->entries; at < page->entries + page->count; at++) {
         if (wanted->no_bots && id_is_bot(user_of(at))) continue;
-        if (at->entry.title.len > 0 && !name_matches(search, at->entry.title, at->entry.word))
-            continue;
+        if (!entry_matches(search, at)) continue;
         queries[count] = (struct store_query){.kind = STORE_HEAD,
                                               .stream = at->entry.subject,
                                               .checks = wanted->checks,
@@ -204,10 +226,8 @@ static int list_page(struct search *search, const struct page *page)
     struct person_view *people = task_alloc(search->task, PAGE_PEOPLE * sizeof(*people));
     int err = read_views(search->task, page, people);
     for (unsigned i = 0; i < page->count && err == 0; i++) {
-        struct slice word = page->entries[i].entry.word;
-        /* A user who has just got or lost a name may be in both parts of the directory. */
-        if ((people[i].name == NULL) != (word.data == NULL)) continue;
-        if (word.data != NULL && !name_matches(search, slice_str(people[i].name), word)) continue;
+        if (!search->in_list && !view_matches(search, people[i].name, page->entries[i].entry.word))
+            continue;
         search->full = search->count == search->wanted->limit;
         if (search->full) break;
         search->each(search->arg, &people[i]);
@@ -245,20 +265,55 @@ static int list_part(struct search *search, struct slice prefix)
     }
 }
 
+/* Look up the first word that few users have, or else the first word. */
+static int choose_word(struct search *search)
+{
+    char prefix[DIRECTORY_KEY_BYTES];
+    const struct words *words = &search->words;
+    search->word = words->at[0];
+    for (unsigned i = 0; words->count > 1 && i < words->count && i < CANDIDATE_WORDS_MAX; i++) {
+        struct store_query query = query_attributes(
+            slice_str(DIRECTORY_PEOPLE), directory_prefix(prefix, words->at[i]), RARE_ENTRIES_MAX);
+        int err = db_query(search->task, &query);
+        if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+        if (query.more) continue;
+        search->word = words->at[i];
+        break;
+    }
+    return 0;
+}
+
+static int list_by_words(struct search *search)
+{
+    char prefix[DIRECTORY_KEY_BYTES];
+    struct slice id = slice_str(search->wanted->words);
+    bool named = !starts_with(search->wanted->after, DIRECTORY_NAMELESS);
+    int err = choose_word(search);
+    if (err == 0 && named && (search->words.count > 0 || id.len == 0))
+        err = list_part(search, directory_prefix(prefix, search->word));
+    if (err == 0 && !search->full && id.len <= ID_BYTES_MAX)
+        err = list_part(search, KEY_IN(prefix, DIRECTORY_NAMELESS USER_STREAM, id));
+    return err;
+}
+
 int people_list(struct task *task, const struct people_wanted *wanted,
                 void (*each)(void *arg, const struct person_view *person), void *arg,
                 char next[DIRECTORY_KEY_BYTES + 1])
 {
     char prefix[DIRECTORY_KEY_BYTES];
     struct search search = {.task = task, .wanted = wanted, .each = each, .arg = arg, .next = next};
-    struct slice id = slice_str(wanted->words);
-    int err = 0;
+    struct item_view complete = {0};
+    /* Pages that began before the lists were complete continue as they began. */
+    bool may_use_list = wanted->list != 0 &&
+                        (wanted->after[0] == '\0' || starts_with(wanted->after, DIRECTORY_LIST));
+    int err = may_use_list ? db_get(task, slice_str(DIRECTORY_PEOPLE),
+                                    slice_str(DIRECTORY_LISTS_COMPLETE), &complete)
+                           : 0;
+    if (err != 0) return err;
+    search.in_list = complete.version != 0;
     directory_words(task->client, slice_str(wanted->words), &search.words);
-    bool named = !starts_with(wanted->after, DIRECTORY_NAMELESS);
-    if (named && (search.words.count > 0 || id.len == 0))
-        err = list_part(&search, directory_prefix(prefix, search.words.at[0]));
-    if (err == 0 && !search.full && id.len <= ID_BYTES_MAX)
-        err = list_part(&search, KEY_IN(prefix, DIRECTORY_NAMELESS USER_STREAM, id));
+    err = search.in_list ? list_part(&search, directory_list_prefix(prefix, wanted->list))
+                         : list_by_words(&search);
     if (!search.full) next[0] = '\0';
     words_free(&search.words);
     return err;

@@ -45,6 +45,8 @@ struct people_wanted {
     unsigned limit;
     unsigned scan_max; /* Optional: end the page after about this many directory entries. */
     bool no_bots;
+    /* Optional: a list that has all who pass the checks. It is used if it is complete. */
+    enum directory_list list;
     const struct txn_check *checks; /* Optional: conditions on each user's stream. */
     unsigned checks_count;
 };

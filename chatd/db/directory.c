@@ -16,7 +16,8 @@
 
 enum {
     ATTEMPTS_MAX = 10,            /* Each fails only when others write at the same moment. */
-    KEYS_MAX = 2 * WORDS_MAX + 1, /* Per title. */
+    KEYS_MAX = 2 * WORDS_MAX + 4, /* Per subject. */
+    LISTS_SHIFT = 4,
 };
 
 /* Which keys a subject has. These numbers are on disk: never change them. */
@@ -28,6 +29,7 @@ struct entry {
     uint64_t version;
     struct slice normalized; /* Only in the form ENTRY_NORMALIZED. */
     struct slice title;
+    unsigned lists; /* Of enum directory_list. */
 };
 
 /* What is read, in this order. */
@@ -63,7 +65,9 @@ struct update {
     uint64_t version; /* Of title and settings. */
     char *title;      /* NULL: none. */
     bool open, preview;
-    bool off; /* A user who is deactivated. */
+    bool off;      /* A user who is deactivated. */
+    unsigned role; /* DIRECTORY_ADMINS, DIRECTORY_GUESTS or 0. */
+    bool first;    /* The directory is empty. */
 };
 
 /* The keys of one title. */
@@ -99,6 +103,12 @@ struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part)
 {
     CHECK(part.len <= WORD_BYTES_MAX);
     return key_join(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD, part.len > 0 ? part : slice_str(" "));
+}
+
+struct slice directory_list_prefix(char out[DIRECTORY_KEY_BYTES], enum directory_list list)
+{
+    return (struct slice){
+        out, (size_t)snprintf(out, DIRECTORY_KEY_BYTES, DIRECTORY_LIST "%u ", (unsigned)list)};
 }
 
 void directory_words(const struct client *client, struct slice typed, struct words *out)
@@ -187,6 +197,23 @@ static void keys_add(struct keys *keys, struct slice word, struct slice sort, st
     if (!keys_have(keys, (struct slice){key, (size_t)len})) keys->len[keys->count++] = (size_t)len;
 }
 
+static void keys_add_lists(struct keys *keys, struct entry entry, struct slice subject)
+{
+    struct words words;
+    words_of(entry.title, &words);
+    struct slice sort = sort_of(buf_bytes(&words.text));
+    for (unsigned list = DIRECTORY_ADMINS; list <= DIRECTORY_DEACTIVATED; list *= 2) {
+        if (!(entry.lists & list)) continue;
+        char *key = keys->bytes[keys->count];
+        size_t len = directory_list_prefix(key, list).len;
+        len += (size_t)snprintf(key + len, sizeof(keys->bytes[0]) - len, "%.*s %.*s", (int)sort.len,
+                                sort.len > 0 ? (const char *)sort.data : "", (int)subject.len,
+                                (const char *)subject.data);
+        keys->len[keys->count++] = len;
+    }
+    words_free(&words);
+}
+
 static void keys_make(struct keys *keys, struct entry entry, struct slice subject)
 {
     struct slice title = entry.title;
@@ -215,7 +242,8 @@ static void keys_make(struct keys *keys, struct entry entry, struct slice subjec
 static struct entry entry_decode(struct slice value)
 {
     struct reader r = reader_of(value);
-    struct entry entry = {.form = read_u8(&r)};
+    unsigned first = read_u8(&r);
+    struct entry entry = {.form = first & ((1U << LISTS_SHIFT) - 1), .lists = first >> LISTS_SHIFT};
     entry.version = read_varint(&r);
     if (entry.form == ENTRY_NORMALIZED) entry.normalized = read_slice(&r, VALUE_BYTES_MAX);
     entry.title = read_bytes(&r, reader_left(&r));
@@ -224,7 +252,7 @@ static struct entry entry_decode(struct slice value)
 
 static void entry_encode(struct entry entry, struct buf *out)
 {
-    buf_u8(out, (uint8_t)entry.form);
+    buf_u8(out, (uint8_t)(entry.form | entry.lists << LISTS_SHIFT));
     buf_varint(out, entry.version);
     if (entry.form == ENTRY_NORMALIZED) buf_slice(out, entry.normalized);
     buf_put(out, entry.title.data, entry.title.len);
@@ -256,6 +284,7 @@ static void update_read(struct update *update, enum step step);
 
 static void update_again(struct update *update)
 {
+    update->role = 0;
     if (++update->attempts_count < ATTEMPTS_MAX)
         update_read(update, STEP_VERSION);
     else
@@ -273,6 +302,18 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
         update_end(update, err != 0 ? err : outcome->status);
 }
 
+static bool has_lists(const struct update *update)
+{
+    return update->source == &PEOPLE && client_level(update->client) >= LEVEL_WORKPLACE;
+}
+
+static unsigned update_lists(const struct update *update)
+{
+    struct slice subject = update_subject(update), user;
+    if (!has_lists(update) || !key_strip(subject, USER_STREAM, &user) || id_is_bot(user)) return 0;
+    return update->role | (update->off ? DIRECTORY_DEACTIVATED : 0U);
+}
+
 /* version: of the old entry's attribute; 0: there is none. */
 static void update_write(struct update *update, struct entry old, uint64_t version)
 {
@@ -285,18 +326,24 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
     struct words extra = {.count = 0};
     if (client_level(update->client) >= LEVEL_NORMALIZED) extra_words(title, &extra);
     struct entry entry = {update->open ? ENTRY_BASIC : ENTRY_UNLISTED, update->version,
-                          buf_bytes(&extra.text), title};
+                          buf_bytes(&extra.text), title, update_lists(update)};
     if (extra.count > 0) entry.form = ENTRY_NORMALIZED;
     keys_make(&now, entry, update_subject(update));
+    unsigned words_count = now.count;
+    keys_add_lists(&now, entry, update_subject(update));
     keys_make(&before, old, update_subject(update));
+    keys_add_lists(&before, old, update_subject(update));
     for (unsigned i = 0; i < before.count; i++) {
         struct slice stale = {before.bytes[i], before.len[i]};
         if (!keys_have(&now, stale))
             sets[count++] = (struct txn_set){.key = stale, .flags = TXN_SET_DROP};
     }
     for (unsigned i = 0; i < now.count; i++)
-        sets[count++] = (struct txn_set){.key = {now.bytes[i], now.len[i]},
-                                         .value = update->off ? (struct slice){"", 0} : title};
+        sets[count++] =
+            (struct txn_set){.key = {now.bytes[i], now.len[i]},
+                             .value = update->off && i < words_count ? NAMELESS : title};
+    if (update->first && has_lists(update))
+        sets[count++] = (struct txn_set){.key = slice_str(DIRECTORY_LISTS_COMPLETE)};
     if (update->source == &GROUPS && (update->preview || old.form != ENTRY_UNLISTED))
         sets[count++] =
             (struct txn_set){.key = KEY_IN(preview, DIRECTORY_PREVIEW, update_subject(update)),
@@ -326,7 +373,7 @@ static void update_compare(struct update *update, const struct item_view *item)
                    (old.form != ENTRY_UNLISTED || !update->open);
     bool upgrade = old.version == update->version &&
                    client_level(update->client) >= LEVEL_NORMALIZED &&
-                   directory_outdated(item->value);
+                   (directory_outdated(item->value) || old.lists != update_lists(update));
     if (current && !upgrade)
         update_end(update, 0);
     else
@@ -393,15 +440,24 @@ static void query_done(struct client_query *query, int err)
     char name[CHAT_KEY_BYTES];
     struct item_view item = find_item(buf_bytes(&rows), step_key(update, update->step, name));
     query->query.rows = (struct buf){0};
-    if (err != 0 && err != ERR_NO_STREAM)
+    update->first = err == ERR_NO_STREAM;
+    if (err == ERR_REJECTED) {
+        update->role = query->query.failed == 0 ? DIRECTORY_ADMINS : DIRECTORY_GUESTS;
+        update_read(update, STEP_VERSION);
+    } else if (err != 0 && err != ERR_NO_STREAM) {
         update_end(update, err);
-    else
+    } else {
         update_take(update, &item);
+    }
     buf_free(&rows);
 }
 
+/* A user's first read assumes that they are a regular member, so a role costs only its holder. */
 static void update_read(struct update *update, enum step step)
 {
+    const struct txn_check regular[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)},
+                                        {.kind = TXN_IF_ABSENT, .key = slice_str(USER_GUEST)}};
+    bool assumes = step == STEP_VERSION && update->role == 0 && has_lists(update);
     char name[CHAT_KEY_BYTES];
     update->step = step;
     update->query = (struct client_query){
@@ -409,6 +465,8 @@ static void update_read(struct update *update, enum step step)
                   .stream = step == STEP_ENTRY ? slice_str(update->source->directory)
                                                : update_subject(update),
                   .prefix = step_key(update, step, name),
+                  .checks = regular,
+                  .checks_count = assumes ? ARRAY_COUNT(regular) : 0,
                   .limit_count = 1},
         .done = query_done};
     client_query(update->client, &update->query);

@@ -20,6 +20,11 @@
  * a key for each normalized word that differs. Version 0.2 would leave such keys behind when a
  * title changes or a user is erased. The u8 is then 2 instead of 1, and the normalized words
  * precede the title as a slice, so that their keys can be removed even if the rules have changed.
+ *
+ * From LEVEL_WORKPLACE on, administrators, guests and deactivated people also have a key in a list
+ * of their own: "l/<enum directory_list> <words of the name> <subject>". The upper four bits of the
+ * u8 say in which lists they are. The attribute DIRECTORY_LISTS_COMPLETE is written with the first
+ * entry, or after an upgrade by chatd/search/directory_backfill.h.
  * Thread: the worker's. Bounds: WORDS_MAX words of a title count. */
 #ifndef CHATD_DB_DIRECTORY_H_
 #define CHATD_DB_DIRECTORY_H_
@@ -61,6 +66,14 @@ struct slice directory_called(char out[DIRECTORY_KEY_BYTES], struct slice words)
 /* What the key begins with of every group whose title has the same words as this one. Borrowed from
  * out. */
 struct slice directory_titled(char out[DIRECTORY_KEY_BYTES], struct slice title);
+
+#define DIRECTORY_LIST "l/"              /* <digit> <words of the name> <subject>: the name. */
+#define DIRECTORY_LISTS_COMPLETE "lists" /* Empty: every user has their DIRECTORY_LIST keys. */
+
+/* These numbers are on disk: never change them. */
+enum directory_list { DIRECTORY_ADMINS = 1, DIRECTORY_GUESTS = 2, DIRECTORY_DEACTIVATED = 4 };
+/* What the keys of that list begin with. Borrowed from out. */
+struct slice directory_list_prefix(char out[DIRECTORY_KEY_BYTES], enum directory_list list);
 
 /* A subject under one of its words, or without any; all borrowed from the item. */
 struct directory_entry {

@@ -2,7 +2,9 @@
  * directory entries that were written below LEVEL_NORMALIZED (chatd/db/directory.h).
  *
  * Every front-end runs it once: at startup, or when the cluster reaches that level. It reads both
- * directories, and writes only the entries that need it. Tests: directory_test. */
+ * directories, and writes only the entries that need it. From LEVEL_WORKPLACE on, it also fills
+ * the lists of administrators, guests and deactivated people, unless they are complete.
+ * Tests: directory_test, console_test. */
 #ifndef CHATD_SEARCH_DIRECTORY_BACKFILL_H_
 #define CHATD_SEARCH_DIRECTORY_BACKFILL_H_
 

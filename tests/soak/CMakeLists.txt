@@ -103,6 +103,7 @@ soak(slack "./slack_test -j1 && CONVERT=./convert_lines ROUNDS=10000 \
   ${NODE} ${tests}/chatd/slack/property.test.mjs" slack_test convert_lines)
 soak(inbox_cursor "PARTITIONS=1024 ${tests}/admin/run cluster/inbox_cursor_test $PWD/parley"
   release parley)
+soak(directory_scale "${tests}/admin/run users/directory_scale_test $PWD/parley" release parley)
 soak(connections "PROGRAMS=${PROJECT_SOURCE_DIR}/build ${tests}/bench/connections" release)
 set_tests_properties(connections_soak PROPERTIES RUN_SERIAL ON)
 soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test ${tests}/web/sdk/losses.test.mjs" web)

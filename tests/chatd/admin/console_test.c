@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/directory.h"
 #include "chatd/db/rows.h"
 #include "chatd/db/schema.h"
 #include "tests/chatd/lib/browser.h"
@@ -125,6 +126,7 @@ Test(console, users_are_listed_changed_and_told_of_a_reset)
 
     OK(&alice, "user.role", "{'user':'%s','rank':'guest'}", id);
     expect_users("'filter':'guests'", "Ann Berg ");
+    expect_users("'filter':'guests','q':'bob'", "");
     OK(&alice, "user.deactivate", "{'user':'%s'}", id);
     expect_users("'filter':'deactivated','q':'berg'", "Ann Berg ");
     cr_expect_neq(login(&browser, 1, "b@example.org", "correct horse"), 200);
@@ -192,10 +194,27 @@ Test(console, a_page_of_users_examines_a_bounded_number_of_them)
     }
     char next[256];
     OK(&alice, "me.set", "{'name':'Alice'}");
+    expect_users("'filter':'admins'", "Alice ");
+
+    /* This is how a cluster starts out after its upgrade: Bob is in no list. */
+    put_attribute(
+        &cluster, DIRECTORY_PEOPLE,
+        (struct txn_set){.key = slice_str(DIRECTORY_LISTS_COMPLETE), .flags = TXN_SET_DROP});
+    OK(&bob, "me.set", "{'name':'Bob'}");
+    put_attribute(&cluster, USER_STREAM "bob",
+                  (struct txn_set){.key = slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)});
     expect_users("'filter':'admins'", "");
     cr_assert(json_is_true(got("more")));
     snprintf(next, sizeof(next), "'filter':'admins','from':'%s'", json_string_value(got("next")));
-    expect_users(next, "Alice ");
+    expect_users(next, "Alice Bob ");
+
+    ws_close(&alice.ws);
+    restart_front(&cluster, 1, "");
+    connect_as(&alice, &cluster, "alice", "d1", 1);
+    do
+        OK(&alice, "admin.users", "{'filter':'admins'}");
+    while (json_is_true(got("more")));
+    cr_expect_str_eq(column("users", "name"), "Alice Bob ");
 }
 
 Test(console, settings_retention_and_reports_reach_no_further_than_they_should)
