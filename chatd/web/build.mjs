@@ -62,7 +62,7 @@ async function bundle(options) {
         write: false,
     });
     for (const name of Object.keys(metafile.inputs))
-        if (!/^(<define|modules):/.test(name)) read.add(name); // Those are not files.
+        if (!/^(<define|modules|replaced):/.test(name)) read.add(name); // Those are not files.
     for (const file of outputFiles) await write(path.basename(file.path), file.contents);
     const outputs = Object.entries(metafile.outputs).map(([name, { entryPoint }]) => [
         entryPoint,
@@ -170,6 +170,32 @@ const apart = {
     },
 };
 
+/**
+ * Replacements for two imports of markdown-it, which would be a tenth of the first load. Messages keep
+ * HTML entities as typed, except for `&amp;` and the like in a link's URL, and markdown.js finds links itself.
+ * @type {Record<string, string>}
+ */
+const REPLACED = {
+    entities: "export { decodeXML as decodeHTMLStrict } from 'entities';",
+    'linkify-it': 'export class LinkifyIt {}',
+};
+
+/** @type {import('esbuild').Plugin} */
+const replaced = {
+    name: 'replaced',
+    setup({ onResolve, onLoad }) {
+        const namespace = 'replaced';
+        onResolve({ filter: /^(entities|linkify-it)$/, namespace: 'file' }, ({ path }) => ({
+            path,
+            namespace,
+        }));
+        onLoad({ filter: /./, namespace }, ({ path }) => ({
+            contents: REPLACED[path],
+            resolveDir: '.',
+        }));
+    },
+};
+
 /** @type {Promise<Record<string, string>> | undefined} */
 let emojiFiles; // They are written once, for all bundles.
 
@@ -210,7 +236,7 @@ const names = await bundle({
     entryNames: '[name]-[hash]',
     format: 'esm', // Without splitting: what `apart` does not name is part of the page's script.
     define: { ENCRYPTION_WORKER: JSON.stringify(`/${worker}`) },
-    plugins: [apart, emoji],
+    plugins: [apart, emoji, replaced],
     sourcemap: true,
     target: TARGET,
 });
@@ -219,7 +245,11 @@ const kept = [...written.keys()]
     .filter((name) => !/\.(map|json)$|^(encryption_|highlighter)/.test(name))
     .sort();
 await writeModules(names, write, (options) =>
-    bundle({ ...options, plugins: [...(options.plugins ?? []), apart, emoji], target: TARGET }),
+    bundle({
+        ...options,
+        plugins: [...(options.plugins ?? []), apart, emoji, replaced],
+        target: TARGET,
+    }),
 );
 await bundle({
     entryPoints: ['app/boot.js'],

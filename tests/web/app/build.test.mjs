@@ -70,6 +70,15 @@ test('the script of the first view needs no other file', async () => {
     assert.doesNotMatch(worker, /emoji_/); // They come when they are wanted.
 });
 
+test('the first load is at most a quarter larger than before channels were added', async () => {
+    const BEFORE = 151831; // Bytes with Brotli: see "Web client" in admin/docs/benchmarks.md.
+    const names = (await readdir(folder)).filter((name) => /^(index|boot|main-).*\.br$/.test(name));
+    assert.equal(names.length, 4);
+    const sizes = await Promise.all(names.map((name) => stat(path.join(folder, name))));
+    const bytes = sizes.reduce((sum, { size }) => sum + size, 0);
+    assert.ok(bytes <= 1.25 * BEFORE, `${bytes} bytes`);
+});
+
 test('emoji are there by their short names, and by words of the language', async () => {
     const names = await readdir(folder);
     const find = async (language, text) => {
