@@ -134,9 +134,8 @@ endforeach()
 
 # These check that clients make progress, which a starved cluster cannot show, so each takes several
 # slots. That many are free only at the start, where harness_test is first, and when one of them ends.
-string(APPEND script "set_tests_properties(harness_test race_test web_day_test PROPERTIES
-  COST 10000 PROCESSORS 3 RESOURCE_LOCK cluster_of_six)
-set_tests_properties(web_day_test PROPERTIES COST 9999.5 PROCESSORS 2)\n")
+string(APPEND script "set_tests_properties(harness_test race_test PROPERTIES
+  COST 10000 PROCESSORS 3 RESOURCE_LOCK cluster_of_six)\n")
 
 # `tests/run --quick` runs the style checks and the unit tests that are in none of the lists above,
 # except for these exhaustive ones, which take 3 to 10 s each.

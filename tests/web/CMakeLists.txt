@@ -91,14 +91,18 @@ endfunction()
 
 web_test(web_browser_test e2e/two_people release)
 foreach(file admin/roles app/https app/modules app/shell auth/account auth/join calls/call calls/talk
-    e2e/access e2e/day e2e/status e2e/team files/files messages/messages sdk/library server/restore)
+    e2e/access e2e/status e2e/team files/files messages/messages sdk/library server/restore)
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} release)
 endforeach()
+web_test(web_day_soak e2e/day release)
+parley_soak(web_day_soak)
 web_test(web_content_policy_soak app/content_policy release)
 parley_soak(web_content_policy_soak)
 web_test(web_workspace_soak app/workspace release)
 parley_soak(web_workspace_soak)
+web_test(web_join_soak auth/join release)
+parley_soak(web_join_soak)
 web_test(web_activity_soak activity/activity release)
 parley_soak(web_activity_soak)
 web_test(web_console_soak admin/console release)
@@ -128,9 +132,12 @@ web_test(web_encrypted_chats_test encryption/chats release)
 web_test(web_encrypted_chats_soak encryption/chats release)
 parley_soak(web_encrypted_chats_soak)
 # Firefox runs in a network namespace that has only loopback, together with the cluster.
-web_test(web_firefox_soak encryption/firefox release
-  unshare --map-root-user --net sh -c "ip link set lo up && exec \"$@\"" sh)
-parley_soak(web_firefox_soak)
+# Its calls find no ICE candidates without a default route and an address other than 127.0.0.1.
+set(isolated unshare --map-root-user --net sh -c "ip link set lo up &&
+  ip address add 192.0.2.1 dev lo && ip route add default dev lo && exec \"$@\"" sh)
+web_test(web_firefox_soak encryption/firefox release ${isolated})
+web_test(web_day_firefox_soak e2e/day release ${isolated} env BROWSER_NAME=firefox)
+parley_soak(web_firefox_soak web_day_firefox_soak)
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
 foreach(file auth/oidc notifications/push notifications/push_apps notifications/push_mail
     notifications/push_failover server/bolt server/permit server/waiting)

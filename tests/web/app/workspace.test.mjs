@@ -197,6 +197,7 @@ test('a channel gets a topic, and is archived, unarchived and deleted', async ()
     await press(ben, 'Archive channel');
     await press(ben, 'Archive');
     await ann.getByText('#garden is archived').waitFor();
+    assert.deepEqual(await violationsIn(ann, RULES), []);
     await row(ann, 'alpha').click();
     await row(ann, 'garden').waitFor({ state: 'detached' });
     await press(ben, 'Unarchive channel');

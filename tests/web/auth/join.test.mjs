@@ -5,7 +5,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { violationsIn } from '../lib/axe.mjs';
 import { comeIn, has, Pages, say, writeTo } from '../lib/pages.mjs';
+
+const SOAKING = process.env.PARLEY_SEED !== undefined;
 
 let pages;
 let link;
@@ -16,7 +19,7 @@ let yara;
 before(async () => {
     pages = await Pages.open();
     link = pages.invitation;
-    zoe = await pages.newcomer(link, 390, { serviceWorkers: 'allow' });
+    zoe = await pages.newcomer(link, 390, { serviceWorkers: 'allow', bypassCSP: SOAKING });
 });
 
 after(() => pages?.close());
@@ -27,6 +30,11 @@ async function fill(page, fields) {
 
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 const inGeneral = (page) => page.locator('.thread .bar-title', { hasText: 'general' }).waitFor();
+
+/* Only the founder sees these screens, and only once, so they are not among the scenes. */
+async function checkAccessibility(page) {
+    if (SOAKING) assert.deepEqual(await violationsIn(page), []);
+}
 
 test('the founder names the organization, gets a link and is in #general', async () => {
     assert.equal(zoe.url(), pages.cluster.page(1), 'the code leaves the address at once');
@@ -41,9 +49,11 @@ test('the founder names the organization, gets a link and is in #general', async
     await name.fill('Zo\u00eb');
     await press(zoe, 'Create organization');
     await zoe.getByText('must be at least').waitFor();
+    await checkAccessibility(zoe);
     await fill(zoe, { password: 'correct horse' });
     await press(zoe, 'Create organization');
     teamLink = await zoe.getByLabel('Link', { exact: true }).inputValue();
+    await checkAccessibility(zoe);
     await press(zoe, 'Go to #general');
     await inGeneral(zoe);
     await say(zoe, 'Welcome, all');

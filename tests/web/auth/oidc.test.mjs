@@ -116,29 +116,20 @@ test('the group of guests makes a guest, even of an administrator', async (t) =>
     t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), groups }));
     const rankOf = async (name, theirs) => {
         groups = theirs;
-        const page = await arrive(name);
-        await online(page);
-        const { rank } = await profile(page);
-        assert.deepEqual((await ask(page, 'inbox')).chats, [], 'a guest joins no default channel');
-        await page.context().close();
-        return rank;
+        const call = await sessionByHttp(name);
+        assert.deepEqual((await call('inbox')).chats, [], 'a guest joins no default channel');
+        return (await call('me.get')).rank;
     };
     assert.equal(await rankOf('gil', ['guests', 'admins']), 'guest');
     assert.equal(await rankOf('gil', []), undefined);
 });
 
 test('who is in the group of administrators is one', async () => {
-    const boss = await arrive('boss');
-    await online(boss);
-    const { u, rank } = await profile(boss);
+    const { u, rank } = await (await sessionByHttp('boss'))('me.get');
     assert.equal(rank, 'admin');
-    await boss.context().close();
 
     provider.admins = [];
-    const member = await arrive('boss');
-    await online(member);
-    assert.equal((await profile(member)).rank, undefined);
-    await member.context().close();
+    assert.equal(await logInByHttp('boss'), 'member');
     provider.admins = ['boss'];
     const told = await pages.cluster.parley('audit', '--json', '--who', u);
     const acts = told
@@ -158,12 +149,12 @@ test('who is in the group of administrators is one', async () => {
 /* A new browser of somebody who came by an invitation, and has a password. */
 async function invited(name) {
     const code = (await pages.cluster.parley('invite')).match(/#join=(\S+)/)[1];
-    const page = await pages.newcomer(pages.cluster.url(1), WIDTH);
+    const page = await pages.newcomer(`${pages.cluster.url(1)}healthz`, WIDTH);
     const { origin } = new URL(page.url());
     const data = { code, name, login: name, password: 'correct horse' };
     const answer = await page.request.post(`${origin}/v1/join`, { headers: { origin }, data });
     assert.equal(answer.status(), 200);
-    await page.reload();
+    await page.goto(origin);
     await online(page);
     return page;
 }
@@ -183,9 +174,7 @@ async function link(page, name) {
 }
 
 test('who has an account links that of the company, unless it is another personâ€™s', async () => {
-    const zoe = await arrive('zoe');
-    await online(zoe);
-    await zoe.context().close();
+    assert.equal(await logInByHttp('zoe'), 'member');
     const max = await invited('max');
     const { u } = await profile(max);
     const { origin } = new URL(max.url());
@@ -210,10 +199,9 @@ test('who has an account links that of the company, unless it is another personâ
     await phone.getByText('has been unlinked').waitFor();
     assert.equal(await digestAddress(phone), '');
     await phone.context().close();
-    const other = await arrive('moritz');
-    await online(other);
-    assert.notEqual((await profile(other)).u, own);
-    await other.context().close();
+    const other = await (await sessionByHttp('moritz'))('me.get');
+    assert.match(other.u, /^u[a-z2-7]{15}$/);
+    assert.notEqual(other.u, own);
     await moritz.context().close();
     const told = await pages.cluster.parley('audit', '--json', '--who', own);
     const acts = told
@@ -302,9 +290,7 @@ test('who left a page of this server comes back to it, and to no other server', 
 
 test('the provider may sign by a new key', async () => {
     provider.renew('second');
-    const zoe = await arrive('zoe');
-    await online(zoe);
-    await zoe.context().close();
+    assert.equal(await logInByHttp('zoe'), 'member');
 });
 
 test('who signs out at the provider is signed out here, at once, and there alone', async () => {

@@ -138,6 +138,16 @@ test('where a row goes, the focus goes to the next', async () => {
     assert.equal(await page.locator(':focus').innerText(), 'Revoke');
 });
 
+/* These come last and have their own windows, because some go offline or change the sample data. */
+for (const scene of SOAKING ? SCENES.filter(({ alike }) => alike) : [])
+    test(`axe finds nothing: ${scene.name}`, async (t) => {
+        for (const page of windows.values()) await page.context().close();
+        windows.clear();
+        const page = await stage.play(COMPUTER_PX, scene);
+        t.after(() => page.context().close());
+        assert.deepEqual(await faults(page, RULES), []);
+    });
+
 test('the pages had nothing to complain about', () => {
     assert.deepEqual(stage.pages.complaints, []);
 });

@@ -2,18 +2,21 @@
  * only a phone.
  *
  * With PICTURES=FOLDER each stage leaves pictures of the pages there: look at them after a change of
- * what people see. */
+ * what people see. With BROWSER_NAME=firefox it runs in Firefox, where the phone is a narrow window
+ * with a mouse. That needs a network namespace: see lib/firefox.mjs. */
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 
+import { Cluster } from '../lib/cluster.mjs';
 import {
     has,
     makeGroup,
     Pages,
     say,
     showsLine,
+    startBrowser,
     texts,
     until,
     writeMany,
@@ -22,8 +25,9 @@ import {
 import { CALL_FLAGS } from '../lib/relay.mjs';
 
 const { PICTURES } = process.env;
+const firefox = process.env.BROWSER_NAME === 'firefox' && (await import('../lib/firefox.mjs'));
 const NIGHT = 300; // Messages of a program that works while people sleep.
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: !firefox, isMobile: !firefox };
 const NAMES = {
     ada: 'Ada Lindqvist',
     ben: 'Ben Okafor',
@@ -38,11 +42,16 @@ let cluster;
 const at = {};
 
 before(async () => {
-    pages = await Pages.open(CALL_FLAGS);
-    ({ cluster } = pages);
+    pages = new Pages();
+    cluster = pages.cluster = await Cluster.start();
+    pages.browser = await (firefox ? firefox.startPlaywrightFirefox() : startBrowser(CALL_FLAGS));
     for (const [place, user] of Object.keys(NAMES).entries()) {
         at[user] = await pages.visit(1 + (place % 2), user, user === 'emeka' ? PHONE : {});
         await rename(user);
+    }
+    if (firefox) {
+        await at.dmitri.context().addInitScript(firefox.closeSocketsWhenOffline);
+        await at.dmitri.reload();
     }
     if (PICTURES) await mkdir(PICTURES, { recursive: true });
 });
@@ -72,6 +81,14 @@ async function picture(stage, users = Object.keys(at)) {
 
 const chat = (page, title) => page.locator('.chat', { hasText: title }).first().click();
 const everybody = (check) => Promise.all(Object.values(at).map(check));
+const setOffline = (page, offline) =>
+    firefox
+        ? firefox.setFirefoxOffline(page.context(), offline)
+        : page.context().setOffline(offline);
+
+/* On a touch screen, Enter only breaks the line. */
+const sendFromPhone = () =>
+    firefox ? at.emeka.keyboard.press('Enter') : at.emeka.locator('.thread .composer .send').tap();
 
 test('in the morning they meet in a group', async () => {
     const { ada, ben, emeka } = at;
@@ -81,7 +98,7 @@ test('in the morning they meet in a group', async () => {
     await everybody((page) => has(page, 'Today is the day'));
     await say(ben, 'I have *tested* the `old` phones.\n- all four\n- and the tablet');
     await say(emeka, 'On the train, back at ten');
-    await emeka.locator('.thread .composer .send').tap(); // Enter breaks lines there.
+    await sendFromPhone();
     await everybody((page) => has(page, 'On the train'));
     await picture('morning');
 });
@@ -117,14 +134,14 @@ test('two tabs of one person, and somebody who is offline for a while, miss noth
     await second.goto(cluster.url(2));
     await chat(second, 'Launch');
     await has(second, 'is the note ready?');
-    await dmitri.context().setOffline(true);
+    await setOffline(dmitri, true);
     await dmitri.locator('.bar-sub', { hasText: 'You are offline' }).waitFor();
     await say(dmitri, 'written in the lift');
     await say(ben, 'from the first tab');
     await say(second, 'from the second tab');
     await has(chiara, 'from the second tab');
     await picture('offline', ['dmitri']);
-    await dmitri.context().setOffline(false);
+    await setOffline(dmitri, false);
     await everybody((page) => has(page, 'written in the lift'));
     await has(dmitri, 'from the first tab');
     await second.close();
@@ -155,7 +172,7 @@ test('a front-end dies while all of them write', async () => {
     const write = async ([user, page]) => {
         for (let n = 1; n <= 5; n++) {
             await say(page, `${user} ${n}`);
-            if (page === at.emeka) await page.locator('.thread .composer .send').tap();
+            if (page === at.emeka) await sendFromPhone();
             if (user === 'ada' && n === 2) await cluster.killFront(1);
         }
     };
@@ -194,7 +211,7 @@ test('in the evening hundreds of messages are new; a link leads to one of them',
     await emeka.getByRole('menuitem', { name: 'Copy link' }).click();
     await emeka.locator('.thread .composer textarea').focus();
     await emeka.keyboard.press('Control+v');
-    await emeka.locator('.thread .composer .send').tap();
+    await sendFromPhone();
     await showsLine(chiara, lines.at(-1));
     await chiara.locator('.thread .msg a').last().click();
     await showsLine(chiara, lines[0]);

@@ -1,10 +1,14 @@
-/* firefox.mjs -- Debian's Firefox, driven over WebDriver BiDi. Playwright needs a build of its own.
+/* firefox.mjs -- Debian's Firefox, driven over WebDriver BiDi.
+ *
+ * FirefoxTab uses Puppeteer, which can upload and download files. startPlaywrightFirefox() uses
+ * Playwright's experimental BiDi driver, so that a test written for Chromium runs unchanged.
  *
  * Preferences cannot turn off every request that Firefox makes by itself, so it starts only in a
  * network namespace that has nothing but loopback. tests/web/CMakeLists.txt has the command. */
 import assert from 'node:assert/strict';
 import { networkInterfaces } from 'node:os';
 
+import playwright from 'playwright-core';
 import puppeteer from 'puppeteer-core';
 
 import { PATIENCE_MS } from './pages.mjs';
@@ -29,11 +33,52 @@ const PREFERENCES = {
     'ui.prefersReducedMotion': 1,
 };
 
-export function startFirefox(downloadFolder) {
+const CALL_PREFERENCES = {
+    'media.navigator.permission.disabled': true,
+    'media.navigator.streams.fake': true,
+    'media.navigator.video.default_fps': 5,
+    'media.peerconnection.ice.loopback': true,
+    'media.peerconnection.ice.obfuscate_host_addresses': false,
+};
+const FIREFOX = process.env.FIREFOX ?? '/usr/bin/firefox-esr';
+
+const assertIsolated = () =>
     assert.deepEqual(Object.keys(networkInterfaces()), ['lo'], 'run this with `unshare --net`');
+
+export function startPlaywrightFirefox() {
+    assertIsolated();
+    return playwright._bidiFirefox.launch({
+        executablePath: FIREFOX,
+        firefoxUserPrefs: { ...PREFERENCES, ...CALL_PREFERENCES },
+        timeout: 3 * PATIENCE_MS,
+    });
+}
+
+/* In the page, before it loads. Firefox keeps WebSockets open in its emulated offline mode. */
+export function closeSocketsWhenOffline() {
+    window.WebSocket = class extends WebSocket {
+        constructor(...args) {
+            super(...args);
+            if (!navigator.onLine) this.close();
+            window.addEventListener('offline', () => this.close());
+        }
+    };
+}
+
+/* The BiDi driver ignores context.setOffline(), so this sends the command itself. */
+export function setFirefoxOffline(context, offline) {
+    const inner = context._connection.toImpl(context);
+    return inner._browser._browserSession.send('emulation.setNetworkConditions', {
+        networkConditions: offline ? { type: 'offline' } : null,
+        userContexts: [inner._userContextId()],
+    });
+}
+
+export function startFirefox(downloadFolder) {
+    assertIsolated();
     return puppeteer.launch({
         browser: 'firefox',
-        executablePath: process.env.FIREFOX ?? '/usr/bin/firefox-esr',
+        executablePath: FIREFOX,
         defaultViewport: { width: 1100, height: 700 },
         timeout: 3 * PATIENCE_MS,
         extraPrefsFirefox: {

@@ -149,7 +149,7 @@ const withKeys = (then) => async (page, stage) => {
  * @typedef {object} Scene
  * @property {string} name
  * @property {boolean} [out] - nobody is signed in
- * @property {boolean} [alike] - made of the same parts as another one: only to be looked at
+ * @property {boolean} [alike] - made of the same parts as another one, so only --soak checks it
  * @property {(stage: Stage) => string} [at] - the address that is opened
  * @property {(page: import('playwright-core').Page, stage: Stage) => Promise<any>} [go]
  */
@@ -197,6 +197,7 @@ export const SCENES = [
     { name: 'log-in-link', alike: true, out: true, go: (page) => press(page, 'I have a link') },
     {
         name: 'list-empty',
+        alike: true,
         out: true,
         at: (stage) => `${stage.home}#token=${stage.newcomer}`,
         go: (page) => page.getByText('No chats yet').waitFor(),
@@ -219,6 +220,15 @@ export const SCENES = [
         async go(page) {
             await searchFor(page, 'submarine');
             await page.getByText('0 messages found').waitFor();
+        },
+    },
+    {
+        name: 'search-filter',
+        alike: true,
+        async go(page) {
+            await searchFor(page, 'pier');
+            await press(page, 'In all chats');
+            await page.getByRole('option', { name: 'Harbour' }).waitFor();
         },
     },
     {
@@ -254,6 +264,7 @@ export const SCENES = [
     },
     {
         name: 'files-all',
+        alike: true,
         go: inChat('ben', async (page) => {
             await ofChat('Photos and files')(page);
             await page.getByText('3 files').waitFor();
@@ -282,7 +293,11 @@ export const SCENES = [
     },
     { name: 'message-tools', alike: true, go: inChat('harbour', ofMessage('Shall we ship')) },
     { name: 'message-menu', go: inChat('harbour', ofMessage('Nice catch', '')) },
-    { name: 'message-seen', go: inChat('harbour', ofMessage('Nice catch', 'Read receipts')) },
+    {
+        name: 'message-seen',
+        alike: true,
+        go: inChat('harbour', ofMessage('Nice catch', 'Read receipts')),
+    },
     {
         name: 'message-forward',
         alike: true,
@@ -324,6 +339,7 @@ export const SCENES = [
     },
     {
         name: 'emoji-proposed',
+        alike: true,
         go: inChat('harbour', async (page) => {
             await page.getByRole('textbox', { name: 'Message' }).pressSequentially(':smi');
             await page.getByRole('option', { name: ':smile:' }).waitFor();
@@ -350,6 +366,16 @@ export const SCENES = [
     { name: 'threads', alike: true, go: onPage('Threads', '.message-entry') },
     { name: 'activity', go: onPage('Activity', '.message-entry') },
     { name: 'saved', alike: true, go: onPage('Saved', '.message-entry') },
+    { name: 'main-menu', alike: true, go: (page) => page.locator('button.org').click() },
+    {
+        name: 'new-section',
+        alike: true,
+        async go(page) {
+            await page.locator('button.org').click();
+            await page.getByRole('menuitem', { name: 'Create a section' }).click();
+            await page.getByRole('textbox', { name: 'Section name' }).waitFor();
+        },
+    },
     { name: 'new-chat', alike: true, go: (page) => press(page, 'New chat') },
     {
         name: 'new-group',
@@ -369,7 +395,7 @@ export const SCENES = [
         alike: true,
         go: (page) => page.getByRole('button', { name: 'New chat' }).press('?'),
     },
-    { name: 'settings-devices', go: inSettings('Devices') },
+    { name: 'settings-devices', alike: true, go: inSettings('Devices') },
     { name: 'settings-encryption', alike: true, out: true, go: withKeys() },
     {
         name: 'recovery-key',
@@ -392,7 +418,7 @@ export const SCENES = [
     },
     { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
     { name: 'people', go: onPage('People', '.directory li') },
-    { name: 'settings-organization', go: inSettings('Organization') },
+    { name: 'settings-organization', alike: true, go: inSettings('Organization') },
     { name: 'settings-invite', go: inSettings('Invite people') },
     { name: 'admin-people', go: inConsole('People') },
     ...['Invitations', 'Channels', 'Integrations', 'Reports', 'Settings', 'Audit log'].map(
@@ -428,6 +454,7 @@ export const SCENES = [
     },
     {
         name: 'call-group',
+        alike: true,
         go: inChat('harbour', async (page) => {
             await press(page, 'Call');
             await page.getByRole('menuitem', { name: 'Start video call' }).click();

@@ -1,0 +1,251 @@
+/* tests/bench/web_client.mjs -- measures the web client of a user who is in 500 channels.
+ *
+ *     node tests/bench/web_client.mjs [--messages N] [--seconds N] [--only PARTS] [FOLDER...]
+ *
+ *     FOLDER      a built web client (default: build/web). Name several to compare them.
+ *     --messages  the length of the channel that is scrolled (default: 100000)
+ *     --seconds   how long to scroll (default: 30)
+ *     --only      some of load,list,switch,layout,scroll
+ *
+ * It needs the release build and the browser tooling, which `tests/run -R web_browser_test` sets up.
+ * Elapsed times need an idle machine. "CPU" is the time of the page's main thread. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+
+import { chromium } from 'playwright-core';
+
+import { Cluster, PARLEY } from '../web/lib/cluster.mjs';
+import { FLAGS, onScreen, startBrowser, writeMany } from '../web/lib/pages.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const CHANNELS = 500;
+const VISITED = 10; // These channels have MESSAGES messages each. The next has one-line messages.
+const MESSAGES = 50;
+const ROUNDS = 7;
+const CACHE_MS = 2500; // The client has saved its cache by then.
+const FRAME_MS = 1000 / 60;
+const SPEED = 3400; // Pixels per second.
+const WRITERS = ['bob', 'carol', 'dave', 'erin'];
+const BATCH = 1000;
+const TEXTS = ['On it.', 'The **deploy** is at ten: https://example.com/a', 'word '.repeat(40)];
+const LAST_TEXT = 'the end';
+const BROWSER = {
+    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell',
+    args: FLAGS.filter((flag) => !flag.startsWith('--js-flags')), // Users have the optimizers on.
+    viewport: { width: 1440, height: 900 },
+};
+
+const { values: options, positionals: folders } = parseArgs({
+    allowPositionals: true,
+    options: {
+        messages: { type: 'string', default: '100000' },
+        seconds: { type: 'string', default: '30' },
+        only: { type: 'string', default: 'load,list,switch,layout,scroll' },
+    },
+});
+const parts = options.only.split(',');
+const cluster = await Cluster.start();
+
+/** @param {number[]} values @param {number} share */
+const percentile = (values, share) =>
+    [...values].sort((a, b) => a - b)[Math.floor(share * values.length)];
+
+/** @param {string} what @param {number[]} times */
+function report(what, times) {
+    const [median, most] = [percentile(times, 0.5), Math.max(...times)].map((ms) => ms.toFixed(0));
+    console.log(`  ${what}: median ${median} ms, at most ${most} ms (${times.length} runs)`);
+}
+
+/** Returns a function that sends requests as this user. @param {string} user */
+async function as(user) {
+    const headers = { authorization: `Bearer ${(await cluster.parley('token', user)).trim()}` };
+    return async (/** @type {string} */ operation, /** @type {object} */ fields) => {
+        const request = { method: 'POST', headers, body: JSON.stringify(fields) };
+        const response = await fetch(`${cluster.url(1)}v1/${operation}`, request);
+        if (!response.ok) throw new Error(await response.text());
+        return response.json();
+    };
+}
+
+/** Creates Ann's channels, and returns their ids. The last one is for scrolling. */
+async function createChannels() {
+    const ann = await as('ann');
+    /** @type {string[]} */
+    const chats = [];
+    let ask = ann;
+    for (let n = 0; n < CHANNELS; n++) {
+        if (n <= VISITED || n % 20 === 0) ask = await as(`owner${n}`); // Each user has a rate limit.
+        const users = n === CHANNELS - 1 ? ['ann', ...WRITERS] : ['ann'];
+        const { c } = await ask('chat.new', { key: `${n}`, title: `team-${n}`, users });
+        for (let m = 0; n <= VISITED && m < MESSAGES; m++) {
+            const text = `${TEXTS[n === VISITED ? 0 : m % TEXTS.length]} in ${c}`;
+            await (m % 2 ? ann : ask)('send', { c, key: `${m}`, k: 'msg', b: { text } });
+        }
+        chats.push(c);
+    }
+    return chats;
+}
+
+/** @param {string} c */
+async function fillLongChannel(c) {
+    const browser = await startBrowser();
+    const page = await browser.newPage();
+    await page.goto(`${cluster.url(1)}icon.svg`);
+    const texts = Array.from({ length: BATCH / WRITERS.length }, (_, n) => TEXTS[n % TEXTS.length]);
+    for (let sent = 0; sent < Number(options.messages); sent += BATCH)
+        await Promise.all(WRITERS.map((user) => writeMany({ cluster }, page, user, c, texts)));
+    await writeMany({ cluster }, page, 'ann', c, [LAST_TEXT]);
+    await browser.close();
+}
+
+/** In the page: defines painted(), which returns the time after the frame that shows a match. */
+function watchPaint() {
+    /** @param {string} selector */
+    const painted = (selector, text = '') =>
+        new Promise((resolve) => {
+            const look = () =>
+                document.querySelector(selector)?.textContent?.includes(text)
+                    ? setTimeout(() => resolve(performance.now()))
+                    : requestAnimationFrame(look);
+            requestAnimationFrame(look);
+        });
+    Object.assign(window, { painted, listed: painted('.chat') });
+}
+
+/** The bytes that a browser with an empty cache downloads before it can show anything. */
+async function measureLoad() {
+    const page = await (await fetch(cluster.url(1))).text();
+    const named = [...page.matchAll(/"\/([\w-]+\.(?:js|css))"/g)].map(([, name]) => name);
+    for (const encoding of ['br', 'gzip', 'identity']) {
+        let bytes = 0;
+        for (const name of new Set(['', ...named])) {
+            const headers = { 'accept-encoding': encoding };
+            const response = await fetch(cluster.url(1) + name, { headers });
+            bytes += Number(response.headers.get('content-length'));
+            await response.arrayBuffer();
+        }
+        console.log(`  first load, ${encoding}: ${bytes} bytes`);
+    }
+}
+
+/** @param {Page} page */
+async function measureList(page) {
+    const times = [];
+    for (let round = 0; round < ROUNDS; round++) {
+        await page.reload({ waitUntil: 'commit' });
+        await sleep(CACHE_MS); // The driver would compete with the page for the CPU.
+        times.push(await page.evaluate('listed'));
+    }
+    report('from a reload to the list', times);
+}
+
+/** Clicks a chat in the list, and returns the time until the text is painted.
+ * @param {Page} page @param {string} c @param {string} text @returns {Promise<number>} */
+const open = (page, c, text) =>
+    page.evaluate(`(async () => {
+        const start = performance.now();
+        document.querySelector('[data-chat="${c}"]').click();
+        return (await painted('.thread .rows', '${text}')) - start;
+    })()`);
+
+/** @param {Page} page @param {string[]} chats */
+async function measureSwitch(page, chats) {
+    const times = [];
+    for (let round = 0; round < 3 * VISITED; round++) {
+        const c = chats[round % VISITED];
+        times.push(await open(page, c, c));
+        await sleep(300);
+    }
+    report('opening a channel for the first time', times.slice(0, VISITED));
+    report('switching back to a channel', times.slice(VISITED));
+}
+
+/** @param {Page} page @param {string} c */
+async function measureLayout(page, c) {
+    await open(page, c, c);
+    await sleep(CACHE_MS);
+    const messages = (await onScreen(page)).length;
+    const channels = await page.locator('.chat').evaluateAll((rows) => {
+        rows[0].scrollIntoView({ block: 'end' });
+        return rows.filter((row) => row.getBoundingClientRect().bottom <= innerHeight).length;
+    });
+    console.log(`  on the screen: ${channels} channels, ${messages} one-line messages`);
+}
+
+/** In the page: scrolls up at a constant speed. @param {Element} list @param {number[]} run */
+async function scrollUp(list, [frames, step]) {
+    /** @type {number[]} */
+    const times = [];
+    let stalled = 0;
+    while (times.length < frames) {
+        times.push(await new Promise(requestAnimationFrame));
+        performance.mark('frame');
+        if (list.scrollTop < step) stalled++;
+        list.scrollTop -= step;
+    }
+    return { times, stalled };
+}
+
+/** @param {Page} page @param {string} c */
+async function measureScroll(page, c) {
+    await open(page, c, LAST_TEXT);
+    await page.mouse.move(800, 400);
+    await sleep(CACHE_MS);
+    const browser = /** @type {any} */ (page.context().browser());
+    await browser.startTracing(page, { categories: ['blink.user_timing'] });
+    const run = [Number(options.seconds) * 60, (SPEED * FRAME_MS) / 1000];
+    const { times, stalled } = await page.locator('.thread .messages').evaluate(scrollUp, run);
+    /** @type {{name: string, ts: number, tts: number}[]} */
+    const events = JSON.parse(String(await browser.stopTracing())).traceEvents;
+    const marks = events.filter(({ name }) => name === 'frame').sort((a, b) => a.ts - b.ts);
+    const cpu = marks.slice(1).map(({ tts }, at) => (tts - marks[at].tts) / 1000);
+
+    const due = Math.round((times[times.length - 1] - times[0]) / FRAME_MS) + 1;
+    const dropped = ((100 * (due - times.length)) / due).toFixed(2);
+    console.log(`  scrolling: ${dropped}% of ${due} frames dropped, ${stalled} waited for rows`);
+    const [median, p99] = [0.5, 0.99].map((share) => percentile(cpu, share).toFixed(1));
+    const over = cpu.filter((ms) => ms > FRAME_MS).length;
+    console.log(`  CPU per frame: median ${median} ms, p99 ${p99} ms, ${over} frames over budget`);
+}
+
+/** Uses a profile on disk, which keeps compiled code as a user's browser does. @param {string[]} chats */
+async function measureInBrowser(chats) {
+    const profile = await mkdtemp(path.join(cluster.dir, 'profile-'));
+    const context = await chromium.launchPersistentContext(profile, BROWSER);
+    try {
+        await context.addInitScript(watchPaint);
+        const [page] = context.pages();
+        await page.goto(await cluster.link(1, 'ann'));
+        await page.waitForFunction(
+            (count) => (document.body.textContent ?? '').split('team-').length > count,
+            CHANNELS,
+            { polling: 200, timeout: 120000 },
+        );
+        await open(page, chats[VISITED - 1], chats[VISITED - 1]);
+        await sleep(CACHE_MS);
+        if (parts.includes('list')) await measureList(page);
+        if (parts.includes('switch')) await measureSwitch(page, chats);
+        if (parts.includes('layout')) await measureLayout(page, chats[VISITED]);
+        if (parts.includes('scroll')) await measureScroll(page, chats[CHANNELS - 1]);
+    } finally {
+        await context.close();
+        await rm(profile, { recursive: true });
+    }
+}
+
+try {
+    const chats = options.only === 'load' ? [] : await createChannels();
+    if (parts.includes('scroll')) await fillLongChannel(chats[CHANNELS - 1]);
+    for (const folder of folders.length > 0 ? folders : [path.join(PARLEY, '../web')]) {
+        console.log(folder);
+        await cluster.stopFront(1);
+        await cluster.startFront(1, '--web', path.resolve(folder));
+        if (parts.includes('load')) await measureLoad();
+        if (chats.length > 0) await measureInBrowser(chats);
+    }
+} finally {
+    await cluster.stop();
+}
