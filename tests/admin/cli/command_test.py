@@ -68,8 +68,8 @@ class Every(unittest.TestCase):
                                            env={**os.environ, "PATH": path}).split()
 
         self.assertEqual(completed("cert", ""), ["new", "show"])
-        self.assertEqual(completed("org", ""), ["profile", "visibility", "notifications", "notify-default", "second-factor",
-                          "encrypt", "retention"])
+        self.assertEqual(completed("org", ""), ["profile", "visibility", "notifications", "notify-default",
+                                                "second-factor", "encrypt", "retention"])
         self.assertEqual(completed("backup", "--s"), ["--s3-endpoint", "--s3-region", "--s3-login"])
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):

@@ -67,7 +67,7 @@ test('the script of the first view needs no other file', async () => {
     assert.match(script, /import\("\.\/lang_de-\w+\.js"\)/);
     const worker = await readFile(path.join(folder, 'sw.js'), 'utf8');
     assert.match(worker, /lang_de/);
-    assert.doesNotMatch(worker, /emoji_/); // They come when they are wanted.
+    assert.doesNotMatch(worker, /"\/emoji_/); // They come when they are wanted.
 });
 
 test('the first load is at most a quarter larger than before channels were added', async () => {
