@@ -67,9 +67,6 @@ struct slice directory_called(char out[DIRECTORY_KEY_BYTES], struct slice words)
  * out. */
 struct slice directory_titled(char out[DIRECTORY_KEY_BYTES], struct slice title);
 
-#define DIRECTORY_LIST "l/"              /* <digit> <words of the name> <subject>: the name. */
-#define DIRECTORY_LISTS_COMPLETE "lists" /* Empty: every user has their DIRECTORY_LIST keys. */
-
 /* These numbers are on disk: never change them. */
 enum directory_list { DIRECTORY_ADMINS = 1, DIRECTORY_GUESTS = 2, DIRECTORY_DEACTIVATED = 4 };
 /* What the keys of that list begin with. Borrowed from out. */

@@ -342,6 +342,9 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define DIRECTORY_NAMELESS "n/"   /* <subject>: a user who has no name. */
 #define DIRECTORY_PREVIEW "p/"    /* <group>: empty; its settings allow reading without joining. */
 
+#define DIRECTORY_LIST "l/"              /* <digit> <words of the name> <subject>: the name. */
+#define DIRECTORY_LISTS_COMPLETE "lists" /* Empty: every user has their DIRECTORY_LIST keys. */
+
 /* Locks on the titles that open groups are about to get (chatd/groups/unique_title.h). A key is the
  * hash of a title, and its value is the u64 time at which the lock expires, then the group. */
 #define TITLE_LOCKS_STREAM "open/locks"

@@ -26,9 +26,13 @@ test('the style sheets name no class and no size that nothing uses', async () =>
     const selectors = styles.replace(/\{[^{}]*\}/g, '\n').replace(/@import .*/g, '');
     const classes = selectors.match(/(?<=\.)[a-z][\w-]*/g) ?? [];
     const made = (name) => new RegExp(`(?<![\\w-])${name}(?![\\w-])`).test(code);
-    const icon = (name) => name.startsWith('icon-') && made(name.slice('icon-'.length));
+    const composed = (name) => {
+        const [, prefix, rest] = name.match(/^(\w+-)(.+)/) ?? [];
+        return prefix !== undefined && code.includes(`${prefix}\${`) && made(rest);
+    };
+    const highlighted = (name) => name.startsWith('hljs-'); // highlight.js adds these.
     assert.deepEqual(
-        [...new Set(classes)].filter((name) => !made(name) && !icon(name)),
+        [...new Set(classes)].filter((name) => !made(name) && !composed(name) && !highlighted(name)),
         [],
     );
     const sizes = styles.match(/(?<=[\s{])--[\w-]+(?=:)/g) ?? [];
