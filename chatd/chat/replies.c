@@ -64,6 +64,21 @@ unsigned replies_count(const struct replies *replies, bool mentions)
     return count;
 }
 
+static bool thread_has_mention(const struct replies *replies, seq_t thread)
+{
+    for (unsigned i = 0; i < replies->count; i++)
+        if (replies->all[i].mention && replies->all[i].thread == thread) return true;
+    return false;
+}
+
+unsigned replies_count_unmentioned(const struct replies *replies)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < replies->count; i++)
+        count += !replies->all[i].mention && !thread_has_mention(replies, replies->all[i].thread);
+    return count;
+}
+
 void replies_free(struct replies *replies)
 {
     free(replies->all);

@@ -31,6 +31,8 @@ void replies_read(struct replies *replies, seq_t thread, seq_t seq);
 void replies_prune(struct replies *replies, const struct thread_reads *reads, seq_t first);
 /* How many mentions, or how many unread threads, there are. */
 unsigned replies_count(const struct replies *replies, bool mentions);
+/* How many of the unread threads have no mention. */
+unsigned replies_count_unmentioned(const struct replies *replies);
 void replies_free(struct replies *replies);
 
 /* Embedded by the caller, all zeroes but for the inputs. replies_query_free ends it. */

@@ -53,6 +53,8 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     unsigned mentions = seat->mentions.channel + replies_count(&seat->threads.replies, true);
     out_key_uint(out, "mentions", mentions < TAG_SEQS_MAX ? mentions : TAG_SEQS_MAX);
     out_key_uint(out, "threads", replies_count(&seat->threads.replies, false));
+    unsigned replied = replies_count_unmentioned(&seat->threads.replies);
+    if (replied > 0) out_key_uint(out, "replied", replied);
     out_key_uint(out, "recv", me->recv);
     out_key_uint(out, "read", me->read);
     struct mine mine = mine_find(&seat->session->person->mines, room_chat(room));

@@ -163,6 +163,8 @@ static const struct op_object OBJECTS[] = {
                 "is read; 99 means 99 or more"),
          ALWAYS("threads", "int",
                 "the number of unread threads in the chat, as reported by the `threads` operation"),
+         MAYBE("replied", "int",
+               "how many of those threads have no unread mention of the user; missing if none"),
          ALWAYS("recv", "seq", "the last event that the user has received"),
          ALWAYS("read", "seq", "the last event that the user has read"),
          ALWAYS("mute", "bool", "whether the chat is muted; see `chat.mine`"),

@@ -72,12 +72,15 @@ export function counters(chat, user) {
     const ment = Math.min(99, unread.filter((event) => event.notified.has(user)).length);
     const inChannel = unread.filter((event) => !event.root && event.mentioned.has(user));
     const inThreads = unreadReplies(chat, user);
+    const mentioning = inThreads.filter((reply) => reply.mentioned.has(user));
+    const countThreads = (replies) => new Set(replies.map((reply) => reply.root)).size;
     return {
         read,
         unread: Math.max(ment, unread.filter((event) => event.countsAsUnread).length),
         ment,
-        mentions: inChannel.length + inThreads.filter((reply) => reply.mentioned.has(user)).length,
-        threads: new Set(inThreads.map((reply) => reply.root)).size,
+        mentions: inChannel.length + mentioning.length,
+        threads: countThreads(inThreads),
+        replied: countThreads(inThreads) - countThreads(mentioning),
     };
 }
 

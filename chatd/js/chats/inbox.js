@@ -1,7 +1,7 @@
 /* inbox.js -- the user's chats as the server's inbox reports them, and the version to resume from (iv).
  *
- * This module does no I/O. A row is {c, head, last, unread, ment, mentions, threads, recv, read, mute,
- * until, rule, pin, hide, unseen, unread_from, section, call}. `last` is the latest event, and `call` lists who is in the
+ * This module does no I/O. A row is {c, head, last, unread, ment, mentions, threads, replied, recv, read,
+ * mute, until, rule, pin, hide, unseen, unread_from, section, call}. `last` is the latest event, and `call` lists who is in the
  * group's call. Of two rows for one chat, the higher head wins, and then the higher read receipts. */
 
 export class Inbox {
@@ -27,6 +27,7 @@ export class Inbox {
             delete kept.unread_from;
             delete kept.section;
             delete kept.archived;
+            delete kept.replied;
             this.rows.set(row.c, { ...kept, until: undefined, rule: undefined, ...row, call });
             changed.add(row.c);
         }

@@ -14,10 +14,10 @@ import { itemText } from './item_text.js';
 
 const RELOAD_MS = 300; // Marking everything as read changes many counts in a row.
 
-/** The number of unread mentions in all chats. @param {Client} client */
-export function unreadMentions(client) {
+/** Counts the unread mentions, and the threads that have other unread replies. @param {Client} client */
+export function unreadActivity(client) {
     let count = 0;
-    for (const row of client.inbox.rows.values()) count += mentionsOf(row);
+    for (const row of client.inbox.rows.values()) count += mentionsOf(row) + (row.replied ?? 0);
     return count;
 }
 

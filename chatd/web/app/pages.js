@@ -1,7 +1,7 @@
 /* pages.js -- the pages that take the place of a chat. The address of one is `#page=NAME&PARAM=...`. */
 
 import { consolePage, hasConsole } from '../admin/console.js';
-import { ActivityView, unreadMentions } from '../activity/activity_view.js';
+import { ActivityView, unreadActivity } from '../activity/activity_view.js';
 import { SavedView } from '../activity/saved_view.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
@@ -28,7 +28,7 @@ export const PAGES = {
     activity: {
         create: (app, params) => new ActivityView(app, params),
         available: (client) => client.activity.available,
-        link: { icon: 'at', label: () => t('Activity'), count: unreadMentions },
+        link: { icon: 'at', label: () => t('Activity'), count: unreadActivity },
     },
     threads: {
         create: (app) => new ThreadsView(app),

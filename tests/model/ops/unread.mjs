@@ -23,6 +23,7 @@ function checkEntry(t, user, entry, source) {
     expectEqual(mentions, expected.mentions, `${source}: unread mentions differ`, subject);
     if ('threads' in entry) {
         expectEqual(entry.threads, expected.threads, `${source}: unread threads differ`, subject);
+        expectEqual(entry.replied ?? 0, expected.replied, `${source}: replied differs`, subject);
     }
     for (const { u, d } of entry.call?.in ?? []) {
         const caller = t.world.user(u);

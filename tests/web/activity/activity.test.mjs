@@ -39,6 +39,11 @@ test('Activity shows new mentions and replies, and each leads to its message', a
     await say('alice', 'Not before noon', { th });
     await say('alice', 'Bob has the keys', { ment: ['bob'] });
     await entry('Bob has the keys').getByRole('img', { name: 'Unread' }).waitFor();
+    const badge = page.locator('[href="#page=activity"] .badge');
+    await badge.getByText('2').waitFor();
+    await say('alice', 'Ask Bob', { th, ment: ['bob'] });
+    await entry('Ask Bob').waitFor();
+    assert.equal(await badge.innerText(), '2'); // A thread with a mention is not counted twice.
     await page.getByRole('button', { name: 'Replies' }).press('Enter');
     await entry('Bob has the keys').waitFor({ state: 'detached' });
     await entry('Not before noon').getByRole('button').press('Enter');
@@ -47,6 +52,7 @@ test('Activity shows new mentions and replies, and each leads to its message', a
     await until('both are read', async () =>
         (await ask('bob', 'activity')).items.every(({ unread }) => !unread),
     );
+    await badge.waitFor({ state: 'hidden' });
 });
 
 test('Saved follows other devices, and a deleted message can be removed from it', async () => {
