@@ -235,7 +235,9 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("member", "bool", "whether the user is a member"),
          MAYBE("archived", "bool", "`true` if the group is archived"),
          MAYBE("topic", "string", "with `details`: its topic, if it has one"),
-         MAYBE("count", "int", "with `details`: the number of members; 100 means 100 or more"),
+         MAYBE("count", "int",
+               "with `details`: the number of members other than bots; 100 if there are 100 or "
+               "more members of any kind"),
          MAYBE("preview", "bool", "with `details`: whether the user can read it without joining"))},
     {"named", "A user in search results.",
      FIELDS(ALWAYS("u", "user", "the user"), ALWAYS("name", "string", "their display name"))},

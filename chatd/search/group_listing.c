@@ -44,6 +44,17 @@ static int read_groups(struct rpc *rpc, const struct directory_entry groups[], u
     return 0;
 }
 
+/* A full page may be followed by any number of people. */
+static unsigned count_people(const struct store_query *members)
+{
+    if (members->rows_count == COUNT_MAX) return COUNT_MAX;
+    struct slice rows = buf_bytes(&members->rows);
+    unsigned count = 0;
+    for (struct item_view item; next_item(&rows, &item);)
+        count += !id_is_bot(slice_from(item.key, strlen(CHAT_MEMBER)));
+    return count;
+}
+
 /* A group that has just become private may still be in the directory. */
 static void write_details(struct rpc *rpc, const struct store_query queries[READS],
                           bool may_preview)
@@ -54,7 +65,7 @@ static void write_details(struct rpc *rpc, const struct store_query queries[READ
     struct chat_rules rules = chat_rules_of(task_copy(rpc->task, settings).data);
     if (!rules.open) return;
     if (topic.len > 0) out_key_string(rpc->reply, "topic", topic);
-    out_key_uint(rpc->reply, "count", queries[READ_MEMBERS].rows_count);
+    out_key_uint(rpc->reply, "count", count_people(&queries[READ_MEMBERS]));
     out_key_bool(rpc->reply, "preview", may_preview && rules.preview);
 }
 

@@ -8,6 +8,7 @@ import { whyClosed } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
 import { glyph, iconAction, portrait } from '../ui/kit.js';
 import { chatIcon } from '../users/chat_label.js';
+import { peopleIn } from '../users/names.js';
 import { presenceOf } from '../users/presence.js';
 import { chatMenu } from './chat_menu.js';
 import { troubleText } from './connection_status.js';
@@ -48,7 +49,9 @@ function callButton({ calls, client, meet, trust }, one) {
 }
 
 /** @param {App} app @param {Conversation} one */
-function detailsButton(app, { c, direct, members }) {
+function detailsButton(app, one) {
+    const { c, direct } = one;
+    const members = peopleIn(one);
     const { client } = app;
     const open = () => app.toggleDetails();
     if (!hasDetails(client, c)) return nothing;

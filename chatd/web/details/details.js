@@ -10,6 +10,7 @@ import { whyNot } from '../ui/errors.js';
 import { glyph, iconAction } from '../ui/kit.js';
 import { TOPIC_BYTES_MAX } from '../ui/length_limit.js';
 import { chatIcon, kindOf } from '../users/chat_label.js';
+import { peopleIn } from '../users/names.js';
 import { NamesField } from '../users/user_picker.js';
 import { groupSettings, lifecycleCommands } from './group_settings.js';
 import { memberList } from './members.js';
@@ -78,7 +79,7 @@ export class DetailsView {
 
     members() {
         const { app, one, names } = this;
-        const count = one.members?.length;
+        const count = peopleIn(one)?.length;
         const encrypted = app.client.encryption.isEncrypted(one.c);
         const share = html`<label class="check">
             <input type="checkbox" .checked=${this.sharesHistory} @change=${({ target }) => (this.sharesHistory = target.checked)} />
@@ -97,7 +98,7 @@ export class DetailsView {
         return html`<section class="details-section">
             <h3>${count === undefined ? t('Loading\u2026') : tn('{n} member', '{n} members', count)}</h3>
             ${this.addsPeople ? form : nothing} ${memberList(app, one, this.membersShown)}
-            ${command(count > this.membersShown, 'more', t('Show more'), showMore)}
+            ${command(one.members?.length > this.membersShown, 'more', t('Show more'), showMore)}
         </section>`;
     }
 

@@ -1,5 +1,6 @@
 /* names.js -- formats the names of users. */
 
+import { isBot } from '../../js/base/ids.js';
 import { list, tn } from '../i18n/i18n.js';
 
 /**
@@ -46,3 +47,9 @@ export function nameAmong(client, user, others) {
     const ambiguous = others.some((other) => other !== user && folded(other) === folded(user));
     return ambiguous ? nameAndId(client, user) : client.people.name(user);
 }
+
+/**
+ * The members who are counted, which leaves out bots and webhooks.
+ * @param {{members?: import('../../js/base/types.js').Member[] | null}} conversation
+ */
+export const peopleIn = ({ members }) => members?.filter(({ u }) => !isBot(u));

@@ -149,6 +149,14 @@ test('a new webhook comes with a command that posts a message', async () => {
     const command = await dialog().getByLabel('Command to send a test message').inputValue();
     assert.equal(execSync(command, { encoding: 'utf8', stdio: 'pipe' }).trim(), 'ok');
     await page.keyboard.press('Escape');
+    assert.equal((await boss.ask('chat.find', { details: true })).groups[0].count, 2);
+    await page.locator(`[data-chat="${general}"]`).click();
+    await press('Members');
+    await page.locator('.panel .member', { hasText: 'Builds' }).waitFor();
+    await page.getByRole('heading', { name: '2 members' }).waitFor();
+    await page.getByTitle('2 members').waitFor();
+    await page.goBack();
+    await openTab('Incoming webhooks');
     await act('Builds', 'Remove', 'Remove');
 });
 
