@@ -36,7 +36,7 @@ const FORMS = {
     text: {
         vary: { b: { text: TEXT, mentions: ['reader'], link: LINK }, ment: ['reader'], re: 1 },
     },
-    channels: { vary: { b: { channels: [{ c: 'c/general', name: 'general' }] } } },
+    channels: { vary: { b: { channels: [{ c: 'c/general', name: 'general' }], named: ['zed'] } } },
     'no text': { vary: { b: { type: 'poll' }, media: [FOREIGN] }, look: 'files' },
     direct: { vary: { media: [{ id: 'not ours' }] }, fixed: () => ({ b: {} }), direct: true },
     picture: {

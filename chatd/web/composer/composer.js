@@ -12,6 +12,7 @@ import { emojiSource, pickEmoji } from '../emoji/picker.js';
 import { ChatNotice } from '../encryption/chat_notice.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { t } from '../i18n/i18n.js';
+import { withDoubleTildes } from '../markdown/markdown.js';
 import { toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { composes, MAC } from '../ui/keyboard.js';
@@ -293,8 +294,10 @@ export class Composer {
         const { limits } = this.app.client;
         const { mentions, ment, missed } = this.mentions.read(this.one, text);
         const channels = this.channels.read(text);
-        const b = { text };
+        const b = { text: withDoubleTildes(text) };
         if (mentions.length > 0) b.mentions = mentions;
+        // Readers look these users up, which would tell the server whom an encrypted message names.
+        if (missed.outsiders.length > 0 && !this.encrypted) b.named = missed.outsiders;
         if (channels.length > 0) b.channels = channels;
         if (bytesOf(b) > limits.body) {
             toast(t('This message is too long. Split it into shorter messages.'));

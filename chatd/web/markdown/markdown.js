@@ -161,6 +161,18 @@ export function read(text) {
 /** The text without its invisible escapes, for pasting elsewhere. @param {string} text */
 export const unescaped = (text) => text.replace(ESCAPES, '');
 
+const VERBATIM = /(`+)[^]*?\1|(?:https?:\/\/|www\.)\S+/;
+const SLACK_STRIKE = /(?<![\p{L}\p{N}\\/~])~(?![\s/])([^~`\n]*[^\s~`\\])~(?![\p{L}\p{N}/~])/u;
+const TYPED = new RegExp(`${VERBATIM.source}|${SLACK_STRIKE.source}`, 'giu');
+
+/**
+ * Turns Slack's ~strikethrough~ into Markdown's. The composer does this, and not the parser, because
+ * single tildes in stored messages must stay as they were written.
+ * @param {string} text
+ */
+export const withDoubleTildes = (text) =>
+    text.replace(TYPED, (all, ticks, struck) => (struck === undefined ? all : `~${all}~`));
+
 /** @param {Piece} piece @returns {string} */
 function wordsOf(piece) {
     if (typeof piece === 'string') return piece;

@@ -151,10 +151,12 @@ class Threads {
 /* Notes the people and channels that a message refers to. A sender can list any ids, and each name
  * costs a request, so only a few of those who are not known to be members are looked up. */
 function addReferences(row, ment = [], { me, members, faceOf }) {
-    const { mentions: listed = [], channels = [] } = row.b ?? {};
-    if (row.erased || listed.length + channels.length + ment.length === 0) return;
-    const users = [...new Set([...listed, ...ment])].filter(
-        (user, at) => members.has(user) || (at < STRANGERS_MAX && isUser(user)),
+    const { mentions: listed = [], named = [], channels = [] } = row.b ?? {};
+    const all = [...listed, ...ment, ...named];
+    if (row.erased || all.length + channels.length === 0) return;
+    let strangers = 0;
+    const users = [...new Set(all)].filter(
+        (user) => members.has(user) || (isUser(user) && strangers++ < STRANGERS_MAX),
     );
     row.references = {
         me,

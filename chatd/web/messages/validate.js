@@ -45,6 +45,7 @@ const body = object({
     type: string,
     as: string,
     mentions: listOf(string),
+    named: listOf(string), // People whom the text names, but who are not notified.
     channels: listOf(object({ c: string, name: string })),
     link: (value) => (value === false ? value : link(value)),
     e: string,

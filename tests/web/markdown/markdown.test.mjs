@@ -8,6 +8,7 @@ import {
     unescaped,
     unmarked,
     unmarkedPieces,
+    withDoubleTildes,
 } from '../../../chatd/web/markdown/markdown.js';
 
 /* Pieces as text: <b>bold</b>. */
@@ -84,6 +85,19 @@ test('what uses no marks looks as it was typed', () => {
         '[a](javascript:alert(1)) [b](data:x) [c] [d][e]',
     ])
         assert.deepEqual(read(text), [text]);
+});
+
+test('single tildes are doubled around words, but not in code, links, paths or estimates', () => {
+    assert.equal(withDoubleTildes('~a~ (~10 am~) `b` ~c~.'), '~~a~~ (~~10 am~~) `b` ~~c~~.');
+    for (const text of [
+        '~~a~~ ~ b ~ c~d~e \\~f~',
+        '`~a~` ``~b~``\n```\n~c~\n```',
+        'https://a.b/?c=~d~',
+        'cp ~/a b~',
+        '~5 or ~6',
+        '~a\nb~',
+    ])
+        assert.equal(withDoubleTildes(text), text);
 });
 
 test('links end where people mean them to', () => {

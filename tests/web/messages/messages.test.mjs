@@ -146,6 +146,19 @@ test('typed names mention people and link channels, and the sender learns who wa
     await page.locator('.thread .bar-title', { hasText: 'launch plan' }).waitFor();
 });
 
+test('a name of a non-member opens a profile but notifies nobody, and ~x~ is struck', async () => {
+    await site.person('yan').ask('me.set', { name: 'Yan Weber' });
+    const c = await openGroup();
+    await area().fill('~ask~ @Yan');
+    await page.getByRole('option', { name: 'Yan Weber' }).click();
+    const { b, ment } = await post(c);
+    assert.deepEqual([ment, b.mentions, b.named], [undefined, undefined, ['yan']]);
+    await page.locator('.thread .text s', { hasText: 'ask' }).waitFor();
+    await page.locator('.thread .reference').click();
+    await page.getByRole('dialog', { name: 'Yan Weber' }).waitFor();
+    await page.keyboard.press('Escape');
+});
+
 test('Enter breaks the line in a code block, whose code is colored but never run', async () => {
     const c = await openGroup();
     await area().fill('```html');
