@@ -53,6 +53,10 @@ async function run(user, chat) {
     decryptPushesFor(client, storeName);
     replaceDropped(client, tab, () => location.reload());
     watchNetwork(client.session, window);
+    let known = '';
+    client.subscribe(() => {
+        if (client.org.name !== known) login.organization = known = client.org.name;
+    });
     window.onhashchange = () => linkOpened(client);
     window.addEventListener('pagehide', () => cache.save(client));
     window.addEventListener('pageshow', (event) => event.persisted && location.reload());
@@ -126,7 +130,7 @@ async function main() {
     if (login.invitation !== null && (await comeIn(login.invitation))) return;
     if (login.reset !== null && (await comeBack(login.reset))) return;
     if (login.user === null) {
-        await showLogin(link, enterAs);
+        await showLogin(link, login.organization, enterAs);
         // They may log in in another tab.
         window.addEventListener('storage', () => login.user !== null && location.reload());
         return;

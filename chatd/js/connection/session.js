@@ -3,7 +3,7 @@
  * States: 'connecting' -> 'online' -> 'waiting' (for the next attempt) -> 'connecting' ...
  * The state 'over' needs action from the user. `why` is then 'token', 'signin' (the browser's cookie
  * is missing or belongs to another user), 'factor' (a required second factor is missing), 'banned',
- * 'version' or 'replaced'.
+ * 'version' or 'replaced'. `deactivated` says whether the cause is a deactivated account.
  * The known front-ends are the page's own, those in each hello's `alt`, and those saved earlier. */
 
 import { Refusal, Wire } from './wire.js';
@@ -13,6 +13,7 @@ const PAUSE_LAST_MS = 30000;
 const ADDRESSES_MAX = 12;
 const SLOW_MS = 1000; // Sooner than that nothing is wrong.
 const STORE_AWAY = new Set([503, 504, 507]);
+const DEACTIVATED = 'this account is deactivated'; // It has no close code of its own.
 const ENDS = { 4500: 'version', 4501: 'token', 4502: 'factor', 4503: 'banned', 4505: 'version', 4510: 'replaced' };
 
 export class Session {
@@ -23,6 +24,7 @@ export class Session {
      * which throws to stop a request, and reply(op, fields, data, options), which returns its result. */
     constructor(identity, own, store, on) {
         this.identity = identity;
+        this.deactivated = false;
         this.own = own;
         this.store = store;
         this.on = on;
@@ -138,7 +140,7 @@ export class Session {
             push: (object) => this.push(object),
             probe: () => (this.online ? this.on.probe() : null),
             silent: () => this.on.state(this),
-            close: ({ code }) => this.lost(wire, code),
+            close: ({ code, reason }) => this.lost(wire, code, reason),
         });
         this.wire = wire;
         this.timer = setTimeout(() => wire.end(4009, 'no hello'), HELLO_MS);
@@ -185,12 +187,13 @@ export class Session {
         }, Math.random() * spreadMs);
     }
 
-    lost(wire, code) {
+    lost(wire, code, reason = '') {
         if (wire !== this.wire) return;
         clearTimeout(this.timer);
         this.wire = null;
         if (code >= 4500 && code <= 4999) {
             this.why = ENDS[code] ?? 'banned';
+            this.deactivated = reason.endsWith(DEACTIVATED);
             if (this.why === 'token' && !this.identity.tok) this.why = 'signin';
             this.change('over');
             return;

@@ -241,7 +241,7 @@ export class App {
     overNow(why) {
         if (this.overWhy !== why) {
             this.overWhy = why;
-            this.overElement = overView(why, this.signOut);
+            this.overElement = overView(why, this.signOut, this.client.session.deactivated);
         }
         return this.overElement;
     }

@@ -92,7 +92,13 @@ export async function inviteDialog(client, c = null, show = showDialog) {
 /* Who tries Parley on their own computer sends links that open there, and nowhere else. */
 export function localLinkWarning() {
     const here = /^(localhost|127\..*|\[::1\])$/.test(location.hostname);
-    return here ? hint(t('These links work only on this computer.')) : nothing;
+    if (!here) return nothing;
+    const text = t(
+        'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:',
+    );
+    return html`<p class="quiet-text">
+        ${text} <code dir="ltr">admin/quickstart --tls --host NAME</code>
+    </p>`;
 }
 
 /** @param {import('../../js/client.js').Client} client */

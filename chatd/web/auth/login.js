@@ -84,6 +84,14 @@ export class Login {
         this.local.set('theme', theme);
     }
 
+    /* The organization's name, as this browser last saw it. The server does not tell strangers. */
+    get organization() {
+        return this.local.get('organization', '');
+    }
+    set organization(name) {
+        this.local.set('organization', name);
+    }
+
     /* The user of this tab, or the one this browser used last, if a token of it is kept. */
     get user() {
         const user = this.tab.get('user') ?? this.local.get('last');

@@ -15,12 +15,14 @@ import { passkeysWork } from './webauthn.js';
 
 class LoginPage {
     /**
+     * @param {string} title
      * @param {string} text - why the user has to log in
      * @param {Set<string>} ways - from /v1/ways
      * @param {(user: string) => void} enter
      */
-    constructor(text, ways, enter) {
+    constructor(title, text, ways, enter) {
         const { steps, element } = stepsCard(t('Log in'));
+        this.title = title;
         this.text = text;
         this.ways = ways;
         this.enter = enter;
@@ -46,7 +48,7 @@ class LoginPage {
         const sso = () => location.assign('/v1/oidc/login');
         const passkey = async () => this.enter(await logInWithPasskey());
         steps.show(html`
-            ${heading(t('Welcome to Parley'), this.text)}
+            ${heading(this.title, this.text)}
             ${
                 ways.has('oidc')
                     ? html`${steps.button(t('Use single sign-on'), sso, 'primary')}
@@ -105,16 +107,19 @@ class LoginPage {
 
     pasteLink() {
         const text = t('Paste the invitation or login link that you were given.');
-        this.detour(t('Welcome to Parley'), text, linkForm(this.steps));
+        this.detour(this.title, text, linkForm(this.steps));
     }
 }
 
 /**
  * @param {Parameters<typeof signInText>[0]} link - what the page was opened with
+ * @param {string} org - the organization's name, or ''
  * @param {(user: string) => void} enter - called once the browser has the user's cookie
  */
-export async function showLogin(link, enter) {
+export async function showLogin(link, org, enter) {
     /** @type {{ways: {way: string}[]} | null} */
     const offered = await post('ways', {}).catch(() => null);
-    new LoginPage(signInText(link), new Set(offered?.ways.map(({ way }) => way)), enter).start();
+    const title = org ? t('Log in to {org}', { org }) : t('Welcome to Parley');
+    const ways = new Set(offered?.ways.map(({ way }) => way));
+    new LoginPage(title, signInText(link), ways, enter).start();
 }

@@ -91,8 +91,12 @@ const ends = () => ({
 });
 
 /* The session is over: why, and what can be done. signOut: null in a frame. */
-export function overView(why, signOut) {
+export function overView(why, signOut, deactivated = false) {
     if (why === 'factor') return secondFactorCard(signOut);
+    if (deactivated) {
+        const leave = signOut ? [button(t('Log out'), signOut)] : [];
+        return card(t('You have been logged out'), answers().off, ...leave);
+    }
     const known = ends();
     const [title, text] = known[why === 'token' && !signOut ? 'signin' : why] ?? known.banned;
     const again = { replaced: t('Use Parley here'), version: t('Reload') }[why];

@@ -469,12 +469,14 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'اربط حسابًا لتستخدم تسجيل الدخول الموحّد أيضًا. ستختار الحساب في صفحة تسجيل الدخول لدى الموفّر.',
     'Linked the single sign-on account {how}': 'ربط حساب تسجيل الدخول الموحّد {how}',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'تعمل روابط هذا العنوان على هذا الحاسوب فقط. لدعوة الآخرين، افتح Parley على عنوان يمكنهم الوصول إليه. إذا كنت تستخدم البدء السريع، فأعد تشغيله بالأمر:',
     'Loading your chats…': 'جارٍ تحميل محادثاتك…',
     'Loading…': 'جارٍ التحميل…',
     'Local time': 'التوقيت المحلي',
     'Log in': 'تسجيل الدخول',
     'Log in to confirm your email address.': 'سجّل الدخول لتأكيد بريدك الإلكتروني.',
     'Log in to continue.': 'سجّل الدخول للمتابعة.',
+    'Log in to {org}': 'تسجيل الدخول إلى {org}',
     'Log out': 'تسجيل الخروج',
     'Log out all devices': 'تسجيل الخروج من كل الأجهزة',
     'Log out all other devices': 'تسجيل الخروج من كل الأجهزة الأخرى',
@@ -1123,7 +1125,6 @@ export default {
         'مساحة التخزين في المتصفح لا تكفي لهذه الملفات. اترك هذه الصفحة مفتوحة حتى تُرسل.',
     'There is not enough browser storage to save this message until it is sent.':
         'مساحة التخزين في المتصفح لا تكفي لحفظ هذه الرسالة حتى إرسالها.',
-    'These links work only on this computer.': 'تعمل هذه الروابط على هذا الحاسوب فقط.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'لا يمكن قراءة هذه الرسائل لأن التشفير لم يبدأ في هذا المتصفح.',
     'They are on another call.': 'الطرف الآخر في مكالمة أخرى.',

@@ -475,6 +475,7 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'Verknüpfe ein Konto, um dich auch mit SSO anzumelden. Du wählst das Konto auf der Anmeldeseite deines Anbieters aus.',
     'Linked the single sign-on account {how}': 'Hat das SSO-Konto {how} verknüpft',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'Links zu dieser Adresse funktionieren nur auf diesem Computer. Um andere einzuladen, öffne Parley unter einer Adresse, die sie erreichen können. Wenn du den Quickstart verwendest, starte ihn so neu:',
     'Loading your chats…': 'Deine Chats werden geladen…',
     'Loading…': 'Wird geladen…',
     'Local time': 'Ortszeit',
@@ -482,6 +483,7 @@ export default {
     'Log in to confirm your email address.':
         'Melde dich an, um deine E-Mail-Adresse zu bestätigen.',
     'Log in to continue.': 'Melde dich an, um fortzufahren.',
+    'Log in to {org}': 'Bei {org} anmelden',
     'Log out': 'Abmelden',
     'Log out all devices': 'Alle Geräte abmelden',
     'Log out all other devices': 'Alle anderen Geräte abmelden',
@@ -1040,7 +1042,6 @@ export default {
         'Der Browserspeicher reicht für diese Dateien nicht aus. Lass diese Seite geöffnet, bis sie gesendet sind.',
     'There is not enough browser storage to save this message until it is sent.':
         'Der Browserspeicher reicht nicht aus, um diese Nachricht bis zum Senden zu speichern.',
-    'These links work only on this computer.': 'Diese Links funktionieren nur auf diesem Computer.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'Diese Nachrichten sind nicht lesbar, weil die Verschlüsselung in diesem Browser nicht gestartet ist.',
     'They are on another call.': 'Die Person ist in einem anderen Anruf.',

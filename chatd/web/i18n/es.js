@@ -475,12 +475,14 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'Vincula una cuenta para acceder también con el inicio de sesión único. Elegirás la cuenta en la página de inicio de sesión de tu proveedor.',
     'Linked the single sign-on account {how}': 'Vinculó la cuenta de inicio de sesión único {how}',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'Los enlaces a esta dirección solo funcionan en este equipo. Para invitar a otras personas, abre Parley en una dirección a la que puedan acceder. Si usas el inicio rápido, reinícialo con:',
     'Loading your chats…': 'Cargando tus chats…',
     'Loading…': 'Cargando…',
     'Local time': 'Hora local',
     'Log in': 'Iniciar sesión',
     'Log in to confirm your email address.': 'Inicia sesión para confirmar tu dirección de correo.',
     'Log in to continue.': 'Inicia sesión para continuar.',
+    'Log in to {org}': 'Inicia sesión en {org}',
     'Log out': 'Cerrar sesión',
     'Log out all devices': 'Cerrar sesión en todos los dispositivos',
     'Log out all other devices': 'Cerrar sesión en los demás dispositivos',
@@ -1034,7 +1036,6 @@ export default {
         'El navegador no tiene espacio suficiente para estos archivos. Deja esta página abierta hasta que se envíen.',
     'There is not enough browser storage to save this message until it is sent.':
         'El navegador no tiene espacio suficiente para guardar este mensaje hasta que se envíe.',
-    'These links work only on this computer.': 'Estos enlaces solo funcionan en este equipo.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'No se pueden leer estos mensajes porque el cifrado no se inició en este navegador.',
     'They are on another call.': 'Está en otra llamada.',

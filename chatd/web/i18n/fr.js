@@ -482,12 +482,14 @@ export default {
         'Associez un compte pour vous connecter aussi avec l’authentification unique. Vous choisirez le compte sur la page de connexion de votre fournisseur.',
     'Linked the single sign-on account {how}':
         'A associé le compte d’authentification unique {how}',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'Les liens vers cette adresse ne fonctionnent que sur cet ordinateur. Pour inviter d’autres personnes, ouvrez Parley à une adresse qui leur est accessible. Si vous utilisez le démarrage rapide, relancez-le avec :',
     'Loading your chats…': 'Chargement de vos conversations…',
     'Loading…': 'Chargement…',
     'Local time': 'Heure locale',
     'Log in': 'Se connecter',
     'Log in to confirm your email address.': 'Connectez-vous pour confirmer votre adresse e-mail.',
     'Log in to continue.': 'Connectez-vous pour continuer.',
+    'Log in to {org}': 'Se connecter à {org}',
     'Log out': 'Se déconnecter',
     'Log out all devices': 'Déconnecter tous les appareils',
     'Log out all other devices': 'Déconnecter tous les autres appareils',
@@ -1057,7 +1059,6 @@ export default {
         'L’espace de stockage du navigateur est insuffisant pour ces fichiers. Laissez cette page ouverte jusqu’à leur envoi.',
     'There is not enough browser storage to save this message until it is sent.':
         'L’espace de stockage du navigateur est insuffisant pour conserver ce message jusqu’à son envoi.',
-    'These links work only on this computer.': 'Ces liens ne fonctionnent que sur cet ordinateur.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'Ces messages sont illisibles, car le chiffrement n’a pas démarré dans ce navigateur.',
     'They are on another call.': 'Cette personne est déjà en communication.',

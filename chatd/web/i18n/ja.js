@@ -469,12 +469,14 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'アカウントを連携すると、シングルサインオンでもログインできます。アカウントはプロバイダーのログインページで選択します。',
     'Linked the single sign-on account {how}': 'シングルサインオンのアカウント{how}を連携しました',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'このアドレスへのリンクはこのコンピューターでのみ使えます。他の人を招待するには、相手がアクセスできるアドレスでParleyを開いてください。クイックスタートを使っている場合は、次のコマンドで再起動します：',
     'Loading your chats…': 'チャットを読み込み中…',
     'Loading…': '読み込み中…',
     'Local time': '現地時間',
     'Log in': 'ログイン',
     'Log in to confirm your email address.': 'メールアドレスを確認するにはログインしてください。',
     'Log in to continue.': '続けるにはログインしてください。',
+    'Log in to {org}': '{org}にログイン',
     'Log out': 'ログアウト',
     'Log out all devices': 'すべてのデバイスからログアウト',
     'Log out all other devices': 'ほかのすべてのデバイスからログアウト',
@@ -1018,8 +1020,6 @@ export default {
         'ブラウザの空き容量が足りないため、これらのファイルを保存できません。送信が終わるまでこのページを開いたままにしてください。',
     'There is not enough browser storage to save this message until it is sent.':
         'ブラウザの空き容量が足りないため、このメッセージを送信まで保存できません。',
-    'These links work only on this computer.':
-        'これらのリンクは、このコンピューターでのみ使えます。',
     'These messages cannot be read, because encryption did not start in this browser.':
         'このブラウザで暗号化を開始できなかったため、これらのメッセージは読めません。',
     'They are on another call.': '相手は通話中です。',

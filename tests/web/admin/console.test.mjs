@@ -46,8 +46,8 @@ async function check(name) {
     }
 }
 
-async function signUp(name, login) {
-    const { code } = await boss.ask('invite.new', { uses: 2, note: 'New colleagues' });
+async function signUp(name, login, uses = 1) {
+    const { code } = await boss.ask('invite.new', { uses, note: 'New colleagues' });
     const context = await browser.newContext();
     const joined = await context.request.post(`${site.origin()}/v1/join`, {
         data: { code, name, login, password: PASSWORD },
@@ -64,7 +64,7 @@ before(async () => {
     await boss.ask('me.set', { name: 'Bea Okafor' });
     for (let i = 0; i < PEOPLE; i++)
         await site.person(`user${i}`).ask('me.set', { name: `Colleague ${100 + i}` });
-    ann = await signUp('Ann Berg', 'a.berg@example.org');
+    ann = await signUp('Ann Berg', 'a.berg@example.org', 2);
     const channel = { key: 'g', title: 'general', settings: { join: 'open' }, users: ['user1'] };
     ({ c: general } = await boss.ask('chat.new', channel));
     reader = await Reader.open(browser, site, 'boss');
@@ -96,6 +96,18 @@ test('people are paged, searched, filtered and changed', async () => {
     await page.getByRole('searchbox', { name: 'Search by name' }).fill('a.berg@example.org');
     await row('Ann Berg').waitFor();
     await row('Colleague').first().waitFor({ state: 'detached' });
+});
+
+test('a deactivated user is told so, also after a reload', async () => {
+    const { context, id } = await signUp('Dan Eld', 'dan@example.org');
+    const own = await context.newPage();
+    await own.goto(site.origin());
+    await own.locator('.dot.online').waitFor();
+    await boss.ask('user.deactivate', { user: id });
+    await own.getByText('Your account has been deactivated').waitFor();
+    await own.reload();
+    await own.getByText('Your account has been deactivated').waitFor();
+    await context.close();
 });
 
 test('a user is told of a reset, until they dismiss the notice', async () => {
