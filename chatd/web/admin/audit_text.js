@@ -12,6 +12,18 @@ function roleText({ on, how: said }) {
     return t('Made {on} a regular member', { on });
 }
 
+/** @param {{how: string}} about */
+function loginText({ how }) {
+    const text = {
+        'by a password': t('Logged in with a password'),
+        'by a passkey': t('Logged in with a passkey'),
+        'by an invitation': t('Logged in with an invitation'),
+        'by a link that sets a password': t('Logged in with a password reset link'),
+        'by the identity provider': t('Logged in with single sign-on'),
+    }[how];
+    return text ?? t('Logged in {how}', { how });
+}
+
 /** how: such as "direct chats keep: 30 days". @param {{how: string}} about */
 function defaultRetentionText({ how: said }) {
     const [kind, how = said] = said.split(' keep: ');
@@ -43,7 +55,7 @@ const WORDS = new Map([
                       { on },
                   ),
     ],
-    ['login', ({ how }) => t('Logged in {how}', { how })],
+    ['login', loginText],
     ['factor.enable', () => t('Set up an authenticator app for their account')],
     ['factor.disable', () => t('Removed their authenticator app')],
     ['factor.codes', () => t('Created new recovery codes')],

@@ -18,6 +18,7 @@ import { entry, List, named, placeName, select } from './console_parts.js';
 /** @import { App } from '../app/app.js' */
 
 const NAMESAKES_MAX = 5;
+const UTC_TIME = /(\d{4}-\d\d-\d\d) (\d\d:\d\d(?::\d\d)?) UTC/g;
 
 /** The user to whom it was done, if any. @param {Act} act */
 const targetUser = ({ what, on }) => (/^(user|bot|message)\./.test(what) ? on : undefined);
@@ -26,16 +27,37 @@ const targetUser = ({ what, on }) => (/^(user|bot|message)\./.test(what) ? on : 
 const operatorText = (name = 'operator') =>
     name === 'operator' ? t('an operator') : t('operator {who}', { who: name });
 
+/** The chats whose titles have been requested. A refused request must not be repeated at every drawing. */
+const requested = new Set();
+
+/** The title of a public channel that this user is not in. @param {Client} client @param {string} c */
+function titleOf({ inbox, titles }, c) {
+    if (!c.startsWith('c/') || inbox.rows.has(c)) return undefined;
+    if (!requested.has(c)) titles.want(c);
+    requested.add(c);
+    return titles.seen(c);
+}
+
+/** Replaces the UTC times and the ids in the server's text. @param {Client} client @param {string} text */
+function readable(client, text) {
+    if (/^[cd]\/\S+$/.test(text))
+        return placeName(client, text, titleOf(client, text));
+    return text.replace(UTC_TIME, (all, day, time) => {
+        const ms = Date.parse(`${day}T${time}Z`);
+        return Number.isNaN(ms) ? all : dateAndTime(ms);
+    });
+}
+
 /** @param {Client} client @param {Act} act */
 function row(client, act) {
     const { ts, by, operator, from, what, on = '', how = '', end } = act;
-    /** The id stands for a chat whose name this user does not know. @param {string} text */
-    const chat = (text) => (client.inbox.rows.has(text) ? placeName(client, text) : text);
-    const target = targetUser(act) ? distinctName(client, on) : chat(on);
+    const target = targetUser(act) ? distinctName(client, on) : readable(client, on);
+    const owner = what === 'chat.owner' && /^to (\S+)$/.exec(how)?.[1];
+    const details = owner ? `to ${distinctName(client, owner)}` : readable(client, how);
     const failure = end !== 'done' && (end ?? t('outcome unknown'));
     return entry(
         by ? portrait(client.people.face(by)) : glyph('code'),
-        named(actText(what, target, chat(how)), failure),
+        named(actText(what, target, details), failure),
         [
             by
                 ? html`<span title=${by}>${distinctName(client, by)}</span>`

@@ -69,11 +69,11 @@ function row(app, user) {
         !active && t('Deactivated'),
         silent !== undefined && t('Muted'),
     );
-    // The stored time does not advance while a user stays connected.
+    // The server stores the time when a device connects or disconnects, not while it is in use.
     const online = u === app.client.me || app.client.presence.get(u)?.on;
     const activity = online
         ? t('online')
-        : seen && t('Last active {time}', { time: dateAndTime(seen) });
+        : seen && t('Last connected {time}', { time: dateAndTime(seen) });
     const fixed = rank === 'admin' && u !== app.client.me; // Only an operator can change them.
     return entry(
         portrait(app.client.people.face(u)),

@@ -443,7 +443,7 @@ export default {
     'Last 12 months': 'آخر 12 شهرًا',
     'Last 30 days': 'آخر 30 يومًا',
     'Last 7 days': 'آخر 7 أيام',
-    'Last active {time}': 'آخر نشاط: {time}',
+    'Last connected {time}': 'آخر اتصال: {time}',
     'Last reply {when}': 'آخر رد: {when}',
     'last seen {date}': 'آخر ظهور {date}',
     'last seen just now': 'آخر ظهور الآن',
@@ -485,6 +485,11 @@ export default {
     'Log out on all devices, including this one?':
         'هل تريد تسجيل الخروج من كل الأجهزة، بما فيها هذا الجهاز؟',
     'Logged in {how}': 'سجّل الدخول: {how}',
+    'Logged in with a passkey': 'سجّل الدخول بمفتاح مرور',
+    'Logged in with a password': 'سجّل الدخول بكلمة مرور',
+    'Logged in with a password reset link': 'سجّل الدخول برابط إعادة تعيين كلمة المرور',
+    'Logged in with an invitation': 'سجّل الدخول بدعوة',
+    'Logged in with single sign-on': 'سجّل الدخول بتسجيل الدخول الموحّد',
     'Logged in: {time}': 'تسجيل الدخول: {time}',
     'Logged-in devices': 'الأجهزة المسجَّل الدخول منها',
     'Logging out will delete your drafts and unsent messages.':

@@ -448,7 +448,7 @@ export default {
     'Last 12 months': 'Últimos 12 meses',
     'Last 30 days': 'Últimos 30 días',
     'Last 7 days': 'Últimos 7 días',
-    'Last active {time}': 'Última actividad: {time}',
+    'Last connected {time}': 'Última conexión: {time}',
     'Last reply {when}': 'Última respuesta: {when}',
     'last seen {date}': 'última conexión el {date}',
     'last seen just now': 'última conexión hace un momento',
@@ -491,6 +491,11 @@ export default {
     'Log out on all devices, including this one?':
         '¿Cerrar sesión en todos los dispositivos, incluido este?',
     'Logged in {how}': 'Inició sesión: {how}',
+    'Logged in with a passkey': 'Inició sesión con una llave de acceso',
+    'Logged in with a password': 'Inició sesión con una contraseña',
+    'Logged in with a password reset link': 'Inició sesión con un enlace para restablecer la contraseña',
+    'Logged in with an invitation': 'Inició sesión con una invitación',
+    'Logged in with single sign-on': 'Inició sesión con el inicio de sesión único',
     'Logged in: {time}': 'Inicio de sesión: {time}',
     'Logged-in devices': 'Dispositivos con sesión iniciada',
     'Logging out will delete your drafts and unsent messages.':

@@ -454,7 +454,7 @@ export default {
     'Last 12 months': '12 derniers mois',
     'Last 30 days': '30 derniers jours',
     'Last 7 days': '7 derniers jours',
-    'Last active {time}': 'Dernière activité\u00a0: {time}',
+    'Last connected {time}': 'Dernière connexion : {time}',
     'Last reply {when}': 'Dernière réponse\u00a0: {when}',
     'last seen {date}': 'en ligne le {date}',
     'last seen just now': 'en ligne à l’instant',
@@ -498,6 +498,11 @@ export default {
     'Log out on all devices, including this one?':
         'Se déconnecter de tous les appareils, y compris celui-ci\u00a0?',
     'Logged in {how}': 'S’est connecté\u00a0: {how}',
+    'Logged in with a passkey': 'Connexion avec une clé d’accès',
+    'Logged in with a password': 'Connexion avec un mot de passe',
+    'Logged in with a password reset link': 'Connexion avec un lien de réinitialisation du mot de passe',
+    'Logged in with an invitation': 'Connexion avec une invitation',
+    'Logged in with single sign-on': 'Connexion avec l’authentification unique',
     'Logged in: {time}': 'Connexion\u00a0: {time}',
     'Logged-in devices': 'Appareils connectés',
     'Logging out will delete your drafts and unsent messages.':

@@ -443,7 +443,7 @@ export default {
     'Last 12 months': '過去12か月間',
     'Last 30 days': '過去30日間',
     'Last 7 days': '過去7日間',
-    'Last active {time}': '最終アクティブ：{time}',
+    'Last connected {time}': '最終接続：{time}',
     'Last reply {when}': '最終返信：{when}',
     'last seen {date}': '最終オンライン：{date}',
     'last seen just now': '最終オンライン：たった今',
@@ -485,6 +485,11 @@ export default {
     'Log out on all devices, including this one?':
         'このデバイスを含むすべてのデバイスからログアウトしますか？',
     'Logged in {how}': 'ログインしました：{how}',
+    'Logged in with a passkey': 'パスキーでログインしました',
+    'Logged in with a password': 'パスワードでログインしました',
+    'Logged in with a password reset link': 'パスワード再設定リンクでログインしました',
+    'Logged in with an invitation': '招待でログインしました',
+    'Logged in with single sign-on': 'シングルサインオンでログインしました',
     'Logged in: {time}': 'ログイン：{time}',
     'Logged-in devices': 'ログイン中のデバイス',
     'Logging out will delete your drafts and unsent messages.':

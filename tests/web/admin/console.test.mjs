@@ -87,6 +87,7 @@ test('people are paged, searched, filtered and changed', async () => {
     await act('Colleague 102', 'Deactivate', 'Deactivate');
     await row('Colleague 102').getByText('Deactivated').waitFor();
     await assert.rejects(site.person('user2').ask('me.get', {}));
+    await row('Ann Berg').getByText('Last connected').waitFor();
     await check('people');
 
     await choose('Filter', 'Guests');
@@ -228,6 +229,8 @@ test('a channel gets its own retention, is archived, and is deleted', async () =
 test('the audit log is filtered by action and by user', async () => {
     await openTab('Audit log');
     await row('Deactivated Colleague 102').waitFor();
+    await row(/uses? until \w+ \d+, \d{4}/).first().waitFor();
+    assert.doesNotMatch(await page.locator('.page .entries').innerText(), /UTC|c\/\w+/);
     await check('audit');
     await choose('Filter', 'Sign-ups');
     await row('Deactivated').waitFor({ state: 'detached' });
