@@ -1,8 +1,10 @@
 /* markdown.js -- parses message text: styles, links, code, quotes, lists, headings and tables. Pure.
  *
- * Blocks consist of whole lines, as in other chats: a quote or a list ends at the first line that
- * has no marker. `markdown-it` parses the text within them. Everything else stays as it was typed, to
- * the last space: HTML, backslashes, a lone "- ", and marks within words, such as 2*3*4 and __init__.
+ * `markdown-it` parses headings, tables and the text within lines. Fences, quotes and lists follow the
+ * rules of chats instead of CommonMark, and stored messages rely on that: a block ends at the first
+ * line without its marker, two spaces nest any item, and code may share a line with its fences.
+ * Everything else stays as it was typed, to the last space: HTML, backslashes, a lone "- ", and marks
+ * within words, such as 2*3*4 and __init__.
  *
  * A word joiner (U+2060) is the escape character: the punctuation or digit after it is plain text. The
  * server's converter for Slack messages inserts it. It is invisible where the text is shown as it is. */
@@ -28,9 +30,9 @@ const PIECE_SEPARATOR = '\ufdd0'; // A noncharacter, which the parser treats as 
 const FENCE = /^ {0,3}```([\w+#.-]*)\s*$/;
 const FENCE_END = /^ {0,3}```\s*$/;
 const LOOSE_FENCE = /^```(?!`)(?!.*```)/; // As in Slack, code may share a line with its fences.
-const HEADING = /^(#{1,6}) +(?=\S)/;
+const HEADING = /^#+ +[^\s#]/; // Not an empty or indented one.
 const TASK = /^\[([ xX])\] +(?=\S)/;
-const CELL_BORDER = /(?<![\\\u2060])\|/;
+const CELL_BORDER = /(?<!\\)\|/;
 const BLOCKS = ['pre', 'li', 'blockquote', 'heading', 'th', 'td'];
 const QUOTE = /^ {0,3}>(?: |$)/; // Not >:( and the like.
 const ITEM = /^( *)(?:[-*+\u2022]|(\d{1,9})[.)]) +(?=\S)/;
@@ -147,6 +149,81 @@ function inline(text) {
     return lists[0];
 }
 
+// ---- Headings and tables -------------------------------------------------------------------
+
+/** @typedef {ReturnType<typeof markdown.parse>[number]} Token */
+
+/** @type {Record<string, Mark['align']>} */
+const ALIGNS = { 'text-align:center': 'center', 'text-align:right': 'end' };
+
+markdown.enable(['heading', 'table']);
+
+// Other lines get no token. prose() takes them from the source, with their white space.
+markdown.block.ruler.at('paragraph', (state, line) => {
+    state.line = line + 1;
+    return true;
+});
+
+// markdown-it asks the rules that may end a quote whether a line also ends a table.
+markdown.block.ruler.push('table_end', endsTable, { alt: ['blockquote'] });
+
+/**
+ * A table ends before a line that is not a row, or whose extra cells would be dropped. It also ends
+ * before a row that lacks more cells than it has characters, which bounds the work of filling them in.
+ * @param {InstanceType<typeof markdown.block.State>} state
+ * @param {number} line
+ */
+function endsTable({ src, bMarks, eMarks, line: header }, line) {
+    /** @param {number} at */
+    const textOf = (at) => src.slice(bMarks[at], eMarks[at]).trim();
+    /** @param {string} row */
+    const countCells = (row) => row.replace(/^\||(?<!\\)\|$/g, '').split(CELL_BORDER).length;
+    const row = textOf(line);
+    const missing = countCells(textOf(header + 1)) - countCells(row);
+    return !CELL_BORDER.test(row) || missing < 0 || missing > row.length;
+}
+
+/** @param {Token[]} tokens - those of one table or heading @returns {Mark} */
+function markOf([first, ...tokens]) {
+    if (first.tag !== 'table')
+        return { tag: 'heading', value: first.markup.length, pieces: inline(tokens[0].content) };
+    /** @type {Mark[]} */
+    const rows = [];
+    tokens.forEach((token, at) => {
+        if (token.type === 'tr_open') rows.push({ tag: 'tr', pieces: [] });
+        if (token.type !== 'th_open' && token.type !== 'td_open') return;
+        rows.at(-1)?.pieces.push({
+            tag: token.tag === 'th' ? 'th' : 'td',
+            align: ALIGNS[String(token.attrGet('style'))],
+            pieces: inline(tokens[at + 1].content),
+        });
+    });
+    return { tag: 'table', pieces: rows };
+}
+
+/** Parses lines that have no fence, quote or list. @param {string[]} lines @returns {Piece[]} */
+function prose(lines) {
+    const text = lines.join('\n');
+    if (!/^#|\|/m.test(text)) return inline(text);
+    /** @type {Token[]} */
+    const tokens = [];
+    markdown.block.parse(text, markdown, {}, tokens);
+    /** @type {Piece[]} */
+    const pieces = [];
+    let next = 0;
+    let first = 0;
+    tokens.forEach(({ level, nesting, tag }, at) => {
+        if (level > 0) return;
+        if (nesting > 0) first = at;
+        if (nesting >= 0) return;
+        const [from, to] = /** @type {number[]} */ (tokens[first].map);
+        if (tag === 'table' ? !lines[from + 1].includes('|') : !HEADING.test(lines[from])) return;
+        pieces.push(...inline(lines.slice(next, from).join('\n')), markOf(tokens.slice(first, at)));
+        next = to;
+    });
+    return [...pieces, ...inline(lines.slice(next).join('\n'))];
+}
+
 // ---- Lines ---------------------------------------------------------------------------------
 
 /**
@@ -223,7 +300,7 @@ function blocks(lines, depth) {
     const pieces = [];
     /** @type {string[]} */
     const plain = []; // Lines without a block, up to here.
-    const flush = () => plain.length > 0 && pieces.push(...inline(plain.splice(0).join('\n')));
+    const flush = () => plain.length > 0 && pieces.push(...prose(plain.splice(0)));
     const fenced = lines.findLastIndex((line) => FENCE_END.test(line));
     const looseEnd = lines.findLastIndex(endsFence);
     for (let at = 0; at < lines.length;) {
@@ -269,56 +346,16 @@ function blockAt(lines, at, { depth, fenced, looseEnd }) {
         const code = lines.slice(at, next).join('\n').trimEnd().slice(3, -3);
         return { marks: [{ tag: 'pre', pieces: [code.replace(/^\n|\n$/g, '')] }], next };
     }
-    const value = HEADING.exec(line)?.[1].length;
-    if (value) {
-        const pieces = inline(line.replace(HEADING, ''));
-        return { marks: [{ tag: 'heading', value, pieces }], next: at + 1 };
-    }
     if (depth === DEPTH_MAX) return null;
     if (QUOTE.test(line)) {
         const next = endOf((other) => QUOTE.test(other));
         const quoted = lines.slice(at, next).map((other) => other.replace(QUOTE, ''));
         return { marks: [{ tag: 'blockquote', pieces: blocks(quoted, depth + 1) }], next };
     }
-    if (startsTable(line, lines[at + 1])) {
-        const next = endOf((other) => CELL_BORDER.test(other), at + 2);
-        return { marks: [tableOf(lines.slice(at, next))], next };
-    }
     if (!ITEM.test(line)) return null;
     const next = endOf((other) => ITEM.test(other));
     const isList = next > at + 1 || TASK.test(line.replace(ITEM, ''));
     return isList ? { marks: listsOf(lines.slice(at, next), depth), next } : null;
-}
-
-/** @param {string} line - a row of a table */
-function cellsOf(line) {
-    const cells = line.trim().split(CELL_BORDER);
-    if (cells[0] === '') cells.shift();
-    if (cells.at(-1) === '') cells.pop();
-    return cells.map((cell) => cell.trim().replaceAll('\\|', '|'));
-}
-
-/** @param {string} header @param {string} [ruler] - the next line, such as |---|--:| */
-function startsTable(header, ruler = '') {
-    if (!CELL_BORDER.test(header) || !ruler.includes('|')) return false;
-    const cells = cellsOf(ruler);
-    const fits = cells.length > 0 && cells.length === cellsOf(header).length;
-    return fits && cells.every((cell) => /^:?-+:?$/.test(cell));
-}
-
-/** @param {string[]} lines @returns {Mark} */
-function tableOf([header, ruler, ...body]) {
-    /** @type {Mark['align'][]} */
-    const aligns = cellsOf(ruler).map((cell) => {
-        if (!cell.endsWith(':')) return undefined;
-        return cell.startsWith(':') ? 'center' : 'end';
-    });
-    /** @param {'th' | 'td'} tag @param {string} line @returns {Mark} */
-    const row = (tag, line) => ({
-        tag: 'tr',
-        pieces: cellsOf(line).map((cell, at) => ({ tag, align: aligns[at], pieces: inline(cell) })),
-    });
-    return { tag: 'table', pieces: [row('th', header), ...body.map((line) => row('td', line))] };
 }
 
 /** Matches a line that is known to be a list item. @param {string} line */

@@ -50,10 +50,15 @@ const MARKED = {
         '<ul><li true>a</li></ul>b<ul><li false>c</li></ul>',
     ],
     headings: ['# a *b*\n### c\nd', '<heading 1>a <i>b</i></heading><heading 3>c</heading>d'],
-    'a table keeps every cell': [
-        '| a | b |\n|:-:|--:|\n*c* | d \\| e | f\ng',
+    'a table ends before a row whose cells would be lost': [
+        '| a | b |\n|:-:|--:|\n*c* | d \\| e\n| f |\ng | h | i',
         '<table><tr><th center>a</th><th end>b</th></tr>' +
-            '<tr><td center><i>c</i></td><td end>d | e</td><td>f</td></tr></table>g',
+            '<tr><td center><i>c</i></td><td end>d | e</td></tr>' +
+            '<tr><td center>f</td><td end></td></tr></table>g | h | i',
+    ],
+    'text around a table keeps its white space': [
+        ' a\n\nb|c\n-|-\nd\n\n  e',
+        ' a\n<table><tr><th>b</th><th>c</th></tr></table>d\n\n  e',
     ],
     'fences on the lines of the code': ['```a = 1\n  b```\nc', '<pre>a = 1\n  b</pre>c'],
     'an escaped heading and table': ['\u2060# a\nb|c\n\u2060-|-', '# a\nb|c\n-|-'],
@@ -79,6 +84,7 @@ test('what uses no marks looks as it was typed', () => {
         '\u00af\\_(\u30c4)_/\u00af C:\\_a\\_b',
         '#a\n#\n####### b\n---\n===\n| a | b |\n|---|\n    four',
         '<b>a</b> &amp; &#65; <!-- -->',
+        '  # indented\n#\ttab\n# #\n| a |\n---',
         '- alone',
         '>:( no',
         '```\nnever closed',
@@ -129,6 +135,11 @@ test('a search hit loses its Markdown, but none of its matches', () => {
     assert.deepEqual(unmarkedPieces(['**', 'Ferry', '** at `six`']), ['', 'Ferry', ' at six']);
     const inAddress = ['[plan](https://a.b/', 'ferry', ')'];
     assert.deepEqual(unmarkedPieces(inAddress), inAddress);
+});
+
+test('a short text cannot make a huge table', () => {
+    const text = `${'|a'.repeat(200)}\n${'|-'.repeat(200)}\n${'|\n'.repeat(200)}`;
+    assert.equal(read(text)[0].pieces.length, 1);
 });
 
 /* A browser that reads for minutes would be lost: a message of 32 KiB may hold anything. */
