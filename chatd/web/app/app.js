@@ -33,6 +33,7 @@ import { whyNot } from '../ui/errors.js';
 import { composes } from '../ui/keyboard.js';
 import { ViewHost } from '../ui/view_host.js';
 import { chatLabel } from '../users/chat_label.js';
+import { showProfile } from '../users/profile_card.js';
 import { Navigation } from './navigation.js';
 import { PAGES } from './pages.js';
 
@@ -102,6 +103,7 @@ export class App {
         });
         window.addEventListener('focus', () => this.draw());
         document.addEventListener('keydown', (event) => this.key(event));
+        document.addEventListener('click', (event) => this.clicked(event));
         for (const what of ['dragover', 'drop']) window.addEventListener(what, stay);
         setInterval(() => this.tick(), TICK_MS);
         shareLooks(client.store);
@@ -437,6 +439,11 @@ export class App {
     /** @param {'direct' | 'channel'} kind */
     newChat(kind = 'direct') {
         newChatDialog(this.client, (c) => this.go(c), kind);
+    }
+
+    clicked({ target }) {
+        const name = target.closest?.('dialog .opens-profile[data-user]');
+        if (name) showProfile(this, name.dataset.user, { currentTarget: name });
     }
 
     key(event) {

@@ -7,6 +7,7 @@ import { t } from '../i18n/i18n.js';
 import { portrait } from '../ui/kit.js';
 import { exactTime, listTime } from '../ui/time.js';
 import { chatLabel } from '../users/chat_label.js';
+import { showProfile } from '../users/profile_card.js';
 
 /**
  * @typedef {object} Options
@@ -37,12 +38,17 @@ export function messageEntry(app, { c, s, th, ts, u }, text, options = {}) {
     const { client } = app;
     const { unread, here, note, tag, action, open = () => app.goTo({ c, s, th }) } = options;
     const where = here ? '' : placeText(client, c, u);
+    /** A shortcut for the pointer: the row is one button for the keyboard. @param {Event} event */
+    const openProfile = (event) => {
+        event.stopPropagation();
+        showProfile(app, u, event);
+    };
     return html`<li class="message-entry ${unread ? 'is-new' : ''}">
         <button type="button" class="entry" @click=${open}>
             ${portrait(client.people.face(u))}
             <span class="entry-text">
                 <span class="entry-head">
-                    <strong dir="auto">${client.people.name(u)}</strong>
+                    <strong dir="auto" @click=${openProfile}>${client.people.name(u)}</strong>
                     ${where ? html`<bdi>${where}</bdi>` : nothing}
                     <time title=${exactTime(ts)}>${listTime(ts, client.now())}</time>
                 </span>

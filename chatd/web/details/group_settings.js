@@ -13,6 +13,7 @@ import { portrait, showDialog } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
 import { chatLabel, isChannel } from '../users/chat_label.js';
 import { distinctName } from '../users/names.js';
+import { profileButton } from '../users/profile_card.js';
 import { command } from './parts.js';
 import { paceSelect } from './slow_mode_setting.js';
 
@@ -154,7 +155,7 @@ function bansDialog(client, c) {
         };
         return memberRow(
             portrait(client.people.face(user)),
-            distinctName(client, user),
+            profileButton(user, distinctName(client, user)),
             [],
             linkAction(t('Unban'), unban),
         );

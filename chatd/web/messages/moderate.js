@@ -12,6 +12,7 @@ import { portrait, showDialog } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
 import { Pager } from '../ui/pager.js';
 import { distinctName } from '../users/names.js';
+import { profileButton } from '../users/profile_card.js';
 import { reportDialog } from './report.js';
 
 /** @import { WireEvent } from '../../js/base/types.js' */
@@ -90,7 +91,7 @@ export function reactionsDialog(one, s) {
         const details = [k === 'pin' ? t('pinned') : b.e];
         return memberRow(
             portrait(client.people.face(u)),
-            distinctName(client, u),
+            profileButton(u, distinctName(client, u)),
             details,
             linkAction(t('Delete'), drop),
         );

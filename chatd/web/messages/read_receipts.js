@@ -7,6 +7,7 @@ import { whyNot } from '../ui/errors.js';
 import { memberRow, status } from '../ui/forms.js';
 import { portrait, showDialog } from '../ui/kit.js';
 import { distinctName } from '../users/names.js';
+import { profileButton } from '../users/profile_card.js';
 
 /** @import { Client } from '../../js/client.js' */
 
@@ -73,7 +74,7 @@ function part(client, title, receipts) {
     const line = ({ u }) =>
         memberRow(
             portrait(client.people.face(u)),
-            u === client.me ? t('You') : distinctName(client, u),
+            profileButton(u, u === client.me ? t('You') : distinctName(client, u)),
         );
     return html`<h3 class="list-title">${title} · ${receipts.length}</h3>
         <ul class="members" aria-label=${title}>

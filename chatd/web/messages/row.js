@@ -16,6 +16,9 @@ export const LONG_RANGE = 100;
 const link = (text, onclick) =>
     html`<button type="button" class="link" dir="auto" @click=${onclick}>${text}</button>`;
 
+/** @param {{text: string, user?: string}} part - of a sentence; a name opens its profile card */
+const part = ({ text, user }) => (user ? html`<span data-user=${user}>${text}</span>` : text);
+
 /** The classes and the content of each kind of row.
  * @type {Record<string, (row: any, context: any) => [string, unknown]>} */
 const KINDS = {
@@ -26,9 +29,9 @@ const KINDS = {
         'row day reply-count',
         html`<span>${tn('{n} reply', '{n} replies', n)}</span>`,
     ],
-    system: ({ text, ts }) => [
+    system: ({ parts, ts }) => [
         'row system',
-        html`${glyph('info')}<span dir="auto" title=${exactTime(ts)}>${text}</span>`,
+        html`${glyph('info')}<span dir="auto" title=${exactTime(ts)}>${parts.map(part)}</span>`,
     ],
     call: ({ text, missed, ts }, { callMenu }) => [
         missed ? 'row system call-row missed' : 'row system call-row',

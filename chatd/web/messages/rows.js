@@ -1,6 +1,6 @@
 /* rows.js -- what a chat's window and outbox look like as lines on the screen. Pure.
  *
- * A row is {key, kind, ...}: 'day' {ts}, 'unread', 'replies' {n}, 'system' {text}, 'encryption' (encrypted_rows.js),
+ * A row is {key, kind, ...}: 'day' {ts}, 'unread', 'replies' {n}, 'system' {text, parts}, 'encryption' (encrypted_rows.js),
  * 'thread' {root, text}: a thread whose first message the user cannot read, or 'msg' {user, face, mine,
  * text, ts, state, th, replies, repliers, repliedAt, first, why, edited, pinned, reactions: [{emoji,
  * count, mine, names}], called: it mentions me, references: see markdown/render.js, media: its files,
@@ -270,8 +270,19 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
         }
         return row;
     }
-    const text = systemText(ev, me, (user) => faceOf(user).name);
-    return text ? { key: `s:${s}`, kind: 'system', text, ts, s } : null;
+    const parts = systemParts(ev, me, faceOf);
+    const text = parts?.map((part) => part.text).join('');
+    return text ? { key: `s:${s}`, kind: 'system', text, parts, ts, s } : null;
+}
+
+/* Splits the sentence of systemText() into {text, user}, where user is set for a name. */
+function systemParts(ev, me, faceOf) {
+    const users = [];
+    const sentence = systemText(ev, me, (user) => `\ufdd0${users.push(user) - 1}\ufdd0`);
+    return sentence?.split(/\ufdd0(\d+)\ufdd0/).map((text, at) => {
+        const user = at % 2 === 1 ? users[text] : undefined;
+        return user ? { text: faceOf(user).name, user } : { text };
+    });
 }
 
 /* A webhook says for whom it speaks. */

@@ -64,7 +64,7 @@ export const linkAction = (text, work, label) =>
 /**
  * A row of a `ul.members`.
  * @param {unknown} picture
- * @param {string} title
+ * @param {unknown} title
  * @param {unknown[]} details - a line each; empty ones are left out
  * @param {unknown} [action]
  */

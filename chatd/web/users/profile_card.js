@@ -20,7 +20,7 @@ export function showProfile(app, user, { currentTarget }) {
     const dialog = document.createElement('dialog');
     dialog.className = 'menu profile-card';
     const write = () => {
-        dialog.close();
+        for (const open of document.querySelectorAll('dialog')) open.close();
         app.go(client.direct(user));
     };
     const draw = () => {
@@ -33,6 +33,14 @@ export function showProfile(app, user, { currentTarget }) {
     const under = /** @type {Element} */ (currentTarget).getBoundingClientRect();
     openAt(dialog, /** @type {any} */ ({ under }));
 }
+
+/**
+ * A name in a dialog. The App opens the card when it is clicked.
+ * @param {string} user
+ * @param {string} name
+ */
+export const profileButton = (user, name) =>
+    html`<button type="button" class="opens-profile" data-user=${user}><bdi>${name}</bdi></button>`;
 
 /** @param {import('../../js/client.js').Client} client @param {string} user @param {() => void} write */
 function card(client, user, write) {

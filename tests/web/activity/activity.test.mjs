@@ -44,6 +44,9 @@ test('Activity shows new mentions and replies, and each leads to its message', a
     await say('alice', 'Ask Bob', { th, ment: ['bob'] });
     await entry('Ask Bob').waitFor();
     assert.equal(await badge.innerText(), '2'); // A thread with a mention is not counted twice.
+    await entry('Ask Bob').getByText('alice').click();
+    await page.getByRole('dialog', { name: 'alice' }).waitFor();
+    await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Replies' }).press('Enter');
     await entry('Bob has the keys').waitFor({ state: 'detached' });
     await entry('Not before noon').getByRole('button').press('Enter');

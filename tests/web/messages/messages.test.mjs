@@ -92,7 +92,11 @@ test("a moderator reports a member's call, and deletes it and a reaction", async
     await row.hover();
     await row.getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'Reactions and pins' }).click();
-    await page.locator('dialog .member', { hasText: 'rude' }).getByRole('button').click();
+    const listed = page.locator('dialog .member', { hasText: 'rude' });
+    await listed.getByRole('button', { name: 'ben' }).click();
+    await page.getByRole('dialog', { name: 'ben' }).waitFor();
+    await page.keyboard.press('Escape');
+    await listed.getByRole('button', { name: 'Delete' }).click();
     await gone(row.locator('.reaction'));
     await until('both are erased', async () => {
         const { ev } = await ben.ask('hist', { c, from: reaction.s, to: call.s });
@@ -138,6 +142,9 @@ test('typed names mention people and link channels, and the sender learns who wa
     await page.getByText('Zoe Martin is not in this channel').waitFor();
     await page.getByRole('button', { name: 'Add to channel' }).click();
     await page.locator('.system', { hasText: 'You added Zoe Martin' }).waitFor();
+    await page.locator('.system').getByText('Zoe Martin', { exact: true }).click();
+    await page.getByRole('dialog', { name: 'Zoe Martin' }).waitFor();
+    await page.keyboard.press('Escape');
 
     await references.nth(1).press('Enter');
     await page.getByRole('dialog', { name: 'Priya Shah' }).waitFor();
