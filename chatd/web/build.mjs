@@ -159,7 +159,7 @@ const apart = {
     name: 'apart',
     setup({ onResolve }) {
         const filter =
-            /^\.\/([a-z]{2}|meeting_view|console_screens|highlighter|key_screens|qr_path|\w+_uploader)\.js$/;
+            /^\.\/([a-z]{2}|meeting_view|console_screens|highlighter|key_screens|positioning|qr_path|\w+_uploader)\.js$/;
         onResolve({ filter }, async ({ path: from, resolveDir }) => {
             const entryNames = resolveDir.endsWith('i18n') ? 'lang_[name]-[hash]' : '[name]-[hash]';
             /** @type {import('esbuild').BuildOptions} */

@@ -5,8 +5,7 @@ import { html, nothing, render } from 'lit-html';
 import { openDialog } from './dialogs.js';
 import { glyph } from './kit.js';
 
-const EDGE_PX = 8; // From the edges of the window.
-const GAP_PX = 4; // From the button that opened it.
+const LOAD_MS = 500; // A menu waits at most this long for the code that positions it.
 const PRESS_MS = 500; // As long as phones take for it.
 
 /**
@@ -74,29 +73,33 @@ export function showMenu(label, event, entries) {
 }
 
 /**
- * Open a dialog where it was asked for, within the window.
+ * Opens a dialog where it was asked for. It takes the focus at once, and becomes visible when it has
+ * its position. Without positioning.js, it is centered.
  * @param {HTMLDialogElement} dialog - of class menu
  * @param {Event} event
  */
-export function openAt(dialog, event) {
-    const { x, y: below, above = 0 } = placeOf(event);
+export async function openAt(dialog, event) {
+    const box = anchorOf(event);
+    const reveal = () => dialog.classList.remove('placing');
+    dialog.classList.add('placing');
     openDialog(dialog);
-    const { width, height } = dialog.getBoundingClientRect();
-    const y = above > height && below + height > innerHeight - EDGE_PX ? above - height : below;
-    /** @param {number} want @param {number} size @param {number} room */
-    const fit = (want, size, room) => Math.max(EDGE_PX, Math.min(want, room - size - EDGE_PX));
-    dialog.style.setProperty('--x', `${fit(x, width, innerWidth)}px`);
-    dialog.style.setProperty('--y', `${fit(y, height, innerHeight)}px`);
+    setTimeout(reveal, LOAD_MS);
+    const positioning = await import('./positioning.js').catch(reveal);
+    if (!positioning || !dialog.open) return;
+    const stop = positioning.keepBeside(dialog, box, () => {
+        dialog.classList.add('placed');
+        reveal();
+    });
+    dialog.addEventListener('close', stop, { once: true });
 }
 
-/** @param {any} event */
-function placeOf({ type, clientX = 0, clientY = 0, currentTarget, target, under }) {
-    const isButton = type === 'click' && currentTarget instanceof HTMLButtonElement;
-    const box = under ?? (isButton ? currentTarget.getBoundingClientRect() : null);
-    if (box) return { x: box.left, y: box.bottom + GAP_PX, above: box.top - GAP_PX };
-    if (clientX > 0 || clientY > 0) return { x: clientX, y: clientY };
-    const { left, bottom } = (target ?? currentTarget).getBoundingClientRect();
-    return { x: left, y: bottom };
+/** @param {any} event @returns {DOMRect} */
+function anchorOf({ type, clientX = 0, clientY = 0, currentTarget, target, under }) {
+    if (under) return under;
+    if (type === 'click' && currentTarget instanceof HTMLButtonElement)
+        return currentTarget.getBoundingClientRect();
+    if (clientX > 0 || clientY > 0) return new DOMRect(clientX, clientY);
+    return (target ?? currentTarget).getBoundingClientRect();
 }
 
 /**

@@ -215,6 +215,25 @@ test('26 channels fit the sidebar at 1440 by 900', async () => {
     assert.ok(y + height <= 900, `the row ends at ${y + height}`);
 });
 
+test('a menu opens beside its button and inside the window, or centered if that code is missing', async () => {
+    const page = await pages.visit(1, 'ann');
+    const menu = page.locator('dialog.menu:not(.placing)');
+    await row(page, 'alpha').click();
+    const button = page.locator('.thread .bar').getByRole('button', { name: 'More' });
+    await button.click();
+    await page.locator('.menu.placed').waitFor();
+    const [anchor, box] = [await button.boundingBox(), await menu.boundingBox()];
+    assert.ok(Math.abs(box.y - anchor.y - anchor.height) <= 8);
+    assert.ok(Math.abs(box.x + box.width - anchor.x - anchor.width) <= 1);
+
+    await page.route('**/positioning-*', (route) => route.abort('connectionrefused'));
+    await page.reload();
+    await button.click();
+    const { x, width } = await menu.boundingBox();
+    assert.ok(Math.abs(x + width / 2 - page.viewportSize().width / 2) <= 1);
+    await page.context().close();
+});
+
 test('the pages had nothing to complain about', () => {
     assert.deepEqual(pages.complaints, []);
 });
