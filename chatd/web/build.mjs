@@ -180,6 +180,26 @@ const REPLACED = {
     'linkify-it': 'export class LinkifyIt {}',
 };
 
+/** The rules of markdown-it that markdown/markdown.js never enables. */
+const UNUSED_RULES = [
+    ...['linkify', 'replacements', 'smartquotes'],
+    ...['code', 'fence', 'blockquote', 'hr', 'list', 'reference', 'html_block', 'lheading'],
+    ...['newline', 'escape', 'image', 'autolink', 'html_inline', 'entity'],
+];
+
+/**
+ * markdown-it comes as one file whose tables refer to every rule. Removing those references, and the
+ * one to its HTML renderer, lets esbuild drop the code.
+ * @param {string} code
+ */
+function withoutUnusedRules(code) {
+    const entries = UNUSED_RULES.map((name) => new RegExp(`(?<=\\[\\s*"${name}",\\s*)[\\w$]+`, 'g'));
+    return [...entries, /new Renderer\(\)/g].reduce((rest, pattern) => {
+        if (rest.search(pattern) < 0) throw new Error(`markdown-it no longer contains ${pattern}`);
+        return rest.replace(pattern, 'null');
+    }, code);
+}
+
 /** @type {import('esbuild').Plugin} */
 const replaced = {
     name: 'replaced',
@@ -188,6 +208,9 @@ const replaced = {
         onResolve({ filter: /^(entities|linkify-it)$/, namespace: 'file' }, ({ path }) => ({
             path,
             namespace,
+        }));
+        onLoad({ filter: /\/markdown-it\.mjs$/ }, async ({ path }) => ({
+            contents: withoutUnusedRules(await readFile(path, 'utf8')),
         }));
         onLoad({ filter: /./, namespace }, ({ path }) => ({
             contents: REPLACED[path],

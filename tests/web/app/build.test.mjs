@@ -70,8 +70,8 @@ test('the script of the first view needs no other file', async () => {
     assert.doesNotMatch(worker, /"\/emoji_/); // They come when they are wanted.
 });
 
-test('the first load is at most a quarter larger than before channels were added', async () => {
-    const BEFORE = 151831; // Bytes with Brotli: see "Web client" in admin/docs/benchmarks.md.
+test('the first load is at most a quarter larger than in version 0.2', async () => {
+    const BEFORE = 126307; // Bytes with Brotli, as tests/bench/web_client.mjs reports them.
     const names = (await readdir(folder)).filter((name) => /^(index|boot|main-).*\.br$/.test(name));
     assert.equal(names.length, 4);
     const sizes = await Promise.all(names.map((name) => stat(path.join(folder, name))));
