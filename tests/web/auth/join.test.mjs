@@ -53,6 +53,7 @@ test('the founder names the organization, gets a link and is in #general', async
     await fill(zoe, { password: 'correct horse' });
     await press(zoe, 'Create organization');
     teamLink = await zoe.getByLabel('Link', { exact: true }).inputValue();
+    await zoe.getByText('admin/quickstart --tls --host NAME').waitFor();
     await checkAccessibility(zoe);
     await press(zoe, 'Go to #general');
     await inGeneral(zoe);
@@ -201,6 +202,7 @@ test('who signs out is asked for a password first, leaves nothing, and comes bac
     await other.locator('.cover input[name=login]').waitFor();
     await zoe.locator('.cover input[name=login]').waitFor();
     assert.deepEqual(await keptBy(zoe), []);
+    await zoe.getByRole('heading', { name: 'Log in to Acme Labs' }).waitFor();
     await zoe.context().unroute('**/v1/logout', offline);
     await other.close();
     const later = await pages.tab(zoe.context(), 'later');
