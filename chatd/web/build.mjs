@@ -171,13 +171,15 @@ const apart = {
 };
 
 /**
- * Replacements for two imports of markdown-it, which would be a tenth of the first load. Messages keep
- * HTML entities as typed, except for `&amp;` and the like in a link's URL, and markdown.js finds links itself.
+ * Replacements for three imports of markdown-it, which would be a tenth of the first load. Messages keep
+ * HTML entities as typed, except for `&amp;` and the like in a link's URL, markdown.js finds links itself,
+ * and browsers encode host names.
  * @type {Record<string, string>}
  */
 const REPLACED = {
     entities: "export { decodeXML as decodeHTMLStrict } from 'entities';",
     'linkify-it': 'export class LinkifyIt {}',
+    'punycode.js': "export default { toASCII: (host) => new URL('http://' + host).hostname };",
 };
 
 /** The rules of markdown-it that markdown/markdown.js never enables. */
@@ -193,7 +195,9 @@ const UNUSED_RULES = [
  * @param {string} code
  */
 function withoutUnusedRules(code) {
-    const entries = UNUSED_RULES.map((name) => new RegExp(`(?<=\\[\\s*"${name}",\\s*)[\\w$]+`, 'g'));
+    const entries = UNUSED_RULES.map(
+        (name) => new RegExp(`(?<=\\[\\s*"${name}",\\s*)[\\w$]+`, 'g'),
+    );
     return [...entries, /new Renderer\(\)/g].reduce((rest, pattern) => {
         if (rest.search(pattern) < 0) throw new Error(`markdown-it no longer contains ${pattern}`);
         return rest.replace(pattern, 'null');
@@ -205,10 +209,13 @@ const replaced = {
     name: 'replaced',
     setup({ onResolve, onLoad }) {
         const namespace = 'replaced';
-        onResolve({ filter: /^(entities|linkify-it)$/, namespace: 'file' }, ({ path }) => ({
-            path,
-            namespace,
-        }));
+        onResolve(
+            { filter: /^(entities|linkify-it|punycode\.js)$/, namespace: 'file' },
+            ({ path }) => ({
+                path,
+                namespace,
+            }),
+        );
         onLoad({ filter: /\/markdown-it\.mjs$/ }, async ({ path }) => ({
             contents: withoutUnusedRules(await readFile(path, 'utf8')),
         }));

@@ -40,8 +40,7 @@ function titleOf({ inbox, titles }, c) {
 
 /** Replaces the UTC times and the ids in the server's text. @param {Client} client @param {string} text */
 function readable(client, text) {
-    if (/^[cd]\/\S+$/.test(text))
-        return placeName(client, text, titleOf(client, text));
+    if (/^[cd]\/\S+$/.test(text)) return placeName(client, text, titleOf(client, text));
     return text.replace(UTC_TIME, (all, day, time) => {
         const ms = Date.parse(`${day}T${time}Z`);
         return Number.isNaN(ms) ? all : dateAndTime(ms);

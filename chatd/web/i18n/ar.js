@@ -469,7 +469,8 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'اربط حسابًا لتستخدم تسجيل الدخول الموحّد أيضًا. ستختار الحساب في صفحة تسجيل الدخول لدى الموفّر.',
     'Linked the single sign-on account {how}': 'ربط حساب تسجيل الدخول الموحّد {how}',
-    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'تعمل روابط هذا العنوان على هذا الحاسوب فقط. لدعوة الآخرين، افتح Parley على عنوان يمكنهم الوصول إليه. إذا كنت تستخدم البدء السريع، فأعد تشغيله بالأمر:',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:':
+        'تعمل روابط هذا العنوان على هذا الحاسوب فقط. لدعوة الآخرين، افتح Parley على عنوان يمكنهم الوصول إليه. إذا كنت تستخدم البدء السريع، فأعد تشغيله بالأمر:',
     'Loading your chats…': 'جارٍ تحميل محادثاتك…',
     'Loading…': 'جارٍ التحميل…',
     'Local time': 'التوقيت المحلي',

@@ -475,7 +475,8 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'Verknüpfe ein Konto, um dich auch mit SSO anzumelden. Du wählst das Konto auf der Anmeldeseite deines Anbieters aus.',
     'Linked the single sign-on account {how}': 'Hat das SSO-Konto {how} verknüpft',
-    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'Links zu dieser Adresse funktionieren nur auf diesem Computer. Um andere einzuladen, öffne Parley unter einer Adresse, die sie erreichen können. Wenn du den Quickstart verwendest, starte ihn so neu:',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:':
+        'Links zu dieser Adresse funktionieren nur auf diesem Computer. Um andere einzuladen, öffne Parley unter einer Adresse, die sie erreichen können. Wenn du den Quickstart verwendest, starte ihn so neu:',
     'Loading your chats…': 'Deine Chats werden geladen…',
     'Loading…': 'Wird geladen…',
     'Local time': 'Ortszeit',
@@ -493,7 +494,8 @@ export default {
     'Logged in {how}': 'Hat sich angemeldet: {how}',
     'Logged in with a passkey': 'Mit einem Passkey angemeldet',
     'Logged in with a password': 'Mit einem Passwort angemeldet',
-    'Logged in with a password reset link': 'Mit einem Link zum Zurücksetzen des Passworts angemeldet',
+    'Logged in with a password reset link':
+        'Mit einem Link zum Zurücksetzen des Passworts angemeldet',
     'Logged in with an invitation': 'Mit einer Einladung angemeldet',
     'Logged in with single sign-on': 'Mit SSO angemeldet',
     'Logged in: {time}': 'Angemeldet: {time}',

@@ -475,7 +475,8 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'Vincula una cuenta para acceder también con el inicio de sesión único. Elegirás la cuenta en la página de inicio de sesión de tu proveedor.',
     'Linked the single sign-on account {how}': 'Vinculó la cuenta de inicio de sesión único {how}',
-    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'Los enlaces a esta dirección solo funcionan en este equipo. Para invitar a otras personas, abre Parley en una dirección a la que puedan acceder. Si usas el inicio rápido, reinícialo con:',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:':
+        'Los enlaces a esta dirección solo funcionan en este equipo. Para invitar a otras personas, abre Parley en una dirección a la que puedan acceder. Si usas el inicio rápido, reinícialo con:',
     'Loading your chats…': 'Cargando tus chats…',
     'Loading…': 'Cargando…',
     'Local time': 'Hora local',
@@ -493,7 +494,8 @@ export default {
     'Logged in {how}': 'Inició sesión: {how}',
     'Logged in with a passkey': 'Inició sesión con una llave de acceso',
     'Logged in with a password': 'Inició sesión con una contraseña',
-    'Logged in with a password reset link': 'Inició sesión con un enlace para restablecer la contraseña',
+    'Logged in with a password reset link':
+        'Inició sesión con un enlace para restablecer la contraseña',
     'Logged in with an invitation': 'Inició sesión con una invitación',
     'Logged in with single sign-on': 'Inició sesión con el inicio de sesión único',
     'Logged in: {time}': 'Inicio de sesión: {time}',

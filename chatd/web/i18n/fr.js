@@ -482,7 +482,8 @@ export default {
         'Associez un compte pour vous connecter aussi avec l’authentification unique. Vous choisirez le compte sur la page de connexion de votre fournisseur.',
     'Linked the single sign-on account {how}':
         'A associé le compte d’authentification unique {how}',
-    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'Les liens vers cette adresse ne fonctionnent que sur cet ordinateur. Pour inviter d’autres personnes, ouvrez Parley à une adresse qui leur est accessible. Si vous utilisez le démarrage rapide, relancez-le avec :',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:':
+        'Les liens vers cette adresse ne fonctionnent que sur cet ordinateur. Pour inviter d’autres personnes, ouvrez Parley à une adresse qui leur est accessible. Si vous utilisez le démarrage rapide, relancez-le avec :',
     'Loading your chats…': 'Chargement de vos conversations…',
     'Loading…': 'Chargement…',
     'Local time': 'Heure locale',
@@ -500,7 +501,8 @@ export default {
     'Logged in {how}': 'S’est connecté\u00a0: {how}',
     'Logged in with a passkey': 'Connexion avec une clé d’accès',
     'Logged in with a password': 'Connexion avec un mot de passe',
-    'Logged in with a password reset link': 'Connexion avec un lien de réinitialisation du mot de passe',
+    'Logged in with a password reset link':
+        'Connexion avec un lien de réinitialisation du mot de passe',
     'Logged in with an invitation': 'Connexion avec une invitation',
     'Logged in with single sign-on': 'Connexion avec l’authentification unique',
     'Logged in: {time}': 'Connexion\u00a0: {time}',

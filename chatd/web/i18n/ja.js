@@ -469,7 +469,8 @@ export default {
     'Link an account to also log in with single sign-on. You will choose the account on your provider’s login page.':
         'アカウントを連携すると、シングルサインオンでもログインできます。アカウントはプロバイダーのログインページで選択します。',
     'Linked the single sign-on account {how}': 'シングルサインオンのアカウント{how}を連携しました',
-    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:': 'このアドレスへのリンクはこのコンピューターでのみ使えます。他の人を招待するには、相手がアクセスできるアドレスでParleyを開いてください。クイックスタートを使っている場合は、次のコマンドで再起動します：',
+    'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:':
+        'このアドレスへのリンクはこのコンピューターでのみ使えます。他の人を招待するには、相手がアクセスできるアドレスでParleyを開いてください。クイックスタートを使っている場合は、次のコマンドで再起動します：',
     'Loading your chats…': 'チャットを読み込み中…',
     'Loading…': '読み込み中…',
     'Local time': '現地時間',

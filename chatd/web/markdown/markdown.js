@@ -173,13 +173,14 @@ markdown.block.ruler.push('table_end', endsTable, { alt: ['blockquote'] });
  * @param {InstanceType<typeof markdown.block.State>} state
  * @param {number} line
  */
-function endsTable({ src, bMarks, eMarks, line: header }, line) {
+function endsTable({ src, bMarks, eMarks, env, line: header }, line) {
     /** @param {number} at */
     const textOf = (at) => src.slice(bMarks[at], eMarks[at]).trim();
     /** @param {string} row */
     const countCells = (row) => row.replace(/^\||(?<!\\)\|$/g, '').split(CELL_BORDER).length;
     const row = textOf(line);
-    const missing = countCells(textOf(header + 1)) - countCells(row);
+    if (line === header + 2) env.columns = countCells(textOf(header + 1));
+    const missing = Number(env.columns) - countCells(row);
     return !CELL_BORDER.test(row) || missing < 0 || missing > row.length;
 }
 
@@ -238,7 +239,7 @@ export function read(text) {
 /** The text without its invisible escapes, for pasting elsewhere. @param {string} text */
 export const unescaped = (text) => text.replace(ESCAPES, '');
 
-const VERBATIM = /(`+)[^]*?\1|(?:https?:\/\/|www\.)\S+/;
+const VERBATIM = /(`{1,3})[^]*?\1|(?:https?:\/\/|www\.)\S+/;
 const SLACK_STRIKE = /(?<![\p{L}\p{N}\\/~])~(?![\s/])([^~`\n]*[^\s~`\\])~(?![\p{L}\p{N}/~])/u;
 const TYPED = new RegExp(`${VERBATIM.source}|${SLACK_STRIKE.source}`, 'giu');
 

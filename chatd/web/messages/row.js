@@ -17,7 +17,7 @@ const link = (text, onclick) =>
     html`<button type="button" class="link" dir="auto" @click=${onclick}>${text}</button>`;
 
 /** @param {{text: string, user?: string}} part - of a sentence; a name opens its profile card */
-const part = ({ text, user }) => (user ? html`<span data-user=${user}>${text}</span>` : text);
+const part = ({ text, user }) => (user ? html`<bdi data-user=${user}>${text}</bdi>` : text);
 
 /** The classes and the content of each kind of row.
  * @type {Record<string, (row: any, context: any) => [string, unknown]>} */

@@ -278,8 +278,8 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
 /* Splits the sentence of systemText() into {text, user}, where user is set for a name. */
 function systemParts(ev, me, faceOf) {
     const users = [];
-    const sentence = systemText(ev, me, (user) => `\ufdd0${users.push(user) - 1}\ufdd0`);
-    return sentence?.split(/\ufdd0(\d+)\ufdd0/).map((text, at) => {
+    const sentence = systemText(ev, me, (user) => `\uffff${users.push(user) - 1}\uffff`);
+    return sentence?.split(/\uffff(\d+)\uffff/).map((text, at) => {
         const user = at % 2 === 1 ? users[text] : undefined;
         return user ? { text: faceOf(user).name, user } : { text };
     });
