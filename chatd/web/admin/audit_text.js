@@ -12,7 +12,7 @@ function roleText({ on, how: said }) {
     return t('Made {on} a regular member', { on });
 }
 
-/** @param {{how: string}} about */
+/** @param {{on: string, how: string}} about */
 function loginText({ how }) {
     const text = {
         'by a password': t('Logged in with a password'),

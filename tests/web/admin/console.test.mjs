@@ -87,7 +87,6 @@ test('people are paged, searched, filtered and changed', async () => {
     await act('Colleague 102', 'Deactivate', 'Deactivate');
     await row('Colleague 102').getByText('Deactivated').waitFor();
     await assert.rejects(site.person('user2').ask('me.get', {}));
-    await row('Ann Berg').getByText('Last connected').waitFor();
     await check('people');
 
     await choose('Filter', 'Guests');
@@ -123,6 +122,8 @@ test('a user is told of a reset, until they dismiss the notice', async () => {
     await notice.waitFor({ state: 'detached' });
     await ann.context.close();
     await page.keyboard.press('Escape');
+    await page.getByRole('searchbox', { name: 'Search by name' }).fill('Dan Eld');
+    await row('Dan Eld').getByText('Last connected').waitFor();
 });
 
 test('an invitation is revoked', async () => {
@@ -235,11 +236,11 @@ test('the audit log is filtered by action and by user', async () => {
     assert.doesNotMatch(await page.locator('.page .entries').innerText(), /UTC|c\/\w+/);
     await check('audit');
     await choose('Filter', 'Sign-ups');
-    await row('Deactivated').waitFor({ state: 'detached' });
+    await row('Deactivated Colleague').waitFor({ state: 'detached' });
     await row('Signed up, invited by Bea Okafor').getByText('Ann Berg').waitFor();
     await choose('Filter', 'All actions');
     await page.getByRole('searchbox', { name: 'Search by name' }).fill('colleague 100');
     await row('Made Colleague 100').waitFor();
-    await row('Signed up').waitFor({ state: 'detached' });
+    await row('Signed up').first().waitFor({ state: 'detached' });
     assert.equal(await page.locator('.page .entry').count(), 1);
 });
