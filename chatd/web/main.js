@@ -63,7 +63,8 @@ async function run(user, chat) {
     await client.ready(); // The first drawing has it.
     const signOut = leaving(client, login, tab, logOutSteps(client, storeName));
     const place = login.takePlace();
-    const app = new App(client, { chat: chat ?? place?.c, login, signOut });
+    const first = chat ? { chat } : { chat: place?.c, th: place?.th };
+    const app = new App(client, { ...first, login, signOut });
     if (place) app.goTo(place);
     client.start();
     client.encryption.start();

@@ -58,9 +58,9 @@ function stay(event) {
 }
 
 export class App {
-    /* options: {chat: to show first, login, signOut()}; in a frame, where the page around decides who
+    /* options: {chat and th: to show first, login, signOut()}; in a frame, where the page around decides who
      * is here, there is neither login nor signOut. */
-    constructor(client, { chat, login, signOut }) {
+    constructor(client, { chat, th, login, signOut }) {
         this.client = client;
         this.login = login;
         this.signOut = signOut;
@@ -69,6 +69,7 @@ export class App {
         this.pageRoute = null; // The open page: {page, params}.
         this.pageWaits = false; // It is created once the client is connected.
         this.landing = false; // A chat is opened as soon as it is known which.
+        this.justOpened = false; // The open chat's messages have not been in view yet.
         this.opener = null; // The element that had the focus before the panel opened.
         // A frame shares its history with the page around it.
         this.navigation = login && new Navigation(client.me, (route) => this.restore(route));
@@ -109,7 +110,7 @@ export class App {
         shareLooks(client.store);
 
         /** @type {import('./navigation.js').Route} */
-        const route = chat ? { c: chat } : (this.navigation?.route ?? {});
+        const route = chat ? { c: chat, th } : (this.navigation?.route ?? {});
         this.landing = Boolean(login) && !route.c && !route.page && !isNarrow();
         this.navigation?.replace(route);
         this.restore(route);
@@ -214,8 +215,10 @@ export class App {
         if (this.landing && this.land()) return;
         if (this.pageWaits && session.online && !this.createPage()) return;
         this.root.classList.toggle('has-chat', this.active !== null || this.page.view !== null);
+        this.root.classList.toggle('has-page', this.page.view !== null);
         this.root.classList.toggle('has-details', this.hasPanel);
         this.thread.root.hidden = this.page.view !== null;
+        this.clearUnreadMark();
         this.trust.update(this.active);
         this.call.draw();
         this.thread.draw();
@@ -251,8 +254,13 @@ export class App {
     readWhatIsSeen() {
         if (this.active) this.active.reading = !this.thread.atEnd;
         // A locked device sends no read receipt, so the messages stay unread on the user's other devices.
-        if (this.active && isLookedAt() && this.thread.settled)
+        if (this.inView && isLookedAt() && this.thread.settled)
             this.client.read(this.active.c, this.thread.seen, { badgeOnly: !this.trust.readable });
+    }
+
+    /* Whether the open chat's messages are on the screen. On a phone, a panel covers them. */
+    get inView() {
+        return this.active !== null && !(this.hasPanel && isNarrow());
     }
 
     get hasPanel() {
@@ -271,7 +279,7 @@ export class App {
             this.showPage(page, params);
             return;
         }
-        if (c !== (this.active?.c ?? null) || c === null) this.show(c);
+        if (c !== (this.active?.c ?? null) || c === null) this.show(c, th);
         if (th !== (this.replies.replies?.root ?? 0) || this.panel.view) this.showPanel(th, null);
     }
 
@@ -291,20 +299,24 @@ export class App {
         return true;
     }
 
-    /* Open chat c, with a place in the history. */
-    go(c) {
+    /* Opens chat c, with a place in the history. A chat that is not open yet starts with thread th. */
+    go(c, th = 0) {
         if (this.active?.c !== c) {
-            this.navigation?.push({ c });
-            this.show(c);
+            this.navigation?.push({ c, th });
+            this.show(c, th);
             return;
         }
         this.navigation?.replace(this.route); // A pasted link has emptied the address.
-        this.clearUnreadMark(c);
+        this.justOpened = true;
+        this.schedule();
         this.thread.focus();
     }
 
-    clearUnreadMark(c) {
-        if (this.client.inbox.rows.get(c)?.unseen) this.client.readAll(c);
+    /* Opening a chat undoes "Mark unread", but only once its messages are in view. */
+    clearUnreadMark() {
+        if (!this.justOpened || !this.inView) return;
+        this.justOpened = false;
+        if (this.client.inbox.rows.get(this.active.c)?.unseen) this.client.readAll(this.active.c);
     }
 
     /** Open a message. @param {{c: string, s: number, th?: number}} place - th: in whose thread it is */
@@ -313,8 +325,9 @@ export class App {
             toast(t('You are not a member of this chat.'));
             return;
         }
-        this.go(c);
-        if (th) this.openThread(th);
+        this.go(c, th);
+        if (th && th !== this.replies.replies?.root) this.openThread(th);
+        else if (th) this.replies.focus();
         if (s > 0) (th ? this.replies.messages : this.thread).goTo(s);
     }
 
@@ -335,7 +348,7 @@ export class App {
         else this.navigation?.push({});
     }
 
-    show(c) {
+    show(c, th = 0) {
         const before = this.active;
         this.landing &&= c === null && before === null && this.pageRoute === null;
         this.pageRoute = null;
@@ -346,10 +359,10 @@ export class App {
         this.active = c === null ? null : this.client.open(c);
         if (c !== null) this.client.store.set(LAST_CHAT, c);
         this.thread.show(this.active);
-        this.clearUnreadMark(c); // After the view has noted where the unread messages start.
-        this.replies.show(0);
+        this.justOpened = true;
+        this.replies.show(th);
         this.draw();
-        if (this.active) this.thread.focus();
+        if (this.active) (th ? this.replies : this.thread).focus();
         else if (before) this.list.focus(before.c);
     }
 
@@ -378,6 +391,9 @@ export class App {
     /* On a phone a panel covers the chat, so it has a history entry of its own and Back closes it. */
     changePanel(th, view) {
         const had = this.hasPanel;
+        const closesThread = this.replies.replies !== null && !th && !view;
+        // The user came for the thread, so the chat behind it is neither shown nor marked as read.
+        if (closesThread && isNarrow() && this.navigation?.backToPage()) return;
         this.showPanel(th, view);
         if (!isNarrow() || had === this.hasPanel) this.navigation?.replace(this.route);
         else if (had) this.navigation?.up(this.route);

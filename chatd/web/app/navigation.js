@@ -61,6 +61,13 @@ export class Navigation {
         else this.replace(route);
     }
 
+    /** Goes back if the previous entry is a page, and returns whether it is. */
+    backToPage() {
+        const isPage = Boolean(history.state?.from?.startsWith('#page='));
+        if (isPage) history.back();
+        return isPage;
+    }
+
     /** @param {Route} route @param {string | undefined} from - the previous entry's fragment */
     #state(route, from) {
         return { user: this.user, route, from };

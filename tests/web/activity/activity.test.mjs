@@ -58,6 +58,34 @@ test('Activity shows new mentions and replies, and each leads to its message', a
     await badge.waitFor({ state: 'hidden' });
 });
 
+test('on a phone, a thread that is opened from Activity leaves its channel unread', async () => {
+    const inboxEntry = async () => (await ask('bob', 'inbox')).chats.find((row) => row.c === c);
+    const { s: th } = await say('alice', 'Lunch?');
+    const back = () => page.getByRole('complementary').getByRole('button', { name: 'Close' }).click();
+    const visitThread = async (text) => {
+        await say('alice', text, { th, ment: ['bob'] });
+        await entry(text).getByRole('button').press('Enter');
+        await until('the thread is read', async () => (await inboxEntry()).threads === 0);
+        await back();
+        await entry(text).waitFor();
+        await page.getByRole('link', { name: 'Threads' }).waitFor(); // The tab bar.
+    };
+    await page.setViewportSize({ width: 390, height: 700 });
+    await page.keyboard.press('Escape');
+    await page.keyboard.press('Escape');
+    await openPage('Activity');
+    const { s } = await say('alice', 'Bob pays', { ment: ['bob'] });
+    await visitThread('Bob knows a place');
+    assert.ok((await inboxEntry()).read < s);
+
+    await ask('bob', 'chat.mine', { c, unseen: true, unread_from: th });
+    await visitThread('Bob books it');
+    assert.ok((await inboxEntry()).unseen);
+    await entry('Bob pays').getByRole('button').press('Enter');
+    await until('the channel is read', async () => !(await inboxEntry()).unseen);
+    await page.setViewportSize({ width: 1100, height: 700 });
+});
+
 test('Saved follows other devices, and a deleted message can be removed from it', async () => {
     await openPage('Saved');
     await page.getByText('No saved messages').waitFor();
