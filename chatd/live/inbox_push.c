@@ -47,11 +47,15 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     bool bare = last != NULL && room_hides(room, session_user(seat->session), last->kind, last->re);
     if (last != NULL && last->text.len > 0) row_last(last, bare, out);
     uint64_t unread = total > read_ordinal ? total - read_ordinal : 0;
-    if (unread < seat->mentions.count) unread = seat->mentions.count; /* In threads. */
-    out_key_uint(out, "unread", unread);
+    uint64_t in_threads = unread < seat->mentions.count ? seat->mentions.count - unread : 0;
+    out_key_uint(out, "unread", unread + in_threads);
+    if (in_threads > 0) out_key_uint(out, "thread_unread", in_threads);
     out_key_uint(out, "ment", seat->mentions.count);
     unsigned mentions = seat->mentions.channel + replies_count(&seat->threads.replies, true);
-    out_key_uint(out, "mentions", mentions < TAG_SEQS_MAX ? mentions : TAG_SEQS_MAX);
+    if (mentions > TAG_SEQS_MAX) mentions = TAG_SEQS_MAX;
+    if (mentions > seat->mentions.channel)
+        out_key_uint(out, "thread_mentions", mentions - seat->mentions.channel);
+    out_key_uint(out, "mentions", mentions);
     out_key_uint(out, "threads", replies_count(&seat->threads.replies, false));
     unsigned replied = replies_count_unmentioned(&seat->threads.replies);
     if (replied > 0) out_key_uint(out, "replied", replied);

@@ -161,6 +161,10 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("mentions", "int",
                 "the number of unread mentions. A mention in a thread is unread until that thread "
                 "is read; 99 means 99 or more"),
+         MAYBE("thread_unread", "int",
+               "subtract this from `unread` to count only the main chat; missing if 0"),
+         MAYBE("thread_mentions", "int",
+               "subtract this from `mentions` to count only the main chat; missing if 0"),
          ALWAYS("threads", "int",
                 "the number of unread threads in the chat, as reported by the `threads` operation"),
          MAYBE("replied", "int",

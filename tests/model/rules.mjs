@@ -78,6 +78,7 @@ export function counters(chat, user) {
         read,
         unread: Math.max(ment, unread.filter((event) => event.countsAsUnread).length),
         ment,
+        outsideThreads: [unread.filter((event) => event.countsAsUnread).length, inChannel.length],
         mentions: inChannel.length + mentioning.length,
         threads: countThreads(inThreads),
         replied: countThreads(inThreads) - countThreads(mentioning),

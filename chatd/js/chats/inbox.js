@@ -24,6 +24,8 @@ export class Inbox {
             if (old && !newer(row, old)) continue;
             const call = later(old?.call, row.call);
             const kept = { ...old };
+            delete kept.thread_unread;
+            delete kept.thread_mentions;
             delete kept.unread_from;
             delete kept.section;
             delete kept.archived;
@@ -57,6 +59,7 @@ export class Inbox {
         if (ev.k === 'msg' && !ev.th && !ev.at) {
             row.hide = false;
             if (mine) row.unseen = false;
+            if (mine) delete row.thread_unread;
             row.unread = mine ? 0 : (row.unread ?? 0) + 1;
             row.ment = mine ? 0 : (row.ment ?? 0) + Number(mentioned);
             // Writing in the channel reads it, but not its threads: the inbox reports what is left.
@@ -86,6 +89,7 @@ export class Inbox {
         row.recv = Math.max(row.recv ?? 0, s);
         if (s < row.head) return;
         row.unread = row.ment = 0;
+        delete row.thread_unread;
         if (row.threads === 0) row.mentions = 0;
     }
 
@@ -141,6 +145,15 @@ export class Inbox {
  * @param {{ment?: number, mentions?: number}} row
  */
 export const mentionsOf = ({ ment = 0, mentions = ment }) => mentions;
+
+/**
+ * A chat's unread messages and mentions, without those in its threads.
+ * @param {{unread?: number, ment?: number, mentions?: number, thread_unread?: number, thread_mentions?: number}} row
+ */
+export const outsideThreads = (row) => ({
+    unread: (row.unread ?? 0) - (row.thread_unread ?? 0),
+    mentions: mentionsOf(row) - (row.thread_mentions ?? 0),
+});
 
 /**
  * When a chat's newest message was originally written; 0 if it has none.

@@ -3,7 +3,10 @@
  * The server lists only references. Each message is read with `hist`, which checks access, applies
  * edits, and goes through decryption like any other page. */
 
+import { mentionsOf } from './inbox.js';
+
 const PAGE = 20;
+const ACTIVITY_PAGE_MAX = 50; // The server's limit.
 const SAVED_MAX = 1000; // The server's limit, which fits into one page.
 const RETRY_MS = 5000;
 
@@ -50,7 +53,19 @@ async function readPage(client, op, fields) {
     return { ...page, items: await Promise.all(items) };
 }
 
+/**
+ * @typedef {{c: string, read?: number, unseen?: boolean, unread_from?: number, ment?: number,
+ *     mentions?: number}} Row - an inbox entry
+ */
+
+/** Whether "Mark unread" covers a message that the server counts as read. @param {Row | undefined} row @param {Item} item */
+const isMarked = (row, { s, th }) =>
+    Boolean(row?.unseen) && !th && s >= (row?.unread_from ?? Infinity) && s <= (row?.read ?? 0);
+
 export class Activity {
+    /** @type {Map<string, {range: string, count: number}>} By chat, while it is marked as unread. */
+    #marked = new Map();
+
     /** @param {Client} client */
     constructor(client) {
         this.client = client;
@@ -66,7 +81,55 @@ export class Activity {
      */
     async list(options = {}) {
         const page = await readPage(this.client, 'activity', options);
-        return { ...page, items: page.items.filter(({ message, cold }) => message || cold) };
+        const { rows } = this.client.inbox;
+        const items = page.items
+            .filter(({ message, cold }) => message || cold)
+            .map((item) => ({ ...item, unread: item.unread || isMarked(rows.get(item.c), item) }));
+        return { ...page, items };
+    }
+
+    /** A chat's unread mentions, including those that the user has marked as unread. @param {Row} row */
+    mentions(row) {
+        return mentionsOf(row) + this.markedUnread(row);
+    }
+
+    /**
+     * How many mentions the user has marked as unread, which the inbox does not count. The client
+     * emits `inbox` when the answer has been loaded.
+     * @param {Row} row
+     */
+    markedUnread(row) {
+        if (!row.unseen || !row.unread_from) {
+            this.#marked.delete(row.c);
+            return 0;
+        }
+        const range = `${row.unread_from} ${row.read}`;
+        const known = this.#marked.get(row.c);
+        if (known?.range === range) return known.count;
+        if (!this.available || !this.client.session.online) return 0;
+        const entry = { range, count: 0 };
+        this.#marked.set(row.c, entry);
+        this.#countMarked({ ...row }).then(
+            (count) => {
+                entry.count = count;
+                this.client.emit('inbox');
+            },
+            () => setTimeout(() => (entry.range = ''), RETRY_MS),
+        );
+        return 0;
+    }
+
+    /** The server lists fewer than 200 mentions for a chat. @param {Row} row */
+    async #countMarked(row) {
+        const fields = { c: row.c, kinds: ['mention'], limit: ACTIVITY_PAGE_MAX };
+        let count = 0;
+        for (let from; ; ) {
+            /** @type {{items: Item[], next?: string}} */
+            const { items, next } = await this.client.session.request('activity', { ...fields, from });
+            count += items.filter((item) => isMarked(row, item)).length;
+            if (!next || items.some(({ s }) => s <= (row.unread_from ?? 0))) return count;
+            from = next;
+        }
     }
 }
 

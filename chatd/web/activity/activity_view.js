@@ -2,7 +2,6 @@
 
 import { html } from 'lit-html';
 
-import { mentionsOf } from '../../js/chats/inbox.js';
 import { messageEntry } from '../chat/message_entry.js';
 import { t } from '../i18n/i18n.js';
 import { emptyState, tabs } from '../ui/kit.js';
@@ -17,16 +16,16 @@ const RELOAD_MS = 300; // Marking everything as read changes many counts in a ro
 /** Counts the unread mentions, and the threads that have other unread replies. @param {Client} client */
 export function unreadActivity(client) {
     let count = 0;
-    for (const row of client.inbox.rows.values()) count += mentionsOf(row) + (row.replied ?? 0);
+    for (const row of client.inbox.rows.values()) count += client.activity.mentions(row) + (row.replied ?? 0);
     return count;
 }
 
 /** Changes when the list does. The server has no push for it. @param {Client} client */
 function fingerprint(client) {
     const rows = [...client.inbox.rows.values()].filter(
-        (row) => row.ment || row.mentions || row.threads,
+        (row) => row.ment || row.mentions || row.threads || row.unseen,
     );
-    return rows.map(({ c, ment, mentions, threads }) => [c, ment, mentions, threads]).join();
+    return rows.map((row) => [row.c, row.ment, row.mentions, row.threads, row.unread_from]).join();
 }
 
 export class ActivityView {

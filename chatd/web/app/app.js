@@ -25,7 +25,7 @@ import { Attention } from '../notifications/idle.js';
 import { pressed } from '../settings/shortcuts.js';
 import { ListView } from '../sidebar/chat_list.js';
 import { newChatDialog } from '../sidebar/new_chat.js';
-import { badgeOf, isListed } from '../sidebar/sections.js';
+import { isListed, titleCountOf } from '../sidebar/sections.js';
 import { RepliesView } from '../threads/replies_view.js';
 import { toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
@@ -236,7 +236,7 @@ export class App {
     drawTitle() {
         const { client, active, page } = this;
         let count = 0;
-        for (const row of client.inbox.rows.values()) if (isListed(row)) count += badgeOf(client, row);
+        for (const row of client.inbox.rows.values()) if (isListed(row)) count += titleCountOf(client, row);
         const place = active ? chatLabel(client, active.c) : page.view?.title;
         const name = [place, client.org.name || 'Parley'].filter(Boolean).join(' - ');
         const title = count > 0 ? `(${count > 99 ? '99+' : count}) ${name}` : name;

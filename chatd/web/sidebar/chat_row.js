@@ -4,14 +4,13 @@ import { html, nothing } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
 
 import { isDirect, peerOf } from '../../js/base/ids.js';
-import { mentionsOf } from '../../js/chats/inbox.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
 import { previewOf } from '../messages/rows.js';
 import { glyph } from '../ui/kit.js';
 import { chatIcon, isChannel, kindOf } from '../users/chat_label.js';
 import { presenceOf } from '../users/presence.js';
-import { badgeOf, isUnread } from './sections.js';
+import { badgeOf, countsOf, isUnread } from './sections.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { Row } from './sections.js' */
@@ -31,6 +30,7 @@ function stateOf(client, row, hasDraft) {
     const { c } = row;
     const draft = hasDraft ? client.drafts.get(c) : '';
     const peer = isDirect(c) ? peerOf(c, client.me) : '';
+    const { unread, mentions } = countsOf(client, row);
     return {
         title: client.title(c) ?? '\u2026',
         kind: kindOf(client, c),
@@ -39,9 +39,9 @@ function stateOf(client, row, hasDraft) {
         preview: isChannel(client, c) ? '' : previewText(client, row, draft),
         bold: isUnread(client, row),
         count: badgeOf(client, row),
-        unread: row.unread,
+        unread,
         unseen: row.unseen,
-        mentioned: mentionsOf(row) > 0,
+        mentioned: mentions > 0,
         pinned: row.pin,
         muted: client.inbox.muted(row, client.now()),
         draft: Boolean(draft),

@@ -2,7 +2,7 @@
  *
  * Rows are in alphabetical order, so that nothing moves when a message arrives. */
 
-import { mentionsOf, timeOf } from '../../js/chats/inbox.js';
+import { mentionsOf, outsideThreads, timeOf } from '../../js/chats/inbox.js';
 import { locale, t } from '../i18n/i18n.js';
 import { isChannel } from '../users/chat_label.js';
 
@@ -40,16 +40,32 @@ const places = new WeakMap();
 /** @param {Row} row */
 export const isListed = ({ hide, archived }) => !hide && !archived;
 
+/**
+ * What a chat's row counts. Activity and Threads show the replies in a channel's threads.
+ * @param {Client} client
+ * @param {Row} row
+ */
+export function countsOf(client, row) {
+    const all = { unread: row.unread, mentions: mentionsOf(row) };
+    const { unread, mentions } = isChannel(client, row.c) ? outsideThreads(row) : all;
+    return { unread, mentions: mentions + client.activity.markedUnread(row) };
+}
+
 /** The number beside a chat: unread direct messages, or else mentions. @param {Client} client @param {Row} row */
 export function badgeOf(client, row) {
-    if (isChannel(client, row.c) || client.inbox.muted(row, client.now())) return mentionsOf(row);
-    return row.unread || mentionsOf(row) || Number(row.unseen ?? false);
+    const { unread, mentions } = countsOf(client, row);
+    if (isChannel(client, row.c) || client.inbox.muted(row, client.now())) return mentions;
+    return unread || mentions || Number(row.unseen ?? false);
 }
+
+/** What a chat adds to the number in the page's title. @param {Client} client @param {Row} row */
+export const titleCountOf = (client, row) => Math.max(badgeOf(client, row), client.activity.mentions(row));
 
 /** Whether a chat is shown in bold. @param {Client} client @param {Row} row */
 export function isUnread(client, row) {
-    if (row.unseen || mentionsOf(row) > 0) return true;
-    return row.unread > 0 && !client.inbox.muted(row, client.now());
+    const { unread, mentions } = countsOf(client, row);
+    if (row.unseen || mentions > 0) return true;
+    return unread > 0 && !client.inbox.muted(row, client.now());
 }
 
 /** The inbox, and the chats that were started here but are not in it yet. @param {Client} client @param {string} [open] */

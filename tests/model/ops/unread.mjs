@@ -25,6 +25,10 @@ function checkEntry(t, user, entry, source) {
         expectEqual(entry.threads, expected.threads, `${source}: unread threads differ`, subject);
         expectEqual(entry.replied ?? 0, expected.replied, `${source}: replied differs`, subject);
     }
+    if (entry.thread_unread || entry.thread_mentions) {
+        const found = [entry.unread - (entry.thread_unread ?? 0), mentions - (entry.thread_mentions ?? 0)];
+        expectEqual(`${found}`, `${expected.outsideThreads}`, `${source}: the main chat's counts differ`, subject);
+    }
     for (const { u, d } of entry.call?.in ?? []) {
         const caller = t.world.user(u);
         // A device that disconnects stays in a call for some seconds.

@@ -86,6 +86,26 @@ test('on a phone, a thread that is opened from Activity leaves its channel unrea
     await page.setViewportSize({ width: 1100, height: 700 });
 });
 
+test('a mention that is marked as unread has its badges again, until the channel is opened', async () => {
+    const badges = page.locator(`[href="#page=activity"] .badge, [data-chat="${c}"] .badge`);
+    const counts = (expected) =>
+        until('the badges', async () => {
+            const found = String(await badges.allInnerTexts());
+            return found === expected || found;
+        });
+    await say('alice', 'Bob saw this', { ment: ['bob'] });
+    const { s } = await say('alice', 'Bob, for later', { ment: ['bob'] });
+    await until('it is read', async () => (await ask('bob', 'chat.get', { c })).read >= s);
+    await openPage('Activity');
+    await ask('bob', 'chat.mine', { c, unseen: true, unread_from: s });
+    await counts('1,1');
+    await entry('for later').getByRole('img', { name: 'Unread' }).waitFor();
+    await say('alice', 'Bob, one more', { ment: ['bob'] });
+    await counts('2,2');
+    await entry('for later').getByRole('button').press('Enter');
+    await counts('');
+});
+
 test('Saved follows other devices, and a deleted message can be removed from it', async () => {
     await openPage('Saved');
     await page.getByText('No saved messages').waitFor();

@@ -34,7 +34,7 @@ const gone = (locator) => locator.waitFor({ state: 'hidden' });
 
 test('a mention in a thread stays unread until the thread is read', async () => {
     const c = await openGroup();
-    const mention = page.locator(`[data-chat="${c}"] .mention`);
+    const mention = page.locator('[href="#page=activity"] .badge');
     const badge = page.locator('[href="#page=threads"] .badge');
     const { s: th } = await ben.say(c, 'the root');
     await ben.say(c, 'for Ann', { th, ment: ['ann'] });
@@ -42,8 +42,10 @@ test('a mention in a thread stays unread until the thread is read', async () => 
     await until('the channel is read', async () => (await ann.ask('chat.get', { c })).read >= s);
     await page.reload();
     await page.locator('.dot.online').waitFor();
-    await mention.waitFor();
+    await mention.getByText('1').waitFor();
     await badge.getByText('1').waitFor();
+    assert.match(await page.title(), /^\(1\) /);
+    assert.equal(await page.locator(`[data-chat="${c}"]:is(.is-new, :has(.badge))`).count(), 0);
 
     await until('it is listed', async () => (await ann.ask('threads')).threads[0]?.unread === true);
     await page.getByRole('link', { name: 'Threads' }).click();
@@ -53,9 +55,12 @@ test('a mention in a thread stays unread until the thread is read', async () => 
     await gone(badge);
 
     await page.locator('.replies').getByRole('button', { name: 'Close' }).click();
+    await page.getByRole('link', { name: 'Threads' }).click();
     await ben.say(c, 'a plain reply', { th });
     await badge.waitFor();
-    assert.equal(await mention.isVisible(), false);
+    assert.doesNotMatch(await page.title(), /^\(/);
+    assert.equal(await page.locator(`[data-chat="${c}"].is-new`).count(), 0);
+    await page.locator(`[data-chat="${c}"]`).click();
     await until('it is listed', async () => (await ann.ask('threads')).threads[0].unread);
     await page.locator('.thread .bar').getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'Mark as read' }).click();
