@@ -45,9 +45,11 @@ static int act(struct rpc *rpc, enum group_action action)
         struct group_state state = {0};
         enum role role;
         int err = authorize(rpc, &state, &role);
-        /* An owner could repeat a refused deletion until the audit log has lost all else. */
-        bool deletes = action == GROUP_DELETE && !state.held;
-        if (err == 0 && !audited && (deletes || role < rpc->op->allow.group)) {
+        /* An owner could repeat a request that changes nothing until the audit log has lost all
+         * else. */
+        bool changes =
+            action == GROUP_DELETE ? !state.held : state.archived != (action == GROUP_ARCHIVE);
+        if (err == 0 && !audited && (changes || role < rpc->op->allow.group)) {
             audited = true;
             /* The title tells which group it was, but a private one is not for administrators. */
             err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));

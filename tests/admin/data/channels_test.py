@@ -256,11 +256,12 @@ class Archive(Channel):
         for op in "chat.archive", "chat.unarchive", "chat.delete":
             self.assertEqual([status(who.ask(op, c=chat)) for who, chat in
                               [(self.eve, public), (boss, private), (boss, public)]], [404, 404, 200], op)
-        self.ana.do("chat.delete", c=private)
+        for op in "unarchive", "archive", "archive", "unarchive", "delete":  # Two of them change nothing.
+            self.ana.do(f"chat.{op}", c=private)
         audited = [(act["by"], act["what"], act.get("how", "")) for act in
                    map(json.loads, helper("audit", "--json").splitlines()) if act.get("on") in (public, private)]
-        self.assertEqual(audited, [*(("boss", f"chat.{op}", f"{self.word} 1") for op in
-                                     ("archive", "unarchive", "delete")), ("ana", "chat.delete", "")])
+        self.assertEqual(audited, [(who, f"chat.{op}", title) for who, title in [("boss", f"{self.word} 1"), ("ana", "")]
+                                   for op in ("archive", "unarchive", "delete")])
 
 
 class Delete(Channel):
