@@ -36,6 +36,7 @@ add_test(NAME web_logic_test
     sdk/session.test.mjs
     sdk/tabs.test.mjs
     sdk/words.test.mjs
+    search/typed_filters.test.mjs
     sidebar/sections.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME translations_test

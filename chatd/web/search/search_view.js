@@ -6,17 +6,25 @@ import { repeat } from 'lit-html/directives/repeat.js';
 
 import { isChat, isUser } from '../../js/base/ids.js';
 import { messageEntry } from '../chat/message_entry.js';
-import { t } from '../i18n/i18n.js';
+import { list, t } from '../i18n/i18n.js';
 import { unmarkedPieces } from '../markdown/markdown.js';
 import { emptyState, glyph, iconAction, searchBox } from '../ui/kit.js';
 import { chatLabel } from '../users/chat_label.js';
+import { mayBrowse } from './browse_view.js';
 import { MessageSearch } from './message_search.js';
 import { Picker } from './picker.js';
 import { searchTipsDialog } from './search_tips.js';
 import { chatOptions, findPeople, personOption } from './switcher.js';
+import { filtersIn, withoutFilters, withQuotedNames } from './typed_filters.js';
+
+/** @import { Option } from './picker.js' */
+/** @import { Filter, Kind } from './typed_filters.js' */
 
 const PAUSE_MS = 250; // After the last key.
 const PEOPLE_MAX = 8;
+const LOOKUPS_MAX = 8; // The server takes no more names in a query.
+const NAMES_MAX = 20; // Those that are loaded for the first word of a name.
+const SUGGESTIONS_MAX = 5;
 
 /** The options of the filters that are menus. @returns {Record<string, [string, [string, string][]]>} */
 const menus = () => ({
@@ -63,6 +71,11 @@ export class SearchView {
     search = null;
     withEncrypted = false;
     timer = 0;
+    runs = 0; // A run gives up if this changes while it waits for names.
+    /** @type {Filter[]} The `from:` and `in:` filters in the text that was searched for. */
+    typed = [];
+    /** @type {Option[]} Completions of the filter at the end of the text. */
+    suggestions = [];
 
     /** @param {import('../app/app.js').App} app @param {Record<string, string>} params */
     constructor(app, params) {
@@ -72,31 +85,98 @@ export class SearchView {
     }
 
     close() {
+        this.runs++;
         clearTimeout(this.timer);
         this.search?.stop();
+    }
+
+    /** Whether the text may be from an encrypted chat. */
+    get secret() {
+        return this.withEncrypted || this.app.client.encryption.isEncrypted(this.params.c);
     }
 
     /** @param {string} name @param {string} value */
     set(name, value) {
         this.params = { ...this.params, [name]: value };
         // The address of an encrypted chat's search stays out of the browser's history.
-        const secret = this.withEncrypted || this.app.client.encryption.isEncrypted(this.params.c);
-        this.app.setPageParams(secret ? { ...this.params, q: '' } : this.params);
+        this.app.setPageParams(this.secret ? { ...this.params, q: '' } : this.params);
+        this.runs++;
+        this.typed = [];
+        this.suggestions = [];
         clearTimeout(this.timer);
         this.timer = setTimeout(() => this.run(), name === 'q' ? PAUSE_MS : 0);
     }
 
-    run() {
+    /** Sets a filter's button, in place of what was typed for it. @param {Kind} kind @param {string} value */
+    choose(kind, value, filters = this.typedFor(kind)) {
+        if (filters.length > 0) this.params.q = withoutFilters(this.params.q, filters);
+        this.set(kind, value);
+    }
+
+    /** @param {Kind} kind */
+    typedFor(kind) {
+        return this.typed.filter((filter) => filter.kind === kind && filter.name && !filter.negated);
+    }
+
+    /** The names that the filters in a text may mean. @param {string} text */
+    async namesFor(text) {
+        const { client } = this.app;
+        const names = {
+            u: [...client.people.known.values()].map(({ name }) => name),
+            c: [...client.inbox.rows.keys()].map((c) => client.title(c) ?? ''),
+        };
+        /** @param {Filter} filter */
+        const lookUp = async ({ kind, name }) => {
+            if (kind === 'u' && client.feat.has('user.find')) {
+                for (const found of await client.people.find(name, NAMES_MAX)) names.u.push(found.name);
+            } else if (kind === 'c' && mayBrowse(client)) {
+                const { groups } = await client.groups.browse(name, { limit: NAMES_MAX });
+                for (const { title } of groups) names.c.push(title);
+            }
+        };
+        const unsure = filtersIn(text).filter(({ name, end }) => name && end < text.trimEnd().length);
+        if (!this.secret) await Promise.allSettled(unsure.slice(0, LOOKUPS_MAX).map(lookUp));
+        return names;
+    }
+
+    /** Offers completions if the text ends with a filter. */
+    async suggest() {
+        const { app, runs } = this;
+        const { q } = this.params;
+        const last = this.typed.at(-1);
+        if (!last || last.negated || this.secret) return;
+        const name = last.name + q.slice(last.end).trimEnd();
+        /** @param {string} value */
+        const choose = (value) => {
+            this.choose(last.kind, value, [{ ...last, end: q.length }]);
+            app.page.focus(); // The button goes away.
+        };
+        const options =
+            last.kind === 'c'
+                ? chatOptions(app.client, name, choose)
+                : await findPeople(app.client, name, choose, SUGGESTIONS_MAX).catch(() => []);
+        if (runs !== this.runs) return;
+        this.suggestions = options.slice(0, SUGGESTIONS_MAX);
+        app.schedule();
+    }
+
+    async run() {
         const { app } = this;
-        const { q, c, u, has, days, sort } = this.params;
+        const { q: text, c, u, has, days, sort } = this.params;
         this.close();
+        const { runs } = this;
+        const names = filtersIn(text).length > 0 ? await this.namesFor(text) : undefined;
+        if (runs !== this.runs) return;
+        this.typed = filtersIn(text, names);
+        this.suggest();
+        const q = withQuotedNames(text, this.typed);
         this.search = null;
         app.schedule();
-        if (!q.trim() && !u && !has) return;
+        if (!q && !u && !has) return;
         const today = new Date(app.client.now());
         today.setHours(0, 0, 0, 0);
         const query = {
-            q: q.trim(),
+            q,
             c: c || undefined,
             u: u || undefined,
             has: has ? [has] : undefined,
@@ -110,7 +190,7 @@ export class SearchView {
     pickPerson() {
         const { client } = this.app;
         /** @param {string} user */
-        const choose = (user) => this.set('u', user);
+        const choose = (user) => this.choose('u', user);
         const authors = [client.me, ...(this.search?.hits.map(({ u }) => u) ?? [])];
         const known = [...new Set(authors)].slice(0, PEOPLE_MAX);
         return new Picker(t('Search people'), {
@@ -121,7 +201,7 @@ export class SearchView {
 
     pickChat() {
         return new Picker(t('Search chats'), {
-            local: (text) => chatOptions(this.app.client, text, (c) => this.set('c', c)),
+            local: (text) => chatOptions(this.app.client, text, (c) => this.choose('c', c)),
         });
     }
 
@@ -134,9 +214,15 @@ export class SearchView {
     render() {
         const { client } = this.app;
         const { q, c, u } = this.params;
-        const from = u ? t('From {who}', { who: client.people.name(u) }) : t('From anyone');
-        const where = c ? t('In {chat}', { chat: chatLabel(client, c) }) : t('In all chats');
+        /** @param {Kind} kind @param {string} chosen */
+        const names = (kind, chosen) =>
+            list([chosen, ...this.typedFor(kind).map(({ name }) => name)].filter(Boolean));
+        const who = names('u', u && client.people.name(u));
+        const chat = names('c', c && chatLabel(client, c));
+        const from = who ? t('From {who}', { who }) : t('From anyone');
+        const where = chat ? t('In {chat}', { chat }) : t('In all chats');
         return html`${searchBox(t('Search messages'), q, (value) => this.set('q', value))}
+            ${this.suggestions.length > 0 ? this.suggestionRow() : nothing}
             <div class="toolbar">
                 ${this.chip('u', from, () => this.pickPerson())}
                 ${this.chip('c', where, () => this.pickChat())}
@@ -145,10 +231,21 @@ export class SearchView {
             ${this.search ? this.results(this.search) : emptyState('search', t('Search messages'), t('Type a few words, or choose a filter.'))}`;
     }
 
-    /** @param {string} name @param {string} label @param {() => unknown} pick */
+    suggestionRow() {
+        /** @param {Option} option */
+        const button = ({ icon, label, note, choose }) =>
+            html`<button type="button" class="secondary" title=${note || nothing} @click=${choose}>
+                ${icon}<bdi>${label}</bdi>
+            </button>`;
+        return html`<div class="toolbar suggested" role="group" aria-label=${t('Suggestions')}>
+            ${this.suggestions.map(button)}
+        </div>`;
+    }
+
+    /** @param {Kind} name @param {string} label @param {() => unknown} pick */
     chip(name, label, pick) {
-        const set = this.params[name] !== '';
-        const clear = () => this.set(name, '');
+        const set = this.params[name] !== '' || this.typedFor(name).length > 0;
+        const clear = () => this.choose(name, '');
         return html`<span class="chip">
             <button
                 type="button"

@@ -131,6 +131,29 @@ test('the filters of the search page narrow the results, and survive Back', asyn
     await finds('a red kite', 'a kite');
 });
 
+test('typed filters take names with spaces, show on the buttons, and are completed', async () => {
+    await ask('fiona', 'me.set', { name: 'Fiona Grant' });
+    const team = { key: 'team', title: 'Design Team', settings: { join: 'open', history: 'all', preview: 'open' } };
+    await send('fiona', (await ask('fiona', 'chat.new', team)).c, 'the budget');
+    const query = { q: 'budget', open: true };
+    await until('it is indexed', async () => (await ask('ann', 'find', query)).hits.length > 0);
+    await press(ann, 'Remove filter: In #alpha');
+    const box = ann.getByRole('searchbox', { name: 'Search messages' });
+    for (const [text, filter] of [
+        ['from:@fiona grant budget', 'From fiona grant'],
+        ['budget in:#Design Team', 'In Design Team'],
+    ]) {
+        await box.fill(text);
+        await ann.getByRole('button', { name: filter, exact: true }).waitFor();
+        await ann.locator('.found .entry', { hasText: 'the budget' }).waitFor();
+    }
+    await press(ann, 'Remove filter: In Design Team');
+    await box.fill('budget from:@fio');
+    await press(ann.getByRole('group', { name: 'Suggestions' }), 'Fiona Grant');
+    await ann.getByRole('button', { name: 'From Fiona Grant', exact: true }).waitFor();
+    assert.equal(await box.inputValue(), 'budget');
+});
+
 test('a section holds a channel on every device, and everything is marked as read at once', async () => {
     await chooseInMenu(ann, 'beta', 'Move to section', 'Create a section');
     await ann.getByRole('textbox', { name: 'Section name' }).fill('Projects');
