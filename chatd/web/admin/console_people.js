@@ -1,6 +1,7 @@
 /* console_people.js -- the list of members and guests: roles, deactivation and password resets. */
 
-import { chooseDialog, confirmDialog, dateAndTime, emptyState, glyph } from './console_kit.js';
+import { deactivate } from './console_deactivate.js';
+import { chooseDialog, dateAndTime, emptyState, glyph } from './console_kit.js';
 import { html, inviteDialog, mayReset, nothing, portrait, resetDialog } from './console_kit.js';
 import { silenceMenu, t } from './console_kit.js';
 import { attempt, entry, List, named, rowMenu, select } from './console_parts.js';
@@ -22,23 +23,17 @@ function actionsFor(app, user) {
                 user.rank = rank;
             }),
         };
-    /** @param {boolean} active */
-    const setActive = (active) =>
-        attempt(app, async () => {
-            const question = t(
-                'Deactivate {who}? They will be logged out everywhere. Their messages are kept.',
-                { who },
-            );
-            if (!active && !(await confirmDialog(question, t('Deactivate')))) return;
-            await client.admin.setActive(user.u, active);
-            user.active = active;
-        });
+    const reactivate = attempt(app, async () => {
+        await client.admin.setActive(user.u, true);
+        user.active = true;
+    });
+    const remove = attempt(app, () => deactivate(client, user.u, who, () => (user.active = false)));
 
     if (user.u === client.me) {
         const question = t('Give up your administrator role? You will lose access to this page.');
         return [role('member', t('Make member'), question)];
     }
-    if (!user.active) return [{ label: t('Reactivate'), act: setActive(true) }];
+    if (!user.active) return [{ label: t('Reactivate'), act: reactivate }];
     const promotion = t(
         'Make {who} an administrator? Only they or an operator of the server can undo this.',
         { who },
@@ -55,7 +50,7 @@ function actionsFor(app, user) {
             label: t('Mute user'),
             act: (/** @type {Event} */ event) => silenceMenu(client, user.u, event),
         },
-        { label: t('Deactivate'), act: setActive(false), danger: true },
+        { label: t('Deactivate'), act: remove, danger: true },
     ];
 }
 

@@ -1,5 +1,6 @@
 /* console_reports.js -- the messages that members have reported, and what to do about them. */
 
+import { deactivate } from './console_deactivate.js';
 import { busy, confirmDialog, dateAndTime, emptyState, glyph, html } from './console_kit.js';
 import { distinctName, nothing, silenceMenu, t, textOf, toast } from './console_kit.js';
 import { attempt, List, placeName, rowMenu } from './console_parts.js';
@@ -29,16 +30,9 @@ function actionsFor(app, list, report) {
         await client.session.request('report.delete', { id });
         list.remove(report);
     };
-    const deactivate = async () => {
-        const who = client.people.name(u);
-        const question = t(
-            'Deactivate {who}? They will be logged out everywhere. Their messages are kept.',
-            { who },
-        );
-        if (!(await confirmDialog(question, t('Deactivate')))) return;
-        await client.admin.setActive(u, false);
-        toast(t('Deactivated {on}', { on: who }));
-    };
+    const who = client.people.name(u);
+    const deactivateAuthor = () =>
+        deactivate(client, u, who, () => toast(t('Deactivated {on}', { on: who })));
     return [
         client.inbox.rows.has(c) && {
             label: t('Go to message'),
@@ -48,7 +42,7 @@ function actionsFor(app, list, report) {
             label: t('Mute user'),
             act: (/** @type {Event} */ event) => silenceMenu(client, u, event),
         },
-        { label: t('Deactivate'), act: attempt(app, deactivate), danger: true },
+        { label: t('Deactivate'), act: attempt(app, deactivateAuthor), danger: true },
         client.feat.has('report.delete') && {
             label: t('Delete message'),
             act: attempt(app, remove),

@@ -49,6 +49,7 @@ export default {
     'Allow posting': 'السماح بالنشر',
     'Allowed users to see everyone': 'سمح للمستخدمين برؤية الجميع',
     'Also reset two-factor authentication': 'إعادة تعيين المصادقة الثنائية أيضًا',
+    'Also revoke all invitation links': 'إلغاء جميع روابط الدعوة أيضًا',
     'An administrator has muted you.': 'كتمك أحد المسؤولين.',
     'An edit of this message cannot be decrypted': 'تعذّر فك تشفير أحد تعديلات هذه الرسالة',
     'An encrypted channel can have at most {most} members.':
@@ -596,6 +597,7 @@ export default {
         many: '{n} ملفًا',
         other: '{n} ملف',
     },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': { zero: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.', one: 'يوجد رابط دعوة نشط واحد. يمكن لمن يملكه الانضمام بحساب جديد.', two: 'يوجد رابطا دعوة نشطان. يمكن لمن يملك أحدهما الانضمام بحساب جديد.', few: 'توجد {n} روابط دعوة نشطة. يمكن لمن يملك أحدها الانضمام بحساب جديد.', many: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.', other: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.' },
     '{n} members': {
         zero: 'لا أعضاء',
         one: 'عضو واحد',

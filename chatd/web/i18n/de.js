@@ -50,6 +50,7 @@ export default {
     'Allow posting': 'Posten erlauben',
     'Allowed users to see everyone': 'Hat festgelegt, dass Benutzer alle Personen sehen',
     'Also reset two-factor authentication': 'Auch die Zwei-Faktor-Authentifizierung zurücksetzen',
+    'Also revoke all invitation links': 'Auch alle Einladungslinks widerrufen',
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',
     'An edit of this message cannot be decrypted':
         'Eine Bearbeitung dieser Nachricht lässt sich nicht entschlüsseln',
@@ -587,6 +588,7 @@ export default {
     'My keywords': 'Meine Schlüsselwörter',
     '{n} days': { one: '{n} Tag', other: '{n} Tage' },
     '{n} files': { one: '{n} Datei', other: '{n} Dateien' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': { one: '{n} Einladungslink ist aktiv. Wer ihn hat, kann mit einem neuen Konto beitreten.', other: '{n} Einladungslinks sind aktiv. Wer einen davon hat, kann mit einem neuen Konto beitreten.' },
     '{n} members': { one: '{n} Mitglied', other: '{n} Mitglieder' },
     '{n} messages found': { one: '{n} Nachricht gefunden', other: '{n} Nachrichten gefunden' },
     '{n} min': '{n} Min.',

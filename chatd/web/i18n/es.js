@@ -50,6 +50,7 @@ export default {
     'Allow posting': 'Permitir publicar',
     'Allowed users to see everyone': 'Permitió que los usuarios vean a todo el mundo',
     'Also reset two-factor authentication': 'Restablecer también la autenticación de dos factores',
+    'Also revoke all invitation links': 'Revocar también todos los enlaces de invitación',
     'An administrator has muted you.': 'Un administrador te ha silenciado.',
     'An edit of this message cannot be decrypted':
         'No se puede descifrar una edición de este mensaje',
@@ -585,6 +586,7 @@ export default {
     'My keywords': 'Mis palabras clave',
     '{n} days': { one: '{n} día', other: '{n} días' },
     '{n} files': { one: '{n} archivo', other: '{n} archivos' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': { one: 'Hay {n} enlace de invitación activo. Quien lo tenga puede unirse con una cuenta nueva.', many: 'Hay {n} enlaces de invitación activos. Quien tenga uno puede unirse con una cuenta nueva.', other: 'Hay {n} enlaces de invitación activos. Quien tenga uno puede unirse con una cuenta nueva.' },
     '{n} members': { one: '{n} miembro', other: '{n} miembros' },
     '{n} messages found': { one: '{n} mensaje encontrado', other: '{n} mensajes encontrados' },
     '{n} min': '{n} min',

@@ -52,6 +52,7 @@ export default {
     'Allowed users to see everyone': 'A autorisé les utilisateurs à voir tout le monde',
     'Also reset two-factor authentication':
         'Réinitialiser aussi l’authentification à deux facteurs',
+    'Also revoke all invitation links': 'Révoquer aussi tous les liens d’invitation',
     'An administrator has muted you.': 'Un administrateur vous a mis en sourdine.',
     'An edit of this message cannot be decrypted':
         'Une modification de ce message ne peut pas être déchiffrée',
@@ -594,6 +595,7 @@ export default {
     'My keywords': 'Mes mots-clés',
     '{n} days': { one: '{n} jour', other: '{n} jours' },
     '{n} files': { one: '{n} fichier', other: '{n} fichiers' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': { one: '{n} lien d’invitation est actif. Toute personne qui le possède peut créer un nouveau compte.', many: '{n} liens d’invitation sont actifs. Toute personne qui en possède un peut créer un nouveau compte.', other: '{n} liens d’invitation sont actifs. Toute personne qui en possède un peut créer un nouveau compte.' },
     '{n} members': { one: '{n} membre', other: '{n} membres' },
     '{n} messages found': { one: '{n} message trouvé', other: '{n} messages trouvés' },
     '{n} min': '{n} min',

@@ -51,6 +51,7 @@ export default {
     'Allow posting': '投稿を許可',
     'Allowed users to see everyone': 'ユーザーに全員が表示されるようにしました',
     'Also reset two-factor authentication': '2要素認証もリセットする',
+    'Also revoke all invitation links': 'すべての招待リンクも取り消す',
     'An administrator has muted you.': '管理者によってミュートされています。',
     'An edit of this message cannot be decrypted': 'このメッセージの編集内容を復号できません',
     'An encrypted channel can have at most {most} members.':
@@ -578,6 +579,7 @@ export default {
     'My keywords': 'マイキーワード',
     '{n} days': { other: '{n}日' },
     '{n} files': { other: '{n}個のファイル' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': { other: '有効な招待リンクが{n}件あります。リンクを知っている人は、新しいアカウントで参加できます。' },
     '{n} members': { other: 'メンバー{n}人' },
     '{n} messages found': { other: '{n}件のメッセージが見つかりました' },
     '{n} min': '{n}分前',

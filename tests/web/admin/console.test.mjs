@@ -8,7 +8,7 @@ import { after, before, test } from 'node:test';
 
 import { Reader } from '../../robustness/reader.mjs';
 import { violationsIn } from '../lib/axe.mjs';
-import { startBrowser } from '../lib/pages.mjs';
+import { startBrowser, until } from '../lib/pages.mjs';
 import { program, Site } from '../lib/push_site.mjs';
 
 const PEOPLE = 60; // More than one page.
@@ -133,6 +133,18 @@ test('an invitation is revoked', async () => {
     await press('Revoke');
     await page.getByText('No active invitations').waitFor();
     assert.deepEqual((await boss.ask('invites', {})).invites, []);
+});
+
+test('deactivating a user warns about active invitations, and revokes them on request', async () => {
+    await boss.ask('invite.new', { uses: 100 });
+    await openTab('People');
+    await act('Colleague 103', 'Deactivate');
+    await dialog().getByText('1 invitation link is active').waitFor();
+    await dialog().getByLabel('Also revoke').check();
+    assert.deepEqual(await violationsIn(page), []);
+    await press('Deactivate', dialog());
+    await row('Colleague 103').getByText('Deactivated').waitFor();
+    await until('it is revoked', async () => (await boss.ask('invites', {})).invites.length === 0);
 });
 
 test('a slash command is created and removed', async () => {

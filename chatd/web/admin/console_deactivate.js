@@ -1,0 +1,47 @@
+/* console_deactivate.js -- deactivates a user, after a warning about the links that would let them back in. */
+
+import { html, nothing, showDialog, t, tn } from './console_kit.js';
+
+/** @param {string} who @param {number} links @returns {Promise<{revoke: boolean} | null>} null if canceled */
+function confirmation(who, links) {
+    /** @type {{revoke: boolean} | null} */
+    let answer = null;
+    const warning = html`<p>
+            ${tn('{n} invitation link is active. Anyone who has it can join with a new account.', '{n} invitation links are active. Anyone who has one can join with a new account.', links)}
+        </p>
+        <label class="check">
+            <input type="checkbox" /><span>${t('Also revoke all invitation links')}</span>
+        </label>`;
+    /** @param {import('../ui/kit.js').Dialog} dialog */
+    const body = ({ element, close }) => {
+        const accept = () => {
+            answer = { revoke: element.querySelector(':checked') !== null };
+            close();
+        };
+        return html`<p>
+                ${t('Deactivate {who}? They will be logged out everywhere. Their messages are kept.', { who })}
+            </p>
+            ${links > 0 ? warning : nothing}
+            <div class="buttons">
+                <button type="button" @click=${close}>${t('Cancel')}</button>
+                <button type="button" class="final" @click=${accept}>${t('Deactivate')}</button>
+            </div>`;
+    };
+    return new Promise((resolve) => showDialog(t('Deactivate'), body, () => resolve(answer)));
+}
+
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} user
+ * @param {string} name
+ * @param {() => void} done - called once the user is deactivated, even if revoking then fails
+ */
+export async function deactivate({ session, admin }, user, name, done) {
+    /** @type {{invites: import('../auth/invite.js').Invite[]}} */
+    const { invites } = await session.request('invites', {});
+    const answer = await confirmation(name, invites.length);
+    if (!answer) return;
+    await admin.setActive(user, false);
+    done();
+    for (const { id } of answer.revoke ? invites : []) await session.request('invite.end', { id });
+}
