@@ -78,6 +78,11 @@ export function chatMenu(app, c, event) {
             ? [{ label: t('Turn on encryption\u2026'), act: () => turnOnFromMenu(app) }]
             : []),
         { label: t('Hide until the next message'), act: away({ hide: true }) },
+        mayArchive(client, c) && {
+            label: t('Archive channel'),
+            act: () => attempt(archive(client, c)),
+            danger: true,
+        },
         !isDirect(c) && {
             label: leaveLabel(client, c),
             act: () => attempt(leave(app, c)),
@@ -105,6 +110,23 @@ export async function leave(app, c) {
     if (!(await confirmDialog(question, t('Leave')))) return;
     await client.groups.leave(c);
     if (app.active?.c === c) app.close();
+}
+
+/** The user's role in a channel is known only once it has been opened. @param {Client} client @param {string} c */
+export function mayArchive(client, c) {
+    const one = client.conversations.get(c);
+    const { archived } = one?.info ?? client.inbox.rows.get(c) ?? {};
+    if (archived || !client.feat.has('chat.archive') || !isChannel(client, c)) return false;
+    return client.rank === 'admin' || Boolean(one?.manages && one.phase !== 'gone');
+}
+
+/** Archives a channel after a confirmation. @param {Client} client @param {string} c */
+export async function archive(client, c) {
+    const question = t(
+        'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.',
+        { channel: chatLabel(client, c) },
+    );
+    if (await confirmDialog(question, t('Archive'))) await client.groups.archive(c);
 }
 
 /** Asks for a name. Resolves to the new section's id, or to null. @param {Client} client */

@@ -6,6 +6,7 @@ import { repeat } from 'lit-html/directives/repeat.js';
 
 import { hookDialog } from '../admin/webhook.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
+import { archive, mayArchive } from '../chat/chat_menu.js';
 import { t } from '../i18n/i18n.js';
 import { attempt, busy, confirmDialog } from '../ui/dialogs.js';
 import { hint, linkAction, memberRow } from '../ui/forms.js';
@@ -96,13 +97,6 @@ export function lifecycleCommands(app, one) {
     const admin = client.rank === 'admin';
     const manages = admin || (one.manages && one.phase !== 'gone');
     const channel = chatLabel(client, c);
-    const archive = async () => {
-        const question = t(
-            'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.',
-            { channel },
-        );
-        if (await confirmDialog(question, t('Archive'))) await client.groups.archive(c);
-    };
     const remove = async () => {
         const question = t(
             'Delete {channel} and all its messages for everyone? This cannot be undone.',
@@ -113,13 +107,7 @@ export function lifecycleCommands(app, one) {
         if (app.active === one) app.close();
     };
     return [
-        command(
-            manages && !info.archived,
-            'archive',
-            t('Archive channel'),
-            () => attempt(archive()),
-            'bad',
-        ),
+        command(mayArchive(client, c), 'archive', t('Archive channel'), () => attempt(archive(client, c)), 'bad'),
         command(manages && info.archived, 'archive', t('Unarchive channel'), () =>
             attempt(client.groups.unarchive(c)),
         ),

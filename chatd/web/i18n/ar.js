@@ -80,8 +80,7 @@ export default {
     'Approve a new device': 'الموافقة على جهاز جديد',
     'Archive': 'أرشفة',
     'Archive channel': 'أرشفة القناة',
-    'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
-        'هل تريد أرشفة {channel}؟ تبقى رسائلها قابلة للقراءة ولا يمكن لأحد النشر. يمكنك إلغاء الأرشفة لاحقًا.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': 'هل تريد أرشفة {channel}؟ تبقى رسائلها قابلة للقراءة ولا يمكن لأحد النشر، بما في ذلك خطافات الويب والبوتات. يمكنك إلغاء الأرشفة لاحقًا.',
     'Archived': 'مؤرشفة',
     'Archived {on}': 'أرشف {on}',
     'as administrators': 'كمسؤولين',

@@ -83,8 +83,7 @@ export default {
     'Approve a new device': 'Neues Gerät freigeben',
     'Archive': 'Archivieren',
     'Archive channel': 'Channel archivieren',
-    'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
-        '{channel} archivieren? Die Nachrichten bleiben lesbar, aber niemand kann mehr posten. Du kannst die Archivierung später aufheben.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': '{channel} archivieren? Die Nachrichten bleiben lesbar, aber niemand kann mehr posten, auch keine Webhooks und Bots. Du kannst die Archivierung später aufheben.',
     'Archived': 'Archiviert',
     'Archived {on}': 'Hat {on} archiviert',
     'as administrators': 'als Administratoren',

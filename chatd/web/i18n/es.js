@@ -83,8 +83,7 @@ export default {
     'Approve a new device': 'Aprobar un dispositivo nuevo',
     'Archive': 'Archivar',
     'Archive channel': 'Archivar canal',
-    'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
-        '¿Archivar {channel}? Sus mensajes se podrán leer, pero nadie podrá publicar. Puedes desarchivarlo más tarde.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': '¿Archivar {channel}? Sus mensajes se podrán leer, pero nadie podrá publicar, tampoco los webhooks ni los bots. Puedes desarchivarlo más tarde.',
     'Archived': 'Archivado',
     'Archived {on}': 'Archivó {on}',
     'as administrators': 'como administradores',

@@ -85,8 +85,7 @@ export default {
     'Approve a new device': 'Approuver un nouvel appareil',
     'Archive': 'Archiver',
     'Archive channel': 'Archiver le canal',
-    'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
-        'Archiver {channel}\u00a0? Ses messages restent lisibles, mais personne ne peut publier. Vous pourrez le désarchiver plus tard.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': 'Archiver {channel}\u00a0? Ses messages restent lisibles, mais personne ne peut publier, pas même les webhooks et les bots. Vous pourrez le désarchiver plus tard.',
     'Archived': 'Archivé',
     'Archived {on}': 'A archivé {on}',
     'as administrators': 'en tant qu’administrateurs',

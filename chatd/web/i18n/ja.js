@@ -83,8 +83,7 @@ export default {
     'Approve a new device': '新しいデバイスを承認',
     'Archive': 'アーカイブ',
     'Archive channel': 'チャンネルをアーカイブ',
-    'Archive {channel}? Its messages stay readable, but no one can post. You can unarchive it later.':
-        '{channel}をアーカイブしますか？メッセージは閲覧できますが、投稿はできなくなります。後で解除できます。',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': '{channel}をアーカイブしますか？メッセージは閲覧できますが、Webhookやボットを含め、投稿はできなくなります。後で解除できます。',
     'Archived': 'アーカイブ済み',
     'Archived {on}': '{on}をアーカイブしました',
     'as administrators': '管理者として',

@@ -217,7 +217,9 @@ test('a channel gets a topic, and is archived, unarchived and deleted', async ()
     await ben.getByRole('textbox', { name: 'Topic' }).fill('Harvest');
     await ben.keyboard.press('Enter');
     await ann.locator('.thread .bar-sub', { hasText: 'Harvest' }).waitFor();
-    await press(ben, 'Archive channel');
+    await press(ben.locator('.thread .bar'), 'More');
+    await ben.getByRole('menuitem', { name: 'Archive channel' }).click();
+    await ben.getByRole('dialog', { name: 'not even webhooks' }).waitFor();
     await press(ben, 'Archive');
     await ann.getByText('#garden is archived').waitFor();
     assert.deepEqual(await violationsIn(ann, RULES), []);
@@ -225,6 +227,7 @@ test('a channel gets a topic, and is archived, unarchived and deleted', async ()
     await row(ann, 'garden').waitFor({ state: 'detached' });
     await press(ben, 'Unarchive channel');
     await row(ann, 'garden').waitFor();
+    await ben.getByRole('button', { name: 'Archive channel', exact: true }).waitFor();
     await press(ben, 'Delete channel');
     await press(ben.getByRole('dialog'), 'Delete');
     for (const page of [ann, ben]) await row(page, 'garden').waitFor({ state: 'detached' });
