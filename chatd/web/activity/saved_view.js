@@ -62,7 +62,7 @@ export class SavedView {
         return html`<ul class="entries">
                 ${this.pager.items.map((item) => this.entry(item))}
             </ul>
-            ${this.pager.footer(emptyState('star', t('No saved messages'), hint))}`;
+            ${this.pager.footer(emptyState('bookmark', t('No saved messages'), hint))}`;
     }
 
     /** @param {Item} item */

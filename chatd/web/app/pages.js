@@ -38,7 +38,7 @@ export const PAGES = {
     saved: {
         create: (app) => new SavedView(app),
         available: (client) => client.saved.available,
-        link: { icon: 'star', label: () => t('Saved') },
+        link: { icon: 'bookmark', label: () => t('Saved') },
     },
     channels: {
         create: (app, params) => new BrowseView(app, params),

@@ -85,9 +85,10 @@ export class Composer {
         this.app = app;
         this.th = 0; // The message in whose thread it is said, if any.
         this.one = null;
-        this.edited = null; // {save}
+        this.edited = null; // {key: its row's, save}
         this.free = true; // Slow mode lets me write.
         this.editLast = () => false; // Of the messages above it; they set it.
+        this.editChanged = () => {}; // They set this too.
         this.area = h('textarea', {
             rows: '1',
             placeholder: label,
@@ -134,7 +135,8 @@ export class Composer {
     /* Write another text for a message; save(b) when it is sent tells whether it was taken. */
     edit(row, save) {
         this.editEnd();
-        this.edited = { save };
+        this.edited = { key: row.key, save };
+        this.editChanged();
         this.area.value = row.text;
         this.changed();
         this.area.focus();
@@ -143,6 +145,7 @@ export class Composer {
     editEnd() {
         if (!this.edited) return;
         this.edited = null;
+        this.editChanged();
         this.takeDraft();
         this.draw();
     }

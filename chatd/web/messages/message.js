@@ -44,7 +44,8 @@ const REASONS = {
  * @property {number} now
  * @property {import('./thread_summaries.js').Summary | null} thread
  * @property {boolean} active - somebody is at it: offer what one can do
- * @property {boolean} saved - known only for the active message
+ * @property {boolean} saved
+ * @property {boolean} editing - its text is in the composer
  * @property {boolean} whole - all of a long text
  * @property {import('./actions.js').Actions | null} actions
  * @property {() => void} retry - for failed ones
@@ -57,9 +58,10 @@ const REASONS = {
  */
 
 /** @param {any} row - of kind 'msg' (rows.js) */
-export function messageClass(row, active = false) {
+export function messageClass(row, { active = false, editing = false } = {}) {
     const classes = ['row', 'msg', row.mine ? 'mine' : 'theirs', row.state || 'plain'];
     if (active) classes.push('active');
+    if (editing) classes.push('being-edited');
     if (row.first) classes.push('first');
     if (row.pinned) classes.push('pinned');
     if (row.erased) classes.push('erased');
@@ -80,6 +82,7 @@ export function message(row, context) {
     const preview = !row.erased && row.b?.link && previewOf(row.b);
     const parts = [
         row.first ? header(row, active) : nothing,
+        context.saved && !row.erased ? savedMark() : nothing,
         row.erased ? nothing : note('forwarded', forwardedText(row)),
         row.written || !hasFiles ? body(row, cut) : nothing,
         row.edited ? html`<span class="meta">${t('(edited)')}</span>` : nothing,
@@ -111,6 +114,8 @@ const time = (ts, name) =>
     html`<time class=${name} datetime=${new Date(ts).toISOString()} title=${exactTime(ts)}
         >${clockTime(ts)}</time
     >`;
+
+const savedMark = () => html`<div class="saved-mark">${glyph('bookmark')}${t('Saved for later')}</div>`;
 
 /** @param {string} reason */
 const warning = (reason) =>

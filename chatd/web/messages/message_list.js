@@ -100,7 +100,9 @@ export class MessagesView {
         );
         rows.addEventListener('click', (/** @type {Event} */ event) => this.follow(event));
         rows.addEventListener('reshaped', () => this.restore());
+        rows.addEventListener('contextmenu', (/** @type {MouseEvent} */ event) => this.menu(event));
         composer.editLast = () => this.editLast();
+        composer.editChanged = () => this.shown.forEach((row) => this.element(row));
         new ResizeObserver(() => this.restore()).observe(this.root);
     }
 
@@ -184,18 +186,19 @@ export class MessagesView {
         const { manages, writes, phase, info } = one;
         const now = this.app.client.now();
         const active = row.key === this.pointed || row.key === this.focused;
-        const saved = active && this.app.client.saved.has(one.c, row.s);
+        const saved = row.kind === 'msg' && this.app.client.saved.has(one.c, row.s);
+        const editing = row.key === this.composer.edited?.key;
         const whole = this.unfolded.has(row.key);
         const thread = row.replies > 0 ? this.threads.of(one.c, row) : null;
         const day = (row.kind === 'day' || thread) && new Date(now).toDateString();
         const about = [manages, writes, phase === 'gone', info?.role, active, saved, whole, day];
-        const state = `${about} ${thread && JSON.stringify(thread)}`;
+        const state = `${about} ${editing} ${thread && JSON.stringify(thread)}`;
         const had = this.elements.get(row.key);
         const text = had && had.row === row ? had.text : JSON.stringify(row);
         const element = had?.element ?? h('div', row.kind === 'msg' ? { tabindex: '-1' } : {});
         this.elements.set(row.key, { element, row, text, state });
         if (had?.text === text && had.state === state) return element;
-        drawRow(element, row, { ...this.context(row), now, active, saved, whole, thread });
+        drawRow(element, row, { ...this.context(row), now, active, saved, editing, whole, thread });
         if (!had && this.atEnd && row.ts > this.newest) element.classList.add('fresh');
         return element;
     }
@@ -208,6 +211,24 @@ export class MessagesView {
         const { user, channel } = name.dataset;
         if (user) showProfile(this.app, user, { currentTarget: name });
         else if (channel) this.app.goTo({ c: channel, s: 0 });
+    }
+
+    /**
+     * Opens a message's menu for a right click. The browser keeps its own menu for links, files and
+     * selected text, with Shift, and on a touch screen, where a long press selects.
+     * @param {MouseEvent} event
+     */
+    menu(event) {
+        const target = /** @type {Element} */ (event.target);
+        const at = [...this.rows.children].findIndex((row) => row.contains(target));
+        const selection = getSelection();
+        const selected = selection?.type === 'Range' && selection.containsNode(target, true);
+        const byTouch = /** @type {PointerEvent} */ (event).pointerType === 'touch' || matchMedia('(hover: none)').matches;
+        if (at < 0 || selected || byTouch || event.shiftKey || target.closest('a, .media')) return;
+        const more = this.context(this.shown[at]).actions?.more;
+        if (!more) return;
+        event.preventDefault();
+        more(event);
     }
 
     /** What can be done in a row. @param {any} row */

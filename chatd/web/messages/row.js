@@ -22,7 +22,7 @@ const part = ({ text, user }) => (user ? html`<bdi data-user=${user}>${text}</bd
 /** The classes and the content of each kind of row.
  * @type {Record<string, (row: any, context: any) => [string, unknown]>} */
 const KINDS = {
-    msg: (row, context) => [messageClass(row, context.active), message(row, context)],
+    msg: (row, context) => [messageClass(row, context), message(row, context)],
     day: ({ ts }, { now }) => ['row day', html`<span>${dayName(ts, now)}</span>`],
     unread: () => ['row unread-line', html`<span role="separator">${t('New messages')}</span>`],
     replies: ({ n }) => [

@@ -210,6 +210,9 @@ test('a message is saved and marked unread, and its thread shows unread replies'
         await page.getByRole('menuitem', { name }).click();
     }
     await page.locator('.unread-line + .msg', { hasText: 'remember this' }).waitFor();
+    await page.locator('.thread .bar-title').hover();
+    await area().focus();
+    await page.locator('.msg:not(.active) .saved-mark').waitFor();
     await until('it is saved', async () =>
         JSON.stringify(await ann.ask('saved')).includes(`"s":${s}`),
     );
@@ -219,6 +222,16 @@ test('a message is saved and marked unread, and its thread shows unread replies'
     await page.getByRole('button', { name: '1 reply' }).click();
     await gone(page.locator('.thread-unread'));
     await page.locator('.replies').getByRole('button', { name: 'Close' }).click();
+});
+
+test('a right click opens the menu of a message, which is highlighted while it is edited', async () => {
+    await ann.say(await openGroup(), 'a tpyo');
+    const edited = page.locator('.being-edited', { hasText: 'a tpyo' });
+    await page.locator('.thread .msg', { hasText: 'a tpyo' }).click({ button: 'right' });
+    await page.getByRole('menuitem', { name: 'Edit' }).click();
+    await edited.waitFor();
+    await area().press('Escape');
+    await gone(edited);
 });
 
 test('after a reload, the toolbar shows that a message is saved, and can undo that', async () => {
