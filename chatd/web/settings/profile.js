@@ -3,7 +3,7 @@
 import { html, nothing, render } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { busy, toast } from '../ui/dialogs.js';
+import { attempt, busy, toast } from '../ui/dialogs.js';
 import { portrait } from '../ui/kit.js';
 import { checkBytes, NAME_BYTES_MAX, TITLE_BYTES_MAX } from '../ui/length_limit.js';
 import { photoPicker } from './photo_picker.js';
@@ -25,13 +25,24 @@ export function profile(client, show) {
         await people.setPhoto(data);
         if (people.of(me).avatar) await people.setMine({ avatar: '' });
     };
+    /** @param {HTMLFormElement} form */
+    const store = async (form) => {
+        const entries = [...new FormData(form)].map(([key, value]) => [key, String(value).trim()]);
+        await people.setMine({ tz: '', ...Object.fromEntries(entries) });
+    };
+    let saving = Promise.resolve(); // An earlier save must not overtake a later one.
+    /** Like the other settings, a field is saved when the user leaves it. @param {any} event */
+    const changed = ({ target, currentTarget: form }) => {
+        if (!target.name || !form.checkValidity()) return;
+        saving = attempt(saving.then(() => store(form)).then(() => toast(t('Saved.'))));
+    };
     /** @param {Event} event */
     const submit = (event) => {
         event.preventDefault();
         const form = /** @type {HTMLFormElement} */ (event.target);
-        const entries = [...new FormData(form)].map(([key, value]) => [key, String(value).trim()]);
         const save = async () => {
-            await people.setMine({ tz: '', ...Object.fromEntries(entries) });
+            await saving;
+            await store(form);
             dialog.close();
             toast(t('Saved.'));
         };
@@ -47,7 +58,7 @@ export function profile(client, show) {
             done: draw,
         });
     const draw = (error = '') => {
-        const form = html`<form class="fields" @submit=${submit}>
+        const form = html`<form class="fields" @submit=${submit} @change=${changed}>
             ${feat.has('me.photo') ? photo() : nothing}
             <label class="field">
                 <span>${t('Name')}</span>

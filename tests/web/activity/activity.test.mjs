@@ -123,8 +123,9 @@ test('Saved follows other devices, and a deleted message can be removed from it'
     );
 });
 
-test('keywords and read receipts are saved from the settings', async () => {
+test('the profile, keywords and read receipts are saved without a button', async () => {
     await page.getByRole('button', { name: 'Settings', exact: true }).click();
+    await page.getByLabel('Job title').fill('Pilot');
     await page
         .locator('dialog')
         .getByRole('button', { name: 'Notifications', exact: true })
@@ -133,5 +134,6 @@ test('keywords and read receipts are saved from the settings', async () => {
     await page.getByLabel('Let others see').uncheck();
     await until('the settings', async () => !(await ask('bob', 'me.prefs')).receipts);
     assert.deepEqual((await ask('bob', 'me.prefs')).keywords, ['outage', 'on call', '障害']);
+    await until('the title', async () => (await ask('bob', 'user.get', { user: 'bob' })).title === 'Pilot');
     assert.deepEqual(pages.complaints, []);
 });
