@@ -36,12 +36,13 @@ function confirmation(who, links) {
  * @param {string} name
  * @param {() => void} done - called once the user is deactivated, even if revoking then fails
  */
-export async function deactivate({ session, admin }, user, name, done) {
+export async function deactivate({ session, admin, people }, user, name, done) {
     /** @type {{invites: import('../auth/invite.js').Invite[]}} */
     const { invites } = await session.request('invites', {});
     const answer = await confirmation(name, invites.length);
     if (!answer) return;
     await admin.setActive(user, false);
+    people.want(user);
     done();
     for (const { id } of answer.revoke ? invites : []) await session.request('invite.end', { id });
 }

@@ -156,7 +156,7 @@ export class Mentions {
      */
     tell(one, wanted, users, show) {
         /** @type {Proposal[]} */
-        const proposals = users.map((user) => this.proposal(one, user));
+        const proposals = users.map((user) => this.proposal(one, user, users));
         const groups = {
             channel: t('Notify everyone in this channel'),
             here: t('Notify members who are online'),
@@ -173,29 +173,32 @@ export class Mentions {
         show(complete || GROUP_MENTIONS.some(([word]) => word === wanted) ? [] : proposals);
     }
 
-    /** @param {Conversation} one @param {string} user */
-    proposal(one, user) {
+    /** @param {Conversation} one @param {string} user @param {string[]} listed - all the suggested users */
+    proposal(one, user, listed) {
+        this.client.people.look(user); // They may have been deactivated since.
         const name = this.nameOf(one, user);
         const outside = this.outsiders.has(`${one.c} ${user}`);
         const detail = outside ? t('Not in this channel') : this.client.people.of(user).title;
+        const hasNamesake = listed.some((other) => other !== user && this.nameOf(one, other) === name);
+        const showsId = user !== name && (hasNamesake || (!detail && !isAccount(user)));
         const label = [
             portrait({ ...this.client.people.face(user), name }),
             html`<span dir="auto">${name}</span>`,
-            about(detail || (user === name || isAccount(user) ? '' : user)),
+            about([detail, showsId && user].filter(Boolean).join(' \u00b7 ')),
         ];
         return { text: `@${name}`, label, chosen: () => this.chosenIn(one).set(user, name) };
     }
 
     /**
-     * Members who are known to be called so; who spoke last comes first.
+     * Active members who are known to be called so; who spoke last comes first.
      * @param {Conversation} one
      * @param {string} wanted
      */
     known(one, wanted) {
-        const { me } = this.client;
+        const { me, people } = this.client;
         const spoke = new Map(one.chat.events.map(({ u, s }) => [u, s]));
         const found = userIdsOf(one).filter(
-            (user) => user !== me && namedLike(`${this.nameOf(one, user)} ${user}`, wanted),
+            (user) => user !== me && !people.known.get(user)?.deactivated && namedLike(`${this.nameOf(one, user)} ${user}`, wanted),
         );
         found.sort((a, b) => (spoke.get(b) ?? 0) - (spoke.get(a) ?? 0));
         return found.slice(0, PROPOSED_MAX);
@@ -226,7 +229,7 @@ export class Mentions {
         for (const user of users)
             this.outsiders[inside.length > 0 ? 'delete' : 'add'](`${one.c} ${user}`);
         await people.load(users);
-        return users;
+        return users.filter((user) => !people.known.get(user)?.deactivated);
     }
 }
 

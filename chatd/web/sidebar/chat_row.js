@@ -35,6 +35,7 @@ function stateOf(client, row, hasDraft) {
         title: client.title(c) ?? '\u2026',
         kind: kindOf(client, c),
         face: peer && client.people.face(peer),
+        deactivated: peer !== '' && client.people.of(peer).deactivated,
         presence: peer ? presenceOf(client, peer) : null,
         preview: isChannel(client, c) ? '' : previewText(client, row, draft),
         bold: isUnread(client, row),
@@ -106,6 +107,7 @@ export function chatRow(client, row, { current, tabStop, hasDraft }) {
                     <span class="unseen">${spoken(state)}</span>
                     ${preview ? html`<span class="chat-preview" dir="auto">${preview}</span>` : nothing}
                 </span>
+                ${state.deactivated ? html`<span class="chat-note">${t('Deactivated')}</span>` : nothing}
                 ${state.failed ? mark('failed', t('Sending failed')) : nothing}
                 ${state.draft ? mark('pen', t('Draft')) : nothing}
                 ${muted ? mark('mute', t('Muted')) : nothing}

@@ -234,6 +234,20 @@ test('a right click opens the menu of a message, which is highlighted while it i
     await gone(edited);
 });
 
+test('mentions tell namesakes apart and leave out a deactivated user, whose chat is labeled', async () => {
+    const omars = ['omar1', 'omar2', 'omar3'];
+    for (const user of omars) await site.person(user).ask('me.set', { name: 'Omar', title: 'Cook' });
+    await site.person('omar1').say('d/ann/omar1', 'goodbye');
+    await site.parley('user', 'deactivate', 'omar1');
+    await page.locator('[data-chat="d/ann/omar1"]').getByText('Deactivated').waitFor();
+    await openGroup('G', omars);
+    await area().fill('@om');
+    await page.getByRole('option', { name: 'omar3' }).waitFor();
+    await page.getByRole('option', { name: 'omar2' }).waitFor();
+    assert.equal(await page.getByRole('option').count(), 2);
+    await area().fill('');
+});
+
 test('after a reload, the toolbar shows that a message is saved, and can undo that', async () => {
     const c = await openGroup();
     const { s } = await ben.say(c, 'keep this');
