@@ -17,8 +17,8 @@ const settings = () => ({
         },
     },
     visibility: {
-        label: t('Who members can see'),
-        about: t('Applies to the directory, search and profiles.'),
+        label: t('Visibility of people'),
+        about: t('Which people a member finds in the directory and in search, and whose profiles they can open.'),
         values: { all: t('Everyone'), shared: t('People in their channels') },
     },
     encryption: {
@@ -54,12 +54,12 @@ const settings = () => ({
 async function load({ client }) {
     const [values, days] = await Promise.all([client.admin.settings(), client.admin.retention()]);
     const retention = [
-        { key: 'groups', label: t('Keep messages in channels'), now: days.groups },
-        { key: 'direct', label: t('Keep direct messages'), now: days.direct },
+        { key: 'groups', label: t('Retention in channels'), now: days.groups },
+        { key: 'direct', label: t('Retention in direct messages'), now: days.direct },
     ].map(({ key, label, now }) => ({
         key,
         label,
-        about: t('Older messages are deleted permanently.'),
+        about: t('How long messages are kept before they are deleted.'),
         choices: retentionChoices(now),
         // After an interrupted change, saving the same value completes it.
         stored: days.partial ? '' : String(now),

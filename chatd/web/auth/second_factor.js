@@ -116,17 +116,18 @@ class Setup {
         </p>`;
         const step = { intro, fields: [codeField(), note], label: t('Confirm') };
         this.change(status, step, async ({ otp, ...fields }) => {
-            this.showCodes(await post('factor/enable', { ...fields, secret, otp: asciiCode(otp) }));
+            const response = await post('factor/enable', { ...fields, secret, otp: asciiCode(otp) });
+            this.showCodes(response, `${t('Two-factor authentication is now on.')} `);
         });
     }
 
-    /** @param {{codes: string[]}} response */
-    showCodes({ codes }) {
+    /** @param {{codes: string[]}} response @param {string} news - it starts the text */
+    showCodes({ codes }, news = '') {
         const { steps } = this;
         const text = `${codes.join('\n')}\n`;
         const file = `parley-recovery-codes-${location.hostname}.txt`;
         this.show(html`
-            ${lead(t('Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.'))}
+            ${lead(news + t('Save these recovery codes somewhere safe. If you lose your authenticator app, each code lets you log in once. They will not be shown again.'))}
             <ul class="recovery-codes" dir="ltr" translate="no" aria-label=${t('Recovery codes')}>
                 ${codes.map((code) => html`<li>${code}</li>`)}
             </ul>

@@ -7,7 +7,7 @@ import { callMenu } from '../calls/call_view.js';
 import { whyClosed } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
 import { glyph, iconAction, portrait } from '../ui/kit.js';
-import { chatIcon } from '../users/chat_label.js';
+import { chatIcon, kindOf } from '../users/chat_label.js';
 import { peopleIn } from '../users/names.js';
 import { presenceOf } from '../users/presence.js';
 import { chatMenu } from './chat_menu.js';
@@ -93,7 +93,7 @@ export function chatHeader(app, one) {
     const title = client.title(c) ?? '\u2026';
     const hasMenu = client.feat.has('chat.mine') && client.inbox.rows.has(c);
     return html`${iconAction('back', t('Back to chats'), () => app.back(), 'back')}
-        <span class="face">
+        <span class="face is-${kindOf(client, c)}">
             ${chatIcon(client, c)}${state ? html`<span class="presence ${state}"></span>` : nothing}
         </span>
         <div class="bar-text">

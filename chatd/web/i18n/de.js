@@ -78,8 +78,6 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Alle, die diesen Link öffnen, können sich als {who} anmelden. Gib ihn an niemand anderen weiter.',
     'Appearance': 'Darstellung',
-    'Applies to the directory, search and profiles.':
-        'Gilt für das Verzeichnis, die Suche und Profile.',
     'Approve a new device': 'Neues Gerät freigeben',
     'Archive': 'Archivieren',
     'Archive channel': 'Channel archivieren',
@@ -378,6 +376,7 @@ export default {
     'Has an image': 'Enthält ein Bild',
     'Hide until the next message': 'Bis zur nächsten Nachricht ausblenden',
     'Home': 'Start',
+    'How long messages are kept before they are deleted.': 'Wie lange Nachrichten aufbewahrt werden, bevor sie gelöscht werden.',
     'I already have an account': 'Ich habe bereits ein Konto',
     'I cannot use any of these': 'Ich kann nichts davon verwenden',
     'I have a link': 'Ich habe einen Link',
@@ -439,9 +438,7 @@ export default {
     'Joined': 'Beigetreten',
     'Jump to latest': 'Zur neuesten Nachricht',
     'Keep current account': 'Aktuelles Konto behalten',
-    'Keep direct messages': 'Direktnachrichten aufbewahren',
     'Keep messages': 'Nachrichten aufbewahren',
-    'Keep messages in channels': 'Nachrichten in Channels aufbewahren',
     'Keyboard shortcuts': 'Tastenkombinationen',
     '{keys} to send': '{keys} zum Senden',
     'Language': 'Sprache',
@@ -707,7 +704,6 @@ export default {
     'Notifications': 'Benachrichtigungen',
     'Notifications are not enabled in this browser yet.':
         'Benachrichtigungen sind in diesem Browser noch nicht aktiviert.',
-    'Notifications paused until {time}': 'Benachrichtigungen pausiert bis {time}',
     'Notifications: do not disturb until {time}': 'Benachrichtigungen: nicht stören bis {time}',
     'Notify everyone in this channel': 'Alle in diesem Channel benachrichtigen',
     'Notify me about…': 'Benachrichtigen über…',
@@ -720,7 +716,6 @@ export default {
     'Offline': 'Offline',
     'offline': 'offline',
     'OK': 'OK',
-    'Older messages are deleted permanently.': 'Ältere Nachrichten werden endgültig gelöscht.',
     'Older messages are temporarily unavailable.':
         'Ältere Nachrichten sind vorübergehend nicht verfügbar.',
     'On by default': 'Standardmäßig an',
@@ -865,6 +860,8 @@ export default {
     'Restored the backup from {how}': 'Hat das Backup von {how} wiederhergestellt',
     'Resume': 'Fortsetzen',
     'Resume notifications': 'Benachrichtigungen fortsetzen',
+    'Retention in channels': 'Aufbewahrung in Channels',
+    'Retention in direct messages': 'Aufbewahrung in Direktnachrichten',
     'Retry': 'Erneut versuchen',
     'Review devices': 'Geräte prüfen',
     'Review the warning in the encrypted chat first.':
@@ -1189,6 +1186,7 @@ export default {
         'Ende-zu-Ende-Verschlüsselung einschalten? Neue Nachrichten können dann nur die Mitglieder lesen. Sie lässt sich nicht wieder ausschalten. Linkvorschauen, Webhooks, Befehle und Einladungslinks funktionieren in diesem Chat dann nicht mehr.',
     'Turn on notifications': 'Benachrichtigungen aktivieren',
     'Two-factor authentication': 'Zwei-Faktor-Authentifizierung',
+    'Two-factor authentication is now on.': 'Die Zwei-Faktor-Authentifizierung ist jetzt aktiviert.',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
         'Die Zwei-Faktor-Authentifizierung ist aktiviert. Für die Anmeldung mit deinem Passwort brauchst du auch einen Code aus deiner Authentifizierungs-App.',
     'Type a few words, or choose a filter.': 'Gib ein paar Wörter ein oder wähle einen Filter.',
@@ -1250,6 +1248,7 @@ export default {
         'Verifiziere {name}, um sicherzugehen, dass sich in verschlüsselten Chats niemand als diese Person ausgibt.',
     'Video call': 'Videoanruf',
     'Visibility': 'Sichtbarkeit',
+    'Visibility of people': 'Sichtbarkeit von Personen',
     'Voice message': 'Sprachnachricht',
     'Waiting for connection…': 'Warten auf Verbindung…',
     'Waiting for microphone access…': 'Warten auf Mikrofonzugriff…',
@@ -1267,6 +1266,7 @@ export default {
     'Welcome to Parley': 'Willkommen bei Parley',
     'What may appear on a lock screen.': 'Was auf dem Sperrbildschirm erscheinen darf.',
     'When I am away, notify me about': 'Bei Abwesenheit benachrichtigen über',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'Welche Personen ein Mitglied im Verzeichnis und in der Suche findet und wessen Profile es öffnen kann.',
     '{who} added {names}': '{who} hat {names} hinzugefügt',
     '{who} added you': '{who} hat dich hinzugefügt',
     '{who} archived the channel': '{who} hat den Channel archiviert',
@@ -1289,7 +1289,6 @@ export default {
     '{who} left the call.': '{who} hat den Anruf verlassen.',
     '{who} made {names} read-only': '{who} hat {names} auf Lesezugriff beschränkt',
     '{who} made you read-only': '{who} hat dich auf Lesezugriff beschränkt',
-    'Who members can see': 'Wen Mitglieder sehen können',
     'Who must use an authenticator app or a passkey to log in.':
         'Wer sich mit einer Authentifizierungs-App oder einem Passkey anmelden muss.',
     '{who} named the channel “{title}”': '{who} hat den Channel „{title}“ genannt',

@@ -78,8 +78,6 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Cualquiera que abra este enlace puede iniciar sesión como {who}. No lo compartas con nadie más.',
     'Appearance': 'Apariencia',
-    'Applies to the directory, search and profiles.':
-        'Se aplica al directorio, la búsqueda y los perfiles.',
     'Approve a new device': 'Aprobar un dispositivo nuevo',
     'Archive': 'Archivar',
     'Archive channel': 'Archivar canal',
@@ -378,6 +376,7 @@ export default {
     'Has an image': 'Tiene una imagen',
     'Hide until the next message': 'Ocultar hasta el próximo mensaje',
     'Home': 'Inicio',
+    'How long messages are kept before they are deleted.': 'Cuánto tiempo se conservan los mensajes antes de eliminarlos.',
     'I already have an account': 'Ya tengo una cuenta',
     'I cannot use any of these': 'No puedo usar ninguna de estas opciones',
     'I have a link': 'Tengo un enlace',
@@ -439,9 +438,7 @@ export default {
     'Joined': 'Eres miembro',
     'Jump to latest': 'Ir al último mensaje',
     'Keep current account': 'Mantener la cuenta actual',
-    'Keep direct messages': 'Conservar los mensajes directos',
     'Keep messages': 'Conservar los mensajes',
-    'Keep messages in channels': 'Conservar los mensajes de los canales',
     'Keyboard shortcuts': 'Atajos de teclado',
     '{keys} to send': '{keys} para enviar',
     'Language': 'Idioma',
@@ -701,7 +698,6 @@ export default {
     'Notifications': 'Notificaciones',
     'Notifications are not enabled in this browser yet.':
         'Las notificaciones aún no están activadas en este navegador.',
-    'Notifications paused until {time}': 'Notificaciones en pausa hasta {time}',
     'Notifications: do not disturb until {time}': 'Notificaciones: no molestar hasta {time}',
     'Notify everyone in this channel': 'Notificar a todos en este canal',
     'Notify me about…': 'Notificarme sobre…',
@@ -714,8 +710,6 @@ export default {
     'Offline': 'Sin conexión',
     'offline': 'desconectado',
     'OK': 'Entendido',
-    'Older messages are deleted permanently.':
-        'Los mensajes más antiguos se eliminan definitivamente.',
     'Older messages are temporarily unavailable.':
         'Los mensajes antiguos no están disponibles temporalmente.',
     'On by default': 'Activado de forma predeterminada',
@@ -860,6 +854,8 @@ export default {
     'Restored the backup from {how}': 'Restauró la copia de seguridad del {how}',
     'Resume': 'Reanudar',
     'Resume notifications': 'Reanudar las notificaciones',
+    'Retention in channels': 'Retención en los canales',
+    'Retention in direct messages': 'Retención en los mensajes directos',
     'Retry': 'Reintentar',
     'Review devices': 'Revisar dispositivos',
     'Review the warning in the encrypted chat first.':
@@ -1178,6 +1174,7 @@ export default {
         '¿Activar el cifrado de extremo a extremo? Solo los miembros podrán leer los mensajes nuevos. No se puede desactivar. Las vistas previas de enlaces, los webhooks, los comandos y los enlaces de invitación dejarán de funcionar en este chat.',
     'Turn on notifications': 'Activar las notificaciones',
     'Two-factor authentication': 'Autenticación de dos factores',
+    'Two-factor authentication is now on.': 'La autenticación de dos factores ya está activada.',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
         'La autenticación de dos factores está activada. Para iniciar sesión con tu contraseña también necesitas un código de tu aplicación de autenticación.',
     'Type a few words, or choose a filter.': 'Escribe unas palabras o elige un filtro.',
@@ -1238,6 +1235,7 @@ export default {
         'Verifica a {name} para asegurarte de que nadie suplanta su identidad en los chats cifrados.',
     'Video call': 'Videollamada',
     'Visibility': 'Visibilidad',
+    'Visibility of people': 'Visibilidad de las personas',
     'Voice message': 'Mensaje de voz',
     'Waiting for connection…': 'Esperando conexión…',
     'Waiting for microphone access…': 'Esperando el acceso al micrófono…',
@@ -1255,6 +1253,7 @@ export default {
     'Welcome to Parley': 'Te damos la bienvenida a Parley',
     'What may appear on a lock screen.': 'Lo que puede aparecer en la pantalla de bloqueo.',
     'When I am away, notify me about': 'Cuando esté ausente, notificarme sobre',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'A qué personas encuentra un miembro en el directorio y en la búsqueda, y qué perfiles puede abrir.',
     '{who} added {names}': '{who} añadió a {names}',
     '{who} added you': '{who} te añadió',
     '{who} archived the channel': '{who} archivó el canal',
@@ -1277,7 +1276,6 @@ export default {
     '{who} left the call.': '{who} salió de la llamada.',
     '{who} made {names} read-only': '{who} limitó a {names} a solo lectura',
     '{who} made you read-only': '{who} te limitó a solo lectura',
-    'Who members can see': 'A quién pueden ver los miembros',
     'Who must use an authenticator app or a passkey to log in.':
         'Quién debe usar una aplicación de autenticación o una llave de acceso para iniciar sesión.',
     '{who} named the channel “{title}”': '{who} cambió el nombre del canal a «{title}»',

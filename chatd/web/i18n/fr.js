@@ -80,8 +80,6 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Toute personne qui ouvre ce lien peut se connecter en tant que {who}. Ne le communiquez à personne d’autre.',
     'Appearance': 'Apparence',
-    'Applies to the directory, search and profiles.':
-        'S’applique à l’annuaire, à la recherche et aux profils.',
     'Approve a new device': 'Approuver un nouvel appareil',
     'Archive': 'Archiver',
     'Archive channel': 'Archiver le canal',
@@ -384,6 +382,7 @@ export default {
     'Has an image': 'Contient une image',
     'Hide until the next message': 'Masquer jusqu’au prochain message',
     'Home': 'Accueil',
+    'How long messages are kept before they are deleted.': 'Durée de conservation des messages avant leur suppression.',
     'I already have an account': 'J’ai déjà un compte',
     'I cannot use any of these': 'Je ne peux utiliser aucune de ces options',
     'I have a link': 'J’ai un lien',
@@ -445,9 +444,7 @@ export default {
     'Joined': 'Membre',
     'Jump to latest': 'Accéder aux derniers messages',
     'Keep current account': 'Garder le compte actuel',
-    'Keep direct messages': 'Conserver les messages directs',
     'Keep messages': 'Conserver les messages',
-    'Keep messages in channels': 'Conserver les messages des canaux',
     'Keyboard shortcuts': 'Raccourcis clavier',
     '{keys} to send': '{keys} pour envoyer',
     'Language': 'Langue',
@@ -716,7 +713,6 @@ export default {
     'Notifications': 'Notifications',
     'Notifications are not enabled in this browser yet.':
         'Les notifications ne sont pas encore activées dans ce navigateur.',
-    'Notifications paused until {time}': 'Notifications suspendues jusqu’à {time}',
     'Notifications: do not disturb until {time}':
         'Notifications\u00a0: ne pas déranger jusqu’à {time}',
     'Notify everyone in this channel': 'Notifier tout le monde dans ce canal',
@@ -730,8 +726,6 @@ export default {
     'Offline': 'Hors ligne',
     'offline': 'hors ligne',
     'OK': 'OK',
-    'Older messages are deleted permanently.':
-        'Les messages plus anciens sont supprimés définitivement.',
     'Older messages are temporarily unavailable.':
         'Les anciens messages sont temporairement indisponibles.',
     'On by default': 'Activé par défaut',
@@ -882,6 +876,8 @@ export default {
     'Restored the backup from {how}': 'A restauré la sauvegarde du {how}',
     'Resume': 'Reprendre',
     'Resume notifications': 'Reprendre les notifications',
+    'Retention in channels': 'Conservation dans les canaux',
+    'Retention in direct messages': 'Conservation dans les messages directs',
     'Retry': 'Réessayer',
     'Review devices': 'Vérifier les appareils',
     'Review the warning in the encrypted chat first.':
@@ -1205,6 +1201,7 @@ export default {
         'Activer le chiffrement de bout en bout\u00a0? Seuls les membres pourront lire les nouveaux messages. Il ne pourra pas être désactivé. Les aperçus de liens, les webhooks, les commandes et les liens d’invitation ne fonctionneront plus dans cette conversation.',
     'Turn on notifications': 'Activer les notifications',
     'Two-factor authentication': 'Authentification à deux facteurs',
+    'Two-factor authentication is now on.': 'L’authentification à deux facteurs est maintenant activée.',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
         'L’authentification à deux facteurs est activée. Pour vous connecter avec votre mot de passe, il faut aussi un code de votre application d’authentification.',
     'Type a few words, or choose a filter.': 'Saisissez quelques mots ou choisissez un filtre.',
@@ -1266,6 +1263,7 @@ export default {
         'Vérifiez l’identité de {name} pour vous assurer que personne ne l’usurpe dans les conversations chiffrées.',
     'Video call': 'Appel vidéo',
     'Visibility': 'Visibilité',
+    'Visibility of people': 'Visibilité des personnes',
     'Voice message': 'Message vocal',
     'Waiting for connection…': 'En attente de connexion…',
     'Waiting for microphone access…': 'En attente de l’accès au micro…',
@@ -1283,6 +1281,7 @@ export default {
     'Welcome to Parley': 'Bienvenue sur Parley',
     'What may appear on a lock screen.': 'Ce qui peut apparaître sur l’écran de verrouillage.',
     'When I am away, notify me about': 'En mon absence, m’avertir pour',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'Les personnes qu’un membre trouve dans l’annuaire et la recherche, et dont il peut ouvrir le profil.',
     '{who} added {names}': '{who} a ajouté {names}',
     '{who} added you': '{who} vous a ajouté',
     '{who} archived the channel': '{who} a archivé le canal',
@@ -1305,7 +1304,6 @@ export default {
     '{who} left the call.': '{who} a quitté l’appel.',
     '{who} made {names} read-only': '{who} a passé {names} en lecture seule',
     '{who} made you read-only': '{who} vous a passé en lecture seule',
-    'Who members can see': 'Personnes visibles par les membres',
     'Who must use an authenticator app or a passkey to log in.':
         'Qui doit utiliser une application d’authentification ou une clé d’accès pour se connecter.',
     '{who} named the channel “{title}”': '{who} a nommé le canal «\u00a0{title}\u00a0»',

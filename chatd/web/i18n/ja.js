@@ -78,8 +78,6 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'このリンクを開いた人は誰でも{who}さんとしてログインできます。ほかの人には共有しないでください。',
     'Appearance': '外観',
-    'Applies to the directory, search and profiles.':
-        'メンバー一覧、検索、プロフィールに適用されます。',
     'Approve a new device': '新しいデバイスを承認',
     'Archive': 'アーカイブ',
     'Archive channel': 'チャンネルをアーカイブ',
@@ -373,6 +371,7 @@ export default {
     'Has an image': '画像を含む',
     'Hide until the next message': '次のメッセージまで非表示',
     'Home': 'ホーム',
+    'How long messages are kept before they are deleted.': 'メッセージが削除されるまでの期間です。',
     'I already have an account': 'すでにアカウントを持っています',
     'I cannot use any of these': 'どの方法も使えません',
     'I have a link': 'リンクを持っています',
@@ -434,9 +433,7 @@ export default {
     'Joined': '参加中',
     'Jump to latest': '最新のメッセージに移動',
     'Keep current account': '現在のアカウントを使う',
-    'Keep direct messages': 'ダイレクトメッセージの保存期間',
     'Keep messages': 'メッセージの保存期間',
-    'Keep messages in channels': 'チャンネルのメッセージの保存期間',
     'Keyboard shortcuts': 'キーボードショートカット',
     '{keys} to send': '{keys}で送信',
     'Language': '言語',
@@ -690,7 +687,6 @@ export default {
     'Notifications': '通知',
     'Notifications are not enabled in this browser yet.':
         'このブラウザではまだ通知が有効になっていません。',
-    'Notifications paused until {time}': '{time}まで通知を一時停止中',
     'Notifications: do not disturb until {time}': '通知：{time}までおやすみモード',
     'Notify everyone in this channel': 'このチャンネルの全員に通知',
     'Notify me about…': '通知する内容…',
@@ -703,7 +699,6 @@ export default {
     'Offline': 'オフライン',
     'offline': 'オフライン',
     'OK': 'OK',
-    'Older messages are deleted permanently.': '期間を過ぎたメッセージは完全に削除されます。',
     'Older messages are temporarily unavailable.': '古いメッセージは一時的に利用できません。',
     'On by default': 'デフォルトでオン',
     'On vacation': '休暇中',
@@ -847,6 +842,8 @@ export default {
     'Restored the backup from {how}': '{how}のバックアップから復元しました',
     'Resume': '再開',
     'Resume notifications': '通知を再開',
+    'Retention in channels': 'チャンネルのメッセージの保存期間',
+    'Retention in direct messages': 'ダイレクトメッセージの保存期間',
     'Retry': '再試行',
     'Review devices': 'デバイスを確認',
     'Review the warning in the encrypted chat first.':
@@ -1159,6 +1156,7 @@ export default {
         'エンドツーエンド暗号化をオンにしますか？新しいメッセージはメンバーだけが読めるようになります。後からオフにはできません。このチャットでは、リンクのプレビュー、Webhook、コマンド、招待リンクが使えなくなります。',
     'Turn on notifications': '通知をオンにする',
     'Two-factor authentication': '2要素認証',
+    'Two-factor authentication is now on.': '2要素認証がオンになりました。',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
         '2要素認証は有効です。パスワードでログインするときは、認証アプリのコードも必要です。',
     'Type a few words, or choose a filter.':
@@ -1221,6 +1219,7 @@ export default {
         '{name}さんの本人確認をすると、暗号化チャットでなりすましがないことを確かめられます。',
     'Video call': 'ビデオ通話',
     'Visibility': '公開範囲',
+    'Visibility of people': 'メンバーの表示範囲',
     'Voice message': 'ボイスメッセージ',
     'Waiting for connection…': '接続を待っています…',
     'Waiting for microphone access…': 'マイクへのアクセス許可を待っています…',
@@ -1238,6 +1237,7 @@ export default {
     'Welcome to Parley': 'Parleyへようこそ',
     'What may appear on a lock screen.': 'ロック画面に表示される内容です。',
     'When I am away, notify me about': '離席中に通知する内容',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'メンバーがディレクトリや検索で見つけたり、プロフィールを開いたりできる相手の範囲です。',
     '{who} added {names}': '{who}さんが{names}を追加しました',
     '{who} added you': '{who}さんがあなたを追加しました',
     '{who} archived the channel': '{who}さんがチャンネルをアーカイブしました',
@@ -1260,7 +1260,6 @@ export default {
     '{who} left the call.': '{who}さんが通話から退出しました。',
     '{who} made {names} read-only': '{who}さんが{names}を閲覧のみにしました',
     '{who} made you read-only': '{who}さんがあなたを閲覧のみにしました',
-    'Who members can see': 'メンバーに表示される人',
     'Who must use an authenticator app or a passkey to log in.':
         'ログインに認証アプリまたはパスキーが必要なユーザーです。',
     '{who} named the channel “{title}”': '{who}さんがチャンネル名を「{title}」に設定しました',

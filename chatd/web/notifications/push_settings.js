@@ -68,9 +68,9 @@ export function pushRules({ session }, changed) {
                 <input type="checkbox" name="quiet" .checked=${Boolean(quiet)} />
                 <span>${t('Quiet hours')}</span>
             </label>
-            <div class="field times">
-                <input type="time" name="from" required aria-label=${t('From')} .value=${start} />
-                <input type="time" name="to" required aria-label=${t('Until')} .value=${end} />
+            <div class="times">
+                ${labeled(t('From'), html`<input type="time" name="from" required .value=${start} />`)}
+                ${labeled(t('Until'), html`<input type="time" name="to" required .value=${end} />`)}
             </div>
             ${to ? digest : nothing}
         </fieldset>`;

@@ -150,7 +150,7 @@ export class ListView {
                 </button>
                 <div class="bar-sub">
                     <span class="dot ${session.trouble || session.state}"></span>
-                    <span class="state-text" dir="auto">${this.stateText()}</span>
+                    <span class="state-text ${this.bell.quiet ? 'wraps' : ''}" dir="auto">${this.stateText()}</span>
                     ${org.sample ? html`<span class="tag">${t('Sample data')}</span>` : nothing}
                 </div>
             </div>
@@ -164,7 +164,7 @@ export class ListView {
         if (session.trouble) return session.trouble === 'busy' ? t('Waiting\u2026') : t('Offline');
         if (!session.online) return t('Connecting\u2026');
         const { quiet } = this.bell;
-        return quiet ? t('Notifications paused until {time}', { time: quiet }) : people.name(me);
+        return quiet ? t('Do not disturb until {time}', { time: quiet }) : people.name(me);
     }
 
     own() {

@@ -38,7 +38,8 @@ class NewChat {
         this.encrypt = this.byDefault;
         this.hasGroups = client.feat.has('chat.archive') && !client.isGuest;
         this.people = new NamesField({ client }, 'new-chat-names', { name: 'people' });
-        this.dialog = showDialog(t('New chat'), () => this.form());
+        const title = () => (this.isChannel ? t('Create a channel') : t('New chat'));
+        this.dialog = showDialog(title, () => this.form());
     }
 
     /** Under this policy the first message encrypts a new direct chat, and an old one stays as it is. */

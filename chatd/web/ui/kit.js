@@ -84,25 +84,30 @@ export const emptyState = (name, title, more) =>
 
 /**
  * Opens a modal dialog. The element with `autofocus` gets the focus.
- * @param {string} title
+ * @param {string | (() => string)} title
  * @param {(dialog: Dialog) => unknown} body - returns the template; draw() calls it again
  * @param {() => void} [closed]
  * @returns {Dialog}
  */
 export function showDialog(title, body, closed) {
     const element = document.createElement('dialog');
-    element.setAttribute('aria-label', title);
     const close = () => element.close();
-    const template = () =>
+    /** @param {string} text */
+    const template = (text) =>
         html`<div class="dialog-body">
             <div class="dialog-head">
-                <h2>${title}</h2>
+                <h2>${text}</h2>
                 ${iconAction('close', t('Close'), close)}
             </div>
             ${body(dialog)}
         </div>`;
+    const draw = () => {
+        const text = typeof title === 'function' ? title() : title;
+        element.setAttribute('aria-label', text);
+        render(template(text), element);
+    };
     /** @type {Dialog} */
-    const dialog = { element, close, draw: () => void render(template(), element) };
+    const dialog = { element, close, draw };
     dialog.draw();
     openDialog(element, closed);
     return dialog;

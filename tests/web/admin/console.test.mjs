@@ -200,13 +200,13 @@ test('a reported message is deleted', async () => {
 
 test('a setting changes only when it is saved', async () => {
     await openTab('Settings');
-    await choose('Keep direct messages', '365 days');
+    await choose('Retention in direct messages', '365 days');
     await check('settings');
     assert.equal((await boss.ask('retention', {})).direct, 0);
     await press('Save');
     await press('Save', dialog());
     await page.getByText('Saved.', { exact: true }).last().waitFor();
-    await row('Keep direct').getByRole('button').waitFor({ state: 'detached' });
+    await row('Retention in direct').getByRole('button').waitFor({ state: 'detached' });
     assert.equal((await boss.ask('retention', {})).direct, 365);
     await choose('Push notifications show', 'Sender only');
     await press('Save');

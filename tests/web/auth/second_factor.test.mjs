@@ -79,7 +79,7 @@ async function setUpApp(page, name) {
     const [first, next] = appCodes(secret);
     await page.getByLabel('6-digit code').fill(first);
     await press(page, 'Confirm');
-    await check(page, `${name}-codes`, 'Save these recovery codes');
+    await check(page, `${name}-codes`, 'authentication is now on. Save these recovery codes');
     const download = page.waitForEvent('download');
     await press(page, 'Download');
     const codes = (await readFile(await (await download).path(), 'utf8')).trim().split('\n');

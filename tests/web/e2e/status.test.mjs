@@ -45,7 +45,8 @@ test('who does not want to be disturbed says so at their name, and is told of no
     await writeTo(alice, 'bob');
     await say(alice, 'hello');
     await choose(bob, bob.getByRole('button', { name: /^Notifications/ }), 'for 1 hour');
-    await bob.locator('.state-text', { hasText: 'until' }).waitFor();
+    const state = bob.locator('.state-text', { hasText: 'Do not disturb until' });
+    assert.equal(await state.evaluate((text) => text.scrollWidth - text.clientWidth), 0);
     await alice.locator('.bar-sub', { hasText: 'do not disturb until' }).waitFor();
     await alice.getByRole('button', { name: /^bob do not disturb/ }).waitFor();
     await choose(bob, bob.getByRole('button', { name: /^Notifications/ }), 'Resume notifications');
@@ -97,9 +98,11 @@ test('in slow mode the page says when one can post again; admins need not wait',
 test('who makes a group picks from the people they know, one after the other', async () => {
     await alice.getByRole('button', { name: 'New chat' }).click();
     await alice.getByText('Channel', { exact: true }).click();
-    const dialog = alice.getByRole('dialog', { name: 'New chat' });
+    const dialog = alice.getByRole('dialog', { name: 'Create a channel' });
     const names = dialog.locator('input[name=people]');
     await dialog.getByRole('option', { name: 'bob' }).click();
+    const [field, list] = [await names.boundingBox(), await dialog.getByRole('listbox').boundingBox()];
+    assert.deepEqual([list.x, list.width], [field.x, field.width]);
     await dialog.getByRole('option', { name: 'carol' }).click();
     assert.equal(await names.inputValue(), 'bob, carol, ');
     await names.pressSequentially('qu\u00e9');
