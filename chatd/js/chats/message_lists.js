@@ -123,9 +123,12 @@ export class Activity {
     async #countMarked(row) {
         const fields = { c: row.c, kinds: ['mention'], limit: ACTIVITY_PAGE_MAX };
         let count = 0;
-        for (let from; ; ) {
+        for (let from; ;) {
             /** @type {{items: Item[], next?: string}} */
-            const { items, next } = await this.client.session.request('activity', { ...fields, from });
+            const { items, next } = await this.client.session.request('activity', {
+                ...fields,
+                from,
+            });
             count += items.filter((item) => isMarked(row, item)).length;
             if (!next || items.some(({ s }) => s <= (row.unread_from ?? 0))) return count;
             from = next;

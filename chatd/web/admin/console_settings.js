@@ -18,7 +18,9 @@ const settings = () => ({
     },
     visibility: {
         label: t('Visibility of people'),
-        about: t('Which people a member finds in the directory and in search, and whose profiles they can open.'),
+        about: t(
+            'Which people a member finds in the directory and in search, and whose profiles they can open.',
+        ),
         values: { all: t('Everyone'), shared: t('People in their channels') },
     },
     encryption: {

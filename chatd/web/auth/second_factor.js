@@ -116,7 +116,11 @@ class Setup {
         </p>`;
         const step = { intro, fields: [codeField(), note], label: t('Confirm') };
         this.change(status, step, async ({ otp, ...fields }) => {
-            const response = await post('factor/enable', { ...fields, secret, otp: asciiCode(otp) });
+            const response = await post('factor/enable', {
+                ...fields,
+                secret,
+                otp: asciiCode(otp),
+            });
             this.showCodes(response, `${t('Two-factor authentication is now on.')} `);
         });
     }

@@ -179,7 +179,9 @@ export class Mentions {
         const name = this.nameOf(one, user);
         const outside = this.outsiders.has(`${one.c} ${user}`);
         const detail = outside ? t('Not in this channel') : this.client.people.of(user).title;
-        const hasNamesake = listed.some((other) => other !== user && this.nameOf(one, other) === name);
+        const hasNamesake = listed.some(
+            (other) => other !== user && this.nameOf(one, other) === name,
+        );
         const showsId = user !== name && (hasNamesake || (!detail && !isAccount(user)));
         const label = [
             portrait({ ...this.client.people.face(user), name }),
@@ -198,7 +200,10 @@ export class Mentions {
         const { me, people } = this.client;
         const spoke = new Map(one.chat.events.map(({ u, s }) => [u, s]));
         const found = userIdsOf(one).filter(
-            (user) => user !== me && !people.known.get(user)?.deactivated && namedLike(`${this.nameOf(one, user)} ${user}`, wanted),
+            (user) =>
+                user !== me &&
+                !people.known.get(user)?.deactivated &&
+                namedLike(`${this.nameOf(one, user)} ${user}`, wanted),
         );
         found.sort((a, b) => (spoke.get(b) ?? 0) - (spoke.get(a) ?? 0));
         return found.slice(0, PROPOSED_MAX);

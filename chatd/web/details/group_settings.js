@@ -107,7 +107,13 @@ export function lifecycleCommands(app, one) {
         if (app.active === one) app.close();
     };
     return [
-        command(mayArchive(client, c), 'archive', t('Archive channel'), () => attempt(archive(client, c)), 'bad'),
+        command(
+            mayArchive(client, c),
+            'archive',
+            t('Archive channel'),
+            () => attempt(archive(client, c)),
+            'bad',
+        ),
         command(manages && info.archived, 'archive', t('Unarchive channel'), () =>
             attempt(client.groups.unarchive(c)),
         ),

@@ -79,7 +79,8 @@ export default {
     'Approve a new device': 'الموافقة على جهاز جديد',
     'Archive': 'أرشفة',
     'Archive channel': 'أرشفة القناة',
-    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': 'هل تريد أرشفة {channel}؟ تبقى رسائلها قابلة للقراءة ولا يمكن لأحد النشر، بما في ذلك خطافات الويب والبوتات. يمكنك إلغاء الأرشفة لاحقًا.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
+        'هل تريد أرشفة {channel}؟ تبقى رسائلها قابلة للقراءة ولا يمكن لأحد النشر، بما في ذلك خطافات الويب والبوتات. يمكنك إلغاء الأرشفة لاحقًا.',
     'Archived': 'مؤرشفة',
     'Archived {on}': 'أرشف {on}',
     'as administrators': 'كمسؤولين',
@@ -594,7 +595,14 @@ export default {
         many: '{n} ملفًا',
         other: '{n} ملف',
     },
-    '{n} invitation links are active. Anyone who has one can join with a new account.': { zero: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.', one: 'يوجد رابط دعوة نشط واحد. يمكن لمن يملكه الانضمام بحساب جديد.', two: 'يوجد رابطا دعوة نشطان. يمكن لمن يملك أحدهما الانضمام بحساب جديد.', few: 'توجد {n} روابط دعوة نشطة. يمكن لمن يملك أحدها الانضمام بحساب جديد.', many: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.', other: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': {
+        zero: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.',
+        one: 'يوجد رابط دعوة نشط واحد. يمكن لمن يملكه الانضمام بحساب جديد.',
+        two: 'يوجد رابطا دعوة نشطان. يمكن لمن يملك أحدهما الانضمام بحساب جديد.',
+        few: 'توجد {n} روابط دعوة نشطة. يمكن لمن يملك أحدها الانضمام بحساب جديد.',
+        many: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.',
+        other: 'عدد روابط الدعوة النشطة {n}. يمكن لمن يملك أحدها الانضمام بحساب جديد.',
+    },
     '{n} members': {
         zero: 'لا أعضاء',
         one: 'عضو واحد',
@@ -1344,7 +1352,8 @@ export default {
     'Welcome to Parley': 'مرحبًا بك في Parley',
     'What may appear on a lock screen.': 'ما يمكن أن يظهر على شاشة القفل.',
     'When I am away, notify me about': 'عند غيابي، أشعرني بشأن',
-    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'الأشخاص الذين يجدهم العضو في الدليل والبحث ويمكنه فتح ملفاتهم الشخصية.',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.':
+        'الأشخاص الذين يجدهم العضو في الدليل والبحث ويمكنه فتح ملفاتهم الشخصية.',
     '{who} added {names}': 'تمت إضافة {names} بواسطة {who}',
     '{who} added you': 'أضافك {who}',
     '{who} archived the channel': 'أرشف {who} القناة',

@@ -81,7 +81,8 @@ export default {
     'Approve a new device': 'Neues Gerät freigeben',
     'Archive': 'Archivieren',
     'Archive channel': 'Channel archivieren',
-    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': '{channel} archivieren? Die Nachrichten bleiben lesbar, aber niemand kann mehr posten, auch keine Webhooks und Bots. Du kannst die Archivierung später aufheben.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
+        '{channel} archivieren? Die Nachrichten bleiben lesbar, aber niemand kann mehr posten, auch keine Webhooks und Bots. Du kannst die Archivierung später aufheben.',
     'Archived': 'Archiviert',
     'Archived {on}': 'Hat {on} archiviert',
     'as administrators': 'als Administratoren',
@@ -376,7 +377,8 @@ export default {
     'Has an image': 'Enthält ein Bild',
     'Hide until the next message': 'Bis zur nächsten Nachricht ausblenden',
     'Home': 'Start',
-    'How long messages are kept before they are deleted.': 'Wie lange Nachrichten aufbewahrt werden, bevor sie gelöscht werden.',
+    'How long messages are kept before they are deleted.':
+        'Wie lange Nachrichten aufbewahrt werden, bevor sie gelöscht werden.',
     'I already have an account': 'Ich habe bereits ein Konto',
     'I cannot use any of these': 'Ich kann nichts davon verwenden',
     'I have a link': 'Ich habe einen Link',
@@ -584,7 +586,10 @@ export default {
     'My keywords': 'Meine Schlüsselwörter',
     '{n} days': { one: '{n} Tag', other: '{n} Tage' },
     '{n} files': { one: '{n} Datei', other: '{n} Dateien' },
-    '{n} invitation links are active. Anyone who has one can join with a new account.': { one: '{n} Einladungslink ist aktiv. Wer ihn hat, kann mit einem neuen Konto beitreten.', other: '{n} Einladungslinks sind aktiv. Wer einen davon hat, kann mit einem neuen Konto beitreten.' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': {
+        one: '{n} Einladungslink ist aktiv. Wer ihn hat, kann mit einem neuen Konto beitreten.',
+        other: '{n} Einladungslinks sind aktiv. Wer einen davon hat, kann mit einem neuen Konto beitreten.',
+    },
     '{n} members': { one: '{n} Mitglied', other: '{n} Mitglieder' },
     '{n} messages found': { one: '{n} Nachricht gefunden', other: '{n} Nachrichten gefunden' },
     '{n} min': '{n} Min.',
@@ -1186,7 +1191,8 @@ export default {
         'Ende-zu-Ende-Verschlüsselung einschalten? Neue Nachrichten können dann nur die Mitglieder lesen. Sie lässt sich nicht wieder ausschalten. Linkvorschauen, Webhooks, Befehle und Einladungslinks funktionieren in diesem Chat dann nicht mehr.',
     'Turn on notifications': 'Benachrichtigungen aktivieren',
     'Two-factor authentication': 'Zwei-Faktor-Authentifizierung',
-    'Two-factor authentication is now on.': 'Die Zwei-Faktor-Authentifizierung ist jetzt aktiviert.',
+    'Two-factor authentication is now on.':
+        'Die Zwei-Faktor-Authentifizierung ist jetzt aktiviert.',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
         'Die Zwei-Faktor-Authentifizierung ist aktiviert. Für die Anmeldung mit deinem Passwort brauchst du auch einen Code aus deiner Authentifizierungs-App.',
     'Type a few words, or choose a filter.': 'Gib ein paar Wörter ein oder wähle einen Filter.',
@@ -1266,7 +1272,8 @@ export default {
     'Welcome to Parley': 'Willkommen bei Parley',
     'What may appear on a lock screen.': 'Was auf dem Sperrbildschirm erscheinen darf.',
     'When I am away, notify me about': 'Bei Abwesenheit benachrichtigen über',
-    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'Welche Personen ein Mitglied im Verzeichnis und in der Suche findet und wessen Profile es öffnen kann.',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.':
+        'Welche Personen ein Mitglied im Verzeichnis und in der Suche findet und wessen Profile es öffnen kann.',
     '{who} added {names}': '{who} hat {names} hinzugefügt',
     '{who} added you': '{who} hat dich hinzugefügt',
     '{who} archived the channel': '{who} hat den Channel archiviert',

@@ -81,7 +81,8 @@ export default {
     'Approve a new device': 'Aprobar un dispositivo nuevo',
     'Archive': 'Archivar',
     'Archive channel': 'Archivar canal',
-    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': '¿Archivar {channel}? Sus mensajes se podrán leer, pero nadie podrá publicar, tampoco los webhooks ni los bots. Puedes desarchivarlo más tarde.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
+        '¿Archivar {channel}? Sus mensajes se podrán leer, pero nadie podrá publicar, tampoco los webhooks ni los bots. Puedes desarchivarlo más tarde.',
     'Archived': 'Archivado',
     'Archived {on}': 'Archivó {on}',
     'as administrators': 'como administradores',
@@ -376,7 +377,8 @@ export default {
     'Has an image': 'Tiene una imagen',
     'Hide until the next message': 'Ocultar hasta el próximo mensaje',
     'Home': 'Inicio',
-    'How long messages are kept before they are deleted.': 'Cuánto tiempo se conservan los mensajes antes de eliminarlos.',
+    'How long messages are kept before they are deleted.':
+        'Cuánto tiempo se conservan los mensajes antes de eliminarlos.',
     'I already have an account': 'Ya tengo una cuenta',
     'I cannot use any of these': 'No puedo usar ninguna de estas opciones',
     'I have a link': 'Tengo un enlace',
@@ -582,7 +584,11 @@ export default {
     'My keywords': 'Mis palabras clave',
     '{n} days': { one: '{n} día', other: '{n} días' },
     '{n} files': { one: '{n} archivo', other: '{n} archivos' },
-    '{n} invitation links are active. Anyone who has one can join with a new account.': { one: 'Hay {n} enlace de invitación activo. Quien lo tenga puede unirse con una cuenta nueva.', many: 'Hay {n} enlaces de invitación activos. Quien tenga uno puede unirse con una cuenta nueva.', other: 'Hay {n} enlaces de invitación activos. Quien tenga uno puede unirse con una cuenta nueva.' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': {
+        one: 'Hay {n} enlace de invitación activo. Quien lo tenga puede unirse con una cuenta nueva.',
+        many: 'Hay {n} enlaces de invitación activos. Quien tenga uno puede unirse con una cuenta nueva.',
+        other: 'Hay {n} enlaces de invitación activos. Quien tenga uno puede unirse con una cuenta nueva.',
+    },
     '{n} members': { one: '{n} miembro', other: '{n} miembros' },
     '{n} messages found': { one: '{n} mensaje encontrado', other: '{n} mensajes encontrados' },
     '{n} min': '{n} min',
@@ -1253,7 +1259,8 @@ export default {
     'Welcome to Parley': 'Te damos la bienvenida a Parley',
     'What may appear on a lock screen.': 'Lo que puede aparecer en la pantalla de bloqueo.',
     'When I am away, notify me about': 'Cuando esté ausente, notificarme sobre',
-    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'A qué personas encuentra un miembro en el directorio y en la búsqueda, y qué perfiles puede abrir.',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.':
+        'A qué personas encuentra un miembro en el directorio y en la búsqueda, y qué perfiles puede abrir.',
     '{who} added {names}': '{who} añadió a {names}',
     '{who} added you': '{who} te añadió',
     '{who} archived the channel': '{who} archivó el canal',

@@ -83,7 +83,8 @@ export default {
     'Approve a new device': 'Approuver un nouvel appareil',
     'Archive': 'Archiver',
     'Archive channel': 'Archiver le canal',
-    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': 'Archiver {channel}\u00a0? Ses messages restent lisibles, mais personne ne peut publier, pas même les webhooks et les bots. Vous pourrez le désarchiver plus tard.',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
+        'Archiver {channel}\u00a0? Ses messages restent lisibles, mais personne ne peut publier, pas même les webhooks et les bots. Vous pourrez le désarchiver plus tard.',
     'Archived': 'Archivé',
     'Archived {on}': 'A archivé {on}',
     'as administrators': 'en tant qu’administrateurs',
@@ -382,7 +383,8 @@ export default {
     'Has an image': 'Contient une image',
     'Hide until the next message': 'Masquer jusqu’au prochain message',
     'Home': 'Accueil',
-    'How long messages are kept before they are deleted.': 'Durée de conservation des messages avant leur suppression.',
+    'How long messages are kept before they are deleted.':
+        'Durée de conservation des messages avant leur suppression.',
     'I already have an account': 'J’ai déjà un compte',
     'I cannot use any of these': 'Je ne peux utiliser aucune de ces options',
     'I have a link': 'J’ai un lien',
@@ -591,7 +593,11 @@ export default {
     'My keywords': 'Mes mots-clés',
     '{n} days': { one: '{n} jour', other: '{n} jours' },
     '{n} files': { one: '{n} fichier', other: '{n} fichiers' },
-    '{n} invitation links are active. Anyone who has one can join with a new account.': { one: '{n} lien d’invitation est actif. Toute personne qui le possède peut créer un nouveau compte.', many: '{n} liens d’invitation sont actifs. Toute personne qui en possède un peut créer un nouveau compte.', other: '{n} liens d’invitation sont actifs. Toute personne qui en possède un peut créer un nouveau compte.' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': {
+        one: '{n} lien d’invitation est actif. Toute personne qui le possède peut créer un nouveau compte.',
+        many: '{n} liens d’invitation sont actifs. Toute personne qui en possède un peut créer un nouveau compte.',
+        other: '{n} liens d’invitation sont actifs. Toute personne qui en possède un peut créer un nouveau compte.',
+    },
     '{n} members': { one: '{n} membre', other: '{n} membres' },
     '{n} messages found': { one: '{n} message trouvé', other: '{n} messages trouvés' },
     '{n} min': '{n} min',
@@ -1201,7 +1207,8 @@ export default {
         'Activer le chiffrement de bout en bout\u00a0? Seuls les membres pourront lire les nouveaux messages. Il ne pourra pas être désactivé. Les aperçus de liens, les webhooks, les commandes et les liens d’invitation ne fonctionneront plus dans cette conversation.',
     'Turn on notifications': 'Activer les notifications',
     'Two-factor authentication': 'Authentification à deux facteurs',
-    'Two-factor authentication is now on.': 'L’authentification à deux facteurs est maintenant activée.',
+    'Two-factor authentication is now on.':
+        'L’authentification à deux facteurs est maintenant activée.',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
         'L’authentification à deux facteurs est activée. Pour vous connecter avec votre mot de passe, il faut aussi un code de votre application d’authentification.',
     'Type a few words, or choose a filter.': 'Saisissez quelques mots ou choisissez un filtre.',
@@ -1281,7 +1288,8 @@ export default {
     'Welcome to Parley': 'Bienvenue sur Parley',
     'What may appear on a lock screen.': 'Ce qui peut apparaître sur l’écran de verrouillage.',
     'When I am away, notify me about': 'En mon absence, m’avertir pour',
-    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'Les personnes qu’un membre trouve dans l’annuaire et la recherche, et dont il peut ouvrir le profil.',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.':
+        'Les personnes qu’un membre trouve dans l’annuaire et la recherche, et dont il peut ouvrir le profil.',
     '{who} added {names}': '{who} a ajouté {names}',
     '{who} added you': '{who} vous a ajouté',
     '{who} archived the channel': '{who} a archivé le canal',

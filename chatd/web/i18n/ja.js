@@ -81,7 +81,8 @@ export default {
     'Approve a new device': '新しいデバイスを承認',
     'Archive': 'アーカイブ',
     'Archive channel': 'チャンネルをアーカイブ',
-    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.': '{channel}をアーカイブしますか？メッセージは閲覧できますが、Webhookやボットを含め、投稿はできなくなります。後で解除できます。',
+    'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
+        '{channel}をアーカイブしますか？メッセージは閲覧できますが、Webhookやボットを含め、投稿はできなくなります。後で解除できます。',
     'Archived': 'アーカイブ済み',
     'Archived {on}': '{on}をアーカイブしました',
     'as administrators': '管理者として',
@@ -575,7 +576,9 @@ export default {
     'My keywords': 'マイキーワード',
     '{n} days': { other: '{n}日' },
     '{n} files': { other: '{n}個のファイル' },
-    '{n} invitation links are active. Anyone who has one can join with a new account.': { other: '有効な招待リンクが{n}件あります。リンクを知っている人は、新しいアカウントで参加できます。' },
+    '{n} invitation links are active. Anyone who has one can join with a new account.': {
+        other: '有効な招待リンクが{n}件あります。リンクを知っている人は、新しいアカウントで参加できます。',
+    },
     '{n} members': { other: 'メンバー{n}人' },
     '{n} messages found': { other: '{n}件のメッセージが見つかりました' },
     '{n} min': '{n}分前',
@@ -1237,7 +1240,8 @@ export default {
     'Welcome to Parley': 'Parleyへようこそ',
     'What may appear on a lock screen.': 'ロック画面に表示される内容です。',
     'When I am away, notify me about': '離席中に通知する内容',
-    'Which people a member finds in the directory and in search, and whose profiles they can open.': 'メンバーがディレクトリや検索で見つけたり、プロフィールを開いたりできる相手の範囲です。',
+    'Which people a member finds in the directory and in search, and whose profiles they can open.':
+        'メンバーがディレクトリや検索で見つけたり、プロフィールを開いたりできる相手の範囲です。',
     '{who} added {names}': '{who}さんが{names}を追加しました',
     '{who} added you': '{who}さんがあなたを追加しました',
     '{who} archived the channel': '{who}さんがチャンネルをアーカイブしました',

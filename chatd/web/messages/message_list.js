@@ -223,7 +223,9 @@ export class MessagesView {
         const at = [...this.rows.children].findIndex((row) => row.contains(target));
         const selection = getSelection();
         const selected = selection?.type === 'Range' && selection.containsNode(target, true);
-        const byTouch = /** @type {PointerEvent} */ (event).pointerType === 'touch' || matchMedia('(hover: none)').matches;
+        const byTouch =
+            /** @type {PointerEvent} */ (event).pointerType === 'touch' ||
+            matchMedia('(hover: none)').matches;
         if (at < 0 || selected || byTouch || event.shiftKey || target.closest('a, .media')) return;
         const more = this.context(this.shown[at]).actions?.more;
         if (!more) return;

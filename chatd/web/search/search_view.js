@@ -115,7 +115,9 @@ export class SearchView {
 
     /** @param {Kind} kind */
     typedFor(kind) {
-        return this.typed.filter((filter) => filter.kind === kind && filter.name && !filter.negated);
+        return this.typed.filter(
+            (filter) => filter.kind === kind && filter.name && !filter.negated,
+        );
     }
 
     /** The names that the filters in a text may mean. @param {string} text */
@@ -128,13 +130,16 @@ export class SearchView {
         /** @param {Filter} filter */
         const lookUp = async ({ kind, name }) => {
             if (kind === 'u' && client.feat.has('user.find')) {
-                for (const found of await client.people.find(name, NAMES_MAX)) names.u.push(found.name);
+                for (const found of await client.people.find(name, NAMES_MAX))
+                    names.u.push(found.name);
             } else if (kind === 'c' && mayBrowse(client)) {
                 const { groups } = await client.groups.browse(name, { limit: NAMES_MAX });
                 for (const { title } of groups) names.c.push(title);
             }
         };
-        const unsure = filtersIn(text).filter(({ name, end }) => name && end < text.trimEnd().length);
+        const unsure = filtersIn(text).filter(
+            ({ name, end }) => name && end < text.trimEnd().length,
+        );
         if (!this.secret) await Promise.allSettled(unsure.slice(0, LOOKUPS_MAX).map(lookUp));
         return names;
     }

@@ -16,7 +16,8 @@ import { plain } from '../../js/base/words.js';
  */
 
 // A phrase, which may contain anything, or a filter with a quoted or a bare name.
-const PIECES = /["“-‟«»＂][^"“-‟«»＂]*["“-‟«»＂]|(?<!\S)(-?)(from|in):[@#]?(?:["“-‟«»＂]([^"“-‟«»＂]*)["“-‟«»＂]?|(\S*))/gi;
+const PIECES =
+    /["“-‟«»＂][^"“-‟«»＂]*["“-‟«»＂]|(?<!\S)(-?)(from|in):[@#]?(?:["“-‟«»＂]([^"“-‟«»＂]*)["“-‟«»＂]?|(\S*))/gi;
 
 /** The length of the words at the start of `rest` that continue a name. @param {string} first @param {string} rest @param {string} name */
 function continuation(first, rest, name) {
@@ -53,12 +54,16 @@ export function filtersIn(text, names = { u: [], c: [] }) {
 /** @param {string} text @param {Filter[]} filters - in order @param {(filter: Filter) => string} replacement */
 const replaced = (text, filters, replacement) =>
     filters.reduceRight(
-        (result, filter) => result.slice(0, filter.start) + replacement(filter) + result.slice(filter.end),
+        (result, filter) =>
+            result.slice(0, filter.start) + replacement(filter) + result.slice(filter.end),
         text,
     );
 
 /** @param {string} text @param {Filter[]} filters */
-export const withoutFilters = (text, filters) => replaced(text, filters, () => '').replace(/ +/g, ' ').trim();
+export const withoutFilters = (text, filters) =>
+    replaced(text, filters, () => '')
+        .replace(/ +/g, ' ')
+        .trim();
 
 /** Quotes the names of several words, and drops a filter that has no name yet. @param {string} text @param {Filter[]} filters */
 export const withQuotedNames = (text, filters) =>

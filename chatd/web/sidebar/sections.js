@@ -59,7 +59,8 @@ export function badgeOf(client, row) {
 }
 
 /** What a chat adds to the number in the page's title. @param {Client} client @param {Row} row */
-export const titleCountOf = (client, row) => Math.max(badgeOf(client, row), client.activity.mentions(row));
+export const titleCountOf = (client, row) =>
+    Math.max(badgeOf(client, row), client.activity.mentions(row));
 
 /** Whether a chat is shown in bold. @param {Client} client @param {Row} row */
 export function isUnread(client, row) {

@@ -26,8 +26,16 @@ function checkEntry(t, user, entry, source) {
         expectEqual(entry.replied ?? 0, expected.replied, `${source}: replied differs`, subject);
     }
     if (entry.thread_unread || entry.thread_mentions) {
-        const found = [entry.unread - (entry.thread_unread ?? 0), mentions - (entry.thread_mentions ?? 0)];
-        expectEqual(`${found}`, `${expected.outsideThreads}`, `${source}: the main chat's counts differ`, subject);
+        const found = [
+            entry.unread - (entry.thread_unread ?? 0),
+            mentions - (entry.thread_mentions ?? 0),
+        ];
+        expectEqual(
+            `${found}`,
+            `${expected.outsideThreads}`,
+            `${source}: the main chat's counts differ`,
+            subject,
+        );
     }
     for (const { u, d } of entry.call?.in ?? []) {
         const caller = t.world.user(u);

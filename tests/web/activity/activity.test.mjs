@@ -61,7 +61,8 @@ test('Activity shows new mentions and replies, and each leads to its message', a
 test('on a phone, a thread that is opened from Activity leaves its channel unread', async () => {
     const inboxEntry = async () => (await ask('bob', 'inbox')).chats.find((row) => row.c === c);
     const { s: th } = await say('alice', 'Lunch?');
-    const back = () => page.getByRole('complementary').getByRole('button', { name: 'Close' }).click();
+    const back = () =>
+        page.getByRole('complementary').getByRole('button', { name: 'Close' }).click();
     const visitThread = async (text) => {
         await say('alice', text, { th, ment: ['bob'] });
         await entry(text).getByRole('button').press('Enter');
@@ -130,10 +131,15 @@ test('the profile, keywords and read receipts are saved without a button', async
         .locator('dialog')
         .getByRole('button', { name: 'Notifications', exact: true })
         .click();
+    await page.getByLabel('Quiet hours').check();
+    await page.locator('.times').getByText('Until').waitFor();
     await page.getByLabel('My keywords').fill(' outage,on  call、障害, ,outage');
     await page.getByLabel('Let others see').uncheck();
     await until('the settings', async () => !(await ask('bob', 'me.prefs')).receipts);
     assert.deepEqual((await ask('bob', 'me.prefs')).keywords, ['outage', 'on call', '障害']);
-    await until('the title', async () => (await ask('bob', 'user.get', { user: 'bob' })).title === 'Pilot');
+    await until(
+        'the title',
+        async () => (await ask('bob', 'user.get', { user: 'bob' })).title === 'Pilot',
+    );
     assert.deepEqual(pages.complaints, []);
 });

@@ -133,7 +133,11 @@ test('the filters of the search page narrow the results, and survive Back', asyn
 
 test('typed filters take names with spaces, show on the buttons, and are completed', async () => {
     await ask('fiona', 'me.set', { name: 'Fiona Grant' });
-    const team = { key: 'team', title: 'Design Team', settings: { join: 'open', history: 'all', preview: 'open' } };
+    const team = {
+        key: 'team',
+        title: 'Design Team',
+        settings: { join: 'open', history: 'all', preview: 'open' },
+    };
     await send('fiona', (await ask('fiona', 'chat.new', team)).c, 'the budget');
     const query = { q: 'budget', open: true };
     await until('it is indexed', async () => (await ask('ann', 'find', query)).hits.length > 0);
@@ -185,6 +189,12 @@ test('several people share one group direct message', async () => {
     await writeTo(ann, 'cleo, ben');
     await has(ann, 'lunch?');
     assert.equal(ann.url(), address);
+
+    await ann.setViewportSize({ width: 390, height: 700 });
+    assert.equal(await ann.locator('.thread .bar > .face').isVisible(), false);
+    const overflow = (area) => getComputedStyle(area, '::placeholder').textOverflow;
+    assert.equal(await ann.locator('.thread textarea').evaluate(overflow), 'ellipsis');
+    await ann.setViewportSize({ width: 1440, height: 900 });
 });
 
 test('a new channel is public: it is searched, previewed and joined, and its name is taken', async () => {

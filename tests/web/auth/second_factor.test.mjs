@@ -95,6 +95,11 @@ test('a user sets up an app, logs in with it and with a recovery code, and remov
     await check(zoe, 'off', 'Protect your account');
     await press(zoe, 'Set up an authenticator app');
     await zoe.getByLabel('Your password').fill(PASSWORD);
+    await zoe.setViewportSize({ width: 1280, height: 900 });
+    const hidden = await zoe
+        .locator('.part-body')
+        .evaluate((box) => box.scrollHeight - box.clientHeight);
+    assert.equal(hidden, 0, 'the step fits the dialog');
     const { next, codes } = await setUpApp(zoe, 'zoe');
     await check(zoe, 'on', 'You have 10 recovery codes left');
 

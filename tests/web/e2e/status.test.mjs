@@ -101,7 +101,10 @@ test('who makes a group picks from the people they know, one after the other', a
     const dialog = alice.getByRole('dialog', { name: 'Create a channel' });
     const names = dialog.locator('input[name=people]');
     await dialog.getByRole('option', { name: 'bob' }).click();
-    const [field, list] = [await names.boundingBox(), await dialog.getByRole('listbox').boundingBox()];
+    const [field, list] = [
+        await names.boundingBox(),
+        await dialog.getByRole('listbox').boundingBox(),
+    ];
     assert.deepEqual([list.x, list.width], [field.x, field.width]);
     await dialog.getByRole('option', { name: 'carol' }).click();
     assert.equal(await names.inputValue(), 'bob, carol, ');

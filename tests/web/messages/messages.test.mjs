@@ -236,7 +236,8 @@ test('a right click opens the menu of a message, which is highlighted while it i
 
 test('mentions tell namesakes apart and leave out a deactivated user, whose chat is labeled', async () => {
     const omars = ['omar1', 'omar2', 'omar3'];
-    for (const user of omars) await site.person(user).ask('me.set', { name: 'Omar', title: 'Cook' });
+    for (const user of omars)
+        await site.person(user).ask('me.set', { name: 'Omar', title: 'Cook' });
     await site.person('omar1').say('d/ann/omar1', 'goodbye');
     await site.parley('user', 'deactivate', 'omar1');
     await page.locator('[data-chat="d/ann/omar1"]').getByText('Deactivated').waitFor();
