@@ -49,7 +49,8 @@ export function nameAmong(client, user, others) {
 }
 
 /**
- * The members who are counted, which leaves out bots and webhooks.
- * @param {{members?: import('../../js/base/types.js').Member[] | null}} conversation
+ * The members who are counted, which leaves out bots, webhooks, and users who are known to be deactivated.
+ * @param {import('../../js/chats/conversation.js').Conversation} conversation
  */
-export const peopleIn = ({ members }) => members?.filter(({ u }) => !isBot(u));
+export const peopleIn = ({ members, client }) =>
+    members?.filter((/** @type {{u: string}} */ { u }) => !isBot(u) && !client.people.known.get(u)?.deactivated);

@@ -246,6 +246,7 @@ test('mentions tell namesakes apart and leave out a deactivated user, whose chat
     await page.getByRole('option', { name: 'omar3' }).waitFor();
     await page.getByRole('option', { name: 'omar2' }).waitFor();
     assert.equal(await page.getByRole('option').count(), 2);
+    await page.getByTitle('3 members').waitFor();
     await area().fill('');
 });
 
