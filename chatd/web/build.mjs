@@ -159,7 +159,7 @@ const apart = {
     name: 'apart',
     setup({ onResolve }) {
         const filter =
-            /^\.\/([a-z]{2}|meeting_view|console_screens|highlighter|key_screens|positioning|qr_path|\w+_uploader)\.js$/;
+            /^\.\/([a-z]{2}|meeting_view|console_screens|highlighter|key_screens|positioning|qr_path|typed_filters|\w+_uploader)\.js$/;
         onResolve({ filter }, async ({ path: from, resolveDir }) => {
             const entryNames = resolveDir.endsWith('i18n') ? 'lang_[name]-[hash]' : '[name]-[hash]';
             /** @type {import('esbuild').BuildOptions} */
@@ -226,6 +226,22 @@ const replaced = {
     },
 };
 
+/**
+ * esbuild keeps the indentation inside lit-html templates. This removes it from the lines that start
+ * with a tag, an attribute or a value, and keeps the line breaks.
+ * @type {import('esbuild').Plugin}
+ */
+const unindented = {
+    name: 'unindented',
+    setup({ onLoad }) {
+        onLoad({ filter: /\.js$/, namespace: 'file' }, async ({ path }) => {
+            const code = await readFile(path, 'utf8');
+            if (!code.includes(" from 'lit-html';")) return undefined;
+            return { contents: code.replace(/^ +(?=[<>]|\/>|\$\{|[@?.]?[\w-]+=["$])/gm, '') };
+        });
+    },
+};
+
 /** @type {Promise<Record<string, string>> | undefined} */
 let emojiFiles; // They are written once, for all bundles.
 
@@ -266,7 +282,7 @@ const names = await bundle({
     entryNames: '[name]-[hash]',
     format: 'esm', // Without splitting: what `apart` does not name is part of the page's script.
     define: { ENCRYPTION_WORKER: JSON.stringify(`/${worker}`) },
-    plugins: [apart, emoji, replaced],
+    plugins: [apart, emoji, replaced, unindented],
     sourcemap: true,
     target: TARGET,
 });

@@ -15,15 +15,12 @@ import { MessageSearch } from './message_search.js';
 import { Picker } from './picker.js';
 import { searchTipsDialog } from './search_tips.js';
 import { chatOptions, findPeople, personOption } from './switcher.js';
-import { filtersIn, withoutFilters, withQuotedNames } from './typed_filters.js';
 
 /** @import { Option } from './picker.js' */
 /** @import { Filter, Kind } from './typed_filters.js' */
 
 const PAUSE_MS = 250; // After the last key.
 const PEOPLE_MAX = 8;
-const LOOKUPS_MAX = 8; // The server takes no more names in a query.
-const NAMES_MAX = 20; // Those that are loaded for the first word of a name.
 const SUGGESTIONS_MAX = 5;
 
 /** The options of the filters that are menus. @returns {Record<string, [string, [string, string][]]>} */
@@ -109,7 +106,8 @@ export class SearchView {
 
     /** Sets a filter's button, in place of what was typed for it. @param {Kind} kind @param {string} value */
     choose(kind, value, filters = this.typedFor(kind)) {
-        if (filters.length > 0) this.params.q = withoutFilters(this.params.q, filters);
+        for (const { start, end } of filters.toReversed())
+            this.params.q = (this.params.q.slice(0, start) + this.params.q.slice(end).trimStart()).trim();
         this.set(kind, value);
     }
 
@@ -118,30 +116,6 @@ export class SearchView {
         return this.typed.filter(
             (filter) => filter.kind === kind && filter.name && !filter.negated,
         );
-    }
-
-    /** The names that the filters in a text may mean. @param {string} text */
-    async namesFor(text) {
-        const { client } = this.app;
-        const names = {
-            u: [...client.people.known.values()].map(({ name }) => name),
-            c: [...client.inbox.rows.keys()].map((c) => client.title(c) ?? ''),
-        };
-        /** @param {Filter} filter */
-        const lookUp = async ({ kind, name }) => {
-            if (kind === 'u' && client.feat.has('user.find')) {
-                for (const found of await client.people.find(name, NAMES_MAX))
-                    names.u.push(found.name);
-            } else if (kind === 'c' && mayBrowse(client)) {
-                const { groups } = await client.groups.browse(name, { limit: NAMES_MAX });
-                for (const { title } of groups) names.c.push(title);
-            }
-        };
-        const unsure = filtersIn(text).filter(
-            ({ name, end }) => name && end < text.trimEnd().length,
-        );
-        if (!this.secret) await Promise.allSettled(unsure.slice(0, LOOKUPS_MAX).map(lookUp));
-        return names;
     }
 
     /** Offers completions if the text ends with a filter. */
@@ -170,11 +144,12 @@ export class SearchView {
         const { q: text, c, u, has, days, sort } = this.params;
         this.close();
         const { runs } = this;
-        const names = filtersIn(text).length > 0 ? await this.namesFor(text) : undefined;
+        const parser = /(from|in):/i.test(text) && (await import('./typed_filters.js').catch(() => null));
+        const may = { people: !this.secret && app.client.feat.has('user.find'), channels: !this.secret && mayBrowse(app.client) };
+        const { q, filters } = parser ? await parser.parse(app.client, text, may) : { q: text.trim(), filters: [] };
         if (runs !== this.runs) return;
-        this.typed = filtersIn(text, names);
+        this.typed = filters;
         this.suggest();
-        const q = withQuotedNames(text, this.typed);
         this.search = null;
         app.schedule();
         if (!q && !u && !has) return;

@@ -1,6 +1,7 @@
 /* typed_filters.js -- the filters `from:` and `in:` in the text of a search.
  *
- * The server ends a name at the first space unless it is quoted, and people do not quote names. */
+ * The server ends a name at the first space unless it is quoted, and people do not quote names.
+ * The search page loads this file on first use. */
 
 import { plain } from '../../js/base/words.js';
 
@@ -14,6 +15,9 @@ import { plain } from '../../js/base/words.js';
  * @property {number} start - where the filter is in the text
  * @property {number} end
  */
+
+const LOOKUPS_MAX = 8; // The server takes no more names in a query.
+const NAMES_MAX = 20; // Those that are loaded for the first word of a name.
 
 // A phrase, which may contain anything, or a filter with a quoted or a bare name.
 const PIECES =
@@ -51,23 +55,39 @@ export function filtersIn(text, names = { u: [], c: [] }) {
     });
 }
 
-/** @param {string} text @param {Filter[]} filters - in order @param {(filter: Filter) => string} replacement */
-const replaced = (text, filters, replacement) =>
-    filters.reduceRight(
-        (result, filter) =>
-            result.slice(0, filter.start) + replacement(filter) + result.slice(filter.end),
-        text,
-    );
-
-/** @param {string} text @param {Filter[]} filters */
-export const withoutFilters = (text, filters) =>
-    replaced(text, filters, () => '')
-        .replace(/ +/g, ' ')
-        .trim();
-
 /** Quotes the names of several words, and drops a filter that has no name yet. @param {string} text @param {Filter[]} filters */
-export const withQuotedNames = (text, filters) =>
-    replaced(text, filters, ({ kind, negated, name, start, end }) => {
-        if (!/\s/.test(name)) return name && text.slice(start, end);
-        return `${negated ? '-' : ''}${kind === 'u' ? 'from' : 'in'}:"${name}"`;
-    }).trim();
+export function withQuotedNames(text, filters) {
+    let result = text;
+    for (const { kind, negated, name, start, end } of filters.toReversed()) {
+        if (/^\S+$/.test(name)) continue;
+        const filter = name && `${negated ? '-' : ''}${kind === 'u' ? 'from' : 'in'}:"${name}"`;
+        result = result.slice(0, start) + filter + result.slice(end);
+    }
+    return result.trim();
+}
+
+/**
+ * Returns a text's filters, and the query for the server.
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} text
+ * @param {{people: boolean, channels: boolean}} may - which names the server may be asked for
+ */
+export async function parse(client, text, may) {
+    const names = {
+        u: [...client.people.known.values()].map(({ name }) => name),
+        c: [...client.inbox.rows.keys()].map((c) => client.title(c) ?? ''),
+    };
+    /** @param {Filter} filter */
+    const lookUp = async ({ kind, name }) => {
+        if (kind === 'u' && may.people) {
+            for (const found of await client.people.find(name, NAMES_MAX)) names.u.push(found.name);
+        } else if (kind === 'c' && may.channels) {
+            const { groups } = await client.groups.browse(name, { limit: NAMES_MAX });
+            for (const { title } of groups) names.c.push(title);
+        }
+    };
+    const followed = filtersIn(text).filter(({ name, end }) => name && end < text.trimEnd().length);
+    await Promise.allSettled(followed.slice(0, LOOKUPS_MAX).map(lookUp));
+    const filters = filtersIn(text, names);
+    return { filters, q: withQuotedNames(text, filters) };
+}

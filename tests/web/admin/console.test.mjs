@@ -248,7 +248,7 @@ test('the audit log is filtered by action and by user', async () => {
     assert.doesNotMatch(await page.locator('.page .entries').innerText(), /UTC|c\/\w+/);
     await check('audit');
     await choose('Filter', 'Sign-ups');
-    await row('Deactivated Colleague').waitFor({ state: 'detached' });
+    await row('Deactivated Colleague 102').waitFor({ state: 'detached' });
     await row('Signed up, invited by Bea Okafor').getByText('Ann Berg').waitFor();
     await choose('Filter', 'All actions');
     await page.getByRole('searchbox', { name: 'Search by name' }).fill('colleague 100');
