@@ -16,7 +16,8 @@ const RELOAD_MS = 300; // Marking everything as read changes many counts in a ro
 /** Counts the unread mentions, and the threads that have other unread replies. @param {Client} client */
 export function unreadActivity(client) {
     let count = 0;
-    for (const row of client.inbox.rows.values()) count += client.activity.mentions(row) + (row.replied ?? 0);
+    for (const row of client.inbox.rows.values())
+        count += client.activity.mentions(row) + (row.replied ?? 0);
     return count;
 }
 

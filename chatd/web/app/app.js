@@ -60,7 +60,7 @@ function stay(event) {
 export class App {
     /* options: {chat and th: to show first, login, signOut()}; in a frame, where the page around decides who
      * is here, there is neither login nor signOut. */
-    constructor(client, { chat, th, login, signOut }) {
+    constructor(client, { chat, th = 0, login, signOut }) {
         this.client = client;
         this.login = login;
         this.signOut = signOut;

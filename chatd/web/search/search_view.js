@@ -107,7 +107,9 @@ export class SearchView {
     /** Sets a filter's button, in place of what was typed for it. @param {Kind} kind @param {string} value */
     choose(kind, value, filters = this.typedFor(kind)) {
         for (const { start, end } of filters.toReversed())
-            this.params.q = (this.params.q.slice(0, start) + this.params.q.slice(end).trimStart()).trim();
+            this.params.q = (
+                this.params.q.slice(0, start) + this.params.q.slice(end).trimStart()
+            ).trim();
         this.set(kind, value);
     }
 
@@ -144,9 +146,15 @@ export class SearchView {
         const { q: text, c, u, has, days, sort } = this.params;
         this.close();
         const { runs } = this;
-        const parser = /(from|in):/i.test(text) && (await import('./typed_filters.js').catch(() => null));
-        const may = { people: !this.secret && app.client.feat.has('user.find'), channels: !this.secret && mayBrowse(app.client) };
-        const { q, filters } = parser ? await parser.parse(app.client, text, may) : { q: text.trim(), filters: [] };
+        const parser =
+            /(from|in):/i.test(text) && (await import('./typed_filters.js').catch(() => null));
+        const may = {
+            people: !this.secret && app.client.feat.has('user.find'),
+            channels: !this.secret && mayBrowse(app.client),
+        };
+        const { q, filters } = parser
+            ? await parser.parse(app.client, text, may)
+            : { q: text.trim(), filters: [] };
         if (runs !== this.runs) return;
         this.typed = filters;
         this.suggest();

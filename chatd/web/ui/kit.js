@@ -80,7 +80,8 @@ export const emptyState = (name, title, more) =>
     </div>`;
 
 /** @typedef {{element: HTMLDialogElement, draw(): void, close(): void}} Dialog */
-/** @typedef {typeof showDialog} Show - the settings pass their own, which shows a part of their dialog */
+/** @typedef {(title: string, body: (dialog: Dialog) => unknown, closed?: () => void) => Dialog} Show -
+ *     showDialog(), or the settings' own, which shows a part of their dialog */
 
 /**
  * Opens a modal dialog. The element with `autofocus` gets the focus.

@@ -53,4 +53,6 @@ export function nameAmong(client, user, others) {
  * @param {import('../../js/chats/conversation.js').Conversation} conversation
  */
 export const peopleIn = ({ members, client }) =>
-    members?.filter((/** @type {{u: string}} */ { u }) => !isBot(u) && !client.people.known.get(u)?.deactivated);
+    members?.filter(
+        (/** @type {{u: string}} */ { u }) => !isBot(u) && !client.people.known.get(u)?.deactivated,
+    );

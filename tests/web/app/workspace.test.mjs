@@ -192,7 +192,9 @@ test('several people share one group direct message', async () => {
 
     await ann.setViewportSize({ width: 390, height: 700 });
     assert.equal(await ann.locator('.thread .bar > .face').isVisible(), false);
-    const mask = await ann.locator('.thread textarea').evaluate((area) => getComputedStyle(area).maskImage);
+    const mask = await ann
+        .locator('.thread textarea')
+        .evaluate((area) => getComputedStyle(area).maskImage);
     assert.match(mask, /gradient/); // A long placeholder fades out.
     await ann.setViewportSize({ width: 1440, height: 900 });
 });
