@@ -37,7 +37,11 @@ export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invit
  */
 
 /** @param {import('../../js/client.js').Client} client @param {string | null} c - a group that they enter */
-export async function inviteDialog(client, c = null, show = showDialog) {
+export async function inviteDialog(
+    client,
+    c = null,
+    show = /** @type {import('../ui/kit.js').Show} */ (showDialog),
+) {
     /** @type {Invite[]} */
     let invites = [];
     let note = t('Loading\u2026');

@@ -85,7 +85,11 @@ async function freeName({ me, feat, people }) {
  * @param {Client} client
  * @param {{title: string, texts: string[], yes: string, more?: unknown}} dialog
  */
-async function ask(client, { title, texts, yes, more = nothing }, show = showDialog) {
+async function ask(
+    client,
+    { title, texts, yes, more = nothing },
+    show = /** @type {import('../ui/kit.js').Show} */ (showDialog),
+) {
     const { login } = client.account;
     const value = login || (await freeName(client));
     let saved = false;
@@ -120,7 +124,10 @@ async function known(client) {
 }
 
 /** @param {import('../../js/client.js').Client} client */
-export async function passwordDialog(client, show = showDialog) {
+export async function passwordDialog(
+    client,
+    show = /** @type {import('../ui/kit.js').Show} */ (showDialog),
+) {
     if ((await known(client)) === null) return;
     const texts = [t('Use these to log in on another phone or computer.')];
     if (await client.account.isElsewhere())
