@@ -1,6 +1,6 @@
 /* audit_text.js -- what an administrator or an operator did, in words. */
 
-import { t } from './console_kit.js';
+import { t, tn } from './console_kit.js';
 
 /** "admin", or "admin, by the identity provider". @param {{on: string, how: string}} about */
 function roleText({ on, how: said }) {
@@ -22,6 +22,22 @@ function loginText({ how }) {
         'by the identity provider': t('Logged in with single sign-on'),
     }[how];
     return text ?? t('Logged in {how}', { how });
+}
+
+/** how: such as "2 uses until TIME, for guests". @param {{on: string, how: string}} about */
+function invitationText({ on, how: said }) {
+    const [, uses, time, role] = /^(\d+) uses? until (.+?)(?:, for (\w+))?$/.exec(said) ?? [];
+    const roles = { guests: t('as guests'), administrators: t('as administrators') };
+    const parts = [
+        tn('For {n} person, expires {time}', 'For {n} people, expires {time}', Number(uses), {
+            time,
+        }),
+        role === 'guests' || role === 'administrators' ? roles[role] : role,
+    ];
+    const how = uses ? parts.filter(Boolean).join(' \u00b7 ') : said;
+    return on === ''
+        ? t('Invited people: {how}', { how })
+        : t('Invited people to {on}: {how}', { on, how });
 }
 
 /** how: such as "direct chats keep: 30 days". @param {{how: string}} about */
@@ -68,13 +84,7 @@ const WORDS = new Map([
         ({ on, how }) =>
             how === 'no longer' ? t('Unmuted {on}', { on }) : t('Muted {on} {how}', { on, how }),
     ],
-    [
-        'invite.new',
-        ({ on, how }) =>
-            on === ''
-                ? t('Invited people: {how}', { how })
-                : t('Invited people to {on}: {how}', { on, how }),
-    ],
+    ['invite.new', invitationText],
     ['invite.end', () => t('Revoked an invitation')],
     ['bot.add', ({ how }) => t('Created the bot {how}', { how })],
     ['hook.add', ({ on, how }) => t('Created the webhook {how} in {on}', { on, how })],

@@ -76,7 +76,7 @@ export const entry = (picture, title, details, actions) =>
         <div class="entry-text">
             <div class="console-title">${title}</div>
             <div class="quiet-text console-details">
-                ${details.filter(Boolean).map((detail) => html`<bdi>${detail}</bdi>`)}
+                ${details.filter(Boolean).map((detail) => html`<span><bdi>${detail}</bdi></span>`)}
             </div>
         </div>
         ${actions ?? nothing}

@@ -218,7 +218,7 @@ export default {
     'Current password': 'كلمة المرور الحالية',
     'Dark': 'داكن',
     'Date': 'التاريخ',
-    '{date}, {time}': '{date}، {time}',
+    '{date}, {time}': '\u200f{date}، {time}',
     'Days until it expires': 'مدة الصلاحية بالأيام',
     'Deactivate': 'تعطيل',
     'Deactivate {who}? They will be logged out everywhere. Their messages are kept.':

@@ -242,7 +242,7 @@ test('a channel gets its own retention, is archived, and is deleted', async () =
 test('the audit log is filtered by action and by user', async () => {
     await openTab('Audit log');
     await row('Deactivated Colleague 102').waitFor();
-    await row(/uses? until \w+ \d+, \d{4}/)
+    await row(/For 2 people, expires \w+ \d+, \d{4}/)
         .first()
         .waitFor();
     assert.doesNotMatch(await page.locator('.page .entries').innerText(), /UTC|c\/\w+/);
