@@ -108,6 +108,7 @@ test('others see an uploaded photo, a job title, and that an account is deactiva
     await alice.locator('.directory li').nth(1).waitFor({ state: 'detached' });
     const photo = alice.locator('.directory li', { hasText: 'Engineer' }).locator('img');
     assert.equal(await photo.evaluate((img) => img.decode().then(() => img.naturalWidth)), 256);
+    assert.equal(await photo.evaluate((img) => getComputedStyle(img).outlineStyle), 'solid');
 
     await alice.locator('.directory button').click();
     await press(alice, 'Send a message');

@@ -84,6 +84,10 @@ test('pictures and files go with a text; they are seen and saved elsewhere', asy
         phone.getByRole('button', { name: /^Download rep/ }).click(),
     );
     assert.deepEqual([name.slice(0, 5), bytes.toString()], ['rep\u00f6r', '%PDF']);
+    assert.equal(
+        await picture.evaluate((cell) => getComputedStyle(cell.parentElement).outlineStyle),
+        'solid',
+    );
     await picture.click();
     const { bytes: seen } = await saved(phone, () =>
         phone.getByRole('button', { name: 'Download', exact: true }).click(),
