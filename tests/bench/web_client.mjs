@@ -95,8 +95,10 @@ async function fillLongChannel(c) {
     const page = await browser.newPage();
     await page.goto(`${cluster.url(1)}icon.svg`);
     const texts = Array.from({ length: BATCH / WRITERS.length }, (_, n) => TEXTS[n % TEXTS.length]);
-    for (let sent = 0; sent < Number(options.messages); sent += BATCH)
+    for (let sent = 0; sent < Number(options.messages); sent += BATCH) {
         await Promise.all(WRITERS.map((user) => writeMany({ cluster }, page, user, c, texts)));
+        await page.reload(); // This closes the writers' connections, of which a user may have few.
+    }
     await writeMany({ cluster }, page, 'ann', c, [LAST_TEXT]);
     await browser.close();
 }

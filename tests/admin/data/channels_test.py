@@ -260,7 +260,8 @@ class Archive(Channel):
             self.ana.do(f"chat.{op}", c=private)
         audited = [(act["by"], act["what"], act.get("how", "")) for act in
                    map(json.loads, helper("audit", "--json").splitlines()) if act.get("on") in (public, private)]
-        self.assertEqual(audited, [(who, f"chat.{op}", title) for who, title in [("boss", f"{self.word} 1"), ("ana", "")]
+        self.assertEqual(audited, [(who, f"chat.{op}", title)
+                                   for who, title in [("boss", f"{self.word} 1"), ("ana", "")]
                                    for op in ("archive", "unarchive", "delete")])
 
 

@@ -614,7 +614,8 @@ static void hear_threads(void)
     json_decref(ask_ok(&alice, "threads", json_pack("{s:i}", "limit", 1)));
 }
 
-/* Dave mentions her twice in a thread there. She saves one of those, and files the chat. */
+/* Dave mentions her twice in a thread there, and replies in another. She saves one mention, and
+ * files the chat. */
 static void hear_activity(void)
 {
     static const char *const CHAT = "d/alice/dave";
@@ -628,6 +629,9 @@ static void hear_activity(void)
         seq = json_integer_value(json_object_get(ok, "s"));
         json_decref(ok);
     }
+    json_decref(ask_ok(
+        &dave, "send",
+        json_pack("{s:s, s:i, s:s, s:{}, s:i}", "c", CHAT, "n", 3, "k", "msg", "b", "th", 7)));
     ws_close(&dave.ws);
     json_decref(ask_ok(&alice, "activity", json_pack("{s:i}", "limit", 1)));
     json_decref(
@@ -636,7 +640,7 @@ static void hear_activity(void)
     json_decref(ask_ok(
         &alice, "chat.mine",
         json_pack("{s:s, s:b, s:i, s:i}", "c", CHAT, "unseen", 1, "unread_from", 1, "section", 1)));
-    while (!field_heard(field_of("entry", "section")))
+    while (!field_heard(field_of("entry", "section")) || !field_heard(field_of("entry", "replied")))
         json_decref(hear(&alice, "inbox"));
 }
 

@@ -32,7 +32,9 @@ test('the style sheets name no class and no size that nothing uses', async () =>
     };
     const highlighted = (name) => name.startsWith('hljs-'); // highlight.js adds these.
     assert.deepEqual(
-        [...new Set(classes)].filter((name) => !made(name) && !composed(name) && !highlighted(name)),
+        [...new Set(classes)].filter(
+            (name) => !made(name) && !composed(name) && !highlighted(name),
+        ),
         [],
     );
     const sizes = styles.match(/(?<=[\s{])--[\w-]+(?=:)/g) ?? [];
