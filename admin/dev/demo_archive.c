@@ -10,7 +10,7 @@
 
 const struct demo_person DEMO_PEOPLE[] = {
     {"priya", "Priya", "Raman", "Head of Product"},
-    {"marcus", "Marcus", "Webb", "Founder and CEO"},
+    {"marcus", "Marcus", "Webb", "CEO"},
     {"sofia", "Sofia", "Alvarez", "Backend Engineer"},
     {"kenji", "Kenji", "Mori", "Mobile Engineer"},
     {"amara", "Amara", "Okafor", "Product Designer"},

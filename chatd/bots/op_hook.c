@@ -98,7 +98,7 @@ static int check_server(struct rpc *rpc)
 struct entry {
     struct slice key, prefix;
     unsigned max;     /* Entries with that prefix. */
-    uint64_t version; /* Of the entry that it replaces, or 0. */
+    uint64_t version; /* The version of the entry that it replaces, or 0. */
     struct buf *value;
 };
 

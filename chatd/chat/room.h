@@ -116,7 +116,7 @@ struct room_about {
     char *settings;          /* JSON text; NULL: none. */
     struct chat_rules rules; /* What the settings say. */
     bool archived;           /* Nobody may write. */
-    uint64_t version;        /* Of the last change of any of the above. */
+    uint64_t version;        /* The version at which any of the above last changed. */
     struct roster roster;
 };
 

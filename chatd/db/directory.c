@@ -29,7 +29,7 @@ struct entry {
     uint64_t version;
     struct slice normalized; /* Only in the form ENTRY_NORMALIZED. */
     struct slice title;
-    unsigned lists; /* Of enum directory_list. */
+    unsigned lists; /* A set of enum directory_list bits. */
 };
 
 /* What is read, in this order. */

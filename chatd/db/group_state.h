@@ -30,7 +30,7 @@ struct group_state {
     bool archived, deleted;
     bool held;        /* Its retention policy is to keep everything, which forbids deleting it. */
     seq_t last;       /* Its last event. */
-    uint64_t version; /* Of CHAT_KIND. */
+    uint64_t version; /* The version of the CHAT_KIND attribute. */
     uint64_t retention_version;
 };
 /* ERR_NO_STREAM: there is no such group. */

@@ -7,7 +7,7 @@
 #include "chatd/groups/change.h"
 #include "log/base/level.h"
 
-enum { ATTEMPTS_MAX = 8 }; /* Each but the last has met another change of the group. */
+enum { ATTEMPTS_MAX = 8 }; /* An attempt fails only if the group changes at the same moment. */
 
 static int read_role(struct rpc *rpc, struct slice chat, enum role *role)
 {
@@ -45,8 +45,8 @@ static int act(struct rpc *rpc, enum group_action action)
         struct group_state state = {0};
         enum role role;
         int err = authorize(rpc, &state, &role);
-        /* An owner could repeat a request that changes nothing until the audit log has lost all
-         * else. */
+        /* An owner's request that changes nothing is not audited, because repeating it would push
+         * everything else out of the audit log. */
         bool changes =
             action == GROUP_DELETE ? !state.held : state.archived != (action == GROUP_ARCHIVE);
         if (err == 0 && !audited && (changes || role < rpc->op->allow.group)) {

@@ -98,7 +98,7 @@ function memberMenu(app, one, member, event) {
     const items = [{ label: t('Send a direct message'), act: () => app.go(client.direct(user)) }];
     if (client.encryption.isEncrypted(one.c) && !isBot(user))
         items.push({ label: t('Verify'), act: () => verifyUser(app, user) });
-    for (const { label, may, ask, act, danger } of deeds(client, one, member)) {
+    for (const { label, may, ask, act, danger } of memberActions(client, one, member)) {
         const confirmed = async () => {
             if (!ask || (await confirmDialog(ask, label))) attempt(act());
         };
@@ -111,12 +111,12 @@ function memberMenu(app, one, member, event) {
 const rankOf = ({ role }) => RANK[role] ?? RANK.reader;
 
 /**
- * What there is to do with a member, and whether I may: the table in PROTOCOL.md, Groups.
+ * The actions on a member, and whether the user may take each (PROTOCOL.md, Groups).
  * @param {Client} client
  * @param {Conversation} one
  * @param {{user: string, role: string}} member
  */
-function deeds(client, one, { user, role }) {
+function memberActions(client, one, { user, role }) {
     const { groups, feat } = client;
     const mine = one.info?.role;
     const owner = mine === 'owner';

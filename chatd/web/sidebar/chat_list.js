@@ -25,7 +25,7 @@ import { rail } from './rail.js';
 import { isUnread, sectionsOf } from './sections.js';
 
 const DIRECT_PAGE = 25; // Direct messages listed before "Show more".
-const FIRST_ROWS = 40; // Of each section, in the first frame. They fill a screen.
+const FIRST_ROWS = 40; // The first frame draws this many per section, which fills a screen.
 const COLLAPSED = 'collapsed sections';
 
 const chatOf = (element) => element.closest?.('.chat')?.dataset.chat;
