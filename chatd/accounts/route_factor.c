@@ -9,12 +9,10 @@
 #include "chatd/accounts/reauth.h"
 #include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/second_factor.h"
-#include "chatd/limits/ledger.h"
+#include "chatd/limits/quotas.h"
 #include "chatd/live/key_logins.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
-
-enum { DAILY_CHANGES_MAX = 20 };
 
 /* The logged-in user, as read at the start of the request. */
 struct caller {
@@ -86,30 +84,15 @@ static int begin_change(struct rpc *rpc, struct caller *caller)
     return err;
 }
 
-/* Any user can make these changes, and must not be able to fill the audit log with them. */
-static int limit_changes(struct rpc *rpc, struct slice user)
-{
-    const uint64_t day_us = 24ULL * 3600 * 1000000, now_us = env_now_us(rpc->task->env);
-    struct ledger *ledger = rpc->worker->front->ledger;
-    if (ledger == NULL) return 0;
-    struct ledger_entry *entry = ledger_open(ledger, db_name(rpc->task, "/factor/", user), now_us);
-    uint64_t wait_us = ledger_take(entry, day_us / DAILY_CHANGES_MAX, day_us, now_us);
-    ledger_close(entry);
-    if (wait_us == 0) return 0;
-    return rpc_fail(rpc, FAULT_QUOTA,
-                    "you can change your second factor at most %d times per day: try again later",
-                    DAILY_CHANGES_MAX);
-}
-
 static int commit_change(struct rpc *rpc, struct caller *caller, const char *action,
                          bool log_out_others)
 {
     const struct browser_filter others = {.except = caller->browser, .recheck = true};
     const struct audit_act act = {.by = caller->user, .what = slice_str(action)};
     struct audit *audit;
-    int err = limit_changes(rpc, caller->user);
-    if (err != 0) return err;
-    err = account_audit(rpc->task, rpc->address, act, &audit);
+    struct fault fault = {0};
+    if (!quota_factor_change(rpc->worker, caller->user, &fault)) return rpc_refuse(rpc, fault);
+    int err = account_audit(rpc->task, rpc->address, act, &audit);
     if (err == 0)
         err = log_out_others ? browser_log_out(caller->txn, others) : account_commit(caller->txn);
     audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);

@@ -5,6 +5,7 @@
 #include "chatd/db/group_state.h"
 #include "chatd/db/rank.h"
 #include "chatd/groups/change.h"
+#include "chatd/limits/quotas.h"
 #include "log/base/level.h"
 
 enum { ATTEMPTS_MAX = 8 }; /* An attempt fails only if the group changes at the same moment. */
@@ -50,6 +51,9 @@ static int act(struct rpc *rpc, enum group_action action)
         bool changes =
             action == GROUP_DELETE ? !state.held : state.archived != (action == GROUP_ARCHIVE);
         if (err == 0 && !audited && (changes || role < rpc->op->allow.group)) {
+            struct fault fault = {0};
+            if (action != GROUP_DELETE && !quota_archive(rpc->worker, rpc->user, &fault))
+                return rpc_refuse(rpc, fault);
             audited = true;
             /* The title tells which group it was, but a private one is not for administrators. */
             err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));

@@ -6,6 +6,8 @@
 
 static const uint64_t DAY_US = 24ULL * 3600 * 1000000;
 
+enum { DAILY_ARCHIVES = 200, DAILY_FACTOR_CHANGES = 20 };
+
 struct daily {
     enum quota_kind kind;
     uint64_t per_day;
@@ -48,6 +50,26 @@ bool quota_webhook(struct worker *worker, struct slice user, struct fault *fault
     return fault_set(fault, FAULT_QUOTA,
                      "a user can create at most %llu webhook%s per day: try again later",
                      (unsigned long long)max, max == 1 ? "" : "s") == 0;
+}
+
+bool quota_archive(struct worker *worker, struct slice user, struct fault *fault)
+{
+    struct daily quota = {.kind = QUOTA_ARCHIVES, .per_day = DAILY_ARCHIVES, .user = user};
+    if (take(worker, quota, 1) == 0) return true;
+    return fault_set(
+               fault, FAULT_QUOTA,
+               "you can archive or unarchive groups at most %d times per day: try again later",
+               DAILY_ARCHIVES) == 0;
+}
+
+bool quota_factor_change(struct worker *worker, struct slice user, struct fault *fault)
+{
+    struct daily quota = {
+        .kind = QUOTA_FACTOR_CHANGES, .per_day = DAILY_FACTOR_CHANGES, .user = user};
+    if (take(worker, quota, 1) == 0) return true;
+    return fault_set(fault, FAULT_QUOTA,
+                     "you can change your second factor at most %d times per day: try again later",
+                     DAILY_FACTOR_CHANGES) == 0;
 }
 
 bool quota_add(struct worker *worker, struct slice user, struct slice other, struct fault *fault)

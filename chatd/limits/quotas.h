@@ -9,7 +9,7 @@
 
 struct worker;
 
-/* X(name, the setting without "limit-"). */
+/* X(name, the setting without "limit-"). The last two are fixed, and protect the audit log. */
 #define QUOTA_TABLE(X)            \
     X(CONNECTIONS, "connections") \
     X(MEMBERS, "members")         \
@@ -18,7 +18,9 @@ struct worker;
     X(GROUPS, "groups")           \
     X(ADDS, "adds")               \
     X(WEBHOOKS, "webhooks")       \
-    X(BYTES, "message-bytes")
+    X(BYTES, "message-bytes")     \
+    X(ARCHIVES, "archives")       \
+    X(FACTOR_CHANGES, "factor-changes")
 
 enum quota_kind {
 #define X(name, setting) QUOTA_##name,
@@ -30,6 +32,8 @@ enum quota_kind {
 /* Each takes from a daily quota of user. False: it is used up, and *fault says so. */
 MUST_CHECK bool quota_group(struct worker *worker, struct slice user, struct fault *fault);
 MUST_CHECK bool quota_webhook(struct worker *worker, struct slice user, struct fault *fault);
+MUST_CHECK bool quota_archive(struct worker *worker, struct slice user, struct fault *fault);
+MUST_CHECK bool quota_factor_change(struct worker *worker, struct slice user, struct fault *fault);
 MUST_CHECK bool quota_bytes(struct worker *worker, struct slice user, size_t bytes,
                             struct fault *fault);
 /* user adds other to a group. */

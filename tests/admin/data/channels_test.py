@@ -264,6 +264,15 @@ class Archive(Channel):
                                    for who, title in [("boss", f"{self.word} 1"), ("ana", "")]
                                    for op in ("archive", "unarchive", "delete")])
 
+    def test_an_owner_cannot_fill_the_audit_log_by_archiving(self):
+        owner = user("restless")
+        chat = owner.ask("chat.new", key=self.word)["c"]
+        for _ in range(100):
+            owner.do("chat.archive", c=chat)
+            owner.do("chat.unarchive", c=chat)
+        self.assertEqual(owner.ask("chat.archive", c=chat).get("t"), "QUOTA")
+        owner.do("chat.delete", c=chat)
+
 
 class Delete(Channel):
     def assert_gone(self, chat, *users):
