@@ -111,9 +111,8 @@ describe('the inbox', { concurrency: true }, () => {
 
     test('activity pages through more chats than are read at once', LIMIT, async () => {
         const [dee, eli] = people('dee', 'eli');
-        const chats = await Promise.all(
-            Array.from({ length: 20 }, (_, i) => group(dee, [eli], `g${i}`)),
-        );
+        const chats = [];
+        for (let i = 0; i < 20; i++) chats.push(await group(dee, [eli], `g${i}`));
         // One chat has more than one batch of mentions. They are sent together, so times are equal.
         const sent = await Promise.all(
             [...chats, ...Array(14).fill(chats[0])].map(async (c) => ({
