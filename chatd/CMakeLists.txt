@@ -46,6 +46,7 @@ target_link_libraries(parley_chat PUBLIC
   PkgConfig::SQLITE
   PkgConfig::SSL
   PkgConfig::XML
+  PkgConfig::ZLIB
   unistring)
 
 add_executable(chatd

@@ -59,6 +59,10 @@ static const struct row ROWS[] = {
         "Sockets closed because the client stopped reading."),
     ROW("silent_total", "counter", transport.silent, "Connections closed after an idle timeout."),
     ROW("writes_total", "counter", transport.writes, "Writes to sockets."),
+    ROW("compression_input_bytes_total", "counter", transport.compressed_bytes,
+        "Bytes of messages and responses before compression. A shared message counts once."),
+    ROW("compression_saved_bytes_total", "counter", transport.saved_bytes,
+        "Bytes by which compression made them smaller."),
 };
 
 /* A snapshot of every worker's statistics, and the text that is being written from it. */

@@ -69,6 +69,7 @@ static const struct transport_handlers HANDLERS = {
     .closed = session_closed,
     .request = worker_request,
     .position = stream_position,
+    .compressed = session_compressed,
 };
 
 /* ---- numbers ---- */
@@ -140,6 +141,7 @@ static void worker_tick(struct env_timer *timer)
     transport_origins(worker->transport, (const char *const *)front->config->origins,
                       front->config->origins_count);
     set_page_policy(worker->transport, front->config);
+    transport_compression(worker->transport, !front->config->no_compression);
     if (worker->jobs.assignment != NULL) announce_skills(worker);
     worker->diag.level = front->config->logging.level;
     worker->jobs.s3.bucket = &front->config->files.bucket;
@@ -321,6 +323,7 @@ int worker_create(const struct front *front,
     err = transport_create(&worker->thread.loop, &transport, &HANDLERS, worker, &worker->transport);
     if (err != 0) goto destroy_env;
     set_page_policy(worker->transport, config);
+    transport_compression(worker->transport, !config->no_compression);
     struct client_config nodes = {config->nodes, config->nodes_count};
     worker->thread.tls = tls_create(worker->uv, front->keys, &worker->diag);
     err = client_create(tls_env(worker->thread.tls, worker->uv), &nodes, &worker->client);

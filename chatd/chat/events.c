@@ -202,6 +202,7 @@ struct message *event_frame(struct room_event *event, bool own)
                                   {event->text.data + place, event->text.len - place},
                                   slice_str("}")};
     *frame = message_parts(parts, ARRAY_COUNT(parts));
+    message_allow_compression(*frame, COMPRESS_ALL);
     buf_free(&own_key);
     return *frame;
 }

@@ -142,6 +142,7 @@ SETTER(no_proxy, config_list, config->outbound.exceptions, &config->outbound.exc
 _Static_assert((int)OUTBOUND_EXCEPTIONS_MAX == CONFIG_LIST_MAX, "config_list fills the exceptions");
 SETTER(outbound_dns, config_choice, &config->outbound.resolves, "proxy", "local",
        "expected `local` or `proxy`")
+SETTER(compression, config_off, &config->no_compression)
 SETTER(previews, config_off, &config->no_previews)
 SETTER(log_level, logging_set_level, &config->logging)
 SETTER(log_format, logging_set_format, &config->logging)
@@ -356,6 +357,10 @@ static const struct option OPTIONS[] = {
      "in this network; repeatable",
      set_proxy},
     {"web", "FOLDER", "serve the web client from FOLDER", set_web},
+    {"compression", "on|off",
+     "compress large WebSocket messages and API responses for clients that support it (default: "
+     "on)",
+     set_compression},
     {"origin", "ORIGIN ...",
      "allow pages from this origin (https://HOST) to connect; repeatable (default: this server's "
      "origin)",

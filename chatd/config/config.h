@@ -86,6 +86,7 @@ struct front_config {
     struct front_index index;
     char *data_key; /* The file with the keys that encrypt the index; NULL: there is none. */
     struct logging logging;
+    bool no_compression;
     bool no_previews; /* Of links. */
     bool check;       /* Only read the configuration. */
     bool help, version, protocol;

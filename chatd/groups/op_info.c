@@ -182,6 +182,7 @@ const struct op_row INFO_OPS[] = {
 
     {.name = "chat.members",
      .run = op_chat_members,
+     .flags = OP_COMPRESS,
      .allow = ALLOW_MEMBERS,
      .does = "Lists the members of a chat, sorted by user id (in byte order).",
      .fields = FIELDS(

@@ -93,7 +93,7 @@ const struct op_row KEYS_QUERY_OPS[] = {
     {.name = "keys.query",
      .run = op_keys_query,
      .precheck = keys_precheck,
-     .flags = OP_LARGE,
+     .flags = OP_LARGE | OP_COMPRESS,
      .pool = POOL_KEYS,
      .does = "Returns the encryption identities and devices of up to 256 users. It reflects every "
              "change that was acknowledged before the request. A user whom the caller [may not "

@@ -26,6 +26,7 @@ enum {
     WORK_PASSWORD_US = 60000, /* One Argon2id hash. */
     WORK_INPUT_NS = 10,       /* Per byte: reading a request from the socket and parsing it. */
     WORK_OUTPUT_NS = 2,       /* Per byte of an answer. */
+    WORK_COMPRESS_NS = 20,    /* In addition, if it is compressed. */
     WORK_INDEX_NS = 150,      /* Per byte of a message: every search index takes it in. */
 };
 

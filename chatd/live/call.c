@@ -122,7 +122,9 @@ void call_ok(struct call *call, struct buf *ok)
         struct buf out = {0};
         reply_ok(&out, call->id, buf_bytes(ok));
         budget_charge(call->session->budget, out.len * WORK_OUTPUT_NS);
-        session_say(call->session, &out);
+        struct message *message = message_text(buf_bytes(&out));
+        message_allow_compression(message, call->compression);
+        session_send(call->session, message);
         buf_free(&out);
     }
     buf_free(ok);

@@ -32,6 +32,7 @@ struct call {
     struct op_id id;
     uint64_t begun_us;
     void (*orphaned)(struct call *call); /* Optional: the session is gone. It may end the call. */
+    enum compression compression;        /* What its successful response allows. */
     bool cold;                           /* Read-only: see call_allow_cold. */
     struct budget_waiter cold_place;     /* Private. */
     size_t bytes;                        /* Private: see call_holds. */

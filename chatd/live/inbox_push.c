@@ -97,6 +97,9 @@ void inbox_gone_write(const struct session *session, struct slice chats, struct 
 
 /* ---- pushes ---- */
 
+/* Only what the rows have in common is compressed, so a few rows are not worth the time. */
+enum { COMPRESS_ROWS_MIN = 4 };
+
 static void inbox_push(struct session *session)
 {
     struct seat *seat = session->inbox.dirty, *next;
@@ -125,7 +128,11 @@ static void inbox_push(struct session *session)
     buf_free(&session->inbox.gone);
     out_object_end(&out);
     out_object_end(&out);
-    if (rows > 0 || gone) session_say(session, &out);
+    if (rows > 0 || gone) {
+        struct message *message = message_text(buf_bytes(&out));
+        if (rows >= COMPRESS_ROWS_MIN) message_allow_compression(message, COMPRESS_EXCEPT_BODIES);
+        session_send(session, message);
+    }
     buf_free(&out);
 }
 

@@ -60,7 +60,17 @@ static void open_end(struct visit *visit, struct visit_open *open)
                         visit->worker->stop.under_way ? 0 : VISIT_IDLE_MS);
 }
 
-static void open_answer(struct visit *visit, struct visit_open *open, const struct reply *reply)
+static void respond(struct visit *visit, struct request *request, const struct reply *reply,
+                    enum compression how)
+{
+    if (reply->status != 200)
+        request_json(request, reply->status, reply->after_ms, reply->body);
+    else if (request_json_compressed(request, reply->body, how))
+        budget_charge(visit->session->budget, reply->body.len * WORK_COMPRESS_NS);
+}
+
+static void open_answer(struct visit *visit, struct visit_open *open, const struct reply *reply,
+                        enum compression how)
 {
     if (open->errand != NULL) open->errand->budget = visit->session->budget;
     if (open->errand != NULL && open->errand->user != NULL && reply->status == 200) {
@@ -69,7 +79,7 @@ static void open_answer(struct visit *visit, struct visit_open *open, const stru
         memcpy(open->errand->user->id, id.data, id.len);
     }
     if (open->request != NULL)
-        request_json(open->request, reply->status, reply->after_ms, reply->body);
+        respond(visit, open->request, reply, how);
     else
         open->errand->done(open->errand, reply);
     open_end(visit, open);
@@ -78,7 +88,7 @@ static void open_answer(struct visit *visit, struct visit_open *open, const stru
 static void answer_all(struct visit *visit, const struct reply *reply)
 {
     struct visit_open *open, *next;
-    HASH_ITER(hh, visit->open, open, next) open_answer(visit, open, reply);
+    HASH_ITER(hh, visit->open, open, next) open_answer(visit, open, reply, COMPRESS_NONE);
 }
 
 static void refuse_all(struct visit *visit, const struct fault *fault)
@@ -106,7 +116,7 @@ static void count_all(struct visit *visit)
     }
 }
 
-static void visit_said(void *arg, struct slice text)
+static void visit_said(void *arg, struct slice text, enum compression how)
 {
     static const char ANSWER[] = "{\"i\":";
     struct visit *visit = arg;
@@ -116,7 +126,7 @@ static void visit_said(void *arg, struct slice text)
     if (reply.i == HELLO && reply.status != 200) answer_all(visit, &reply);
     if (reply.i == HELLO && reply.status == 200) count_all(visit);
     HASH_FIND(hh, visit->open, &reply.i, sizeof(reply.i), open);
-    if (open != NULL) open_answer(visit, open, &reply);
+    if (open != NULL) open_answer(visit, open, &reply, how);
 }
 
 static void visit_closing(void *arg, enum close_code code, const char *reason)

@@ -143,6 +143,7 @@ static void answer(struct room_waiter *waiter, int err)
     } else {
         struct buf ok = {0};
         write_page(hist, room, records, count, &ok);
+        hist->reading.call.compression = COMPRESS_ALL;
         call_ok(&hist->reading.call, &ok);
         reading_close(&hist->reading);
         queue_next(session);
@@ -289,7 +290,7 @@ const struct op_row HIST_OPS[] = {
      .start = op_hist_plain,
      .precheck = precheck_folded,
      .run = op_hist_folded,
-     .flags = OP_LARGE,
+     .flags = OP_LARGE | OP_COMPRESS,
      .allow = ALLOW_MEMBERS,
      .does = "Returns a page of a chat's events, always in ascending order of `s`. If `fold` is "
              "set, the page contains the messages in their current state; see "

@@ -56,6 +56,7 @@ static int op_seen(struct rpc *rpc)
 const struct op_row SEEN_OPS[] = {
     {.name = "seen",
      .run = op_seen,
+     .flags = OP_COMPRESS,
      .allow = ALLOW_MEMBERS,
      .does =
          "Lists which members have received and read an event, sorted by user id (in byte order).",

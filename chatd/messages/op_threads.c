@@ -193,7 +193,7 @@ const struct op_row THREADS_OPS[] = {
     {.name = "threads",
      .precheck = precheck_threads,
      .run = op_threads,
-     .flags = OP_LARGE,
+     .flags = OP_LARGE | OP_COMPRESS,
      .does = "Lists the threads that the user follows, either in all chats or in one chat. The "
              "most recently active thread comes first. The list is limited to 200 threads; an "
              "older thread reappears when it gets a reply.",

@@ -39,6 +39,7 @@ static const struct field_kind KINDS[HTTP_NAMES] = {
     [HTTP_WS_KEY] = {"sec-websocket-key", true},
     [HTTP_WS_VERSION] = {"sec-websocket-version", true},
     [HTTP_WS_PROTOCOL] = {"sec-websocket-protocol", false},
+    [HTTP_WS_EXTENSIONS] = {"sec-websocket-extensions", false},
 };
 
 /* ---- characters ---- */
@@ -308,6 +309,31 @@ struct slice http_head_item(const struct http_head *head, enum http_name name, s
         back--;
     }
     return (struct slice){NULL, 0};
+}
+
+/* A client's window size does not matter, because we decompress with the largest. */
+static bool is_deflate_offer(struct slice offer)
+{
+    if (!slice_is(trim(slice_split(&offer, ';')), "permessage-deflate")) return false;
+    while (offer.len > 0) {
+        struct slice parameter = slice_split(&offer, ';');
+        struct slice name = trim(slice_split(&parameter, '='));
+        if (!slice_is(name, "client_max_window_bits") &&
+            !slice_is(name, "client_no_context_takeover") &&
+            !slice_is(name, "server_no_context_takeover"))
+            return false;
+    }
+    return true;
+}
+
+bool http_head_offers_deflate(const struct http_head *head)
+{
+    for (size_t i = 0; i < head->fields_count; i++) {
+        struct slice offers = head->fields[i].value;
+        while (head->fields[i].name == HTTP_WS_EXTENSIONS && offers.len > 0)
+            if (is_deflate_offer(slice_split(&offers, ','))) return true;
+    }
+    return false;
 }
 
 /* ---- the query ---- */

@@ -59,6 +59,7 @@ enum http_name {
     HTTP_WS_KEY,
     HTTP_WS_VERSION,
     HTTP_WS_PROTOCOL,
+    HTTP_WS_EXTENSIONS,
     HTTP_NAMES,
 };
 
@@ -100,6 +101,9 @@ bool http_head_lists(const struct http_head *head, enum http_name name, const ch
  * fewer.
  */
 struct slice http_head_item(const struct http_head *head, enum http_name name, size_t back);
+
+/* Whether the request offers permessage-deflate (RFC 7692) without limiting the server's window. */
+bool http_head_offers_deflate(const struct http_head *head);
 
 /* Take the next name=value from *query, and append what they are when decoded. False: there is
  * none, or it is malformed: then *query is not empty. */

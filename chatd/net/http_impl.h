@@ -22,7 +22,8 @@ struct http {
     size_t body_bytes_max;   /* The limit for that body. */
     struct request *request; /* Owned by the handler until its reply. */
 
-    bool head_only;      /* The request was HEAD. */
+    bool head_only; /* The request was HEAD. */
+    bool accepts_gzip;
     bool keeps;          /* Another request may follow the answer. */
     bool again;          /* One was answered before. */
     const char *cache;   /* How long the answer is good; NULL: ask each time. */

@@ -190,12 +190,18 @@ void transport_frames(struct transport *t, const char *const *origins, size_t co
     }
 }
 
+void transport_compression(struct transport *t, bool on)
+{
+    t->compresses = on;
+}
+
 static void transport_free(struct transport *t)
 {
     accept_free(t);
     origins_free(t);
     buf_free(&t->frames);
     buf_free(&t->csp);
+    compressor_free(&t->compressor);
     message_unref(t->ping);
     message_unref(t->alive);
     free(t);

@@ -29,6 +29,7 @@
 
 #include <uv.h>
 
+#include "chatd/net/compress.h"
 #include "chatd/net/webroot.h"
 #include "chatd/proto/error.h"
 #include "chatd/proto/limits.h"
@@ -83,6 +84,8 @@ struct transport_handlers {
     /* Append where an event stream is to go on that heard all it was sent: what Last-Event-ID
      * brings back. NULL: nowhere. */
     void (*position)(void *user, struct buf *out);
+    /* From within conn_send: a text of this size was compressed for the connection. */
+    void (*compressed)(void *user, size_t bytes);
 };
 
 enum {
@@ -135,6 +138,8 @@ struct transport_stats {
     uint64_t writes;     /* Writes that carried them. */
     uint64_t stalled;    /* Connections killed for taking no byte. */
     uint64_t silent;     /* Connections closed with 4009. */
+    /* The texts that were compressed, and how much smaller they became; shared ones count once. */
+    uint64_t compressed_bytes, saved_bytes;
 };
 
 /* Listen and serve. handlers: copied. ERR_ADDR_IN_USE, ERR_PERM, ERR_INVAL (host), ERR_IO. */
@@ -152,6 +157,10 @@ void transport_origins(struct transport *t, const char *const *origins, size_t c
 
 /* From now on pages of these origins may show /frame.html in a frame; at first none may. Copied. */
 void transport_frames(struct transport *t, const char *const *origins, size_t count);
+
+/* Whether to compress messages and responses from now on; at first it does not. A WebSocket can
+ * use compression only if that was on at its handshake. */
+void transport_compression(struct transport *t, bool on);
 
 uint16_t transport_port(const struct transport *t);
 unsigned transport_conns(const struct transport *t); /* Open WebSockets. */
@@ -180,6 +189,8 @@ void transport_destroy(struct transport *t);
 struct message *message_text(struct slice text);
 /* The same of a text in parts. */
 struct message *message_parts(const struct slice parts[], size_t count);
+/* If m is large, connections that support it get it compressed in this way. */
+void message_allow_compression(struct message *m, enum compression how);
 void message_unref(struct message *m); /* Frees it with the last reference. */
 
 /* ---- connections ---- */
@@ -226,7 +237,8 @@ void conn_abort(struct conn *conn);
 
 /* For requests that come one by one and belong together. */
 struct conn_inner {
-    void (*said)(void *arg, struct slice text); /* Something was sent to it: now. */
+    /* Something was sent to it: now. how: what its message allows. */
+    void (*said)(void *arg, struct slice text, enum compression how);
     /* conn_close was called: the owner ends it in a later turn. */
     void (*closing)(void *arg, enum close_code code, const char *reason);
 };
@@ -247,6 +259,9 @@ const char *request_path(const struct request *request);
 void request_reply(struct request *request, int status, const char *type, struct slice body);
 /* The same with JSON text; retry_ms: when the client may come back; 0: not known. */
 void request_json(struct request *request, int status, uint32_t retry_ms, struct slice body);
+/* The same with status 200, and gzip if body is large and the client accepts that. Returns whether
+ * it spent time on compressing. */
+bool request_json_compressed(struct request *request, struct slice body, enum compression how);
 /* Give the browser a cookie with the answer that comes, for COOKIE_MAX_AGE_S. */
 void request_cookie(struct request *request, struct slice value);
 /* Likewise, a value that it brings back from another site, within TRIP_MAX_AGE_S. At most

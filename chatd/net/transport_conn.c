@@ -187,18 +187,28 @@ static bool queue_fits(const struct conn *conn, size_t bytes)
            conn->t->conns.queue_bytes + bytes <= TRANSPORT_QUEUE_BYTES_MAX;
 }
 
-int conn_send(struct conn *conn, struct message *m)
+static int enqueue(struct conn *conn, struct message *m)
 {
-    if (conn->phase != CONN_OPEN || conn->t->ended) return ERR_CLOSED;
-    if (conn->inner != NULL) {
-        conn->inner->said(conn->user, message_body(m));
-        return 0;
-    }
     if (conn->queue.count > 0 && !queue_fits(conn, m->len)) return ERR_BUSY;
     conn_queue(conn, m);
     if (conn->queue.bytes >= CONN_QUEUE_BYTES_HIGH) conn->blocked = true;
     dirty_add(conn);
     return 0;
+}
+
+int conn_send(struct conn *conn, struct message *m)
+{
+    if (conn->phase != CONN_OPEN || conn->t->ended) return ERR_CLOSED;
+    if (conn->inner != NULL) {
+        conn->inner->said(conn->user, message_body(m), m->compression);
+        return 0;
+    }
+    if (m->compression == COMPRESS_NONE || !conn->deflate || !conn->t->compresses)
+        return enqueue(conn, m);
+    struct message *compressed = message_compressed(conn, m);
+    int err = enqueue(conn, compressed);
+    message_unref(compressed);
+    return err;
 }
 
 /* IPv4 stands behind four zeroes: see sock_host. */
@@ -315,10 +325,20 @@ void conn_heard(struct conn *conn)
     conn->times.pinged = false;
 }
 
+static const char WHY_TOO_BIG[] = "a frame must not exceed 64 KiB";
+
 static void deliver(struct conn *conn, struct slice text)
 {
-    conn->t->stats.frames_in++;
-    if (text.len > 0) conn->t->handlers.frame(conn->user, text);
+    struct transport *t = conn->t;
+    t->stats.frames_in++;
+    if (conn->rx_compressed && text.len > 0) {
+        int err = decompress_message(&t->compressor, text, &text);
+        if (err == ERR_TOO_BIG) conn_close(conn, CLOSE_TOO_BIG, WHY_TOO_BIG);
+        if (err == ERR_CORRUPT) conn_close(conn, CLOSE_PROTOCOL, "invalid compressed data");
+        if (err != 0) return;
+        t->inflated_bytes += text.len;
+    }
+    if (text.len > 0) t->handlers.frame(conn->user, text);
 }
 
 void conn_received(struct conn *conn, struct slice piece, bool last, uint64_t remaining)
@@ -326,7 +346,7 @@ void conn_received(struct conn *conn, struct slice piece, bool last, uint64_t re
     if (conn->phase != CONN_OPEN) return; /* After our close frame nothing counts. */
     if (remaining > CLIENT_FRAME_BYTES_MAX ||
         conn->rx.len + piece.len + remaining > CLIENT_FRAME_BYTES_MAX) {
-        conn_close(conn, CLOSE_TOO_BIG, "a frame must not exceed 64 KiB");
+        conn_close(conn, CLOSE_TOO_BIG, WHY_TOO_BIG);
         return;
     }
     if (last && conn->rx.len == 0) {

@@ -107,6 +107,7 @@ static void become_websocket(struct conn *conn, const struct http_head *head)
 {
     char key[WS_KEY_BYTES];
     memcpy(key, http_head_field(head, HTTP_WS_KEY).data, sizeof(key));
+    conn->deflate = conn->t->compresses && http_head_offers_deflate(head);
     conn_rx_drop(conn);
     http_close(conn);
     websocket_open(conn, (struct slice){key, sizeof(key)});
@@ -287,6 +288,7 @@ static void hand_over(struct conn *conn, const struct http_head *head, struct sl
     request->conn = conn;
     memcpy(request->path, head->path, sizeof(request->path));
     conn->http->request = request;
+    conn->http->accepts_gzip = http_head_lists(head, HTTP_ACCEPT_ENCODING, "gzip");
     /* May reply, and free it, at once. */
     conn->t->handlers.request(conn->t->arg, request, &asked);
 }
@@ -573,6 +575,23 @@ void request_json(struct request *request, int status, uint32_t retry_ms, struct
 {
     struct conn *conn = request_end(request);
     if (conn != NULL) answer_copy(conn, status, TYPE_JSON, retry_ms, body);
+}
+
+bool request_json_compressed(struct request *request, struct slice body, enum compression how)
+{
+    struct conn *conn = request->conn;
+    struct buf gzip = {0};
+    bool tried = how != COMPRESS_NONE && body.len >= COMPRESS_BYTES_MIN && conn != NULL &&
+                 conn->t->compresses && conn->http->accepts_gzip;
+    if (tried) conn->t->stats.compressed_bytes += body.len;
+    if (tried && compress_gzip(&conn->t->compressor, body, how, &gzip)) {
+        buf_str(&conn->http->fields, "content-encoding: gzip\r\nvary: accept-encoding\r\n");
+        conn->t->stats.saved_bytes += body.len - gzip.len;
+        body = buf_bytes(&gzip);
+    }
+    request_json(request, 200, 0, body);
+    buf_free(&gzip);
+    return tried;
 }
 
 void request_field(struct request *request, const char *name, struct slice value)

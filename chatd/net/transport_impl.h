@@ -30,13 +30,16 @@ struct ssl_st;
 struct tunnel;
 struct websocket;
 
-enum { WS_KEY_BYTES = 24 }; /* 16 bytes in base64. */
+enum { WS_KEY_BYTES = 24 };       /* 16 bytes in base64. */
+enum { FRAME_COMPRESSED = 0x40 }; /* RSV1, in the first byte of a message. */
 
 struct message {
     unsigned refs;
-    uint8_t text_at; /* Where its text begins; 0: it has none. */
+    uint8_t text_at;     /* Where its text begins; 0: it has none. */
+    uint8_t compression; /* An enum compression; COMPRESS_NONE unless it is worth trying. */
     size_t len;
-    uint8_t bytes[]; /* Whole frames. Never changed: LWS_WRITE_RAW only reads them. */
+    struct message *twin; /* Its compressed copy or its original, while both exist. */
+    uint8_t bytes[];      /* Whole frames. Never changed: LWS_WRITE_RAW only reads them. */
 };
 static inline struct slice message_body(const struct message *m)
 {
@@ -116,6 +119,8 @@ struct conn {
     struct conn_dirty dirty;
     bool blocked;
     bool paused;
+    bool deflate;         /* It is a WebSocket with permessage-deflate. */
+    bool rx_compressed;   /* The message that is being received is compressed. */
     size_t partial_bytes; /* The last write's size, if it was only partly sent. */
     struct conn_queue queue;
     struct buf rx;     /* The head of a request, or a message of several pieces. */
@@ -213,6 +218,9 @@ struct transport {
     struct https *https;         /* Borrowed; NULL: clients speak HTTP. */
     struct transport_line line;
     struct transport_ws ws;
+    bool compresses;
+    struct compressor compressor;
+    uint64_t inflated_bytes; /* Of all messages that were decompressed. */
     struct transport_stats stats;
     struct transport_door door;
     struct transport_turn turn;
@@ -240,7 +248,9 @@ bool conn_backlog(const struct conn *conn); /* Something waits to be taken by th
 void transport_flush(struct transport *t);
 
 /* ---- transport_queue.c ---- */
-struct message *message_raw(struct slice bytes);       /* Frames ready as they are. */
+struct message *message_raw(struct slice bytes); /* Frames ready as they are. */
+/* A reference to m's compressed copy, or to m if compression does not make it smaller. */
+struct message *message_compressed(struct conn *conn, struct message *m);
 void conn_queue(struct conn *conn, struct message *m); /* Takes a reference of its own. */
 struct message *conn_queued(const struct conn *conn, uint32_t place); /* 0: what comes next. */
 void conn_written(struct conn *conn, size_t bytes); /* The next ones, of so many bytes, are out. */

@@ -52,7 +52,36 @@ static struct message *message_ref(struct message *m)
 void message_unref(struct message *m)
 {
     CHECK(m->refs > 0);
-    if (--m->refs == 0) free(m);
+    if (--m->refs > 0) return;
+    if (m->twin != NULL) m->twin->twin = NULL;
+    free(m);
+}
+
+void message_allow_compression(struct message *m, enum compression how)
+{
+    if (m->len >= COMPRESS_BYTES_MIN) m->compression = (uint8_t)how;
+}
+
+/* Only queues own the copy, so it counts toward their limits and not toward those of a cache that
+ * has m. Queues are flushed at the end of the turn, so all who get m in one turn share it. */
+struct message *message_compressed(struct conn *conn, struct message *m)
+{
+    struct transport *t = conn->t;
+    struct slice text = message_body(m);
+    struct buf payload = {0};
+    if (m->twin != NULL) return message_ref(m->twin);
+    if (compress_message(&t->compressor, text, m->compression, &payload)) {
+        m->twin = message_text(buf_bytes(&payload));
+        m->twin->bytes[0] |= FRAME_COMPRESSED;
+        m->twin->twin = m;
+        t->stats.saved_bytes += text.len - payload.len;
+    } else {
+        m->compression = COMPRESS_NONE;
+    }
+    buf_free(&payload);
+    t->stats.compressed_bytes += text.len;
+    t->handlers.compressed(conn->user, text.len);
+    return m->twin != NULL ? m->twin : message_ref(m);
 }
 
 /* ---- what waits for one socket ---- */

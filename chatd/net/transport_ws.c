@@ -10,7 +10,7 @@
  * Version 4.1.6, as packaged in Debian 12, must be kept from what follows:
  *   L1-L5, L19, L20  its HTTP hangs, aborts or ends the socket without a word, depending on the
  *                    headers: it never gets what a client sent, only a handshake of ours
- *   L2               permessage-deflate aborts the process: no extensions
+ *   L2               its permessage-deflate aborts the process: ours is used (compress.h)
  *   L6               a close from outside its receive callback sends no frame: ours is queued
  *   L7               timers set from outside its callbacks wait for its next event: wake it
  *   L8               a sorted list of all sockets is walked at each handshake: no validity policy
@@ -33,7 +33,9 @@
 enum {
     RX_BUFFER_BYTES = 256, /* Of each client, always. What is longer comes in pieces. */
     READS_MAX = 16,        /* Of one socket in a turn, after the first: others wait meanwhile. */
-    HANDSHAKE_BYTES = 512, /* Ours are of 230. */
+    /* A socket is not read again in a turn once its messages were decompressed to this size. */
+    INFLATED_BYTES_MAX = 16 * 1024,
+    HANDSHAKE_BYTES = 512, /* Ours are of 300. */
     MASKED = 0x80,         /* In the second byte of a frame. */
 };
 
@@ -45,6 +47,7 @@ struct websocket {
     bool wants_write;      /* The library will call when the socket takes bytes again. */
     bool paused;           /* The library does not read. */
     bool cut;              /* The last read ended within a frame. */
+    bool within;           /* It ended within a message. */
     unsigned listed;       /* Its place in t->ws.cut, from 1; 0: it has none. */
 };
 
@@ -94,8 +97,10 @@ static void received(struct conn *conn, struct slice piece)
         t->ws.cut[t->ws.cut_count++] = conn;
         ws->listed = t->ws.cut_count;
     }
+    if (!ws->within) conn->rx_compressed = lws_get_reserved_bits(wsi) & FRAME_COMPRESSED;
+    ws->within = !lws_is_final_fragment(wsi);
     conn_heard(conn);
-    conn_received(conn, piece, lws_is_final_fragment(wsi), lws_remaining_packet_payload(wsi));
+    conn_received(conn, piece, !ws->within, lws_remaining_packet_payload(wsi));
 }
 
 /* The library echoes the close of a peer that began it, and hangs up on one that answers ours. */
@@ -146,11 +151,13 @@ void websockets_read_on(struct transport *t)
 {
     for (unsigned i = 0; i < t->ws.cut_count; i++) {
         struct conn *const *conn = &t->ws.cut[i]; /* NULL once it has ended. */
+        uint64_t inflated_end = t->inflated_bytes + INFLATED_BYTES_MAX;
         for (unsigned k = 0; k < READS_MAX && *conn != NULL && (*conn)->websocket->cut; k++) {
             struct websocket *ws = (*conn)->websocket;
             struct lws_pollfd ready = {lws_get_socket_fd(ws->wsi), POLLIN, POLLIN};
             ws->cut = false;
             (void)lws_service_fd(t->ws.context, &ready);
+            if (t->inflated_bytes >= inflated_end) break;
         }
         if (*conn != NULL) (*conn)->websocket->listed = 0;
     }
@@ -259,6 +266,35 @@ void websocket_polled(struct conn *conn, int events)
     if (ws->tunnel != NULL) tunnel_polled(ws->tunnel, events);
 }
 
+/* ---- permessage-deflate ---- */
+
+#define DEFLATE_OFFER                                                            \
+    "Sec-WebSocket-Extensions: permessage-deflate; server_no_context_takeover; " \
+    "client_no_context_takeover\r\n"
+
+/* This extension does nothing (L2). With it, the library repeats DEFLATE_OFFER in its response, and
+ * passes compressed frames on instead of rejecting their RSV1 bit. */
+static int extension_callback(struct lws_context *context, const struct lws_extension *extension,
+                              struct lws *wsi, enum lws_extension_callback_reasons reason,
+                              void *user, void *in, size_t len)
+{
+    static const struct lws_ext_options options[] = {{"server_no_context_takeover", EXTARG_NONE},
+                                                     {"client_no_context_takeover", EXTARG_NONE},
+                                                     {NULL, EXTARG_NONE}};
+    (void)context;
+    (void)extension;
+    (void)wsi;
+    (void)user;
+    (void)len;
+    if (reason == LWS_EXT_CB_CONSTRUCT) *(const struct lws_ext_options **)in = options;
+    return 0;
+}
+
+static const struct lws_extension extensions[] = {
+    {"permessage-deflate", extension_callback, NULL},
+    {NULL, NULL, NULL},
+};
+
 /* ---- begin and end ---- */
 
 /* The descriptor for the library; -1: there is none. Ours stays open beside it until the first
@@ -293,8 +329,8 @@ void websocket_open(struct conn *conn, struct slice key)
     int len = snprintf(text, sizeof(text),
                        "GET /ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\n"
                        "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
-                       "Sec-WebSocket-Protocol: parley.v1\r\nSec-WebSocket-Key: %.*s\r\n\r\n",
-                       (int)key.len, (const char *)key.data);
+                       "Sec-WebSocket-Protocol: parley.v1\r\nSec-WebSocket-Key: %.*s\r\n%s\r\n",
+                       (int)key.len, (const char *)key.data, conn->deflate ? DEFLATE_OFFER : "");
     CHECK(len > 0 && (size_t)len < sizeof(text));
     conn->websocket = mem_zero(sizeof(*conn->websocket));
     int fd = give_away(conn);
@@ -357,7 +393,7 @@ int websockets_open(struct transport *t)
         .gid = -1,
         .uid = -1,
         .vhost_name = "default",
-        .extensions = NULL, /* L2: permessage-deflate aborts the process. */
+        .extensions = extensions,
         .retry_and_idle_policy = &no_validity,
         .pt_serv_buf_size = 16384,
         .max_http_header_data = HANDSHAKE_BYTES,

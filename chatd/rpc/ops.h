@@ -31,6 +31,9 @@ enum op_flags {
     OP_GET = 1 << 8,        /* A route that takes GET instead of POST. */
     OP_ANY_METHOD = 1 << 9, /* A route that looks at the method itself. */
     OP_LOGIN = 1 << 10,     /* A route whose refusals count as refused logins. */
+    /* The response of `run` may be compressed: it has no credential, and no text of more than one
+     * chat (chatd/net/compress.h). */
+    OP_COMPRESS = 1 << 11,
 };
 
 /* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body

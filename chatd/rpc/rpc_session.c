@@ -109,6 +109,7 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     impl->budget = session->budget;
     call_begin(&impl->call, session, id);
     impl->call.orphaned = orphaned;
+    if (op->flags & OP_COMPRESS) impl->call.compression = COMPRESS_ALL;
     int err = rpc_parse(impl, op->name, buf_bytes(copy));
     call_holds(&impl->call, line.len + values_bytes(&impl->op.values));
     if (err != 0) {

@@ -364,7 +364,7 @@ static int op_activity(struct rpc *rpc)
 const struct op_row ACTIVITY_OPS[] = {
     {.name = "activity",
      .run = op_activity,
-     .flags = OP_LARGE,
+     .flags = OP_LARGE | OP_COMPRESS,
      .does = "Lists the messages that mention the user, and the replies in threads that the user "
              "follows, the latest first. See [Activity](PROTOCOL.md#activity) for how far back "
              "the list goes. Requires cluster level 6.",

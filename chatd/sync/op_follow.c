@@ -91,6 +91,7 @@ static void open_answer(struct room_waiter *waiter, int err)
     out_marks(&ok, room, reading_user(reading));
     out_mine(&ok, me);
     out_object_end(&ok);
+    reading->call.compression = COMPRESS_ALL;
     call_ok(&reading->call, &ok);
     follow_begin(seat, position, opening->what);
     if (opening->resumed) follow_marks(seat);

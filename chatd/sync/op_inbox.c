@@ -445,6 +445,7 @@ static void inbox_answer(struct inbox_call *inbox)
     if (inbox->more && !inbox->changes) out_key_uint(&ok, "before", page_end(inbox));
     out_key_bool(&ok, "more", inbox->more);
     out_object_end(&ok);
+    inbox->call.compression = COMPRESS_EXCEPT_BODIES;
     call_ok(&inbox->call, &ok);
 }
 

@@ -159,7 +159,7 @@ const struct op_row SAVED_OPS[] = {
 
     {.name = "saved",
      .run = op_saved,
-     .flags = OP_LARGE,
+     .flags = OP_LARGE | OP_COMPRESS,
      .does = "Lists the user's saved messages, the most recently saved first. The list also has "
              "messages that the user can no longer read.",
      .fields = FIELDS(OPTIONAL("from", STRING, "the `next` that the previous page returned",

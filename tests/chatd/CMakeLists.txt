@@ -59,6 +59,12 @@ parley_fuzz(http_chunks_fuzz parley_chat 10000
   net/http_chunks_fuzz.c)
 parley_fuzz(s3_credentials_fuzz parley_chat 10000
   files/s3_credentials_fuzz.c)
+parley_fuzz(compress_fuzz parley_chat 3000
+  net/compress_fuzz.c)
+parley_test(compress_test parley_chat
+  net/compress_test.c
+  net/tls_proxy.c
+  net/transport_fixture.c)
 parley_test(transport_test parley_chat
   net/tls_proxy.c
   net/transport_fixture.c
@@ -103,7 +109,8 @@ set(tls_transport "*/@(a_message_in*|frames_may*|a_client_that_does*|a_close_of*
 set(tls_transport_http "*/!(a_slow*|a_stream_that*)")
 set(tls_transport_api ${tls_transport_http})
 set(tls_transport_chaos ${tls_transport_http})
-foreach(name transport transport_http transport_api transport_chaos)
+set(tls_compress "*/@(large_messages*|every_form*)")
+foreach(name compress transport transport_http transport_api transport_chaos)
   add_test(NAME ${name}_tls_test COMMAND ${name}_test -j1 --filter ${tls_${name}})
   set_tests_properties(${name}_tls_test PROPERTIES
     TIMEOUT 900 ENVIRONMENT PARLEY_TLS=1 FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")

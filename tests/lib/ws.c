@@ -172,8 +172,9 @@ bool ws_read(struct ws *ws, struct ws_frame *frame)
     const uint8_t *data = ws->in.data + ws->at;
     *frame = (struct ws_frame){.opcode = data[0] & 15,
                                .fin = (data[0] & 0x80) != 0,
+                               .compressed = (data[0] & 0x40) != 0,
                                .payload = {data + header, (size_t)payload}};
-    CHECK((data[0] & 0x70) == 0); /* No extension was agreed upon. */
+    CHECK((data[0] & (ws->deflate ? 0x30 : 0x70)) == 0); /* The bits of extensions. */
     if (frame->opcode == WS_CLOSE && payload >= 2)
         frame->close_code = data[header] << 8 | data[header + 1];
     ws->at += header + (size_t)payload;

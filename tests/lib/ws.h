@@ -20,9 +20,10 @@ enum {
     WS_PONG = 10,
 };
 
-/* The caller's memory; private but for fd. */
+/* The caller's memory; private but for fd and deflate. */
 struct ws {
     int fd;        /* -1 when closed. A test may set socket options. */
+    bool deflate;  /* A test sets this if frames may be compressed. */
     struct buf in; /* Bytes read; those before at are used up. */
     size_t at;
 };
@@ -30,6 +31,7 @@ struct ws {
 struct ws_frame {
     int opcode;
     bool fin;
+    bool compressed;
     struct slice payload; /* Borrowed until the next read. */
     int close_code;       /* Of a WS_CLOSE frame; 0 when it has none. */
 };

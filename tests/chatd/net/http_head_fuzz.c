@@ -27,6 +27,7 @@ static void judge(struct slice text)
         check_inside(text, head.fields[i].value);
     }
     (void)http_head_lists(&head, HTTP_UPGRADE, "websocket");
+    (void)http_head_offers_deflate(&head);
 }
 
 /* The first byte says where the text is cut. */

@@ -52,6 +52,7 @@ static void peer_frame(void *user, struct slice text)
         conn_need(peer->conn, true);
     } else if (!slice_equal(text, slice_str("no answer"))) {
         struct message *m = message_text(text);
+        message_allow_compression(m, COMPRESS_ALL);
         CHECK(conn_send(peer->conn, m) == 0);
         message_unref(m);
     }
@@ -128,6 +129,12 @@ static void peer_position(void *user, struct buf *out)
     buf_put(out, "1.2", 3);
 }
 
+static void peer_compressed(void *user, size_t bytes)
+{
+    struct peer *peer = user;
+    peer->f->charged_bytes += bytes;
+}
+
 static const struct transport_handlers handlers = {
     .opened = peer_opened,
     .frame = peer_frame,
@@ -135,6 +142,7 @@ static const struct transport_handlers handlers = {
     .closed = peer_closed,
     .request = peer_request,
     .position = peer_position,
+    .compressed = peer_compressed,
 };
 
 static void job_asked(uv_async_t *async)
@@ -168,6 +176,7 @@ void fixture_start(struct fixture *f)
     if (tls) tls_proxy_open(&f->proxy);
     f->config.https = f->proxy.https;
     CHECK(transport_create(&f->loop, &f->config, &handlers, f, &f->t) == 0);
+    transport_compression(f->t, true);
     f->port = transport_port(f->t);
     CHECK(pthread_create(&f->thread, NULL, thread_main, f) == 0);
     if (tls) f->port = tls_proxy_start(&f->proxy, f->port);

@@ -359,14 +359,6 @@ Test(transport, or_one_of_those_configured)
     cr_expect_eq(upgrade("/ws", PROTOCOL "Origin: https://other.example:8443\r\n"), 403);
 }
 
-/* L2: a compressed frame would abort the process; the offer is not taken. */
-Test(transport, compression_is_never_agreed_upon)
-{
-    fixture_start(&f);
-    cr_expect_eq(upgrade("/ws", PROTOCOL "Sec-WebSocket-Extensions: permessage-deflate\r\n"), 101);
-    cr_expect_null(memmem(ws.in.data, ws.in.len, "xtensions", 9));
-}
-
 /* ---- keepalive ---- */
 
 Test(transport, silence_gets_a_ping)

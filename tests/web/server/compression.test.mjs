@@ -1,0 +1,168 @@
+/* tests/web/server/compression.test.mjs -- which traffic a real front-end compresses, as the `ws`
+ * library, curl and Chromium receive it. */
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { after, before, test } from 'node:test';
+
+import { WebSocket } from 'ws';
+
+import { startBrowser } from '../lib/pages.mjs';
+import { eventually, run, Site } from '../lib/push_site.mjs';
+
+const LIMIT = { timeout: 180000 };
+const LONG = 'A long message with ünïcödé and "quotes", said again and again. '.repeat(100);
+const SECRET = randomBytes(150).toString('base64');
+
+let site;
+let ada;
+let team;
+const sockets = [];
+
+const tokenOf = (person) => person.headers.Authorization.split(' ')[1];
+const inputBytes = () => site.metric('chatd_compression_input_bytes_total');
+
+/* inClear(text) returns whether text has appeared uncompressed on the network. */
+async function connect(person, { front = 1, perMessageDeflate = { threshold: 0 } } = {}) {
+    const url = `ws://${site.address(1000 + front)}/ws`;
+    const ws = new WebSocket(url, 'parley.v1', { perMessageDeflate });
+    const upgraded = once(ws, 'upgrade');
+    const [received, chunks] = [[], []];
+    sockets.push(ws);
+    ws.on('message', (data) => received.push(JSON.parse(data)));
+    await once(ws, 'open');
+    const [{ socket }] = await upgraded;
+    socket.on('data', (chunk) => chunks.push(chunk));
+    const next = (check) => eventually('a frame', async () => received.find(check));
+    let requests = 0;
+    const ask = async (op, fields = {}) => {
+        const i = ++requests;
+        ws.send(JSON.stringify({ i, [op]: fields }));
+        const { ok, err } = await next((object) => object.i === i);
+        assert.ok(ok, JSON.stringify(err));
+        return ok;
+    };
+    await ask('hello', { v: [1, 1], tok: tokenOf(person), dev: `d${sockets.length}` });
+    return { ws, ask, next, inClear: (text) => Buffer.concat(chunks).includes(text) };
+}
+
+async function curl(person, op, fields, { front = 1, gzip = true } = {}) {
+    const { stdout } = await run('curl', [
+        ...['-sSf', '--noproxy', '*', ...(gzip ? ['--compressed'] : [])],
+        ...['-H', `Authorization: Bearer ${tokenOf(person)}`, '-d', JSON.stringify(fields)],
+        ...['-w', '\n%{size_download}\n%header{content-encoding}'],
+        `${site.origin(front)}/v1/${op}`,
+    ]);
+    const [body, bytes, encoding] = stdout.split('\n');
+    return { ok: JSON.parse(body), bytes: Number(bytes), encoding };
+}
+
+before(async () => {
+    site = await Site.open();
+    await Promise.all([site.startFront(1, []), site.startFront(2, ['--compression', 'off'])]);
+    ada = site.person('ada');
+    team = (await ada.ask('chat.new', { key: 'team', title: 'Team', users: ['bo', 'cy'] })).c;
+    for (let i = 0; i < 20; i++) await ada.say(team, `Message ${i} of a short conversation`);
+});
+
+after(async () => {
+    for (const ws of sockets) ws.terminate();
+    await site?.close();
+});
+
+// This comes first, so that the metric counts nothing else.
+test('a long event is compressed once for all who follow its chat', LIMIT, async () => {
+    const [bo, cy] = [site.person('bo'), site.person('cy')];
+    const plain = await connect(cy, { perMessageDeflate: false });
+    const followers = [plain, await connect(bo), await connect(bo), await connect(cy)];
+    for (const { ask } of followers) await ask('open', { c: team });
+    await ada.say(team, LONG);
+    for (const follower of followers) {
+        await follower.next(({ ev }) => ev?.b.text === LONG);
+        assert.equal(follower.inClear('{"ev":'), follower === plain);
+    }
+    const bytes = await eventually('the metric', inputBytes);
+    assert.ok(bytes > LONG.length && bytes < 2 * LONG.length, `${bytes}`);
+});
+
+test('history is compressed for clients that ask for that', LIMIT, async () => {
+    for (const fold of [false, true]) {
+        const request = { c: team, to: 20, fold };
+        const plain = await curl(ada, 'hist', request, { gzip: false });
+        const gzip = await curl(ada, 'hist', request);
+        const client = await connect(ada);
+        assert.deepEqual([plain.encoding, gzip.encoding], ['', 'gzip']);
+        assert.deepEqual(gzip.ok, plain.ok);
+        assert.deepEqual(texts(await client.ask('hist', request)), texts(plain.ok));
+        assert.ok(gzip.bytes < plain.bytes / 3);
+        assert.ok(!client.inClear('Message 7'));
+    }
+});
+
+function texts({ ev }) {
+    return ev.map(({ b }) => b.text);
+}
+
+test('the size of the inbox does not confirm a guess of another message', LIMIT, async () => {
+    const [victim, attacker] = [site.person('victim'), site.person('attacker')];
+    for (let i = 0; i < 8; i++) await site.person(`u${i}`).say(`d/u${i}/victim`, 'Hello');
+    await ada.say('d/ada/victim', SECRET);
+    const sizes = [];
+    for (const guess of [randomBytes(150).toString('base64'), SECRET]) {
+        await attacker.say('d/attacker/victim', guess);
+        const inbox = await eventually('the whole inbox', async () => {
+            const response = await curl(victim, 'inbox', {});
+            const lasts = response.ok.chats.map(({ last }) => last.b.text);
+            return lasts.length === 10 && lasts[0] === guess && response;
+        });
+        assert.equal(inbox.encoding, 'gzip');
+        assert.ok(inbox.bytes < JSON.stringify(inbox.ok).length * 0.6);
+        sizes.push(inbox.bytes);
+    }
+    // Times and counters differ a little. A match would save most of the secret's length.
+    assert.ok(Math.abs(sizes[0] - sizes[1]) < SECRET.length / 4, `${sizes}`);
+    const client = await connect(victim);
+    const { chats } = await client.ask('inbox');
+    assert.equal(chats.filter(({ last }) => last.b.text === SECRET).length, 2);
+    assert.ok(client.inClear(SECRET) && !client.inClear('"ok":{"chats"'));
+});
+
+test('a response is not compressed unless its operation allows that', LIMIT, async () => {
+    const keywords = Array.from({ length: 20 }, (_, i) => `${'keyword'.repeat(12)}${i}`);
+    await ada.ask('me.prefs', { keywords });
+    const { bytes, encoding } = await curl(ada, 'me.prefs', {});
+    assert.ok(bytes > 1500);
+    assert.equal(encoding, '');
+});
+
+test('`compression off` turns off both kinds', LIMIT, async () => {
+    assert.equal((await curl(ada, 'hist', { c: team }, { front: 2 })).encoding, '');
+    assert.equal((await connect(ada, { front: 2 })).ws.extensions, '');
+});
+
+test('Chromium sends and receives compressed messages', LIMIT, async (t) => {
+    const browser = await startBrowser();
+    t.after(() => browser.close());
+    const page = await browser.newPage();
+    await page.goto(`${site.origin()}/healthz`);
+    const requests = [
+        { hello: { v: [1, 1], tok: tokenOf(ada), dev: 'browser' } },
+        { send: { c: team, key: 'browser', k: 'msg', b: { text: `${LONG}!` } } },
+        { hist: { c: team, back: true } },
+    ];
+    const { extensions, ok } = await page.evaluate(async (all) => {
+        const ws = new globalThis.WebSocket(`ws://${location.host}/ws`, 'parley.v1');
+        await new Promise((resolve) => (ws.onopen = resolve));
+        let response;
+        for (const [i, request] of all.entries()) {
+            ws.send(JSON.stringify({ i, ...request }));
+            response = await new Promise((resolve, reject) => {
+                ws.onclose = ({ code }) => reject(new Error(`closed with ${code}`));
+                ws.onmessage = ({ data }) => JSON.parse(data).i === i && resolve(JSON.parse(data));
+            });
+        }
+        return { extensions: ws.extensions, ok: response.ok };
+    }, requests);
+    assert.match(extensions, /^permessage-deflate/);
+    assert.equal(texts(ok).at(-1), `${LONG}!`);
+});
