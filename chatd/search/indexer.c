@@ -3,6 +3,9 @@
  * One task opens the index and starts a task for each partition. If the index turns out to be
  * damaged, those all end, and it is erased and opened again.
  *
+ * All partitions are scanned at the same moments, so that their requests travel together and their
+ * changes share one transaction.
+ *
  * A scan that fails starts again from the entry that the index has. What it had read is dropped.
  * What it had written is not read again, because the index knows how far each chat is.
  *
@@ -25,7 +28,8 @@ enum {
     BATCH_BYTES = 4 * 1024 * 1024,
     /* The limit per chat and scan once the index is complete, so other chats need not wait. */
     TURN_BYTES = 256 * 1024,
-    SCAN_INTERVAL_MS = 400, /* So a new message can be found within a second. */
+    SCAN_INTERVAL_MS = 500, /* So a new message can be found within a second. */
+    GATHER_MS = 20,         /* A scan waits so long for others to share its transaction. */
     RETRY_MS = 500,         /* After a request has failed. */
     REOPEN_MS = 5000,       /* After the index could not be opened. */
     BACKOFF_MS_MIN = 1000,  /* After a failed write: each retry reads and indexes a whole batch. */
@@ -65,6 +69,7 @@ struct indexer {
     bool purging; /* Another step is due. */
     struct partition *partitions;
     unsigned partitions_count;
+    struct scan *gathering; /* The scan whose batch others may join; NULL: none. */
 };
 
 static void task_ended(void *arg)
@@ -121,8 +126,8 @@ struct scan {
     unsigned ahead_end;      /* The first chat that is not in there yet. */
     bool awaits_ahead;
     struct shelf_batch batch;
-    index_t since;   /* The entry that it starts from. */
-    index_t reached; /* The entry that the next write records, or 0. */
+    struct scan *joined; /* The next scan that waits for the same write. */
+    index_t since;       /* The entry that it starts from. */
     int disk_err;
     bool turns;  /* Chats take turns. */
     bool behind; /* A chat's turn has ended before its last record, so another scan must follow. */
@@ -237,10 +242,32 @@ static void write_batch(void *arg)
 {
     struct scan *scan = arg;
     struct shelf_batch *batch = &scan->batch;
-    scan->disk_err =
-        shelf_write(scan->indexer->shelf, batch, scan->partition->number, scan->reached);
+    scan->disk_err = shelf_write(scan->indexer->shelf, batch);
     if (scan->disk_err == 0) scan->indexer->config.lookers->bytes += batch->bytes.len;
-    batch->bytes.len = batch->chats_count = 0;
+    shelf_batch_free(batch);
+}
+
+/* A transaction costs far more than the few messages that a partition gets between two scans. */
+static int write_with_others(struct scan *scan)
+{
+    struct indexer *indexer = scan->indexer;
+    struct scan *first = indexer->gathering;
+    if (first != NULL && first->batch.bytes.len < TURN_BYTES) {
+        shelf_batch_merge(&first->batch, &scan->batch);
+        scan->joined = first->joined;
+        first->joined = scan;
+        return task_wait(scan->task);
+    }
+    indexer->gathering = scan;
+    int err = task_sleep(scan->task, GATHER_MS);
+    if (indexer->gathering == scan) indexer->gathering = NULL;
+    if (err == 0) err = on_disk(scan, write_batch);
+    for (struct scan *other = scan->joined, *next; other != NULL; other = next) {
+        next = other->joined;
+        other->disk_err = scan->disk_err;
+        task_wake(other->task, err);
+    }
+    return err;
 }
 
 static int index_description(struct scan *scan)
@@ -363,12 +390,14 @@ static int index_changes(struct scan *scan)
         if (err != 0 || !scan->page.more) break;
         err = read_changed_streams(scan);
     }
-    scan->reached = scan->behind || scan->skipped || waiting ? 0 : next;
-    if (err == 0 && must_write) err = on_disk(scan, write_batch);
+    bool reached = !scan->behind && !scan->skipped && !waiting && next != 0;
+    if (reached) shelf_batch_entry(&scan->batch, partition->number, next);
+    bool small = scan->turns && !scan->behind && scan->batch.bytes.len < TURN_BYTES;
+    if (err == 0 && must_write) err = small ? write_with_others(scan) : on_disk(scan, write_batch);
     if (err != 0) return err;
     if (!scan->behind) partition->entry = next;
     if (scan->skipped && !waiting) plan_cold_retry(scan);
-    if (scan->reached != 0) partition->cold_backoff_ms = partition->give_up_ms = 0;
+    if (reached) partition->cold_backoff_ms = partition->give_up_ms = 0;
     return 0;
 }
 
@@ -404,12 +433,12 @@ static uint64_t scan_partition(struct task *task, struct partition *partition)
     task_free_since(task, mark);
     buf_free(&scan.page.streams);
     buf_free(&scan.after);
-    buf_free(&scan.batch.bytes);
+    shelf_batch_free(&scan.batch);
     if (scan.disk_err != 0) return disk_failed(partition, scan.disk_err);
     if (err != 0) return err == ERR_CANCELED ? 0 : RETRY_MS;
     partition->backoff_ms = 0;
     if (!scan.indexer->config.lookers->whole) report_completeness(scan.indexer);
-    return scan.behind ? 0 : SCAN_INTERVAL_MS;
+    return scan.behind ? 0 : SCAN_INTERVAL_MS - env_now_ms(task->env) % SCAN_INTERVAL_MS;
 }
 
 static void run_partition(struct task *task, void *arg)

@@ -403,6 +403,26 @@ void shelf_batch_records(struct shelf_batch *batch, struct slice records)
     buf_slice(&batch->bytes, records);
 }
 
+void shelf_batch_entry(struct shelf_batch *batch, part_t part, index_t entry)
+{
+    buf_u16(&batch->entries, part);
+    buf_u64(&batch->entries, entry);
+}
+
+void shelf_batch_merge(struct shelf_batch *batch, const struct shelf_batch *other)
+{
+    buf_put(&batch->bytes, other->bytes.data, other->bytes.len);
+    buf_put(&batch->entries, other->entries.data, other->entries.len);
+    batch->chats_count += other->chats_count;
+}
+
+void shelf_batch_free(struct shelf_batch *batch)
+{
+    buf_free(&batch->bytes);
+    buf_free(&batch->entries);
+    batch->chats_count = 0;
+}
+
 /* ---- messages ---- */
 
 /* A message of the batch; what it borrows is the batch's. */
@@ -802,15 +822,16 @@ static int batch_write(struct shelf *shelf, const struct shelf_batch *batch)
     return err == 0 ? changes_write(shelf) : err;
 }
 
-int shelf_write(struct shelf *shelf, const struct shelf_batch *batch, part_t part, index_t entry)
+int shelf_write(struct shelf *shelf, const struct shelf_batch *batch)
 {
     bool dirty = shelf->dirty;
     int err = shelf->db == NULL ? ERR_CORRUPT : sql_run(shelf->db, "BEGIN IMMEDIATE");
     if (err != 0) return err;
     err = batch_write(shelf, batch);
-    if (err == 0 && entry > 0) {
-        sqlite3_stmt *put = ready(shelf, PART_PUT, part);
-        (void)sqlite3_bind_int64(put, 2, (int64_t)entry);
+    for (struct reader r = reader_of(buf_bytes(&batch->entries));
+         err == 0 && reader_left(&r) > 0;) {
+        sqlite3_stmt *put = ready(shelf, PART_PUT, read_u16(&r));
+        (void)sqlite3_bind_int64(put, 2, (int64_t)read_u64(&r));
         err = sql_do(put);
     }
     if (err == 0) err = sql_run(shelf->db, "COMMIT");

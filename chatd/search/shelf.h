@@ -53,7 +53,7 @@ MUST_CHECK int shelf_chat(struct shelf *shelf, struct slice chat, struct shelf_c
 
 /* What is to be written together. */
 struct shelf_batch {
-    struct buf bytes; /* Private. */
+    struct buf bytes, entries; /* Private. */
     unsigned chats_count;
 };
 /* What comes next is about this chat; first: its oldest record that is kept. */
@@ -62,10 +62,13 @@ void shelf_batch_chat(struct shelf_batch *batch, struct slice chat, seq_t first)
 void shelf_batch_about(struct shelf_batch *batch, struct slice items);
 /* Its next records, as record_encode gives them. */
 void shelf_batch_records(struct shelf_batch *batch, struct slice records);
+/* With this batch, the index has everything of a partition up to entry. */
+void shelf_batch_entry(struct shelf_batch *batch, part_t part, index_t entry);
+/* Append a copy of another batch, which is about other chats. */
+void shelf_batch_merge(struct shelf_batch *batch, const struct shelf_batch *other);
+void shelf_batch_free(struct shelf_batch *batch); /* It is empty afterwards. */
 
-/* Write batch, and how far that is: part's entry, unless it is 0. All or nothing. */
-MUST_CHECK int shelf_write(struct shelf *shelf, const struct shelf_batch *batch, part_t part,
-                           index_t entry);
+MUST_CHECK int shelf_write(struct shelf *shelf, const struct shelf_batch *batch); /* Atomic. */
 
 /* Words of deleted messages stay in the file until the tables that hold them are merged: one step
  * of that, of some 10 ms. False: there is nothing to be done. */

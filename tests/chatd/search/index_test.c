@@ -166,8 +166,9 @@ static void keep(struct shelf *shelf, const char *chat, seq_t first, struct buf 
     struct shelf_batch batch = {.chats_count = 0};
     shelf_batch_chat(&batch, slice_str(chat), first);
     shelf_batch_records(&batch, buf_bytes(records));
-    cr_assert_eq(shelf_write(shelf, &batch, 0, 7), 0);
-    buf_free(&batch.bytes);
+    shelf_batch_entry(&batch, 0, 7);
+    cr_assert_eq(shelf_write(shelf, &batch), 0);
+    shelf_batch_free(&batch);
     buf_free(records);
 }
 

@@ -67,8 +67,8 @@ static void write_chat(unsigned chat, struct buf *records)
     struct shelf_batch batch = {.chats_count = 0};
     shelf_batch_chat(&batch, slice_str((char[]){'c', '/', (char)('a' + chat), '\0'}), 1);
     shelf_batch_records(&batch, buf_bytes(records));
-    cr_assert_eq(shelf_write(shelf, &batch, 0, 1), 0);
-    buf_free(&batch.bytes);
+    cr_assert_eq(shelf_write(shelf, &batch), 0);
+    shelf_batch_free(&batch);
     buf_free(records);
 }
 
