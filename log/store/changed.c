@@ -1,19 +1,20 @@
 /* log/store/changed.c -- store_changed: which streams changed after an index, by name.
  *
  * Happy path: the names that changed last are known (log/store/recent.h); their heads are looked up
- * in memory and sorted by a worker. Further back: the loop copies the changed heads of the growing
- * memtable, a worker merges them with the frozen tables and the blocks of runs that have rows after
- * the index. Of each stream only the head is looked at: the walk leaps from one stream to the next.
- * The loop looks at some thousand streams at a time; when more lie in the memtable, the page takes
- * several rounds. Invariant: what the copy left out lies behind its last stream, and so does
- * nothing that is answered. */
+ * in memory and sorted, by a worker if they are many. Further back: the loop copies the changed
+ * heads of the growing memtable, a worker merges them with the frozen tables and the blocks of runs
+ * that have rows after the index. Of each stream only the head is looked at: the walk leaps from
+ * one stream to the next. The loop looks at some thousand streams at a time; when more lie in the
+ * memtable, the page takes several rounds. Invariant: what the copy left out lies behind its last
+ * stream, and so does nothing that is answered. */
 #include <stdlib.h>
 
 #include "log/store/store_impl.h"
 
 enum {
-    LOOKS_MAX = 4096,   /* Heads of the growing memtable in one round: a millisecond or two. */
-    STEP_STREAMS = 256, /* Looked at in one step: some 10 ms. */
+    LOOKS_MAX = 4096,     /* Heads of the growing memtable in one round: a millisecond or two. */
+    STEP_STREAMS = 256,   /* Looked at in one step: some 10 ms. */
+    INLINE_STREAMS = 128, /* Listing so few from memory costs less than waking a worker. */
 };
 
 struct changed_job {
@@ -26,6 +27,7 @@ struct changed_job {
     struct buf copy_last, after;
     struct buf out; /* The worker's. */
     uint32_t count, limit;
+    uint32_t recent_count; /* An upper bound on the heads that copy_recent took. */
     bool more;
     bool unfinished; /* The next step goes on behind `after`. */
     int err;
@@ -64,6 +66,7 @@ static bool copy_recent(struct store *store, struct changed_job *job)
         row_key_make(&key, stream, ROW_HEAD, (struct slice){NULL, 0});
         found = reading_in_tables(&reading, row_key_bytes(&key), &row);
         if (found) (void)memtable_put(job->copy, &row, NULL);
+        job->recent_count++;
     }
     reading_end(&reading);
     return found;
@@ -177,6 +180,13 @@ static void changed_run(struct job *base)
 
 static void round_begin(struct store *store, struct store_changed *changed, struct slice after);
 
+static void page_append(const struct changed_job *job)
+{
+    buf_put(&job->changed->out, job->out.data, job->out.len);
+    job->changed->count += job->count;
+    job->changed->more = job->more;
+}
+
 static void changed_done(struct job *base)
 {
     struct changed_job *job = CONTAINER_OF(base, struct changed_job, job);
@@ -185,9 +195,7 @@ static void changed_done(struct job *base)
         job_again(&job->job);
         return;
     }
-    buf_put(&changed->out, job->out.data, job->out.len);
-    changed->count += job->count;
-    changed->more = job->more;
+    page_append(job);
     if (job->err == 0 && job->copy_full && changed->count < changed->limit_count)
         round_begin(job->store, changed, buf_bytes(&job->copy_last));
     else
@@ -215,12 +223,21 @@ static void round_begin(struct store *store, struct store_changed *changed, stru
     job->limit = changed->limit_count - changed->count;
     job->copy = memtable_create(store->budget);
     buf_put(&job->after, after.data, after.len);
-    if (changed->since < store->facts.index && !copy_recent(store, job)) {
+    if (!copy_recent(store, job)) {
         job->view = store->view;
         view_ref(job->view);
         copy_heads(store->active, job);
     }
-    job_start(store->env, &store->jobs, &changed_kind, &job->job);
+    if (job->view != NULL || job->recent_count > INLINE_STREAMS) {
+        job_start(store->env, &store->jobs, &changed_kind, &job->job);
+        return;
+    }
+    changed_run(&job->job);
+    CHECK(!job->unfinished);
+    page_append(job);
+    answers_add(store, changed, job->err);
+    changed_release(&job->job);
+    free(job);
 }
 
 void store_changed(struct store *store, struct store_changed *changed)
@@ -232,5 +249,9 @@ void store_changed(struct store *store, struct store_changed *changed)
     changed->time_ms = store->facts.time_ms;
     changed->out.len = 0;
     changed->count = 0;
-    round_begin(store, changed, changed->after);
+    changed->more = false;
+    if (changed->since < store->facts.index)
+        round_begin(store, changed, changed->after);
+    else
+        answers_add(store, changed, 0);
 }

@@ -104,6 +104,12 @@ bool answers_hold(struct store *store, struct store_changed *changed)
     return hold(store, &(struct answer){.changed = changed});
 }
 
+void answers_add(struct store *store, struct store_changed *changed, int err)
+{
+    struct answer answer = {.changed = changed, .err = err};
+    answer_add(store, mem_copy(&answer, sizeof(answer)));
+}
+
 /* ---- queries ---- */
 
 struct query_job {

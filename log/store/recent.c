@@ -55,7 +55,9 @@ bool recent_knows(const struct recent *recent, index_t since)
 
 void recent_open(const struct recent *recent, index_t since, struct recent_walk *walk)
 {
-    walk->readers[0] = reader_of(buf_bytes(&recent->old));
+    struct slice old = buf_bytes(&recent->old);
+    if (since >= recent->young_floor) old.len = 0;
+    walk->readers[0] = reader_of(old);
     walk->readers[1] = reader_of(buf_bytes(&recent->young));
     walk->since = since;
 }

@@ -243,5 +243,6 @@ void answers_go_on(struct store *store);   /* After store_halt: an install repla
 void answers_release(struct store *store); /* Ask what waited while an entry was applied in part. */
 /* True: changed waits so, and is asked then. */
 bool answers_hold(struct store *store, struct store_changed *changed);
+void answers_add(struct store *store, struct store_changed *changed, int err); /* In this turn. */
 
 #endif /* LOG_STORE_STORE_IMPL_H_ */
