@@ -176,10 +176,18 @@ void env_uv_turn_end(struct env_uv *uv)
     uv->turns.turning = false;
 }
 
+/* Most writes drain at once. Reporting that here saves a poll for each of them. */
+static void turn_end_and_drain(struct env_uv *uv)
+{
+    env_uv_turn_end(uv);
+    env_uv_conn_drains(uv);
+    env_uv_turn_end(uv);
+}
+
 static void prepare_run(uv_prepare_t *prepare)
 {
     struct env_uv *uv = CONTAINER_OF(prepare, struct env_uv, turns.prepare);
-    env_uv_turn_end(uv);
+    turn_end_and_drain(uv);
     timer_arm(uv);
     uv->clock.turned = true;
     uv->clock.now_us = 0;
@@ -189,9 +197,8 @@ static void prepare_run(uv_prepare_t *prepare)
 static void check_run(uv_check_t *check)
 {
     struct env_uv *uv = CONTAINER_OF(check, struct env_uv, turns.check);
-    env_uv_conn_drains(uv);
     timers_late(uv);
-    env_uv_turn_end(uv);
+    turn_end_and_drain(uv);
 }
 
 /* ---- create, run, destroy ---- */

@@ -2,8 +2,9 @@
  *
  * Handing a write to a lane and hearing of it costs two wake-ups and five system calls: as much as
  * the write, on a quick disk. So env_uv_run leaves the loop after the turn, does the work, and goes
- * on. Should the disk hang just then, the loop must not: a second thread looks every LOOK_MS, and
- * runs the loop when it finds the first at the same work twice, until that is back.
+ * on. Should the disk hang just then, the loop must not: a second thread waits for an alarm,
+ * and runs the loop if the first is away when that rings, until it is back. Each work postpones the
+ * alarm, so on a busy node with a healthy disk the second thread never wakes up.
  *
  *     HERE <-> AWAY -> STOOD_IN -> HERE
  *
@@ -12,10 +13,22 @@
  * the mutex. */
 #include <pthread.h>
 #include <signal.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
 
 #include "log/env/env_uv_impl.h"
 
-enum { LOOK_MS = 10 }; /* The loop stands still for two of these at most: less than a heartbeat. */
+enum {
+    ALARM_NS =
+        20 * 1000 * 1000,       /* The longest that the loop stands still: less than a heartbeat. */
+    REARM_NS = 5 * 1000 * 1000, /* An alarm that was set more recently is left as it is. */
+};
+
+static void alarm_set(struct env_uv_brief *brief, long delay_ns)
+{
+    struct itimerspec once = {.it_value.tv_nsec = delay_ns};
+    CHECK(timerfd_settime(brief->alarm, 0, &once, NULL) == 0);
+}
 
 /* ---- the thread that stands in ---- */
 
@@ -23,25 +36,20 @@ static void stand_in_run(void *arg)
 {
     struct env_uv *uv = arg;
     struct env_uv_brief *brief = &uv->brief;
-    uint64_t seen_count = 0;
+    uint64_t rings_count;
     pthread_setname_np(pthread_self(), "stand-in");
     uv_mutex_lock(&brief->mutex);
     while (brief->made) {
-        if (brief->works_count != seen_count) {
-            seen_count = brief->works_count;
-            (void)uv_cond_timedwait(&brief->changed, &brief->mutex, LOOK_MS * UINT64_C(1000000));
-        } else if (brief->state == BRIEF_AWAY) {
-            brief->state = BRIEF_STOOD_IN;
-            uv_mutex_unlock(&brief->mutex);
-            uv_run(uv->loop, UV_RUN_DEFAULT);
-            uv_mutex_lock(&brief->mutex);
-            brief->state = BRIEF_HERE;
-            uv_cond_broadcast(&brief->changed);
-        } else {
-            brief->sleeps = true;
-            uv_cond_wait(&brief->changed, &brief->mutex);
-            brief->sleeps = false;
-        }
+        uv_mutex_unlock(&brief->mutex);
+        bool rang = read(brief->alarm, &rings_count, sizeof(rings_count)) > 0;
+        uv_mutex_lock(&brief->mutex);
+        if (!rang || brief->state != BRIEF_AWAY) continue;
+        brief->state = BRIEF_STOOD_IN;
+        uv_mutex_unlock(&brief->mutex);
+        uv_run(uv->loop, UV_RUN_DEFAULT);
+        uv_mutex_lock(&brief->mutex);
+        brief->state = BRIEF_HERE;
+        uv_cond_broadcast(&brief->changed);
     }
     uv_mutex_unlock(&brief->mutex);
 }
@@ -53,10 +61,14 @@ void env_uv_brief_woken(struct env_uv *uv)
 
 /* ---- the thread of env_uv_run ---- */
 
-static void stand_in_begin(struct env_uv *uv)
+/* Returns false if no file descriptor is free. */
+static bool stand_in_begin(struct env_uv *uv)
 {
     struct env_uv_brief *brief = &uv->brief;
     sigset_t watched;
+    brief->alarm = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    if (brief->alarm < 0) return false;
+    brief->armed_ns = 0;
     CHECK(uv_mutex_init(&brief->mutex) == 0);
     CHECK(uv_cond_init(&brief->changed) == 0);
     brief->made = true;
@@ -65,16 +77,18 @@ static void stand_in_begin(struct env_uv *uv)
     for (size_t i = 0; i < uv->signals.count; i++)
         sigaddset(&watched, uv->signals.all[i].handle.signum);
     CHECK(pthread_sigmask(SIG_BLOCK, &watched, &brief->signals) == 0);
+    return true;
 }
 
 static void stand_in_end(struct env_uv_brief *brief)
 {
     uv_mutex_lock(&brief->mutex);
     brief->made = false;
-    uv_cond_broadcast(&brief->changed);
     uv_mutex_unlock(&brief->mutex);
+    alarm_set(brief, 1);
     CHECK(pthread_sigmask(SIG_SETMASK, &brief->signals, NULL) == 0);
     CHECK(uv_thread_join(&brief->thread) == 0);
+    close(brief->alarm);
     uv_cond_destroy(&brief->changed);
     uv_mutex_destroy(&brief->mutex);
 }
@@ -83,12 +97,13 @@ static void loop_leave(struct env_uv *uv)
 {
     struct env_uv_brief *brief = &uv->brief;
     uv->clock.now_us = 0;
-    if (!brief->made) stand_in_begin(uv);
     uv_mutex_lock(&brief->mutex);
     brief->state = BRIEF_AWAY;
-    brief->works_count++;
-    if (brief->sleeps) uv_cond_broadcast(&brief->changed);
     uv_mutex_unlock(&brief->mutex);
+    uint64_t now_ns = uv_hrtime();
+    if (now_ns - brief->armed_ns < REARM_NS) return;
+    brief->armed_ns = now_ns;
+    alarm_set(brief, ALARM_NS);
 }
 
 static void loop_come_back(struct env_uv *uv)
@@ -133,7 +148,9 @@ void env_uv_run(struct env_uv *uv)
         struct env_lane *lane = brief->lane;
         brief->asked = false;
         brief->lane = NULL;
-        struct env_work *work = lane == NULL ? NULL : env_uv_work_claim(lane, !brief->stopped);
+        if (lane == NULL) continue;
+        bool wanted = !brief->stopped && (brief->made || stand_in_begin(uv));
+        struct env_work *work = env_uv_work_claim(lane, wanted);
         if (work != NULL) brief_do(uv, work);
     } while (!brief->stopped);
     if (brief->made) stand_in_end(brief);

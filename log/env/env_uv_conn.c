@@ -170,7 +170,7 @@ static void conn_want_send(struct env_conn *conn)
     env_defer(&uv->face.env, &uv->net.send);
 }
 
-/* The backlog fell to 0: tell in the next turn, or a fast peer could keep this one for ever. */
+/* The backlog fell to 0: tell after this turn, or a fast peer could keep this one for ever. */
 static void conn_drained(struct env_conn *conn)
 {
     struct env_uv *uv = conn->uv;

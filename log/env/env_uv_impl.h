@@ -72,19 +72,20 @@ struct env_uv_brief {
     bool stopped;          /* It ends for env_uv_stop. */
     uv_thread_t thread;    /* Stands in. */
     sigset_t signals;      /* Blocked before it was made. */
+    int alarm;             /* A timerfd, which it waits for. */
+    uint64_t armed_ns;     /* When the alarm was last set. */
     _Atomic bool back;     /* It is to leave the loop. */
     uv_mutex_t mutex;      /* Guards all below. */
     uv_cond_t changed;
     enum { BRIEF_HERE, BRIEF_AWAY, BRIEF_STOOD_IN } state;
-    uint64_t works_count;
-    bool made, sleeps; /* Of the thread. */
+    bool made; /* The thread and its alarm exist. */
 };
 
 /* env_uv_conn.c */
 struct env_uv_net {
     struct env_task send;    /* Writes what the connections of sends gathered. */
     struct env_conn *sends;  /* Linked by next_send. */
-    struct env_conn *drains; /* To be told that they drained, in the next turn; by next_drain. */
+    struct env_conn *drains; /* To be told that they drained, after the turn; by next_drain. */
     struct env_conn *conns;  /* All not yet freed. */
     struct env_listener *listeners;
     uint8_t *read_buffer; /* ENV_UV_READ_BYTES; lent to one read at a time. */

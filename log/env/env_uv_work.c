@@ -241,8 +241,10 @@ void env_uv_work_submit(struct env *env, struct env_lane *lane, struct env_work 
     lane->queue_count++;
     bool busy = lane->queue_count > lane->waiting_count;
     bool ours = lane_is_brief(lane) && env_uv_brief_ask(lane->uv, lane);
-    if (lane->waiting_count > 0 && !ours) uv_cond_signal(&lane->wanted);
+    bool wakes = lane->waiting_count > 0 && !ours;
     uv_mutex_unlock(&lane->mutex);
+    if (wakes)
+        uv_cond_signal(&lane->wanted); /* Earlier, it would wake only to wait for the lock. */
     if (!busy || lane->threads_count == lane->threads_max) return;
     CHECK(env_uv_thread(&lane->threads[lane->threads_count], lane_run, lane) == 0);
     lane->threads_count++;
