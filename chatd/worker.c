@@ -17,6 +17,7 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/env/lockstep.h"
+#include "log/env/timer_grid.h"
 #include "raft/client/assignment.h"
 #include "raft/client/restored.h"
 #include "raft/tls/tls.h"
@@ -133,7 +134,7 @@ static void worker_tick(struct env_timer *timer)
     uv_mutex_lock(&worker->told.mutex);
     worker->told.stats = stats;
     uv_mutex_unlock(&worker->told.mutex);
-    env_timer_start(worker->env, &worker->told.tick, TICK_MS);
+    env_timer_start_aligned(worker->env, &worker->told.tick, TICK_MS, LOAD_LOOK_MS);
     say_unled(worker, stats.tick_ms);
     const struct front *front = worker->front;
     if (front == worker->thread.origins_of) return;

@@ -2,11 +2,12 @@
 #include "chatd/limits/load.h"
 
 #include "chatd/worker.h"
+#include "log/env/timer_grid.h"
 
 static void look_start(struct worker *worker)
 {
-    worker->load.due_ms = env_now_ms(worker->env) + LOAD_LOOK_MS;
-    env_timer_start(worker->env, &worker->load.look, LOAD_LOOK_MS);
+    env_timer_start_aligned(worker->env, &worker->load.look, LOAD_LOOK_MS, LOAD_LOOK_MS);
+    worker->load.due_ms = (env_now_ms(worker->env) / LOAD_LOOK_MS + 1) * LOAD_LOOK_MS;
 }
 
 static void load_look(struct env_timer *timer)

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "chatd/worker.h"
+#include "log/env/timer_grid.h"
 
 enum {
     MIB = 1024 * 1024,
@@ -157,7 +158,7 @@ static void check(struct env_timer *timer)
     struct worker *worker = CONTAINER_OF(timer, struct worker, memory.check);
     struct memory *memory = &worker->memory;
     memory->full = upper_bound(worker) > memory->plan.connections_bytes && make_room(worker);
-    env_timer_start(worker->env, timer, memory->full ? FULL_CHECK_MS : CHECK_MS);
+    env_timer_start_aligned(worker->env, timer, memory->full ? FULL_CHECK_MS : CHECK_MS, CHECK_MS);
 }
 
 void memory_open(struct worker *worker)

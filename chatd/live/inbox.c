@@ -7,12 +7,15 @@
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"
+#include "log/env/timer_grid.h"
 
 enum {
     READ_MS = 3000,       /* A chat that was only looked at gives up its seat after that, */
     REST_MS = 30000,      /* one in which something was said when it was quiet for so long. */
     INBOX_LATE_MS = 2000, /* Gathering while the worker does not keep up. */
     INBOX_SOON_MS = 1,    /* Gathering while a request waits for the list. */
+    /* Sessions share a wake-up. On a coarser grid, their updates would hold up messages. */
+    INBOX_GRID_MS = 50,
 };
 
 void inbox_soon(struct session *session)
@@ -20,10 +23,13 @@ void inbox_soon(struct session *session)
     struct inbox *inbox = &session->inbox;
     bool soon = inbox->waiting != NULL;
     if (env_timer_started(&inbox->timer) && (inbox->soon || !soon)) return;
-    unsigned ms = INBOX_SOON_MS;
-    if (!soon) ms = load_puts_off(session->worker, LATE_INBOX) ? INBOX_LATE_MS : INBOX_GATHER_MS;
     inbox->soon = soon;
-    env_timer_start(session->worker->env, &inbox->timer, ms);
+    if (soon) {
+        env_timer_start(session->worker->env, &inbox->timer, INBOX_SOON_MS);
+        return;
+    }
+    unsigned ms = load_puts_off(session->worker, LATE_INBOX) ? INBOX_LATE_MS : INBOX_GATHER_MS;
+    env_timer_start_aligned(session->worker->env, &inbox->timer, ms, INBOX_GRID_MS);
 }
 
 /* It keeps its seat for so long at least. */

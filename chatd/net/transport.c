@@ -131,9 +131,18 @@ static unsigned tick_of(const struct transport *t)
     return tick_ms < TICK_MS_MIN ? TICK_MS_MIN : tick_ms;
 }
 
+static void ticked(uv_timer_t *timer);
+
+/* On a multiple of the period, to share a wake-up with the timers of env_timer_start_aligned. */
+static void tick_start(struct transport *t)
+{
+    CHECK(uv_timer_start(&t->turn.tick, ticked, tick_of(t) - uv_now(t->loop) % tick_of(t), 0) == 0);
+}
+
 static void ticked(uv_timer_t *timer)
 {
     struct transport *t = timer->data;
+    tick_start(t);
     walk(t, tick_of(t));
     if (t->drain.on) drain_some(t, tick_of(t));
 }
@@ -160,7 +169,7 @@ static void handles_open(struct transport *t)
     CHECK(uv_idle_init(t->loop, &t->turn.idle) == 0);
     CHECK(uv_idle_init(t->loop, &t->line.idle) == 0);
     t->turn.tick.data = t->turn.check.data = t->turn.prepare.data = t->turn.idle.data = t;
-    CHECK(uv_timer_start(&t->turn.tick, ticked, tick_of(t), tick_of(t)) == 0);
+    tick_start(t);
     CHECK(uv_check_start(&t->turn.check, check_ran) == 0);
     CHECK(uv_prepare_start(&t->turn.prepare, prepare_ran) == 0);
 }

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "log/base/pack.h"
+#include "log/env/timer_grid.h"
 #include "raft/client/client_impl.h"
 
 enum {
@@ -95,7 +96,7 @@ static void schedule_heartbeat(struct assignment *assignment)
     struct env *env = assignment->client->env;
     bool alone = assignment->others_count == 0 && assignment->round >= assignment->announce_round;
     uint64_t period_ms = alone ? ALONE_MS : HEARTBEAT_MS;
-    env_timer_start(env, &assignment->timer, period_ms - env_now_ms(env) % period_ms);
+    env_timer_start_aligned(env, &assignment->timer, period_ms, period_ms);
 }
 
 static void announce(struct assignment *assignment)

@@ -31,6 +31,7 @@
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
+#include "log/env/timer_grid.h"
 #include "raft/client/assignment.h"
 #include "raft/client/client_impl.h"
 #include "raft/client/feed_overlap.h"
@@ -175,6 +176,13 @@ static void feed_later(struct client_feed *feed, enum feed_step step, uint64_t m
 {
     feed_move(feed, step);
     env_timer_start(feed->client->env, &feed->timer, ms);
+}
+
+/* All feeds poll on the same ticks, so that their requests travel together. */
+static void feed_poll(struct client_feed *feed, enum feed_step step, uint64_t ms)
+{
+    feed_move(feed, step);
+    env_timer_start_aligned(feed->client->env, &feed->timer, ms, IDLE_MS);
 }
 
 static void timer_fired(struct env_timer *timer)
@@ -404,8 +412,7 @@ static void scan_end(struct client_feed *feed)
     } else {
         feed->cursor = feed->next; /* Nothing to do up to there: it is written with a later move. */
         feed->after.len = 0;
-        /* All idle feeds poll on the same ticks, so that their requests travel together. */
-        feed_later(feed, FEED_SCAN, IDLE_MS - env_now_ms(feed->client->env) % IDLE_MS);
+        feed_poll(feed, FEED_SCAN, IDLE_MS);
     }
 }
 
@@ -500,7 +507,7 @@ static void look_judge(struct client_feed *feed)
     else if (awaits_handover(feed))
         feed_later(feed, FEED_READ, HANDOVER_POLL_MS);
     else
-        feed_later(feed, FEED_READ, feed->role == ASSIGNED_STANDBY ? STANDBY_WATCH_MS : WATCH_MS);
+        feed_poll(feed, FEED_READ, feed->role == ASSIGNED_STANDBY ? STANDBY_WATCH_MS : WATCH_MS);
 }
 
 static void changed_done(struct client_changed *changed, int err)

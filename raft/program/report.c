@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "log/env/timer_grid.h"
 #include "raft/program/ops.h"
 
 struct report {
@@ -41,7 +42,7 @@ static void report_poll(struct env_timer *timer)
 {
     struct report *report = CONTAINER_OF(timer, struct report, poll);
     const struct report_handlers *handlers = &report->handlers;
-    env_timer_start(report->env, timer, REPORT_POLL_MS);
+    env_timer_start_aligned(report->env, timer, REPORT_POLL_MS, REPORT_POLL_MS);
     bool lives = handlers->lives == NULL || handlers->lives(handlers->arg);
     pthread_mutex_lock(&report->mutex);
     bool asked = report->asked;

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #include "log/base/cost.h"
+#include "log/env/timer_grid.h"
 #include "raft/serve/serve_impl.h"
 
 enum { SWEEP_MS = 1000 }; /* How often silent connections are looked for. */
@@ -388,7 +389,7 @@ static void sweep_fired(struct env_timer *timer)
         if (c->state == CONN_RELAY && silent_ms > SERVE_SILENT_MS)
             (void)serve_conn_close(c, ERR_TIMEOUT);
     }
-    env_timer_start(serve->env, timer, SWEEP_MS);
+    env_timer_start_aligned(serve->env, timer, SWEEP_MS, SWEEP_MS);
 }
 
 /* ---- life ---- */

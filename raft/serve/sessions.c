@@ -9,6 +9,7 @@
 
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
+#include "log/env/timer_grid.h"
 #include "raft/program/list.h"
 #include "raft/program/table.h"
 
@@ -231,7 +232,8 @@ static void sweep_fired(struct env_timer *timer)
     size_t limit = ended_free(sessions, MUTANT(tails_unpaced) ? SIZE_MAX : SESSIONS_TURN_MAX);
     for (unsigned i = 0; i < PARTITIONS_MAX && limit > 0; i++)
         if (sessions->parts[i] != NULL) limit = part_sweep(sessions, (part_t)i, limit);
-    env_timer_start(sessions->env, timer, limit == 0 ? 1 : SWEEP_MS);
+    uint64_t period_ms = limit == 0 ? 1 : SWEEP_MS;
+    env_timer_start_aligned(sessions->env, timer, period_ms, period_ms);
 }
 
 void sessions_leading(struct sessions *sessions, part_t part, bool leading)
