@@ -216,7 +216,7 @@ void post(struct replica *from, unsigned to, enum frame frame, struct slice byte
     inbox_put(r, p);
 }
 
-void host_send(void *arg, uint64_t to, struct slice message, bool urgent)
+void host_send(void *arg, uint64_t to, struct slice message, enum gate_priority priority)
 {
     struct replica *r = arg;
     struct cluster *c = r->cluster;
@@ -224,7 +224,7 @@ void host_send(void *arg, uint64_t to, struct slice message, bool urgent)
         violated(c, "a message is too large: %zu bytes", message.len);
     watch_sent(r, number_of(to), message);
     if (c->pass != NULL && !c->pass(c->pass_arg, r->number, number_of(to), message)) return;
-    post(r, number_of(to), FRAME_GATE, message, urgent);
+    post(r, number_of(to), FRAME_GATE, message, priority != GATE_ORDERED);
 }
 
 bool host_clogged(void *arg, uint64_t to)

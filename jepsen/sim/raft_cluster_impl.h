@@ -213,7 +213,7 @@ void watch_committed(struct replica *r, const struct committed *e); /* Acknowled
 void watch_sent(struct replica *r, unsigned to, struct slice message);
 /* Send bytes (borrowed until return) to node `to`; they arrive in replica_inbox, or never. */
 void post(struct replica *from, unsigned to, enum frame frame, struct slice bytes, bool urgent);
-void host_send(void *arg, uint64_t to, struct slice message, bool urgent);
+void host_send(void *arg, uint64_t to, struct slice message, enum gate_priority priority);
 bool host_clogged(void *arg, uint64_t to);
 size_t host_room(void *arg, uint64_t to);
 void inbox_fired(struct env_timer *timer);

@@ -63,12 +63,17 @@ struct gate_snapshot {
     struct slice data;           /* The host's; at most GATE_SNAPSHOT_DATA_MAX. */
 };
 
+enum gate_priority {
+    GATE_ORDERED,
+    GATE_URGENT, /* May pass ordered messages, and should: leaderships depend on it. */
+    GATE_LAZY,   /* Like an urgent one, but may wait one heartbeat for another to the same node. */
+};
+
 struct gate_host {
     /* Pass one message to the gate of raft id `to`. message: borrowed until return. May drop it
-     * silently; delivers at most once, and in order, but for urgent messages, which may pass those
-     * that are not, and should: leaderships depend on them. */
-    void (*send)(void *arg, uint64_t to, struct slice message, bool urgent);
-    /* Whether messages that are not urgent wait on the way to `to` by now. */
+     * silently; delivers at most once, and in order, except as the priority allows. */
+    void (*send)(void *arg, uint64_t to, struct slice message, enum gate_priority priority);
+    /* Whether ordered messages wait on the way to `to` by now. */
     bool (*clogged)(void *arg, uint64_t to);
     /* Bytes that send would take for `to` by now; 0 while there is no link. Asked before a message
      * with entries or a snapshot is encoded; a message that does not fit is not made. */
@@ -244,6 +249,8 @@ index_t gate_match(const struct gate *gate, uint64_t id);
 /* Whether member id answered this leader within the last election timeout. After each such time it
  * is false until its next answer. */
 bool gate_answers(const struct gate *gate, uint64_t id);
+/* When this node, as a leader, last had answers from a majority of the voters; 0: never. */
+uint64_t gate_quorum_ms(const struct gate *gate);
 
 struct gate_stats {
     uint64_t received_count, sent_count;

@@ -126,3 +126,13 @@ void gate_follow_correct(struct gate *gate, struct raft_append_entries_result *r
         correct_rejection(gate, result);
     }
 }
+
+bool gate_follow_repeats(struct gate *gate, const struct raft_append_entries_result *result)
+{
+    const struct raft_message *m = gate->follow.current;
+    struct raft_append_entries_result last = gate->follow.answered;
+    gate->follow.answered = *result;
+    return m != NULL && m->type == RAFT_IO_APPEND_ENTRIES && m->append_entries.n_entries == 0 &&
+           result->rejected == 0 && last.rejected == 0 && result->term == last.term &&
+           result->last_log_index == last.last_log_index;
+}

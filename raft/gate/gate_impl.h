@@ -127,6 +127,8 @@ struct gate_lead {
     enum gate_lead_state state;
     term_t term;                      /* That it is about: the last one that this node led in. */
     uint64_t elected_ms, transfer_ms; /* When that term began, and the last transfer. */
+    uint32_t heard;                   /* Bits of the members that have answered since quorum_ms. */
+    uint64_t quorum_ms;               /* When that last made a majority. */
     struct raft_barrier barrier;
     struct raft_transfer transfer;
 };
@@ -157,9 +159,10 @@ void gate_members_installed(struct gate *gate); /* Those of a snapshot. */
 /* ---- gate_follow.c: another node leads ---- */
 
 struct gate_follow {
-    const struct raft_message *current; /* What libraft has to answer now. */
-    term_t term;                        /* F2: in this term */
-    index_t verified;                   /* our log equals its leader's up to here. */
+    const struct raft_message *current;         /* What libraft has to answer now. */
+    term_t term;                                /* F2: in this term */
+    index_t verified;                           /* our log equals its leader's up to here. */
+    struct raft_append_entries_result answered; /* The last answer. */
 };
 
 /* Correct entries of a leader, before libraft has them. */
@@ -169,6 +172,8 @@ void gate_follow_begin(struct gate *gate, const struct raft_message *message);
 void gate_follow_end(struct gate *gate, bool appended);
 void gate_follow_installed(struct gate *gate, index_t index); /* A snapshot of the leader's. */
 void gate_follow_correct(struct gate *gate, struct raft_append_entries_result *result);
+/* Note an answer, and return whether it only repeats the last one, in response to a heartbeat. */
+bool gate_follow_repeats(struct gate *gate, const struct raft_append_entries_result *result);
 
 /* ---- gate_in.c: messages in ---- */
 
@@ -206,7 +211,7 @@ struct gate_sent {
 /* A message that waits for the disk. */
 struct gate_parcel {
     uint64_t to;
-    bool urgent;
+    enum gate_priority priority;
     size_t bytes;
     struct gate_parcel *next;
     uint8_t data[];

@@ -8,9 +8,12 @@
  *
  * OPENING falls back to NONE when leadership is lost first. The state is that of one term: won
  * again in another one, all begins with OPENING. */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "raft/gate/gate_impl.h"
+
+static_assert(GATE_MEMBERS_MAX <= 32, "gate_lead.heard has a bit for each member");
 
 static void lead_move(struct gate *gate, enum gate_lead_state state)
 {
@@ -57,6 +60,7 @@ bool gate_lead_begin(struct gate *gate)
     CHECK(r->current_term > gate->lead.term);
     gate->lead.term = r->current_term;
     gate->lead.elected_ms = env_now_ms(gate->config.env);
+    gate->lead.heard = 0;
     barrier_append(gate, GATE_LEAD_OPENING);
     return true;
 }
@@ -110,13 +114,35 @@ bool gate_lead_quorum(const struct gate *gate, index_t end)
     return have > voters / 2;
 }
 
+static void quorum_note(struct gate *gate, unsigned at)
+{
+    const struct raft_configuration *c = &gate->raft.configuration;
+    struct gate_lead *lead = &gate->lead;
+    unsigned voters = 0, heard = 0;
+    lead->heard |= 1u << at;
+    for (unsigned i = 0; i < c->n; i++) {
+        if (c->servers[i].role != RAFT_VOTER) continue;
+        voters++;
+        heard += c->servers[i].id == gate->raft.id || (lead->heard >> i & 1) != 0;
+    }
+    if (heard <= voters / 2) return;
+    lead->heard = 0;
+    lead->quorum_ms = env_now_ms(gate->config.env);
+}
+
+uint64_t gate_quorum_ms(const struct gate *gate)
+{
+    return gate->lead.quorum_ms;
+}
+
 /* F6: libraft sends one probe per heartbeat; let a rejection be answered at once. */
 void gate_lead_answered(struct gate *gate, const struct raft_message *message)
 {
     struct raft *r = &gate->raft;
     unsigned at = gate_member_at(gate, message->server_id);
-    if (!gate_on(gate, GATE_F6) || message->append_entries_result.rejected == 0) return;
     if (r->state != RAFT_LEADER || at == r->configuration.n) return;
+    if (message->append_entries_result.term == r->current_term) quorum_note(gate, at);
+    if (!gate_on(gate, GATE_F6) || message->append_entries_result.rejected == 0) return;
     r->leader_state.progress[at].last_send = 0;
 }
 

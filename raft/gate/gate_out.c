@@ -54,13 +54,13 @@ bool gate_out_finished(struct gate *gate)
 
 /* ---- to the links, once the disk has what they promise ---- */
 
-static void pass(struct gate *gate, uint64_t to, struct slice bytes, bool urgent)
+static void pass(struct gate *gate, uint64_t to, struct slice bytes, enum gate_priority priority)
 {
     gate->out.sent_count++;
-    gate->config.host.send(gate->config.host.arg, to, bytes, urgent);
+    gate->config.host.send(gate->config.host.arg, to, bytes, priority);
 }
 
-static void keep(struct gate *gate, uint64_t to, struct slice bytes, bool urgent)
+static void keep(struct gate *gate, uint64_t to, struct slice bytes, enum gate_priority priority)
 {
     struct gate_out *out = &gate->out;
     if (out->bytes + bytes.len > gate->held_bytes_max) {
@@ -69,7 +69,7 @@ static void keep(struct gate *gate, uint64_t to, struct slice bytes, bool urgent
     }
     struct gate_parcel *p = mem_alloc(sizeof(*p) + bytes.len);
     p->to = to;
-    p->urgent = urgent;
+    p->priority = priority;
     p->bytes = bytes.len;
     p->next = NULL;
     memcpy(p->data, bytes.data, bytes.len);
@@ -87,26 +87,30 @@ void gate_out_flush(struct gate *gate)
         out->first = p->next;
         if (out->first == NULL) out->end = &out->first;
         out->bytes -= p->bytes;
-        pass(gate, p->to, (struct slice){p->data, p->bytes}, p->urgent);
+        pass(gate, p->to, (struct slice){p->data, p->bytes}, p->priority);
         free(p);
     }
 }
 
 /* Appends of one leader must not pass each other, nor an order to stand for election the entries
  * that its target needs. Answers and votes may come before what was sent earlier: it is of an older
- * term then, or is not touched by them. */
-static bool is_urgent(const struct raft_message *message)
+ * term then, or is not touched by them. An answer without news only shows that we are alive, so it
+ * need not wake the leader. */
+static enum gate_priority priority_of(struct gate *gate, const struct raft_message *message)
 {
     const struct raft_append_entries *a = &message->append_entries;
     switch (message->type) {
         case RAFT_IO_APPEND_ENTRIES:
-            return a->prev_log_index == 0 && a->n_entries == 0; /* Of gate_out_beat. */
+            /* The heartbeats of gate_out_beat. */
+            return a->prev_log_index == 0 && a->n_entries == 0 ? GATE_URGENT : GATE_ORDERED;
         case RAFT_IO_APPEND_ENTRIES_RESULT:
+            return gate_follow_repeats(gate, &message->append_entries_result) ? GATE_LAZY
+                                                                              : GATE_URGENT;
         case RAFT_IO_REQUEST_VOTE:
         case RAFT_IO_REQUEST_VOTE_RESULT:
-            return true;
+            return GATE_URGENT;
         default:
-            return false;
+            return GATE_ORDERED;
     }
 }
 
@@ -129,11 +133,11 @@ static void dispatch(struct gate *gate, const struct raft_message *message)
     out->scratch.len = 0;
     gate_msg_encode(&out->scratch, &envelope, message);
     struct slice bytes = buf_bytes(&out->scratch);
-    bool urgent = is_urgent(message);
+    enum gate_priority priority = priority_of(gate, message);
     if (waits_for_ballot(gate, message)) {
-        keep(gate, message->server_id, bytes, urgent);
+        keep(gate, message->server_id, bytes, priority);
     } else {
-        pass(gate, message->server_id, bytes, urgent);
+        pass(gate, message->server_id, bytes, priority);
     }
 }
 

@@ -332,6 +332,7 @@ void links_tick(struct links *links)
             bool distant = links->peers[i].who.distant;
             if (class == LINK_MESSAGES || !distant) link_out_dial(links, out, now_ms);
             if (class == LINK_MESSAGES && !distant) link_send_places(links, out, now_ms);
+            link_send_lazy(links, out);
         }
     links_meet(links);
     if (links_met(links) && level_of(links->self.level) >= LEVEL_COPIES) seen_stamp(links->seen);

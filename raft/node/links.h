@@ -11,7 +11,7 @@
  * Items are urgent or patient. Each kind keeps its order; urgent ones pass patient ones that wait,
  * so that a heartbeat never stands behind megabytes of entries: a connection is given little at a
  * time, and what is patient waits here until that has gone. Patient items are in lanes, which
- * share the connection fairly (links_queue.h).
+ * share the connection fairly (links_queue.h). A lazy item causes no write: it goes with the next.
  *
  * Who connects is believed only when the same start of it answers at the address that the cluster
  * map has: a copy of a node's disk that is started elsewhere is refused, and the original works on.
@@ -123,6 +123,9 @@ size_t links_room(struct links *links, uint64_t to, enum link_class class);
  * else of links is called in between, and the caller stays within links_room. */
 struct buf *links_begin(struct links *links, uint64_t to, enum link_class class, uint8_t kind);
 void links_end(struct links *links);
+/* The same for a lazy item, which goes by LINK_MESSAGES. It keeps its order among the urgent ones,
+ * but waits for the next frame or links_tick. */
+struct buf *links_lazy_begin(struct links *links, uint64_t to, uint8_t kind);
 /* The same for patient items, which go by LINK_MESSAGES. Only items of one lane keep their order.
  */
 size_t links_patient_room(struct links *links, uint64_t to);

@@ -8,13 +8,17 @@
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 
-enum { FRAME_SPLIT_BYTES = 64 * 1024 }; /* A larger open frame is closed before the next item. */
+enum {
+    FRAME_SPLIT_BYTES = 64 * 1024, /* A larger open frame is closed before the next item. */
+    LAZY_BYTES = 16 * 1024,        /* More lazy items are worth a write. */
+};
 
 #define NO_FRAME SIZE_MAX
 
 void link_send_reset(struct link_sending *sending)
 {
     link_queue_free(&sending->patient);
+    buf_free(&sending->lazy);
     *sending = (struct link_sending){.frame_at = NO_FRAME};
 }
 
@@ -89,7 +93,14 @@ static struct buf *send_frame(struct links *links, struct link_out *out)
     }
     if (sending->unanswered_ms == 0) sending->unanswered_ms = env_now_ms(links->env);
     send_own_place(links, out, buf);
+    buf_put(buf, sending->lazy.data, sending->lazy.len);
+    sending->lazy.len = 0;
     return buf;
+}
+
+void link_send_lazy(struct links *links, struct link_out *out)
+{
+    if (out->sending.lazy.len > 0 && !out->conn->closing) (void)send_frame(links, out);
 }
 
 void link_send_state(struct links *links, struct link_out *out)
@@ -164,6 +175,14 @@ struct buf *links_begin(struct links *links, uint64_t to, enum link_class class,
     struct link_out *out = out_find(links, to, class);
     if (out == NULL || out_room(links, out) == 0) return NULL;
     return item_begin(links, send_frame(links, out), kind);
+}
+
+struct buf *links_lazy_begin(struct links *links, uint64_t to, uint8_t kind)
+{
+    struct link_out *out = out_find(links, to, LINK_MESSAGES);
+    if (out == NULL || out_room(links, out) == 0) return NULL;
+    if (out->sending.lazy.len > LAZY_BYTES) link_send_lazy(links, out);
+    return item_begin(links, &out->sending.lazy, kind);
 }
 
 void links_end(struct links *links)

@@ -1,25 +1,30 @@
 /* raft/node/node_turn.c -- what a running node does: the tick, items from the links, and what
  * partitions, confirmation, installs and the write-ahead log ask of it. */
+#include "log/env/timer_grid.h"
 #include "raft/node/node_impl.h"
 
 enum { CATCH_UP_BYTES = 16 * 1024 }; /* A smaller message adds little to what has to be applied. */
 
 /* ---- for partitions ---- */
 
-static void part_wants_send(void *arg, part_t part, uint64_t to, struct slice message, bool urgent)
+static void part_wants_send(void *arg, part_t part, uint64_t to, struct slice message,
+                            enum gate_priority priority)
 {
     struct node *node = arg;
-    if (node->member.links == NULL) return;
+    struct links *links = node->member.links;
+    if (links == NULL) return;
     to = replica_node_id(to);
-    size_t room = urgent ? links_room(node->member.links, to, LINK_MESSAGES)
-                         : links_patient_room(node->member.links, to);
+    size_t room = priority == GATE_ORDERED ? links_patient_room(links, to)
+                                           : links_room(links, to, LINK_MESSAGES);
     if (room < message.len + sizeof(uint16_t)) return;
-    struct buf *buf = urgent ? links_begin(node->member.links, to, LINK_MESSAGES, NODE_ITEM_RAFT)
-                             : links_patient_begin(node->member.links, to, part, NODE_ITEM_RAFT);
+    struct buf *buf =
+        priority == GATE_ORDERED ? links_patient_begin(links, to, part, NODE_ITEM_RAFT)
+        : priority == GATE_LAZY  ? links_lazy_begin(links, to, NODE_ITEM_RAFT)
+                                 : links_begin(links, to, LINK_MESSAGES, NODE_ITEM_RAFT);
     if (buf == NULL) return;
     buf_u16(buf, part);
     buf_put(buf, message.data, message.len);
-    links_end(node->member.links);
+    links_end(links);
 }
 
 static size_t part_wants_room(void *arg, uint64_t to)
@@ -386,7 +391,8 @@ static void share_tick(struct node *node)
 void node_tick(struct env_timer *timer)
 {
     struct node *node = CONTAINER_OF(timer, struct node, tick);
-    env_timer_start(node->env, timer, NODE_HEARTBEAT_MS);
+    /* libuv counts in whole milliseconds, and would wake up twice for any other time. */
+    env_timer_start_aligned(node->env, timer, NODE_HEARTBEAT_MS, 1);
     form_tick(node);
     if (node->state >= NODE_RUNNING && node->member.parts != NULL) {
         local_tick(node);

@@ -45,10 +45,10 @@ static void part_work(struct env_task *task)
 
 /* ---- the gate's host ---- */
 
-static void host_send(void *arg, uint64_t to, struct slice message, bool urgent)
+static void host_send(void *arg, uint64_t to, struct slice message, enum gate_priority priority)
 {
     struct part *part = arg;
-    part->host.send(part->host.arg, part->number, to, message, urgent);
+    part->host.send(part->host.arg, part->number, to, message, priority);
 }
 
 static bool host_clogged(void *arg, uint64_t to)

@@ -115,9 +115,10 @@ struct part_cold_rules part_cold_rules(const struct part *part);
 /* What a partition needs of its node. Raft ids are those of replicas, or of their nodes. */
 struct part_host {
     /* Take one message to the same partition's gate of raft id `to`; may drop it. message: borrowed
-     * until return. Called from inside libraft: it only appends to the link. urgent, clogged: as in
-     * raft/gate/gate.h. */
-    void (*send)(void *arg, part_t part, uint64_t to, struct slice message, bool urgent);
+     * until return. Called from inside libraft: it only appends to the link. priority, clogged: as
+     * in raft/gate/gate.h. */
+    void (*send)(void *arg, part_t part, uint64_t to, struct slice message,
+                 enum gate_priority priority);
     bool (*clogged)(void *arg, uint64_t to);
     size_t (*room)(void *arg, uint64_t to); /* Bytes that send takes now; 0: no link. */
     /* What raft id `id` (ourselves too) says of its clock and its disk, LINK_STATE_*; false: not

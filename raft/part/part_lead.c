@@ -157,6 +157,8 @@ bool lead_told(const struct part *part)
 void lead_tell(struct part *part)
 {
     struct leading *leading = &part->leading;
+    if (part->gate != NULL && gate_quorum_ms(part->gate) > leading->confirmed_ms)
+        leading->confirmed_ms = gate_quorum_ms(part->gate);
     bool leads = part_leads(part) && !part->ended &&
                  env_now_ms(part->env) - leading->confirmed_ms <= part->config.election_ms;
     if (leads == leading->told) return;

@@ -204,11 +204,12 @@ void part_confirmed(struct part *part)
     part_defer(part);
 }
 
-/* Tails need a fresh confirmation also when nobody reads. */
+/* Tails need a fresh confirmation also when nobody reads. Answers to heartbeats usually give it. */
 void reads_tick(struct part *part)
 {
-    if (part_leads(part) &&
-        env_now_ms(part->env) - part->reads.round_ms >= part->config.election_ms / 2)
+    uint64_t last_ms = gate_quorum_ms(part->gate);
+    if (last_ms < part->reads.round_ms) last_ms = part->reads.round_ms;
+    if (part_leads(part) && env_now_ms(part->env) - last_ms >= part->config.election_ms / 2)
         part->host.ask(part->host.arg, part->number);
 }
 

@@ -8,12 +8,12 @@ TestSuite(gate_open, .timeout = 20);
 
 enum { SELF = 257, PEER = 258 };
 
-static void no_send(void *arg, uint64_t to, struct slice message, bool urgent)
+static void no_send(void *arg, uint64_t to, struct slice message, enum gate_priority priority)
 {
     (void)arg;
     (void)to;
     (void)message;
-    (void)urgent;
+    (void)priority;
 }
 
 static bool not_clogged(void *arg, uint64_t to)
