@@ -55,6 +55,22 @@ void gate_tick(struct gate *gate)
     gate_after(gate);
 }
 
+bool gate_is_calm(const struct gate *gate, unsigned ms)
+{
+    const struct raft *r = &gate->raft;
+    if (r->configuration.n == 0) return true; /* This node has no replica. */
+    if (r->state != RAFT_LEADER) {
+        uint64_t silent_ms = env_now_ms(gate->config.env) - r->election_timer_start;
+        return gate_leader(gate) != 0 && !gate_installing(gate) &&
+               silent_ms + ms + gate->config.heartbeat_ms < r->election_timeout;
+    }
+    for (unsigned i = 0; i < r->configuration.n; i++)
+        if (r->configuration.servers[i].id != r->id &&
+            r->leader_state.progress[i].state != PROGRESS_PIPELINE)
+            return false;
+    return gate_ready(gate) && r->transfer == NULL && !gate->change.busy;
+}
+
 void gate_durable(struct gate *gate, batch_t durable)
 {
     CHECK(durable >= gate->durable);

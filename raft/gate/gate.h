@@ -145,6 +145,8 @@ MUST_CHECK int gate_open(const struct gate_config *config, const struct gate_boo
 /* Free it, at any moment, also after a simulated crash: no callback runs, nothing is written. */
 void gate_close(struct gate *gate);
 
+/* Whether the next gate_tick may come as late as ms from now, and delay nothing but heartbeats. */
+bool gate_is_calm(const struct gate *gate, unsigned ms);
 /* Every heartbeat_ms, all partitions in one turn. */
 void gate_tick(struct gate *gate);
 

@@ -10,6 +10,8 @@
 
 #include "raft/gate/gate_msg.h"
 
+enum { PROGRESS_PROBE, PROGRESS_PIPELINE, PROGRESS_SNAPSHOT }; /* libraft's src/progress.h. */
+
 /* ---- gate_io.c: the methods that libraft calls ---- */
 
 struct gate_io {

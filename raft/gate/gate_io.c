@@ -257,8 +257,7 @@ void gate_io_open(struct gate *gate, const struct gate_boot *boot)
     CHECK(raft_init(r, &gate->io.io, &gate->io.fsm, config->self, address) == 0);
     r->tracer = &gate->io.tracer;
     raft_set_election_timeout(r, config->election_ms);
-    /* Four fifths: a tick that comes a moment early has to send its heartbeat, too. */
-    raft_set_heartbeat_timeout(r, config->heartbeat_ms * 4 / 5);
+    raft_set_heartbeat_timeout(r, config->heartbeat_ms * 4 / 5); /* Between two probes. */
     raft_set_install_snapshot_timeout(r, INSTALL_TIMEOUT_MS);
     raft_set_snapshot_threshold(r, UINT_MAX);
     raft_set_snapshot_trailing(r, 1);
@@ -268,9 +267,14 @@ void gate_io_open(struct gate *gate, const struct gate_boot *boot)
     gate->io.boot = NULL;
 }
 
+/* The next tick may be far off, so only a follower that was just sent something gets no heartbeat.
+ */
 void gate_io_tick(struct gate *gate)
 {
+    unsigned probe_ms = gate->raft.heartbeat_timeout;
+    raft_set_heartbeat_timeout(&gate->raft, gate->config.heartbeat_ms / 5);
     gate->io.tick(&gate->io.io);
+    raft_set_heartbeat_timeout(&gate->raft, probe_ms);
 }
 
 void gate_io_receive(struct gate *gate, struct raft_message *message)

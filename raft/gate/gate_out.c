@@ -7,8 +7,6 @@
 
 #include "raft/gate/gate_impl.h"
 
-enum { PROGRESS_PROBE = 0 }; /* libraft's src/progress.h. */
-
 /* What entries leave free of a link's room: a heartbeat or a vote that finds none would cost an
  * election. It holds a thousand of them. */
 enum { ROOM_RESERVE_BYTES = 64 * 1024 };

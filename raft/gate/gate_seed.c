@@ -13,8 +13,6 @@
 
 #include "raft/gate/gate_impl.h"
 
-enum { PROGRESS_SNAPSHOT = 2 }; /* libraft's src/progress.h. */
-
 static void seed_move(struct gate *gate, enum gate_seed_state state)
 {
     static const bool allowed[GATE_SEED_STATES][GATE_SEED_STATES] = {

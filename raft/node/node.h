@@ -30,6 +30,7 @@ struct node; /* Opaque. Made by node_create, ended by node_stop or node_abandon.
 enum {
     NODE_ELECTION_MS = 300, /* Longer than a hiccup, short enough to fail over within a second. */
     NODE_HEARTBEAT_MS = 50,
+    NODE_CALM_TICK_MS = 100, /* The time between ticks while nothing waits for one (timing.h). */
     NODE_MEMORY_BYTES = 256 * 1024 * 1024,
     NODE_MEMORY_BYTES_MIN = 32 * 1024 * 1024,
     NODE_BURST_BYTES = 4 * 1024 * 1024, /* Of rows beyond their budget: then writes wait. */

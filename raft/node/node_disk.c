@@ -113,6 +113,7 @@ static void compact_step(struct node *node, struct compactions *tick, unsigned i
     struct part *part = node->local.parts[i];
     tick->runs[i] = 0;
     if (!part_compact(part, tick->room_bytes, may_erase)) return;
+    node->disk.compacting = true;
     if (store_compaction(part_store(part)) == STORE_ERASING)
         tick->erasing++;
     else
@@ -127,6 +128,7 @@ static void compact_tick(struct node *node)
     struct compactions tick = {.room_bytes = node_disk_room(node)};
     enum store_compaction states[PARTITIONS_MAX];
     unsigned count = node->local.parts_count;
+    node->disk.compacting = false;
     for (unsigned i = 0; i < count; i++) {
         const struct store *store = part_store(node->local.parts[i]);
         states[i] = store_compaction(store);
@@ -314,6 +316,13 @@ void node_disk_tick(struct node *node)
     scarce_tick(node);
     stopped_tick(node);
     press_tick(node);
+}
+
+bool node_disk_calm(const struct node *node)
+{
+    const struct node_disk *disk = &node->disk;
+    return !disk->compacting && !disk->rekeying && !disk->pressed &&
+           disk->scrub_ms >= env_now_ms(node->env) + NODE_CALM_TICK_MS;
 }
 
 void node_disk_begin(struct node *node)

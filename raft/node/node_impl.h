@@ -235,6 +235,7 @@ bool past_clear(struct node *node); /* True when no file of the past is left; el
 /* ---- node_disk.c: checkpoints, repairs, a disk that is full ---- */
 
 struct node_disk {
+    bool compacting;      /* The last tick made a step of a compaction. */
     int64_t hour_wall_ms; /* Partitions that changed write a checkpoint after each hour, */
     uint64_t hour_ms;     /* which began then. */
     int64_t log_wall_ms;  /* When the WAL went on in another file because of the old one's age. */
@@ -251,7 +252,8 @@ struct node_disk {
     bool pressed;         /* For that or another reason, writes wait. */
 };
 
-void node_disk_begin(struct node *node); /* Of no cluster, from now on. */
+void node_disk_begin(struct node *node);      /* Of no cluster, from now on. */
+bool node_disk_calm(const struct node *node); /* No work waits for the next tick. */
 void node_disk_tick(struct node *node);
 void node_disk_space(void *arg, bool low);   /* The WAL's: the disk is nearly full. */
 uint64_t node_disk_room(void *arg);          /* Bytes that runs may take. */

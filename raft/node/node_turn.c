@@ -415,6 +415,7 @@ void node_tick(struct env_timer *timer)
         balance_tick(node);
         map_tick(node);
         place_tick(node);
+        if (timing_calm(node)) env_timer_start_aligned(node->env, timer, NODE_CALM_TICK_MS, 1);
     }
     node_stop_tick(node); /* Last: it may free the node. */
 }

@@ -7,7 +7,10 @@
 
 enum {
     PING_MS = 250,
-    LOG_MS = 10 * 1000, /* Between two lines about the election timeout. */
+    LOG_MS = 10 * 1000,      /* Between two lines about the election timeout. */
+    CALM_BYTES = 128 * 1024, /* A calm node writes less than this between two ticks. */
+    CALM_LAG_MS = 20,        /* Its ticks are less late than this, */
+    CALM_TRIP_MS = 10,       /* and its peers are nearer. */
 };
 
 static uint64_t larger(uint64_t a, uint64_t b)
@@ -201,15 +204,33 @@ void timing_tick(struct node *node)
 {
     struct timing *timing = &node->timing;
     struct wal_stats stats;
-    uint64_t now_ms = env_now_ms(node->env), due_ms = timing->tick_ms + NODE_HEARTBEAT_MS;
+    uint64_t now_ms = env_now_ms(node->env);
+    uint64_t due_ms = timing->tick_ms + (timing->calm ? NODE_CALM_TICK_MS : NODE_HEARTBEAT_MS);
     samples_add(&timing->lags, now_ms > due_ms ? now_ms - due_ms : 0);
     timing->tick_ms = now_ms;
     for (unsigned i = 0; node->member.links != NULL && i < node->local.partners_count; i++)
         peer_ping(node, &timing->peers[i], node->local.partners[i]);
     wal_stats(node->member.wal, &stats);
     syncs_measure(timing, &stats, now_ms);
+    timing->busy = stats.bytes - timing->wal_bytes >= CALM_BYTES;
+    timing->wal_bytes = stats.bytes;
     flags_set(node, flags_find(node));
     round_trip_set(node);
     election_timeout_set(node, now_ms);
     parts_inform(node);
+}
+
+bool timing_calm(struct node *node)
+{
+    struct timing *timing = &node->timing;
+    bool calm = node->state == NODE_RUNNING && !timing->busy && node_flags(node) == 0 &&
+                timing->round_trip_ms < CALM_TRIP_MS && node_disk_calm(node);
+    for (unsigned i = 0; calm && i < TIMING_SAMPLES; i++)
+        calm = timing->lags.ms[i] < CALM_LAG_MS;
+    for (unsigned i = 0; calm && i < node->local.partners_count; i++)
+        calm = timing->peers[i].id != 0;
+    for (unsigned i = 0; calm && i < node->local.parts_count; i++)
+        calm = part_is_calm(node->local.parts[i], NODE_CALM_TICK_MS);
+    timing->calm = calm;
+    return calm;
 }

@@ -11,6 +11,10 @@
  * The cluster map may give a lower bound for the round trip. It also covers the moments after a
  * start or a reconnect, when nothing has been measured.
  *
+ * Ticks cost most of a quiet node's CPU time. So a node ticks half as often while it is calm: it
+ * and its peers respond promptly, little is written, no partition has background work, and no
+ * election timeout can run out before the next tick. Failover therefore takes no longer.
+ *
  * Peers whose build knows LEVEL_PING are pinged; their reply includes their sync time.
  *
  * Thread: the loop's.
@@ -50,6 +54,9 @@ struct timing {
     struct timing_peer peers[NODES_MAX]; /* In the order of the partners. */
     struct timing_samples lags;          /* How late the ticks were. */
     uint64_t tick_ms;                    /* When the last one was. */
+    uint64_t wal_bytes;                  /* How much had been written by then. */
+    bool busy;                           /* Much of that since the tick before. */
+    bool calm;                           /* The next tick comes after NODE_CALM_TICK_MS. */
     uint64_t batches_count, stall_us;    /* The WAL's statistics at that tick. */
     uint64_t window_ms;                  /* When the current window began. */
     uint64_t peaks_us[2];                /* The slowest sync in it, and in the window before. */
@@ -65,6 +72,8 @@ struct timing {
 /* Measure, and pass the results to the partitions and links. Call it before the partitions' tick,
  * and once as soon as the links exist. */
 void timing_tick(struct node *node);
+/* Decide whether the node is calm. Call it at the end of a tick. */
+bool timing_calm(struct node *node);
 /* A partition has received many entries. Peers learn that it is behind before it acknowledges them.
  */
 void timing_entries_received(struct node *node, const struct part *part);

@@ -274,6 +274,15 @@ void part_tick(struct part *part)
     lead_tell(part);
 }
 
+bool part_is_calm(const struct part *part, unsigned ms)
+{
+    index_t from, to;
+    return part->gate != NULL && gate_is_calm(part->gate, ms) && part_stopped(part) == 0 &&
+           !moving_is(part) && !installing_open(part) && !part_checkpointing(part) &&
+           !part->proposals.slowed && !store_damaged(part->store, &from, &to) &&
+           keep_is_calm(part->keep);
+}
+
 /* Whether checkpoints have to catch up first. What is not committed does not count: a new leader
  * commits it only with its own first entry, which comes behind all that earlier ones left. */
 static bool log_full(const struct part *part)

@@ -185,6 +185,8 @@ void part_share(struct part *part, const struct part_share *share);
 void part_set_timing(struct part *part, const struct gate_timing *timing); /* timing: copied. */
 /* Whether so much of the log is not applied yet that clients would wait if this replica led. */
 bool part_is_behind(const struct part *part);
+/* Whether nothing is delayed if the next part_tick comes only after ms. */
+bool part_is_calm(const struct part *part, unsigned ms);
 
 void part_tick(struct part *part); /* Every heartbeat_ms, all partitions in one turn. */
 /* From a peer's send; borrowed. Without take_entries it counts only as a heartbeat. */

@@ -314,6 +314,7 @@ int64_t clock_now(const struct part *part);
 
 struct part_keep *keep_create(struct part *part);
 void keep_applied(struct part_keep *keep, const struct applied_txn *applied);
+bool keep_is_calm(const struct part_keep *keep); /* The last tick found nothing to do. */
 void keep_tick(struct part_keep *keep);
 void keep_free(struct part_keep *keep); /* The store is closed. */
 

@@ -572,6 +572,11 @@ void keep_tick(struct part_keep *keep)
     sweep_tick(keep);
 }
 
+bool keep_is_calm(const struct part_keep *keep)
+{
+    return !keep->looking && !keep->walking && !keep->sweep.on && reader_left(&keep->found) == 0;
+}
+
 /* ---- life ---- */
 
 struct part_keep *keep_create(struct part *part)
