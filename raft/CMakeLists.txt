@@ -30,6 +30,7 @@ add_library(parley_raft STATIC
   wire/window.c
   wire/wire.c
   gate/gate.c
+  gate/gate_defer.c
   gate/gate_follow.c
   gate/gate_in.c
   gate/gate_install.c

@@ -224,7 +224,7 @@ void host_send(void *arg, uint64_t to, struct slice message, enum gate_priority 
         violated(c, "a message is too large: %zu bytes", message.len);
     watch_sent(r, number_of(to), message);
     if (c->pass != NULL && !c->pass(c->pass_arg, r->number, number_of(to), message)) return;
-    post(r, number_of(to), FRAME_GATE, message, priority != GATE_ORDERED);
+    post(r, number_of(to), FRAME_GATE, message, priority >= GATE_URGENT);
 }
 
 bool host_clogged(void *arg, uint64_t to)

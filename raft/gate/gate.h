@@ -65,8 +65,9 @@ struct gate_snapshot {
 
 enum gate_priority {
     GATE_ORDERED,
-    GATE_URGENT, /* May pass ordered messages, and should: leaderships depend on it. */
-    GATE_LAZY,   /* Like an urgent one, but may wait one heartbeat for another to the same node. */
+    GATE_DEFERRED, /* Ordered, but may wait for a tick, or an ordered message to the same node. */
+    GATE_URGENT,   /* May pass ordered messages, and should: leaderships depend on it. */
+    GATE_LAZY, /* Like an urgent one, but may wait for a tick, or any message to the same node. */
 };
 
 struct gate_host {

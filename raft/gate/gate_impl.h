@@ -108,7 +108,8 @@ void gate_vote_retime(struct gate *gate);   /* The election timeout changed. */
  * election. False: the message is neither, and libraft gets it. */
 bool gate_vote_intercept(struct gate *gate, const struct raft_message *message);
 bool gate_vote_win(struct gate *gate); /* Become leader if the votes suffice; false: they do not. */
-int gate_vote_timeout(struct gate *gate, int min, int max); /* How long to wait for a leader. */
+unsigned gate_vote_turn(const struct gate *gate, uint64_t id); /* 0: it campaigns first. */
+int gate_vote_timeout(struct gate *gate, int min, int max);    /* How long to wait for a leader. */
 /* Whether libraft would vote a second time in its term because of this message. */
 bool gate_vote_twice(const struct gate *gate, const struct raft_message *message);
 /* Give libraft a request for a vote. */
@@ -177,6 +178,23 @@ void gate_follow_correct(struct gate *gate, struct raft_append_entries_result *r
 /* Note an answer, and return whether it only repeats the last one, in response to a heartbeat. */
 bool gate_follow_repeats(struct gate *gate, const struct raft_append_entries_result *result);
 
+/* ---- gate_defer.c: entries for the followers that a commit does not need ---- */
+
+struct gate_defer {
+    index_t watched;        /* The entry whose answers are being timed; 0: none. */
+    uint64_t due_us;        /* They are late after this. */
+    struct env_timer timer; /* Fires then, if a commit may depend on a deferred entry. */
+    unsigned prompt_count;  /* Entries in a row that were answered in time. */
+    bool proposing;         /* The entry that libraft is sending may be deferred. */
+};
+
+void gate_defer_init(struct gate *gate);
+void gate_defer_propose(struct gate *gate, size_t bytes); /* Before libraft gets an entry, */
+void gate_defer_proposed(struct gate *gate);              /* and after. */
+bool gate_defer_allows(const struct gate *gate, uint64_t to);
+void gate_defer_answered(struct gate *gate); /* libraft has taken a follower's answer. */
+void gate_defer_stop(struct gate *gate);     /* Send what was deferred, and start timing afresh. */
+
 /* ---- gate_in.c: messages in ---- */
 
 /* A message that waits to come in. */
@@ -242,6 +260,7 @@ struct gate_out {
 void gate_out_init(struct gate *gate);
 void gate_out_send(struct gate *gate, const struct raft_message *message); /* Corrected. */
 bool gate_out_room(const struct gate *gate, uint64_t to);                  /* There is a link. */
+void gate_out_push(struct gate *gate, uint64_t to); /* Make deferred messages leave. */
 void gate_out_beat(struct gate *gate);  /* A leader's heartbeats that pass its entries. */
 void gate_out_flush(struct gate *gate); /* Send what was kept and is free to go. */
 void gate_out_finish(struct gate *gate, struct raft_io_send *req, int status); /* Its callback. */
@@ -367,6 +386,7 @@ struct gate {
     struct gate_lead lead;
     struct gate_change change;
     struct gate_follow follow;
+    struct gate_defer defer;
     struct gate_in in;
     struct gate_out out;
     struct gate_seed seed;

@@ -140,6 +140,7 @@ static void deliver(struct gate *gate, struct gate_arrival *arrival)
         gate_io_receive(gate, m);
     }
     gate_follow_end(gate, gate->log.appended_count > appended_count);
+    if (copy.type == RAFT_IO_APPEND_ENTRIES_RESULT) gate_defer_answered(gate);
 }
 
 static void admit(struct gate *gate, struct gate_arrival *arrival)

@@ -61,6 +61,7 @@ bool gate_lead_begin(struct gate *gate)
     gate->lead.term = r->current_term;
     gate->lead.elected_ms = env_now_ms(gate->config.env);
     gate->lead.heard = 0;
+    gate_defer_stop(gate);
     barrier_append(gate, GATE_LEAD_OPENING);
     return true;
 }
@@ -165,7 +166,9 @@ int gate_propose(struct gate *gate, struct slice data, index_t *index)
     struct raft_apply *req = mem_zero(sizeof(*req));
     struct raft_buffer buffer = {gate_copy(data.data, data.len), data.len};
     *index = gate_last_index(gate) + 1;
+    gate_defer_propose(gate, data.len);
     CHECK(raft_apply(r, req, &buffer, 1, apply_done) == 0);
+    gate_defer_proposed(gate);
     CHECK(gate_last_index(gate) == *index); /* What was promised: exactly this place. */
     gate_after(gate);
     return 0;
@@ -177,6 +180,7 @@ int gate_transfer(struct gate *gate, uint64_t to)
     if (r->state != RAFT_LEADER) return ERR_NOT_LEADER;
     if (!gate_ready(gate) || r->transfer != NULL) return ERR_BUSY;
     gate_enter(gate);
+    gate_defer_stop(gate);
     gate->lead.transfer_ms = env_now_ms(gate->config.env);
     int rv = raft_transfer(r, &gate->lead.transfer, to, NULL);
     gate_after(gate);

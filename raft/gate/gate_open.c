@@ -105,6 +105,7 @@ static struct gate *gate_create(const struct gate_config *config)
     gate->durable = wal_durable(config->wal);
     gate_in_init(gate);
     gate_out_init(gate);
+    gate_defer_init(gate);
     return gate;
 }
 
@@ -156,6 +157,7 @@ void gate_close(struct gate *gate)
 {
     CHECK(!gate->inside);
     gate->closing = true;
+    env_timer_stop(gate->config.env, &gate->defer.timer);
     raft_close(&gate->raft, NULL);
     /* Whatever libraft still waits for, and then the close itself. */
     gate_log_close(gate);

@@ -99,8 +99,8 @@ static enum gate_priority priority_of(struct gate *gate, const struct raft_messa
     const struct raft_append_entries *a = &message->append_entries;
     switch (message->type) {
         case RAFT_IO_APPEND_ENTRIES:
-            /* The heartbeats of gate_out_beat. */
-            return a->prev_log_index == 0 && a->n_entries == 0 ? GATE_URGENT : GATE_ORDERED;
+            if (a->prev_log_index == 0 && a->n_entries == 0) return GATE_URGENT; /* gate_out_beat */
+            return gate_defer_allows(gate, message->server_id) ? GATE_DEFERRED : GATE_ORDERED;
         case RAFT_IO_APPEND_ENTRIES_RESULT:
             return gate_follow_repeats(gate, &message->append_entries_result) ? GATE_LAZY
                                                                               : GATE_URGENT;
@@ -225,6 +225,21 @@ void gate_out_beat(struct gate *gate)
         beat.append_entries.term = r->current_term;
         dispatch(gate, &beat);
     }
+}
+
+/* An ordinary heartbeat, which takes the deferred messages before it along. */
+void gate_out_push(struct gate *gate, uint64_t to)
+{
+    const struct raft *r = &gate->raft;
+    index_t last = gate_last_index(gate);
+    if (r->leader_state.progress[gate_member_at(gate, to)].next_index != last + 1) return;
+    struct raft_message beat = {.type = RAFT_IO_APPEND_ENTRIES,
+                                .server_id = to,
+                                .append_entries = {.term = r->current_term,
+                                                   .prev_log_index = last,
+                                                   .prev_log_term = gate_term_of(gate, last),
+                                                   .leader_commit = r->commit_index}};
+    dispatch(gate, &beat);
 }
 
 /* ---- from libraft and the host ---- */

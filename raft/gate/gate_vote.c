@@ -194,6 +194,24 @@ void gate_vote_retime(struct gate *gate)
             (unsigned)gate_vote_timeout(gate, ms, 2 * ms);
 }
 
+static unsigned voters_count_of(const struct gate *gate)
+{
+    const struct raft_configuration *c = &gate->raft.configuration;
+    unsigned count = 0;
+    for (unsigned i = 0; i < c->n; i++)
+        count += c->servers[i].role == RAFT_VOTER;
+    return count > 0 ? count : 1; /* No members may be known yet. */
+}
+
+unsigned gate_vote_turn(const struct gate *gate, uint64_t id)
+{
+    const struct raft_configuration *c = &gate->raft.configuration;
+    unsigned count = voters_count_of(gate), place = 0;
+    for (unsigned i = 0; i < c->n; i++) /* By node. */
+        place += c->servers[i].role == RAFT_VOTER && (uint8_t)c->servers[i].id < (uint8_t)id;
+    return (place + count - 1 - gate->config.part % count) % count;
+}
+
 /* Here we differ from Raft (dissertation, section 3.4), where all draw from the same range and two
  * that time out within a round trip split the votes: each voter has a share of the range to itself,
  * in an order that differs from partition to partition. The one that leads while all are well
@@ -201,16 +219,8 @@ void gate_vote_retime(struct gate *gate)
  * remains, for voters that do not agree on who votes. */
 int gate_vote_timeout(struct gate *gate, int min, int max)
 {
-    const struct raft_configuration *c = &gate->raft.configuration;
-    unsigned voters_count = 0, place = 0;
     CHECK(min >= 0 && max >= min);
-    for (unsigned i = 0; i < c->n; i++) {
-        if (c->servers[i].role != RAFT_VOTER) continue;
-        voters_count++;
-        if ((uint8_t)c->servers[i].id < (uint8_t)gate->config.self) place++; /* By node. */
-    }
-    if (voters_count == 0) voters_count = 1; /* No members are known yet. */
-    unsigned turn = (place + voters_count - 1 - gate->config.part % voters_count) % voters_count;
+    unsigned voters_count = voters_count_of(gate), turn = gate_vote_turn(gate, gate->config.self);
     if (gate->timing.turn != 0) turn = (gate->timing.turn - 1) % voters_count;
     int share = (max - min) / (int)voters_count;
     return min + (int)turn * share +

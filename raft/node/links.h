@@ -130,6 +130,8 @@ struct buf *links_lazy_begin(struct links *links, uint64_t to, uint8_t kind);
  */
 size_t links_patient_room(struct links *links, uint64_t to);
 struct buf *links_patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind);
+/* A patient item that waits for one that is not deferred, or for links_tick. */
+struct buf *links_deferred_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind);
 /* Whether a patient item would wait for others that were appended in an earlier turn. */
 bool links_clogged(const struct links *links, uint64_t to);
 /* A whole item; bytes copied. False: not sent, for want of room or connection. */

@@ -25,6 +25,7 @@ struct link_sending {
     uint64_t told_ms;       /* and when. */
     struct buf lazy;        /* Items for the next frame. */
     struct link_queue patient;
+    bool deferred;   /* All patient items are deferred ones. */
     size_t piece_at; /* Bytes of its front item that were sent as pieces. */
 };
 
@@ -235,7 +236,7 @@ void link_send_cut(struct link_conn *c); /* Drop the open frame: the connection 
 void link_send_state(struct links *links, struct link_out *out); /* A frame, even without items. */
 /* All places (raft/node/seen.h), when some changed: the peer may have missed them. */
 void link_send_places(struct links *links, struct link_out *out, uint64_t now_ms);
-void link_send_lazy(struct links *links, struct link_out *out);    /* They wait no longer. */
+void link_send_lazy(struct links *links, struct link_out *out);    /* And deferred items, now. */
 void link_send_patient(struct links *links, struct link_out *out); /* The connection has room. */
 void link_send_flush(struct links *links, struct link_out *out);   /* At the end of the turn. */
 

@@ -4,13 +4,13 @@
  * ends with the turn. Patient items wait in a queue (links_queue.h), and follow while the
  * connection has less than LINK_PROMPT_BYTES to send.
  * Invariants: no frame is open at the end of a turn. While patient items wait, their connection has
- * something to send, and calls drained() once it has sent it. */
+ * something to send, and calls drained() once it has sent it, unless they are deferred. */
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 
 enum {
     FRAME_SPLIT_BYTES = 64 * 1024, /* A larger open frame is closed before the next item. */
-    LAZY_BYTES = 16 * 1024,        /* More lazy items are worth a write. */
+    LAZY_BYTES = 16 * 1024,        /* More lazy or deferred items are worth a write. */
 };
 
 #define NO_FRAME SIZE_MAX
@@ -100,6 +100,8 @@ static struct buf *send_frame(struct links *links, struct link_out *out)
 
 void link_send_lazy(struct links *links, struct link_out *out)
 {
+    if (out->sending.deferred) links_defer(links, out->peer);
+    out->sending.deferred = false;
     if (out->sending.lazy.len > 0 && !out->conn->closing) (void)send_frame(links, out);
 }
 
@@ -222,13 +224,27 @@ size_t links_patient_room(struct links *links, uint64_t to)
     return left < room ? left : room;
 }
 
-struct buf *links_patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind)
+static struct buf *patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind,
+                                 bool deferred)
 {
     struct link_out *out = out_find(links, to, LINK_MESSAGES);
     if (out == NULL || links_patient_room(links, to) == 0) return NULL;
-    links_defer(links, out->peer);
-    links->sending.queue = &out->sending.patient;
+    struct link_sending *sending = &out->sending;
+    sending->deferred = deferred && (sending->deferred || sending->patient.bytes == 0) &&
+                        sending->patient.bytes < LAZY_BYTES;
+    if (!sending->deferred) links_defer(links, out->peer);
+    links->sending.queue = &sending->patient;
     return item_begin(links, link_queue_add(links->sending.queue, lane), kind);
+}
+
+struct buf *links_patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind)
+{
+    return patient_begin(links, to, lane, kind, false);
+}
+
+struct buf *links_deferred_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind)
+{
+    return patient_begin(links, to, lane, kind, true);
 }
 
 bool links_clogged(const struct links *links, uint64_t to)
@@ -259,7 +275,7 @@ static void patient_next(struct links *links, struct link_out *out)
 
 void link_send_patient(struct links *links, struct link_out *out)
 {
-    while (out->sending.patient.bytes > 0 &&
+    while (out->sending.patient.bytes > 0 && !out->sending.deferred &&
            env_conn_backlog(links->env, out->conn->conn) <= LINK_PROMPT_BYTES)
         patient_next(links, out);
 }

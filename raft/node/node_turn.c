@@ -14,13 +14,18 @@ static void part_wants_send(void *arg, part_t part, uint64_t to, struct slice me
     struct links *links = node->member.links;
     if (links == NULL) return;
     to = replica_node_id(to);
-    size_t room = priority == GATE_ORDERED ? links_patient_room(links, to)
-                                           : links_room(links, to, LINK_MESSAGES);
+    bool patient = priority == GATE_ORDERED || priority == GATE_DEFERRED;
+    size_t room = patient ? links_patient_room(links, to) : links_room(links, to, LINK_MESSAGES);
     if (room < message.len + sizeof(uint16_t)) return;
-    struct buf *buf =
-        priority == GATE_ORDERED ? links_patient_begin(links, to, part, NODE_ITEM_RAFT)
-        : priority == GATE_LAZY  ? links_lazy_begin(links, to, NODE_ITEM_RAFT)
-                                 : links_begin(links, to, LINK_MESSAGES, NODE_ITEM_RAFT);
+    struct buf *buf;
+    if (priority == GATE_ORDERED)
+        buf = links_patient_begin(links, to, part, NODE_ITEM_RAFT);
+    else if (priority == GATE_DEFERRED)
+        buf = links_deferred_begin(links, to, part, NODE_ITEM_RAFT);
+    else if (priority == GATE_LAZY)
+        buf = links_lazy_begin(links, to, NODE_ITEM_RAFT);
+    else
+        buf = links_begin(links, to, LINK_MESSAGES, NODE_ITEM_RAFT);
     if (buf == NULL) return;
     buf_u16(buf, part);
     buf_put(buf, message.data, message.len);

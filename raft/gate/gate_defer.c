@@ -1,0 +1,130 @@
+/* raft/gate/gate_defer.c -- sends small entries at once only to the followers that a commit needs.
+ *
+ * At a low rate, each entry costs each follower a wake-up and a sync of its own. So a leader picks
+ * just enough followers for a majority, the *preferred* ones. The other voters get their copies
+ * with the next entry that any partition sends to their node, or at the next tick, and sync them
+ * together. Raft sees nothing but a slow link.
+ *
+ * The preferred followers are those that would campaign first, so a failover does not wait for a
+ * voter whose log is longer.
+ *
+ * Entries are deferred only while the preferred followers keep answering within PROMPT_US. When one
+ * answer is late, the deferred entries leave at once, so that hiccup delays one commit by that
+ * long. Slow disks and distant nodes never qualify. */
+#include "raft/gate/gate_impl.h"
+
+enum {
+    PROMPT_US = 3000,
+    PROMPT_COUNT = 8, /* Prompt answers in a row before entries are deferred. */
+    /* With these, a voter lags by less than what the node's status reports as lag. */
+    DEFERRED_COUNT_MAX = 8,
+    DEFERRED_BYTES_MAX = 4 * 1024, /* For larger entries, the wake-up is the smaller cost. */
+};
+
+/* Whether a majority of the voters, counting this leader, comes before the member at `at`. */
+static bool is_spare(const struct gate *gate, unsigned at)
+{
+    const struct raft_configuration *c = &gate->raft.configuration;
+    unsigned voters_count = 0, before_count = 0, turn = gate_vote_turn(gate, c->servers[at].id);
+    for (unsigned i = 0; i < c->n; i++) {
+        uint64_t id = c->servers[i].id;
+        if (c->servers[i].role != RAFT_VOTER) continue;
+        voters_count++;
+        before_count += id == gate->raft.id || gate_vote_turn(gate, id) < turn;
+    }
+    return before_count > voters_count / 2;
+}
+
+static bool is_other_voter(const struct gate *gate, unsigned at)
+{
+    const struct raft_server *server = &gate->raft.configuration.servers[at];
+    return server->role == RAFT_VOTER && server->id != gate->raft.id;
+}
+
+static bool preferred_have(const struct gate *gate, index_t index)
+{
+    const struct raft *r = &gate->raft;
+    for (unsigned i = 0; i < r->configuration.n; i++)
+        if (is_other_voter(gate, i) && r->leader_state.progress[i].match_index < index &&
+            !is_spare(gate, i))
+            return false;
+    return true;
+}
+
+/* Time the answers to the last entry. */
+static void watch_last(struct gate *gate)
+{
+    gate->defer.watched = gate_last_index(gate);
+    gate->defer.due_us = env_now_us(gate->config.env) + PROMPT_US;
+}
+
+static void timer_start(struct gate *gate)
+{
+    uint64_t now_us = env_now_us(gate->config.env), due_us = gate->defer.due_us;
+    env_timer_start_us(gate->config.env, &gate->defer.timer, due_us > now_us ? due_us - now_us : 0);
+}
+
+void gate_defer_stop(struct gate *gate)
+{
+    const struct raft *r = &gate->raft;
+    struct gate_defer *defer = &gate->defer;
+    env_timer_stop(gate->config.env, &defer->timer);
+    for (unsigned i = 0; r->state == RAFT_LEADER && i < r->configuration.n; i++)
+        if (defer->prompt_count == PROMPT_COUNT && is_other_voter(gate, i) && is_spare(gate, i))
+            gate_out_push(gate, r->configuration.servers[i].id);
+    defer->prompt_count = 0;
+    defer->watched = 0;
+}
+
+static void answer_is_late(struct env_timer *timer)
+{
+    gate_defer_stop(CONTAINER_OF(timer, struct gate, defer.timer));
+}
+
+void gate_defer_init(struct gate *gate)
+{
+    env_timer_init(&gate->defer.timer, answer_is_late);
+}
+
+void gate_defer_propose(struct gate *gate, size_t bytes)
+{
+    struct gate_defer *defer = &gate->defer;
+    /* With preferred zones, the order of campaigns is not known here. */
+    defer->proposing = defer->prompt_count == PROMPT_COUNT && bytes <= DEFERRED_BYTES_MAX &&
+                       gate_last_index(gate) % DEFERRED_COUNT_MAX != 0 && gate->timing.turn == 0 &&
+                       !gate->change.busy && !gate->out.needs;
+}
+
+bool gate_defer_allows(const struct gate *gate, uint64_t to)
+{
+    unsigned at = gate_member_at(gate, to);
+    return gate->defer.proposing && at < gate->raft.configuration.n && is_other_voter(gate, at) &&
+           gate->raft.leader_state.progress[at].state == PROGRESS_PIPELINE && is_spare(gate, at);
+}
+
+void gate_defer_proposed(struct gate *gate)
+{
+    struct gate_defer *defer = &gate->defer;
+    if (defer->watched == 0) watch_last(gate);
+    if (defer->proposing && !env_timer_started(&defer->timer)) timer_start(gate);
+    defer->proposing = false;
+}
+
+void gate_defer_answered(struct gate *gate)
+{
+    struct gate_defer *defer = &gate->defer;
+    if (gate->raft.state != RAFT_LEADER || defer->watched == 0) return;
+    if (!preferred_have(gate, defer->watched)) return;
+    if (env_now_us(gate->config.env) > defer->due_us) {
+        gate_defer_stop(gate);
+        return;
+    }
+    if (defer->prompt_count < PROMPT_COUNT) defer->prompt_count++;
+    if (preferred_have(gate, gate_last_index(gate))) {
+        defer->watched = 0;
+        env_timer_stop(gate->config.env, &defer->timer);
+        return;
+    }
+    watch_last(gate);
+    if (env_timer_started(&defer->timer)) timer_start(gate);
+}
