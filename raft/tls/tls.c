@@ -267,9 +267,15 @@ static void conn_decrypt(struct tls_conn *conn)
     uint8_t *text = conn->tls->text;
     size_t bytes = 0, some;
     ERR_clear_error();
-    while (SSL_read_ex(conn->ssl, text + bytes, TEXT_BYTES - bytes, &some) == 1)
+    int why = SSL_ERROR_WANT_READ;
+    /* A read that finds nothing costs OpenSSL almost as much as a small record. */
+    while (conn->in.len > 0 || SSL_has_pending(conn->ssl)) {
+        if (SSL_read_ex(conn->ssl, text + bytes, TEXT_BYTES - bytes, &some) != 1) {
+            why = SSL_get_error(conn->ssl, 0);
+            break;
+        }
         bytes += some;
-    int why = SSL_get_error(conn->ssl, 0);
+    }
     if (why == SSL_ERROR_SSL) tls_blame(&conn->fault);
     CHECK(conn->in.len == 0 || why != SSL_ERROR_WANT_READ);
     if (bytes > 0) conn->ops->received(conn_face(conn), conn->arg, (struct slice){text, bytes});
