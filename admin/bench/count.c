@@ -28,10 +28,12 @@ enum column {
     BYTES_WRITTEN,
     ALLOCATIONS,
     HAND_OVERS,
+    WAKE_UPS,
     COLUMNS
 };
 static const char *const COLUMN_NAMES[COLUMNS] = {"instructions",  "in_libcrypto", "system_calls",
-                                                  "bytes_written", "allocations",  "hand_overs"};
+                                                  "bytes_written", "allocations",  "hand_overs",
+                                                  "wake_ups"};
 
 static const char *const ALLOCATING[] = {"malloc", "calloc", "realloc", "aligned_alloc", NULL};
 /* No system calls in the product: lockstep's own, and those that are some below valgrind alone. */
@@ -134,8 +136,8 @@ static int path_read(const char *line, const char *dir, const char *keep, json_t
 {
     char name[32], profile[PATH_BYTES], kept[PATH_BYTES];
     double sums[COLUMNS] = {0}, operations;
-    CHECK(sscanf(line, "%31s %lf %lf %lf", name, &operations, &sums[BYTES_WRITTEN],
-                 &sums[HAND_OVERS]) == 4);
+    CHECK(sscanf(line, "%31s %lf %lf %lf %lf", name, &operations, &sums[BYTES_WRITTEN],
+                 &sums[HAND_OVERS], &sums[WAKE_UPS]) == 5);
     snprintf(profile, sizeof(profile), "%s/profile.%zu", dir, 2 * json_object_size(report) + 2);
     snprintf(kept, sizeof(kept), "%s/callgrind.out.%s", keep, name);
     if (!profile_read(profile, sums))

@@ -22,9 +22,11 @@ enum {
     USERS = 100,
     GROUPS = 20, /* Of each of as many users who log in. */
     CHAT_ROUNDS = 3,
+    TRICKLE_MS = 5, /* 200 messages a second. */
+    IDLE_S = 4,     /* The longest period of the feeds' polls. */
     FAN_MESSAGES = 20,
     FILE_BYTES = 8 * 1024 * 1024, /* Of the log: all paths fit into one. */
-    REST_MS = 2 * NODE_HEARTBEAT_MS,
+    REST_MS = 2 * NODE_CALM_TICK_MS,
     CALM_MS = 2000,  /* Feeds have seen what was prepared. */
     WAIT_MS = 60000, /* Of lockstep's clock: what takes longer has failed. */
     REQUEST = CROWD_HELLO + 1,
@@ -83,8 +85,8 @@ static void path_end(struct count *count, const char *name, unsigned operations)
 {
     rest(count, REST_MS);
     struct lockstep_counts counts = lockstep_count_end(count->lockstep);
-    printf("%s %u %llu %llu\n", name, operations, (unsigned long long)counts.written_bytes,
-           (unsigned long long)counts.works);
+    printf("%s %u %llu %llu %llu\n", name, operations, (unsigned long long)counts.written_bytes,
+           (unsigned long long)counts.works, (unsigned long long)counts.turns);
 }
 
 /* ---- the log store ---- */
@@ -216,6 +218,28 @@ static void path_chat(struct count *count)
     count->events = false;
 }
 
+/* One message at a time, as on an ordinary day. */
+static void path_trickle(struct count *count)
+{
+    count->events = true;
+    lockstep_count_begin(count->lockstep);
+    for (unsigned i = 0; i < USERS; i++) {
+        struct user *user = &count->users[i];
+        crowd_message(&user->as, REQUEST, user->direct, ++user->n, 0);
+        await(count, 3);
+        rest(count, TRICKLE_MS);
+    }
+    path_end(count, "chat_200", USERS);
+    count->events = false;
+}
+
+static void path_idle(struct count *count)
+{
+    lockstep_count_begin(count->lockstep);
+    rest(count, IDLE_S * 1000 - REST_MS);
+    path_end(count, "idle_second", IDLE_S);
+}
+
 /* Of the first so many users; maker is one of them. */
 static void group_make(struct count *count, unsigned maker, unsigned members)
 {
@@ -277,8 +301,10 @@ static void paths_of_people(struct count *count)
         crowd_direct(&count->users[i].as, i ^ 1, count->users[i].direct);
     }
     rest(count, CALM_MS);
+    path_idle(count);
     users_connect(count, USERS);
     if (!count->failed) path_chat(count);
+    if (!count->failed) path_trickle(count);
     if (!count->failed) path_fan(count);
     if (!count->failed) path_login(count);
 }

@@ -8,8 +8,8 @@
 #include "admin/cli/cli.h"
 
 /* Run each path once between lockstep_count_begin and _end, with data in dir, and print a line
- * for it: its name, operations, bytes written, works. Nothing is closed or freed afterwards: the
- * process is to end. 0, or an exit code after its message. */
+ * for it: its name, operations, bytes written, works, turns. Nothing is closed or freed afterwards:
+ * the process is to end. 0, or an exit code after its message. */
 MUST_CHECK int count_paths(const char *dir);
 
 #endif /* ADMIN_BENCH_COUNT_PATHS_H_ */

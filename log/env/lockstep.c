@@ -128,6 +128,7 @@ static bool loop_turn(struct loop *loop)
     bool fired = timer_heap_fire(&loop->timers, loop->lockstep->now_us) > 0;
     bool worked = works_run(loop);
     if (!fired && !worked && !loop_is_ready(loop)) return false;
+    loop->lockstep->counts.turns++;
     (void)uv_run(env_uv_loop(loop->uv), UV_RUN_NOWAIT);
     return true;
 }

@@ -23,6 +23,7 @@ bool lockstep_run(struct lockstep *lockstep, const bool *done, uint64_t ms);
 struct lockstep_counts {
     uint64_t written_bytes; /* To files. */
     uint64_t works;         /* For another thread: all that are not brief. */
+    uint64_t turns;         /* Of loops that had something to do. */
 };
 /* What all envs did from begin to end. A profiler may start and stop at these names. */
 void lockstep_count_begin(struct lockstep *lockstep);

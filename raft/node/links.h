@@ -106,7 +106,7 @@ struct links_config {
 /* Listens and begins to connect. ERR_ADDR_IN_USE and the like: *out is untouched. */
 MUST_CHECK int links_create(struct env *env, const struct links_config *config, struct links **out);
 uint16_t links_port(const struct links *links);
-void links_tick(struct links *links); /* Every 50 ms: reconnects and time-outs. */
+void links_tick(struct links *links); /* Reconnects, time-outs, and the items that waited. */
 /* Our log is durable up to there: told before any item that is sent from now on. */
 void links_set_durable(struct links *links, batch_t durable);
 /* The peers from now on, at most NODES_MAX; copied. Also after the level has risen. */

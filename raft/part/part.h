@@ -188,7 +188,7 @@ bool part_is_behind(const struct part *part);
 /* Whether nothing is delayed if the next part_tick comes only after ms. */
 bool part_is_calm(const struct part *part, unsigned ms);
 
-void part_tick(struct part *part); /* Every heartbeat_ms, all partitions in one turn. */
+void part_tick(struct part *part); /* Every heartbeat_ms unless calm, all in one turn. */
 /* From a peer's send; borrowed. Without take_entries it counts only as a heartbeat. */
 void part_receive(struct part *part, struct slice message, bool take_entries);
 void part_durable(struct part *part, batch_t durable); /* The WAL says so. */

@@ -178,6 +178,9 @@ parley_test(grid_merge_test parley_sim_grid
 parley_test(grid_load_test parley_sim_grid
   grid_load_test.c
   grid_rig.c)
+parley_test(grid_quiet_test parley_sim_grid
+  grid_quiet_test.c
+  grid_rig.c)
 parley_test(grid_time_test parley_sim_grid
   grid_time_test.c
   grid_rig.c)
