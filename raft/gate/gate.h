@@ -249,8 +249,8 @@ bool gate_idle(const struct gate *gate);
 size_t gate_members(const struct gate *gate, struct gate_member out[GATE_MEMBERS_MAX]);
 /* How far the leader knows member id to hold its log; 0 when unknown or not leading. */
 index_t gate_match(const struct gate *gate, uint64_t id);
-/* Whether member id answered this leader within the last election timeout. After each such time it
- * is false until its next answer. */
+/* Whether member id answered this leader lately: always within half an election timeout, and
+ * sometimes within a whole one. */
 bool gate_answers(const struct gate *gate, uint64_t id);
 /* When this node, as a leader, last had answers from a majority of the voters; 0: never. */
 uint64_t gate_quorum_ms(const struct gate *gate);

@@ -16,8 +16,7 @@
 enum {
     PROMPT_US = 3000,
     PROMPT_COUNT = 8, /* Prompt answers in a row before entries are deferred. */
-    /* With these, a voter lags by less than what the node's status reports as lag. */
-    DEFERRED_COUNT_MAX = 8,
+    LAG_MAX = 4,      /* A voter that lacks so many entries still counts as caught up. */
     DEFERRED_BYTES_MAX = 4 * 1024, /* For larger entries, the wake-up is the smaller cost. */
 };
 
@@ -91,15 +90,17 @@ void gate_defer_propose(struct gate *gate, size_t bytes)
     struct gate_defer *defer = &gate->defer;
     /* With preferred zones, the order of campaigns is not known here. */
     defer->proposing = defer->prompt_count == PROMPT_COUNT && bytes <= DEFERRED_BYTES_MAX &&
-                       gate_last_index(gate) % DEFERRED_COUNT_MAX != 0 && gate->timing.turn == 0 &&
-                       !gate->change.busy && !gate->out.needs;
+                       gate->timing.turn == 0 && !gate->change.busy && !gate->out.needs;
 }
 
 bool gate_defer_allows(const struct gate *gate, uint64_t to)
 {
     unsigned at = gate_member_at(gate, to);
-    return gate->defer.proposing && at < gate->raft.configuration.n && is_other_voter(gate, at) &&
-           gate->raft.leader_state.progress[at].state == PROGRESS_PIPELINE && is_spare(gate, at);
+    if (!gate->defer.proposing || at == gate->raft.configuration.n) return false;
+    const struct raft_progress *progress = &gate->raft.leader_state.progress[at];
+    return progress->state == PROGRESS_PIPELINE &&
+           progress->match_index + LAG_MAX >= gate_last_index(gate) && is_other_voter(gate, at) &&
+           is_spare(gate, at);
 }
 
 void gate_defer_proposed(struct gate *gate)

@@ -130,8 +130,10 @@ struct gate_lead {
     enum gate_lead_state state;
     term_t term;                      /* That it is about: the last one that this node led in. */
     uint64_t elected_ms, transfer_ms; /* When that term began, and the last transfer. */
-    uint32_t heard;                   /* Bits of the members that have answered since quorum_ms. */
-    uint64_t quorum_ms;               /* When that last made a majority. */
+    struct gate_answer {
+        uint64_t id, ms;
+    } answers[GATE_MEMBERS_MAX]; /* The last one of this term, by the member's place at the time. */
+    uint64_t quorum_ms;          /* When a majority had last answered. */
     struct raft_barrier barrier;
     struct raft_transfer transfer;
 };

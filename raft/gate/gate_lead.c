@@ -8,12 +8,9 @@
  *
  * OPENING falls back to NONE when leadership is lost first. The state is that of one term: won
  * again in another one, all begins with OPENING. */
-#include <assert.h>
 #include <stdlib.h>
 
 #include "raft/gate/gate_impl.h"
-
-static_assert(GATE_MEMBERS_MAX <= 32, "gate_lead.heard has a bit for each member");
 
 static void lead_move(struct gate *gate, enum gate_lead_state state)
 {
@@ -60,7 +57,7 @@ bool gate_lead_begin(struct gate *gate)
     CHECK(r->current_term > gate->lead.term);
     gate->lead.term = r->current_term;
     gate->lead.elected_ms = env_now_ms(gate->config.env);
-    gate->lead.heard = 0;
+    memset(gate->lead.answers, 0, sizeof(gate->lead.answers));
     gate_defer_stop(gate);
     barrier_append(gate, GATE_LEAD_OPENING);
     return true;
@@ -115,20 +112,24 @@ bool gate_lead_quorum(const struct gate *gate, index_t end)
     return have > voters / 2;
 }
 
+static bool answered_after(const struct gate *gate, unsigned at, uint64_t ms)
+{
+    const struct gate_answer *answer = &gate->lead.answers[at];
+    return answer->id == gate->raft.configuration.servers[at].id && answer->ms > ms;
+}
+
 static void quorum_note(struct gate *gate, unsigned at)
 {
     const struct raft_configuration *c = &gate->raft.configuration;
     struct gate_lead *lead = &gate->lead;
     unsigned voters = 0, heard = 0;
-    lead->heard |= 1u << at;
+    lead->answers[at] = (struct gate_answer){c->servers[at].id, env_now_ms(gate->config.env)};
     for (unsigned i = 0; i < c->n; i++) {
         if (c->servers[i].role != RAFT_VOTER) continue;
         voters++;
-        heard += c->servers[i].id == gate->raft.id || (lead->heard >> i & 1) != 0;
+        heard += c->servers[i].id == gate->raft.id || answered_after(gate, i, lead->quorum_ms);
     }
-    if (heard <= voters / 2) return;
-    lead->heard = 0;
-    lead->quorum_ms = env_now_ms(gate->config.env);
+    if (heard > voters / 2) lead->quorum_ms = lead->answers[at].ms;
 }
 
 uint64_t gate_quorum_ms(const struct gate *gate)
@@ -218,5 +219,8 @@ bool gate_answers(const struct gate *gate, uint64_t id)
     const struct raft *r = &gate->raft;
     unsigned at = gate_member_at(gate, id);
     if (r->state != RAFT_LEADER || at == r->configuration.n) return false;
-    return r->leader_state.progress[at].recent_recv;
+    /* libraft clears its flag once in each election timeout. */
+    uint64_t now_ms = env_now_ms(gate->config.env), recent_ms = r->election_timeout / 2;
+    return r->leader_state.progress[at].recent_recv ||
+           answered_after(gate, at, now_ms > recent_ms ? now_ms - recent_ms : 0);
 }

@@ -49,7 +49,7 @@ static bool is_well(struct part *part, uint64_t id)
     return id == part->config.self || (caught_up(part, id) && gate_answers(part->gate, id));
 }
 
-/* Like is_well, but it does not turn false between two heartbeats. */
+/* Like is_well, but it asks for a link instead of recent answers. */
 static bool is_working(struct part *part, uint64_t id)
 {
     return id == part->config.self ||

@@ -593,7 +593,8 @@ Test(grid_full, a_majority_that_stopped_comes_back_by_a_start)
     part_t damaged = part_of_writer();
     replica_stop(lower, damaged);
     replica_stop(higher, damaged);
-    world_run_for(grid.world, SECOND_US / 8);
+    world_run_for(grid.world,
+                  SECOND_US / 6); /* One tick finds it, and the next stops the replica. */
     late_send();
     world_run_for(grid.world, SECOND_US / 5);
     cr_expect_eq(late_done_count, 0);
