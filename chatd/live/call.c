@@ -30,6 +30,13 @@ void session_say(struct session *session, const struct buf *text)
     session_send(session, message_text(buf_bytes(text)));
 }
 
+void session_say_compressed(struct session *session, const struct buf *text, enum compression how)
+{
+    struct message *message = message_text(buf_bytes(text));
+    message_allow_compression(message, how);
+    session_send(session, message);
+}
+
 void session_refuse(struct session *session, struct op_id id, const struct fault *fault,
                     struct slice more)
 {
@@ -122,9 +129,7 @@ void call_ok(struct call *call, struct buf *ok)
         struct buf out = {0};
         reply_ok(&out, call->id, buf_bytes(ok));
         budget_charge(call->session->budget, out.len * WORK_OUTPUT_NS);
-        struct message *message = message_text(buf_bytes(&out));
-        message_allow_compression(message, call->compression);
-        session_send(call->session, message);
+        session_say_compressed(call->session, &out, call->compression);
         buf_free(&out);
     }
     buf_free(ok);

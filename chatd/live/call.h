@@ -19,6 +19,8 @@ int session_push(struct session *session, struct message *message);
 /* Send JSON text: an answer, or a push that must not be dropped. A client that does not read its
  * answers is closed. */
 void session_say(struct session *session, const struct buf *text);
+/* The same, compressed if it is large and the connection supports that. */
+void session_say_compressed(struct session *session, const struct buf *text, enum compression how);
 /* The same for a message, whose reference is taken. */
 void session_send(struct session *session, struct message *message);
 /* Refuse what did not become a call. */

@@ -103,7 +103,7 @@ static void say_event(struct seat *seat, const struct record_view *told)
         out_object(&out);
         out_key_raw(&out, "ev", buf_bytes(&text));
         out_object_end(&out);
-        session_say(seat->session, &out);
+        session_say_compressed(seat->session, &out, COMPRESS_ALL);
     }
     buf_free(&text);
     buf_free(&out);

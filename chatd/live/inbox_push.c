@@ -128,11 +128,8 @@ static void inbox_push(struct session *session)
     buf_free(&session->inbox.gone);
     out_object_end(&out);
     out_object_end(&out);
-    if (rows > 0 || gone) {
-        struct message *message = message_text(buf_bytes(&out));
-        if (rows >= COMPRESS_ROWS_MIN) message_allow_compression(message, COMPRESS_EXCEPT_BODIES);
-        session_send(session, message);
-    }
+    enum compression how = rows >= COMPRESS_ROWS_MIN ? COMPRESS_EXCEPT_BODIES : COMPRESS_NONE;
+    if (rows > 0 || gone) session_say_compressed(session, &out, how);
     buf_free(&out);
 }
 
