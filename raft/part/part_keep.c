@@ -560,7 +560,8 @@ void keep_tick(struct part_keep *keep)
         if (leads) look_begin(keep, stream);
         return;
     }
-    for (unsigned i = 0; i < SLOTS && part_leads(keep->part); i++) {
+    unsigned slots_count = keep->slots_used && part_leads(keep->part) ? SLOTS : 0;
+    for (unsigned i = 0; i < slots_count; i++) {
         struct keep_slot *slot = &keep->slots[i];
         if (!slot->changed || now_ms < slot->looked_ms + AGAIN_MS) continue;
         slot->changed = false;
