@@ -956,8 +956,12 @@ Test(grid, a_replica_whose_history_differs_stops_serving)
     settle();
     unsigned leader = leader_of(part_of_writer());
     struct part *part = grid_part(&grid, leader, part_of_writer());
-    for (unsigned i = 0; i < 3; i++)
-        if (i != leader) part_heard(part, 256 + i + 1, part_applied(part), 12345);
+    /* The next tick compares them. Until then, the real hashes must not replace the wrong ones. */
+    for (unsigned ms = 0; ms <= NODE_CALM_TICK_MS; ms++) {
+        for (unsigned i = 0; i < 3; i++)
+            if (i != leader) part_heard(part, 256 + i + 1, part_applied(part), 12345);
+        world_run_for(grid.world, SECOND_US / 1000);
+    }
     writer.until = 60;
     writer_send();
     writer_wait();
