@@ -7,7 +7,10 @@
  * everybody's messages; so the user's chats are looked through one by one, those with the latest
  * messages first, until none can have a later hit than those found. In both cases a page costs what
  * it answers, not what the index holds. Without words the messages themselves are gone through,
- * likewise. */
+ * likewise.
+ *
+ * FTS5 is always read forwards. To start reading backwards, it walks each word's list from the end
+ * of the whole index, which takes ten times as long and grows with the index. */
 #include "chatd/search/look.h"
 
 #include <stdlib.h>
@@ -19,6 +22,7 @@
 
 enum {
     FEW = 2000,        /* Messages that a word may have to be looked up once for all. */
+    WINDOW = 1024,     /* A chat's latest records that are searched first. */
     PHRASE_TERMS = 16, /* FTS5 gets this many terms of a phrase; more would narrow nothing. */
     BEST_OF = 1000,    /* Hits that are compared for the best. */
     STEPS = 2000,      /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
@@ -28,11 +32,10 @@ enum {
 
 enum statement { CHAT_GET, WORDS_ALL, WORDS_IN, MESSAGES_IN, MESSAGE_GET, MESSAGE_AT, STATEMENTS };
 static const char *const TEXTS[STATEMENTS] = {
-    [CHAT_GET] = "SELECT id, ts, shared, title, late FROM chat WHERE name=?",
-    [WORDS_ALL] = "SELECT rowid FROM word WHERE word MATCH ? ORDER BY rowid DESC LIMIT ?",
-    [WORDS_IN] = ("SELECT rowid FROM word WHERE word MATCH ?1 AND rowid BETWEEN ?2 AND ?3 "
-                  "ORDER BY rowid DESC"),
-    [MESSAGES_IN] = "SELECT id FROM message WHERE id BETWEEN ?2 AND ?3 ORDER BY id DESC",
+    [CHAT_GET] = "SELECT id, ts, shared, title, late, last FROM chat WHERE name=?",
+    [WORDS_ALL] = "SELECT rowid FROM word WHERE word MATCH ? ORDER BY rowid LIMIT ?",
+    [WORDS_IN] = "SELECT rowid FROM word WHERE word MATCH ? AND rowid BETWEEN ? AND ? ORDER BY rowid",
+    [MESSAGES_IN] = "SELECT id FROM message WHERE id BETWEEN ? AND ? ORDER BY id DESC",
     [MESSAGE_GET] = "SELECT ts, user, thread, has, text FROM message WHERE id=?",
     [MESSAGE_AT] = "SELECT id, ts FROM message WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1",
 };
@@ -48,6 +51,7 @@ struct place {
     int64_t id, time_ms; /* Of its newest message. */
     seq_t late;          /* Only the messages after this one are certain to be in order of time. */
     seq_t first;         /* That the user may read. */
+    seq_t last;          /* That the index has. */
     struct slice name;   /* In look->chats. */
     uint64_t met;        /* The in: conditions that it meets. */
 };
@@ -348,6 +352,7 @@ static int places_find(struct search *search)
                                .time_ms = sqlite3_column_int64(get, 1),
                                .late = (seq_t)sqlite3_column_int64(get, 4),
                                .first = all ? 0 : listing.seq,
+                               .last = (seq_t)sqlite3_column_int64(get, 5),
                                .name = name,
                                .met = met};
         }
@@ -378,24 +383,68 @@ static int64_t last_until(struct search *search, int64_t low, int64_t high, int6
     return high;
 }
 
+/* Look at the messages from row high down to row low. */
+static void messages_look(struct search *search, const struct place *place, int64_t low,
+                          int64_t high)
+{
+    sqlite3_stmt *next = search->looker->statements[MESSAGES_IN];
+    int rc;
+    (void)sqlite3_bind_int64(next, 1, low);
+    (void)sqlite3_bind_int64(next, 2, high);
+    while ((rc = sqlite3_step(next)) == SQLITE_ROW)
+        if (!message_look(search, place, sqlite3_column_int64(next, 0))) break;
+    (void)sqlite3_reset(next);
+    if (rc != SQLITE_ROW && search->err == 0) search->err = sql_err(rc);
+}
+
+/* Count the rows from low to high that have the words. Row i goes into ring[i % FEW]. */
+static uint64_t candidates_read(struct search *search, int64_t low, int64_t high, int64_t ring[FEW])
+{
+    sqlite3_stmt *next = search->looker->statements[WORDS_IN];
+    uint64_t count = 0;
+    int rc;
+    sql_bind(next, 1, buf_bytes(&search->words));
+    (void)sqlite3_bind_int64(next, 2, low);
+    (void)sqlite3_bind_int64(next, 3, high);
+    while ((rc = sqlite3_step(next)) == SQLITE_ROW)
+        ring[count++ % FEW] = sqlite3_column_int64(next, 0);
+    (void)sqlite3_reset(next);
+    search->err = sql_err(rc);
+    return count;
+}
+
+/* Like messages_look, for those that have the words. It goes back in windows, which widen until
+ * they fill the ring. */
+static void candidates_look(struct search *search, const struct place *place, int64_t low,
+                            int64_t high)
+{
+    int64_t ring[FEW];
+    for (int64_t width = WINDOW; high >= low;) {
+        int64_t from = high - low < width ? low : high - width + 1;
+        uint64_t count = candidates_read(search, from, high, ring);
+        uint64_t lost = count > FEW ? count - FEW : 0;
+        if (search->err != 0) return;
+        for (uint64_t i = count; i > lost; i--)
+            if (!message_look(search, place, ring[(i - 1) % FEW])) return;
+        if (lost > 0) from = ring[lost % FEW];
+        width = lost > 0 ? high - from + 1 : 4 * width;
+        high = from - 1;
+    }
+}
+
 static void place_look(struct search *search, const struct place *place)
 {
     const struct look *look = search->look;
-    int64_t low = place->id << SHELF_SEQ_BITS, high = low | ((1LL << SHELF_SEQ_BITS) - 1);
+    int64_t low = place->id << SHELF_SEQ_BITS, high = low | (int64_t)place->last;
     int64_t until_ms = look->sift.to_ms;
     if (look->after.time_ms != 0 && look->after.time_ms < until_ms) until_ms = look->after.time_ms;
     int64_t ordered = low | (int64_t)(place->late > place->first ? place->late : place->first);
     low |= (int64_t)place->first;
     if (place->time_ms > until_ms) high = last_until(search, ordered, high, until_ms);
-    sqlite3_stmt *next = search->looker->statements[search->words.len > 0 ? WORDS_IN : MESSAGES_IN];
-    if (search->words.len > 0) sql_bind(next, 1, buf_bytes(&search->words));
-    (void)sqlite3_bind_int64(next, 2, low);
-    (void)sqlite3_bind_int64(next, 3, high);
-    int rc;
-    while ((rc = sqlite3_step(next)) == SQLITE_ROW)
-        if (!message_look(search, place, sqlite3_column_int64(next, 0))) break;
-    (void)sqlite3_reset(next);
-    if (rc != SQLITE_ROW && search->err == 0) search->err = sql_err(rc);
+    if (search->words.len > 0)
+        candidates_look(search, place, low, high);
+    else
+        messages_look(search, place, low, high);
 }
 
 /* ---- the search ---- */
@@ -419,7 +468,7 @@ static void few_look(struct search *search, const int64_t ids[], unsigned count)
 {
     if (search->places_count == 0) return;
     qsort(search->places, search->places_count, sizeof(search->places[0]), by_id);
-    for (unsigned i = 0; i < count && search->err == 0; i++) {
+    for (unsigned i = count; search->err == 0 && i-- > 0;) {
         struct place wanted = {.id = ids[i] >> SHELF_SEQ_BITS};
         const struct place *place = bsearch(&wanted, search->places, search->places_count,
                                             sizeof(search->places[0]), by_id);

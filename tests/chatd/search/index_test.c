@@ -612,6 +612,24 @@ Test(index, a_common_word_is_found_in_the_chats_asked_for)
     shelf_close(shelf);
 }
 
+/* Every message is a candidate, and the matches lie on both sides of each window's edge. */
+Test(index, a_long_chat_is_searched_without_gaps_or_repeats)
+{
+    static const seq_t MATCHES[] = {1, 976, 977, 2976, 2977, 4976, 4977, 6976, 6977, 8000};
+    struct shelf *shelf;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
+    for (seq_t seq = 1, next = 0; next < ARRAY_COUNT(MATCHES); seq++) {
+        bool matches = seq == MATCHES[next];
+        record(&records, seq, EVENT_MSG, 0,
+               matches ? "{\"text\":\"red wine\"}" : "{\"text\":\"wine red\"}");
+        next += matches;
+    }
+    keep(shelf, "c/1", 1, &records);
+    cr_expect_eq(look_for("c/1", "\"red wine\""), ARRAY_COUNT(MATCHES));
+    shelf_close(shelf);
+}
+
 Test(index, a_folder_is_one_process_s_and_one_cluster_s)
 {
     struct shelf *shelf, *other;
