@@ -126,6 +126,11 @@ static void expand(struct normalize_cluster *cluster, uint32_t c)
 
 /* ---- one cluster ---- */
 
+static uint32_t ascii_lower(uint32_t c)
+{
+    return c >= 'A' && c <= 'Z' ? c + 'a' - 'A' : c;
+}
+
 /* Marks, and the vowels and final consonants of Korean syllables. */
 static bool continues_cluster(uint32_t c)
 {
@@ -142,7 +147,7 @@ static void cluster_read(struct normalizer *normalizer)
         if (cluster->count == 0) normalizer->at = normalizer->end;
         if (c < NORMALIZE_HIDDEN) { /* The fast path. */
             if (cluster->count > 0) return;
-            append(cluster, c >= 'A' && c <= 'Z' ? c + 'a' - 'A' : c);
+            append(cluster, ascii_lower(c));
         } else {
             more.count = 0;
             expand(&more, c);
@@ -183,11 +188,23 @@ static void cluster_compose(struct normalize_cluster *cluster)
 
 /* ---- a text ---- */
 
+/* Whether the next cluster is one ASCII character, as nearly all are in many languages. */
+static bool at_ascii(const struct normalizer *normalizer)
+{
+    const uint8_t *bytes = (const uint8_t *)normalizer->text.data + normalizer->end;
+    bool last = normalizer->end + 1 == normalizer->text.len;
+    return bytes[0] < NORMALIZE_HIDDEN && (last || bytes[1] < NORMALIZE_HIDDEN);
+}
+
 uint32_t normalize_next(struct normalizer *normalizer)
 {
     struct normalize_cluster *cluster = &normalizer->cluster;
     while (normalizer->next == cluster->count) {
         if (normalizer->end == normalizer->text.len) return NORMALIZE_END;
+        if (at_ascii(normalizer)) {
+            normalizer->at = normalizer->end++;
+            return ascii_lower(((const uint8_t *)normalizer->text.data)[normalizer->at]);
+        }
         normalizer->next = cluster->count = 0;
         cluster_read(normalizer);
         cluster_sort(cluster);
