@@ -13,6 +13,9 @@
 enum {
     WRITE_BYTES = 512 * 1024,
     SYNC_BYTES = 4 * 1024 * 1024, /* Unsynced at most: the log's own syncs wait behind them. */
+    /* After a block that compression shrank by less than an eighth, such as one of encrypted
+     * messages or of a photo, this many are stored as they are. */
+    PLAIN_BLOCKS = 7,
 };
 
 struct run_writer {
@@ -25,7 +28,8 @@ struct run_writer {
     struct buf streams;          /* u64 hash of each stream. */
     struct row_key stream_front; /* Length and name of the last row's stream. */
     uint64_t rows_count, streams_count;
-    int64_t erased_ms; /* As in the footer. */
+    int64_t erased_ms;    /* As in the footer. */
+    unsigned plain_count; /* Blocks of rows until compression is tried again. */
 };
 
 static uint64_t writer_at(const struct run_writer *writer)
@@ -74,8 +78,13 @@ static void block_put(struct run_writer *writer, enum run_block_kind kind, struc
     struct run_place place = {writer->id, link.offset, kind};
     struct buf value = {0};
     size_t len_before = writer->out.len;
-    run_frame_put(&writer->out, place, buf_bytes(&rows->bytes), true);
+    bool pack = kind != RUN_BLOCK_ROWS || writer->plain_count == 0;
+    run_frame_put(&writer->out, place, buf_bytes(&rows->bytes), pack);
     link.frame_bytes = writer->out.len - len_before;
+    if (!pack)
+        writer->plain_count--;
+    else if (kind == RUN_BLOCK_ROWS && link.frame_bytes > rows->bytes.len / 8 * 7)
+        writer->plain_count = PLAIN_BLOCKS;
     run_link_put(&value, &link);
     rows_pack(above, &(struct row){.key = row_key_bytes(&rows->last),
                                    .value = buf_bytes(&value),
