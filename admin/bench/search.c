@@ -1,9 +1,9 @@
 /* admin/bench/search.c -- parley bench search: how fast messages are found, and by whom soon.
  *
  * Chats of MESSAGES messages are written to the log store at once, a thousand lines a transaction
- * or so. One user is in every second of them, 2,000 at most. Words are as unlike in how common they
- * are as those of a language. The index follows meanwhile; once it has the last message, the user
- * asks for first pages, one after the other. */
+ * or so. One user is in half of them, or in 2,000 that are spread evenly. Words are as unlike in
+ * how common they are as those of a language. The index follows meanwhile. Once it has the
+ * user's chats that were written last, the user asks for first pages, one after the other. */
 #include <stdlib.h>
 
 #include "admin/bench/bench.h"
@@ -32,8 +32,8 @@ struct search {
     struct bench bench;
     struct crowd_user user;
     uint64_t random;
-    uint64_t chats_count, next; /* The next transaction: chat * (1 + MESSAGES / BATCH) + part. */
-    uint64_t mine_count;
+    uint64_t chats_count, next;  /* The next transaction: chat * (1 + MESSAGES / BATCH) + part. */
+    uint64_t mine_count, stride; /* The user is in the last chat, and every stride-th before it. */
     unsigned open_count;
 
     unsigned hits;
@@ -82,7 +82,8 @@ static struct slice chat_of(const struct search *search, uint64_t chat, char out
 
 static bool is_mine(const struct search *search, uint64_t chat)
 {
-    return chat % 2 == 0 && chat / 2 < search->mine_count;
+    uint64_t after = search->chats_count - 1 - chat;
+    return after % search->stride == 0 && after / search->stride < search->mine_count;
 }
 
 static void write_more(struct search *search);
@@ -140,7 +141,7 @@ static void chat_go_on(struct search *search, uint64_t chat, uint64_t part)
     struct txn_record records[BATCH];
     struct buf texts[BATCH] = {{0}};
     bool marked = part == MESSAGES / BATCH && is_mine(search, chat) &&
-                  chat / 2 + MARKED >= search->mine_count;
+                  (search->chats_count - 1 - chat) / search->stride < MARKED;
     for (unsigned i = 0; i < BATCH; i++) {
         buf_put(&texts[i], "{\"text\":\"", 9);
         for (unsigned k = 0; k < WORDS_EACH; k++) {
@@ -231,6 +232,7 @@ static int measure(struct bench *bench)
     struct search *search = CONTAINER_OF(bench, struct search, bench);
     uint64_t chats = search->chats_count = (bench->options.records + MESSAGES - 1) / MESSAGES;
     search->mine_count = (chats + 1) / 2 < MINE_MAX ? (chats + 1) / 2 : MINE_MAX;
+    search->stride = chats / search->mine_count;
     search->random = env_random(bench->env) | 1;
     crowd_join(&bench->crowd, &search->user, 0);
     if (!bench_wait(bench, JOIN_MS) || bench->crowd.errors > 0)

@@ -21,20 +21,22 @@
 #include "log/base/bytes.h"
 
 enum {
-    FEW = 2000,        /* Messages that a word may have to be looked up once for all. */
-    WINDOW = 1024,     /* A chat's latest records that are searched first. */
-    PHRASE_TERMS = 16, /* FTS5 gets this many terms of a phrase; more would narrow nothing. */
-    BEST_OF = 1000,    /* Hits that are compared for the best. */
-    STEPS = 2000,      /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
-    LETTERS_LONG = 4,  /* FTS5 has lists of beginnings with so many letters, */
-    LETTERS_SHORT = 2  /* and so many. */
+    FEW = 2000, /* The user's messages that words may have to be looked up once for all chats, */
+    LIST_ROWS_MAX = 20000, /* and everybody's messages that a single word may have. */
+    WINDOW = 1024,         /* A chat's latest records that are searched first. */
+    PHRASE_TERMS = 16,     /* FTS5 gets this many terms of a phrase; more would narrow nothing. */
+    BEST_OF = 1000,        /* Hits that are compared for the best. */
+    STEPS = 2000,          /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
+    LETTERS_LONG = 4,      /* FTS5 has lists of beginnings with so many letters, */
+    LETTERS_SHORT = 2      /* and so many. */
 };
 
 enum statement { CHAT_GET, WORDS_ALL, WORDS_IN, MESSAGES_IN, MESSAGE_GET, MESSAGE_AT, STATEMENTS };
 static const char *const TEXTS[STATEMENTS] = {
     [CHAT_GET] = "SELECT id, ts, shared, title, late, last FROM chat WHERE name=?",
-    [WORDS_ALL] = "SELECT rowid FROM word WHERE word MATCH ? ORDER BY rowid LIMIT ?",
-    [WORDS_IN] = "SELECT rowid FROM word WHERE word MATCH ? AND rowid BETWEEN ? AND ? ORDER BY rowid",
+    [WORDS_ALL] = "SELECT rowid FROM word WHERE word MATCH ? ORDER BY rowid",
+    [WORDS_IN] =
+        "SELECT rowid FROM word WHERE word MATCH ? AND rowid BETWEEN ? AND ? ORDER BY rowid",
     [MESSAGES_IN] = "SELECT id FROM message WHERE id BETWEEN ? AND ? ORDER BY id DESC",
     [MESSAGE_GET] = "SELECT ts, user, thread, has, text FROM message WHERE id=?",
     [MESSAGE_AT] = "SELECT id, ts FROM message WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1",
@@ -449,39 +451,42 @@ static void place_look(struct search *search, const struct place *place)
 
 /* ---- the search ---- */
 
-/* Few messages have the words: all of them are known, *ids then. False: there are many. */
-static bool few_have(struct search *search, int64_t ids[FEW], unsigned *count)
+/* The user's chat that has this row, or NULL. The places are sorted by id. */
+static const struct place *place_of(const struct search *search, int64_t id)
 {
-    sqlite3_stmt *next = search->looker->statements[WORDS_ALL];
-    int rc = SQLITE_DONE;
-    *count = 0;
-    sql_bind(next, 1, buf_bytes(&search->words));
-    (void)sqlite3_bind_int(next, 2, FEW);
-    while (*count < FEW && (rc = sqlite3_step(next)) == SQLITE_ROW)
-        ids[(*count)++] = sqlite3_column_int64(next, 0);
-    (void)sqlite3_reset(next);
-    search->err = sql_err(rc);
-    return *count < FEW;
+    struct place wanted = {.id = id >> SHELF_SEQ_BITS};
+    const struct place *place =
+        bsearch(&wanted, search->places, search->places_count, sizeof(wanted), by_id);
+    seq_t seq = (seq_t)id & ((1ULL << SHELF_SEQ_BITS) - 1);
+    return place != NULL && seq >= place->first ? place : NULL;
 }
 
-static void few_look(struct search *search, const int64_t ids[], unsigned count)
+/* Search all chats at once. Returns false, and has found nothing, if too many messages have the
+ * words. A row costs far more when FTS5 has to intersect lists for it. */
+static bool few_look(struct search *search)
 {
-    if (search->places_count == 0) return;
+    sqlite3_stmt *next = search->looker->statements[WORDS_ALL];
+    bool intersects = strstr((const char *)search->words.data, " AND ") != NULL;
+    unsigned count = 0, rows_left = intersects ? FEW : LIST_ROWS_MAX;
+    int64_t ids[FEW];
+    int rc;
     qsort(search->places, search->places_count, sizeof(search->places[0]), by_id);
-    for (unsigned i = count; search->err == 0 && i-- > 0;) {
-        struct place wanted = {.id = ids[i] >> SHELF_SEQ_BITS};
-        const struct place *place = bsearch(&wanted, search->places, search->places_count,
-                                            sizeof(search->places[0]), by_id);
-        seq_t seq = (seq_t)ids[i] & ((1ULL << SHELF_SEQ_BITS) - 1);
-        if (place != NULL && seq >= place->first) (void)message_look(search, place, ids[i]);
+    sql_bind(next, 1, buf_bytes(&search->words));
+    while ((rc = sqlite3_step(next)) == SQLITE_ROW && count < FEW && rows_left-- > 0) {
+        ids[count] = sqlite3_column_int64(next, 0);
+        count += place_of(search, ids[count]) != NULL;
     }
+    (void)sqlite3_reset(next);
+    if (rc == SQLITE_ROW) return false;
+    search->err = sql_err(rc);
+    while (search->err == 0 && count-- > 0)
+        (void)message_look(search, place_of(search, ids[count]), ids[count]);
+    return true;
 }
 
 static void search_run(struct search *search)
 {
     const struct sift *sift = &search->look->sift;
-    int64_t ids[FEW];
-    unsigned count = 0;
     for (unsigned i = 0; i < sift->clauses_count; i++)
         clause_put(sift, sift->clauses[i], &search->words);
     buf_u8(&search->words, 0);
@@ -489,10 +494,7 @@ static void search_run(struct search *search)
     titles_parse(search);
     search->err = places_find(search);
     if (search->err != 0) return;
-    if (search->words.len > 0 && search->places_count > 1 && few_have(search, ids, &count)) {
-        few_look(search, ids, count);
-        return;
-    }
+    if (search->words.len > 0 && search->places_count > 1 && few_look(search)) return;
     if (search->places_count > 0)
         qsort(search->places, search->places_count, sizeof(search->places[0]), by_time);
     for (unsigned i = 0; i < search->places_count && search->err == 0; i++) {
