@@ -213,6 +213,7 @@ static void wal_durable_up_to(void *arg, batch_t durable)
 {
     struct node *node = arg;
     if (node->member.links != NULL) links_set_durable(node->member.links, durable);
+    timing_written(node);
     for (unsigned i = 0; i < node->local.parts_count; i++)
         part_durable(node->local.parts[i], durable);
     confirm_settled(node->member.confirm);

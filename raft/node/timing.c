@@ -220,6 +220,20 @@ void timing_tick(struct node *node)
     parts_inform(node);
 }
 
+void timing_written(struct node *node)
+{
+    struct timing *timing = &node->timing;
+    struct wal_stats stats;
+    if (!timing->calm || node->state != NODE_RUNNING) return;
+    wal_stats(node->member.wal, &stats);
+    if (stats.bytes - timing->wal_bytes < CALM_BYTES) return;
+    uint64_t passed_ms = env_now_ms(node->env) - timing->tick_ms;
+    if (passed_ms > NODE_HEARTBEAT_MS) passed_ms = NODE_HEARTBEAT_MS;
+    timing->calm = false;
+    timing->tick_ms = env_now_ms(node->env) - passed_ms; /* So that the tick does not seem late. */
+    env_timer_start(node->env, &node->tick, NODE_HEARTBEAT_MS - passed_ms);
+}
+
 bool timing_calm(struct node *node)
 {
     struct timing *timing = &node->timing;

@@ -74,6 +74,9 @@ struct timing {
 void timing_tick(struct node *node);
 /* Decide whether the node is calm. Call it at the end of a tick. */
 bool timing_calm(struct node *node);
+/* The WAL has synced. A burst of writes ends the calm at once, because only ticks start the
+ * checkpoints that keep memory within its budget. */
+void timing_written(struct node *node);
 /* A partition has received many entries. Peers learn that it is behind before it acknowledges them.
  */
 void timing_entries_received(struct node *node, const struct part *part);
