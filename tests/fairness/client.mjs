@@ -20,6 +20,7 @@ export class Connection {
         const headers = user.token ? {} : user.headers;
         this.socket = new WebSocket(`${user.url.replace('http', 'ws')}ws`, 'parley.v1', {
             headers,
+            perMessageDeflate: false, // The tests' filler would shrink to nothing.
         });
         this.socket.on('error', () => {}); // `close` follows.
         this.opened = new Promise((resolve) =>
