@@ -28,9 +28,17 @@ pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 pkg_check_modules(SSL REQUIRED IMPORTED_TARGET libssl)
-pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd)
+
+# The gate needs exactly libraft 0.15, so the system's version is never used.
+set(LIBRAFT_DIR ${PROJECT_BINARY_DIR}/libraft)
+execute_process(COMMAND ${PROJECT_SOURCE_DIR}/admin/libraft ${LIBRAFT_DIR} COMMAND_ERROR_IS_FATAL ANY)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS admin/libraft)
+add_library(parley::libraft STATIC IMPORTED GLOBAL)
+set_target_properties(parley::libraft PROPERTIES
+  IMPORTED_LOCATION ${LIBRAFT_DIR}/lib/libraft.a
+  INTERFACE_INCLUDE_DIRECTORIES ${LIBRAFT_DIR}/include)
 
 # What every target of ours is compiled with. -iquote, not -I: our folder raft/ would otherwise
 # shadow libraft's <raft/...>.

@@ -136,9 +136,10 @@ target_link_libraries(parley_raft PUBLIC
   parley_log
   PkgConfig::JANSSON
   PkgConfig::MHD
-  PkgConfig::RAFT
   PkgConfig::SSL
   m)
+target_link_libraries(parley_raft PRIVATE
+  parley::libraft)
 
 # A project that includes this one may lack libcurl. It then gets the library above, but no logd.
 pkg_check_modules(CURL IMPORTED_TARGET GLOBAL libcurl)

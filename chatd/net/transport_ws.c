@@ -390,8 +390,8 @@ int websockets_open(struct transport *t)
         .protocols = protocols,
         .pcontext = &t->ws.context, /* Made NULL by the end. */
         .user = t,
-        .gid = -1,
-        .uid = -1,
+        .gid = (__typeof__(info.gid))-1, /* These are signed in 4.1, and unsigned in 4.3. */
+        .uid = (__typeof__(info.uid))-1,
         .vhost_name = "default",
         .extensions = extensions,
         .retry_and_idle_policy = &no_validity,

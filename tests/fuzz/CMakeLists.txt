@@ -2,7 +2,7 @@
 get_property(targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)
 if(targets)
   add_executable(fuzz_encode encode.c)
-  target_link_libraries(fuzz_encode PRIVATE parley_raft)
+  target_link_libraries(fuzz_encode PRIVATE parley_raft parley::libraft)
   file(GLOB seeds *.seeds)
   add_custom_command(OUTPUT generated
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/generate $<TARGET_FILE:fuzz_encode> fuzz ${targets}

@@ -1,3 +1,6 @@
+# The tests of the gate build libraft's messages.
+include_directories(SYSTEM ${LIBRAFT_DIR}/include)
+
 parley_test(frame_test parley_raft
   frame_test.c)
 parley_fuzz(frame_fuzz parley_raft 100000
