@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "raft/node/node.h"
@@ -30,11 +31,28 @@ static int set_dir(void *arg, const char *value, const char **why)
     return good ? 0 : -1;
 }
 
+int config_node_of_host(const char *host, uint64_t *node, const char **why)
+{
+    uint64_t ordinal = 0;
+    char *label = mem_string((struct slice){host, strcspn(host, ".")});
+    const char *dash = strrchr(label, '-');
+    int rv = dash == NULL ? -1 : option_number(dash + 1, 0, IDENTITY_NODE_MAX - 1, &ordinal, why);
+    free(label);
+    *why = "the host name must end with a number from 0 to 254, as logd-0 does in a StatefulSet";
+    if (rv == 0) *node = ordinal + 1;
+    return rv;
+}
+
 static int set_node(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
+    if (strcasecmp(value, "hostname") == 0) {
+        char host[256] = "";
+        (void)gethostname(host, sizeof(host) - 1);
+        return config_node_of_host(host, &config->node, why);
+    }
     int rv = option_number(value, 1, IDENTITY_NODE_MAX, &config->node, why);
-    *why = "the node number must be from 1 to 255";
+    *why = "the node number must be from 1 to 255, or `hostname`";
     return rv;
 }
 
@@ -46,7 +64,7 @@ static int address_of_ours(const char *value, struct env_address *out, const cha
     if (rv != 0) return rv;
     *why =
         "this address is advertised to other machines, so it must be one that they can reach, not "
-        "a wildcard";
+        "a wildcard; to listen on all interfaces, also set listen-client and listen-peer";
     if (address.host[strspn(address.host, "0.:")] == '\0') return -1;
     *out = address;
     return 0;
@@ -62,6 +80,16 @@ static int set_peer(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
     return address_of_ours(value, &config->peer, why);
+}
+
+static int set_listen_client(void *arg, const char *value, const char **why)
+{
+    return option_address(value, &((struct config *)arg)->listen_client, why);
+}
+
+static int set_listen_peer(void *arg, const char *value, const char **why)
+{
+    return option_address(value, &((struct config *)arg)->listen_peer, why);
 }
 
 /* In lower case, with one space between words: `Rack 1` and `rack  1 ` would fail together. */
@@ -165,15 +193,22 @@ static int set_version(void *arg, const char *value, const char **why)
 static const struct option rows[] = {
     {"config", "FILE", "read options from the [logd] section of FILE; flags override them",
      set_config},
-    {"node", "NUMBER", "set this node's number in the cluster, from 1 to 255 (required)", set_node},
+    {"node", "NUMBER",
+     "set this node's number in the cluster, from 1 to 255; `hostname` takes it from a "
+     "StatefulSet's host name, where logd-0 is node 1 (required)",
+     set_node},
     {"dir", "DIR", "store data in DIR, which is created if necessary (required)", set_dir},
     {"client", "HOST:PORT",
-     "listen for clients (chatd and parley) on this address, which is also advertised to them "
-     "(required)",
+     "advertise this address to clients (chatd and parley), and listen on it (required)",
      set_client},
-    {"peer", "HOST:PORT",
-     "listen for other nodes on this address, which is also advertised to them (required)",
+    {"peer", "HOST:PORT", "advertise this address to the other nodes, and listen on it (required)",
      set_peer},
+    {"listen-client", "HOST:PORT",
+     "listen for clients on this address instead, such as 0.0.0.0:7001 in a container or behind "
+     "NAT (default: client)",
+     set_listen_client},
+    {"listen-peer", "HOST:PORT", "listen for other nodes on this address instead (default: peer)",
+     set_listen_peer},
     {"zone", "NAME",
      "name this node's rack or site; a partition's replicas are spread across zones", set_zone},
     {"ops", "HOST:PORT", "serve /metrics, /healthz and /readyz on this address (default: off)",
@@ -221,11 +256,16 @@ static int config_whole(struct config *config, char why[OPTIONS_WHY_BYTES])
     if (config->peer.port == 0) missing = "--peer HOST:PORT";
     if (missing != NULL) {
         snprintf(why, OPTIONS_WHY_BYTES,
-                 "%s is required, as a flag or in the configuration file (see --help)", missing);
+                 "%s is required, as a flag, an environment variable or in the configuration file "
+                 "(see --help)",
+                 missing);
         return -1;
     }
-    if (!same_address(&config->client, &config->peer) &&
-        !same_address(&config->client, &config->ops) && !same_address(&config->peer, &config->ops))
+    if (config->listen_client.port == 0) config->listen_client = config->client;
+    if (config->listen_peer.port == 0) config->listen_peer = config->peer;
+    const struct env_address *client = &config->listen_client, *peer = &config->listen_peer;
+    if (!same_address(&config->client, &config->peer) && !same_address(client, peer) &&
+        !same_address(client, &config->ops) && !same_address(peer, &config->ops))
         return tls_settings_whole(&config->tls, why);
     snprintf(why, OPTIONS_WHY_BYTES, "client, peer and ops must each have a different address");
     return -1;
@@ -237,6 +277,8 @@ int config_read(int argc, char **argv, struct config *out, char why[OPTIONS_WHY_
     const char *path = options_peek(argc, argv, "config");
     if (path != NULL && options_file(path, "logd", rows, ARRAY_COUNT(rows), out, why) != 0)
         return -1;
+    options_environment_warn("logd", rows, ARRAY_COUNT(rows));
+    if (options_environment("logd", rows, ARRAY_COUNT(rows), out, why) != 0) return -1;
     if (options_flags(argc, argv, rows, ARRAY_COUNT(rows), out, why) != 0) return -1;
     return out->help || out->version ? 0 : config_whole(out, why);
 }
@@ -247,6 +289,8 @@ const char *config_fixed(const struct config *old, const struct config *new)
     if (strcmp(old->dir, new->dir) != 0) return "dir";
     if (!same_address(&old->client, &new->client)) return "client";
     if (!same_address(&old->peer, &new->peer)) return "peer";
+    if (!same_address(&old->listen_client, &new->listen_client)) return "listen-client";
+    if (!same_address(&old->listen_peer, &new->listen_peer)) return "listen-peer";
     if (strcmp(old->zone, new->zone) != 0) return "zone";
     if (!same_address(&old->ops, &new->ops)) return "ops";
     if (strcmp(old->cold.url, new->cold.url) != 0) return "cold-bucket";

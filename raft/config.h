@@ -1,4 +1,4 @@
-/* raft/config.h -- logd's configuration: a file, section [logd], and flags of the same names.
+/* raft/config.h -- logd's configuration: a file's section [logd], LOGD_* variables, and flags.
  *
  * Thread: any. Errors: one line that names file and line, or flag, what is wrong, what is allowed.
  * Format: raft/program/options.h; the names are the rows of raft/config.c. */
@@ -14,7 +14,9 @@
 struct config {
     char dir[512]; /* Absolute. */
     uint64_t node;
-    struct env_address client, peer, ops; /* ops.port 0: none. */
+    struct env_address client, peer; /* As advertised. */
+    struct env_address listen_client, listen_peer;
+    struct env_address ops; /* Port 0: none. */
     char zone[ZONE_BYTES];
     struct tls_settings tls;
     char data_key[512]; /* The key file for encryption at rest; empty if there is none. */
@@ -24,8 +26,10 @@ struct config {
     bool check, help, version;
 };
 
-/* Read --config's file, if given, then the flags. -1: why is the line for the user. */
+/* Read --config's file, the environment and the flags. -1: why is the line for the user. */
 MUST_CHECK int config_read(int argc, char **argv, struct config *out, char why[OPTIONS_WHY_BYTES]);
+/* The node number of a StatefulSet's pod: logd-0 is node 1. Returns as in struct option. */
+MUST_CHECK int config_node_of_host(const char *host, uint64_t *node, const char **why);
 /* The name of an option that differs between them and cannot change while logd runs; NULL: none. */
 const char *config_fixed(const struct config *old, const struct config *new);
 void config_usage(void); /* To stdout. */

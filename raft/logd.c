@@ -79,6 +79,7 @@ static void daemon_report(void *arg, struct report_texts *texts)
     node_view(daemon->node, &view);
     status_metrics(&view, &texts->metrics);
     const char *unready = status_unready(&view);
+    if (unready == NULL && status_rebuilding(&view)) unready = "a replica is not a voter yet";
     if (unready == NULL) return;
     buf_put(&texts->unready, unready, strlen(unready));
     buf_u8(&texts->unready, '\n');
@@ -130,6 +131,8 @@ static int daemon_start_node(struct daemon *daemon)
         .node = (uint8_t)daemon->config.node,
         .client = daemon->config.client,
         .peer = daemon->config.peer,
+        .listen_client = daemon->config.listen_client,
+        .listen_peer = daemon->config.listen_peer,
         .memory_bytes = daemon->config.memory_bytes,
         .wal_file_bytes = WAL_FILE_BYTES,
         .cert = &daemon->cert,
@@ -212,8 +215,8 @@ static int daemon_run(struct daemon *daemon)
     raise_files_limit();
     if (env_uv_create(NULL, &daemon->uv) != 0) return fail("cannot create the event loop");
     logging_open(&daemon->config.logging, env_uv_env(daemon->uv), &daemon->diag);
-    (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.client);
-    (void)start_warn_hidden(&daemon->diag, "peer", &daemon->config.peer);
+    (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.listen_client);
+    (void)start_warn_hidden(&daemon->diag, "peer", &daemon->config.listen_peer);
     int err = daemon_read_keys(daemon);
     if (err == 0) data_key_file_warn(&daemon->diag, daemon->config.data_key);
     if (err == 0) err = daemon_open_bucket(daemon);

@@ -180,16 +180,19 @@ int cli_cluster_find(const struct cli *cli, struct cli_cluster *cluster)
         err == ERR_NOT_FOUND ? "this folder has no `parley dev` cluster" : "dev.json is damaged");
 }
 
-/* What the file says, where no option does. */
-static int read_file(struct cli *cli, const char *path)
+/* Fill what is still unset from the file at path or, if that is NULL, from the environment. */
+static int read_settings(struct cli *cli, const char *path)
 {
     static const struct option OPTIONS[] = {
         {"nodes", "HOST:PORT,...", "client addresses of the cluster", cli_set_nodes},
         TLS_OPTIONS(set_cert, set_ca, set_tls)};
     struct cli said = {0};
     char why[OPTIONS_WHY_BYTES];
-    if (options_file(path, "parley", OPTIONS, ARRAY_COUNT(OPTIONS), &said, why) != 0)
-        return cli_fail(EXIT_USAGE, "%s", why);
+    /* PARLEY_NODES has been read already, and only if there is no --nodes. */
+    int rv = path == NULL
+                 ? options_environment("parley", OPTIONS + 1, ARRAY_COUNT(OPTIONS) - 1, &said, why)
+                 : options_file(path, "parley", OPTIONS, ARRAY_COUNT(OPTIONS), &said, why);
+    if (rv != 0) return cli_fail(EXIT_USAGE, "%s", why);
     if (cli->nodes_count == 0) {
         memcpy(cli->nodes, said.nodes, sizeof(said.nodes));
         cli->nodes_count = said.nodes_count;
@@ -207,10 +210,12 @@ static int find_named(struct cli *cli)
     if (cli->nodes_count == 0 && nodes != NULL && nodes[0] != '\0' &&
         cli_set_nodes(cli, nodes, &allowed) != 0)
         return cli_fail(EXIT_USAGE, "PARLEY_NODES=%s: %s", nodes, allowed);
+    int rv = read_settings(cli, NULL);
+    if (rv != 0) return rv;
     /* Without the nodes it is not needed, and may be somebody else's. */
     bool needed = cli->nodes_count == 0 && path != NULL;
     if (path == NULL) path = CLI_FILE;
-    return needed || access(path, R_OK) == 0 ? read_file(cli, path) : 0;
+    return needed || access(path, R_OK) == 0 ? read_settings(cli, path) : 0;
 }
 
 /* The operator's certificate that `parley dev` made, unless options name others. An older `parley`

@@ -63,8 +63,8 @@ bool cli_remove_tree(const char *path);
 /* ---- finding the cluster ---- */
 
 /* Fill cli->nodes from the first of these: --nodes, --dir or --port, PARLEY_NODES, CLI_FILE (or the
- * file that PARLEY_CONFIG names), and the defaults of `parley dev`. Without --dir and --port, that
- * file also completes cli->tls. */
+ * file that PARLEY_CONFIG names), and the defaults of `parley dev`. Without --dir and --port, the
+ * environment and then that file complete cli->tls. */
 MUST_CHECK int cli_find_nodes(struct cli *cli);
 /* Call this before changing a cluster: it prints which one that is to stderr, except with --json.
  * It fails if the nodes belong to several clusters, or if none was named and the one it finds is

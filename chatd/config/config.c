@@ -638,6 +638,8 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     if (file != NULL &&
         options_file(file, "chatd", OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
+    options_environment_warn("chatd", OPTIONS, ARRAY_COUNT(OPTIONS));
+    if (options_environment("chatd", OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0) return -1;
     if (options_flags(argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0) return -1;
     if (config->help || config->version || config->protocol) return 0;
     if (config->listen.port == 0) missing = "--listen HOST:PORT";
@@ -648,7 +650,8 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     if (wrong == NULL) wrong = restrict_keys(config);
     if (wrong == NULL) wrong = judge_files(&config->files);
     if (missing != NULL)
-        snprintf(why, OPTIONS_WHY_BYTES, "%s is required, as a flag or in the configuration file",
+        snprintf(why, OPTIONS_WHY_BYTES,
+                 "%s is required, as a flag, an environment variable or in the configuration file",
                  missing);
     else if (same_address(&config->listen, &config->ops))
         snprintf(why, OPTIONS_WHY_BYTES, "listen and ops must use different addresses");

@@ -78,7 +78,7 @@ static bool serve_wants_relay(void *arg, struct link_relay *relay, struct env_ad
 
 static int clients_open(struct node *node, char *why, size_t why_bytes)
 {
-    struct serve_config config = {.address = node->config.client,
+    struct serve_config config = {.address = node->config.listen_client,
                                   .tails_limit = tails_limit(node->config.memory_bytes),
                                   .status = serve_wants_status,
                                   .form = form_asked,
@@ -90,7 +90,7 @@ static int clients_open(struct node *node, char *why, size_t why_bytes)
     int err = serve_create(node->env, &config, &node->serve);
     if (err != 0) {
         char text[IDENTITY_ADDRESS_BYTES];
-        identity_address_text(&node->config.client, text);
+        identity_address_text(&node->config.listen_client, text);
         snprintf(why, why_bytes, "client address %s: %s", text, err_text(err));
         return err;
     }
@@ -117,13 +117,13 @@ static void node_free(struct node *node)
 static int peer_probe(struct node *node, char *why, size_t why_bytes)
 {
     struct env_listener *listener;
-    int err = env_listen(node->env, &node->config.peer, NULL, NULL, &listener);
+    int err = env_listen(node->env, &node->config.listen_peer, NULL, NULL, &listener);
     if (err == 0) {
         env_listener_close(node->env, listener); /* Before a turn of the loop: none is accepted. */
         return 0;
     }
     char text[IDENTITY_ADDRESS_BYTES];
-    identity_address_text(&node->config.peer, text);
+    identity_address_text(&node->config.listen_peer, text);
     snprintf(why, why_bytes, "peer address %s: %s", text, err_text(err));
     return err;
 }
@@ -179,6 +179,8 @@ int node_create(struct env *env, const struct node_config *config, struct diag *
                           .map = {.folder = env_random(env) | 1}, /* 0 is none. */
                           .started_ms = env_now_ms(env)};
     node->config.dir = node->dir;
+    if (config->listen_client.port == 0) node->config.listen_client = config->client;
+    if (config->listen_peer.port == 0) node->config.listen_peer = config->peer;
     if (config->data_keys != NULL) node->keys = *config->data_keys;
     node->config.data_keys = &node->keys;
     env_timer_init(&node->tick, node_tick);

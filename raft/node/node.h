@@ -62,12 +62,14 @@ enum {
 struct node_config {
     const char *dir;                 /* Copied. Absolute. */
     uint8_t node;                    /* Our number; 0: whatever the folder says. */
-    struct env_address client, peer; /* To listen on. */
-    char zone[ZONE_BYTES];           /* Told to whoever places replicas; "": none. */
-    size_t memory_bytes;             /* Budget of logs in memory, memtables, caches. */
-    uint64_t wal_file_bytes;         /* WAL_FILE_BYTES in the product. */
-    const struct cert_watch *cert;   /* Borrowed; told to operators. NULL: no certificate. */
-    const char *encrypted; /* device_encrypted of dir; told to operators. NULL: unknown. */
+    struct env_address client, peer; /* As advertised. */
+    /* Where the node listens. Port 0: on the advertised address. */
+    struct env_address listen_client, listen_peer;
+    char zone[ZONE_BYTES];         /* Told to whoever places replicas; "": none. */
+    size_t memory_bytes;           /* Budget of logs in memory, memtables, caches. */
+    uint64_t wal_file_bytes;       /* WAL_FILE_BYTES in the product. */
+    const struct cert_watch *cert; /* Borrowed; told to operators. NULL: no certificate. */
+    const char *encrypted;         /* device_encrypted of dir; told to operators. NULL: unknown. */
     const struct data_keys *data_keys; /* Copied; may be NULL. Encrypts the node's files. */
     /* Borrowed; why the last reload rejected the key file. NULL or empty if it did not. */
     const char *data_key_error;

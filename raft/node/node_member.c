@@ -114,7 +114,7 @@ int member_connect(struct node *node, char *why, size_t why_bytes)
                                   .self = node->member.raft_id,
                                   .boot = node->member.boot,
                                   .level = &node->identity.level,
-                                  .listen = node->config.peer,
+                                  .listen = node->config.listen_peer,
                                   .peers = peers,
                                   .peers_count = count,
                                   .diag = node->diag,
@@ -128,7 +128,7 @@ int member_connect(struct node *node, char *why, size_t why_bytes)
         return 0;
     }
     char text[IDENTITY_ADDRESS_BYTES];
-    identity_address_text(&node->config.peer, text);
+    identity_address_text(&node->config.listen_peer, text);
     snprintf(why, why_bytes, "peer address %s: %s", text, err_text(err));
     return err;
 }

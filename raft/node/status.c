@@ -71,6 +71,22 @@ const char *status_unready(const struct node_view *view)
     return NULL;
 }
 
+bool status_rebuilding(const struct node_view *view)
+{
+    const struct identity *map = view->identity;
+    for (unsigned p = 0; map != NULL && map->incarnation > 1 && p < map->parts_count; p++) {
+        if (view->parts[p] == NULL || !replicas_stay(&map->placement.parts[p], map->node)) continue;
+        const struct gate *gate = part_gate(view->parts[p]);
+        struct gate_member members[GATE_MEMBERS_MAX];
+        size_t count = gate == NULL ? 0 : gate_members(gate, members);
+        bool votes = false;
+        for (size_t i = 0; i < count; i++)
+            votes |= members[i].role == GATE_VOTER && members[i].id == part_self(view->parts[p]);
+        if (!votes) return true;
+    }
+    return false;
+}
+
 bool status_healthy(const struct node_view *view)
 {
     return status_unready(view) == NULL && !status_disk_tight(view);

@@ -60,6 +60,10 @@ uint8_t status_copy_awaits(const struct node_view *view);
  * none stopped here, and the disk is not full. Static storage. */
 const char *status_unready(const struct node_view *view);
 
+/* Whether the node was replaced or added, and does not yet vote in all of its partitions. Until
+ * then it cannot make up for another node that stops. */
+bool status_rebuilding(const struct node_view *view);
+
 /* It serves all, and the disk is not about to be full either. */
 bool status_healthy(const struct node_view *view);
 

@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
+#include <unistd.h>
 
+#include "log/base/bytes.h"
 #include "raft/program/settings.h"
 
 enum { ADDRESS_BYTES_MAX = 80 };
@@ -23,7 +25,16 @@ struct reading {
     size_t count;
     void *config;
     struct given *given; /* Of each option. */
+    /* Leave a FILE out of messages, because people often put the secret itself in a variable. */
+    bool hides_files;
 };
+
+static void reading_free(struct reading *reading)
+{
+    for (size_t i = 0; i < reading->count; i++)
+        free(reading->given[i].value);
+    free(reading->given);
+}
 
 static bool is_alias(const struct option *row)
 {
@@ -77,8 +88,11 @@ static int file_set(const struct reading *reading, const struct option *option, 
     const char *why = NULL;
     char text[SHOWN_BYTES];
     if (option->set(reading->config, value, &why) == 0) return 0;
-    snprintf(fault, SETTINGS_FAULT_BYTES, "%s = %s: %s", option->name, shown(option, value, text),
-             why);
+    if (reading->hides_files && strstr(option->value, "FILE") != NULL)
+        snprintf(fault, SETTINGS_FAULT_BYTES, "%s = %s: %s", option->name, option->value, why);
+    else
+        snprintf(fault, SETTINGS_FAULT_BYTES, "%s = %s: %s", option->name,
+                 shown(option, value, text), why);
     return -1;
 }
 
@@ -97,6 +111,11 @@ static int file_set_lines(const struct reading *reading, const struct option *op
     return rv;
 }
 
+static bool is_setting(const struct option *option)
+{
+    return option != NULL && option->value != NULL && strcmp(option->name, "config") != 0;
+}
+
 static int file_setting(void *arg, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
 {
     struct reading *reading = arg;
@@ -112,7 +131,7 @@ static int file_setting(void *arg, const struct setting *setting, char fault[SET
                  setting->section, reading->section);
         return -1;
     }
-    if (option == NULL || option->value == NULL || strcmp(option->name, "config") == 0) {
+    if (!is_setting(option)) {
         snprintf(fault, SETTINGS_FAULT_BYTES,
                  "%.60s is not a valid setting in a configuration file (see --help)",
                  setting->name);
@@ -142,12 +161,95 @@ int options_file(const char *path, const char *section, const struct option opti
                  void *config, char why[OPTIONS_WHY_BYTES])
 {
     struct reading reading = {section, options, count, config,
-                              mem_zero(count * sizeof(*reading.given))};
+                              .given = mem_zero(count * sizeof(*reading.given))};
     int rv = settings_read(path, file_setting, &reading, why);
-    for (size_t i = 0; i < count; i++)
-        free(reading.given[i].value);
-    free(reading.given);
+    reading_free(&reading);
     return rv;
+}
+
+/* The NAME of an entry PROGRAM_NAME=VALUE of the environment; empty for any other entry. */
+static struct slice variable_name(const char *program, const char *entry)
+{
+    size_t prefix = strlen(program), len = strcspn(entry, "=");
+    bool ours = entry[len] == '=' && len > prefix && entry[prefix] == '_';
+    for (size_t i = 0; i < prefix && ours; i++)
+        ours = entry[i] == toupper((unsigned char)program[i]);
+    return ours ? (struct slice){entry + prefix + 1, len - prefix - 1} : slice_str("");
+}
+
+/* The caller frees the value. `docker run --env-file` keeps the quotes and trailing spaces of its
+ * file, and a YAML block ends with a line break. */
+static char *variable_value(const char *entry)
+{
+    const char *text = strchr(entry, '=') + 1;
+    text += strspn(text, " \t\r\n");
+    size_t len = strlen(text);
+    while (len > 0 && isspace((unsigned char)text[len - 1]))
+        len--;
+    bool quoted = len >= 2 && (text[0] == '"' || text[0] == '\'') &&
+                  strchr(text + 1, text[0]) == text + len - 1;
+    return mem_string(quoted ? (struct slice){text + 1, len - 2} : (struct slice){text, len});
+}
+
+static int variable_set(struct reading *reading, const struct option *option, const char *value,
+                        char fault[SETTINGS_FAULT_BYTES])
+{
+    struct given *given = &reading->given[option - reading->options];
+    if (takes(option, " ...")) return file_set_lines(reading, option, value, fault);
+    if (given->value != NULL && strcmp(given->value, value) != 0) {
+        snprintf(fault, SETTINGS_FAULT_BYTES,
+                 "another variable sets %s to a different value: remove one of them", option->name);
+        return -1;
+    }
+    if (!takes(option, ",...") && strchr(value, '\n') != NULL) {
+        snprintf(fault, SETTINGS_FAULT_BYTES,
+                 "expected a single line: %s (a key or certificate must be in a file)",
+                 option->value);
+        return -1;
+    }
+    free(given->value);
+    given->value = mem_string(slice_str(value));
+    return file_set(reading, option, value, fault);
+}
+
+int options_environment(const char *program, const struct option options[], size_t count,
+                        void *config, char why[OPTIONS_WHY_BYTES])
+{
+    struct reading reading = {program,
+                              options,
+                              count,
+                              config,
+                              mem_zero(count * sizeof(*reading.given)),
+                              .hides_files = true};
+    int rv = 0;
+    for (char **entry = environ; entry != NULL && *entry != NULL && rv == 0; entry++) {
+        const struct option *option = option_find(options, count, variable_name(program, *entry));
+        if (!is_setting(option)) continue;
+        char fault[SETTINGS_FAULT_BYTES], *value = variable_value(*entry);
+        if (value[0] != '\0') rv = variable_set(&reading, option, value, fault);
+        if (rv != 0)
+            snprintf(why, OPTIONS_WHY_BYTES, "environment variable %.*s: %s",
+                     (int)strcspn(*entry, "="), *entry, fault);
+        free(value);
+    }
+    reading_free(&reading);
+    return rv;
+}
+
+/* This is not an error, because other tools use such names too. Kubernetes sets CHATD_PORT and
+ * CHATD_SERVICE_HOST, among others, for a Service named chatd. */
+void options_environment_warn(const char *program, const struct option options[], size_t count)
+{
+    for (char **entry = environ; entry != NULL && *entry != NULL; entry++) {
+        struct slice name = variable_name(program, *entry);
+        if (name.len == 0 || is_setting(option_find(options, count, name))) continue;
+        if (strstr(*entry, "=tcp://") != NULL || slice_starts(name, "PORT_") ||
+            slice_starts(name, "SERVICE_"))
+            continue;
+        fprintf(stderr,
+                "%s: warning: ignoring the environment variable %.*s, which is not a setting\n",
+                program, (int)strcspn(*entry, "="), *entry);
+    }
 }
 
 /* The option that word ("--name" or "--name=value") names, or NULL. *value: behind the =, or NULL.

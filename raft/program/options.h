@@ -2,7 +2,8 @@
  * flags.
  *
  * The same names serve both: `listen = 127.0.0.1:7000` in the file, `--listen 127.0.0.1:7000` as a
- * flag; flags win. Every error is one line that names the place, what is wrong and what is allowed.
+ * flag, and CHATD_LISTEN in the environment. Flags override the environment, which overrides the
+ * file. Every error is one line that names the place, what is wrong and what is allowed.
  * Thread: any; no state. File format: raft/program/settings.h, one section. */
 #ifndef RAFT_PROGRAM_OPTIONS_H_
 #define RAFT_PROGRAM_OPTIONS_H_
@@ -25,6 +26,12 @@ enum { OPTIONS_WHY_BYTES = 512 };
 /* Read section of the file at path. -1: why is the line for the user. */
 MUST_CHECK int options_file(const char *path, const char *section, const struct option options[],
                             size_t count, void *config, char why[OPTIONS_WHY_BYTES]);
+/* Read the environment variables PROGRAM_NAME, such as LOGD_LOG_LEVEL. An empty variable counts as
+ * unset. -1 as above. */
+MUST_CHECK int options_environment(const char *program, const struct option options[], size_t count,
+                                   void *config, char why[OPTIONS_WHY_BYTES]);
+/* Warn on stderr about each variable PROGRAM_NAME that is not a setting. */
+void options_environment_warn(const char *program, const struct option options[], size_t count);
 /* Read argv[1 .. argc), "--name VALUE" or "--name=VALUE". -1 as above. */
 MUST_CHECK int options_flags(int argc, char **argv, const struct option options[], size_t count,
                              void *config, char why[OPTIONS_WHY_BYTES]);

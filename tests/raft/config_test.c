@@ -2,7 +2,9 @@
 #include "raft/config.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "tests/lib/dir.h"
 
@@ -59,6 +61,36 @@ Test(config, an_address_of_everywhere_is_refused)
     cr_expect_eq(READ("--node", "2", "--dir", "/data/x", "--client", "[::1]:1", "--peer", "[::1]:2",
                       "--ops", "0.0.0.0:3"),
                  0, "%s", why);
+}
+
+Test(config, variables_override_the_file_and_flags_override_both)
+{
+    char path[] = "/tmp/config_test.XXXXXX";
+    int fd = mkstemp(path);
+    cr_assert_gt(dprintf(fd, "[logd]\nnode = 1\ndir = /file\nclient = file:1\npeer = file:2\n"), 0);
+    close(fd);
+    setenv("LOGD_NODE", "2", 1);
+    setenv("LOGD_DIR", "/variable", 1);
+    setenv("LOGD_LISTEN_CLIENT", "0.0.0.0:3", 1);
+    cr_expect_eq(READ("--node", "3", "--config", path), 0, "%s", why);
+    cr_expect_eq(config.node, 3);
+    cr_expect_str_eq(config.dir, "/variable");
+    cr_expect(config.client.port == 1 && config.listen_client.port == 3);
+    cr_expect_str_eq(config.listen_peer.host, "file");
+    cr_expect_eq(READ("--config", path, "--listen-peer", "0.0.0.0:3"), -1);
+    unlink(path);
+}
+
+Test(config, a_pod_of_a_stateful_set_is_the_node_after_its_ordinal)
+{
+    static const char *const wrong[] = {
+        "", "logd", "logd-", "logd0", "logd-255", "chatd-5d9c-x7k2p", "logd.zone-1"};
+    uint64_t node = 0;
+    const char *allowed;
+    cr_expect(config_node_of_host("logd-0", &node, &allowed) == 0 && node == 1);
+    cr_expect(config_node_of_host("eu-2-logd-254.logd.ns-7", &node, &allowed) == 0 && node == 255);
+    for (size_t i = 0; i < ARRAY_COUNT(wrong); i++)
+        cr_expect_eq(config_node_of_host(wrong[i], &node, &allowed), -1, "%s", wrong[i]);
 }
 
 Test(config, each_port_has_one_use)

@@ -95,6 +95,54 @@ Test(options, an_alias_is_the_same_option_in_a_file_and_as_a_flag)
     cr_expect_eq(read_file("[it]\nnumber = 1\ndigit = 2\n"), -1);
 }
 
+static int read_variable(const char *name, const char *value)
+{
+    cr_assert_eq(setenv(name, value, 1), 0);
+    return options_environment("it", OPTIONS, ARRAY_COUNT(OPTIONS), &config, why);
+}
+
+Test(options, a_variable_is_read_as_env_files_and_yaml_leave_it)
+{
+    static const char *const values[] = {"7", "7\r", " 7 \n", "\"7\"", "'7'\r"};
+    for (size_t i = 0; i < ARRAY_COUNT(values); i++) {
+        config.number = 0;
+        cr_expect_eq(read_variable("IT_NUMBER", values[i]), 0, "%s", why);
+        cr_expect_eq(config.number, 7);
+    }
+    cr_assert_eq(read_variable("IT_NAME", "x\ny\n"), 0, "%s", why);
+    cr_expect_str_eq(config.names, "x y ");
+}
+
+Test(options, empty_and_unrelated_variables_change_nothing)
+{
+    static const char *const variables[][2] = {
+        {"IT_NUMBER", ""},   {"IT_CHECK", "1"},  {"IT_PORT", "tcp://192.0.2.1:1"},
+        {"ITS_NUMBER", "1"}, {"it_number", "1"}, {"IT", "1"},
+        {"IT_", "1"}};
+    for (size_t i = 0; i < ARRAY_COUNT(variables); i++)
+        cr_expect_eq(read_variable(variables[i][0], variables[i][1]), 0, "%s", why);
+    cr_expect(config.number == 0 && !config.check);
+}
+
+Test(options, a_wrong_variable_is_named)
+{
+    cr_expect_eq(read_variable("IT_NUMBER", "12"), -1);
+    cr_expect(mentions(why, "IT_NUMBER*12"), "%s", why);
+    cr_expect_eq(read_variable("IT_NUMBER", "1\n2"), -1);
+    cr_expect(mentions(why, "IT_NUMBER*single line"), "%s", why);
+    cr_expect_eq(read_variable("IT_NUMBER", "1"), 0);
+    cr_expect_eq(read_variable("IT_DIGIT", "2"), -1);
+    cr_expect(mentions(why, "IT_DIGIT*different value"), "%s", why);
+}
+
+Test(options, a_secret_that_is_given_instead_of_its_file_is_not_printed)
+{
+    const struct option secret = {"secret", "FILE", "fails to read it", set_number};
+    cr_assert_eq(setenv("IT_SECRET", "hunter2", 1), 0);
+    cr_expect_eq(options_environment("it", &secret, 1, &config, why), -1);
+    cr_expect(strstr(why, "IT_SECRET") != NULL && strstr(why, "hunter2") == NULL, "%s", why);
+}
+
 Test(options, a_wrong_value_in_a_file_names_file_line_and_what_is_allowed)
 {
     cr_assert_eq(read_file("[it]\n\nnumber = 12\n"), -1);
