@@ -330,6 +330,21 @@ static void node_connect(struct client_node *node)
     node->conn = env_connect(env, &node->address, &node_ops, node);
 }
 
+/* A stale DNS record can lead to another node that has taken over the IP address. That connection
+ * works, so nothing else would make us look the name up again. It is given up only if the node that
+ * it reached is also connected under its own address. */
+static bool reached_wrong_node(const struct client_node *node)
+{
+    const struct wire_map *map = &node->client->map;
+    if (!node->mapped || node->relay.to != 0 || node->calls.asks.first != NULL) return false;
+    for (unsigned i = 0; i < map->nodes_count; i++) {
+        if (map->nodes[i].number != node->number) continue;
+        const struct client_node *own = client_node_at(node->client, &map->nodes[i].address);
+        return own != NULL && own != node && own->state == NODE_UP && own->number == node->number;
+    }
+    return false;
+}
+
 static void timer_fired(struct env_timer *timer)
 {
     struct client_node *node = CONTAINER_OF(timer, struct client_node, timer);
@@ -341,6 +356,10 @@ static void timer_fired(struct env_timer *timer)
     /* Nothing is said to it before it welcomes us, so nothing tells when it is gone and back. */
     if (node->state == NODE_GREETING || env_now_ms(env) - node->heard_ms > SILENT_MS) {
         client_node_drop(node, ERR_TIMEOUT);
+        return;
+    }
+    if (reached_wrong_node(node)) {
+        client_node_drop(node, ERR_NAME);
         return;
     }
     /* Every client of a large cluster probes every node, so other answers count as well there. */

@@ -143,13 +143,14 @@ Test(client, a_node_that_moved_is_found)
 
 /* Node 3 as it was before another one took its place, which nobody could tell it. */
 static struct serve *past;
+static uint8_t past_number = 3;
 static void past_boot(void *arg, struct env *env)
 {
     static struct part *const none[SERVED_PARTS];
     struct serve_config config = {.address = {.host = "past", .port = SERVED_PORT}};
     (void)arg;
     cr_assert_eq(serve_create(env, &config, &past), 0);
-    serve_join(past, &served.map, 3, none);
+    serve_join(past, &served.map, past_number, none);
 }
 
 static void past_died(void *arg)
@@ -183,6 +184,27 @@ Test(client, a_node_whose_past_still_answers_is_found)
     send(&one, stream, "alice/1", 1, "hello", 0);
     wait_for(&one);
     cr_expect_eq(one.err, 0, "%s", err_text(one.err));
+}
+
+static bool past_has_connections(void *count)
+{
+    struct serve_stats stats = {0};
+    if (past != NULL) serve_stats(past, &stats);
+    return stats.connections_count == *(unsigned *)count;
+}
+
+/* A stale DNS record leads from node 3's name to node 2. Only a new connection looks it up. */
+Test(client, a_name_that_leads_to_another_node_is_tried_again)
+{
+    static const struct sim_program program = {past_boot, past_died};
+    past_number = 2;
+    world_run_for(served.world, 100000);
+    sim_node_start(sim_node_create(served.world, "past", &program, NULL));
+    served_crash(&served, 3);
+    third_is_at(&(struct env_address){.host = "past", .port = SERVED_PORT});
+    for (unsigned i = 1; i <= 3; i++)
+        cr_assert(
+            world_run_until(served.world, past_has_connections, &(unsigned){i % 2}, 10000000));
 }
 
 /* Given in the wrong order, both are open: the gap is closed by sending again. */
