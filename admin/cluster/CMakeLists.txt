@@ -1,6 +1,7 @@
 # admin/cluster/: the commands that create a cluster, show its state, and change its nodes.
 target_sources(parley PRIVATE
   bootstrap.c
+  bootstrap_command.c
   cold_nodes.c
   cold_options.c
   data_key.c

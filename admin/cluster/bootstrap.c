@@ -289,6 +289,28 @@ static int map_new(const struct cli *cli, const struct cli_link *link, const str
     return rv;
 }
 
+int form_first_map(const struct cli_link *link, const struct survey *survey,
+                   const struct form_shape *shape, json_t **out)
+{
+    const struct fresh fresh = {.survey = *survey};
+    return map_new(survey->cli, link, &fresh, shape, out);
+}
+
+void form_bind(json_t *map, const struct survey *survey)
+{
+    json_t *node;
+    size_t k;
+    json_array_foreach(json_object_get(map, "nodes"), k, node)
+    {
+        for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+            json_t *said = survey->nodes[i].tree, *folder = json_object_get(said, "folder");
+            if (json_is_string(folder) && survey_same(node, said, "node") &&
+                survey_number(node, "incarnation") <= 1)
+                json_object_set(node, "folder", folder);
+        }
+    }
+}
+
 int form_cluster(struct cli *cli, struct cli_link *link, const struct form_shape *shape,
                  bool may_exist, char cluster[17])
 {
@@ -299,6 +321,7 @@ int form_cluster(struct cli *cli, struct cli_link *link, const struct form_shape
     bool all = rv == 0 && fresh.formed_count == cli->nodes_count;
     if (rv == 0 && fresh.member != NULL && !(all && may_exist)) rv = form_check(cli, &fresh);
     if (rv == 0 && fresh.member == NULL) rv = map_new(cli, link, &fresh, shape, &map);
+    if (rv == 0) form_bind(map, &fresh.survey);
     if (rv == 0) snprintf(cluster, 17, "%s", json_string_value(json_object_get(map, "cluster")));
     for (unsigned i = 0; i < cli->nodes_count && rv == 0; i++)
         if (!is_member(said_by(&fresh, i))) rv = form_node(cli, link, i, map);

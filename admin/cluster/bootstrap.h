@@ -8,7 +8,7 @@
 #ifndef ADMIN_CLUSTER_BOOTSTRAP_H_
 #define ADMIN_CLUSTER_BOOTSTRAP_H_
 
-#include "admin/cli/cli.h"
+#include "admin/cli/survey.h"
 
 /* Check that --nodes names a number of nodes that can form a cluster. 0, or an exit code after its
  * message. */
@@ -26,6 +26,14 @@ struct form_shape {
  * a cluster already. cluster gets its id as text. */
 MUST_CHECK int form_cluster(struct cli *cli, struct cli_link *link, const struct form_shape *shape,
                             bool may_exist, char cluster[17]);
+
+/* Make the first map of a new cluster from a survey of its nodes, all of which have answered. The
+ * caller frees *out. 0, or an exit code after its message. */
+MUST_CHECK int form_first_map(const struct cli_link *link, const struct survey *survey,
+                              const struct form_shape *shape, json_t **out);
+/* Tie each empty node's entry in a first map to the logd process that answered the survey. Any
+ * later process refuses the map, because it may have joined, voted and lost its disk since. */
+void form_bind(json_t *map, const struct survey *survey);
 
 /* Like form_cluster, but with data, and none of the nodes may belong to a cluster. fill sends each
  * partition p to cli->nodes[places[p]], for the given cluster and level, and returns 0 or an exit

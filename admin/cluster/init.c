@@ -1,13 +1,9 @@
 /* admin/cluster/init.c -- parley cluster init: form a cluster from nodes on empty folders. */
+#include "admin/cluster/init.h"
+
 #include <strings.h>
 
-#include "admin/cluster/bootstrap.h"
 #include "admin/cluster/prompt.h"
-
-struct init_options {
-    bool alone;
-    uint64_t partitions, replicas; /* 0: not given. */
-};
 
 static int set_replicas(void *field, const char *value, const char **why)
 {
@@ -16,7 +12,7 @@ static int set_replicas(void *field, const char *value, const char **why)
     return rv == 0 && *(uint64_t *)field != 4 ? 0 : -1;
 }
 
-static const struct command_option OPTIONS[] = {
+const struct command_option INIT_OPTIONS[] = {
     {"single-node", NULL, "Confirm a single-node cluster, which loses all data if its disk fails",
      OPTION_FLAG(init_options, alone), .alias = "alone"},
     {"partitions", "N",
@@ -64,9 +60,8 @@ static int lone_check(const struct cli *cli)
     return cli_fail(EXIT_USAGE, "no cluster was created: %s", HOW);
 }
 
-static struct form_shape shape_of(const struct cli *cli)
+struct form_shape init_shape(const struct cli *cli, const struct init_options *options)
 {
-    const struct init_options *options = cli->options;
     struct form_shape shape = {(unsigned)options->partitions, (unsigned)options->replicas};
     if (shape.partitions == 0)
         shape.partitions =
@@ -86,7 +81,7 @@ static int run(struct cli *cli)
     if (rv == 0 && cli->nodes_count == 1 && !options->alone) rv = lone_check(cli);
     if (rv == 0) rv = cli_open(cli, &link, false);
     if (rv != 0) return rv;
-    const struct form_shape shape = shape_of(cli);
+    const struct form_shape shape = init_shape(cli, options);
     rv = form_cluster(cli, &link, &shape, false, cluster);
     if (rv == 0) rv = form_wait_leaders(&link, NULL, NULL);
     cli_close(&link);
@@ -104,6 +99,6 @@ const struct command COMMAND_CLUSTER_INIT = {
         "More than seven form node groups. If the command is interrupted, run it again.",
     .example = "parley cluster init --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
     .shared = CLI_NODES,
-    COMMAND_OPTIONS(init_options, OPTIONS),
+    COMMAND_OPTIONS(init_options, INIT_OPTIONS),
     .run = run,
 };

@@ -2,6 +2,7 @@
  *
  * Asks the cluster again and again for what raft/client/client.h's client_replace can do next,
  * until the node votes in every partition. Whoever runs it again goes on where it was. */
+#include "admin/cluster/replace.h"
 
 #include "admin/cli/audit.h"
 #include "admin/cluster/advice.h"
@@ -107,30 +108,36 @@ static int await_majority(const struct cli *cli, struct cli_link *link)
     }
 }
 
-static int run(struct cli *cli)
+int replace_node(struct cli *cli, uint8_t node, const struct env_address *at, json_t **result)
 {
-    const struct replace_options *options = cli->options;
     struct audit *audit;
-    uint64_t node;
     char on[16];
-    const char *allowed;
-    if (option_number(cli->words[0], 1, UINT8_MAX, &node, &allowed) != 0)
-        return cli_fail(EXIT_USAGE, "invalid node number \"%s\": expected 1 to 255", cli->words[0]);
     snprintf(on, sizeof(on), "node %u", (unsigned)node);
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = await_majority(cli, cli->link);
     if (rv == 0) rv = record_begin(cli, cli->link, "cluster.replace", on, "", &audit);
     if (rv != 0) return rv;
-    struct replacing r = {.request = {.node = (uint8_t)node,
-                                      .at = options->at,
-                                      .deadline_ms = STEP_MS,
-                                      .done = replace_done},
-                          .task = cli->link->task};
+    struct replacing r = {
+        .request = {.node = node, .at = *at, .deadline_ms = STEP_MS, .done = replace_done},
+        .task = cli->link->task};
     rv = replace(cli->link, &r);
     record_end(cli->link, audit, rv == EXIT_FINE ? 0 : r.err == 0 ? ERR_TIMEOUT : r.err);
     if (rv == EXIT_FINE)
-        output_json(json_pack("{s:i, s:i, s:i}", "node", r.request.node, "incarnation",
-                              r.request.incarnation, "partitions", r.request.partitions_count));
+        *result = json_pack("{s:i, s:i, s:i}", "node", r.request.node, "incarnation",
+                            r.request.incarnation, "partitions", r.request.partitions_count);
+    return rv;
+}
+
+static int run(struct cli *cli)
+{
+    const struct replace_options *options = cli->options;
+    uint64_t node;
+    const char *allowed;
+    json_t *result = NULL;
+    if (option_number(cli->words[0], 1, UINT8_MAX, &node, &allowed) != 0)
+        return cli_fail(EXIT_USAGE, "invalid node number \"%s\": expected 1 to 255", cli->words[0]);
+    int rv = replace_node(cli, (uint8_t)node, &options->at, &result);
+    if (rv == EXIT_FINE) output_json(result);
     return rv;
 }
 

@@ -175,7 +175,8 @@ static void node_admit(struct replacing *r, const json_t *said)
         end(r, ERR_VERSION, r->why);
         return;
     }
-    if (node->folder == folder && address_equal(&node->client, &client) &&
+    /* Incarnation 1 would create the partitions, which only the first map can describe. */
+    if (node->incarnation > 1 && node->folder == folder && address_equal(&node->client, &client) &&
         address_equal(&node->peer, &peer)) {
         map_give(r);
         return;

@@ -21,7 +21,7 @@ static int map_admits(const struct node *node, struct identity *map, char *why, 
         return ERR_INVAL;
     }
     /* One incarnation is one folder's: this one may have been emptied once more since. */
-    if (self->incarnation > 1 && self->folder != node->map.folder) {
+    if ((self->incarnation > 1 || self->folder != 0) && self->folder != node->map.folder) {
         snprintf(why, why_bytes, "the cluster map expects a different data directory on this node");
         return ERR_INVAL;
     }

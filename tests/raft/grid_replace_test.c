@@ -7,6 +7,7 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
+#include "raft/node/status.h"
 #include "tests/lib/soak.h"
 #include "tests/raft/grid_rig.h"
 
@@ -191,6 +192,59 @@ Test(grid_replace, a_place_is_given_to_one_folder_alone, .timeout = 60)
     cr_assert(world_run_until(grid.world, is_answered, &forming, 20 * SECOND_US));
     cr_expect_eq(forming.err, ERR_INVAL, "%s", err_text(forming.err));
     buf_free(&map);
+    end();
+}
+
+/* A bootstrap command may stall for any time between its poll and sending the first map. */
+Test(grid_replace, a_first_map_for_an_earlier_process_is_refused, .timeout = 60)
+{
+    begin(1);
+    world_run_for(grid.world, SECOND_US);
+    struct node_view view, empty;
+    struct buf map = {0};
+    node_view(grid.nodes[0].node, &view);
+    node_view(grid.nodes[lost].node, &empty);
+    struct identity first = *view.identity;
+    cr_assert_eq(first.nodes[lost].incarnation, 1);
+    first.nodes[lost].folder = empty.folder + 1;
+    identity_put_map(&first, &map);
+    struct forming forming = {.form = {.node = lost, .map = buf_bytes(&map), .done = form_done},
+                              .err = 1};
+    client_form(grid.client, &forming.form);
+    cr_assert(world_run_until(grid.world, is_answered, &forming, 20 * SECOND_US));
+    cr_assert_eq(forming.err, ERR_INVAL, "%s", err_text(forming.err));
+    buf_free(&map);
+    end();
+}
+
+static bool votes_everywhere(const struct node_view *view)
+{
+    unsigned votes = 0;
+    for (part_t p = 0; p < GRID_PARTS; p++) {
+        struct gate_member members[GATE_MEMBERS_MAX];
+        const struct gate *gate = part_gate(view->parts[p]);
+        for (size_t i = gate == NULL ? 0 : gate_members(gate, members); i-- > 0;)
+            votes += members[i].id == view->raft_id && members[i].role == GATE_VOTER;
+    }
+    return votes == GRID_PARTS;
+}
+
+/* The condition of /readyz. */
+static bool is_ready(void *view)
+{
+    (void)is_replaced(NULL);
+    if (grid.nodes[lost].node == NULL) return false;
+    node_view(grid.nodes[lost].node, view);
+    return status_unready(view) == NULL && !status_rebuilding(view);
+}
+
+/* Kubernetes may stop another node as soon as this one is ready. */
+Test(grid_replace, a_rebuilt_node_is_not_ready_before_it_votes, .timeout = 60)
+{
+    struct node_view view;
+    begin(1);
+    cr_assert(world_run_until(grid.world, is_ready, &view, REPLACE_US));
+    cr_expect(votes_everywhere(&view));
     end();
 }
 
