@@ -24,6 +24,6 @@ endfunction()
 script_test(quickstart_test build:all)
 script_test(readme_test release)
 
-foreach(folder cli certs users cluster data cold import backup log dev bench package)
+foreach(folder cli certs users cluster data cold import backup log dev bench package container)
   add_subdirectory(${folder})
 endforeach()

@@ -1,0 +1,7 @@
+add_test(NAME container_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/container_test.py)
+add_test(NAME container_files_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/files_test)
+foreach(name container_soak container_files_soak)
+  set_tests_properties(${name} PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77)
+  parley_needs(${name})
+  parley_soak(${name})
+endforeach()
