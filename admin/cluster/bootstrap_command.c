@@ -24,7 +24,6 @@
 #include "admin/cluster/advice.h"
 #include "admin/cluster/init.h"
 #include "admin/cluster/replace.h"
-#include "raft/client/roll.h"
 
 enum {
     POLL_MS = 200,
@@ -144,6 +143,13 @@ static unsigned number_of(const struct bootstrap *b, unsigned place)
     return (unsigned)survey_number(status_of(b, place), "node");
 }
 
+/* The object is a node's status or its entry in a map. 0: it has none. */
+static uint64_t folder_of(const json_t *object)
+{
+    const char *text = json_string_value(json_object_get(object, "folder"));
+    return text == NULL ? 0 : strtoull(text, NULL, 16);
+}
+
 static const json_t *part_of(const struct bootstrap *b, unsigned place, unsigned part)
 {
     return json_array_get(json_object_get(status_of(b, place), "partitions"), part);
@@ -208,7 +214,7 @@ static void note_answers(struct bootstrap *b)
     b->steady = true;
     for (unsigned i = 0; i < b->cli->nodes_count; i++) {
         bool outdated = survey_number(status_of(b, i), "past") != 0;
-        uint64_t folder = outdated ? 0 : roll_hex(status_of(b, i), "folder");
+        uint64_t folder = outdated ? 0 : folder_of(status_of(b, i));
         b->members_count += b->survey.nodes[i].cluster != 0;
         b->steady &= folder == b->folders[i];
         b->folders[i] = folder;
@@ -270,7 +276,7 @@ static enum step send_map(struct bootstrap *b, struct cli_link *link, json_t *ma
         while (i < b->cli->nodes_count && number_of(b, i) != survey_number(entry, "node"))
             i++;
         if (i == b->cli->nodes_count || b->folders[i] == 0) continue;
-        if (b->folders[i] != roll_hex(entry, "folder")) continue;
+        if (b->folders[i] != folder_of(entry)) continue;
         int err = form_send(link, i, map, FORM_MS, &answer);
         b->created |= err == 0 && b->members_count == 0;
         if (err == 0) continue;
@@ -340,7 +346,7 @@ static enum step rebuild(struct bootstrap *b, unsigned place)
 static const json_t *expected_by(const struct bootstrap *b, unsigned place)
 {
     for (unsigned i = 0; i < b->cli->nodes_count && b->survey.map.version == 1; i++)
-        if (roll_hex(entry_in(status_of(b, i), status_of(b, place)), "folder") == b->folders[place])
+        if (folder_of(entry_in(status_of(b, i), status_of(b, place))) == b->folders[place])
             return status_of(b, i);
     return NULL;
 }

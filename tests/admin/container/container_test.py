@@ -141,7 +141,8 @@ class Compose(Case):
         return Spec(name, service["command"], service.get("environment", {}), mounts, ports, service.get("user"))
 
     def is_healthy(self, name):
-        return self.runtime.running[name].execute(*self.file["services"][name]["healthcheck"]["test"][1:]).returncode == 0
+        _, *command = self.file["services"][name]["healthcheck"]["test"]
+        return self.runtime.running[name].execute(*command).returncode == 0
 
     def up(self, change=lambda spec: spec, **how):
         for name, service in self.file["services"].items():
