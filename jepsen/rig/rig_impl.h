@@ -34,7 +34,7 @@ enum {
 };
 
 struct rig_proc {
-    char name[8];
+    char name[12];
     struct shim_page *shim; /* Shared with it; lives as long as the rig. */
     struct disk *disk;      /* Of a node, with RIG_DISK_FUSE. */
     /* Guarded by the rig's mutex: */
