@@ -52,9 +52,9 @@ target_compile_options(parley_flags INTERFACE
   $<$<BOOL:${PROJECT_IS_TOP_LEVEL}>:-Werror>
   -fno-omit-frame-pointer
   -iquote ${PROJECT_SOURCE_DIR})
-# Our integer constants are enumerators, and Debian 13's clang warns when one meets a double.
+# Our integer constants are enumerators, and Debian 13's clang warns about arithmetic with them.
 if(CMAKE_C_COMPILER_ID MATCHES Clang AND CMAKE_C_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
-  target_compile_options(parley_flags INTERFACE -Wno-enum-float-conversion)
+  target_compile_options(parley_flags INTERFACE -Wno-enum-enum-conversion -Wno-enum-float-conversion)
 endif()
 target_compile_definitions(parley_flags INTERFACE
   _GNU_SOURCE)

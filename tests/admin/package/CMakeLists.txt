@@ -5,3 +5,13 @@ script_test(install_test build:all)
 script_test(version_test release)
 script_test(system_test)
 python_tests(cdn_test samples_test)
+
+script_test(git_url_test)
+set_tests_properties(git_url_test PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77)
+parley_soak(git_url_test)
+
+# It runs the whole default suite, which needs the machine to itself.
+add_test(NAME debian_13_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test 13)
+set_tests_properties(debian_13_soak PROPERTIES TIMEOUT 7200 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
+parley_needs(debian_13_soak)
+parley_soak(debian_13_soak)

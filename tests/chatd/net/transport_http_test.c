@@ -559,21 +559,21 @@ Test(transport_http, a_built_file_comes_packed_and_for_ever)
     fixture_start(&f);
     static const struct {
         const char *accept, *body, *coding;
-    } cases[] = {
+    } codings[] = {
         {"", "\r\n\r\nplain", NULL},
         {"Accept-Encoding: gzip, deflate\r\n", "\r\n\r\ngzip", "content-encoding: gzip\r\n"},
         {"Accept-Encoding: gzip, br\r\n", "\r\n\r\nbrotli", "content-encoding: br\r\n"},
         {"Accept-Encoding: br;q=0, zstd\r\n", "\r\n\r\nplain", NULL},
     };
-    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+    for (size_t i = 0; i < ARRAY_COUNT(codings); i++) {
         char request[512];
-        snprintf(request, sizeof(request), GET("/main-ABCDEFG7.js", "%s"), cases[i].accept);
+        snprintf(request, sizeof(request), GET("/main-ABCDEFG7.js", "%s"), codings[i].accept);
         cr_assert_eq(send_raw(request), 200);
-        cr_expect(answered(cases[i].body), "%s", cases[i].accept);
+        cr_expect(answered(codings[i].body), "%s", cases[i].accept);
         cr_expect(answered("vary: accept-encoding\r\n"));
         cr_expect(answered("cache-control: public, max-age=31536000, immutable\r\n"));
-        cr_expect_eq(answered("content-encoding"), cases[i].coding != NULL);
-        if (cases[i].coding != NULL) cr_expect(answered(cases[i].coding));
+        cr_expect_eq(answered("content-encoding"), codings[i].coding != NULL);
+        if (codings[i].coding != NULL) cr_expect(answered(cases[i].coding));
     }
     cr_expect_eq(get("/main-ABCDEFG7.js.br"), 404);
     cr_assert_eq(get("/app.js"), 200);
