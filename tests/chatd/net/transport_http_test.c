@@ -569,11 +569,11 @@ Test(transport_http, a_built_file_comes_packed_and_for_ever)
         char request[512];
         snprintf(request, sizeof(request), GET("/main-ABCDEFG7.js", "%s"), codings[i].accept);
         cr_assert_eq(send_raw(request), 200);
-        cr_expect(answered(codings[i].body), "%s", cases[i].accept);
+        cr_expect(answered(codings[i].body), "%s", codings[i].accept);
         cr_expect(answered("vary: accept-encoding\r\n"));
         cr_expect(answered("cache-control: public, max-age=31536000, immutable\r\n"));
         cr_expect_eq(answered("content-encoding"), codings[i].coding != NULL);
-        if (codings[i].coding != NULL) cr_expect(answered(cases[i].coding));
+        if (codings[i].coding != NULL) cr_expect(answered(codings[i].coding));
     }
     cr_expect_eq(get("/main-ABCDEFG7.js.br"), 404);
     cr_assert_eq(get("/app.js"), 200);
