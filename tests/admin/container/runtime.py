@@ -3,11 +3,13 @@ without privileges. The caller must be in private network and mount namespaces, 
 
 Every container has its own link to the host, which routes between them and translates published ports.
 A shared hosts file stands in for DNS."""
+import contextlib
 import itertools
 import os
 import shlex
 import signal
 import subprocess
+import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -114,7 +116,7 @@ class Container:
                    "exec setpriv --no-new-privs chroot --groups= "
                    f"--userspec={spec.user or runtime.image.user} root {shlex.join(['env', '-i', *variables, *args])}"]
         return ["nsenter", f"--net=/run/netns/{self.link}", "unshare", "--mount", "--uts", "--pid", "--fork",
-                "--kill-child", "sh", "-ec", "\n".join(script)]
+                "sh", "-ec", "\n".join(script)]
 
     def execute(self, *args: str) -> subprocess.CompletedProcess[str]:
         """Run another command with the container's network, mounts, user and environment."""
@@ -134,6 +136,9 @@ class Container:
     def remove(self) -> None:
         """The link goes first, so that nobody is told that the connections have ended."""
         sh(f"ip link delete {self.link}; ip netns delete {self.link}")
-        self.process.kill()
-        self.process.wait()
+        # unshare cannot pass its own death on to a child that has changed its user.
+        while self.process.poll() is None:
+            with contextlib.suppress(ValueError, OSError):
+                os.kill(self.pid(), signal.SIGKILL)
+            time.sleep(0.02)
         del self.runtime.running[self.spec.name]
