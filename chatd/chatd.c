@@ -278,7 +278,9 @@ static void run(struct daemon *d)
         worker_start(d->workers[i]);
     diag_info(&d->diag, "chatd", "serving address=%s:%u workers=%u version=%s", listen.host,
               listen.port, d->workers_count, parley_version);
+    start_notify("READY=1");
     env_uv_run(d->uv);
+    start_notify("STOPPING=1");
     diag_info(&d->diag, "chatd", "stopping");
 }
 

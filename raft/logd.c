@@ -60,6 +60,7 @@ static void daemon_asked(void *arg)
     struct daemon *daemon = arg;
     if (daemon->stopping) return;
     daemon->stopping = true;
+    start_notify("STOPPING=1");
     if (daemon->report != NULL) report_destroy(daemon->report);
     daemon->report = NULL;
     node_stop(daemon->node, daemon_stopped, daemon);
@@ -221,6 +222,7 @@ static int daemon_run(struct daemon *daemon)
     if (err == 0) data_key_file_warn(&daemon->diag, daemon->config.data_key);
     if (err == 0) err = daemon_open_bucket(daemon);
     if (err == 0) err = daemon_start(daemon);
+    if (err == 0) start_notify("READY=1");
     if (err == 0) env_uv_run(daemon->uv);
     int rv = err == 0 ? daemon->exit_code : start_failed("logd", err, daemon->why);
     cert_watch_stop(&daemon->cert);

@@ -5,7 +5,9 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 enum { BACKLOG = 64 };
@@ -16,6 +18,22 @@ int start_failed(const char *program, int err, const char *why)
                  err == ERR_LOCKED || err == ERR_NAME;
     fprintf(stderr, "%s: %s%s\n", program, later ? "cannot start yet: " : "", why);
     return later ? START_LATER : START_REFUSED;
+}
+
+/* The protocol is one datagram, which does not justify a dependency on libsystemd. */
+void start_notify(const char *state)
+{
+    const char *path = getenv("NOTIFY_SOCKET");
+    struct sockaddr_un to = {.sun_family = AF_UNIX};
+    size_t len = path == NULL ? 0 : strlen(path);
+    if (len == 0 || len >= sizeof(to.sun_path)) return;
+    memcpy(to.sun_path, path, len);
+    if (path[0] == '@') to.sun_path[0] = '\0'; /* The abstract namespace. */
+    socklen_t to_bytes = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + len);
+    int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 || sendto(fd, state, strlen(state), 0, (struct sockaddr *)&to, to_bytes) < 0)
+        fprintf(stderr, "cannot notify the service manager at %s: %s\n", path, strerror(errno));
+    if (fd >= 0) close(fd);
 }
 
 /* What address resolves to: the caller's to freeaddrinfo. NULL: nothing. */

@@ -16,6 +16,10 @@ enum {
 /* Say why on stderr, in one line; which of the two exit codes err means. */
 int start_failed(const char *program, int err, const char *why);
 
+/* Send a state such as "READY=1" to the service manager, as sd_notify(3) describes. Does nothing
+ * unless NOTIFY_SOCKET is set. A failure is reported on stderr. */
+void start_notify(const char *state);
+
 /* Put numbers in place of a name: an IPv4 address, if it has one. ERR_NAME. out may be address. */
 MUST_CHECK int start_resolve(const struct env_address *address, struct env_address *out);
 

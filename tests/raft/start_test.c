@@ -6,6 +6,9 @@
 #include <criterion/criterion.h>
 #include <dlfcn.h>
 #include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include "tests/lib/ports.h"
@@ -52,6 +55,24 @@ Test(start, an_own_name_that_others_cannot_reach_is_seen)
         memcpy(address.host, fine[i], strlen(fine[i]) + 1);
         cr_expect_not(start_warn_hidden(NULL, "client", &address), "%s", fine[i]);
     }
+}
+
+Test(start, the_service_manager_is_notified)
+{
+    struct sockaddr_un at = {.sun_family = AF_UNIX};
+    char got[16] = "";
+    int len = snprintf(at.sun_path, sizeof(at.sun_path), "@parley-start-test-%d", getpid());
+    cr_assert_eq(setenv("NOTIFY_SOCKET", at.sun_path, 1), 0);
+    at.sun_path[0] = '\0';
+    int fd = socket(AF_UNIX, SOCK_DGRAM, 0);
+    size_t at_bytes = offsetof(struct sockaddr_un, sun_path) + (size_t)len;
+    cr_assert_eq(bind(fd, (struct sockaddr *)&at, (socklen_t)at_bytes), 0);
+
+    start_notify("READY=1");
+
+    cr_expect_eq(recv(fd, got, sizeof(got) - 1, MSG_DONTWAIT), 7);
+    cr_expect_str_eq(got, "READY=1");
+    close(fd);
 }
 
 Test(start, a_port_is_taken_once)
