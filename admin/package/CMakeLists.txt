@@ -5,12 +5,13 @@ set(UNITS lib/systemd/system)
 # manual_page(PROGRAM SECTION WHAT COMPONENT): from the program's own --help.
 function(manual_page program section what component)
   set(page ${CMAKE_CURRENT_BINARY_DIR}/${program}.${section})
-  add_custom_command(OUTPUT ${page}
+  add_custom_command(OUTPUT ${page}.gz
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/manual $<TARGET_FILE:${program}> ${section} ${what} ${page}
+    COMMAND gzip -9nf ${page}
     DEPENDS ${program} manual
     VERBATIM)
-  add_custom_target(${program}_manual ALL DEPENDS ${page})
-  install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section} COMPONENT ${component})
+  add_custom_target(${program}_manual ALL DEPENDS ${page}.gz)
+  install(FILES ${page}.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section} COMPONENT ${component})
 endfunction()
 
 foreach(daemon logd chatd)
@@ -21,12 +22,6 @@ foreach(daemon logd chatd)
     RENAME parley-${daemon}.conf COMPONENT ${daemon})
   install(FILES tmpfiles.conf DESTINATION lib/tmpfiles.d
     RENAME parley-${daemon}.conf COMPONENT ${daemon})
-  foreach(script postinst prerm)
-    set(DAEMON ${daemon})
-    configure_file(${script} ${daemon}/${script} @ONLY
-      FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE
-        WORLD_READ WORLD_EXECUTE)
-  endforeach()
 endforeach()
 # logd@N.service runs node N on a machine with several nodes. It differs only in its paths.
 file(READ logd.service unit)
@@ -50,9 +45,16 @@ install(FILES completion DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/co
 foreach(unit parley-backup parley-backup-revocations parley-backup-verify)
   install(FILES ${unit}.service ${unit}.timer DESTINATION ${UNITS} COMPONENT parley)
 endforeach()
-configure_file(timers-prerm parley/prerm COPYONLY)
 install(FILES alerts.yml dashboard.json prometheus.yml
   DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/watch COMPONENT parley)
+
+install(PROGRAMS server/parley-server TYPE BIN COMPONENT server)
+install(FILES server/parley-renew.service server/parley-renew.timer DESTINATION ${UNITS} COMPONENT server)
+install(FILES server/prune.conf DESTINATION ${UNITS}/parley-backup-verify.service.d COMPONENT server)
+set(page ${CMAKE_CURRENT_BINARY_DIR}/parley-server.8)
+configure_file(server/parley-server.8 ${page} COPYONLY)
+execute_process(COMMAND gzip -9nfk ${page} COMMAND_ERROR_IS_FATAL ANY)
+install(FILES ${page}.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man8 COMPONENT server)
 
 # The manual keeps the layout of the source tree, so that the links between its pages work.
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/admin/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}/admin
@@ -82,31 +84,4 @@ foreach(header
   install(FILES ${PROJECT_SOURCE_DIR}/${header}.h DESTINATION include/parley/${folder} ${LIBRARY})
 endforeach()
 
-set(CPACK_GENERATOR DEB)
-set(CPACK_PROJECT_CONFIG_FILE ${PROJECT_BINARY_DIR}/version.cmake) # Written by admin/version.
-set(CPACK_COMPONENTS_ALL logd chatd parley)
-set(CPACK_DEB_COMPONENT_INSTALL ON)
-set(CPACK_COMPONENTS_GROUPING IGNORE)
-set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
-set(CPACK_STRIP_FILES ON)
-set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_MAINTAINER "Parley maintainers")
-set(CPACK_DEBIAN_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_LOGD_PACKAGE_NAME parley-logd)
-set(CPACK_DEBIAN_CHATD_PACKAGE_NAME parley-chatd)
-set(CPACK_DEBIAN_PARLEY_PACKAGE_NAME parley)
-set(CPACK_COMPONENT_LOGD_DESCRIPTION "one node of Parley's replicated log store")
-set(CPACK_COMPONENT_CHATD_DESCRIPTION "Parley's front-end: chat for browsers and apps")
-set(CPACK_COMPONENT_PARLEY_DESCRIPTION "manage a Parley cluster")
-set(CPACK_DEBIAN_LOGD_PACKAGE_DEPENDS systemd)
-# libwebsockets loads its part for libuv by name when it starts.
-set(CPACK_DEBIAN_CHATD_PACKAGE_DEPENDS "systemd, ca-certificates, libwebsockets-evlib-uv")
-foreach(daemon LOGD CHATD)
-  set(CPACK_DEBIAN_${daemon}_PACKAGE_SUGGESTS parley) # It has the manual.
-  string(TOLOWER ${daemon} folder)
-  set(CPACK_DEBIAN_${daemon}_PACKAGE_CONTROL_EXTRA
-    "${CMAKE_CURRENT_BINARY_DIR}/${folder}/postinst;${CMAKE_CURRENT_BINARY_DIR}/${folder}/prerm")
-endforeach()
-set(CPACK_DEBIAN_PARLEY_PACKAGE_CONTROL_EXTRA "${CMAKE_CURRENT_BINARY_DIR}/parley/prerm")
-include(CPack)
+include(debian.cmake)

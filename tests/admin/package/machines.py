@@ -1,0 +1,110 @@
+"""Debian machines for tests. Each boots a real systemd in a systemd-nspawn container.
+
+The test itself plays the internet: it runs in a network namespace with no route out, where a bridge joins the machines.
+"""
+import os
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+GATEWAY = "192.0.2.100"
+
+
+def sh(command, code=0, timeout=900):
+    """Run a shell command or a list of words, and return what it printed. code: the exit code, or None for any."""
+    done = subprocess.run(command, shell=isinstance(command, str), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, text=True, timeout=timeout)
+    assert code in (None, done.returncode), f"{command} exited with {done.returncode}:\n{done.stdout}"
+    return done.stdout
+
+
+def until(condition, seconds=180):
+    deadline = time.monotonic() + seconds
+    while not (value := condition()):
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.2)
+    return value
+
+
+def own_cgroup():
+    """Return this process's folder in the cgroup v2 hierarchy, or None."""
+    mounts = sh("findmnt --noheadings --types cgroup2 --output TARGET", None).split()
+    own = [line[3:] for line in Path("/proc/self/cgroup").read_text().splitlines() if line.startswith("0::")]
+    return Path(mounts[0] + own[0]) if mounts and own else None
+
+
+def create_network(work, hosts):
+    """Call this once, in new mount and network namespaces. hosts: the only names that resolve, with their addresses."""
+    sh(f"mount -t tmpfs run /run && ip link set lo up && ip link add internet type bridge && "
+       f"ip address add {GATEWAY}/24 dev internet && ip link set internet up")
+    set_hosts(work, hosts)
+    (work / "resolv.conf").write_text("nameserver 127.0.0.1\n")
+    for name in "hosts", "resolv.conf":
+        sh(["mount", "--bind", work / name, f"/etc/{name}"])
+
+
+def set_hosts(work, hosts):
+    (work / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{at} {name}\n" for name, at in hosts.items()))
+
+
+class Machine:
+    def __init__(self, number, work, layers, cgroup):
+        """layers: the read-only folders of its root, joined with colons. cgroup: a folder that the test created."""
+        self.name, self.address = f"machine{number}", f"192.0.2.{number}"
+        self.folder, self.work = work / self.name, work
+        self.root = self.folder / "root"
+        self.cgroup = cgroup / self.name
+        self.boots = 0
+        for name in "upper", "overlay", "root":
+            (self.folder / name).mkdir(parents=True)
+        sh(["mount", "-t", "overlay", "overlay", "-o",
+            f"lowerdir={layers},upperdir={self.folder}/upper,workdir={self.folder}/overlay", self.root])
+        for name in "usr/sbin/policy-rc.d", "etc/machine-id":
+            (self.root / name).unlink(missing_ok=True)
+        (self.root / "etc/machine-id").write_text(f"{number:032x}\n")
+        (self.root / "etc/resolv.conf").write_text("nameserver 127.0.0.1\n")
+        for timer in "apt-daily", "apt-daily-upgrade":
+            (self.root / f"etc/systemd/system/{timer}.timer").symlink_to("/dev/null")
+        sh(f"ip netns add {self.name} && ip link add {self.name} type veth peer eth0 netns {self.name} && "
+           f"ip link set {self.name} master internet up && ip -n {self.name} link set lo up && "
+           f"ip -n {self.name} address add {self.address}/24 dev eth0 && ip -n {self.name} link set eth0 up")
+        self.boot()
+
+    def boot(self):
+        # The container sees only its own cgroup, as the root of a pure v2 hierarchy. systemd-nspawn takes
+        # that root from process 1, so it needs a process namespace too.
+        self.boots += 1
+        cgroup = self.cgroup / str(self.boots)
+        cgroup.mkdir(parents=True)
+        with open(self.folder / "console", "a") as console:
+            self.container = subprocess.Popen(
+                ["sh", "-ec", 'echo $$ >"$0/cgroup.procs"; exec "$@"', cgroup,
+                 "unshare", "--cgroup", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
+                 "sh", "-ec", 'mount -t cgroup2 cgroup2 /sys/fs/cgroup; exec "$@"', "-",
+                 "systemd-nspawn", "--boot", "--quiet", "--keep-unit", "--register=no", "--link-journal=no",
+                 "--resolv-conf=off", "--timezone=off", "--console=read-only", f"--machine={self.name}",
+                 f"--directory={self.root}", f"--network-namespace-path=/run/netns/{self.name}",
+                 f"--bind-ro={self.work}/hosts:/etc/hosts", f"--bind-ro={self.work}/debs:/debs"],
+                stdin=subprocess.DEVNULL, stdout=console, stderr=console,
+                env={**os.environ, "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"})
+
+        def init():
+            assert self.container.poll() is None, (self.folder / "console").read_text()
+            return next((pid for file in cgroup.glob("**/init.scope/cgroup.procs") for pid in file.read_text().split()),
+                        None)
+
+        self.init = until(init)
+        until(lambda: self.run("systemctl is-system-running", None).strip() in ("running", "degraded"))
+
+    def run(self, command, code=0):
+        """Run a shell command as the machine's root."""
+        return sh(["nsenter", "--all", f"--target={self.init}", "env", "-i", "HOME=/root", "PATH=/usr/sbin:/usr/bin",
+                   "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive", "bash", "-ec", f"cd; {command}"], code)
+
+    def show(self, unit, name):
+        return self.run(f"systemctl show --value --property={name} {unit}").strip()
+
+    def shut_down(self):
+        os.kill(int(self.init), signal.SIGRTMIN + 4)  # This tells the machine's systemd to power off.
+        self.container.wait(180)

@@ -1,0 +1,546 @@
+#!/usr/bin/env python3
+"""tests/admin/package/systemd_test.py [STORY...] -- the Debian packages on machines with a real systemd.
+
+  lint          lintian finds no errors
+  one_machine   parley-server: failures, HTTPS, renewal, backups, memory, reboot, growth to three machines, restore
+  life_cycle    install 0.2, upgrade, reload, logd@N, remove, purge
+
+Method: the machines (machines.py) start as a minimal Debian, so a missing dependency fails. The certificate authority
+is pebble. Set PARLEY_DEBS or PARLEY_OLD_DEBS to a folder to use packages that are already built, and PARLEY_DEBIAN to
+the Debian release that they are for.
+"""
+import http.client
+import json
+import os
+import platform
+import re
+import shutil
+import socket
+import ssl
+import struct
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from http.server import HTTPServer, SimpleHTTPRequestHandler
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+from machines import GATEWAY, Machine, create_network, own_cgroup, set_hosts, sh, until  # noqa: E402
+
+TOP = Path(__file__).resolve().parents[3]
+HOST = "chat.example.org"
+HOSTS = {HOST: "192.0.2.1", "new.example.org": "192.0.2.1", "other.example.org": GATEWAY, "acme.example.org": GATEWAY}
+ACME = "https://acme.example.org:14000/dir"
+DEBIAN = os.environ.get("PARLEY_DEBIAN") or platform.freedesktop_os_release()["VERSION_ID"]
+INSTALL = "apt-get install -y --no-install-recommends"
+THREE_PACKAGES = "/debs/new/parley{,-logd,-chatd}_*.deb"
+IDLE_BYTES_MAX = 60_000_000
+
+
+def step(text):
+    print(time.strftime("%H:%M:%S"), text, flush=True)
+
+
+def expect(output, *texts):
+    for text in texts:
+        assert text in output, f"{text!r} is missing from:\n{output}"
+    return output
+
+
+def boot(number):
+    machine = Machine(number, WORK, (WORK / "layers").read_text(), CGROUP)
+    MACHINES.append(machine)
+    return machine
+
+
+def assert_nothing_failed(machine):
+    failed = machine.run("systemctl list-units --failed --no-legend 'parley*' 'logd*' 'chatd*'")
+    assert not failed.strip(), failed
+
+
+# ---- the internet ----
+
+def start_pebble():
+    """Return a TLS context that trusts the certificates that pebble issues."""
+    sh(f"cd {WORK} && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -keyout pebble.key -out pebble.crt "
+       "-addext subjectAltName=DNS:acme.example.org")
+    (WORK / "pebble.json").write_text(json.dumps({"pebble": {
+        "listenAddress": f"{GATEWAY}:14000", "managementListenAddress": f"{GATEWAY}:15000", "httpPort": 80,
+        "tlsPort": 443, "certificate": "pebble.crt", "privateKey": "pebble.key",
+        "certificateValidityPeriod": 90 * 86400}}))
+    with open(WORK / "pebble.log", "w") as log:
+        subprocess.Popen(["pebble", "-config", "pebble.json"], cwd=WORK, stdout=log, stderr=log,
+                         env={"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0", "PEBBLE_AUTHZREUSE": "0",
+                              "PATH": os.environ["PATH"]})
+    until(lambda: ":15000" in sh("ss -Hltn"))
+    link = http.client.HTTPSConnection("acme.example.org", 15000,
+                                       context=ssl.create_default_context(cafile=WORK / "pebble.crt"))
+    link.request("GET", "/roots/0")
+    return ssl.create_default_context(cadata=link.getresponse().read().decode())
+
+
+def trust_pebble(machine):
+    shutil.copy(WORK / "pebble.crt", machine.root / "usr/local/share/ca-certificates")
+    machine.run("update-ca-certificates")
+
+
+def setup(machine, arguments=HOST, code=0, acme=ACME):
+    return machine.run(f"parley-server setup {arguments} --acme-server {acme}", code)
+
+
+def serial(trust, host=HOST):
+    with trust.wrap_socket(socket.create_connection((host, 443), 60), server_hostname=host) as link:
+        return link.getpeercert()["serialNumber"]
+
+
+def log_in(trust, operation, **fields):
+    """Return the session's cookie."""
+    link = http.client.HTTPSConnection(HOST, context=trust, timeout=60)
+    link.request("POST", f"/v1/{operation}", json.dumps({"login": "alice", "password": "a long password", **fields}),
+                 {"Content-Type": "application/json", "Origin": f"https://{HOST}"})
+    response = link.getresponse()
+    assert response.status == 200, response.read()
+    return response.headers["Set-Cookie"].split(";")[0]
+
+
+class QuietHandler(SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
+
+
+class Browser:
+    """One WebSocket, which neither reconnects nor retries: any outage raises an error."""
+
+    def __init__(self, trust, cookie):
+        self.link = trust.wrap_socket(socket.create_connection((HOST, 443), 60), server_hostname=HOST)
+        self.link.sendall(f"GET /ws HTTP/1.1\r\nHost: {HOST}\r\nOrigin: https://{HOST}\r\nCookie: {cookie}\r\n"
+                          "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+                          "Sec-WebSocket-Protocol: parley.v1\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n"
+                          .encode())
+        self.input = self.link.makefile("rb")
+        expect(self.input.readline().decode(), "101")
+        while self.input.readline().strip():
+            pass
+        self.requests = 0
+        self.ask("hello", v=[1, 1], dev=os.urandom(8).hex())
+
+    def write(self, opcode, data):
+        size = bytes([0x80 | len(data)]) if len(data) < 126 else struct.pack(">BH", 0xfe, len(data))
+        self.link.sendall(bytes([0x80 | opcode]) + size + bytes(4) + data)
+
+    def read(self):
+        message = b""
+        while True:
+            head, size = self.input.read(2)
+            if size >= 126:
+                size = int.from_bytes(self.input.read(2 if size == 126 else 8), "big")
+            data = self.input.read(size)
+            assert head & 15 != 8, f"the server closed the WebSocket: {data}"
+            if head & 15 == 9:
+                self.write(10, data)
+            elif head & 15 < 8:
+                message += data
+                if head & 0x80:
+                    return json.loads(message)
+
+    def ask(self, operation, **fields):
+        self.requests += 1
+        self.write(1, json.dumps({"i": self.requests, operation: fields}).encode())
+        while True:
+            frames = self.read()
+            for frame in frames if isinstance(frames, list) else [frames]:
+                if frame.get("i") == self.requests:
+                    assert "ok" in frame, frame
+                    return frame["ok"]
+
+    def send(self, chat, text):
+        self.ask("send", c=chat, key=text, k="msg", b={"text": text})
+
+    def texts(self, chat):
+        events, page = [], {"next": 1, "more": True}
+        while page["more"]:
+            page = self.ask("hist", c=chat, limit=200, **{"from": page["next"]})
+            events += page["ev"]
+        return [event["b"]["text"] for event in events if event["k"] == "msg"]
+
+
+# ---- one machine ----
+
+def check_failures(machine):
+    step("the usual failures are explained")
+    expect(setup(machine, "192.0.2.1", 2), "needs a DNS name")
+    expect(setup(machine, "typo.example.org", 1), "typo.example.org does not resolve")
+    machine.run("systemd-run --unit=web python3 -m http.server 80")
+    until(lambda: ":80" in machine.run("ss -Hltn"))
+    expect(setup(machine, code=1), "port 80 is in use by python3")
+    machine.run("systemctl stop web; touch /etc/parley/logd.ini")
+    expect(setup(machine, code=1), "not made with parley-server")
+    assert machine.run("rm /etc/parley/logd.ini; ls /etc/parley") == "", "a refusal left files behind"
+
+    expect(setup(machine, code=1), "does not trust the certificate")
+    trust_pebble(machine)
+    expect(setup(machine, code=1, acme="https://acme.example.org:14001/dir"), "cannot reach https://")
+    firewall = f"to {machine.address} ipproto tcp dport 80 prohibit"
+    sh(f"ip rule add {firewall}")
+    expect(setup(machine, code=1), "cannot reach port 80")
+    sh(f"ip rule del {firewall}")
+    with HTTPServer((GATEWAY, 80), QuietHandler) as other:
+        threading.Thread(target=other.serve_forever).start()
+        output = setup(machine, "other.example.org", 1)
+        other.shutdown()
+    expect(output, "Another web server answers")
+
+
+def check_second_run(machine, trust):
+    step("a second run changes nothing")
+    state = "sha256sum /etc/parley/{*.*,cluster-id,ca/*}; systemctl show --property=MainPID logd chatd"
+    before = machine.run(state), serial(trust)
+    assert "#join=" not in setup(machine, f"' HTTPS://{HOST.title()}/ '")
+    assert (machine.run(state), serial(trust)) == before
+    for secret in "ca/ca.key", "operator.pem", "backup.key":
+        expect(machine.run(f"setpriv --reuid parley --regid parley --clear-groups cat /etc/parley/{secret}", 1),
+               "Permission denied")
+
+    step("a new name takes effect only once it has a certificate")
+    setup(machine, "other.example.org", 1)
+    assert (machine.run(state), serial(trust)) == before
+    setup(machine, "new.example.org")
+    serial(trust, "new.example.org")
+    assert machine.run("grep ^origin /etc/parley/chatd.ini") == "origin = https://new.example.org\n"
+    setup(machine)
+
+
+def check_renewal(machine, trust, browser, chat):
+    step("the timer renews the public and the internal certificates, and users stay connected")
+    before = serial(trust)
+    machine.run("systemctl start parley-renew")
+    assert serial(trust) == before, "a certificate was renewed before it was due"
+    machine.run("""cd /etc/parley
+        parley cert new node1 --role node --node 1 --days 20 --dir ca
+        parley cert new chat1 --role front-end --days 20 --dir ca
+        parley cert new operator --role operator --days 20 --dir ca
+        for name in node1 chat1 operator; do cat ca/$name.pem >$name.pem; done
+        systemctl reload logd chatd""")
+    expiry = """python3 -c 'import sys, urllib.request as r; print(*(r.urlopen(f"http://127.0.0.1:{port}/metrics")
+        .read().decode() for port in (7201, 8101)))' | grep -E '^(parley_logd|chatd_cluster)_certificate_seconds'"""
+
+    def days_left():
+        browser.texts(chat)  # This also answers pings.
+        return {round(float(line.split()[1]) / 86400) for line in machine.run(expiry).splitlines()}
+
+    until(lambda: days_left() == {20})
+    machine.run(f"""sed -i '1i renew_before_expiry = 91 days' /etc/parley/certbot/renewal/{HOST}.conf
+        mkdir /run/systemd/system/parley-renew.timer.d
+        printf '[Timer]\nOnActiveSec=1\nRandomizedDelaySec=0\nAccuracySec=1\n' \
+            >/run/systemd/system/parley-renew.timer.d/now.conf
+        systemctl daemon-reload; systemctl restart parley-renew.timer""")
+    until(lambda: days_left() and serial(trust) != before and
+          machine.show("parley-renew", "ActiveState") == "inactive")
+    until(lambda: days_left() == {397})
+    expect(machine.run("parley cert show /etc/parley/operator.pem"), "397 days")
+    machine.run(f"sed -i /^renew_before_expiry/d /etc/parley/certbot/renewal/{HOST}.conf")
+    browser.send(chat, "renewed")
+
+
+def check_backups(machine):
+    step("backups are made, verified and pruned")
+    machine.run("cd /var/backups/parley; mkdir 2001-01 2001-02 2001-01.kept; systemctl start parley-backup")
+    machine.run("systemctl start parley-backup-revocations")
+    machine.run("cd /etc/parley; mv backup.key key; openssl rand -hex 32 >backup.key")
+    machine.run("systemctl start parley-backup-verify", 1)
+    expect(machine.run("mv /etc/parley/key /etc/parley/backup.key; ls /var/backups/parley"), "2001-01\n")
+    machine.run("systemctl start parley-backup-verify parley-backup-revocations")
+    assert machine.run("cd /var/backups/parley; ls -d 2001*").split() == ["2001-01.kept", "2001-02"]
+
+
+def check_memory(machine, when):
+    """Resident memory counts the libraries that both daemons share twice; the proportional set size does not."""
+    def usage():
+        totals = {}
+        for unit in "logd", "chatd":
+            text = machine.run(f"for pid in $(</sys/fs/cgroup/system.slice/{unit}.service/cgroup.procs); do "
+                               "cat /proc/$pid/smaps_rollup; done")
+            for name, kib in re.findall(r"^(Rss|Pss|Anonymous): +(\d+)", text, re.MULTILINE):
+                totals[f"{unit} {name}"] = totals.get(f"{unit} {name}", 0) + int(kib) * 1024
+        return totals
+
+    samples = []
+    for _ in range(30):
+        samples.append(usage())
+        time.sleep(1)
+    peak = max(samples, key=lambda sample: sample["logd Rss"] + sample["chatd Rss"])
+    step(f"idle memory {when}, in MB: " + ", ".join(f"{name} {size / 1e6:.1f}" for name, size in peak.items()))
+    assert 0 < peak["logd Rss"] + peak["chatd Rss"] < IDLE_BYTES_MAX
+
+
+def grow(first, others):
+    """Run the commands that `parley-server grow` prints, with the test in the place of ssh and scp."""
+    addresses = " ".join(machine.address for machine in (first, *others))
+    expect(first.run("parley-server grow 192.0.2.2 192.0.2.1 192.0.2.3", 1), "has no address 192.0.2.2")
+    output = first.run(f"parley-server grow {addresses}")
+    assert first.run(f"parley-server grow {addresses}") == output
+    for line in re.findall(r"^  (.*)", output, re.MULTILINE):
+        remote = re.fullmatch(r"ssh root@(\S+) '([^']*)'(?: && scp (\S+) root@\1:(\S+))?", line)
+        if not remote:
+            first.run(line)
+            continue
+        machine = next(machine for machine in others if machine.address == remote[1])
+        machine.run(remote[2])
+        if remote[3]:
+            sh(f"cp {first.root}{remote[3]} {machine.root}{remote[4]}")
+    until(lambda: "safe to stop" in first.run("parley upgrade-check", None))
+
+
+def check_growth(first, trust, cookie, chat):
+    step("the machine grows to three while a user keeps sending")
+    others = [boot(2), boot(3)]
+    for machine in others:
+        machine.run(f"{INSTALL} {THREE_PACKAGES}")
+    browser = Browser(trust, cookie)
+    sent, longest = browser.texts(chat), 0
+    with ThreadPoolExecutor() as pool:
+        growth = pool.submit(grow, first, others)
+        while not growth.done():
+            sent.append(f"message {len(sent)}")
+            start = time.monotonic()
+            browser.send(chat, sent[-1])
+            longest = max(longest, time.monotonic() - start)
+            time.sleep(0.05)
+        growth.result()
+    step(f"{len(sent)} messages, none failed; the slowest took {longest:.1f} s")
+    first.run("systemctl stop logd")
+    sent.append("without the first node")
+    browser.send(chat, sent[-1])
+    assert browser.texts(chat) == sent
+    first.run("systemctl start logd")
+    until(lambda: "safe to stop" in first.run("parley upgrade-check", None))
+    setup(first)
+    first.run("systemctl start parley-renew parley-backup-verify")
+    for machine in first, *others:
+        assert_nothing_failed(machine)
+        machine.shut_down()
+    return sent
+
+
+def check_restore(old, trust, chat, sent):
+    step("a new machine starts from the backup")
+    machine = boot(4)
+    set_hosts(WORK, {**HOSTS, HOST: machine.address})
+    start = time.monotonic()
+    machine.run(f"{INSTALL} /debs/new/*.deb")
+    installed = time.monotonic()
+    trust_pebble(machine)
+    month = max(path.name for path in (old.root / "var/backups/parley").iterdir())
+    sh(f"cp -a {old.root}/var/backups/parley {machine.root}/var/backups/")
+    restore = f"{HOST} --restore /var/backups/parley/{month}"
+    expect(setup(machine, restore, 1), "copy the key")
+    sh(f"cp -a {old.root}/etc/parley/backup.key {machine.root}/etc/parley/")
+    started = time.monotonic()
+    assert "#join=" not in setup(machine, restore)
+    step(f"installing took {installed - start:.0f} s, and setup {time.monotonic() - started:.0f} s")
+    assert Browser(trust, log_in(trust, "login")).texts(chat) == sent
+    expect(setup(machine, restore), "nothing is restored")
+
+    step("a lost data directory is reported, and can be restored in place")
+    machine.run("systemctl stop chatd logd; mv /var/lib/parley /var/lib/parley.old")
+    expect(setup(machine, code=1), "has no data")
+    setup(machine, restore)
+    assert Browser(trust, log_in(trust, "login")).texts(chat) == sent
+
+    step("after a purge, the packages and setup bring the same server back")
+    machine.run("apt-get purge -y 'parley*'")
+    assert machine.run("systemctl list-units --no-legend --state=active 'parley*' 'logd*' 'chatd*'") == ""
+    assert machine.run("find /etc/systemd /var/lib/systemd -name '*parley*' -o -xtype l -path '*.wants/*'") == ""
+    machine.run(f"test ! -e /var/lib/parley-server; {INSTALL} /debs/new/*.deb")
+    setup(machine)
+    assert Browser(trust, log_in(trust, "login")).texts(chat) == sent
+    machine.shut_down()
+
+
+def one_machine():
+    trust = start_pebble()
+    machine = boot(1)
+    machine.run(f"{INSTALL} /debs/new/*.deb")
+    check_failures(machine)
+
+    step("the manual's command gives HTTPS and the first administrator")
+    command = re.search(r"^\$ (parley-server setup .*)", (TOP / "admin/docs/one-machine.md").read_text(), re.M)[1]
+    output = machine.run(f"umask 077; {command} --acme-server {ACME}")
+    print(output)
+    code = re.search(rf"https://{HOST}/#join=(\S+)", output)[1]
+    cookie = log_in(trust, "join", code=code, name="Alice", key="1" * 32)
+    expect(machine.run("parley user show alice"), "administrator")
+    browser = Browser(trust, cookie)
+    chat = browser.ask("chat.new", key="general", title="General")["c"]
+    browser.send(chat, "first")
+    check_memory(machine, "after setup and a login")
+    check_renewal(machine, trust, Browser(trust, cookie), chat)
+    check_second_run(machine, trust)
+    check_backups(machine)
+
+    step("everything starts again after a reboot")
+    machine.shut_down()
+    machine.boot()
+    for unit in "logd", "chatd", "parley-renew.timer", "parley-backup.timer", "parley-backup-verify.timer":
+        assert machine.show(unit, "ActiveState") == "active", unit
+    check_memory(machine, "after a reboot")
+    assert_nothing_failed(machine)
+    sent = check_growth(machine, trust, cookie, chat)
+    check_restore(machine, trust, chat, sent)
+
+
+# ---- the packages' life cycle ----
+
+def listens(machine, port):
+    return machine.run(f"ss -Hltn 'sport = :{port}'") != ""
+
+
+def check_each_package_alone(machine):
+    step("each package works with only its own dependencies")
+    machine.run(f"{INSTALL} /debs/new/parley_*.deb; parley setup 127.0.0.1")
+    for daemon in "logd", "chatd":
+        machine.run(f"""apt-get autopurge -y 'parley*'; {INSTALL} /debs/new/parley-{daemon}_*.deb
+            cp parley-setup/1/* /etc/parley/; chown parley /etc/parley/*
+            systemctl start {daemon}; systemctl reload {daemon}""")
+    machine.run("apt-get autopurge -y 'parley*'; rm -r parley-setup /etc/parley /var/lib/parley")
+
+
+def check_readiness_and_reload(machine, unit, port, settings):
+    step(f"{unit} reports readiness, reloads, and restarts after a crash")
+    assert machine.show(unit, "Type") == "notify"
+    machine.run(f"systemctl restart {unit}; : </dev/tcp/127.0.0.1/{port}")
+    pid, log = machine.show(unit, "MainPID"), f"journalctl _SYSTEMD_INVOCATION_ID={machine.show(unit, 'InvocationID')}"
+    machine.run(f"systemctl reload {unit}")
+    until(lambda: "configuration reloaded" in machine.run(log))
+    machine.run(f"echo 'no-such-setting = 1' >>{settings}; systemctl reload {unit}", 1)
+    assert (machine.show(unit, "ActiveState"), machine.show(unit, "MainPID")) == ("active", pid)
+    machine.run(f"systemctl restart {unit}", 1)
+    assert machine.show(unit, "ActiveState") == "failed"
+    machine.run(f"sed -i /no-such-setting/d {settings}; systemctl start {unit}")
+    machine.run(f"kill -KILL {machine.show(unit, 'MainPID')}")
+    until(lambda: machine.show(unit, "NRestarts") == "1" and machine.show(unit, "ActiveState") == "active")
+
+
+def life_cycle():
+    machine = boot(5)
+    check_each_package_alone(machine)
+    has_old = any((WORK / "debs/old").iterdir())
+    step("install " + ("0.2" if has_old else "this version, because there are no packages of 0.2 for this system"))
+    machine.run(f"""{INSTALL} iproute2 {'/debs/old/*.deb' if has_old else THREE_PACKAGES}
+        parley setup 127.0.0.1; cp parley-setup/1/* /etc/parley/; chown parley /etc/parley/*
+        systemctl enable --now logd chatd""")
+    until(lambda: listens(machine, 7001))
+    machine.run("parley cluster init --nodes 127.0.0.1:7001; parley bot add Survivor")
+
+    step("upgrade")
+    pids = machine.run("systemctl show --value --property=MainPID logd chatd").split()
+    machine.run(f"{INSTALL} --reinstall {THREE_PACKAGES}")
+    for unit, pid in zip(("logd", "chatd"), pids):
+        assert machine.show(unit, "MainPID") not in (pid, "0"), f"{unit} was not restarted"
+    until(lambda: "\nhealthy" in machine.run("parley status", None))
+    expect(machine.run("parley cluster upgrade; parley bot list"), "Survivor")
+    check_readiness_and_reload(machine, "logd", 7001, "/etc/parley/logd.ini")
+    check_readiness_and_reload(machine, "chatd", 8001, "/etc/parley/chatd.ini")
+
+    step("three instances of logd@ form a cluster of their own")
+    for node in 1, 2, 3:
+        (machine.root / f"etc/parley/logd-{node}.ini").write_text(
+            f"[logd]\nnode = {node}\ndir = /var/lib/parley-{node}\nclient = 127.0.0.{node}:7002\n"
+            f"peer = 127.0.0.{node}:7102\n")
+    other = "PARLEY_CONFIG=/root/other.ini parley"
+    nodes = "127.0.0.1:7002,127.0.0.2:7002,127.0.0.3:7002"
+    machine.run(f"printf '[parley]\nnodes = {nodes}\n' >other.ini; systemctl enable --now logd@{{1,2,3}}; "
+                f"{other} cluster init --nodes {nodes}")
+    check_readiness_and_reload(machine, "logd@1", 7002, "/etc/parley/logd-1.ini")
+
+    step("an upgrade restarts what runs, and completes although one daemon cannot start")
+    pid = machine.show("logd@2", "MainPID")
+    machine.run("systemctl stop logd@3; echo 'no-such-setting = 1' >>/etc/parley/chatd.ini")
+    expect(machine.run(f"{INSTALL} --reinstall {THREE_PACKAGES}"), "chatd did not start")
+    assert machine.show("logd@2", "MainPID") not in (pid, "0") and machine.show("logd@3", "MainPID") == "0"
+    machine.run("sed -i /no-such-setting/d /etc/parley/chatd.ini; systemctl start chatd logd@3")
+    until(lambda: "\nhealthy" in machine.run(f"{other} status", None))
+
+    step("remove and purge")
+    machine.run("systemctl enable --now parley-backup-verify.timer; apt-get remove -y 'parley*'")
+    assert machine.run("ss -Hltn") == ""
+    assert machine.run("systemctl list-units --no-legend --state=active 'parley*' 'logd*' 'chatd*'") == ""
+    assert machine.run("find /etc/systemd -xtype l -path '*.wants/*'") == ""
+    machine.run("test -d /var/cache/parley/search; apt-get purge -y 'parley*'; test ! -e /var/cache/parley/search")
+    machine.run("ls /etc/parley/{logd.ini,node1.pem} /var/lib/parley{,-1}/identity")
+    assert machine.run("find /usr -name '*parley*' -o -name 'logd*' -o -name 'chatd*'") == ""
+    machine.shut_down()
+
+
+def lint():
+    step("lintian")
+    print(sh(f"lintian --allow-root --fail-on error {WORK}/debs/new/*.deb"))
+
+
+# ---- preparation, outside the namespaces ----
+
+def collect_packages(work):
+    new, old = work / "debs/new", work / "debs/old"
+    old.mkdir(parents=True)
+    new.mkdir()
+    sh(f"cp {os.environ['PARLEY_DEBS']}/*.deb {new}" if "PARLEY_DEBS" in os.environ else [TOP / "admin/debs", new])
+    release = TOP / "build/594cd2a"  # levels_test builds it.
+    if "PARLEY_OLD_DEBS" in os.environ:
+        sh(f"cp {os.environ['PARLEY_OLD_DEBS']}/*.deb {old}")
+    elif DEBIAN == "12" and (release / "parley").exists():
+        sh(f"ninja -C {release} web logd_manual chatd_manual parley_manual && cd {old} && "
+           f"cpack --config {release}/CPackConfig.cmake && rm -r _CPack_Packages",
+           timeout=1800)
+
+
+def prepare_root(work):
+    """Install systemd, and download what the packages need, because the machines cannot reach a mirror."""
+    layer, debian_root = work / "layer", TOP / "tests/lib/debian_root"
+    (layer / "work").mkdir(parents=True)
+    sh(["cp", "-r", work / "debs", layer / "work"])
+    sh([debian_root, DEBIAN, layer, "sh", "-ec", f"""export DEBIAN_FRONTEND=noninteractive
+        apt-get update; {INSTALL} systemd
+        {INSTALL} --download-only ./debs/new/*.deb
+        {INSTALL} --download-only $(find ./debs/old -name '*.deb')
+        echo 'Binary::apt-get::APT::Keep-Downloaded-Packages "true";' >/etc/apt/apt.conf.d/keep"""], timeout=1800)
+    (work / "layers").write_text(f"{layer}/upper:{sh([debian_root, DEBIAN], timeout=1800).strip()}")
+
+
+def run_in_namespaces(stories):
+    if os.geteuid() != 0 or not own_cgroup():
+        print("this test needs root and cgroup v2")
+        return 77
+    with tempfile.TemporaryDirectory() as folder:
+        work, cgroup = Path(folder), own_cgroup() / f"parley-test-{os.getpid()}"
+        work.chmod(0o755)
+        collect_packages(work)
+        prepare_root(work)
+        cgroup.mkdir()
+        try:
+            return subprocess.call(["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+                                    sys.executable, __file__, "inside", work, cgroup, *stories])
+        finally:
+            for path, _, _ in os.walk(cgroup, topdown=False):
+                os.rmdir(path)
+
+
+STORIES = {story.__name__: story for story in (lint, one_machine, life_cycle)}
+MACHINES = []
+
+if __name__ == "__main__":
+    if sys.argv[1:2] != ["inside"]:
+        sys.exit(run_in_namespaces(sys.argv[1:] or STORIES) if set(sys.argv[1:]) <= set(STORIES) else __doc__)
+    WORK, CGROUP = Path(sys.argv[2]), Path(sys.argv[3])
+    create_network(WORK, HOSTS)
+    try:
+        for name in sys.argv[4:]:
+            STORIES[name]()
+    except Exception:
+        for running in MACHINES:
+            if running.container.poll() is None:
+                print(running.run("journalctl --lines=40", None))
+        raise
+    step("passed")
