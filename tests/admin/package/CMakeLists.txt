@@ -15,6 +15,7 @@ add_test(NAME debian_13_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test 13)
 set_tests_properties(debian_13_soak PROPERTIES TIMEOUT 7200 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
 parley_needs(debian_13_soak)
 parley_soak(debian_13_soak)
+
 # The packages under a real systemd. The upgrade starts from the build of 0.2, where there is one.
 add_test(NAME systemd_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systemd_test.py)
 set_tests_properties(systemd_soak PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release_0_2)
