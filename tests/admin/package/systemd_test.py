@@ -335,7 +335,7 @@ def check_restore(old, trust, chat, sent):
     trust_pebble(machine)
     month = max(path.name for path in (old.root / "var/backups/parley").iterdir())
     sh(f"cp -a {old.root}/var/backups/parley {machine.root}/var/backups/")
-    restore = f"{HOST} --restore /var/backups/parley/{month}"
+    restore = f"{HOST} --email admin@example.org --restore /var/backups/parley/{month}"
     expect(setup(machine, restore, 1), "copy the key")
     sh(f"cp -a {old.root}/etc/parley/backup.key {machine.root}/etc/parley/")
     started = time.monotonic()
@@ -357,7 +357,15 @@ def check_restore(old, trust, chat, sent):
     machine.run(f"test ! -e /var/lib/parley-server; {INSTALL} /debs/new/*.deb")
     setup(machine)
     assert Browser(trust, log_in(trust, "login")).texts(chat) == sent
+    check_backup_folder(machine)
     machine.shut_down()
+
+
+def check_backup_folder(machine):
+    step("backups move to another folder")
+    expect(setup(machine, f"{HOST} --backup-dir backups", 2), "absolute path")
+    expect(setup(machine, f"{HOST} --backup-dir '/srv/chat backups'"), "Backups go to /srv/chat backups ")
+    machine.run("systemctl start parley-backup-verify; parley backup list /srv/chat*/2* --key /etc/parley/backup.key")
 
 
 def one_machine():
