@@ -10,6 +10,13 @@ endif()
 # no warnings, because the compiler finds different ones at each optimization level.
 set(CMAKE_C_FLAGS_QUICK "-O1 -DNDEBUG -w -pipe")
 
+# Release builds are hardened. A project that includes this one chooses its own flags.
+if(PROJECT_IS_TOP_LEVEL)
+  string(APPEND CMAKE_C_FLAGS_RELEASE " -fPIE -fstack-protector-strong -fstack-clash-protection"
+    " -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2 -Wformat-security")
+  string(APPEND CMAKE_EXE_LINKER_FLAGS_RELEASE " -pie -Wl,-z,relro,-z,now,-z,noexecstack")
+endif()
+
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS ON) # uv.h does not compile under strict c11.

@@ -1,4 +1,5 @@
 script_test(alerts_test release)
+script_test(hardening_test release)
 script_test(package_test build:all)
 set_tests_properties(package_test PROPERTIES SKIP_RETURN_CODE 77)
 script_test(install_test build:all)
