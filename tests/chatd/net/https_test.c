@@ -128,7 +128,7 @@ Test(https, clients_that_trust_the_authority_are_served)
     want("HTTP/1.1 403 ",
          CURL "-i -m 1 " UPGRADE "-H 'Origin: http://chat.test:{0}' https://chat.test:{0}/ws");
     want("SSL certificate problem", "curl -sS https://localhost:{0}/healthz");
-    want("Server Temp Key: X25519",
+    want("Temp Key: X25519",
          "openssl s_client -groups P-384:X25519 -connect localhost:{0} </dev/null");
     want("alert protocol version",
          "openssl s_client -connect localhost:{0} -tls1_1 "
