@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
+#include "chatd/proto/normalize.h"
 #include "chatd/proto/words.h"
 #include "chatd/search/terms.h"
 
@@ -103,5 +104,8 @@ Test(words, the_stored_words_do_not_change_by_accident)
         buf_free(&text);
     }
     cr_expect_eq(directory, 0xf01c741312d24a8e);
-    cr_expect_eq(index, 0x31caca068bac3fc3, "%llx", (unsigned long long)index);
+    /* Debian 13's libunistring 1.3 knows more characters. An index records that version too. */
+    uint64_t expected =
+        normalize_tables_version() < 0x010300 ? 0x31caca068bac3fc3 : 0x7e05c975d7393dea;
+    cr_expect_eq(index, expected, "%llx", (unsigned long long)index);
 }
