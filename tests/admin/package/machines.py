@@ -99,8 +99,9 @@ class Machine:
 
     def run(self, command, code=0):
         """Run a shell command as the machine's root."""
-        return sh(["nsenter", "--all", f"--target={self.init}", "env", "-i", "HOME=/root", "PATH=/usr/sbin:/usr/bin",
-                   "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive", "bash", "-ec", f"cd; {command}"], code)
+        return sh(["nsenter", "--all", f"--target={self.init}", "env", "-i", "PATH=/usr/sbin:/usr/bin",
+                   "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive", "bash", "-ec",
+                   f"export HOME=~root; cd; {command}"], code)
 
     def show(self, unit, name):
         return self.run(f"systemctl show --value --property={name} {unit}").strip()

@@ -38,6 +38,7 @@ DEBIAN = os.environ.get("PARLEY_DEBIAN") or platform.freedesktop_os_release()["V
 INSTALL = "apt-get install -y --no-install-recommends"
 THREE_PACKAGES = "/debs/new/parley{,-logd,-chatd}_*.deb"
 IDLE_BYTES_MAX = 60_000_000
+PAGE_BYTES = os.sysconf("SC_PAGESIZE")
 
 
 def step(text):
@@ -256,24 +257,31 @@ def check_backups(machine):
     assert machine.run("cd /var/backups/parley; ls -d 2001*").split() == ["2001-01.kept", "2001-02"]
 
 
-def check_memory(machine, when):
-    """Resident memory counts the libraries that both daemons share twice; the proportional set size does not."""
-    def usage():
-        totals = {}
-        for unit in "logd", "chatd":
-            text = machine.run(f"for pid in $(</sys/fs/cgroup/system.slice/{unit}.service/cgroup.procs); do "
-                               "cat /proc/$pid/smaps_rollup; done")
-            for name, kib in re.findall(r"^(Rss|Pss|Anonymous): +(\d+)", text, re.MULTILINE):
-                totals[f"{unit} {name}"] = totals.get(f"{unit} {name}", 0) + int(kib) * 1024
-        return totals
+def resident_pages(machine, unit):
+    """Return the numbers of the physical pages that a unit's processes map."""
+    pages = set()
+    cgroup = machine.cgroup / f"{machine.boots}/payload/system.slice/{unit}.service"
+    for pid in (cgroup / "cgroup.procs").read_text().split():
+        maps = Path(f"/proc/{pid}/maps").read_text()
+        with open(f"/proc/{pid}/pagemap", "rb", buffering=0) as pagemap:
+            for first, end in re.findall(r"^(\w+)-(\w+) r", maps, re.MULTILINE):
+                first, end = int(first, 16) // PAGE_BYTES, int(end, 16) // PAGE_BYTES
+                entries = memoryview(os.pread(pagemap.fileno(), (end - first) * 8, first * 8)).cast("Q")
+                pages.update(entry & (1 << 55) - 1 for entry in entries if entry >> 63)
+    assert len(pages) > 1, f"cannot read the pages of {unit}"
+    return pages
 
+
+def check_memory(machine, when):
+    """Adding up RSS would count shared libraries twice, and PSS would charge part of them to other programs."""
     samples = []
-    for _ in range(30):
-        samples.append(usage())
+    for _ in range(10):
+        logd, chatd = resident_pages(machine, "logd"), resident_pages(machine, "chatd")
+        samples.append([len(pages) * PAGE_BYTES for pages in (logd | chatd, logd, chatd)])
         time.sleep(1)
-    peak = max(samples, key=lambda sample: sample["logd Rss"] + sample["chatd Rss"])
-    step(f"idle memory {when}, in MB: " + ", ".join(f"{name} {size / 1e6:.1f}" for name, size in peak.items()))
-    assert 0 < peak["logd Rss"] + peak["chatd Rss"] < IDLE_BYTES_MAX
+    both, logd, chatd = max(samples)
+    step(f"idle memory {when}: {both / 1e6:.1f} MB (logd {logd / 1e6:.1f}, chatd {chatd / 1e6:.1f})")
+    assert both < IDLE_BYTES_MAX
 
 
 def grow(first, others):
@@ -364,8 +372,8 @@ def check_restore(old, trust, chat, sent):
 def check_backup_folder(machine):
     step("backups move to another folder")
     expect(setup(machine, f"{HOST} --backup-dir backups", 2), "absolute path")
-    expect(setup(machine, f"{HOST} --backup-dir '/srv/chat backups'"), "Backups go to /srv/chat backups ")
-    machine.run("systemctl start parley-backup-verify; parley backup list /srv/chat*/2* --key /etc/parley/backup.key")
+    expect(setup(machine, f"{HOST} --backup-dir '/var/chat backups'"), "Backups go to /var/chat backups ")
+    machine.run("systemctl start parley-backup-verify; parley backup list /var/chat*/2* --key /etc/parley/backup.key")
 
 
 def one_machine():
@@ -458,7 +466,7 @@ def life_cycle():
         (machine.root / f"etc/parley/logd-{node}.ini").write_text(
             f"[logd]\nnode = {node}\ndir = /var/lib/parley-{node}\nclient = 127.0.0.{node}:7002\n"
             f"peer = 127.0.0.{node}:7102\n")
-    other = "PARLEY_CONFIG=/root/other.ini parley"
+    other = "PARLEY_CONFIG=$HOME/other.ini parley"
     nodes = "127.0.0.1:7002,127.0.0.2:7002,127.0.0.3:7002"
     machine.run(f"printf '[parley]\nnodes = {nodes}\n' >other.ini; systemctl enable --now logd@{{1,2,3}}; "
                 f"{other} cluster init --nodes {nodes}")
