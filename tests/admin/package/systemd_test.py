@@ -300,6 +300,8 @@ def grow(first, others):
         if remote[3]:
             sh(f"cp {first.root}{remote[3]} {machine.root}{remote[4]}")
     until(lambda: "safe to stop" in first.run("parley upgrade-check", None))
+    expiry = "for file in {}; do openssl x509 -in $file -noout -enddate; done | sort -u"
+    assert first.run(expiry.format("parley-grow/*/*.pem")) == first.run(expiry.format("/etc/parley/ca.pem"))
 
 
 def check_growth(first, trust, cookie, chat):
