@@ -1,4 +1,4 @@
-/* message_list.js -- messages that one scrolls through: a few hundred rows in the page, of any number.
+/* message_list.js -- messages that one scrolls through: about a hundred rows in the page, of any number.
  *
  * Rows come from a reader (chatd/js/chats/history.js, threads/replies.js), which holds more of them, and gets others at both
  * ends. An element lives as long as its row's key. Whoever reads the end stays at the end; whoever
@@ -17,10 +17,11 @@ import { ThreadSummaries } from './thread_summaries.js';
 
 /** @import { Media } from '../../js/files/uploads.js' */
 
-const SHOWN = 200; // Rows in the page.
-const AROUND = 70; // At least so many of them are before and behind the one that is read.
-const STEP = 4; // They move on by so many in a frame.
-const LAST_ROWS = 10; // With fewer rows left above the screen, small steps would not keep up.
+const LOWEST_ROW_PX = 24;
+const MARGIN = 40; // The page has this many rows above the screen, and as many below it.
+const STEP = 4; // Scrolling replaces this many rows at a time.
+const FRAME_ROWS = 8; // A frame adds at most this many rows at each end, if the screen is filled.
+const FIRST_PAINT_MS = 100; // For this long, a chat has only the rows that fill the screen.
 const NEAR_END_PX = 60;
 const ABOVE_PX = 90; // Seen of what stands above a message to which one goes.
 const POINTED_OUT_MS = 2000;
@@ -68,6 +69,7 @@ export class MessagesView {
         /** @type {any[]} */
         this.shown = []; // Those in the page, as the children of this.rows.
         this.frame = 0; // In which more rows are drawn.
+        this.growsFrom = 0; // The time at which rows beyond the screen may be added.
         this.going = false; // To a place that the reader has not got yet.
         this.called = 0; // The message to which one goes: it is pointed out.
         /** @type {Map<string, {element: HTMLElement, row: object, text: string, state: string}>} Those in the page, by key. */
@@ -136,44 +138,84 @@ export class MessagesView {
         this.cold.draw(reader.unavailable);
         if (this.going) return;
         if (reader.unavailable?.around) this.called = 0; // Another message would be pointed out.
-        this.from = this.fromNow();
-        this.shown = rows.slice(this.from, this.from + SHOWN);
-        const { shown } = this;
+        const anchor = this.shown.findIndex(({ s }) => s !== undefined);
+        const index = this.indexOf(this.shown[anchor]);
+        if (index >= 0) this.from = index - anchor; // Rows may have come or gone above it.
         const focused = this.rows.contains(document.activeElement);
-        arrange(
-            this.rows,
-            shown.map((row) => this.element(row)),
-        );
-        const keys = new Set(shown.map(({ key }) => key));
-        for (const key of this.elements.keys()) if (!keys.has(key)) this.elements.delete(key);
+        if (this.shown.length === 0) this.growsFrom = performance.now() + FIRST_PAINT_MS;
+        this.drawRange(...this.nextRange(performance.now() < this.growsFrom ? 0 : FRAME_ROWS));
+        while (this.showsEdge && !this.complete) this.drawRange(...this.nextRange());
         if (focused && !this.rows.contains(document.activeElement))
             this.root.focus({ preventScroll: true });
-        this.restore();
         this.pointOut();
         this.located();
         this.move();
     }
 
-    /* Where the rows in the page are to begin. They move in small steps, a frame each, so that scrolling
-     * never waits for many. */
-    fromNow() {
-        const { all, place, shown } = this;
-        /** @param {{s: number} | null | undefined} event */
-        const indexOf = (event) => (event ? all.findIndex(({ s }) => s >= event.s) : -1);
-        const read = indexOf(place);
-        const at = read < 0 ? all.length - 1 : read;
-        const from = indexOf(shown.find(({ s }) => s !== undefined));
-        if (from < 0 || at < from || at > from + SHOWN) return Math.max(0, at - AROUND);
-        // Whoever has come to the last of them wants more at once.
-        const step = at < from + LAST_ROWS || at > from + SHOWN - AROUND / 2 ? AROUND : STEP;
-        if (at < from + AROUND) return Math.max(0, from - step);
-        const ends = from + SHOWN >= all.length;
-        return ends || at <= from + SHOWN - AROUND ? from : from + step;
+    /** @param {number} from @param {number} to - indexes into this.all */
+    drawRange(from, to) {
+        this.from = from;
+        this.shown = this.all.slice(from, to);
+        arrange(
+            this.rows,
+            this.shown.map((row) => this.element(row)),
+        );
+        const keys = new Set(this.shown.map(({ key }) => key));
+        for (const key of this.elements.keys()) if (!keys.has(key)) this.elements.delete(key);
+        this.restore();
+    }
+
+    /**
+     * The rows to have in the page next. It starts with about a screenful and gains a few rows in
+     * each frame, so that neither opening a chat nor scrolling waits for many.
+     * @returns {[number, number]}
+     */
+    nextRange(more = FRAME_ROWS) {
+        const { all, shown } = this;
+        const { min, max, ceil } = Math;
+        const read = this.indexOf(this.place);
+        const top = read < 0 ? all.length : read;
+        const from = shown.length > 0 ? this.from : top;
+        const screen = ceil(innerHeight / LOWEST_ROW_PX);
+        const least = screen >> 1;
+        const lowest = ceil((min(top, all.length - screen) - MARGIN) / STEP) * STEP;
+        const highest = min(all.length, lowest + screen + 2 * MARGIN);
+        return [
+            max(0, lowest, min(from - more, top, all.length - least)),
+            min(highest, max(from + shown.length + more, top + least)),
+        ];
+    }
+
+    /** @param {{s: number} | null | undefined} event */
+    indexOf(event) {
+        return event ? this.all.findIndex(({ s }) => s >= event.s) : -1;
+    }
+
+    /* Whether the page has all the rows that belong in it. */
+    get complete() {
+        const [from, to] = this.nextRange();
+        return from === this.from && to === from + this.shown.length;
+    }
+
+    /* Whether the screen reaches an end of the page's rows beyond which the reader has more. */
+    get showsEdge() {
+        const above = this.from > 0 && this.root.scrollTop < this.rows.offsetTop;
+        return above || (!this.ends && this.spaceBelow < 1);
+    }
+
+    /* Whether the reader's last row is in the page. */
+    get ends() {
+        return this.from + this.shown.length >= this.all.length;
+    }
+
+    get spaceBelow() {
+        const { scrollHeight, scrollTop, clientHeight } = this.root;
+        return scrollHeight - scrollTop - clientHeight;
     }
 
     /* The next step, if there is one. */
     move() {
-        if (this.frame || this.fromNow() === this.from) return;
+        if (this.frame || this.complete) return;
         this.frame = requestAnimationFrame(() => this.draw());
     }
 
@@ -340,11 +382,9 @@ export class MessagesView {
 
     /* Note where one reads, and get more when little is left there. */
     located() {
-        const { root, reader, from, all } = this;
+        const { root, reader, from, all, ends, spaceBelow: below } = this;
         if (!reader) return;
         const above = root.scrollTop;
-        const below = root.scrollHeight - above - root.clientHeight;
-        const ends = from + SHOWN >= all.length;
         this.place = ends && reader.joined && below < NEAR_END_PX ? null : this.placeAt(above);
         // Unreadable messages take up no room, so there would be no end of loading them.
         const isMessage = (/** @type {any} */ { kind, count }) => kind === 'msg' || count > 0;
