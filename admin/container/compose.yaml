@@ -102,12 +102,20 @@ services:
   admin:
     <<: *common
     command: [parley, cluster, bootstrap, --watch, --id-file, /var/lib/parley/cluster-id]
-    environment:
+    environment: &operator-environment
       PARLEY_NODES: *nodes
       PARLEY_CLUSTER_CA: /run/secrets/ca.pem
       PARLEY_CLUSTER_CERT: /run/secrets/operator.pem
     secrets: [ca.pem, operator.pem]
     volumes: ["admin:/var/lib/parley"]
+
+  # Backs up every hour. Copy its volume to another machine, or replace the folder with s3://BUCKET/NAME.
+  backup:
+    <<: *common
+    command: [backups, /var/backups/parley, --key, /run/secrets/backup.key]
+    environment: *operator-environment
+    secrets: [ca.pem, operator.pem, backup.key]
+    volumes: ["backups:/var/backups/parley"]
 
   # Builds the image and fills the folder `secrets`. `docker compose up` does not start it.
   secrets:
@@ -124,6 +132,7 @@ services:
 secrets:
   ca.pem: { file: secrets/ca.pem }
   data.key: { file: secrets/data.key }
+  backup.key: { file: secrets/backup.key }
   node1.pem: { file: secrets/node1.pem }
   node2.pem: { file: secrets/node2.pem }
   node3.pem: { file: secrets/node3.pem }
@@ -137,3 +146,4 @@ volumes:
   chatd-1:
   chatd-2:
   admin:
+  backups:

@@ -1,5 +1,5 @@
 # Creates the cluster once, and rebuilds a node that lost its volume. Run `parley` commands in this
-# pod, the only one with the operator's certificate. The cluster works without it.
+# pod, which has the operator's certificate. The cluster works without it.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

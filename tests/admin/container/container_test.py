@@ -146,7 +146,7 @@ class Compose(Case):
 
     def up(self, change=lambda spec: spec, **how):
         for name, service in self.file["services"].items():
-            if "profiles" not in service:
+            if "profiles" not in service and name != "backup":  # It has a test of its own.
                 self.runtime.start(change(self.spec(name)), **how)
         return self.runtime.running["admin"]
 
@@ -205,6 +205,34 @@ class Compose(Case):
             runtime.start(spec)
         self.wait_for_log(runtime.start(self.spec("admin")), "no new one was created")
         self.assertEqual(list(self.work.glob("logd-*/identity")), [])
+
+    def test_scheduled_backups_and_the_manuals_restore(self):
+        runtime, running, nodes = self.runtime, self.runtime.running, ["logd-1", "logd-2", "logd-3"]
+        admin = self.up()
+        self.wait_up()
+        person = Person(admin)
+        person.send_and_read_all()
+        backup = runtime.start(self.spec("backup"))
+        self.wait_for_log(backup, "copied ")
+        month, = (self.work / "backups").iterdir()
+        revocations = month / "revocations/latest"
+        first = revocations.read_bytes()
+        until(lambda: revocations.read_bytes() != first, "the revocations are updated")
+        self.assertEqual([running[name].stop() for name in ("backup", "admin", "chatd-1", "chatd-2")], [0] * 4)
+
+        for spec in [self.lose_volume(name) for name in nodes]:
+            runtime.start(spec)
+        page = (FOLDER.parent / "docs/containers.md").read_text().replace("2026-12", month.name).replace("\\\n", "")
+        commands = re.findall(r"^ *docker compose run --rm backup (.*)", page, re.MULTILINE)
+        self.assertEqual(len(commands), 3)
+        for command in commands:
+            self.assertEqual(self.job(replace(self.spec("backup"), args=command.split())), 0, command)
+        for name in "admin", "chatd-1", "chatd-2":
+            runtime.start(self.spec(name))
+        self.wait_up()
+        person.send_and_read_all()
+        backup.log.unlink()
+        self.wait_for_log(runtime.start(self.spec("backup")), "backup 1 contains")
 
     def test_nodes_that_are_reachable_only_through_translated_ports(self):
         def behind_nat(spec):
@@ -278,6 +306,7 @@ class Kubernetes(Case):
         for name in self.containers:
             self.wait_ready(name)
         person = Person(admin)
+        self.wait_for_log(runtime.start(specs["backup-0"]), "backup 1 contains")
         for name in reversed(self.containers):
             self.assertEqual(running[name].stop(), 0)
             runtime.start(specs[name])
