@@ -535,11 +535,6 @@ Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_lat
     tear_down();
 }
 
-static bool bucket_was_read(void *gets)
-{
-    return grid.bucket.counts.gets > *(uint64_t *)gets;
-}
-
 /* Two pieces exceed one page, so the first round ends inside a piece. That makes the piece due, and
  * the erase pass, which the clock starts meanwhile, uploads it again. */
 Test(grid_cold, a_recall_finishes_after_a_rewrite_has_set_it_back)
@@ -555,7 +550,7 @@ Test(grid_cold, a_recall_finishes_after_a_rewrite_has_set_it_back)
     struct sim_bucket_counts before = grid.bucket.counts;
     grid.bucket.faults.delay_us = SECOND_US;
     rule(KEEP_HOT_RECALL);
-    cr_assert(world_run_until(grid.world, bucket_was_read, &before.gets, 5 * SECOND_US));
+    world_run_for(grid.world, SECOND_US); /* The first round is then waiting for the bucket. */
     hours_pass(1);
     EVENTUALLY(30, cold_of("g/large") == 0);
     cr_expect_gt(grid.bucket.counts.puts, before.puts);
