@@ -62,6 +62,19 @@ static void put_stored(z_stream *z, struct slice text, struct buf *out)
     }
 }
 
+/* The size of the body that text starts with, together with the rest of its event, such as the
+ * names of attached files. 0: the event does not end. */
+static size_t body_bytes(struct slice text)
+{
+    const char *chars = text.data;
+    for (size_t at = 0;; at++) {
+        size_t bytes = scan_value(slice_from(text, at));
+        at += bytes;
+        if (bytes == 0 || at == text.len) return 0;
+        if (chars[at] != ',' && chars[at] != ':') return chars[at] == '}' ? at : 0;
+    }
+}
+
 /* Append *json up to the end of its last body, and remove that much. False: it is not JSON, or has
  * a body that is too large for a stored block. */
 static bool put_bodies(z_stream *z, struct slice *json, struct buf *out)
@@ -70,8 +83,8 @@ static bool put_bodies(z_stream *z, struct slice *json, struct buf *out)
     if (memchr(json->data, 0, json->len) != NULL) return false;
     for (const char *key; (key = memmem(json->data, json->len, KEY, strlen(KEY))) != NULL;) {
         size_t from = (size_t)(key - (const char *)json->data) + strlen(KEY);
-        size_t bytes = scan_value(slice_from(*json, from));
-        if (bytes == 0 || bytes > UINT16_MAX || from + bytes == json->len) return false;
+        size_t bytes = body_bytes(slice_from(*json, from));
+        if (bytes == 0 || bytes > UINT16_MAX) return false;
         put_compressed(z, slice_range(*json, 0, from), out);
         put_stored(z, slice_range(*json, from, from + bytes), out);
         *json = slice_from(*json, from + bytes);

@@ -17,8 +17,8 @@
 enum compression {
     COMPRESS_NONE, /* The default, and the only choice for a message that has a credential. */
     COMPRESS_ALL,  /* It has no text from chats, or only from one chat. */
-    /* It has events of several chats. Their bodies (`b`) are copied as they are, and neither
-     * affect the rest nor are affected by it. */
+    /* It has events of several chats. Their bodies (`b`) and the fields after those are copied as
+     * they are, and neither affect the rest nor are affected by it. */
     COMPRESS_EXCEPT_BODIES,
 };
 

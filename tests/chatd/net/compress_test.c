@@ -58,27 +58,40 @@ static struct slice decompressed(struct slice bytes)
 
 /* ---- what the size reveals ---- */
 
-/* The size of a chat list in which one chat has a secret, and another an attacker's guess. */
-static size_t inbox_bytes(const char *guess, enum compression how)
+/* The size of a chat list in which one chat has a secret, and another an attacker's guess. In each
+ * message, it comes between `before` and `after`. */
+static size_t inbox_bytes(const char *before, const char *guess, const char *after,
+                          enum compression how)
 {
     text.len = 0;
     for (int i = 0; i < 10; i++)
-        buf_printf(&text, "{\"c\":\"d/ann/u%d\",\"last\":{\"k\":\"msg\",\"b\":{\"text\":\"%s\"}}},",
-                   i,
+        buf_printf(&text, "{\"c\":\"d/ann/u%d\",\"last\":{\"k\":\"msg\",\"b\":%s%s%s}},", i, before,
                    i == 3   ? "the code is 48151623"
                    : i == 7 ? guess
-                            : "hi");
+                            : "hi",
+                   after);
     cr_assert(slice_equal(decompressed(compressed(buf_bytes(&text), how)), buf_bytes(&text)));
     return payload.len;
 }
 
-Test(compress, a_right_guess_does_not_shrink_a_chat_list)
+static void expect_no_oracle(const char *before, const char *after)
 {
     static const char RIGHT[] = "the code is 48151623", WRONG[] = "the code is 90726354";
-    cr_assert_lt(inbox_bytes(RIGHT, COMPRESS_ALL), inbox_bytes(WRONG, COMPRESS_ALL), "the attack");
-    size_t bytes = inbox_bytes(WRONG, COMPRESS_EXCEPT_BODIES);
-    cr_expect_eq(inbox_bytes(RIGHT, COMPRESS_EXCEPT_BODIES), bytes);
-    cr_expect_eq(inbox_bytes("d/ann/u3 d/ann/u8 ..", COMPRESS_EXCEPT_BODIES), bytes);
+    cr_assert_lt(inbox_bytes(before, RIGHT, after, COMPRESS_ALL),
+                 inbox_bytes(before, WRONG, after, COMPRESS_ALL), "the attack");
+    size_t bytes = inbox_bytes(before, WRONG, after, COMPRESS_EXCEPT_BODIES);
+    cr_expect_eq(inbox_bytes(before, RIGHT, after, COMPRESS_EXCEPT_BODIES), bytes);
+    cr_expect_eq(inbox_bytes(before, "d/ann/u3 d/ann/u8 ..", after, COMPRESS_EXCEPT_BODIES), bytes);
+}
+
+Test(compress, a_right_guess_of_a_text_does_not_shrink_a_chat_list)
+{
+    expect_no_oracle("{\"text\":\"", "\"}");
+}
+
+Test(compress, a_right_guess_of_a_file_name_does_not_shrink_a_chat_list)
+{
+    expect_no_oracle("{},\"at\":1,\"media\":[{\"name\":\"", "\"}]");
 }
 
 Test(compress, a_message_does_not_depend_on_the_previous_one)
