@@ -70,7 +70,6 @@ static const struct transport_handlers HANDLERS = {
     .closed = session_closed,
     .request = worker_request,
     .position = stream_position,
-    .compressed = session_compressed,
 };
 
 /* ---- numbers ---- */

@@ -30,10 +30,17 @@ void session_say(struct session *session, const struct buf *text)
     session_send(session, message_text(buf_bytes(text)));
 }
 
+void session_charge_compression(struct session *session, const struct message *message)
+{
+    size_t bytes = conn_compression_bytes(session->conn, message);
+    if (bytes > 0) budget_charge(session->budget, bytes * WORK_COMPRESS_NS);
+}
+
 void session_say_compressed(struct session *session, const struct buf *text, enum compression how)
 {
     struct message *message = message_text(buf_bytes(text));
     message_allow_compression(message, how);
+    session_charge_compression(session, message);
     session_send(session, message);
 }
 

@@ -19,10 +19,13 @@ int session_push(struct session *session, struct message *message);
 /* Send JSON text: an answer, or a push that must not be dropped. A client that does not read its
  * answers is closed. */
 void session_say(struct session *session, const struct buf *text);
-/* The same, compressed if it is large and the connection supports that. */
-void session_say_compressed(struct session *session, const struct buf *text, enum compression how);
 /* The same for a message, whose reference is taken. */
 void session_send(struct session *session, struct message *message);
+/* Charge the user for compressing a message that is about to be sent. This is only for what they
+ * requested: if pushes counted, other users could use up their budget. */
+void session_charge_compression(struct session *session, const struct message *message);
+/* Like session_say, for text that the user requested. It may be compressed, at their expense. */
+void session_say_compressed(struct session *session, const struct buf *text, enum compression how);
 /* Refuse what did not become a call. */
 void session_refuse(struct session *session, struct op_id id, const struct fault *fault,
                     struct slice more);

@@ -71,6 +71,7 @@ static void push_event(struct seat *seat, struct room_event *event)
         frame = event_frame(event, slice_equal(user, event->user));
     if (frame != NULL && room_hides(seat->room, user, event->kind, event->re))
         frame = bare = event_bare(event);
+    if (frame != NULL && !seat->following.live) session_charge_compression(seat->session, frame);
     if (frame != NULL) follow_push(seat, frame);
     if (bare != NULL) message_unref(bare);
     if (seat->following.on) seat->following.position = event->seq; /* Else it was not told. */

@@ -128,8 +128,11 @@ static void inbox_push(struct session *session)
     buf_free(&session->inbox.gone);
     out_object_end(&out);
     out_object_end(&out);
-    enum compression how = rows >= COMPRESS_ROWS_MIN ? COMPRESS_EXCEPT_BODIES : COMPRESS_NONE;
-    if (rows > 0 || gone) session_say_compressed(session, &out, how);
+    if (rows > 0 || gone) {
+        struct message *message = message_text(buf_bytes(&out));
+        if (rows >= COMPRESS_ROWS_MIN) message_allow_compression(message, COMPRESS_EXCEPT_BODIES);
+        session_send(session, message);
+    }
     buf_free(&out);
 }
 

@@ -140,12 +140,6 @@ void *session_opened(void *arg, struct conn *conn)
     return session;
 }
 
-void session_compressed(void *user, size_t bytes)
-{
-    struct session *session = user;
-    budget_charge(session->budget, bytes * WORK_COMPRESS_NS);
-}
-
 void session_unblocked(void *user)
 {
     struct session *session = user;

@@ -121,7 +121,6 @@ static inline struct slice session_producer(const struct session *session,
 void *session_opened(void *arg, struct conn *conn);
 void session_frame(void *user, struct slice text);
 void session_unblocked(void *user);
-void session_compressed(void *user, size_t bytes);
 void session_closed(void *user);
 
 /* What rooms tell the seats of all sessions. */

@@ -84,8 +84,6 @@ struct transport_handlers {
     /* Append where an event stream is to go on that heard all it was sent: what Last-Event-ID
      * brings back. NULL: nowhere. */
     void (*position)(void *user, struct buf *out);
-    /* From within conn_send: a text of this size was compressed for the connection. */
-    void (*compressed)(void *user, size_t bytes);
 };
 
 enum {
@@ -199,6 +197,8 @@ void message_unref(struct message *m); /* Frees it with the last reference. */
  * always fits into an empty one): a client that does not read its answers may be closed with
  * CLOSE_FULL. ERR_CLOSED: the connection is ending. After an error nothing is queued. */
 MUST_CHECK int conn_send(struct conn *conn, struct message *m);
+/* How many bytes conn_send would have to compress for m. */
+size_t conn_compression_bytes(const struct conn *conn, const struct message *m);
 
 /* Whom requests are counted for: the client's IPv4 address, or the network of its IPv6 address; 0:
  * it is on this machine, or not known. */

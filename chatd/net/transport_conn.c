@@ -196,6 +196,16 @@ static int enqueue(struct conn *conn, struct message *m)
     return 0;
 }
 
+static bool compresses(const struct conn *conn, const struct message *m)
+{
+    return m->compression != COMPRESS_NONE && conn->deflate && conn->t->compresses;
+}
+
+size_t conn_compression_bytes(const struct conn *conn, const struct message *m)
+{
+    return compresses(conn, m) && m->twin == NULL ? message_body(m).len : 0;
+}
+
 int conn_send(struct conn *conn, struct message *m)
 {
     if (conn->phase != CONN_OPEN || conn->t->ended) return ERR_CLOSED;
@@ -203,9 +213,8 @@ int conn_send(struct conn *conn, struct message *m)
         conn->inner->said(conn->user, message_body(m), m->compression);
         return 0;
     }
-    if (m->compression == COMPRESS_NONE || !conn->deflate || !conn->t->compresses)
-        return enqueue(conn, m);
-    struct message *compressed = message_compressed(conn, m);
+    if (!compresses(conn, m)) return enqueue(conn, m);
+    struct message *compressed = message_compressed(conn->t, m);
     int err = enqueue(conn, compressed);
     message_unref(compressed);
     return err;

@@ -250,7 +250,7 @@ void transport_flush(struct transport *t);
 /* ---- transport_queue.c ---- */
 struct message *message_raw(struct slice bytes); /* Frames ready as they are. */
 /* A reference to m's compressed copy, or to m if compression does not make it smaller. */
-struct message *message_compressed(struct conn *conn, struct message *m);
+struct message *message_compressed(struct transport *t, struct message *m);
 void conn_queue(struct conn *conn, struct message *m); /* Takes a reference of its own. */
 struct message *conn_queued(const struct conn *conn, uint32_t place); /* 0: what comes next. */
 void conn_written(struct conn *conn, size_t bytes); /* The next ones, of so many bytes, are out. */

@@ -64,9 +64,8 @@ void message_allow_compression(struct message *m, enum compression how)
 
 /* Only queues own the copy, so it counts toward their limits and not toward those of a cache that
  * has m. Queues are flushed at the end of the turn, so all who get m in one turn share it. */
-struct message *message_compressed(struct conn *conn, struct message *m)
+struct message *message_compressed(struct transport *t, struct message *m)
 {
-    struct transport *t = conn->t;
     struct slice text = message_body(m);
     struct buf payload = {0};
     if (m->twin != NULL) return message_ref(m->twin);
@@ -80,7 +79,6 @@ struct message *message_compressed(struct conn *conn, struct message *m)
     }
     buf_free(&payload);
     t->stats.compressed_bytes += text.len;
-    t->handlers.compressed(conn->user, text.len);
     return m->twin != NULL ? m->twin : message_ref(m);
 }
 

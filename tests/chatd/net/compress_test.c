@@ -175,9 +175,7 @@ Test(compress, large_messages_are_compressed_both_ways)
         cr_expect(
             slice_equal(frame.compressed ? decompressed(frame.payload) : frame.payload, sent));
     }
-    uint64_t bytes = fixture_stats(&f).compressed_bytes;
-    cr_expect_eq(bytes, 72000 + CLIENT_FRAME_BYTES_MAX);
-    cr_expect_eq(f.charged_bytes, bytes);
+    cr_expect_eq(fixture_stats(&f).compressed_bytes, 72000 + CLIENT_FRAME_BYTES_MAX);
 }
 
 /* Only the first fragment has the RSV1 bit, even if it is empty. */

@@ -129,12 +129,6 @@ static void peer_position(void *user, struct buf *out)
     buf_put(out, "1.2", 3);
 }
 
-static void peer_compressed(void *user, size_t bytes)
-{
-    struct peer *peer = user;
-    peer->f->charged_bytes += bytes;
-}
-
 static const struct transport_handlers handlers = {
     .opened = peer_opened,
     .frame = peer_frame,
@@ -142,7 +136,6 @@ static const struct transport_handlers handlers = {
     .closed = peer_closed,
     .request = peer_request,
     .position = peer_position,
-    .compressed = peer_compressed,
 };
 
 static void job_asked(uv_async_t *async)

@@ -34,9 +34,8 @@ struct fixture {
     unsigned opened;
     unsigned closed;
     unsigned unblocked;
-    unsigned flooded;     /* Texts that the last flood could queue. */
-    bool blocked;         /* After the last flood. */
-    size_t charged_bytes; /* The sum of what the compressed handler was told. */
+    unsigned flooded; /* Texts that the last flood could queue. */
+    bool blocked;     /* After the last flood. */
     struct request *waiting;
 };
 

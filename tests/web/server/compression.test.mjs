@@ -85,6 +85,30 @@ test('a long event is compressed once for all who follow its chat', LIMIT, async
     assert.ok(bytes > LONG.length && bytes < 2 * LONG.length, `${bytes}`);
 });
 
+test('a user pays for compressing missed events, but not new ones', LIMIT, async () => {
+    const [COUNT, NS_PER_BYTE, text] = [4, 20, LONG.repeat(4)];
+    const { c } = await ada.ask('chat.new', { key: 'long', title: 'Long', users: ['di'] });
+    const [live, late] = [await connect(site.person('di')), await connect(site.person('di'))];
+    const { head } = await live.ask('open', { c });
+    let [bytes, seconds] = [0, 0];
+    // The work for each byte that was compressed since the last call, in ns.
+    const charged = async () => {
+        const least = bytes + COUNT * text.length;
+        await eventually('the metric', async () => (await inputBytes()) >= least);
+        const before = seconds;
+        [bytes, seconds] = [await inputBytes(), await site.metric('chatd_work_seconds_total')];
+        return ((seconds - before) * 1e9) / (COUNT * text.length);
+    };
+    const send = (key) => curl(ada, 'send', { c, key, k: 'msg', b: { text } }, { front: 2 });
+    bytes = await inputBytes();
+    for (let i = 0; i < COUNT; i++) await send(`a${i}`);
+    await charged();
+    for (let i = 0; i < COUNT; i++) await send(`b${i}`);
+    assert.ok((await charged()) < NS_PER_BYTE / 2);
+    await late.ask('open', { c, from: head + COUNT });
+    assert.ok((await charged()) >= NS_PER_BYTE);
+});
+
 test('history is compressed for clients that ask for that', LIMIT, async () => {
     for (const fold of [false, true]) {
         const request = { c: team, to: 20, fold };
