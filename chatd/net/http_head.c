@@ -280,18 +280,21 @@ struct slice http_head_field(const struct http_head *head, enum http_name name)
     return (struct slice){NULL, 0};
 }
 
-static bool list_holds(struct slice list, const char *item)
+/* Whether an item in the comma-separated lists of all fields of that name matches. */
+static bool has_item(const struct http_head *head, enum http_name name,
+                     bool (*matches)(struct slice item, const char *wanted), const char *wanted)
 {
-    while (list.len > 0)
-        if (slice_is_nocase(trim(slice_split(&list, ',')), item)) return true;
+    for (size_t i = 0; i < head->fields_count; i++) {
+        struct slice list = head->fields[i].value;
+        while (head->fields[i].name == name && list.len > 0)
+            if (matches(trim(slice_split(&list, ',')), wanted)) return true;
+    }
     return false;
 }
 
 bool http_head_lists(const struct http_head *head, enum http_name name, const char *item)
 {
-    for (size_t i = 0; i < head->fields_count; i++)
-        if (head->fields[i].name == name && list_holds(head->fields[i].value, item)) return true;
-    return false;
+    return has_item(head, name, slice_is_nocase, item);
 }
 
 struct slice http_head_item(const struct http_head *head, enum http_name name, size_t back)
@@ -311,10 +314,25 @@ struct slice http_head_item(const struct http_head *head, enum http_name name, s
     return (struct slice){NULL, 0};
 }
 
-/* A client's window size does not matter, because we decompress with the largest. */
-static bool is_deflate_offer(struct slice offer)
+/* A weight is "q=" and a number from 0 to 1 (RFC 9110, section 12.4.2). */
+static bool is_acceptance(struct slice item, const char *coding)
 {
-    if (!slice_is(trim(slice_split(&offer, ';')), "permessage-deflate")) return false;
+    if (!slice_is_nocase(trim(slice_split(&item, ';')), coding)) return false;
+    const char *weight = item.data;
+    for (size_t i = 0; i < item.len; i++)
+        if (weight[i] >= '1' && weight[i] <= '9') return true;
+    return item.len == 0;
+}
+
+bool http_head_accepts(const struct http_head *head, const char *coding)
+{
+    return has_item(head, HTTP_ACCEPT_ENCODING, is_acceptance, coding);
+}
+
+/* A client's window size does not matter, because we decompress with the largest. */
+static bool is_offer(struct slice offer, const char *extension)
+{
+    if (!slice_is(trim(slice_split(&offer, ';')), extension)) return false;
     while (offer.len > 0) {
         struct slice parameter = slice_split(&offer, ';');
         struct slice name = trim(slice_split(&parameter, '='));
@@ -328,12 +346,7 @@ static bool is_deflate_offer(struct slice offer)
 
 bool http_head_offers_deflate(const struct http_head *head)
 {
-    for (size_t i = 0; i < head->fields_count; i++) {
-        struct slice offers = head->fields[i].value;
-        while (head->fields[i].name == HTTP_WS_EXTENSIONS && offers.len > 0)
-            if (is_deflate_offer(slice_split(&offers, ','))) return true;
-    }
-    return false;
+    return has_item(head, HTTP_WS_EXTENSIONS, is_offer, "permessage-deflate");
 }
 
 /* ---- the query ---- */

@@ -102,6 +102,9 @@ bool http_head_lists(const struct http_head *head, enum http_name name, const ch
  */
 struct slice http_head_item(const struct http_head *head, enum http_name name, size_t back);
 
+/* Whether Accept-Encoding names this content coding, with a weight other than zero. */
+bool http_head_accepts(const struct http_head *head, const char *coding);
+
 /* Whether the request offers permessage-deflate (RFC 7692) without limiting the server's window. */
 bool http_head_offers_deflate(const struct http_head *head);
 

@@ -205,11 +205,11 @@ static bool is_known(const struct http_head *head, const char *etag)
            http_head_lists(head, HTTP_IF_NONE_MATCH, "*");
 }
 
-/* A coding with a weight is taken for refused: what is not packed is right for everybody. */
+/* The forms are sorted by size, so the client's preferences among those it accepts are ignored. */
 static const struct webform *form_for(const struct http_head *head, const struct webfile *file)
 {
     const struct webform *form = file->forms;
-    while (form->coding != NULL && !http_head_lists(head, HTTP_ACCEPT_ENCODING, form->coding))
+    while (form->coding != NULL && !http_head_accepts(head, form->coding))
         form++;
     return form;
 }
@@ -288,7 +288,7 @@ static void hand_over(struct conn *conn, const struct http_head *head, struct sl
     request->conn = conn;
     memcpy(request->path, head->path, sizeof(request->path));
     conn->http->request = request;
-    conn->http->accepts_gzip = http_head_lists(head, HTTP_ACCEPT_ENCODING, "gzip");
+    conn->http->accepts_gzip = http_head_accepts(head, "gzip");
     /* May reply, and free it, at once. */
     conn->t->handlers.request(conn->t->arg, request, &asked);
 }

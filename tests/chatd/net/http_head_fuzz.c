@@ -28,6 +28,7 @@ static void judge(struct slice text)
     }
     (void)http_head_lists(&head, HTTP_UPGRADE, "websocket");
     (void)http_head_offers_deflate(&head);
+    (void)http_head_accepts(&head, "gzip");
 }
 
 /* The first byte says where the text is cut. */

@@ -564,6 +564,7 @@ Test(transport_http, a_built_file_comes_packed_and_for_ever)
         {"Accept-Encoding: gzip, deflate\r\n", "\r\n\r\ngzip", "content-encoding: gzip\r\n"},
         {"Accept-Encoding: gzip, br\r\n", "\r\n\r\nbrotli", "content-encoding: br\r\n"},
         {"Accept-Encoding: br;q=0, zstd\r\n", "\r\n\r\nplain", NULL},
+        {"Accept-Encoding: br; q=0.00, GZIP ;q=0.9\r\n", "\r\n\r\ngzip", "content-encoding: gzip"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(codings); i++) {
         char request[512];

@@ -123,6 +123,19 @@ test('history is compressed for clients that ask for that', LIMIT, async () => {
     }
 });
 
+// Ruby's Net::HTTP and Alamofire send weights by default.
+test('gzip is used unless its weight is zero', LIMIT, async () => {
+    const encoding = async (accepted) => {
+        const response = await fetch(`${site.origin()}/v1/events?c=${team}`, {
+            headers: { ...ada.headers, 'Accept-Encoding': accepted },
+        });
+        assert.ok((await response.json()).ev.length > 0);
+        return response.headers.get('content-encoding');
+    };
+    assert.equal(await encoding('gzip;q=1.0,deflate;q=0.6,identity;q=0.3'), 'gzip');
+    assert.equal(await encoding('gzip;q=0, identity'), null);
+});
+
 function texts({ ev }) {
     return ev.map(({ b }) => b.text);
 }
