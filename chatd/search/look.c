@@ -25,7 +25,7 @@ enum {
     LIST_ROWS_MAX = 20000, /* and everybody's messages that a single word may have. */
     WINDOW = 1024,         /* A chat's latest records that are searched first. */
     PHRASE_TERMS = 16,     /* FTS5 gets this many terms of a phrase; more would narrow nothing. */
-    BEST_OF = 1000,        /* Hits that are compared for the best. */
+    BEST_OF = 1000,        /* The latest hits, which are compared for the best. */
     STEPS = 2000,          /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
     LETTERS_LONG = 4,      /* FTS5 has lists of beginnings with so many letters, */
     LETTERS_SHORT = 2      /* and so many. */
@@ -66,7 +66,8 @@ struct search {
     struct sift *titles; /* For each of the query's names: what in: wants of a title. */
     struct place *places;
     unsigned places_count;
-    unsigned seen; /* Hits, also those that were not among the first. */
+    int64_t times_ms[BEST_OF]; /* With best: the times of the latest hits, the latest first. */
+    unsigned times_count;
     int err;
 };
 
@@ -196,12 +197,23 @@ static void hit_add(struct look *look, struct look_hit *hit)
     look->hits_count++;
 }
 
+/* Note the time of a hit that is not too old. */
+static void time_add(struct search *search, int64_t time_ms)
+{
+    if (search->times_count < BEST_OF) search->times_count++;
+    unsigned at = search->times_count - 1;
+    for (; at > 0 && search->times_ms[at - 1] < time_ms; at--)
+        search->times_ms[at] = search->times_ms[at - 1];
+    search->times_ms[at] = time_ms;
+}
+
 /* Whether a hit of this time cannot be among the first ones any more. */
 static bool too_old(const struct search *search, int64_t time_ms)
 {
     const struct look *look = search->look;
     if (time_ms < look->sift.from_ms) return true;
-    if (look->best) return search->seen >= BEST_OF;
+    if (look->best)
+        return search->times_count == BEST_OF && time_ms <= search->times_ms[BEST_OF - 1];
     return look->hits_count == look->limit + 1 && time_ms < look->hits[look->limit].place.time_ms;
 }
 
@@ -260,14 +272,14 @@ static bool message_look(struct search *search, const struct place *place, int64
     unsigned has = (unsigned)sqlite3_column_int(get, 3);
     uint64_t met = place->met | sift_properties(&look->sift, has, hit.place.time_ms);
     if (too_old(search, hit.place.time_ms))
-        goes_on = hit.place.seq <= place->late && !(look->best && search->seen >= BEST_OF);
+        goes_on = hit.place.seq <= place->late;
     else if (hit.place.time_ms < look->sift.to_ms && (has & look->sift.has) == look->sift.has &&
              (look->after.time_ms == 0 || place_order(&look->after, &hit.place) < 0) &&
              message_matches(look, met, user, text, &found)) {
         hit.score = score_of(&found, text.len);
         sift_excerpt(text, &found, &hit.excerpt);
         hit_add(look, &hit);
-        search->seen++;
+        if (look->best) time_add(search, hit.place.time_ms);
     }
     (void)sqlite3_reset(get);
     return goes_on;

@@ -172,22 +172,33 @@ static void keep(struct shelf *shelf, const char *chat, seq_t first, struct buf 
     buf_free(records);
 }
 
-/* How many messages of chat have it. */
-static unsigned look_for(const char *chat, const char *query)
+static void join(struct look *look, const char *chat)
 {
-    struct looker *looker;
-    struct look look = {.limit = LOOK_HITS_MAX};
-    char path[SHELF_PATH_BYTES], key[CHAT_KEY_BYTES];
+    char key[CHAT_KEY_BYTES];
     uint8_t value[LISTING_BYTES];
     struct item_view item = {.key = KEY_IN(key, USER_CHAT, slice_str(chat)),
                              .value = listing_encode((struct listing){true, 1}, value)};
-    item_encode(&item, &look.chats);
-    cr_assert_eq(sift_parse(slice_str(query), 0, &look.sift), 0);
+    item_encode(&item, &look->chats);
+}
+
+static void search(struct look *look, const char *query)
+{
+    struct looker *looker;
+    char path[SHELF_PATH_BYTES];
+    cr_assert_eq(sift_parse(slice_str(query), 0, &look->sift), 0);
     cr_assert_eq(shelf_path(folder, path), 0);
     cr_assert_eq(looker_open(path, &file_key, &looker), 0);
-    cr_assert_eq(look_run(looker, &look), 0);
-    unsigned count = look.hits_count;
+    cr_assert_eq(look_run(looker, look), 0);
     looker_close(looker);
+}
+
+/* How many messages of chat have it. */
+static unsigned look_for(const char *chat, const char *query)
+{
+    struct look look = {.limit = LOOK_HITS_MAX};
+    join(&look, chat);
+    search(&look, query);
+    unsigned count = look.hits_count;
     look_free(&look);
     return count;
 }
@@ -627,6 +638,33 @@ Test(index, a_long_chat_is_searched_without_gaps_or_repeats)
     }
     keep(shelf, "c/1", 1, &records);
     cr_expect_eq(look_for("c/1", "\"red wine\""), ARRAY_COUNT(MATCHES));
+    shelf_close(shelf);
+}
+
+/* Chat 2 has more matches than are ranked, and the latest message. A word with up to 2,000 matches
+ * is looked up in all chats at once, and a more common one chat by chat. */
+Test(index, a_busy_chat_does_not_hide_the_best_match_of_another)
+{
+    enum { MESSAGES = 2500, RARE = 1500 };
+    static const char *const QUERIES[] = {"rare", "common"};
+    struct shelf *shelf;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
+    record(&records, MESSAGES - 1, EVENT_MSG, 0, "{\"text\":\"common rare common rare\"}");
+    keep(shelf, "c/1", 1, &records);
+    for (seq_t seq = 1; seq <= MESSAGES; seq++)
+        record(&records, seq, EVENT_MSG, 0,
+               seq <= RARE ? "{\"text\":\"common rare\"}" : "{\"text\":\"common\"}");
+    keep(shelf, "c/2", 1, &records);
+    for (size_t i = 0; i < ARRAY_COUNT(QUERIES); i++) {
+        struct look look = {.limit = 1, .best = true};
+        join(&look, "c/1");
+        join(&look, "c/2");
+        search(&look, QUERIES[i]);
+        cr_expect_eq(look.hits[0].place.seq, MESSAGES - 1, "%s", QUERIES[i]);
+        cr_expect_eq(look.hits[0].place.chat[2], '1', "%s", QUERIES[i]);
+        look_free(&look);
+    }
     shelf_close(shelf);
 }
 
