@@ -189,9 +189,9 @@ static int read_settings(struct cli *cli, const char *path)
     struct cli said = {0};
     char why[OPTIONS_WHY_BYTES];
     /* PARLEY_NODES has been read already, and only if there is no --nodes. */
-    int rv = path == NULL
-                 ? options_environment("parley", OPTIONS + 1, ARRAY_COUNT(OPTIONS) - 1, &said, why)
-                 : options_file(path, "parley", OPTIONS, ARRAY_COUNT(OPTIONS), &said, why);
+    int rv = path == NULL ? options_environment("parley", 0, NULL, OPTIONS + 1,
+                                                ARRAY_COUNT(OPTIONS) - 1, &said, why)
+                          : options_file(path, "parley", OPTIONS, ARRAY_COUNT(OPTIONS), &said, why);
     if (rv != 0) return cli_fail(EXIT_USAGE, "%s", why);
     if (cli->nodes_count == 0) {
         memcpy(cli->nodes, said.nodes, sizeof(said.nodes));
@@ -206,11 +206,13 @@ static int read_settings(struct cli *cli, const char *path)
 /* What no option names: from the environment, or from the file. */
 static int find_named(struct cli *cli)
 {
-    const char *nodes = getenv("PARLEY_NODES"), *path = getenv("PARLEY_CONFIG"), *allowed;
-    if (cli->nodes_count == 0 && nodes != NULL && nodes[0] != '\0' &&
-        cli_set_nodes(cli, nodes, &allowed) != 0)
-        return cli_fail(EXIT_USAGE, "PARLEY_NODES=%s: %s", nodes, allowed);
-    int rv = read_settings(cli, NULL);
+    const char *path = getenv("PARLEY_CONFIG"), *allowed;
+    char *nodes = options_variable_value(getenv("PARLEY_NODES"));
+    bool invalid =
+        cli->nodes_count == 0 && nodes[0] != '\0' && cli_set_nodes(cli, nodes, &allowed) != 0;
+    int rv = invalid ? cli_fail(EXIT_USAGE, "PARLEY_NODES=%s: %s", nodes, allowed)
+                     : read_settings(cli, NULL);
+    free(nodes);
     if (rv != 0) return rv;
     /* Without the nodes it is not needed, and may be somebody else's. */
     bool needed = cli->nodes_count == 0 && path != NULL;

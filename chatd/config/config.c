@@ -639,7 +639,8 @@ int front_config_read(int argc, char **argv, struct front_config *config,
         options_file(file, "chatd", OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
     options_environment_warn("chatd", OPTIONS, ARRAY_COUNT(OPTIONS));
-    if (options_environment("chatd", OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0) return -1;
+    if (options_environment("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
+        return -1;
     if (options_flags(argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0) return -1;
     if (config->help || config->version || config->protocol) return 0;
     if (config->listen.port == 0) missing = "--listen HOST:PORT";

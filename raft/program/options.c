@@ -96,6 +96,16 @@ static int file_set(const struct reading *reading, const struct option *option, 
     return -1;
 }
 
+static struct slice trimmed(struct slice text)
+{
+    const unsigned char *first = text.data, *end = first + text.len;
+    while (first < end && isspace(first[0]))
+        first++;
+    while (first < end && isspace(end[-1]))
+        end--;
+    return (struct slice){first, (size_t)(end - first)};
+}
+
 /* Each line is a value of its own. */
 static int file_set_lines(const struct reading *reading, const struct option *option,
                           const char *lines, char fault[SETTINGS_FAULT_BYTES])
@@ -103,8 +113,8 @@ static int file_set_lines(const struct reading *reading, const struct option *op
     int rv = 0;
     while (rv == 0 && *lines != '\0') {
         size_t bytes = strcspn(lines, "\n");
-        char *value = mem_string((struct slice){lines, bytes});
-        if (bytes > 0) rv = file_set(reading, option, value, fault);
+        char *value = mem_string(trimmed((struct slice){lines, bytes}));
+        if (value[0] != '\0') rv = file_set(reading, option, value, fault);
         free(value);
         lines += bytes + (lines[bytes] == '\n');
     }
@@ -177,18 +187,27 @@ static struct slice variable_name(const char *program, const char *entry)
     return ours ? (struct slice){entry + prefix + 1, len - prefix - 1} : slice_str("");
 }
 
-/* The caller frees the value. `docker run --env-file` keeps the quotes and trailing spaces of its
- * file, and a YAML block ends with a line break. */
-static char *variable_value(const char *entry)
+/* `docker run --env-file` keeps the quotes and trailing spaces of its file, and a YAML block ends
+ * with a line break. */
+char *options_variable_value(const char *raw)
 {
-    const char *text = strchr(entry, '=') + 1;
-    text += strspn(text, " \t\r\n");
-    size_t len = strlen(text);
-    while (len > 0 && isspace((unsigned char)text[len - 1]))
-        len--;
+    struct slice value = trimmed(slice_str(raw != NULL ? raw : ""));
+    const char *text = value.data;
+    size_t len = value.len;
     bool quoted = len >= 2 && (text[0] == '"' || text[0] == '\'') &&
                   strchr(text + 1, text[0]) == text + len - 1;
-    return mem_string(quoted ? (struct slice){text + 1, len - 2} : (struct slice){text, len});
+    return mem_string(quoted ? (struct slice){text + 1, len - 2} : value);
+}
+
+/* Some files are opened only later, and that error would print a secret given in place of the path.
+ * A missing file is not enough to go by, because ACME creates the certificate after the start. */
+static bool looks_like_path(const char *value)
+{
+    size_t len = value[0] == '/' ? 1 + strcspn(value + 1, "/") : strlen(value);
+    char *start = mem_string((struct slice){value, len});
+    bool exists = access(start, F_OK) == 0 && strcmp(start, "/") != 0;
+    free(start);
+    return exists || access(value, F_OK) == 0;
 }
 
 static int variable_set(struct reading *reading, const struct option *option, const char *value,
@@ -207,49 +226,14 @@ static int variable_set(struct reading *reading, const struct option *option, co
                  option->value);
         return -1;
     }
+    if (strcmp(option->value, "FILE") == 0 && !looks_like_path(value)) {
+        snprintf(fault, SETTINGS_FAULT_BYTES,
+                 "no such file: expected the path of a file, not its contents");
+        return -1;
+    }
     free(given->value);
     given->value = mem_string(slice_str(value));
     return file_set(reading, option, value, fault);
-}
-
-int options_environment(const char *program, const struct option options[], size_t count,
-                        void *config, char why[OPTIONS_WHY_BYTES])
-{
-    struct reading reading = {program,
-                              options,
-                              count,
-                              config,
-                              mem_zero(count * sizeof(*reading.given)),
-                              .hides_files = true};
-    int rv = 0;
-    for (char **entry = environ; entry != NULL && *entry != NULL && rv == 0; entry++) {
-        const struct option *option = option_find(options, count, variable_name(program, *entry));
-        if (!is_setting(option)) continue;
-        char fault[SETTINGS_FAULT_BYTES], *value = variable_value(*entry);
-        if (value[0] != '\0') rv = variable_set(&reading, option, value, fault);
-        if (rv != 0)
-            snprintf(why, OPTIONS_WHY_BYTES, "environment variable %.*s: %s",
-                     (int)strcspn(*entry, "="), *entry, fault);
-        free(value);
-    }
-    reading_free(&reading);
-    return rv;
-}
-
-/* This is not an error, because other tools use such names too. Kubernetes sets CHATD_PORT and
- * CHATD_SERVICE_HOST, among others, for a Service named chatd. */
-void options_environment_warn(const char *program, const struct option options[], size_t count)
-{
-    for (char **entry = environ; entry != NULL && *entry != NULL; entry++) {
-        struct slice name = variable_name(program, *entry);
-        if (name.len == 0 || is_setting(option_find(options, count, name))) continue;
-        if (strstr(*entry, "=tcp://") != NULL || slice_starts(name, "PORT_") ||
-            slice_starts(name, "SERVICE_"))
-            continue;
-        fprintf(stderr,
-                "%s: warning: ignoring the environment variable %.*s, which is not a setting\n",
-                program, (int)strcspn(*entry, "="), *entry);
-    }
 }
 
 /* The option that word ("--name" or "--name=value") names, or NULL. *value: behind the =, or NULL.
@@ -261,6 +245,62 @@ static const struct option *flag_find(const struct option options[], size_t coun
     size_t len = strcspn(word + 2, "=");
     *value = word[2 + len] == '=' ? word + 2 + len + 1 : NULL;
     return option_find(options, count, (struct slice){word + 2, len});
+}
+
+static bool has_flag(const struct reading *reading, const struct option *option, int argc,
+                     char **argv)
+{
+    const char *value;
+    for (int i = 1; i < argc; i++)
+        if (flag_find(reading->options, reading->count, argv[i], &value) == option) return true;
+    return false;
+}
+
+int options_environment(const char *program, int argc, char **argv, const struct option options[],
+                        size_t count, void *config, char why[OPTIONS_WHY_BYTES])
+{
+    struct reading reading = {program,
+                              options,
+                              count,
+                              config,
+                              mem_zero(count * sizeof(*reading.given)),
+                              .hides_files = true};
+    int rv = 0;
+    for (char **entry = environ; entry != NULL && *entry != NULL && rv == 0; entry++) {
+        const struct option *option = option_find(options, count, variable_name(program, *entry));
+        if (!is_setting(option) || has_flag(&reading, option, argc, argv)) continue;
+        char fault[SETTINGS_FAULT_BYTES], *value = options_variable_value(strchr(*entry, '=') + 1);
+        if (value[0] != '\0') rv = variable_set(&reading, option, value, fault);
+        if (rv != 0)
+            snprintf(why, OPTIONS_WHY_BYTES, "environment variable %.*s: %s",
+                     (int)strcspn(*entry, "="), *entry, fault);
+        free(value);
+    }
+    reading_free(&reading);
+    return rv;
+}
+
+/* Kubernetes sets CHATD_PORT, CHATD_PORT_80_TCP_ADDR, CHATD_SERVICE_HOST and more for a Service
+ * named chatd, and the same for any Service whose name starts with "chatd-". */
+static bool is_service_link(const char *entry)
+{
+    static const char *const PARTS[] = {"=tcp://", "=udp://", "_TCP_", "_UDP_", "_SERVICE_"};
+    for (size_t i = 0; i < ARRAY_COUNT(PARTS); i++)
+        if (strstr(entry, PARTS[i]) != NULL) return true;
+    return false;
+}
+
+/* This is not an error, because other tools use such names too. */
+void options_environment_warn(const char *program, const struct option options[], size_t count)
+{
+    for (char **entry = environ; entry != NULL && *entry != NULL; entry++) {
+        struct slice name = variable_name(program, *entry);
+        if (name.len == 0 || is_setting(option_find(options, count, name))) continue;
+        if (is_service_link(*entry)) continue;
+        fprintf(stderr,
+                "%s: warning: ignoring the environment variable %.*s, which is not a setting\n",
+                program, (int)strcspn(*entry, "="), *entry);
+    }
 }
 
 int options_flags(int argc, char **argv, const struct option options[], size_t count, void *config,

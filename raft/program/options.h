@@ -27,9 +27,13 @@ enum { OPTIONS_WHY_BYTES = 512 };
 MUST_CHECK int options_file(const char *path, const char *section, const struct option options[],
                             size_t count, void *config, char why[OPTIONS_WHY_BYTES]);
 /* Read the environment variables PROGRAM_NAME, such as LOGD_LOG_LEVEL. An empty variable counts as
- * unset. -1 as above. */
-MUST_CHECK int options_environment(const char *program, const struct option options[], size_t count,
-                                   void *config, char why[OPTIONS_WHY_BYTES]);
+ * unset. So does one whose flag is in argv, because a start script may build that flag from a
+ * variable of the same name. -1 as above. */
+MUST_CHECK int options_environment(const char *program, int argc, char **argv,
+                                   const struct option options[], size_t count, void *config,
+                                   char why[OPTIONS_WHY_BYTES]);
+/* A variable's value without the white space and quotes around it; "" for NULL. Free the result. */
+char *options_variable_value(const char *raw);
 /* Warn on stderr about each variable PROGRAM_NAME that is not a setting. */
 void options_environment_warn(const char *program, const struct option options[], size_t count);
 /* Read argv[1 .. argc), "--name VALUE" or "--name=VALUE". -1 as above. */

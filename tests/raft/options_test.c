@@ -2,6 +2,7 @@
 #include "raft/program/options.h"
 
 #include <criterion/criterion.h>
+#include <criterion/redirect.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -98,7 +99,7 @@ Test(options, an_alias_is_the_same_option_in_a_file_and_as_a_flag)
 static int read_variable(const char *name, const char *value)
 {
     cr_assert_eq(setenv(name, value, 1), 0);
-    return options_environment("it", OPTIONS, ARRAY_COUNT(OPTIONS), &config, why);
+    return options_environment("it", 0, NULL, OPTIONS, ARRAY_COUNT(OPTIONS), &config, why);
 }
 
 Test(options, a_variable_is_read_as_env_files_and_yaml_leave_it)
@@ -109,8 +110,35 @@ Test(options, a_variable_is_read_as_env_files_and_yaml_leave_it)
         cr_expect_eq(read_variable("IT_NUMBER", values[i]), 0, "%s", why);
         cr_expect_eq(config.number, 7);
     }
-    cr_assert_eq(read_variable("IT_NAME", "x\ny\n"), 0, "%s", why);
+    cr_assert_eq(read_variable("IT_NAME", "x \r\n\r\n  y\n"), 0, "%s", why);
     cr_expect_str_eq(config.names, "x y ");
+}
+
+/* A start script for 0.2 could have said: logd --peer $LOGD_PEER:7101 */
+Test(options, a_variable_is_not_read_if_its_flag_is_given)
+{
+    char *argv[] = {"it", "--listen", "a:1", "--name=x", "--digit", "1", NULL};
+    setenv("IT_LISTEN", "a", 1);
+    setenv("IT_NAME", "x", 1);
+    setenv("IT_NUMBER", "0", 1);
+    setenv("IT_NODES", "b:2", 1);
+    cr_expect_eq(options_environment("it", 6, argv, OPTIONS, ARRAY_COUNT(OPTIONS), &config, why), 0,
+                 "%s", why);
+    cr_expect(config.names[0] == '\0' && config.nodes_count == 1);
+}
+
+Test(options, only_variables_that_kubernetes_did_not_set_cause_a_warning,
+     .init = cr_redirect_stderr)
+{
+    setenv("IT_PORT", "tcp://192.0.2.1:80", 1);
+    setenv("IT_SERVICE_HOST", "192.0.2.1", 1);
+    setenv("IT_0_SERVICE_PORT_HTTP", "80", 1);
+    setenv("IT_OPS_PORT_80_TCP_ADDR", "192.0.2.1", 1);
+    setenv("IT_NUMBR", "1", 1);
+    options_environment_warn("it", OPTIONS, ARRAY_COUNT(OPTIONS));
+    fflush(stderr);
+    cr_expect_stderr_eq_str(
+        "it: warning: ignoring the environment variable IT_NUMBR, which is not a setting\n");
 }
 
 Test(options, empty_and_unrelated_variables_change_nothing)
@@ -137,10 +165,16 @@ Test(options, a_wrong_variable_is_named)
 
 Test(options, a_secret_that_is_given_instead_of_its_file_is_not_printed)
 {
-    const struct option secret = {"secret", "FILE", "fails to read it", set_number};
-    cr_assert_eq(setenv("IT_SECRET", "hunter2", 1), 0);
-    cr_expect_eq(options_environment("it", &secret, 1, &config, why), -1);
-    cr_expect(strstr(why, "IT_SECRET") != NULL && strstr(why, "hunter2") == NULL, "%s", why);
+    const struct option options[] = {{"secret", "KID:FILE", "fails to read it", set_number},
+                                     {"secret", "FILE", "reads it later", set_name}};
+    static const char *const secrets[] = {"hunter2", "/hunter2/x=", "//hunter2"};
+    for (size_t i = 0; i < 2 * ARRAY_COUNT(secrets); i++) {
+        cr_assert_eq(setenv("IT_SECRET", secrets[i / 2], 1), 0);
+        cr_expect_eq(options_environment("it", 0, NULL, &options[i % 2], 1, &config, why), -1);
+        cr_expect(strstr(why, "IT_SECRET") != NULL && strstr(why, "hunter2") == NULL, "%s", why);
+    }
+    cr_assert_eq(setenv("IT_SECRET", "/etc/not/created/yet", 1), 0);
+    cr_expect_eq(options_environment("it", 0, NULL, &options[1], 1, &config, why), 0, "%s", why);
 }
 
 Test(options, a_wrong_value_in_a_file_names_file_line_and_what_is_allowed)

@@ -67,6 +67,15 @@ Test(named, options_come_before_the_environment_and_that_before_the_file)
     cr_expect(cli.guessed);
 }
 
+Test(named, the_variable_is_read_as_an_env_file_leaves_it)
+{
+    setenv("PARLEY_NODES", "\"a:1,b:2\"\r", 1);
+    cr_assert_eq(cli_find_nodes(&cli), 0);
+    cr_expect_eq(cli.nodes_count, 2);
+    setenv("PARLEY_NODES", "not needed now", 1);
+    cr_expect_eq(cli_find_nodes(&cli), 0);
+}
+
 Test(named, wrong_names_are_refused)
 {
     setenv("PARLEY_NODES", "a", 1);
