@@ -78,12 +78,14 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
                              "node %u is still starting; if this persists, check its log",
                              (unsigned)out->number);
     if (known != NULL) out->group = known->group;
-    /* Incarnation 1 would bootstrap. A logd that was restarted before it got the map has drawn
-     * another number for its folder. */
+    /* Incarnation 1 would bootstrap, even if the first map names this folder. A logd that was
+     * restarted before it got the map has drawn another number for its folder. */
     if (known == NULL)
         out->incarnation = (map->retired > 0 ? map->retired : 1) + 1;
+    else if (known->incarnation > 1 && known->folder == out->folder)
+        out->incarnation = known->incarnation;
     else
-        out->incarnation = known->incarnation + (known->folder == out->folder ? 0 : 1);
+        out->incarnation = known->incarnation + 1;
     return 0;
 }
 
