@@ -5,7 +5,7 @@ set_tests_properties(package_test PROPERTIES SKIP_RETURN_CODE 77)
 script_test(install_test build:all)
 script_test(version_test release)
 script_test(system_test)
-python_tests(cdn_test samples_test)
+python_tests(cdn_test samples_test server_test)
 
 script_test(git_url_test)
 set_tests_properties(git_url_test PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77)

@@ -248,7 +248,8 @@ def check_renewal(machine, trust, browser, chat):
 
 def check_backups(machine):
     step("backups are made, verified and pruned")
-    machine.run("cd /var/backups/parley; mkdir 2001-01 2001-02 2001-01.kept; systemctl start parley-backup")
+    machine.run("cd /var/backups/parley; systemctl start parley-backup; month=$(ls | tail -n 1); "
+                "for old in 2001-01 2001-02 2001-01.kept; do cp -a $month $old; done")
     machine.run("systemctl start parley-backup-revocations")
     machine.run("cd /etc/parley; mv backup.key key; openssl rand -hex 32 >backup.key")
     machine.run("systemctl start parley-backup-verify", 1)
@@ -288,6 +289,9 @@ def grow(first, others):
     """Run the commands that `parley-server grow` prints, with the test in the place of ssh and scp."""
     addresses = " ".join(machine.address for machine in (first, *others))
     expect(first.run("parley-server grow 192.0.2.2 192.0.2.1 192.0.2.3", 1), "has no address 192.0.2.2")
+    # The first run is interrupted after it has restarted logd at the new address.
+    first.run(f"""mkdir broken; printf '#!/bin/sh\n[ "$2" != move ] && exec /usr/bin/parley "$@"\n' >broken/parley
+        chmod +x broken/parley; PATH=$PWD/broken:$PATH parley-server grow {addresses}""", 1)
     output = first.run(f"parley-server grow {addresses}")
     assert first.run(f"parley-server grow {addresses}") == output
     for line in re.findall(r"^  (.*)", output, re.MULTILINE):
@@ -327,6 +331,9 @@ def check_growth(first, trust, cookie, chat):
     assert browser.texts(chat) == sent
     first.run("systemctl start logd")
     until(lambda: "safe to stop" in first.run("parley upgrade-check", None))
+    first.run("systemctl stop logd; mv /var/lib/parley /var/lib/parley.old")
+    expect(setup(first, f"{HOST} --restore /var/backups/parley/2001-02", 1), "parley cluster replace 1")
+    first.run("parley cluster replace 1")
     setup(first)
     first.run("systemctl start parley-renew parley-backup-verify")
     for machine in first, *others:

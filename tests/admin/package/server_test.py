@@ -1,0 +1,99 @@
+"""The decisions by which parley-server could destroy data, with the real `parley` and folders of the test's own.
+systemd_test.py runs the whole script."""
+import argparse
+import importlib.machinery
+import os
+import shutil
+import tempfile
+import types
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from rig import WORK, helper
+
+SCRIPT = Path(__file__).resolve().parents[3] / "admin/package/server/parley-server"
+os.environ["PATH"] = f"{Path(os.environ['RELEASE']).parent}:{os.environ['PATH']}"
+os.environ["PARLEY_CONFIG"] = os.devnull
+
+
+class Server(unittest.TestCase):
+    def setUp(self):
+        self.work = Path(tempfile.mkdtemp(dir=WORK))
+        self.server = server = types.ModuleType("server")
+        importlib.machinery.SourceFileLoader("server", str(SCRIPT)).exec_module(server)
+        for name, value in list(vars(server).items()):
+            if isinstance(value, Path):
+                setattr(server, name, self.work / value.relative_to("/"))
+        server.ETC.mkdir(parents=True)
+        server.systemctl = mock.Mock()
+        server.BACKUP_KEY.write_text("a" * 64)
+        (server.ETC / "logd.ini").write_text(f"[logd]\nclient = {server.LOCAL_NODE}\n")
+
+    def test_prune_deletes_only_this_servers_backups(self):
+        server, backups = self.server, self.work / "backups"
+        backups.mkdir()
+        (self.work / "other.key").write_text("b" * 64)
+        helper("backup", backups / "2001-01", "--key", self.work / "other.key")
+        helper("backup", backups / "2001-03", "--key", server.BACKUP_KEY)
+        for month in "2001-04", "2001-05", "2001-07":
+            shutil.copytree(backups / "2001-03", backups / month)
+        for month in "2001-02", "2001-04", "2001-06":
+            (backups / month).mkdir(exist_ok=True)
+            (backups / month / "photo.jpg").touch()
+        server.BACKUP_SETTINGS.write_text(f"PARLEY_BACKUP_DIR={backups}\nPARLEY_BACKUP_MONTHS=2\n"
+                                          f"PARLEY_BACKUP_OPTIONS=--key {server.BACKUP_KEY}\n")
+        server.prune(None)
+        self.assertEqual({file.parent.name for file in backups.glob("*/*.backup")}, {"2001-01", "2001-05", "2001-07"})
+        self.assertEqual(len(list(backups.glob("*/photo.jpg"))), 3)
+        self.assertEqual(os.listdir(backups / "2001-04"), ["photo.jpg"])
+        self.assertFalse((backups / "2001-03").exists())
+
+    def test_a_failed_restore_does_not_clear_the_way_for_an_empty_cluster(self):
+        server = self.server
+        server.run = mock.Mock(side_effect=server.Failure("no backup found"))
+        server.CLUSTER_ID.write_text("0123456789abcdef\n")
+        self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, "/mistyped")
+        self.assertRaisesRegex(server.Failure, "has no data", server.start_node, None)
+        # A restore that got as far as creating the cluster is resumed.
+        server.DATA.mkdir(parents=True)
+        (server.DATA / "identity").touch()
+        self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, "/mistyped")
+
+    def test_one_node_of_three_is_not_restored_as_a_second_cluster(self):
+        server = self.server
+        server.run = mock.Mock(side_effect=AssertionError)
+        server.CLUSTER_ID.write_text("0123456789abcdef\n")
+        (server.ETC / "logd.ini").write_text("[logd]\nclient = 192.0.2.1:7001\n")
+        for restore in None, "/backup":
+            self.assertRaisesRegex(server.Failure, "parley cluster replace 1", server.start_node, restore)
+
+    def test_a_replaced_authority_issues_no_certificate(self):
+        server = self.server
+        for folder in server.AUTHORITY, self.work / "new":
+            folder.mkdir()
+            server.run("parley", "ca", "init", "--dir", folder)
+        shutil.copy(server.AUTHORITY / "ca.pem", server.ETC)
+        self.assertIn("PRIVATE KEY", server.issue("operator", ["--role", "operator"]))
+        shutil.copy(self.work / "new/ca.pem", server.ETC)
+        self.assertRaisesRegex(server.Failure, "does not trust", server.issue, "operator", ["--role", "operator"])
+
+    def test_host_names_as_people_type_them(self):
+        for typed, name in (("HTTPS://Chat.Example.org./ ", "chat.example.org"), ("xn--bcher-kva.example",) * 2,
+                            ("B\u00fccher.example", "xn--bcher-kva.example"),
+                            ("bu\u0308cher.example", "xn--bcher-kva.example")):
+            self.assertEqual(self.server.host_name(typed), name)
+        for typed in "stra\u00dfe.example", "chat", "chat..example", "chat.example.org:8443", "[::1]", "":
+            self.assertRaises(argparse.ArgumentTypeError, self.server.host_name, typed)
+
+    def test_arguments_that_would_lose_backups_or_stop_the_node(self):
+        self.assertEqual(self.server.absolute_folder("/srv/chat backups"), "/srv/chat backups")
+        for folder in "backups", "/var/lib/parley-server/backups", "//var/lib/parley", "/srv/../tmp/backups":
+            self.assertRaises(argparse.ArgumentTypeError, self.server.absolute_folder, folder)
+        self.assertEqual(self.server.machine_address("[2001:DB8::1]"), "2001:db8::1")
+        for address in "0.0.0.0", "::", "127.0.0.1", "node1.example.org":
+            self.assertRaises(argparse.ArgumentTypeError, self.server.machine_address, address)
+
+
+if __name__ == "__main__":
+    unittest.main()
