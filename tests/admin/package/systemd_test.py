@@ -449,6 +449,21 @@ def check_readiness_and_reload(machine, unit, port, settings):
     until(lambda: machine.show(unit, "NRestarts") == "1" and machine.show(unit, "ActiveState") == "active")
 
 
+def check_overrides(machine):
+    step("logd starts through a wrapper, and reloads with the manual's credential")
+    override = machine.root / "etc/systemd/system/logd.service.d/override.conf"
+    override.parent.mkdir()
+    override.write_text("[Service]\nTimeoutStartSec=60\nExecStart=\n"
+                        "ExecStart=sh -c 'logd --config /etc/parley/logd.ini; exit'\n")
+    machine.run("systemctl daemon-reload; systemctl restart logd; systemctl stop logd")
+    recipe = re.search(r"\[Service\]\nLoadCredential[^`]*", (TOP / "admin/docs/encryption-at-rest.md").read_text())[0]
+    override.write_text(recipe.replace("Encrypted", "") +  # There is no TPM here.
+                        "Environment=LOGD_DATA_KEY=/run/credentials/logd.service/data-key\n")
+    machine.run("""cd /etc/parley; test -e data.key || parley data-key add data.key; cp data.key data-key.cred
+        systemctl daemon-reload; systemctl start logd; systemctl reload logd""")
+    shutil.rmtree(override.parent)
+
+
 def life_cycle():
     machine = boot(5)
     check_each_package_alone(machine)
@@ -488,6 +503,8 @@ def life_cycle():
     assert machine.show("logd@2", "MainPID") not in (pid, "0") and machine.show("logd@3", "MainPID") == "0"
     machine.run("sed -i /no-such-setting/d /etc/parley/chatd.ini; systemctl start chatd logd@3")
     until(lambda: "\nhealthy" in machine.run(f"{other} status", None))
+
+    check_overrides(machine)
 
     step("remove and purge")
     machine.run("systemctl enable --now parley-backup-verify.timer; apt-get remove -y 'parley*'")
