@@ -158,6 +158,11 @@ class Compose(Case):
     def test_the_image_has_no_systemd_and_no_build_tools(self):
         for path in "usr/lib/systemd/systemd", "usr/bin/systemctl", "usr/bin/cc", "usr/bin/node", "src":
             self.assertFalse((IMAGE.root / path).exists(), path)
+        self.assertFalse((IMAGE.root / "usr/bin/parley-server").exists(), "it needs systemd and Python")
+
+    def test_the_image_has_the_licenses_of_bundled_libraries(self):
+        self.assertIn("The web client may include", (IMAGE.root / "usr/share/doc/parley-chatd/copyright").read_text())
+        self.assertIn("LGPL", (IMAGE.root / "usr/share/doc/libraft/copyright").read_text())
 
     def test_secrets_are_created_once(self):
         secrets = self.work / "secrets"
@@ -268,11 +273,16 @@ class Kubernetes(Case):
         self.assertEqual(pod["securityContext"]["fsGroup"], USER)
         volumes = {claim["metadata"]["name"]: self.volume(f"{name}.claim", 0, 0o2775)
                    for claim in workload.get("volumeClaimTemplates", [])}
+        for claim in volumes.values():
+            (claim / "lost+found").mkdir()
         for volume in pod["volumes"]:
             folder = self.volume(f"{name}.{volume['name']}", 0, 0o2755 if "secret" in volume else 0o2775)
             volumes[volume["name"]] = folder
             for item in volume.get("secret", {}).get("items", []):
-                shutil.copyfile(self.work / "secrets" / item["key"], folder / item["path"])
+                # The kubelet makes each file a link, so that it can replace all of them at once.
+                (folder / "..data").mkdir(exist_ok=True)
+                shutil.copyfile(self.work / "secrets" / item["key"], folder / "..data" / item["path"])
+                (folder / item["path"]).symlink_to(f"..data/{item['path']}")
                 (folder / item["path"]).chmod(volume["secret"]["defaultMode"])
         ports = {port["name"]: port["containerPort"] for port in container.get("ports", [])}
         return Spec(name, container["args"], env,
