@@ -9,9 +9,9 @@
  * numbers, and a node accepts only one map, so the first node decides between concurrent commands.
  *
  * A node that lost its disk never votes under its old Raft id. An empty node gets the first map
- * only if it is the very process that was seen empty before the cluster existed (form_bind), or if
- * no member has ever taken part in an election, so that there is no promise to forget. Otherwise it
- * joins as a new incarnation, which takes a majority of the others. */
+ * only if it is the same process that was empty before the cluster existed (form_bind), or if no
+ * member has ever taken part in an election, so that it cannot have forgotten a vote. Otherwise it
+ * joins as a new incarnation, which requires a majority of the other nodes. */
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -73,8 +73,8 @@ struct bootstrap {
     struct survey survey;
     uint64_t cluster;
     unsigned members_count;
-    uint64_t folders[NODES_MAX]; /* What each empty logd drew at its start; 0 for other nodes. */
-    bool steady;                 /* The poll before found the same empty processes. */
+    uint64_t folders[NODES_MAX]; /* The random id of each empty logd process; 0 for other nodes. */
+    bool steady;                 /* The previous poll found the same empty processes. */
 };
 
 PRINTF_LIKE(4, 5)
@@ -155,7 +155,7 @@ static const json_t *part_of(const struct bootstrap *b, unsigned place, unsigned
     return json_array_get(json_object_get(status_of(b, place), "partitions"), part);
 }
 
-/* The node's entry in the cluster map of another node's status, holder; NULL if there is none. */
+/* Find the node that reported status in the map that holder reported; NULL if it is not there. */
 static const json_t *entry_in(const json_t *holder, const json_t *status)
 {
     const json_t *entry;
@@ -189,8 +189,7 @@ static bool has_leaders(const struct bootstrap *b)
     return true;
 }
 
-/* Whether this member knows its leaders, and has taken over the votes of a node that it replaced.
- */
+/* Whether this member is a voter and knows the leader in each of its partitions. */
 static bool has_joined(const struct bootstrap *b, unsigned place)
 {
     for (unsigned p = 0; p < b->survey.map.parts_count; p++) {
@@ -366,11 +365,10 @@ static enum step admit(struct bootstrap *b, unsigned place)
                       number);
     /* It may be another machine that was given this number by mistake. */
     if (!survey_same(entry, status, "client") || !survey_same(entry, status, "peer"))
-        return REFUSE(
-            b,
-            "node %u is empty and has other addresses than in the cluster map; if that is "
-            "intended, run `parley cluster replace %u --address HOST:PORT`",
-            number, number);
+        return REFUSE(b,
+                      "node %u is empty, and its addresses differ from the cluster map; if that is "
+                      "intended, run `parley cluster replace %u --address HOST:PORT`",
+                      number, number);
     if (member != NULL)
         return restored ? WAIT(b, "a restore is in progress") : resume(b, member, false);
     for (unsigned i = 0; i < map->nodes_count; i++)
@@ -399,7 +397,7 @@ static enum step decide(struct bootstrap *b)
         if (rv != 0) return failed(b, rv);
     }
     /* A poll is not atomic. The second one reads the members after the empty nodes were seen, so it
-     * includes every vote that a lost disk gave them. */
+     * reflects every vote that those nodes cast before they lost their disks. */
     if (!b->steady) return WAIT(b, "the nodes are joining");
     if (b->members_count == 0) {
         step = check_answers(b);
