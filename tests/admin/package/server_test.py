@@ -87,8 +87,8 @@ class Server(unittest.TestCase):
             self.assertRaises(argparse.ArgumentTypeError, self.server.host_name, typed)
 
     def test_arguments_that_would_lose_backups_or_stop_the_node(self):
-        self.assertEqual(self.server.absolute_folder("/srv/chat backups"), "/srv/chat backups")
-        for folder in "backups", "/var/lib/parley-server/backups", "//var/lib/parley", "/srv/../tmp/backups":
+        self.assertEqual(self.server.absolute_folder("/var/chat backups"), "/var/chat backups")
+        for folder in "backups", "/var/lib/parley-server/backups", "//var/lib/parley", "/var/../tmp/backups":
             self.assertRaises(argparse.ArgumentTypeError, self.server.absolute_folder, folder)
         self.assertEqual(self.server.machine_address("[2001:DB8::1]"), "2001:db8::1")
         for address in "0.0.0.0", "::", "127.0.0.1", "node1.example.org":
