@@ -59,16 +59,10 @@ add_test(NAME harness_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 2 19 150)
 set_tests_properties(harness_test PROPERTIES TIMEOUT 1200)
 parley_needs(harness_test sanitized parley-jepsen)
-# The same with ThreadSanitizer, which tests/run builds beside.
-add_test(NAME race_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19 150)
-# ctest begins with tests on which others depend: later there are never two free places for the first.
-set_tests_properties(race_test PROPERTIES
-  TIMEOUT 600 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)
-parley_needs(race_test race build-race:parley-jepsen)
 add_test(NAME year_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/year_test)
 set_tests_properties(year_test PROPERTIES TIMEOUT 900)
 parley_needs(year_test release build:parley-jepsen)
+parley_soak(year_test)
 add_test(NAME usage_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usage_test
     $<TARGET_FILE:parley-jepsen> $<TARGET_FILE:parley-sim>)

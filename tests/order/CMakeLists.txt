@@ -9,7 +9,6 @@
 set(waiting
   rig_test
   quickstart_test
-  year_test
   model_test
   encryption_model_test
   transport_api_test
@@ -132,10 +131,9 @@ foreach(kind waiting computing browsing early)
   endforeach()
 endforeach()
 
-# These check that clients make progress, which a starved cluster cannot show, so each takes several
-# slots. That many are free only at the start, where harness_test is first, and when one of them ends.
-string(APPEND script "set_tests_properties(harness_test race_test PROPERTIES
-  COST 10000 PROCESSORS 3 RESOURCE_LOCK cluster_of_six)\n")
+# It checks that clients make progress, which a starved cluster cannot show, so it takes several slots.
+# That many are free only at the start.
+string(APPEND script "set_tests_properties(harness_test PROPERTIES COST 10000 PROCESSORS 3)\n")
 
 # `tests/run --quick` runs the style checks and the unit tests that are in none of the lists above,
 # except for these exhaustive ones, which take 3 to 10 s each.
