@@ -105,7 +105,10 @@ export class MessagesView {
         rows.addEventListener('contextmenu', (/** @type {MouseEvent} */ event) => this.menu(event));
         composer.editLast = () => this.editLast();
         composer.editChanged = () => this.shown.forEach((row) => this.element(row));
-        new ResizeObserver(() => this.restore()).observe(this.root);
+        new ResizeObserver(() => {
+            this.restore();
+            this.move();
+        }).observe(this.root);
     }
 
     /** @param {Reader | null} reader @param {Place | null} place */

@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { promisify } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
 
 import { PARLEY } from '../lib/cluster.mjs';
 import {
@@ -115,11 +115,28 @@ async function sayAll(page, lines) {
     }
 }
 
+/* The chat between alice and bob so far. A page has only the lines near its screen. */
+const transcript = [];
+
+/* Waits until the page shows the end of the transcript and then each of these lines once. Returns
+ * them in the page's order. */
+async function linesAdded(page, lines) {
+    let added;
+    await until('every line is shown once', async () => {
+        const all = await texts(page);
+        const old = all.slice(0, -lines.length);
+        added = all.slice(-lines.length);
+        const follows = isDeepStrictEqual(old, transcript.slice(-old.length));
+        return (follows && isDeepStrictEqual([...added].sort(), [...lines].sort())) || all;
+    });
+    return added;
+}
+
 /* Both write LINES lines at once; trouble comes when alice is half through. Then both must show
  * all there was before and every new line once, in one order, each writer's own in theirs. */
 async function writeThrough(mark, trouble) {
     const lines = (user) => Array.from({ length: LINES }, (_, at) => `${user} ${mark} ${at + 1}`);
-    const before = await texts(alice);
+    if (transcript.length === 0) transcript.push(...(await texts(alice)));
     const write = async (page, user) => {
         await sayAll(page, lines(user).slice(0, LINES / 2));
         if (user === 'alice') await trouble();
@@ -135,14 +152,10 @@ async function writeThrough(mark, trouble) {
             return waiting === 0 || `${waiting} waiting`;
         });
     }
-    const expected = [...before, ...lines('alice'), ...lines('bob')].sort();
-    const same = (one) => JSON.stringify([...one].sort()) === JSON.stringify(expected);
-    await until('both show every line once', async () => {
-        const [a, b] = [await texts(alice), await texts(bob)];
-        return (same(a) && same(b)) || [a, b];
-    });
-    const order = await texts(alice);
-    assert.deepEqual(await texts(bob), order);
+    const expected = [...lines('alice'), ...lines('bob')];
+    const order = await linesAdded(alice, expected);
+    assert.deepEqual(await linesAdded(bob, expected), order);
+    transcript.push(...order);
     for (const user of ['alice', 'bob']) {
         const own = order.filter((text) => text.startsWith(`${user} ${mark} `));
         assert.deepEqual(own, lines(user));
@@ -175,22 +188,15 @@ test('one person writes in two tabs, one of them closed at once; every line come
     alice = await tab(first.context(), 'alice');
     await alice.goto(cluster.url(1));
     await alice.locator('.chat').first().click();
-    const before = await texts(bob);
-    await has(alice, before.at(-1));
+    await has(alice, transcript.at(-1));
     const count = 26; // In each: with both, more than a page that is all alice's.
     const lines = (name) => Array.from({ length: count }, (_, at) => `${name} tab ${at + 1}`);
     await Promise.all([sayAll(first, lines('first')), sayAll(alice, lines('second'))]);
     await first.close();
-    const expected = [...before, ...lines('first'), ...lines('second')].sort();
-    await until('bob shows every line once', async () => {
-        const now = await texts(bob);
-        return JSON.stringify([...now].sort()) === JSON.stringify(expected) || now;
-    });
-    const order = (await texts(bob)).slice(-LINES);
-    await until('so does the other tab', async () => {
-        const now = (await texts(alice)).slice(-LINES);
-        return JSON.stringify(now) === JSON.stringify(order) || now;
-    });
+    const expected = [...lines('first'), ...lines('second')];
+    const order = await linesAdded(bob, expected);
+    assert.deepEqual(await linesAdded(alice, expected), order);
+    transcript.push(...order);
 });
 
 /* Whether the page's browser would know a message without a network. */
@@ -249,19 +255,18 @@ function placeOf(page, text, scrollTop = null) {
 }
 
 test('a reload shows the end, and scrolling back the beginning', async () => {
-    const order = await texts(bob);
     await bob.reload();
-    await has(bob, order.at(-1));
-    const [top] = await texts(bob);
-    const before = await placeOf(bob, top, 0);
-    await until('older lines come', async () => (await texts(bob))[0] !== top);
-    const moved = (await placeOf(bob, top)) - before;
-    assert.ok(Math.abs(moved) <= 5, `what one reads moves by ${moved} px`);
-    await until('the first line is back', async () => {
-        await bob.locator('.thread .messages').evaluate((box) => (box.scrollTop = 0));
-        return (await texts(bob))[0] === order[0];
-    });
-    assert.deepEqual(await texts(bob), order);
+    await has(bob, 'written offline');
+    for (let [top] = await texts(bob); top !== transcript[0]; [top] = await texts(bob)) {
+        const before = await placeOf(bob, top, 0);
+        await until('older lines come', async () => (await texts(bob))[0] !== top);
+        const moved = (await placeOf(bob, top)) - before;
+        assert.ok(Math.abs(moved) <= 5, `what one reads moves by ${moved} px`);
+    }
+    const shown = await texts(bob);
+    assert.deepEqual(shown, transcript.slice(0, shown.length));
+    await bob.getByRole('button', { name: 'Jump to latest' }).click();
+    await showsLine(bob, 'written offline');
 });
 
 const rowsIn = (page) => page.locator('.thread .row').count();
@@ -288,6 +293,16 @@ test('a long chat begins at what is new; the latest, and any message, is one ste
         assert.ok((await rowsIn(bob)) <= 300);
         return (await onScreen(bob)).includes(`line ${count}`);
     });
+});
+
+test('short lines fill the screen before a chat is first painted', async () => {
+    const gap = await bob.evaluate(() => {
+        const top = (selector) => document.querySelector(selector).getBoundingClientRect().top;
+        for (const c of ['d/alice/bob', 'd/bob/carol'])
+            document.querySelector(`[data-chat="${c}"]`).click();
+        return top('.thread .row') - top('.thread .messages');
+    });
+    assert.ok(gap <= 0, `${gap} px above the first row are empty`);
 });
 
 test('what one has selected, and the place where one reads, stay when others write', async () => {
