@@ -186,13 +186,13 @@ def check_failures(machine):
     expect(setup(machine, code=1, acme="https://acme.example.org:14001/dir"), "cannot reach https://")
     firewall = f"to {machine.address} ipproto tcp dport 80 prohibit"
     sh(f"ip rule add {firewall}")
-    expect(setup(machine, code=1), "cannot reach port 80")
+    assert "points to 192" not in expect(setup(machine, code=1), "cannot reach port 80")
     sh(f"ip rule del {firewall}")
     with HTTPServer((GATEWAY, 80), QuietHandler) as other:
         threading.Thread(target=other.serve_forever).start()
         output = setup(machine, "other.example.org", 1)
         other.shutdown()
-    expect(output, "Another web server answers")
+    expect(output, "Another web server answers", f"points to {GATEWAY}, which is not an address of this machine")
 
 
 def check_second_run(machine, trust):
@@ -336,6 +336,11 @@ def check_growth(first, trust, cookie, chat):
     first.run("parley cluster replace 1")
     setup(first)
     first.run("systemctl start parley-renew parley-backup-verify")
+
+    step("behind a load balancer, setup leaves HTTPS alone")
+    first.run("sed -i -E '/^(tls-cert|http|acme) /d; s/^listen.*/listen = 0.0.0.0:8001/' /etc/parley/chatd.ini; "
+              "systemctl restart chatd parley-renew")
+    expect(setup(first), "has no `acme` setting")
     for machine in first, *others:
         assert_nothing_failed(machine)
         machine.shut_down()
@@ -355,6 +360,7 @@ def check_restore(old, trust, chat, sent):
     restore = f"{HOST} --email admin@example.org --restore /var/backups/parley/{month}"
     expect(setup(machine, restore, 1), "copy the key")
     sh(f"cp -a {old.root}/etc/parley/backup.key {machine.root}/etc/parley/")
+    expect(setup(machine, f"{HOST} --restore /var/backups/parley", 1), f"pass --restore /var/backups/parley/{month}")
     started = time.monotonic()
     assert "#join=" not in setup(machine, restore)
     step(f"installing took {installed - start:.0f} s, and setup {time.monotonic() - started:.0f} s")
