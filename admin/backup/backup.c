@@ -364,6 +364,10 @@ static int nodes_check(const struct backing *backing)
         return cli_fail(EXIT_UNHEALTHY, "nothing was done: %s", conflict);
     /* Such a cluster may still have messages and accounts that were revoked. */
     if (backing->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
+    /* If the cluster were created while this command connects, the backup would lack its id. */
+    if (survey_cluster(&backing->survey) == 0)
+        return cli_fail(EXIT_UNHEALTHY,
+                        "nothing to back up: none of the reachable nodes belongs to a cluster yet");
     for (unsigned i = 0; i < backing->cli->nodes_count; i++)
         if (node_serves(backing, i)) return 0;
     return cli_fail(EXIT_FAILED,
