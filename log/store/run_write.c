@@ -14,8 +14,9 @@ enum {
     WRITE_BYTES = 512 * 1024,
     SYNC_BYTES = 4 * 1024 * 1024, /* Unsynced at most: the log's own syncs wait behind them. */
     /* After a block that compression shrank by less than an eighth, such as one of encrypted
-     * messages or of a photo, this many are stored as they are. */
-    PLAIN_BLOCKS = 7,
+     * messages or of a photo, up to this many are stored as they are. After a block that shrank by
+     * a quarter, that number starts again at zero, and grows with each failure. */
+    PLAIN_BLOCKS_MAX = 7,
 };
 
 struct run_writer {
@@ -30,6 +31,7 @@ struct run_writer {
     uint64_t rows_count, streams_count;
     int64_t erased_ms;    /* As in the footer. */
     unsigned plain_count; /* Blocks of rows until compression is tried again. */
+    unsigned backoff;     /* The next plain_count, if that attempt fails too. */
 };
 
 static uint64_t writer_at(const struct run_writer *writer)
@@ -61,6 +63,7 @@ int run_writer_open(struct env *env, const char *path, const struct file_key *ke
     int err = data_writer_open(env, path, key, &file);
     if (err != 0) return err;
     struct run_writer *writer = mem_zero(sizeof(*writer));
+    writer->backoff = PLAIN_BLOCKS_MAX;
     writer->file = file;
     writer->id = id;
     writer->erased_ms = INT64_MAX;
@@ -68,6 +71,19 @@ int run_writer_open(struct env *env, const char *path, const struct file_key *ke
     buf_put(&writer->out, head, sizeof(head));
     *out = writer;
     return 0;
+}
+
+/* A block of rows was written. Decide whether to compress the next one. */
+static void plan_compression(struct run_writer *writer, size_t rows_bytes, size_t frame_bytes)
+{
+    if (writer->plain_count > 0) {
+        writer->plain_count--;
+    } else if (frame_bytes <= rows_bytes / 4 * 3) {
+        writer->backoff = 0;
+    } else if (frame_bytes > rows_bytes / 8 * 7) {
+        writer->plain_count = writer->backoff;
+        if (writer->backoff < PLAIN_BLOCKS_MAX) writer->backoff = 2 * writer->backoff + 1;
+    }
 }
 
 /* Frame content at the end of what is written, and name it by key and commit index above. */
@@ -81,10 +97,7 @@ static void block_put(struct run_writer *writer, enum run_block_kind kind, struc
     bool pack = kind != RUN_BLOCK_ROWS || writer->plain_count == 0;
     run_frame_put(&writer->out, place, buf_bytes(&rows->bytes), pack);
     link.frame_bytes = writer->out.len - len_before;
-    if (!pack)
-        writer->plain_count--;
-    else if (kind == RUN_BLOCK_ROWS && link.frame_bytes > rows->bytes.len / 8 * 7)
-        writer->plain_count = PLAIN_BLOCKS;
+    if (kind == RUN_BLOCK_ROWS) plan_compression(writer, rows->bytes.len, link.frame_bytes);
     run_link_put(&value, &link);
     rows_pack(above, &(struct row){.key = row_key_bytes(&rows->last),
                                    .value = buf_bytes(&value),

@@ -110,16 +110,19 @@ Test(run, gives_back_every_row_in_order_and_by_key)
     run_unref(run);
 }
 
-Test(run, compression_resumes_after_rows_that_do_not_compress)
+enum { BLOCK_ROWS = RUN_ROWS_BYTES / 512, MIXED_ROWS = 64 * BLOCK_ROWS };
+enum { RANDOM_ROWS = MIXED_ROWS / 8 };
+
+/* Of every `period` rows, the first eighth do not compress, and the others almost vanish. */
+static void expect_compression(unsigned period)
 {
-    enum { RANDOM_ROWS = 200, ROWS = 2000 };
     struct run_writer *writer;
     struct row_key key;
     uint64_t value[64];
     cr_assert_eq(run_writer_open(env, path, NULL, 42, &writer), 0);
-    for (unsigned i = 0; i < ROWS; i++) {
+    for (unsigned i = 0; i < MIXED_ROWS; i++) {
         for (size_t k = 0; k < ARRAY_COUNT(value); k++)
-            value[k] = i < RANDOM_ROWS ? env_random(env) : 0;
+            value[k] = i % period < period / 8 ? env_random(env) : 0;
         row_key_record(&key, slice_str("s"), i + 1);
         struct row row = {row_key_bytes(&key), {value, sizeof(value)}, 100, 0};
         cr_assert_eq(run_writer_add(writer, &row), 0);
@@ -127,7 +130,18 @@ Test(run, compression_resumes_after_rows_that_do_not_compress)
     cr_assert_eq(run_writer_finish(writer, 99, 1000, 5, &bytes), 0);
     run_writer_close(writer);
     cr_expect_gt(bytes, RANDOM_ROWS * sizeof(value));
-    cr_expect_lt(bytes, 2 * RANDOM_ROWS * sizeof(value));
+    /* The backoff may double what is stored uncompressed, and the rest takes some space too. */
+    cr_expect_lt(bytes, 3 * RANDOM_ROWS * sizeof(value));
+}
+
+Test(run, compression_resumes_after_rows_that_do_not_compress)
+{
+    expect_compression(MIXED_ROWS);
+}
+
+Test(run, scattered_rows_that_do_not_compress_leave_the_others_compressed)
+{
+    expect_compression(16 * BLOCK_ROWS);
 }
 
 /* Streams of two letters, records by seq, and a number that tells nothing: keys that share much,
