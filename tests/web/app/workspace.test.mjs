@@ -77,6 +77,7 @@ test('the address, the title, Back and a reload follow the channel and its threa
     await isOpen(ann, 'beta');
     await ann.goto(pages.cluster.url(1));
     await isOpen(ann, 'beta');
+    await ann.locator('.chat.is-new').first().waitFor({ state: 'detached' }); // Both are read.
     await ann.goto(`${pages.cluster.url(1)}#page=constructor`);
     await ann.getByText('Select a chat').waitFor();
 });

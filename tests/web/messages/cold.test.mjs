@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 
 import { Bucket } from '../lib/bucket.mjs';
 import { ColdHistory, User } from '../lib/cold.mjs';
-import { has, Pages, say, until } from '../lib/pages.mjs';
+import { has, Pages, say, searchFor, until } from '../lib/pages.mjs';
 
 const OLDER = 'Older messages are temporarily unavailable.';
 const LINKED = 'This message is temporarily unavailable.';
@@ -78,8 +78,8 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
             ['walrus', '.replies', OLDER, 'the root'],
         ]) {
             await openTeam();
-            await page.getByRole('searchbox').first().fill(q);
-            await page.locator('[data-hit] button').first().click();
+            await searchFor(page, q);
+            await page.locator('.found .entry').first().click();
             await recover(pane, text);
             await page.locator(`${pane} .msg .text`, { hasText: shown }).waitFor();
         }
