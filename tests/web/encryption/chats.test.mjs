@@ -207,7 +207,7 @@ soak('where encryption is off, the library is neither loaded nor precached', asy
     await say(page, 'in the open');
     await page.locator('.tick.sent').waitFor();
     await press(page, 'User profile');
-    await shows(page, 'User ID');
+    await page.getByRole('button', { name: 'Block', exact: true }).waitFor();
     assert.equal(await encryptionSwitch(page).count(), 0);
     const loaded = await page.evaluate(async () => {
         await navigator.serviceWorker.ready;
