@@ -21,6 +21,7 @@ enum {
     FILL_MS = 3600 * 1000,
     JOIN_MS = 30 * 1000,
     PAUSE_MS = 100, /* A user may search 100 times a second. */
+    REST_FACTOR = 5, /* Without rests, searches would wait for the user's work budget. */
     REQUEST_FIND = 2,
 };
 
@@ -221,7 +222,9 @@ static void page(struct search *search, enum kind kind)
         word_put(&query, draw(search) % 20);
     }
     if (kind == BEGINS) buf_u8(&query, '*');
-    latency_add(&search->times[kind], find(search, buf_bytes(&query)));
+    uint64_t took_us = find(search, buf_bytes(&query));
+    latency_add(&search->times[kind], took_us);
+    cli_sleep(search->bench.cli->link, REST_FACTOR * took_us / 1000);
     buf_free(&query);
 }
 
