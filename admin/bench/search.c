@@ -20,7 +20,7 @@ enum {
     PAGES = 200,     /* Of each kind. */
     FILL_MS = 3600 * 1000,
     JOIN_MS = 30 * 1000,
-    PAUSE_MS = 100, /* A user may search 100 times a second. */
+    PAUSE_MS = 100,  /* A user may search 100 times a second. */
     REST_FACTOR = 5, /* Without rests, searches would wait for the user's work budget. */
     REQUEST_FIND = 2,
 };

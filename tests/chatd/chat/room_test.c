@@ -62,6 +62,13 @@ int conn_send(struct conn *conn, struct message *message)
     return 0;
 }
 
+size_t conn_compression_bytes(const struct conn *conn, const struct message *message)
+{
+    (void)conn;
+    (void)message;
+    return 0;
+}
+
 uint64_t conn_address(const struct conn *conn)
 {
     (void)conn;
