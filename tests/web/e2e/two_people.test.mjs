@@ -212,6 +212,8 @@ function knows(text) {
 }
 
 test('offline the chats and their messages are there; what is written arrives once, later', async () => {
+    // A line that this tab took over from the closed one is cached only once it has come back.
+    await until('all is sent', async () => (await alice.locator('.tick.sending').count()) === 0);
     const order = await texts(alice);
     const context = alice.context();
     await until('it is kept', () => alice.evaluate(knows, order.at(-1)));
