@@ -37,8 +37,8 @@
  *         level, version and incarnation are 1 when they are left out; folder is required from the
  *         second incarnation on; leaving and what follows it appear only when they are set. Above
  *         level 1 version is text ("7"): builds that know no levels refuse such a map, instead of
- *         passing it on without its level. Fields of a map that this build does not know are kept,
- *         up to IDENTITY_OTHERS_BYTES. */
+ *         passing it on without its level. Unknown fields of a map are kept, up to
+ *         IDENTITY_OTHERS_BYTES. */
 #ifndef RAFT_WIRE_IDENTITY_H_
 #define RAFT_WIRE_IDENTITY_H_
 
