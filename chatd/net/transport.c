@@ -213,6 +213,7 @@ static void transport_free(struct transport *t)
     compressor_free(&t->compressor);
     message_unref(t->ping);
     message_unref(t->alive);
+    free(t->ws.log);
     free(t);
 }
 

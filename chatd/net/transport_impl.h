@@ -186,8 +186,9 @@ struct transport_line {
 struct transport_ws {
     struct lws_context *context;
     struct lws_vhost *vhost;
-    struct conn *adopting; /* Whose socket the library is being given. */
-    struct conn *cut[64];  /* Whose last read of this turn ended within a frame. */
+    struct lws_log_cx *log; /* Owned; NULL before libwebsockets 4.3. */
+    struct conn *adopting;  /* Whose socket the library is being given. */
+    struct conn *cut[64];   /* Whose last read of this turn ended within a frame. */
     unsigned cut_count;
     unsigned doubled; /* Sockets with two descriptors. */
 };

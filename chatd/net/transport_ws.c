@@ -22,7 +22,8 @@
  *   L15, L16         only an asynchronous kill is firm; a socket may end without having opened
  *   L17              an empty pong is not told: our pings have a payload
  *   L23              it writes a line for each bad client: no log after the start
- *   (none)           it takes frames without a mask: the first one is looked at before */
+ *   (none)           it takes frames without a mask: the first one is looked at before
+ * Version 4.3, as packaged in Debian 13, needs the same rules, and one more: see context_create. */
 #include <fcntl.h>
 #include <libwebsockets.h>
 #include <stdio.h>
@@ -377,6 +378,25 @@ static const struct lws_protocols protocols[] = {
     {NULL, NULL, 0, 0, 0, NULL, 0},
 };
 
+/* Errors are logged only during startup, because later the library would write a line for every
+ * bad request (L23).
+ *
+ * Version 4.3 counts each socket in a log context, without a lock. By default, all threads share
+ * one, so updates get lost until an assertion aborts the process. Each transport needs its own. */
+static void context_create(struct transport *t, struct lws_context_creation_info *info)
+{
+#if LWS_LIBRARY_VERSION_NUMBER >= 4003000
+    t->ws.log = info->log_cx = mem_alloc(sizeof(*t->ws.log));
+    *t->ws.log = (lws_log_cx_t){.u.emit = lwsl_emit_stderr, .lll_flags = LLL_ERR};
+#endif
+    lws_set_log_level(LLL_ERR, NULL);
+    t->ws.context = lws_create_context(info);
+    lws_set_log_level(0, NULL);
+#if LWS_LIBRARY_VERSION_NUMBER >= 4003000
+    t->ws.log->lll_flags = 0;
+#endif
+}
+
 int websockets_open(struct transport *t)
 {
     /* All zero: no validity checks. The default ones keep a sorted list of all sockets (L8). */
@@ -399,11 +419,7 @@ int websockets_open(struct transport *t)
         .max_http_header_data = HANDSHAKE_BYTES,
         .fd_limit_per_thread = 0, /* L11. */
     };
-    /* What goes wrong at start is told; later the library would write a line, at whatever rate
-     * they come, for every bad request (L23). */
-    lws_set_log_level(LLL_ERR, NULL);
-    t->ws.context = lws_create_context(&info);
-    lws_set_log_level(0, NULL);
+    context_create(t, &info);
     if (t->ws.context == NULL) return ERR_IO;
     t->ws.vhost = lws_get_vhost_by_name(t->ws.context, "default");
     CHECK(t->ws.vhost != NULL);

@@ -667,6 +667,28 @@ Test(transport, the_library_keeps_no_list_of_all_sockets)
     cr_expect_eq(made_with.fd_limit_per_thread, 0);
 }
 
+#if LWS_LIBRARY_VERSION_NUMBER >= 4003000
+/* The library counts each socket in its log context without a lock, and aborts if the count is
+ * off. That race is too rare for a test, so this one checks that workers share no counter. */
+Test(transport, each_transport_counts_its_sockets_in_its_own_log_context)
+{
+    struct fixture second;
+    fixture_start(&f);
+    const lws_log_cx_t *own = made_with.log_cx;
+    fixture_init(&second);
+    fixture_start(&second);
+    const lws_log_cx_t *idle = made_with.log_cx;
+    cr_assert(own != NULL && idle != NULL && own != idle);
+
+    ws_open(&ws, f.port);
+    fixture_run(&f, no_job);
+    fixture_run(&second, no_job);
+    cr_expect_eq(own->refcount, idle->refcount + 1);
+    cr_expect_eq(own->lll_flags, 0, "bad clients cannot fill the log");
+    fixture_stop(&second);
+}
+#endif
+
 /* L10, and why a taken port has to be asked for. */
 Test(transport, transports_share_a_port_and_others_see_it_taken)
 {
