@@ -1,6 +1,8 @@
 /* admin/cluster/status.c -- parley status: the state of each node, and what to do about problems.
  */
 
+#include <uv.h>
+
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
 #include "admin/cluster/cold_nodes.h"
@@ -12,7 +14,7 @@
 #include "raft/client/layout.h"
 #include "raft/program/cert_watch.h"
 
-enum { LIST_BYTES = 1400 };
+enum { LIST_BYTES = 1400, HANDOVER_POLLS = 3, HANDOVER_PAUSE_MS = 100 };
 
 /* "0-3,7": the partitions whose words are these. */
 static void parts_list(const struct part_view *views, unsigned count, const char *words,
@@ -295,11 +297,36 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     printf("%s\n", healthy ? "healthy" : "UNHEALTHY");
 }
 
+/* Whether some partition lacks a leader, although every partition has all its replicas. */
+static bool may_be_handing_over(const struct survey *survey)
+{
+    struct part_view views[PARTITIONS_MAX];
+    unsigned count = health_of_partitions(survey, views);
+    bool leaderless = false;
+    for (unsigned p = 0; p < count; p++) {
+        if (views[p].up < views[p].replicas) return false;
+        leaderless |= views[p].leader == 0;
+    }
+    return leaderless;
+}
+
+/* A routine handover leaves a partition without a leader for a few milliseconds. Polling again
+ * keeps that from raising a false alarm. */
+static int survey_after_handovers(struct cli *cli, struct survey *survey)
+{
+    for (unsigned polls = 1;; polls++) {
+        int rv = survey_make(cli, survey);
+        if (rv != 0 || polls == HANDOVER_POLLS || !may_be_handing_over(survey)) return rv;
+        survey_free(survey);
+        uv_sleep(HANDOVER_PAUSE_MS);
+    }
+}
+
 static int run(struct cli *cli)
 {
     struct survey survey;
     struct part_view views[PARTITIONS_MAX];
-    int rv = survey_make(cli, &survey);
+    int rv = survey_after_handovers(cli, &survey);
     if (rv != 0) return rv;
     unsigned count = health_of_partitions(&survey, views);
     char why[STATUS_WHY_BYTES];

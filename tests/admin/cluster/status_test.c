@@ -3,6 +3,7 @@
  *
  * Method: a child process answers as three nodes, with texts of ours; the real command asks. */
 #include <criterion/criterion.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,6 +27,7 @@ static unsigned uptime_ms = 60000;
 static const char *verb = "status";
 static const char *second = "";         /* More fields of node 2's answer, each with a comma. */
 static unsigned leader;                 /* Which node leads, from 0. */
+static unsigned leaderless_polls;       /* The leader denies leading in its first responses. */
 static const char *lag = ",\"lag\":0";  /* Of the third voter. */
 static unsigned commit = 9;             /* Of all replicas; 9 are applied. */
 static const char *look = ">/dev/null"; /* What becomes of the output. */
@@ -34,19 +36,21 @@ static void node_status(void *arg, struct buf *json)
 {
     static const unsigned ids[NODES] = {257, 258, NEW_THIRD};
     unsigned i = *(unsigned *)arg;
+    bool leads = i == leader && leaderless_polls == 0;
+    if (i == leader && !leads) leaderless_polls--;
     char text[1024];
-    int len = snprintf(
-        text, sizeof(text),
-        "{%s\"node\":%u,\"raft_id\":%u,\"uptime_ms\":%u,\"past\":%u,\"cert_days\":%u,"
-        "\"nodes\":[{\"node\":2,\"connected\":%s}],\"partitions\":[{\"part\":0,\"term\":2,"
-        "\"leads\":%s,\"leader\":%u,\"commit\":%u,\"applied\":9,\"stopped\":null,"
-        "\"voters\":[{\"id\":257,\"node\":1,\"lag\":0},{\"id\":258,\"node\":2,\"lag\":0},"
-        "{\"id\":%u,\"node\":%u%s}]}],\"map\":{\"cluster\":\"00000000000000aa\","
-        "\"partitions\":1,\"nodes\":[{\"node\":1," AT "},{\"node\":2," AT "},{\"node\":3," AT
-        "%s}]}}",
-        i == 1 ? second : "", i + 1, ids[i], uptime_ms, i < past, cert_days,
-        (cut && i == 0) || (shut_out && i != 1) ? "false" : "true", i == leader ? "true" : "false",
-        leader + 1, commit, voter, voter % 256, lag, third);
+    int len =
+        snprintf(text, sizeof(text),
+                 "{%s\"node\":%u,\"raft_id\":%u,\"uptime_ms\":%u,\"past\":%u,\"cert_days\":%u,"
+                 "\"nodes\":[{\"node\":2,\"connected\":%s}],\"partitions\":[{\"part\":0,\"term\":2,"
+                 "\"leads\":%s,\"leader\":%u,\"commit\":%u,\"applied\":9,\"stopped\":null,"
+                 "\"voters\":[{\"id\":257,\"node\":1,\"lag\":0},{\"id\":258,\"node\":2,\"lag\":0},"
+                 "{\"id\":%u,\"node\":%u%s}]}],\"map\":{\"cluster\":\"00000000000000aa\","
+                 "\"partitions\":1,\"nodes\":[{\"node\":1," AT "},{\"node\":2," AT
+                 "},{\"node\":3," AT "%s}]}}",
+                 i == 1 ? second : "", i + 1, ids[i], uptime_ms, i < past, cert_days,
+                 (cut && i == 0) || (shut_out && i != 1) ? "false" : "true",
+                 leads ? "true" : "false", leader + 1, commit, voter, voter % 256, lag, third);
     buf_put(json, text, (size_t)len);
 }
 
@@ -106,6 +110,14 @@ Test(status, a_node_that_does_not_vote_yet_is_missed)
 Test(status, nodes_that_are_not_connected_are_told)
 {
     cut = true;
+    cr_expect_eq(status_of(NEW_THIRD), EXIT_UNHEALTHY);
+}
+
+Test(status, a_handover_is_healthy_but_a_missing_leader_is_not)
+{
+    leaderless_polls = 1;
+    cr_expect_eq(status_of(NEW_THIRD), 0);
+    leaderless_polls = UINT_MAX;
     cr_expect_eq(status_of(NEW_THIRD), EXIT_UNHEALTHY);
 }
 
