@@ -277,7 +277,7 @@ static void expect_integrations(const char *kind, const char *field, const char 
 
 Test(console, integrations_are_created_listed_and_removed)
 {
-    struct receiver server;
+    static struct receiver server; /* Its thread outlives this function. */
     char secret[64], own[64], url[64], relay[64], command[64];
     receiver_open(&server);
     snprintf(url, sizeof(url), "'url':'http://127.0.0.1:%u/?token=x'", server.port);

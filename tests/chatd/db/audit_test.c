@@ -10,6 +10,7 @@ TestSuite(audit);
 /* What was asked for last, and what came of it. */
 static struct client_txn *asked;
 static unsigned records_count, erases_count;
+static seq_t first_erased;
 static char payload[256];
 static int told_err = 1;
 static bool over;
@@ -21,6 +22,7 @@ void client_txn(struct client *client, struct client_txn *req)
     asked = req;
     records_count = req->txn->records_count;
     erases_count = req->txn->erases_count;
+    if (erases_count > 0) first_erased = req->txn->erases[0];
     if (records_count == 0) return;
     struct slice text = req->txn->records[0].payload;
     memcpy(payload, text.data, text.len);
@@ -68,7 +70,7 @@ Test(audit, an_act_is_done_once_it_is_recorded_and_its_end_takes_that_place)
     answer(ERR_UNKNOWN, 0, 0);
     cr_expect_not(over, "it is written again");
     cr_expect_eq(erases_count, 1);
-    cr_expect_eq(asked->txn->erases[0], 7);
+    cr_expect_eq(first_erased, 7);
     cr_expect_str_eq(payload,
                      "{\"by\":\"alice\",\"what\":\"user.silence\",\"on\":\"bob\",\"end\":"
                      "\"refused\"}");
