@@ -1,7 +1,7 @@
 /* admin/cluster/status.c -- parley status: the state of each node, and what to do about problems.
  */
 
-#include <uv.h>
+#include <time.h>
 
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
@@ -318,7 +318,7 @@ static int survey_after_handovers(struct cli *cli, struct survey *survey)
         int rv = survey_make(cli, survey);
         if (rv != 0 || polls == HANDOVER_POLLS || !may_be_handing_over(survey)) return rv;
         survey_free(survey);
-        uv_sleep(HANDOVER_PAUSE_MS);
+        (void)nanosleep(&(struct timespec){.tv_nsec = HANDOVER_PAUSE_MS * 1000000L}, NULL);
     }
 }
 
