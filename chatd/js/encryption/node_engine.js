@@ -1,8 +1,6 @@
 /* node_engine.js -- opens the encryption engine in Node. It needs the package's two optional peer
  * dependencies, so node.js imports it only on request. */
 
-import { webcrypto } from 'node:crypto';
-
 import 'fake-indexeddb/auto';
 
 import { Engine } from './engine/engine.js';
@@ -14,7 +12,6 @@ import { SavedDatabases } from './node_database.js';
  * @param {string} deviceName
  */
 export async function openEngine(options, store, deviceName) {
-    globalThis.crypto ??= webcrypto; // Node 18
     const databases = new SavedDatabases(store);
     await databases.load();
     const engine = await Engine.open({
