@@ -1,10 +1,10 @@
 # tests/model/: random operations against a real cluster, compared with a reference model.
 # It runs the release build, because ASan does not work with the preloaded libfaketime.
 add_test(NAME model_test
-  COMMAND ${NODE} main.mjs --seed 1 --steps 2000 --kills 0.001 --coverage
+  COMMAND ${NODE} ${NODE_18} main.mjs --seed 1 --steps 2000 --kills 0.001 --coverage
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME model_soak
-  COMMAND ${NODE} main.mjs --minutes 60 --kills 0.003 --coverage
+  COMMAND ${NODE} ${NODE_18} main.mjs --minutes 60 --kills 0.003 --coverage
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(model_test model_soak PROPERTIES
   FIXTURES_REQUIRED web_browser
@@ -17,10 +17,10 @@ set_tests_properties(model_soak PROPERTIES TIMEOUT 4500)
 
 # End-to-end encryption. Without the flag, V8 spends seconds of CPU on optimizing the library.
 add_test(NAME encryption_model_test
-  COMMAND ${NODE} --liftoff-only encryption/main.mjs --seed 1 --short
+  COMMAND ${NODE} ${NODE_18} --liftoff-only encryption/main.mjs --seed 1 --short
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME encryption_model_soak
-  COMMAND ${NODE} encryption/main.mjs --minutes 60
+  COMMAND ${NODE} ${NODE_18} encryption/main.mjs --minutes 60
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(encryption_model_test encryption_model_soak PROPERTIES
   FIXTURES_REQUIRED web_browser

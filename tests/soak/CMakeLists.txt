@@ -106,7 +106,8 @@ soak(inbox_cursor "PARTITIONS=1024 ${tests}/admin/run cluster/inbox_cursor_test 
 soak(directory_scale "${tests}/admin/run users/directory_scale_test $PWD/parley" release parley)
 soak(connections "PROGRAMS=${PROJECT_SOURCE_DIR}/build ${tests}/bench/connections" release)
 set_tests_properties(connections_soak PROPERTIES RUN_SERIAL ON)
-soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test ${tests}/web/sdk/losses.test.mjs" web)
+soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} ${NODE_18} --test ${tests}/web/sdk/losses.test.mjs" web)
+set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
 set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
 
 get_property(fuzz_targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)

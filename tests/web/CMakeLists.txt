@@ -7,7 +7,7 @@ find_program(HEADLESS chromium-headless-shell REQUIRED)
 
 # The seed is for Math.random, which the client uses for jitter.
 add_test(NAME web_logic_test
-  COMMAND ${NODE} --random-seed=1 --test
+  COMMAND ${NODE} ${NODE_18} --random-seed=1 --test
     app/build.test.mjs
     app/links.test.mjs
     calls/calls.test.mjs
@@ -80,8 +80,11 @@ parley_needs(web_types_test pack_packages)
 function(web_test name file programs)
   set(tree_release ${CMAKE_SOURCE_DIR}/build)
   set(tree_sanitized ${CMAKE_BINARY_DIR})
+  if(file STREQUAL sdk/library)
+    set(NODE_18 "") # The packed library must run in Node 18 without help.
+  endif()
   add_test(NAME ${name}
-    COMMAND ${ARGN} ${NODE} --test ${file}.test.mjs
+    COMMAND ${ARGN} ${NODE} ${NODE_18} --test ${file}.test.mjs
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES
     FIXTURES_REQUIRED web_browser

@@ -11,11 +11,14 @@ script_test(git_url_test)
 set_tests_properties(git_url_test PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77)
 parley_soak(git_url_test)
 
-# It runs the whole default suite, which needs the machine to itself.
-add_test(NAME debian_13_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test 13)
-set_tests_properties(debian_13_soak PROPERTIES TIMEOUT 7200 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
-parley_needs(debian_13_soak)
-parley_soak(debian_13_soak)
+# Each runs the whole default suite, which needs the machine to itself.
+foreach(release 12 13)
+  set(name debian_${release}_soak)
+  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test ${release})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 7200 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
+  parley_needs(${name})
+  parley_soak(${name})
+endforeach()
 
 # The packages under a real systemd. The upgrade starts from the build of 0.2, where there is one.
 add_test(NAME systemd_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systemd_test.py)
