@@ -41,10 +41,8 @@ set(waiting
   transport_api_tls_test
   transport_http_tls_test)
 
-# They keep a core busy. Those at the top run beside harness_test, so each of them is one process, or
-# has a low priority.
+# They keep a core busy. Those at the top run beside harness_test, so each of them is one process.
 set(computing
-  lint
   tidy
   web_lint_test
   web_format_test
@@ -83,8 +81,10 @@ set(browsing
   cold_chats_test
   web_https_test)
 
-# Of no kind, and too long to begin late.
+# Of no kind, and too long to begin late. `lint` has a low priority, so as a computing test it would
+# hold up the rest of that list while it waits for a core.
 set(early
+  lint
   command_test
   web_permit_test
   signin_test
