@@ -89,7 +89,7 @@ function(parley_fuzz name library runs)
   endif()
 endfunction()
 
-# The option of node that adds what JavaScript tests need and Debian 12's Node 18 lacks.
+# Preloads the APIs that the JavaScript tests need and that Node 18 (Debian 12) lacks.
 set(NODE_18 --import=${CMAKE_CURRENT_SOURCE_DIR}/web/lib/node18.mjs)
 
 foreach(folder lib log raft chatd admin jepsen web model fairness robustness compat docs fuzz soak)

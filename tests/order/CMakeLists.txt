@@ -81,8 +81,8 @@ set(browsing
   cold_chats_test
   web_https_test)
 
-# Of no kind, and too long to begin late. `lint` has a low priority, so as a computing test it would
-# hold up the rest of that list while it waits for a core.
+# These fit none of the kinds, and take too long to start late. `lint` runs at low priority, so in the
+# computing list it would hold up the other tests while it waits for a core.
 set(early
   lint
   command_test

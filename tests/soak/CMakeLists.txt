@@ -108,7 +108,6 @@ soak(connections "PROGRAMS=${PROJECT_SOURCE_DIR}/build ${tests}/bench/connection
 set_tests_properties(connections_soak PROPERTIES RUN_SERIAL ON)
 soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} ${NODE_18} --test ${tests}/web/sdk/losses.test.mjs" web)
 set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
-set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
 
 get_property(fuzz_targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)
 foreach(name IN LISTS fuzz_targets)
