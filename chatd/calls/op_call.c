@@ -93,7 +93,7 @@ const struct op_row CALL_OPS[] = {
      .answers = FIELDS(
          ALWAYS(
              "ver", "int",
-             "the version of the call's state in which this device first appears as a participant. "
+             "a version number of the call's state at which this device is a participant. "
              "If a later version does not list the device, the device was removed from the call"),
          ALWAYS("seq", "seq",
                 "the event that started the call; pass it as `re` in each `offer` note")),

@@ -99,6 +99,8 @@ foreach(file admin/roles app/https app/modules app/shell auth/account auth/join 
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} release)
 endforeach()
+web_test(web_call_recovery_soak calls/recovery release)
+parley_soak(web_call_recovery_soak)
 web_test(web_day_soak e2e/day release)
 parley_soak(web_day_soak)
 web_test(web_content_policy_soak app/content_policy release)

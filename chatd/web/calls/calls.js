@@ -37,9 +37,9 @@ const ENDED_MAX = 20;
  * @property {number} at - when the phase began
  * @property {number} onAt - when we first heard each other; 0: never
  * @property {string} why - once it is over, see ends in call_view.js
- * @property {number} heardAt - when the offer last came or went
+ * @property {number} heardAt - when the offer was last sent, received or answered
  * @property {any} offer
- * @property {any} answer
+ * @property {any} answer - the answer to that offer; null until there is one
  * @property {object[]} candidates - the caller's, kept on either side until the call is answered
  * @property {import('./peer.js').Peer | null} peer
  */
@@ -198,7 +198,10 @@ export class Calls {
         call.heardAt = performance.now();
         if (call.phase === 'called') return;
         if (known && call.answer) this.tell(call, 'answer', call.answer);
-        else if (!known && call.peer) await this.reply(call).catch(() => {}); // It comes again.
+        if (known || !call.peer) return;
+        call.answer = null;
+        // After a failure, forget the offer so that its next copy is answered.
+        await this.reply(call).catch(() => (call.offer = {}));
     }
 
     /** @param {Call} call @param {string} dev @param {any} answer */
@@ -208,7 +211,10 @@ export class Calls {
             this.tell({ ...call, dev }, 'end', { why: 'elsewhere' }); // Another one was faster.
             return;
         }
+        if (call.answer || !call.offer) return; // A repeated offer is answered again.
         if (answer?.to && answer.to !== attemptOf(call.offer)) return; // To an offer before.
+        call.answer = answer;
+        call.heardAt = performance.now();
         call.dev = dev;
         for (const candidate of call.candidates.splice(0)) this.tell(call, 'ice', candidate);
         if (call.phase === 'ringing') this.enter(call, 'joining');
@@ -322,7 +328,9 @@ export class Calls {
             this.record(call, { ms: lengthOf(call, call.at) });
             this.over(call, 'lost');
         } else if (call.phase === 'lost' && call.mine && silent >= REPEAT_MS) {
-            this.again(call);
+            // Restarting ICE any sooner would invalidate an answer that is still on its way.
+            if (call.answer) this.again(call);
+            else if (call.offer) this.ring(call);
         } else if (call.phase === 'over' && lasts > OVER_MS) {
             this.drop(call);
         }
@@ -336,7 +344,7 @@ export class Calls {
 
     /** @param {Call} call */
     async again(call) {
-        call.heardAt = performance.now();
+        call.offer = call.answer = null;
         try {
             call.offer = await connectionOf(call).offer(true);
             if (call.phase === 'lost') this.ring(call);

@@ -30,12 +30,12 @@ const TRIES_MAX = 6;
  * @property {'joining' | 'on' | 'lost'} phase
  * @property {number} at - when the phase began, or the last attempt in it
  * @property {number} lostAt - 0: it is there, or never was
- * @property {number} saidAt - when an offer last went
+ * @property {number} saidAt - when the offer was last sent, or when its answer arrived
  * @property {import('./peer.js').Peer | null} peer
  * @property {string} id - of my end
  * @property {string} theirs - of their end; '' until it is known
- * @property {any} offer
- * @property {any} answer
+ * @property {any} offer - the latest one; null while it is being created
+ * @property {any} answer - the answer to that offer; null until there is one
  */
 
 /** @param {string} user @param {string} dev */
@@ -176,12 +176,12 @@ export class Meeting {
     /** Who is in the call now. @param {{ver: number, s: number, in: {u: string, d: string}[]}} call */
     told(call) {
         this.latest = call ?? this.latest;
-        if (!call || this.over || this.inSince === 0 || call.ver < this.inSince) return;
+        if (!call || this.over || this.inSince === 0) return;
         const { me, dev } = this.client;
         const there = call.in;
         const at = there.findIndex(({ u }) => u === me);
         if (at < 0 || there[at].d !== dev) {
-            this.missing(at >= 0);
+            if (call.ver >= this.inSince) this.missing(at >= 0);
             return;
         }
         if (this.phase === 'joining') {
@@ -189,10 +189,11 @@ export class Meeting {
             this.onAt = performance.now();
         }
         this.re = call.s;
-        const keys = new Set(there.map(({ u, d }) => keyOf(u, d)));
+        // A device that rejoins moves to the end of the list, which can change which side offers.
+        const offersTo = new Map(there.map(({ u, d }, i) => [keyOf(u, d), i < at]));
         for (const [key, link] of this.links) {
-            if (keys.has(key)) continue;
-            link.peer?.close();
+            if (offersTo.get(key) === link.mine) continue;
+            this.disconnect(link);
             this.links.delete(key);
         }
         there.forEach(({ u, d }, i) => {
@@ -253,15 +254,25 @@ export class Meeting {
      * @param {() => Promise<void>} act
      */
     attempt(link, act) {
-        act().catch(() => {
-            link.peer?.close();
-            Object.assign(link, { peer: null, id: '', offer: null, answer: null, at: -Infinity });
+        const step = act();
+        const { id } = link;
+        step.catch(() => {
+            if (link.id !== id) return; // The connection that failed has been replaced.
+            this.disconnect(link);
+            link.at = -Infinity;
         });
+    }
+
+    /** Closes the link's connection, and discards the results of its pending steps. @param {Link} link */
+    disconnect(link) {
+        link.peer?.close();
+        Object.assign(link, { peer: null, id: '', offer: null, answer: null });
+        this.lost(link);
     }
 
     /** @param {Link} link */
     begin(link) {
-        link.peer?.close();
+        this.disconnect(link);
         const id = this.kit.randomId();
         link.id = id;
         link.theirs = '';
@@ -297,11 +308,12 @@ export class Meeting {
     /** @param {Link} link */
     async offer(link, again = false) {
         if (!again) this.begin(link);
-        link.saidAt = performance.now();
+        link.offer = link.answer = null;
         const { id, peer } = link;
         const offer = await /** @type {Peer} */ (peer).offer(again);
         if (link.id !== id) return;
         link.offer = { ...offer, end: id };
+        link.saidAt = performance.now();
         this.say(link, 'offer', link.offer);
     }
 
@@ -312,9 +324,9 @@ export class Meeting {
             if (link.answer) this.say(link, 'answer', link.answer); // It was lost.
             return;
         }
+        if (!link.peer || link.theirs !== offer.end) this.begin(link);
         link.offer = offer;
         link.answer = null;
-        if (!link.peer || link.theirs !== offer.end) this.begin(link);
         link.theirs = offer.end;
         const { id, peer } = link;
         const answer = await /** @type {Peer} */ (peer).answer(offer);
@@ -326,11 +338,15 @@ export class Meeting {
     /** @param {Link} link @param {any} answer */
     async answered(link, answer) {
         if (!link.offer || answer.to !== this.kit.attemptOf(link.offer)) return;
+        if (link.theirs === answer.end && link.answer) return; // A repeated offer is answered again.
+        link.saidAt = performance.now();
+        if (link.theirs !== answer.end) link.at = link.saidAt; // A new connection needs time.
         if (link.theirs !== '' && link.theirs !== answer.end) {
             await this.offer(link); // Their page was loaded again.
             return;
         }
         link.theirs = answer.end;
+        link.answer = answer;
         await /** @type {Peer} */ (link.peer).accept(answer);
     }
 
@@ -360,12 +376,14 @@ export class Meeting {
             if (now - link.at >= ANEW_MS) {
                 link.at = now;
                 this.attempt(link, () => this.offer(link));
-            } else if (link.phase === 'lost') {
+            } else if (link.phase === 'lost' && link.answer) {
+                // Restarting ICE any sooner would invalidate an answer that is still on its way.
                 this.attempt(link, () => this.offer(link, true));
             } else if (link.offer) {
                 this.say(link, 'offer', link.offer);
             }
         }
+        this.told(this.latest); // This rejoins if the server was unavailable at the last attempt.
         this.changed();
     }
 

@@ -176,9 +176,8 @@ export class Peer {
         return this.describe(await pc.createAnswer());
     }
 
-    /** @param {RTCSessionDescriptionInit} answer */
+    /** Call this only once per offer. @param {RTCSessionDescriptionInit} answer */
     async accept(answer) {
-        if (this.pc.signalingState !== 'have-local-offer') return; // It came twice.
         await this.pc.setRemoteDescription({ ...answer, type: 'answer' });
         await this.addEarly();
     }
@@ -190,10 +189,9 @@ export class Peer {
         await pc.setLocalDescription(description);
         /** @type {Promise<void>} */
         const gathered = new Promise((resolve) => {
-            const look = () => pc.iceGatheringState === 'complete' && resolve();
-            pc.addEventListener('icegatheringstatechange', look);
+            // Wait for the event: just after an ICE restart, the state is still the old 'complete'.
+            pc.onicegatheringstatechange = () => pc.iceGatheringState === 'complete' && resolve();
             setTimeout(resolve, GATHER_MS);
-            look();
         });
         await gathered;
         this.told = true;

@@ -15,6 +15,7 @@ const C = 'd/alice/bob';
 let devices;
 let events;
 let lose; // Whether a note is lost.
+let noteMs; // How long a note takes to arrive.
 let open;
 let attempts;
 
@@ -23,6 +24,7 @@ beforeEach(() => {
     devices = [];
     events = [];
     lose = () => false;
+    noteMs = 5;
     attempts = 0;
 });
 afterEach(() => {
@@ -45,6 +47,8 @@ class Peer {
         return { type: 'answer', sdp };
     }
     async accept({ sdp }) {
+        if (sdp === this.accepted) throw new Error('a browser accepts one answer per offer');
+        this.accepted = sdp;
         if (sdp.includes(`:${this.attempt}\n`)) this.on.state('connected');
     }
     add(candidate) {
@@ -69,7 +73,7 @@ function device(me, dev) {
             const note = { c, u: me, d: dev, k, re, b };
             for (const one of devices)
                 if (one.me === to.u && (to.dev ?? one.dev) === one.dev)
-                    setTimeout(() => one.calls.heard(note), 5);
+                    setTimeout(() => one.calls.heard(note), noteMs);
         },
     };
     const inbox = new Inbox();
@@ -196,6 +200,31 @@ test('who lost the other connects anew, and gives up after half a minute', async
     await pass(32_000);
     assert.deepEqual(phases(alice, bob), ['lost', 'lost']);
     assert.ok(alice.call.phase === 'over' && events.some(({ b }) => b.ms > 6000));
+});
+
+test('a call connects and reconnects when offers are repeated before their answers arrive', async () => {
+    const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+    noteMs = 3000;
+    alice.start(C, 'bob', false);
+    await pass(3500);
+    bob.take(false);
+    await pass(10_000);
+    assert.deepEqual(phases(alice, bob), ['on', 'on']);
+    for (const { call } of [alice, bob]) call.peer.on.state('disconnected');
+    await pass(20_000);
+    assert.deepEqual(phases(alice, bob), ['on', 'on']);
+});
+
+test('an offer that could not be answered is answered when it is repeated', async (t) => {
+    const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+    alice.start(C, 'bob', false);
+    await pass(100);
+    bob.take(false);
+    await pass(100);
+    t.mock.method(bob.call.peer, 'answer', () => Promise.reject(new Error('failed')), { times: 1 });
+    for (const { call } of [alice, bob]) call.peer.on.state('disconnected');
+    await pass(15_000);
+    assert.deepEqual(phases(alice, bob), ['on', 'on']);
 });
 
 test('the caller who is gone rings no more', async () => {

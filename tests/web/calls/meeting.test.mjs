@@ -14,6 +14,8 @@ const C = 'c/team';
 let devices; // Pages that are open.
 let call; // As the server tells it.
 let lose; // Whether a note is lost.
+let noteMs; // How long a note takes to arrive.
+let unavailable; // Whether the server refuses all requests for now.
 let ids;
 
 beforeEach(() => {
@@ -21,6 +23,8 @@ beforeEach(() => {
     devices = [];
     call = { c: C, ver: 1, s: 7, in: [] };
     lose = () => false;
+    noteMs = 5;
+    unavailable = false;
     ids = 0;
 });
 afterEach(() => {
@@ -32,22 +36,30 @@ const attemptOf = ({ sdp }) => sdp;
 
 /* One end: it is connected once both have the same attempt, and while the other end is there. */
 class Peer {
+    static offerers = new Map();
     constructor(on) {
         this.on = on;
+        this.closed = false;
     }
     async offer() {
-        return { type: 'offer', sdp: (this.attempt = `o${++ids}`) };
+        Peer.offerers.set((this.attempt = `o${++ids}`), this);
+        return { type: 'offer', sdp: this.attempt };
     }
     async answer({ sdp }) {
         this.attempt = sdp;
+        Peer.offerers.get(sdp).other = this;
+        this.other = Peer.offerers.get(sdp);
         this.on.state('connected');
         return { type: 'answer', sdp };
     }
     async accept({ sdp }) {
+        if (sdp === this.accepted) throw new Error('a browser accepts one answer per offer');
+        this.accepted = sdp;
         if (sdp === this.attempt) this.on.state('connected');
     }
     close() {
         this.closed = true;
+        setTimeout(() => this.other?.closed === false && this.other.on.closed(), 5);
     }
 }
 
@@ -59,6 +71,7 @@ function tellAll(change) {
 }
 
 function request(me, op) {
+    if (unavailable) throw Object.assign(new Error('no leader'), { retry: true });
     const others = call.in.filter(({ u }) => u !== me.u);
     const here = call.in.some(({ u, d }) => u === me.u && d === me.d);
     if (op === 'call.leave') return tellAll(() => others);
@@ -72,7 +85,7 @@ async function join(u, d = 'phone') {
     const tell = (op, { k, re, to, b }) => {
         if (lose(u)) return;
         for (const one of devices.filter((other) => other.u === to.u && other.d === to.dev))
-            setTimeout(() => one.meeting.heard({ c: C, u, d, k, re, b }), 5);
+            setTimeout(() => one.meeting.heard({ c: C, u, d, k, re, b }), noteMs);
     };
     const session = { request: async (op) => request({ u, d }, op), tell };
     const stream = { getTracks: () => [], getAudioTracks: () => [] };
@@ -154,4 +167,90 @@ test('whom the server took out comes in again', async () => {
     tellAll(() => []);
     await pass(100);
     assert.deepEqual([ann.phase, call.in], ['on', [{ u: 'ann', d: 'phone' }]]);
+});
+
+async function joinAll(...users) {
+    const meetings = [];
+    for (const user of users) meetings.push(await join(user));
+    await pass(100);
+    return meetings;
+}
+
+function assertAllConnected() {
+    for (const { u, meeting } of devices) {
+        const others = devices.filter((one) => one.u !== u).map((one) => `${one.u} on`);
+        assert.deepEqual(sees(meeting), others.sort(), `as seen by ${u}`);
+        for (const { peer } of meeting.links.values()) assert.equal(peer.other.other, peer);
+    }
+}
+
+const remove = (user) => tellAll((all) => all.filter(({ u }) => u !== user));
+const firstPeer = ({ links }) => [...links.values()][0].peer;
+
+for (const user of ['ann', 'ben', 'cat'])
+    test(`everyone reconnects after the server removes ${user}`, async () => {
+        await joinAll('ann', 'ben', 'cat');
+        remove(user);
+        await pass(10_000);
+        assertAllConnected();
+    });
+
+test('a removed device rejoins after a long server outage', async () => {
+    await joinAll('ann', 'ben');
+    unavailable = true;
+    remove('ben');
+    await pass(30_000);
+    unavailable = false;
+    await pass(10_000);
+    assertAllConnected();
+});
+
+test('a repeated join accepts a participant list that is older than its response', async () => {
+    const [ann] = await joinAll('ann');
+    const offline = devices.pop();
+    await joinAll('ben');
+    const list = call;
+    call = { ...call, ver: call.ver + 1 }; // Any message or read receipt raises the chat's version.
+    devices.push(offline);
+    await ann.enter();
+    ann.told(list);
+    await pass(10_000);
+    assertAllConnected();
+});
+
+for (const ms of [3000, 7000])
+    test(`devices connect and reconnect when a note takes ${ms} ms`, async () => {
+        noteMs = ms;
+        const all = await joinAll('ann', 'ben');
+        const first = firstPeer(all[1]);
+        await pass(40_000);
+        assertAllConnected();
+        for (const meeting of all) firstPeer(meeting).on.state('disconnected');
+        await pass(40_000);
+        assertAllConnected();
+        assert.equal(first.closed, false, 'duplicate answers do not break the connection');
+    });
+
+test('a step that fails after the connection has recovered starts a new connection', async () => {
+    const [, ben] = await joinAll('ann', 'ben');
+    const peer = firstPeer(ben);
+    peer.accept = async () => {
+        peer.on.state('connected');
+        throw new Error('the answer was rejected');
+    };
+    peer.on.state('disconnected');
+    await pass(15_000);
+    assert.ok(peer.closed);
+    assertAllConnected();
+});
+
+test('a late failure of a replaced connection leaves the new one open', async () => {
+    const [, ben] = await joinAll('ann', 'ben');
+    let fail;
+    firstPeer(ben).offer = () => new Promise((_, reject) => (fail = reject));
+    firstPeer(ben).on.state('disconnected');
+    await pass(30_000);
+    fail(new Error('the connection is closed'));
+    await pass(100);
+    assertAllConnected();
 });

@@ -1,6 +1,7 @@
 /* tests/web/lib/relay.mjs -- a relay for calls on loopback, which front-end 1 knows; and browsers with a
  * microphone and a camera that make up what they hear and see. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
@@ -34,6 +35,13 @@ export async function startRelay(cluster, ...options) {
     cluster.command.push('--turn', `${secret} turn:127.0.0.1:${port}`, ...options);
     await cluster.startFront(1);
     return relay;
+}
+
+/* The new process has none of the old allocations, so calls need an ICE restart to recover. */
+export async function restartRelay(relay) {
+    relay.kill('SIGKILL');
+    await once(relay, 'exit');
+    return spawn(relay.spawnfile, relay.spawnargs.slice(1), { stdio: 'ignore' });
 }
 
 /* In the page, before all else: connections by relays alone. `window.connection` is the latest. */

@@ -1,0 +1,118 @@
+/* recovery.test.mjs -- calls between real browsers recover from signaling faults and outages. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { makeGroup, newContext, Pages, say, until, writeTo } from '../lib/pages.mjs';
+import { byRelay, CALL_FLAGS, restartRelay, startRelay } from '../lib/relay.mjs';
+
+let pages;
+let relay;
+let calls = 0;
+
+before(async () => {
+    pages = await Pages.open(CALL_FLAGS);
+    relay = await startRelay(pages.cluster);
+});
+
+after(async () => {
+    relay?.kill();
+    await pages?.close();
+    assert.deepEqual(pages.complaints, []);
+});
+
+/* In the page: applies `window.faults` to notes, and records the connections and the last join. */
+function instrument(faults) {
+    window.faults = faults;
+    window.connections = [];
+    window.RTCPeerConnection = class extends window.RTCPeerConnection {
+        constructor(options) {
+            super(options);
+            window.connections.push(this);
+        }
+    };
+    window.WebSocket = class extends window.WebSocket {
+        send(text) {
+            for (const line of text.split('\n')) {
+                const { note, 'call.join': join } = JSON.parse(line);
+                if (join) window.evict = () => super.send(JSON.stringify({ 'call.leave': join }));
+                if (note?.k === 'offer') window.offer = note.b;
+                if (note) setTimeout(() => super.send(line), window.faults.delayMs ?? 0);
+                else super.send(line);
+            }
+        }
+
+        set onmessage(listener) {
+            super.onmessage = (event) => {
+                if (!listener) return;
+                listener(event);
+                const answers = event.data.split('\n').filter((line) => /"k":"answer"/.test(line));
+                if (window.faults.duplicate) for (const data of answers) listener({ data });
+            };
+        }
+    };
+}
+
+/* Starts a direct call of two new users or a group call of three, and returns their pages. */
+async function startCall(t, kind, faults = {}) {
+    calls++;
+    const names = kind === 'group' ? ['alice', 'bob', 'carol'] : ['alice', 'bob'];
+    const users = names.map((name) => `${name}${calls}`);
+    const all = [];
+    t.after(() => Promise.all(all.map((page) => page.context().close())));
+    for (const user of users) {
+        const context = await newContext(pages.browser);
+        await context.addInitScript(byRelay);
+        await context.addInitScript(instrument, faults);
+        const page = await pages.tab(context, user);
+        all.push(page);
+        await page.goto(await pages.cluster.link(1, user));
+        await page.locator('.dot.online').waitFor();
+    }
+    const [caller, ...others] = all;
+    await (kind === 'group'
+        ? makeGroup(caller, 'Team', users.slice(1))
+        : writeTo(caller, users[1]));
+    await say(caller, 'hello');
+    for (const page of others) await page.locator('.chat', { hasText: /hello|Team/ }).click();
+    await caller.getByRole('button', { name: 'Call', exact: true }).click();
+    await caller.getByRole('menuitem').first().click();
+    for (const page of others)
+        await page.getByRole('button', { name: /in a call|^Answer$/ }).press('Enter');
+    await connected(all);
+    return all;
+}
+
+const states = (page) => page.evaluate(() => window.connections.map((one) => one.connectionState));
+
+async function connected(all, peers = all.length - 1) {
+    for (const page of all)
+        await until(`${peers} peers are connected`, async () => {
+            const now = await states(page);
+            return now.filter((state) => state === 'connected').length === peers || now;
+        });
+}
+
+test('a device that the server removed from a group call reconnects to everyone', async (t) => {
+    const all = await startCall(t, 'group');
+    await all[1].evaluate(() => window.evict());
+    for (const page of all)
+        await until('a connection is closed', async () => (await states(page)).includes('closed'));
+    await connected(all);
+});
+
+for (const kind of ['direct', 'group']) {
+    test(`a ${kind} call connects when each answer arrives twice`, async (t) => {
+        for (const page of await startCall(t, kind, { duplicate: true }))
+            assert.ok(!(await states(page)).includes('closed'));
+    });
+
+    test(`a ${kind} call moves to a restarted relay over slow signaling`, async (t) => {
+        const all = await startCall(t, kind);
+        for (const page of all) await page.evaluate(() => (window.faults.delayMs = 3000));
+        relay = await restartRelay(relay);
+        await connected(all, 0);
+        await connected(all);
+        const offerer = kind === 'direct' ? all[0] : all[1];
+        assert.match(await offerer.evaluate(() => window.offer.sdp), /^a=candidate/m);
+    });
+}
