@@ -22,6 +22,7 @@ enum {
 static void list_remove(struct call *call)
 {
     struct call_list *list = call->list;
+    if (list->hint == call) list->hint = call->prev;
     *(call->prev == NULL ? &list->first : &call->prev->next) = call->next;
     *(call->next == NULL ? &list->last : &call->next->prev) = call->prev;
     call->next = NULL;
@@ -29,18 +30,26 @@ static void list_remove(struct call *call)
     call->list = NULL;
 }
 
-/* Most calls go to the end. One that is put back is older than almost all others, so its place is
- * looked for from the front. */
+/* Return the last call that is older than this one, or NULL. The list must have a newer one. Calls
+ * are put back in long ascending or descending runs, so the search starts at the previous one. */
+static struct call *list_search(const struct call_list *list, const struct call *call)
+{
+    uint64_t *steps = &call->client->calls.search_steps;
+    struct call *next = list->hint == NULL ? list->first : list->hint;
+    for (; next->order < call->order; ++*steps)
+        next = next->next;
+    for (; next->prev != NULL && next->prev->order > call->order; ++*steps)
+        next = next->prev;
+    return next->prev;
+}
+
+/* A backlog is sent one partition after another, so sorting sent calls would be expensive. */
 static void list_insert(struct call_list *list, struct call *call)
 {
     struct call *after = list->last;
-    if (after != NULL && after->order > call->order) {
-        after = NULL;
-        while (true) {
-            struct call *next = after == NULL ? list->first : after->next;
-            if (next->order > call->order) break;
-            after = next;
-        }
+    if (call->state != CALL_SENT && after != NULL && after->order > call->order) {
+        after = list_search(list, call);
+        list->hint = call;
     }
     call->prev = after;
     call->next = after == NULL ? list->first : after->next;
@@ -280,13 +289,25 @@ void calls_tell(struct client *client)
     }
 }
 
+static int compare_order(const void *a, const void *b)
+{
+    const struct call *const *one = a, *const *other = b;
+    return ((*one)->order > (*other)->order) - ((*one)->order < (*other)->order);
+}
+
+/* Slots are in no particular order, so inserting them into `ended` unsorted would be quadratic. */
 void calls_cancel(struct client *client)
 {
+    struct call **open = mem_alloc(client->calls.count * sizeof(open[0]));
+    size_t count = 0;
     for (uint32_t i = 0; i < client->calls.count; i++) {
         struct call *call = client->calls.all[i];
-        if (call->state == CALL_WAITING || call->state == CALL_SENT)
-            call_end_later(call, ERR_CANCELED, call->answers.after_ms);
+        if (call->state == CALL_WAITING || call->state == CALL_SENT) open[count++] = call;
     }
+    qsort(open, count, sizeof(open[0]), compare_order);
+    for (size_t i = 0; i < count; i++)
+        call_end_later(open[i], ERR_CANCELED, open[i]->answers.after_ms);
+    free(open);
 }
 
 void calls_abandon(struct client *client)

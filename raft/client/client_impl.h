@@ -43,8 +43,10 @@ struct client_node;
 enum call_kind { CALL_TXN, CALL_QUERY, CALL_HEADS, CALL_CHANGED, CALL_ASK };
 enum call_state { CALL_FREE, CALL_WAITING, CALL_SENT, CALL_ENDED, CALL_STATES };
 
+/* Sent calls are listed in the order of sending, and all others in the order of submission. */
 struct call_list {
     struct call *first, *last;
+    struct call *hint; /* Where the last call was inserted out of order; NULL: at the front. */
 };
 
 /* Of a node. */
@@ -68,6 +70,7 @@ struct client_calls {
     struct call *free;      /* By next. */
     struct call_list ended; /* To be told. */
     uint64_t orders, sends; /* Counters. */
+    uint64_t search_steps;  /* Calls skipped to insert others in order. Tests check the cost. */
     size_t waiting_bytes;   /* Of all calls that are WAITING. */
     struct deadlines deadlines;
 };

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "raft/client/client_impl.h"
 #include "raft/wire/wire.h"
 #include "tests/raft/served.h"
 
@@ -589,4 +590,67 @@ Test(client, one_that_dies_ends_what_is_open_and_gives_all_back)
     cr_expect_eq(sent.err, ERR_CANCELED);
     cr_expect_eq(waits.err, ERR_CANCELED);
     world_run_for(served.world, 1000000);
+}
+
+/* ---- the cost of a backlog ---- */
+
+static struct one backlog[2000];
+
+/* Queue transactions for partitions 0 and 3 in turn. Node 1 leads both. */
+static void queue_backlog(void)
+{
+    (void)stream_of(0);
+    fake_lead(served.fake, 0, 0);
+    fake_lead(served.fake, 3, 0);
+    world_run_for(served.world, 100000);
+    for (unsigned i = 0; i < ARRAY_COUNT(backlog); i++)
+        send(&backlog[i], stream_of(i % 2 == 0 ? 0 : 3), "", 0, "hello", 0);
+}
+
+static void drain_backlog(void)
+{
+    fake_lead(served.fake, 0, 1);
+    fake_lead(served.fake, 3, 1);
+    for (unsigned i = 0; i < ARRAY_COUNT(backlog); i++) {
+        wait_for(&backlog[i]);
+        cr_assert_eq(backlog[i].err, 0);
+    }
+}
+
+static void expect_linear_cost(void)
+{
+    const struct client_calls *calls = &served.client->calls;
+    cr_expect_leq(calls->search_steps, calls->sends, "%llu steps for %llu sends",
+                  (unsigned long long)calls->search_steps, (unsigned long long)calls->sends);
+}
+
+Test(client, sending_a_backlog_takes_linear_time)
+{
+    queue_backlog();
+    drain_backlog();
+    expect_linear_cost();
+}
+
+Test(client, requeuing_refused_calls_before_a_newer_one_takes_linear_time)
+{
+    static struct one newer;
+    const char *stream = stream_of(0);
+    fake_odds(served.fake, (struct fake_odds){.busy = 1000});
+    for (unsigned i = 0; i < ARRAY_COUNT(backlog); i++)
+        send(&backlog[i], stream, "", 0, "hello", 0);
+    route_pause(route_of(served.client, slice_str(stream)), 1000);
+    send(&newer, stream, "", 0, "hello", 0);
+    world_run_for(served.world, 50000);
+    cr_assert_gt(served.client->calls.sends, ARRAY_COUNT(backlog));
+    expect_linear_cost();
+}
+
+Test(client, canceling_a_backlog_takes_linear_time)
+{
+    queue_backlog();
+    drain_backlog(); /* Now the pool reuses its slots in another order. */
+    queue_backlog();
+    served.client->calls.search_steps = 0;
+    calls_cancel(served.client);
+    expect_linear_cost();
 }
