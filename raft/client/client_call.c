@@ -31,7 +31,7 @@ static void list_remove(struct call *call)
 }
 
 /* Return the last call that is older than this one, or NULL. The list must have a newer one. Calls
- * are put back in long ascending or descending runs, so the search starts at the previous one. */
+ * are put back in long ascending or descending runs, so the search starts at the list's hint. */
 static struct call *list_search(const struct call_list *list, const struct call *call)
 {
     uint64_t *steps = &call->client->calls.search_steps;
@@ -43,7 +43,8 @@ static struct call *list_search(const struct call_list *list, const struct call 
     return next->prev;
 }
 
-/* A backlog is sent one partition after another, so sorting sent calls would be expensive. */
+/* Append a sent call, and insert any other in the order of submission. Keeping sent calls in that
+ * order would be expensive, because a backlog is sent one partition after another. */
 static void list_insert(struct call_list *list, struct call *call)
 {
     struct call *after = list->last;

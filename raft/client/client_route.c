@@ -155,7 +155,7 @@ part_t client_partition_of(const struct client *client, struct slice stream)
 
 /* What is in flight to a node that leads this partition no more may never be answered. Calls that
  * cannot be sent again stay: the node may have the outcome. From the last to the first, so that
- * each finds its place at the front of the queue. */
+ * most find their place at the front of the queue. */
 static void recall(struct route *route, struct client_node *node)
 {
     struct call *call = node->calls.sent.last;

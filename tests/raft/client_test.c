@@ -645,7 +645,7 @@ Test(client, requeuing_refused_calls_before_a_newer_one_takes_linear_time)
     expect_linear_cost();
 }
 
-Test(client, canceling_a_backlog_takes_linear_time)
+Test(client, canceling_a_backlog_is_not_quadratic)
 {
     queue_backlog();
     drain_backlog(); /* Now the pool reuses its slots in another order. */
