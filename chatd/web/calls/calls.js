@@ -21,6 +21,7 @@ const RING_MS = 45000; // Before the caller gives up.
 const SILENT_MS = 3 * REPEAT_MS + BEAT_MS; // Who calls says nothing any more: they are gone.
 const JOIN_MS = 20000; // To connect, once it is taken.
 const LOST_MS = 30000; // To find each other again.
+const ANSWER_MS = 15000; // An unanswered ICE restart is replaced after this time.
 const BYE_MS = 1000; // The note that ends a call may come after its connection closed.
 const OVER_MS = 4000; // To read how it ended.
 const ENDED_MAX = 20;
@@ -39,6 +40,7 @@ const ENDED_MAX = 20;
  * @property {string} why - once it is over, see ends in call_view.js
  * @property {number} heardAt - when the offer was last sent, received or answered
  * @property {any} offer
+ * @property {number} staleAt - when a restart offer is no longer worth repeating
  * @property {any} answer - the answer to that offer; null until there is one
  * @property {object[]} candidates - the caller's, kept on either side until the call is answered
  * @property {import('./peer.js').Peer | null} peer
@@ -211,7 +213,7 @@ export class Calls {
             this.tell({ ...call, dev }, 'end', { why: 'elsewhere' }); // Another one was faster.
             return;
         }
-        if (call.answer || !call.offer) return; // A repeated offer is answered again.
+        if (call.answer || !call.offer) return; // Ignore duplicate and outdated answers.
         if (answer?.to && answer.to !== attemptOf(call.offer)) return; // To an offer before.
         call.answer = answer;
         call.heardAt = performance.now();
@@ -293,6 +295,7 @@ export class Calls {
             call.onAt ||= performance.now();
             this.enter(call, 'on');
         } else if (call.phase === 'on' && (state === 'disconnected' || state === 'failed')) {
+            call.staleAt = 0;
             this.enter(call, 'lost');
         }
     }
@@ -328,12 +331,13 @@ export class Calls {
             this.record(call, { ms: lengthOf(call, call.at) });
             this.over(call, 'lost');
         } else if (call.phase === 'lost' && call.mine && silent >= REPEAT_MS) {
-            // Restarting ICE any sooner would invalidate an answer that is still on its way.
-            if (call.answer) this.again(call);
+            // An ICE restart would invalidate an answer that may still be on its way.
+            if (call.answer || now >= call.staleAt) this.again(call);
             else if (call.offer) this.ring(call);
         } else if (call.phase === 'over' && lasts > OVER_MS) {
             this.drop(call);
         }
+        if (!this.client.session.online) call.staleAt = 0; // The network may be changing.
     }
 
     /** @param {Call} call */
@@ -345,11 +349,13 @@ export class Calls {
     /** @param {Call} call */
     async again(call) {
         call.offer = call.answer = null;
+        call.heardAt = performance.now();
+        call.staleAt = call.heardAt + ANSWER_MS;
         try {
             call.offer = await connectionOf(call).offer(true);
             if (call.phase === 'lost') this.ring(call);
         } catch {
-            // It was closed: the call is over.
+            call.staleAt = 0;
         }
     }
 
@@ -360,7 +366,7 @@ export class Calls {
         if (this.call) this.drop(this.call); // The last one, over.
         const now = performance.now();
         const empty = { dev: '', re: 0, onAt: 0, why: '', offer: null, answer: null, peer: null };
-        this.call = /** @type {Call} */ ({ ...empty, candidates: [], ...fields });
+        this.call = /** @type {Call} */ ({ ...empty, candidates: [], staleAt: 0, ...fields });
         this.call.at = this.call.heardAt = now;
         this.wait();
         this.client.emit('call');

@@ -34,7 +34,8 @@ const TRIES_MAX = 6;
  * @property {import('./peer.js').Peer | null} peer
  * @property {string} id - of my end
  * @property {string} theirs - of their end; '' until it is known
- * @property {any} offer - the latest one; null while it is being created
+ * @property {any} offer - the current one, or null
+ * @property {boolean} stale - the network may have changed since the offer was created
  * @property {any} answer - the answer to that offer; null until there is one
  */
 
@@ -61,6 +62,9 @@ export class Meeting {
         this.ver = 0; // What was last told of it,
         this.inSince = 0; // and from which on I am in it.
         this.entering = false;
+        this.mustRejoin = false; // The server was unavailable at the last attempt.
+        /** @type {{u: string, d: string, mine: boolean}[]} The other participants. */
+        this.listed = [];
         this.onAt = 0;
         /** @type {MediaStream | null} */
         this.stream = null;
@@ -103,6 +107,7 @@ export class Meeting {
     async enter() {
         if (this.entering || this.over || this.phase === 'asking') return;
         this.entering = true;
+        this.mustRejoin = false;
         try {
             const { seq, ver } = await this.ask('call.join');
             if (this.over) return;
@@ -137,7 +142,8 @@ export class Meeting {
      * @param {Refusal} refusal
      */
     refused(refusal) {
-        if (!refusal.lost && !refusal.retry) this.end(this.whyOf(refusal));
+        if (refusal.lost || refusal.retry) this.mustRejoin = true;
+        else this.end(this.whyOf(refusal));
     }
 
     /**
@@ -177,6 +183,7 @@ export class Meeting {
     told(call) {
         this.latest = call ?? this.latest;
         if (!call || this.over || this.inSince === 0) return;
+        if (call.ver < this.inSince && call.s !== this.re) return; // It is an earlier call's list.
         const { me, dev } = this.client;
         const there = call.in;
         const at = there.findIndex(({ u }) => u === me);
@@ -189,17 +196,25 @@ export class Meeting {
             this.onAt = performance.now();
         }
         this.re = call.s;
-        // A device that rejoins moves to the end of the list, which can change which side offers.
-        const offersTo = new Map(there.map(({ u, d }, i) => [keyOf(u, d), i < at]));
+        const entries = there.map(({ u, d }, i) => ({ u, d, mine: i < at }));
+        this.listed = entries.filter(({ u }) => u !== me);
+        this.updateLinks();
+        this.changed();
+    }
+
+    /**
+     * A device that rejoins moves to the end of the list, which can change which side offers. Such a
+     * link is replaced, but not while it works.
+     */
+    updateLinks() {
         for (const [key, link] of this.links) {
-            if (offersTo.get(key) === link.mine) continue;
+            const entry = this.listed.find(({ u, d }) => keyOf(u, d) === key);
+            if (entry && (entry.mine === link.mine || link.phase === 'on')) continue;
             this.disconnect(link);
             this.links.delete(key);
         }
-        there.forEach(({ u, d }, i) => {
-            if (i !== at && !this.links.has(keyOf(u, d))) this.link(u, d, i < at);
-        });
-        this.changed();
+        for (const { u, d, mine } of this.listed)
+            if (!this.links.has(keyOf(u, d))) this.link(u, d, mine);
     }
 
     /**
@@ -229,6 +244,7 @@ export class Meeting {
             theirs: '',
             offer: null,
             answer: null,
+            stale: false,
         };
         const key = keyOf(user, dev);
         this.links.set(key, link);
@@ -301,6 +317,7 @@ export class Meeting {
     lost(link) {
         if (link.phase !== 'on') return;
         link.phase = 'lost';
+        link.stale = true;
         link.at = link.lostAt = performance.now();
         this.changed();
     }
@@ -309,6 +326,7 @@ export class Meeting {
     async offer(link, again = false) {
         if (!again) this.begin(link);
         link.offer = link.answer = null;
+        link.stale = false;
         const { id, peer } = link;
         const offer = await /** @type {Peer} */ (peer).offer(again);
         if (link.id !== id) return;
@@ -337,8 +355,8 @@ export class Meeting {
 
     /** @param {Link} link @param {any} answer */
     async answered(link, answer) {
-        if (!link.offer || answer.to !== this.kit.attemptOf(link.offer)) return;
-        if (link.theirs === answer.end && link.answer) return; // A repeated offer is answered again.
+        if (!link.offer || (answer.to && answer.to !== this.kit.attemptOf(link.offer))) return;
+        if (link.theirs === answer.end && link.answer) return; // Ignore a duplicate answer.
         link.saidAt = performance.now();
         if (link.theirs !== answer.end) link.at = link.saidAt; // A new connection needs time.
         if (link.theirs !== '' && link.theirs !== answer.end) {
@@ -369,6 +387,7 @@ export class Meeting {
     }
 
     beat() {
+        this.updateLinks();
         const now = performance.now();
         for (const link of this.links.values()) {
             if (link.phase === 'on' || !link.mine || now - link.saidAt < REPEAT_MS) continue;
@@ -376,14 +395,15 @@ export class Meeting {
             if (now - link.at >= ANEW_MS) {
                 link.at = now;
                 this.attempt(link, () => this.offer(link));
-            } else if (link.phase === 'lost' && link.answer) {
-                // Restarting ICE any sooner would invalidate an answer that is still on its way.
+            } else if (link.phase === 'lost' && (link.answer || link.stale)) {
                 this.attempt(link, () => this.offer(link, true));
             } else if (link.offer) {
+                // An ICE restart would invalidate an answer that may still be on its way.
                 this.say(link, 'offer', link.offer);
             }
         }
-        this.told(this.latest); // This rejoins if the server was unavailable at the last attempt.
+        if (!this.client.session.online) for (const link of this.links.values()) link.stale = true;
+        else if (this.mustRejoin) this.back();
         this.changed();
     }
 

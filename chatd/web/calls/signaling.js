@@ -15,7 +15,7 @@ const isDescription = ({ k }) => k === 'offer' || k === 'answer';
 export class Signaling {
     outgoing = { last: Promise.resolve(), length: 0 };
     incoming = { last: Promise.resolve(), length: 0 };
-    /** By description. Each is made for one addressee. @type {WeakMap<object, object>} */
+    /** By description. Each is made for one addressee. @type {WeakMap<object, {re: number, b: object}>} */
     encrypted = new WeakMap();
     /** The latest descriptions, by the JSON of their notes. @type {Map<string, object>} */
     decrypted = new Map();
@@ -64,9 +64,12 @@ export class Signaling {
         if (!isDescription(note)) return note;
         const { c, re: call, to, b } = note;
         const signal = { call, to: to.u, b };
-        if (!this.encrypted.has(b))
-            this.encrypted.set(b, await this.client.encryption.call('encryptSignal', c, signal));
-        return { ...note, b: this.encrypted.get(b) };
+        // The ciphertext names its call, and a group's call starts over after a long outage.
+        if (this.encrypted.get(b)?.re !== call) {
+            const encrypted = await this.client.encryption.call('encryptSignal', c, signal);
+            this.encrypted.set(b, { re: call, b: encrypted });
+        }
+        return { ...note, ...this.encrypted.get(b) };
     }
 
     /** @param {any} note */

@@ -62,6 +62,7 @@ class Peer {
 function device(me, dev) {
     open ??= [];
     const session = {
+        online: true,
         request: async (op, { k, re, b, key }) => {
             if (op === 'turn') return { servers: [] };
             const first = events.find((ev) => ev.key === key && ev.u === me);
@@ -215,16 +216,43 @@ test('a call connects and reconnects when offers are repeated before their answe
     assert.deepEqual(phases(alice, bob), ['on', 'on']);
 });
 
-test('an offer that could not be answered is answered when it is repeated', async (t) => {
+async function interruptedCall() {
     const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
     alice.start(C, 'bob', false);
     await pass(100);
     bob.take(false);
     await pass(100);
-    t.mock.method(bob.call.peer, 'answer', () => Promise.reject(new Error('failed')), { times: 1 });
     for (const { call } of [alice, bob]) call.peer.on.state('disconnected');
-    await pass(15_000);
+    return [alice, bob];
+}
+
+for (const step of ['offer', 'answer'])
+    test(`a call reconnects after one ${step} could not be created`, async (t) => {
+        const [alice, bob] = await interruptedCall();
+        const { peer } = (step === 'offer' ? alice : bob).call;
+        t.mock.method(peer, step, () => Promise.reject(new Error('failed')), { times: 1 });
+        await pass(12_000);
+        assert.deepEqual(phases(alice, bob), ['on', 'on']);
+    });
+
+test('an offer that is never answered is replaced before the call times out', async (t) => {
+    const [alice, bob] = await interruptedCall();
+    t.mock.method(bob.call.peer, 'answer', () => new Promise(() => {}), { times: 1 });
+    await pass(29_000);
     assert.deepEqual(phases(alice, bob), ['on', 'on']);
+});
+
+test('an offer that was created offline is replaced, not repeated', async () => {
+    const [alice, bob] = await interruptedCall();
+    const { session } = alice.client;
+    lose = () => !session.online;
+    session.online = false;
+    await pass(26_000);
+    const { attempt } = alice.call.peer;
+    session.online = true;
+    await pass(4000);
+    assert.deepEqual(phases(alice, bob), ['on', 'on']);
+    assert.notEqual(alice.call.peer.attempt, attempt);
 });
 
 test('the caller who is gone rings no more', async () => {

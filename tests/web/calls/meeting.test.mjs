@@ -87,7 +87,7 @@ async function join(u, d = 'phone') {
         for (const one of devices.filter((other) => other.u === to.u && other.d === to.dev))
             setTimeout(() => one.meeting.heard({ c: C, u, d, k, re, b }), noteMs);
     };
-    const session = { request: async (op) => request({ u, d }, op), tell };
+    const session = { online: true, request: async (op) => request({ u, d }, op), tell };
     const stream = { getTracks: () => [], getAudioTracks: () => [] };
     const kit = {
         attemptOf,
@@ -253,4 +253,52 @@ test('a late failure of a replaced connection leaves the new one open', async ()
     fail(new Error('the connection is closed'));
     await pass(100);
     assertAllConnected();
+});
+
+test('a change of order keeps a working connection, and applies once it is lost', async () => {
+    const [ann] = await joinAll('ann', 'ben');
+    const peer = firstPeer(ann);
+    tellAll((all) => [...all].reverse());
+    await pass(10_000);
+    assert.equal(peer.closed, false);
+    peer.on.state('disconnected');
+    await pass(10_000);
+    assertAllConnected();
+});
+
+test("the list of an ended call does not replace the new call's number", async () => {
+    const [ann] = await joinAll('ann');
+    call = { ...call, s: 9, in: [] };
+    await ann.enter();
+    assert.equal(ann.re, 9);
+});
+
+test('a successful join is not repeated', async (t) => {
+    const [ann] = await joinAll('ann');
+    const requests = t.mock.method(ann.client.session, 'request');
+    ann.told({ ...call, ver: call.ver + 100, in: [] });
+    await pass(10_000);
+    assert.equal(requests.mock.callCount(), 1);
+});
+
+test('an answer that has only an SDP is accepted', async () => {
+    const [ann] = await joinAll('ann');
+    const { tell } = ann.client.session;
+    ann.client.session.tell = (op, note) => tell(op, { ...note, b: { sdp: note.b.sdp } });
+    await joinAll('ben');
+    assertAllConnected();
+});
+
+test('an offer that was created offline is replaced, not repeated', async () => {
+    const [, ben] = await joinAll('ann', 'ben');
+    const { session } = ben.client;
+    lose = () => !session.online;
+    session.online = false;
+    firstPeer(ben).on.state('disconnected');
+    await pass(10_000);
+    const { attempt } = firstPeer(ben);
+    session.online = true;
+    await pass(5000);
+    assertAllConnected();
+    assert.notEqual(firstPeer(ben).attempt, attempt);
 });

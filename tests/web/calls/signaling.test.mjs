@@ -46,3 +46,14 @@ test('without encryption, an offer is neither sent nor accepted', async () => {
     await signaling.incoming.last;
     assert.deepEqual([told, outcomes], [[], ['failed', 'unencrypted']]);
 });
+
+test('an offer that is repeated in a new call is encrypted for that call', async () => {
+    const { told, signaling } = signalingWith(async (method, c, { call }) => ({ encrypted: call }));
+    const offer = note('offer', { sdp: 'v=0' });
+    for (const re of [7, 9]) signaling.send({ ...offer, re }, assert.fail);
+    await signaling.outgoing.last;
+    assert.deepEqual(
+        told.map(({ b }) => b.encrypted),
+        [7, 9],
+    );
+});
