@@ -624,11 +624,23 @@ static void expect_linear_cost(void)
                   (unsigned long long)calls->search_steps, (unsigned long long)calls->sends);
 }
 
-Test(client, sending_a_backlog_takes_linear_time)
+Test(client, sending_a_backlog_needs_no_search)
 {
     queue_backlog();
     drain_backlog();
-    expect_linear_cost();
+    cr_expect_eq(served.client->calls.search_steps, 0);
+}
+
+Test(client, calls_that_are_requeued_in_any_order_are_sent_in_submission_order)
+{
+    queue_backlog();
+    const struct client_calls *calls = &served.client->calls;
+    cr_assert_eq(calls->count, ARRAY_COUNT(backlog));
+    for (unsigned i = 0; i < calls->count; i++)
+        route_again(calls->all[i * i % calls->count]); /* Squares jump in both directions. */
+    drain_backlog();
+    for (unsigned i = 0; i < ARRAY_COUNT(backlog); i++)
+        cr_assert_eq(backlog[i].outcome.last, i / 2 + 1);
 }
 
 Test(client, requeuing_refused_calls_before_a_newer_one_takes_linear_time)
