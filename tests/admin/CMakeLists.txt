@@ -1,28 +1,28 @@
-parley_test(noise_test parley_raft
+parley_test(noise_test process parley_raft
   noise_test.c)
 
-# script_test(NAME NEEDS...): the script NAME in the current folder. Most of them run the release
-# build, which tests/run makes first.
-function(script_test name)
-  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 900)
-  parley_needs(${name} ${ARGN})
+# script_test(NAME STAGE NEED...): the script NAME in the current folder.
+function(script_test name stage)
+  parley_add_test(${name} ${stage} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name} NEEDS ${ARGN})
 endfunction()
 
-# python_tests(NAME...): each NAME.py on a cluster of the release build, with this build's `parley`.
-function(python_tests)
+# python_test(NAME STAGE FILE [CASE...] [OPTION OF parley_add_test...]): FILE.py on a cluster of the
+# release build, with this build's `parley`.
+function(python_test name stage file)
   cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME folder)
+  parley_add_test(${name} ${stage} NEEDS release parley
+    COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run ${folder}/${file} $<TARGET_FILE:parley> -v ${ARGN})
+endfunction()
+
+function(python_tests)
   foreach(name ${ARGN})
-    add_test(NAME ${name}
-      COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run ${folder}/${name} $<TARGET_FILE:parley>)
-    set_tests_properties(${name} PROPERTIES TIMEOUT 900)
-    parley_needs(${name} release parley)
+    python_test(${name} process ${name})
   endforeach()
 endfunction()
 
 # The commands of README.md.
-script_test(quickstart_test build:all)
-script_test(readme_test release)
+script_test(quickstart_test process build:all)
+script_test(readme_test process release)
 
 foreach(folder cli certs users cluster data cold import backup log dev bench package container)
   add_subdirectory(${folder})

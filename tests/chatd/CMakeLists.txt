@@ -1,57 +1,57 @@
-parley_test(ids_test parley_chat
+parley_test(ids_test unit parley_chat
   proto/ids_test.c)
-parley_test(position_test parley_chat
+parley_test(position_test unit parley_chat
   proto/position_test.c)
-parley_test(chat_frame_test parley_chat
+parley_test(chat_frame_test unit parley_chat
   proto/frame_test.c)
-parley_test(front_config_test parley_chat
+parley_test(front_config_test unit parley_chat
   config/config_test.c)
-parley_test(metrics_test parley_chat
+parley_test(metrics_test unit parley_chat
   ${CMAKE_SOURCE_DIR}/chatd/metrics.c
   metrics_test.c)
-parley_test(chatd_test parley_chat
+parley_test(chatd_test process parley_chat
   chatd_test.c)
 add_dependencies(chatd_test chatd)
 target_compile_definitions(chatd_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_test(https_test parley_raft
+parley_test(https_test process parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
   ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   net/https_test.c)
 add_dependencies(https_test chatd)
 target_link_libraries(https_test PRIVATE PkgConfig::SSL)
 target_compile_definitions(https_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_test(cert_keeper_test parley_chat
+parley_test(cert_keeper_test unit parley_chat
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
   ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   config/cert_keeper_test.c)
 target_link_libraries(cert_keeper_test PRIVATE parley_sim)
-parley_test(args_test parley_chat
+parley_test(args_test unit parley_chat
   proto/args_test.c)
 
-parley_test(value_test parley_chat
+parley_test(value_test unit parley_chat
   proto/value_same.c
   proto/value_test.c)
-parley_test(mail_test parley_chat
+parley_test(mail_test unit parley_chat
   mail/mail_test.c)
-parley_test(smtp_test parley_chat
+parley_test(smtp_test process parley_chat
   mail/smtp_test.c)
 target_compile_definitions(smtp_test PRIVATE
   SMTP_SERVER="${CMAKE_CURRENT_SOURCE_DIR}/mail/smtp_server.py")
 parley_fuzz(mail_fuzz parley_chat 3000
   mail/mail_fuzz.c)
-parley_test(notify_test parley_chat
+parley_test(notify_test unit parley_chat
   notify/notify_test.c)
-parley_test(reach_test parley_chat
+parley_test(reach_test unit parley_chat
   net/reach_test.c)
-parley_test(outgoing_test parley_chat
+parley_test(outgoing_test process parley_chat
   net/outgoing_test.c)
-parley_test(outbound_proxy_test "parley_chat;PkgConfig::SSL"
+parley_test(outbound_proxy_test process "parley_chat;PkgConfig::SSL"
   net/outbound_proxy_test.c
   net/tinyproxy.c)
 parley_fuzz(chat_frame_fuzz parley_chat 15000
   proto/frame_fuzz.c
   proto/value_same.c)
-parley_test(http_head_test parley_chat
+parley_test(http_head_test unit parley_chat
   net/http_head_test.c)
 parley_fuzz(http_head_fuzz parley_chat 60000
   net/http_head_fuzz.c)
@@ -61,45 +61,45 @@ parley_fuzz(s3_credentials_fuzz parley_chat 10000
   files/s3_credentials_fuzz.c)
 parley_fuzz(compress_fuzz parley_chat 3000
   net/compress_fuzz.c)
-parley_test(compress_test parley_chat
+parley_test(compress_test process parley_chat
   net/compress_test.c
   net/tls_proxy.c
   net/transport_fixture.c)
-parley_test(transport_test parley_chat
+parley_test(transport_test process parley_chat
   net/tls_proxy.c
   net/transport_fixture.c
   net/transport_test.c)
 # Two independent JOSE libraries make the tokens that these tests verify, and verify ours.
 pkg_check_modules(CJOSE REQUIRED IMPORTED_TARGET cjose)
 pkg_check_modules(JWT REQUIRED IMPORTED_TARGET libjwt)
-parley_test(jwt_test "parley_chat;PkgConfig::CJOSE;PkgConfig::JWT"
+parley_test(jwt_test unit "parley_chat;PkgConfig::CJOSE;PkgConfig::JWT"
   proto/jwt_test.c)
-parley_test(auth_test "parley_chat;PkgConfig::JWT"
+parley_test(auth_test unit "parley_chat;PkgConfig::JWT"
   client/auth_test.c)
 parley_fuzz(auth_fuzz parley_chat 20000
   client/auth_fuzz.c)
-parley_test(oidc_token_test "parley_chat;PkgConfig::CJOSE"
+parley_test(oidc_token_test unit "parley_chat;PkgConfig::CJOSE"
   sso/oidc_token_test.c)
 parley_fuzz(oidc_fuzz parley_chat 12000
   sso/oidc_fuzz.c)
-parley_test(transport_http_test parley_chat
+parley_test(transport_http_test process parley_chat
   net/tls_proxy.c
   net/transport_fixture.c
   net/transport_http_test.c)
-parley_test(transport_api_test parley_chat
+parley_test(transport_api_test process parley_chat
   net/tls_proxy.c
   net/transport_api_test.c
   net/transport_fixture.c)
-parley_test(ws_client_test parley_chat
+parley_test(ws_client_test process parley_chat
   net/tls_proxy.c
   net/transport_fixture.c
   client/ws_client_test.c)
 target_link_libraries(ws_client_test PRIVATE parley_sim)
-parley_test(proxy_test parley_chat
+parley_test(proxy_test process parley_chat
   net/proxy_test.c
   net/tls_proxy.c
   net/transport_fixture.c)
-parley_test(transport_chaos_test parley_chat
+parley_test(transport_chaos_test process parley_chat
   net/tls_proxy.c
   net/transport_chaos_test.c
   net/transport_fixture.c)
@@ -111,101 +111,99 @@ set(tls_transport_api ${tls_transport_http})
 set(tls_transport_chaos ${tls_transport_http})
 set(tls_compress "*/@(large_messages*|every_form*)")
 foreach(name compress transport transport_http transport_api transport_chaos)
-  add_test(NAME ${name}_tls_test COMMAND ${name}_test -j1 --filter ${tls_${name}})
-  set_tests_properties(${name}_tls_test PROPERTIES
-    TIMEOUT 900 ENVIRONMENT PARLEY_TLS=1 FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
-  parley_needs(${name}_tls_test ${name}_test)
+  parley_add_test(${name}_tls_test process COMMAND ${name}_test -j1 --filter ${tls_${name}}
+    ENV PARLEY_TLS=1 NEEDS ${name}_test)
 endforeach()
-parley_test(protocol_test parley_chat
+parley_test(protocol_test process parley_chat
   lib/people.c
   protocol_test.c)
-parley_test(about_test parley_chat
+parley_test(about_test process parley_chat
   messages/about_test.c
   lib/people.c)
-parley_test(block_test parley_chat
+parley_test(block_test process parley_chat
   users/block_test.c
   lib/people.c)
-parley_test(device_test parley_chat
+parley_test(device_test process parley_chat
   accounts/device_test.c
   lib/people.c)
-parley_test(keys_test parley_chat
+parley_test(keys_test process parley_chat
   keys/keys_test.c
   lib/browser.c
   lib/people.c)
 parley_fuzz(chat_keys_fuzz parley_chat 3000
   keys/signatures_fuzz.c)
-parley_test(me_test parley_chat
+parley_test(me_test process parley_chat
   users/me_test.c
   lib/people.c)
-parley_test(call_test parley_chat
+parley_test(call_test process parley_chat
   calls/call_test.c
   lib/people.c)
-parley_test(note_test parley_chat
+parley_test(note_test process parley_chat
   sync/note_test.c
   lib/people.c)
-parley_test(inputs_test parley_chat
+parley_test(inputs_test process parley_chat
   rpc/inputs_test.c
   lib/people.c)
-parley_test(groups_test parley_chat
+parley_test(groups_test process parley_chat
   groups/groups_test.c
   lib/people.c)
-parley_test(encryption_test parley_chat
+parley_test(encryption_test process parley_chat
   groups/encryption_test.c
   lib/browser.c
   lib/people.c)
-parley_test(fold_test parley_chat
+parley_test(fold_test process parley_chat
   messages/fold_test.c
   lib/people.c)
-parley_test(forward_test parley_chat
+parley_test(forward_test process parley_chat
   messages/forward_test.c
   lib/people.c)
-parley_test(thread_test parley_chat
+parley_test(thread_test process parley_chat
   lib/people.c
   messages/thread_test.c)
-parley_test(hist_test parley_chat
+parley_test(hist_test process parley_chat
   messages/hist_test.c
   lib/people.c)
 # Plays the client library and the connection: named before the libraries that have them.
-parley_test(room_test parley_chat
+parley_test(room_test unit parley_chat
   chat/room_test.c)
 target_link_libraries(room_test PRIVATE parley_sim)
 # The operations also link the HTTP routes, and with them the real connection. The test's comes first.
 target_link_options(room_test PRIVATE LINKER:--allow-multiple-definition)
-parley_test(index_test parley_chat
+parley_test(index_test unit parley_chat
   search/index_test.c)
-parley_test(indexer_test parley_chat
+parley_test(indexer_test simulation parley_chat
   search/indexer_test.c)
 target_link_libraries(indexer_test PRIVATE parley_sim_grid)
-parley_test(query_test parley_chat
+parley_test(query_test unit parley_chat
   search/query_test.c)
 parley_fuzz(query_fuzz parley_chat 3000
   search/query_fuzz.c)
-parley_test(search_test parley_chat
+parley_test(search_test process parley_chat
   lib/people.c
   search/search_test.c)
-parley_test(seen_test parley_chat
+parley_test(seen_test process parley_chat
   lib/people.c
   messages/seen_test.c)
-parley_test(account_test parley_chat
+parley_test(account_test process parley_chat
   accounts/account_test.c
   lib/browser.c
   lib/people.c)
-parley_test(console_test parley_chat
+parley_test(console_test process parley_chat
   admin/console_test.c
   lib/browser.c
   lib/people.c
   lib/receiver.c)
-parley_test(acts_test parley_chat
+parley_test(acts_test process parley_chat
   moderation/acts_test.c
   lib/browser.c
   lib/people.c)
 # Plays the client library.
-parley_test(audit_test parley_chat
+parley_test(audit_test unit parley_chat
   db/audit_test.c)
-parley_test(challenge_test parley_sim_grid
+parley_test(challenge_test unit parley_sim_grid
   accounts/challenge_test.c)
 target_link_libraries(challenge_test PRIVATE parley_chat)
-parley_test(passkey_test parley_chat
+parley_test(passkey_test process parley_chat
   lib/authenticator.c
   lib/browser.c
   accounts/passkey_test.c
@@ -213,66 +211,66 @@ parley_test(passkey_test parley_chat
 target_link_libraries(passkey_test PRIVATE PkgConfig::CRYPTO)
 parley_fuzz(passkey_fuzz parley_chat 12000
   accounts/passkey_fuzz.c)
-parley_test(totp_test parley_chat
+parley_test(totp_test unit parley_chat
   accounts/totp_test.c
   lib/oathtool.c)
 parley_fuzz(totp_fuzz parley_chat 5000
   accounts/totp_fuzz.c)
-parley_test(second_factor_test parley_chat
+parley_test(second_factor_test process parley_chat
   accounts/second_factor_test.c
   lib/authenticator.c
   lib/browser.c
   lib/oathtool.c
   lib/people.c)
 target_link_libraries(second_factor_test PRIVATE PkgConfig::CRYPTO)
-parley_test(signin_test parley_chat
+parley_test(signin_test process parley_chat
   lib/browser.c
   lib/people.c
   accounts/signin_test.c)
-parley_test(welcome_test parley_chat
+parley_test(welcome_test process parley_chat
   lib/browser.c
   lib/people.c
   accounts/welcome_test.c)
-parley_test(sight_test parley_chat
+parley_test(sight_test process parley_chat
   lib/browser.c
   lib/people.c
   live/sight_test.c)
-parley_test(sends_test parley_chat
+parley_test(sends_test unit parley_chat
   live/sends_test.c)
-parley_test(repair_test parley_sim_grid
+parley_test(repair_test process parley_sim_grid
   groups/repair_test.c
   lib/people.c)
 target_link_libraries(repair_test PRIVATE parley_chat)
-parley_test(throughput_test parley_sim_grid
+parley_test(throughput_test simulation parley_sim_grid
   ${PROJECT_SOURCE_DIR}/admin/backup/transfer.c
   ../raft/grid_rig.c
   throughput_test.c)
 target_link_libraries(throughput_test PRIVATE parley_chat)
-parley_test(task_test parley_chat
+parley_test(task_test unit parley_chat
   task/task_test.c)
-parley_test(db_test parley_sim_grid
+parley_test(db_test unit parley_sim_grid
   db/db_test.c)
 target_link_libraries(db_test PRIVATE parley_chat)
-parley_test(directory_test parley_sim_grid
+parley_test(directory_test unit parley_sim_grid
   db/directory_test.c)
 target_link_libraries(directory_test PRIVATE parley_chat)
-parley_test(hooks_test parley_chat
+parley_test(hooks_test process parley_chat
   lib/browser.c
   bots/hooks_test.c
   lib/people.c
   lib/receiver.c)
 target_compile_definitions(hooks_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
-parley_test(preview_test parley_chat
+parley_test(preview_test process parley_chat
   lib/people.c
   previews/preview_test.c
   lib/receiver.c)
 parley_fuzz(page_fuzz parley_chat 9000
   previews/page_fuzz.c)
-parley_test(trace_test parley_chat
+parley_test(trace_test process parley_chat
   lib/people.c
   live/trace_test.c)
 target_compile_definitions(trace_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_test(files_test parley_chat
+parley_test(files_test process parley_chat
   files/files_rig.c
   files/files_test.c
   lib/people.c
@@ -281,34 +279,34 @@ target_compile_definitions(files_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 if(EXISTS ${MINIO})
-  parley_test(s3_test parley_chat
+  parley_test(s3_test process parley_chat
     files/files_rig.c
     lib/people.c
     files/s3_test.c)
   target_compile_definitions(s3_test PRIVATE MINIO="${MINIO}")
 else()
-  parley_skipped(s3_test)
+  parley_add_test(s3_test process COMMAND sh -c "echo needs MinIO && exit 77")
 endif()
-parley_test(http_test parley_chat
+parley_test(http_test process parley_chat
   rpc/http_test.c
   lib/people.c)
 target_compile_definitions(http_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_test(rates_test parley_chat
+parley_test(rates_test process parley_chat
   lib/people.c
   limits/rates_test.c)
-parley_test(ops_chaos_test parley_chat
+parley_test(ops_chaos_test process parley_chat
   ops_chaos_test.c)
-parley_test(chaos_test parley_chat
+parley_test(chaos_test process parley_chat
   chaos_person.c
   chaos_test.c
   lib/people.c)
-parley_test(counts_test parley_chat
+parley_test(counts_test process parley_chat
   live/counts_device.c
   live/counts_model.c
   live/counts_test.c)
-parley_test(reference_test parley_chat
+parley_test(reference_test process parley_chat
   lib/authenticator.c
   lib/browser.c
   lib/people.c
@@ -316,38 +314,36 @@ parley_test(reference_test parley_chat
   rpc/reference_test.c)
 target_link_libraries(reference_test PRIVATE PkgConfig::CRYPTO)
 target_compile_definitions(reference_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
-parley_test(reports_test parley_chat
+parley_test(reports_test process parley_chat
   lib/people.c
   moderation/reports_test.c)
-parley_test(rpc_test parley_chat
+parley_test(rpc_test process parley_chat
   lib/people.c
   rpc/rpc_test.c)
-parley_test(rights_test parley_chat
+parley_test(rights_test process parley_chat
   lib/people.c
   rpc/rights_test.c)
-parley_test(slack_test parley_chat
+parley_test(slack_test unit parley_chat
   bots/slack_test.c
   slack/convert_test.c)
 add_executable(convert_lines
   slack/convert_lines.c)
 target_link_libraries(convert_lines PRIVATE parley_chat)
-add_test(NAME slack_property_test
-  COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/slack/property.test.mjs)
-set_tests_properties(slack_property_test PROPERTIES ENVIRONMENT CONVERT=$<TARGET_FILE:convert_lines>)
-parley_needs(slack_property_test convert_lines)
+parley_add_test(slack_property_test unit
+  COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/slack/property.test.mjs
+  ENV CONVERT=$<TARGET_FILE:convert_lines> NEEDS convert_lines)
 parley_fuzz(slack_fuzz parley_chat 3000
   bots/slack_fuzz.c)
 parley_fuzz(retry_fuzz parley_chat 10000
   notify/retry_fuzz.c)
 parley_fuzz(stun_fuzz parley_chat 20000
   doctor/stun_fuzz.c)
-parley_test(words_test parley_chat
+parley_test(words_test unit parley_chat
   proto/words_test.c)
-parley_test(silence_test parley_chat
+parley_test(silence_test process parley_chat
   lib/people.c
   moderation/silence_test.c)
-parley_test(slow_reader_test parley_chat
+parley_test(slow_reader_test process parley_chat
   live/slow_reader_test.c)
-add_test(NAME python_client_test
-  COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py)
-parley_needs(python_client_test)
+parley_add_test(python_client_test unit
+  COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py -v)

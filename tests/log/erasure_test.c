@@ -456,7 +456,7 @@ static void happen(enum event event)
 Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
 {
     unsigned length = soaking() ? 4 : 3, sequences = 1;
-    uint64_t seed = soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1;
+    uint64_t seed = test_seed();
     for (unsigned i = 0; i < length; i++)
         sequences *= EVENTS;
     for (unsigned sequence = 0; sequence < sequences; sequence++) {
@@ -492,7 +492,7 @@ static void cold_round(void)
 
 Test(erasure, no_history_of_moves_and_recalls_leaves_a_payload_or_its_key_behind)
 {
-    uint64_t seed = soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1;
+    uint64_t seed = test_seed();
     for (unsigned i = 0; i < (soaking() ? 500 : 20); i++) {
         begin_cold(seed + i);
         for (unsigned round = 0; round < 20; round++)

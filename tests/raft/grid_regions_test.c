@@ -1,5 +1,5 @@
 /* tests/raft/grid_regions_test.c -- a cluster in three regions: latency, elections and failover.
- * All times are virtual. With `tests/run --soak` there are more and longer runs, which print their
+ * All times are virtual. With `tests/run --soak` there are longer runs, which print their
  * figures. */
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -36,10 +36,9 @@ static unsigned await_leaders_in(unsigned region)
 
 static void set_up(unsigned nodes_count, unsigned ms, unsigned configured_ms, uint32_t late_ppm)
 {
-    const char *seed = getenv("PARLEY_SEED");
     grid_set_up_with(&grid,
                      &(struct grid_options){.level = LEVEL_MAX,
-                                            .seed = seed == NULL ? 1 : strtoull(seed, NULL, 10),
+                                            .seed = test_seed(),
                                             .nodes_count = nodes_count,
                                             .zones_count = REGIONS,
                                             .memory_bytes = LARGE_MEMORY});
@@ -103,7 +102,6 @@ static void expect_no_election(unsigned ms, unsigned configured_ms)
 
 Test(grid_regions, late_packets_cause_no_election_at_80_ms)
 {
-    if (!soaking()) return;
     expect_no_election(80, 0);
 }
 
@@ -124,7 +122,6 @@ Test(grid_regions, the_configured_round_trip_lengthens_the_election_timeout)
 
 Test(grid_regions, a_cluster_restarts_at_the_longest_round_trip)
 {
-    if (!soaking()) return;
     set_up(3, 500, 500, 0);
     for (unsigned i = 0; i < grid.nodes_count; i++) {
         grid_crash(&grid, i, SIM_POWER);
@@ -177,13 +174,11 @@ Test(grid_regions, leaders_leave_a_region_that_is_cut_off_and_return)
 
 Test(grid_regions, leaders_leave_a_region_without_power_and_return)
 {
-    if (!soaking()) return;
     expect_failover(5, 80, true);
 }
 
 Test(grid_regions, writes_resume_in_time_at_300_ms)
 {
-    if (!soaking()) return;
     expect_failover(3, 300, true);
 }
 

@@ -1,13 +1,9 @@
 parley_fuzz(revocations_fuzz parley_chat 60000
   ${CMAKE_SOURCE_DIR}/admin/backup/revocations.c
   revocations_fuzz.c)
-script_test(backup_test release)
-script_test(quickstart_restore_test release)
-add_test(NAME recover_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/recover_test $<TARGET_FILE:parley>)
-set_tests_properties(recover_test PROPERTIES TIMEOUT 900)
-parley_needs(recover_test release parley)
-add_test(NAME restore_partitions_test
-  COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run backup/repartition_test $<TARGET_FILE:parley> Small)
-set_tests_properties(restore_partitions_test PROPERTIES TIMEOUT 900)
-parley_needs(restore_partitions_test release parley)
+script_test(backup_test process release)
+script_test(quickstart_restore_test process release)
+parley_add_test(recover_test process
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/recover_test $<TARGET_FILE:parley> NEEDS release parley)
+python_test(restore_partitions_test process repartition_test Small)
 python_tests(backup_damage_test backup_s3_test)

@@ -1,8 +1,8 @@
-parley_test(authority_test parley_raft
+parley_test(authority_test process parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
   ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   authority_test.c)
 add_dependencies(authority_test parley)
 target_compile_definitions(authority_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-script_test(certs_test release)
-script_test(encrypt_test release)
+script_test(certs_test process release)
+script_test(encrypt_test process release)

@@ -1,4 +1,4 @@
-parley_test(named_test parley_chat
+parley_test(named_test unit parley_chat
   ${CMAKE_SOURCE_DIR}/admin/cli/confirm.c
   ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
   ${CMAKE_SOURCE_DIR}/admin/cli/link.c
@@ -6,7 +6,7 @@ parley_test(named_test parley_chat
   ${CMAKE_SOURCE_DIR}/admin/cli/survey_ask.c
   named_test.c)
 target_link_libraries(named_test PRIVATE parley_status)
-parley_test(output_test parley_chat
+parley_test(output_test unit parley_chat
   ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   ${CMAKE_SOURCE_DIR}/admin/cli/output_table.c
   output_test.c)

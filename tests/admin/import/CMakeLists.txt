@@ -6,9 +6,5 @@ parley_fuzz(import_fuzz "parley_chat;BZip2::BZip2;PkgConfig::ZLIB" 10000
   import_fuzz.c)
 
 # With a seed, it also runs races and interruptions. Version 0.2 makes the first imports.
-add_test(NAME reimport_soak
-  COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run import/reimport_test $<TARGET_FILE:parley>)
-set_tests_properties(reimport_soak PROPERTIES TIMEOUT 1800 FIXTURES_REQUIRED release_0_2
-  ENVIRONMENT FIRST_IMPORTER=${CMAKE_SOURCE_DIR}/build/594cd2a/parley)
-parley_needs(reimport_soak release parley)
-parley_soak(reimport_soak)
+python_test(reimport_soak soak reimport_test FIXTURES release_0_2
+  ENV FIRST_IMPORTER=${CMAKE_SOURCE_DIR}/build/594cd2a/parley)

@@ -354,7 +354,7 @@ static void check_random_history(unsigned rounds_count)
 {
     static struct history h;
     struct shelf *shelf;
-    h.dice = (struct splitmix){soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1};
+    h.dice = (struct splitmix){test_seed()};
     cr_assert_eq(shelf_open(folder, 1, 1, &keys, &shelf), 0);
     for (unsigned round = 0; round < rounds_count; round++) {
         for (unsigned i = 0; i < 70; i++) {

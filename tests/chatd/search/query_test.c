@@ -27,7 +27,7 @@ static void set_up(void)
 {
     char path[SHELF_PATH_BYTES];
     dir_set_up(&dir);
-    dice = (struct splitmix){soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1};
+    dice = (struct splitmix){test_seed()};
     cr_assert_eq(shelf_open(dir.path, 1, 1, NULL, &shelf), 0);
     cr_assert_eq(shelf_path(dir.path, path), 0);
     cr_assert_eq(looker_open(path, NULL, &looker), 0);

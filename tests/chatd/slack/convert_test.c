@@ -195,7 +195,7 @@ Test(convert, time_is_linear_on_hostile_input)
         "\033[1", "[a](<http://b", "1",      "](",          "*_~a~_* ",
         ">\n",    "- a\n",         "\u200d", "<http://a>.", "http://a,",
     };
-    size_t bytes = getenv("PARLEY_SEED") != NULL ? 1024 * 1024 : 32 * 1024;
+    size_t bytes = getenv("PARLEY_SOAK") != NULL ? 1024 * 1024 : 32 * 1024;
     for (size_t i = 0; i < ARRAY_COUNT(PIECES); i++)
         cr_expect_lt(seconds_for(PIECES[i], bytes), 200 * seconds_for(PIECES[i], bytes / 32) + 0.05,
                      "%s", PIECES[i]);
