@@ -70,6 +70,8 @@ function(parley_test name stage library)
   add_executable(${name})
   target_link_libraries(${name} PRIVATE
     ${library} parley_test_lib parley_test_start PkgConfig::CRITERION)
+  # Criterion's assertions expand to so much code that optimizing them quadruples the compile time.
+  target_compile_options(${name} PRIVATE -O0)
   # With more jobs, Criterion itself leaks.
   parley_add_test(${name} ${stage} COMMAND ${name} -j1 NEEDS ${name})
 
