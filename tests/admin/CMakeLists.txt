@@ -6,6 +6,18 @@ function(script_test name stage)
   parley_add_test(${name} ${stage} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name} NEEDS ${ARGN})
 endfunction()
 
+# kit_test(NAME STAGE FILE [CASE...] [OPTION OF parley_add_test...]): FILE.py in the current folder, on
+# tests/lib/kit. Clusters use the release build, except in stage smoke; the `parley` under test is sanitized.
+function(kit_test name stage file)
+  set(programs NEEDS release parley ENV PARLEY_BUILD=${CMAKE_SOURCE_DIR}/build)
+  if(stage STREQUAL "smoke")
+    set(programs NEEDS sanitized ENV PARLEY_BUILD=${CMAKE_BINARY_DIR})
+  endif()
+  parley_add_test(${name} ${stage} ${programs}
+    ENV PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/lib PARLEY_TESTED=${CMAKE_BINARY_DIR}
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${file}.py ${ARGN})
+endfunction()
+
 # python_test(NAME STAGE FILE [CASE...] [OPTION OF parley_add_test...]): FILE.py on a cluster of the
 # release build, with this build's `parley`.
 function(python_test name stage file)

@@ -38,20 +38,10 @@ want() { # WHAT, EXIT CODE, TEXT...: the output contains each TEXT. Prefer names
     for text in "${@:3}"; do [[ $out == *"$text"* ]] || fail "$1: '$text' is missing from the output"; done
 }
 
-# Reserves a range of ports until the script ends, and sets $port to its base (tests/lib/ports.h).
+# Reserves a range of ports until the script ends, and sets $port to its base (tests/lib/reserve_ports).
 take_port() {
-    local i lock offset
-    for i in {0..149}; do
-        port=$((21000 + i / 30 * 2000 + i / 10 % 3 * 300 + i % 10 * 10))
-        lock=/tmp/parley-test-port-$port.lock
-        { exec 9<"$lock" || exec 9>"$lock"; } 2>/dev/null || continue
-        flock -n 9 || continue
-        for offset in {,10,20,100,110}{0..9}; do # A cluster may outlive its test.
-            { : <>"/dev/tcp/127.0.0.1/$((port + offset))"; } 2>/dev/null && continue 2
-        done
-        return 0
-    done
-    echo "all ports of tests are taken" && exit 1
+    exec 9< <("$top/tests/lib/reserve_ports" &) # In the background, so that `wait` ignores it.
+    read -r port <&9 || exit 1
 }
 
 # Nodes of a test that has no `parley dev`; they end with ${pids[@]}.

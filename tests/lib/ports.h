@@ -1,9 +1,6 @@
 /* tests/lib/ports.h -- TCP ports that no other test uses, in this clone or in another one.
  *
- * A range has the layout of `parley dev`: ten ports each from BASE, BASE + 100, BASE + 200,
- * BASE + 1000 and BASE + 1100. A process owns a range while it holds the flock on
- * /tmp/parley-test-port-BASE.lock. tests/admin/steps.sh and tests/web/lib/ports.mjs use the same
- * locks.
+ * tests/lib/reserve_ports allocates the ranges, and describes their layout.
  *
  * Errors: the test aborts (CHECK) if all ranges are taken. */
 #ifndef TESTS_LIB_PORTS_H_
