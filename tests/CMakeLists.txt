@@ -16,6 +16,7 @@ foreach(folder lib log raft chatd admin jepsen web model fairness robustness com
 endforeach()
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
+parley_add_test(runner_test compute COMMAND python3 -B ${here}/runner/runner_test.py -v)
 parley_add_test(library_test process COMMAND ${here}/library_test NEEDS release)
 
 # What each path costs on the release build, beside what was recorded.

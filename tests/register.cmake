@@ -1,7 +1,7 @@
 # tests/register.cmake -- the functions that register a test with ctest.
 
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/stages stage_rows REGEX "^[a-z]")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS stages)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/stages)
 foreach(row IN LISTS stage_rows)
   string(REGEX MATCH "^([a-z-]+) +([a-z]+)" row "${row}")
   set(TIER_OF_${CMAKE_MATCH_1} ${CMAKE_MATCH_2})

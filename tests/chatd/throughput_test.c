@@ -263,7 +263,7 @@ Test(throughput, bulk_transfers_fill_a_long_link)
     grid_wipe(&grid, NODES);
     task->client = grid.client;
     restore(facts, run, 0);
-    if (soaking()) restore(facts, run, 5 * SECOND_US); /* It takes 8 MiB before it is busy. */
+    restore(facts, run, 5 * SECOND_US); /* It takes 8 MiB before it is busy. */
 }
 
 /* Interruptions leave short records, so offsets no longer follow from record numbers. */

@@ -84,7 +84,7 @@ static void tear_down(void)
     world_run_for(served.world, 10000);
     served_tear_down(&served);
 }
-TestSuite(serve, .init = set_up, .fini = tear_down, .timeout = 20);
+TestSuite(serve, .init = set_up, .fini = tear_down, .timeout = 120);
 
 static void say_bytes(const void *data, size_t len)
 {

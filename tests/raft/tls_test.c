@@ -212,17 +212,22 @@ Test(tls, while_a_cluster_changes_all_can_talk_to_each_other)
     }
 }
 
-/* Method: the kernel notes a socket's user when it is made, so we are somebody else meanwhile. */
 Test(tls, who_spares_its_own_user_asks_all_others_for_a_certificate)
 {
-    enum { NOBODY = 65534 };
     listen_by(env_of("a", "URI:parley:node/1", TLS_OWN));
     meet(env_uv_env(uv));
     cr_expect_eq(client.got, 1);
     cr_expect_not(server.asked);
     meet(env_of("a", "URI:parley:front-end", TLS_OWN));
     cr_expect_eq(server.peer, CERT_FRONT_END);
-    if (geteuid() != 0) return; /* Only root can be somebody else. */
+}
+
+/* The kernel records a socket's user when the socket is created, so we switch users for that. */
+Test(tls, another_local_user_is_asked_for_a_certificate)
+{
+    enum { NOBODY = 65534 };
+    if (geteuid() != 0) cr_skip_test("only root can switch to another user");
+    listen_by(env_of("a", "URI:parley:node/1", TLS_OWN));
     client = (struct end){.env = env_uv_env(uv), .err = 1};
     server = (struct end){.env = there, .err = 1};
     cr_assert_eq(seteuid(NOBODY), 0);
