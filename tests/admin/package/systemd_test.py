@@ -535,7 +535,7 @@ def collect_packages(work):
     old.mkdir(parents=True)
     new.mkdir()
     sh(f"cp {os.environ['PARLEY_DEBS']}/*.deb {new}" if "PARLEY_DEBS" in os.environ else [TOP / "admin/debs", new])
-    release = TOP / "build/594cd2a"  # levels_test builds it.
+    release = TOP / "build/594cd2a"  # tests/upgrade/build_release builds it.
     if "PARLEY_OLD_DEBS" in os.environ:
         sh(f"cp {os.environ['PARLEY_OLD_DEBS']}/*.deb {old}")
     elif DEBIAN == "12" and (release / "parley").exists():

@@ -1,0 +1,16 @@
+# tests/upgrade/: upgrades from released versions, which are built from the git history.
+
+# A test that uses release 0.N requires the fixture release_0_N.
+function(old_release minor stage)
+  parley_add_test(release_0_${minor}_build ${stage} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_release 0.${minor})
+  set_tests_properties(release_0_${minor}_build PROPERTIES FIXTURES_SETUP release_0_${minor})
+endfunction()
+old_release(1 upgrade)
+old_release(2 soak)
+old_release(3 upgrade)
+
+# 0.3 has the current cluster level, so CI raises the level from 0.1, which is the quickest to build.
+kit_test(levels_test upgrade levels_test FIXTURES release_0_1)
+foreach(minor 1 2)
+  kit_test(levels_0_${minor}_soak soak levels_test ENV OLD_RELEASE=0.${minor} FIXTURES release_0_${minor})
+endforeach()
