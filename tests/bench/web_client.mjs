@@ -14,10 +14,9 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 
-import { chromium } from 'playwright-core';
-
-import { Cluster, PARLEY } from '../web/lib/cluster.mjs';
-import { FLAGS, onScreen, startBrowser, writeMany } from '../web/lib/pages.mjs';
+import { Cluster } from '../lib/cluster.mjs';
+import { PARLEY } from '../lib/environment.mjs';
+import { chromium, FLAGS, onScreen, writeMany } from '../web/lib/pages.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -47,7 +46,7 @@ const { values: options, positionals: folders } = parseArgs({
     },
 });
 const parts = options.only.split(',');
-const cluster = await Cluster.start();
+const cluster = await Cluster.dev();
 
 /** @param {number[]} values @param {number} share */
 const percentile = (values, share) =>
@@ -59,30 +58,19 @@ function report(what, times) {
     console.log(`  ${what}: median ${median} ms, at most ${most} ms (${times.length} runs)`);
 }
 
-/** Returns a function that sends requests as this user. @param {string} user */
-async function as(user) {
-    const headers = { authorization: `Bearer ${(await cluster.parley('token', user)).trim()}` };
-    return async (/** @type {string} */ operation, /** @type {object} */ fields) => {
-        const request = { method: 'POST', headers, body: JSON.stringify(fields) };
-        const response = await fetch(`${cluster.url(1)}v1/${operation}`, request);
-        if (!response.ok) throw new Error(await response.text());
-        return response.json();
-    };
-}
-
 /** Creates Ann's channels, and returns their ids. The last one is for scrolling. */
 async function createChannels() {
-    const ann = await as('ann');
+    const ann = cluster.user('ann');
     /** @type {string[]} */
     const chats = [];
-    let ask = ann;
+    let owner = ann;
     for (let n = 0; n < CHANNELS; n++) {
-        if (n <= VISITED || n % 20 === 0) ask = await as(`owner${n}`); // Each user has a rate limit.
+        if (n <= VISITED || n % 20 === 0) owner = cluster.user(`owner${n}`); // Each user has a rate limit.
         const users = n === CHANNELS - 1 ? ['ann', ...WRITERS] : ['ann'];
-        const { c } = await ask('chat.new', { key: `${n}`, title: `team-${n}`, users });
+        const { c } = await owner.ask('chat.new', { key: `${n}`, title: `team-${n}`, users });
         for (let m = 0; n <= VISITED && m < MESSAGES; m++) {
             const text = `${TEXTS[n === VISITED ? 0 : m % TEXTS.length]} in ${c}`;
-            await (m % 2 ? ann : ask)('send', { c, key: `${m}`, k: 'msg', b: { text } });
+            await (m % 2 ? ann : owner).ask('send', { c, key: `${m}`, k: 'msg', b: { text } });
         }
         chats.push(c);
     }
@@ -91,16 +79,11 @@ async function createChannels() {
 
 /** @param {string} c */
 async function fillLongChannel(c) {
-    const browser = await startBrowser();
-    const page = await browser.newPage();
-    await page.goto(`${cluster.url(1)}icon.svg`);
     const texts = Array.from({ length: BATCH / WRITERS.length }, (_, n) => TEXTS[n % TEXTS.length]);
     for (let sent = 0; sent < Number(options.messages); sent += BATCH) {
-        await Promise.all(WRITERS.map((user) => writeMany({ cluster }, page, user, c, texts)));
-        await page.reload(); // This closes the writers' connections, of which a user may have few.
+        await Promise.all(WRITERS.map((user) => writeMany(cluster.user(user), c, texts)));
     }
-    await writeMany({ cluster }, page, 'ann', c, [LAST_TEXT]);
-    await browser.close();
+    await writeMany(cluster.user('ann'), c, [LAST_TEXT]);
 }
 
 /** In the page: defines painted(), which returns the time after the frame that shows a match. */
@@ -215,7 +198,7 @@ async function measureScroll(page, c) {
 
 /** Uses a profile on disk, which keeps compiled code as a user's browser does. @param {string[]} chats */
 async function measureInBrowser(chats) {
-    const profile = await mkdtemp(path.join(cluster.dir, 'profile-'));
+    const profile = await mkdtemp(cluster.path('profile-'));
     const context = await chromium.launchPersistentContext(profile, BROWSER);
     try {
         await context.addInitScript(watchPaint);
@@ -244,7 +227,7 @@ try {
     for (const folder of folders.length > 0 ? folders : [path.join(PARLEY, '../web')]) {
         console.log(folder);
         await cluster.stopFront(1);
-        await cluster.startFront(1, '--web', path.resolve(folder));
+        await cluster.startFront(1, ['--web', path.resolve(folder)]);
         if (parts.includes('load')) await measureLoad();
         if (chats.length > 0) await measureInBrowser(chats);
     }

@@ -6,7 +6,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { User } from './client.mjs';
+import { until } from '../lib/until.mjs';
+import { userAt } from './rig.mjs';
 
 const FILE = Buffer.alloc(200 * 1024, 'file');
 const SEND_EVERY_MS = 10;
@@ -16,12 +17,19 @@ export const BYSTANDER_LOGIN = 'bystander';
 export class Bystander {
     static async start(rig, password) {
         const user = await rig.account(BYSTANDER_LOGIN);
-        const { c } = await user.post('chat.new', { key: 'own', title: 'Bystander' });
+        const { c } = await user.ask('chat.new', { key: 'own', title: 'Bystander' });
         const file = await user.upload(c, FILE);
         await rig.cluster.parley('command', 'add', 'fast', '--chat', c, '--to', rig.fast);
         user.close();
         const bystander = new Bystander();
-        const data = { url: rig.url, fast: rig.fast, cookie: user.cookie, password, c, file };
+        const data = {
+            origin: user.origin,
+            fast: rig.fast,
+            cookie: user.cookie,
+            password,
+            c,
+            file,
+        };
         bystander.id = user.id;
         bystander.worker = new Worker(new URL(import.meta.url), { workerData: data });
         return bystander;
@@ -44,10 +52,10 @@ export class Bystander {
 /* For pools that logging in, sending, searching and downloading do not use. */
 const EXTRAS = {
     upload: (user) => user.upload(workerData.c, FILE),
-    forgot: (user) => user.post('forgot', { login: 'nobody@example.org' }),
-    command: (user) => user.post('command', { c: workerData.c, name: 'fast' }),
+    forgot: (user) => user.ask('forgot', { login: 'nobody@example.org' }),
+    command: (user) => user.ask('command', { c: workerData.c, name: 'fast' }),
     async preview(user) {
-        const { title } = await user.post('link.get', { url: workerData.fast });
+        const { title } = await user.ask('link.get', { url: workerData.fast });
         assert.equal(title, 'Fast');
     },
 };
@@ -64,12 +72,13 @@ async function search(connection) {
     const q = `needle${messages}`;
     await send(connection, q);
     const start = performance.now();
-    while ((await connection.ask('find', { q })).hits.length === 0) await sleep(SEARCH_EVERY_MS);
+    const isFound = async () => (await connection.ask('find', { q })).hits.length > 0;
+    await until('the message is found', isFound, { pauseMs: SEARCH_EVERY_MS });
     return performance.now() - start;
 }
 
 async function logInAndDownload(extra) {
-    const user = new User(workerData.url, {});
+    const user = userAt(workerData.origin);
     try {
         await user.signIn('login', { login: BYSTANDER_LOGIN, password: workerData.password });
         const connection = await user.connect({ dev: 'second' });
@@ -77,7 +86,7 @@ async function logInAndDownload(extra) {
         const { body } = await user.fetch('GET', `/v1/files/${workerData.file}`);
         assert.ok(body.equals(FILE), 'the download differs');
         if (extra) await EXTRAS[extra](user);
-        await user.post('logout');
+        await user.ask('logout');
     } finally {
         user.close();
     }
@@ -97,11 +106,11 @@ async function round(connection, { ms, extra }) {
 }
 
 if (!isMainThread) {
-    const user = new User(workerData.url, { cookie: workerData.cookie });
+    const user = userAt(workerData.origin, { cookie: workerData.cookie });
     let connection = await user.connect({ dev: 'first' });
     parentPort.on('message', async (order) => {
         const result = await round(connection, order).catch((error) => ({ error: error.message }));
-        if (connection.closedWith) connection = await user.connect({ dev: 'first' });
+        if (connection.closeCode) connection = await user.connect({ dev: 'first' });
         parentPort.postMessage(result);
     });
 }

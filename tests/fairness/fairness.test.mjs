@@ -2,12 +2,11 @@
  *
  * For each workload, one account floods the front-end while a second one logs in, sends, searches and
  * downloads. The test checks refusals, memory and counted work; bench.mjs measures times.
- * The default suite runs one workload for each resource that the accounts share. A soak run has all
- * of them, for longer and on three nodes. */
+ * A soak run floods for longer, and has three nodes. */
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
-import { SEED, SOAKING } from './fixtures.mjs';
+import { SEED, SOAKING } from '../lib/environment.mjs';
 import { CHATD_MEMORY, measure, startScene } from './flood.mjs';
 import { chatd, MIB } from './rig.mjs';
 import { WORKLOADS } from './workloads.mjs';
@@ -58,29 +57,9 @@ test('every operation and route has a workload', async () => {
     );
 });
 
-const SAMPLE = [
-    'send', // The search indexer.
-    'send: to 200 connections that do not read', // Memory for pushes.
-    'hist: on 300 connections that do not read', // Memory for replies.
-    'find', // The search threads.
-    'link.get', // Outgoing requests for previews.
-    'command', // Outgoing requests to bots.
-    'chat.add', // Writes to the log store.
-    'keys.query', // Stacks for work on many users at once.
-    'hello', // Reads from the log store.
-    'hello: 1,500 connections', // WebSocket connections.
-    '/v1/files: downloads that are not read', // HTTP connections and download buffers.
-    '/v1/files: uploads that never end', // Upload slots.
-    '/hooks/', // A work budget that is spent through bots.
-    '/v1/login', // Password hashing for one account.
-    '/v1/login: a new name each time', // Password hashing for one address.
-    '/v1/forgot', // The email queue.
-    'chat.new: with the bystander', // The second account's own chat list.
-];
-
-for (const name of SOAKING ? Object.keys(WORKLOADS) : SAMPLE) {
-    const workload = WORKLOADS[name];
-    const skip = !name.startsWith('/') && !operations.includes(subjectOf(name));
+for (const [name, workload] of Object.entries(WORKLOADS)) {
+    const exists = name.startsWith('/') || operations.includes(subjectOf(name));
+    const skip = !exists && 'this release lacks the operation';
     test(name, { skip, timeout: (SECONDS + 120) * 1000 }, async (t) => {
         const seconds = Math.max(SECONDS, workload.long ? LONG_SECONDS : 0);
         const result = await measure(scene, workload, seconds * 1000);

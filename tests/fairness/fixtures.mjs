@@ -1,9 +1,8 @@
 /* tests/fairness/fixtures.mjs -- data that makes reads expensive, shared by all workloads. */
 import { createECDH } from 'node:crypto';
+import { SEED } from '../lib/environment.mjs';
 import { MIB, times } from './rig.mjs';
 
-export const SOAKING = process.env.PARLEY_SEED !== undefined;
-export const SEED = Number(process.env.PARLEY_SEED ?? 1);
 export const BODY_BYTES = 32000;
 const MEMBERS = 2000;
 const MESSAGES = 100;
@@ -36,26 +35,26 @@ export function subscription(endpoint) {
 export async function makeFixtures(rig) {
     const owner = rig.user();
     const settings = { join: 'open', history: 'all' };
-    const { c } = await owner.post('chat.new', { key: 'big', title: 'Big group', settings });
+    const { c } = await owner.ask('chat.new', { key: 'big', title: 'Big group', settings });
     const members = times(MEMBERS, (i) => `member-${i}`);
     for (let i = 0; i < MEMBERS; i += 500) {
-        await owner.post('chat.add', { c, users: members.slice(i, i + 500) });
+        await owner.ask('chat.add', { c, users: members.slice(i, i + 500) });
     }
     const post = async (id) => {
         const member = rig.user(id);
-        const send = (k, fields) => member.post('send', { c, key: words(20), k, ...fields });
+        const send = (k, fields) => member.ask('send', { c, key: words(20), k, ...fields });
         const { s } = await send('msg', { b: { text: words(BODY_BYTES / 4) } });
         await send('msg', { th: s, b: { text: 'reply' } });
         await send('react', { re: s, b: { e: '❤', on: true } });
         await send('pin', { re: s, b: { on: true } });
-        await member.post('me.set', { name: `Member ${id}` });
-        await member.post('chat.new', { key: 'open', title: `Group of ${id}`, settings });
+        await member.ask('me.set', { name: `Member ${id}` });
+        await member.ask('chat.new', { key: 'open', title: `Group of ${id}`, settings });
         member.close();
         return s;
     };
     const messages = await Promise.all(members.slice(0, MESSAGES).map(post));
     const id = await owner.upload(c, Buffer.alloc(8 * MIB, 'large'));
-    await owner.post('send', { c, key: 'file', k: 'msg', b: {}, media: [{ id }] });
+    await owner.ask('send', { c, key: 'file', k: 'msg', b: {}, media: [{ id }] });
     owner.close();
     return { big: { c, members, messages, file: id }, invitation: await rig.invite() };
 }

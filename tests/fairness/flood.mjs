@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Bystander } from './bystander.mjs';
-import { Refusal } from './client.mjs';
+import { Refusal } from '../lib/client.mjs';
 import { MIB, PASSWORD, Rig, times } from './rig.mjs';
 import { makeFixtures } from './fixtures.mjs';
 
@@ -35,7 +35,7 @@ class Flood {
 
     /* A new group that the user owns. */
     async group(fields = {}) {
-        return (await this.user.post('chat.new', { key: this.unique(), ...fields })).c;
+        return (await this.user.ask('chat.new', { key: this.unique(), ...fields })).c;
     }
 
     async #attempt(action) {
@@ -47,7 +47,7 @@ class Flood {
             if (!(error instanceof Refusal)) throw error;
             outcome = error.t;
             if (['RATE', 'QUOTA', 'CLOSED', '429'].includes(outcome))
-                pauseMs = error.afterMs ?? PAUSE_MS;
+                pauseMs = error.after_ms ?? PAUSE_MS;
         }
         this.outcomes[outcome] = (this.outcomes[outcome] ?? 0) + 1;
         return Math.min(pauseMs, PAUSE_MS_MAX);
@@ -120,21 +120,23 @@ export async function startScene(nodes) {
 }
 
 /* Reads and transactions of the log store so far. Every replica counts each transaction. */
-async function storeRequests(rig) {
-    const sum = await rig.metrics(...rig.cluster.nodes);
-    return {
-        reads: sum('parley_logd_part_reads_total'),
-        writes: sum('parley_logd_part_txns_total') / rig.cluster.nodes.length,
-    };
+async function storeRequests({ cluster }) {
+    const total = { reads: 0, writes: 0 };
+    for (const name of cluster.running('logd')) {
+        total.reads += await cluster.metric('parley_logd_part_reads_total', name);
+        total.writes +=
+            (await cluster.metric('parley_logd_part_txns_total', name)) / cluster.nodes.length;
+    }
+    return total;
 }
 
 async function userFor(rig, workload) {
     const user = workload.as === 'account' ? await rig.account(workload.login) : rig.user();
     if (workload.as === 'admin') {
-        await user.post('me.set', { name: user.id });
+        await user.ask('me.set', { name: user.id });
         await rig.cluster.parley('user', 'role', user.id, 'admin');
     }
-    user.address = workload.from;
+    user.forwardedFor = workload.from;
     return user;
 }
 
@@ -156,7 +158,7 @@ export async function measure(scene, workload, ms) {
         await flood.stop();
     }
     const after = await storeRequests(rig);
-    const daemons = ['chatd-1', ...rig.cluster.nodes];
+    const daemons = ['chatd-1', ...rig.cluster.running('logd')];
     const peaks = await Promise.all(daemons.map((name) => rig.peakMemory(name)));
     return {
         ...round,

@@ -28,8 +28,8 @@ const identity = (f, master, ver) => ({
 
 async function enroll(f, user) {
     const fallback = { key: padded(700) };
-    await user.post('keys.upload', { device: 'D', device_keys: {}, fallback_keys: fallback });
-    await user.post('keys.identity', identity(f, 'M', 0));
+    await user.ask('keys.upload', { device: 'D', device_keys: {}, fallback_keys: fallback });
+    await user.ask('keys.identity', identity(f, 'M', 0));
 }
 
 /* Other users with keys, who are made once. Most of a request's users do not exist. */
@@ -84,7 +84,7 @@ const roomKeys = (f) => ({
     })),
 });
 const fill = (op, count, fields) => async (f) => {
-    for (let i = 0; i < count; i++) await f.user.post(op, fields(f));
+    for (let i = 0; i < count; i++) await f.user.ask(op, fields(f));
 };
 
 async function addAndRemoveDevice(f, connection) {

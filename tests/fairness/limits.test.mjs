@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { BODY_BYTES, SOAKING, subscription } from './fixtures.mjs';
+import { notYet, until } from '../lib/until.mjs';
+import { BODY_BYTES, subscription } from './fixtures.mjs';
 import { listen, MIB, Rig, times } from './rig.mjs';
 
 const PAD = 'x'.repeat(BODY_BYTES);
@@ -25,13 +25,8 @@ async function tally(promises) {
     };
 }
 
-async function until(condition) {
-    while (!(await condition())) await sleep(50);
-}
-
-const metric = async (series) => (await rig.metrics('chatd-1'))(series);
-const counted = (limit) =>
-    until(async () => (await metric(`chatd_quota_refusals_total{limit="${limit}"}`)) > 0);
+const rises = (series) => until(series, () => rig.cluster.metric(series));
+const counted = (limit) => rises(`chatd_quota_refusals_total{limit="${limit}"}`);
 
 /* Connections are spread over the workers by the kernel. */
 const connections = (user, count = 8) => Promise.all(times(count, () => user.connect()));
@@ -54,7 +49,7 @@ describe('limits on growth', { timeout: 120000 }, () => {
     before(async () => {
         const owner = rig.user('owner');
         const users = times(50, (i) => `old-${i}`);
-        large = (await owner.post('chat.new', { key: 'large', users })).c;
+        large = (await owner.ask('chat.new', { key: 'large', users })).c;
         await rig.restart(
             Object.fromEntries(
                 Object.entries(limits).map(([name, value]) => [`limit-${name}`, value]),
@@ -68,17 +63,17 @@ describe('limits on growth', { timeout: 120000 }, () => {
             ok: 20,
             refusals: ['RATE'],
         });
-        await assert.rejects(user.post('me.get'), { t: 'RATE' });
+        await assert.rejects(user.ask('me.get'), { t: 'RATE' });
         assert.equal((await user.open('GET', '/v1/stream')).statusCode, 429);
         await rig.user().connect();
         await counted('connections');
         user.close();
-        await until(async () => (await tally([rig.user(user.id).post('me.get')])).ok);
+        await until('there is room', () => rig.user(user.id).ask('me.get').catch(notYet));
     });
 
     test('members of a group, whether they are added or join', async () => {
         const owner = rig.user();
-        const { c } = await owner.post('chat.new', {
+        const { c } = await owner.ask('chat.new', {
             key: 'a',
             title: 'Open',
             settings: { join: 'open' },
@@ -86,13 +81,13 @@ describe('limits on growth', { timeout: 120000 }, () => {
         const all = await connections(owner);
         await Promise.all([
             spread(all, 16, 'chat.add', (i) => ({ c, users: [`a${i}`, `b${i}`] })),
-            tally(times(30, () => rig.user().post('chat.join', { c }))),
+            tally(times(30, () => rig.user().ask('chat.join', { c }))),
         ]);
-        await tally([rig.user().post('chat.join', { c })]);
-        assert.equal((await owner.post('chat.members', { c })).members.length, 30);
-        await assert.rejects(owner.post('chat.add', { c, users: ['late'] }), { t: 'QUOTA' });
+        await tally([rig.user().ask('chat.join', { c })]);
+        assert.equal((await owner.ask('chat.members', { c })).members.length, 30);
+        await assert.rejects(owner.ask('chat.add', { c, users: ['late'] }), { t: 'QUOTA' });
         await assert.rejects(
-            owner.post('chat.new', { key: 'b', users: times(30, (i) => `c${i}`) }),
+            owner.ask('chat.new', { key: 'b', users: times(30, (i) => `c${i}`) }),
             { t: 'QUOTA' },
         );
         await counted('members');
@@ -100,18 +95,18 @@ describe('limits on growth', { timeout: 120000 }, () => {
 
     test('a group that is already larger goes on working, and can shrink', async () => {
         const owner = rig.user('owner');
-        await assert.rejects(owner.post('chat.add', { c: large, users: ['new'] }), { t: 'QUOTA' });
-        await owner.post('chat.add', { c: large, users: ['old-1'] });
-        await rig.user('old-49').post('send', message(large, 1, { text: 'hello' }));
-        await owner.post('chat.kick', { c: large, users: ['old-1'] });
-        assert.equal((await owner.post('chat.members', { c: large })).members.length, 50);
+        await assert.rejects(owner.ask('chat.add', { c: large, users: ['new'] }), { t: 'QUOTA' });
+        await owner.ask('chat.add', { c: large, users: ['old-1'] });
+        await rig.user('old-49').ask('send', message(large, 1, { text: 'hello' }));
+        await owner.ask('chat.kick', { c: large, users: ['old-1'] });
+        assert.equal((await owner.ask('chat.members', { c: large })).members.length, 50);
     });
 
     test('webhooks in a group, and of a user', async () => {
         const user = rig.user();
         const all = await connections(user);
         const [first, second] = await Promise.all(
-            ['a', 'b'].map((key) => user.post('chat.new', { key })),
+            ['a', 'b'].map((key) => user.ask('chat.new', { key })),
         );
         assert.deepEqual(await spread(all, 7, 'hook.new', () => ({ c: first.c, name: 'Hook' })), {
             ok: 5,
@@ -131,12 +126,12 @@ describe('limits on growth', { timeout: 120000 }, () => {
             (await spread(await connections(user), 40, 'me.block', (i) => ({ user: `x${i}` }))).ok,
             10,
         );
-        const { users } = await user.post('me.blocks');
+        const { users } = await user.ask('me.blocks');
         assert.equal(users.length, 10);
-        await assert.rejects(user.post('me.block', { user: 'other' }), { t: 'QUOTA' });
-        await user.post('me.block', { user: users[0] });
-        await user.post('me.unblock', { user: users[0] });
-        await user.post('me.block', { user: 'other' });
+        await assert.rejects(user.ask('me.block', { user: 'other' }), { t: 'QUOTA' });
+        await user.ask('me.block', { user: users[0] });
+        await user.ask('me.unblock', { user: users[0] });
+        await user.ask('me.block', { user: 'other' });
         await counted('blocks');
     });
 
@@ -150,11 +145,10 @@ describe('limits on growth', { timeout: 120000 }, () => {
 
     test('repeating chat.new counts against no limit, and is never refused by one', async () => {
         const user = rig.user();
-        for (let i = 0; i < 15; i++)
-            await user.post('chat.new', { key: 'same', users: ['friend'] });
-        await user.post('chat.new', { key: 'other', users: ['friend'] });
+        for (let i = 0; i < 15; i++) await user.ask('chat.new', { key: 'same', users: ['friend'] });
+        await user.ask('chat.new', { key: 'other', users: ['friend'] });
         const users = times(50, (i) => `old-${i}`);
-        assert.equal((await rig.user('owner').post('chat.new', { key: 'large', users })).c, large);
+        assert.equal((await rig.user('owner').ask('chat.new', { key: 'large', users })).c, large);
     });
 
     test('groups to which one user adds another; others can still add them', async () => {
@@ -164,26 +158,26 @@ describe('limits on growth', { timeout: 120000 }, () => {
             users: ['victim'],
         }));
         assert.deepEqual(made, { ok: 4, refusals: ['QUOTA'] });
-        const { c } = await user.post('chat.new', { key: 'more', users: ['somebody'] });
-        await assert.rejects(user.post('chat.add', { c, users: ['victim'] }), { t: 'QUOTA' });
-        await rig.user().post('chat.new', { key: 'a', users: ['victim'] });
+        const { c } = await user.ask('chat.new', { key: 'more', users: ['somebody'] });
+        await assert.rejects(user.ask('chat.add', { c, users: ['victim'] }), { t: 'QUOTA' });
+        await rig.user().ask('chat.new', { key: 'a', users: ['victim'] });
         await counted('adds');
     });
 
     test("message bytes, with forwards and the user's webhooks; deleting still works", async () => {
         const user = rig.user();
-        const { c } = await user.post('chat.new', { key: 'a' });
-        const { path } = await user.post('hook.new', { c, name: 'Hook' });
-        const { s } = await user.post('send', message(c, 'first', { pad: PAD }));
+        const { c } = await user.ask('chat.new', { key: 'a' });
+        const { path } = await user.ask('hook.new', { c, name: 'Hook' });
+        const { s } = await user.ask('send', message(c, 'first', { pad: PAD }));
         const sent = await spread(await connections(user), 24, 'send', (i) =>
             message(c, i, { pad: PAD }),
         );
         assert.deepEqual(sent, { ok: 9, refusals: ['RATE'] });
-        await assert.rejects(user.post('send', { ...message(c, 'copy'), fwd: { c, s } }), {
+        await assert.rejects(user.ask('send', { ...message(c, 'copy'), fwd: { c, s } }), {
             t: 'RATE',
         });
         await assert.rejects(user.fetch('POST', path, JSON.stringify({ text: PAD })), { t: '429' });
-        await user.post('send', { c, key: 'del', k: 'del', re: s });
+        await user.ask('send', { c, key: 'del', k: 'del', re: s });
         await counted('message-bytes');
     });
 });
@@ -193,7 +187,7 @@ describe('the work budget', { timeout: 120000 }, () => {
 
     test('requests beyond it are delayed, not refused, and keep their order', async () => {
         const user = rig.user();
-        const { c } = await user.post('chat.new', { key: 'a' });
+        const { c } = await user.ask('chat.new', { key: 'a' });
         const connection = await user.connect();
         const b = { pad: PAD.slice(0, 12000) };
         const answers = await Promise.all(
@@ -203,7 +197,7 @@ describe('the work budget', { timeout: 120000 }, () => {
             answers.map(({ s }) => s),
             times(32, (i) => i + 2),
         );
-        await until(async () => (await metric('chatd_throttled_total')) > 0);
+        await rises('chatd_throttled_total');
     });
 
     test('a costly request holds back the next ones before its work is done', async () => {
@@ -214,7 +208,7 @@ describe('the work budget', { timeout: 120000 }, () => {
         const settled = tally(groups);
         const start = performance.now();
         await Promise.any(groups);
-        const { chats } = await rig.user('member-0').post('inbox');
+        const { chats } = await rig.user('member-0').ask('inbox');
         // Each group costs more than the burst and a second's budget together.
         const seconds = (performance.now() - start) / 1000;
         assert.ok(chats.length <= 1 + seconds, `${chats.length} groups within ${seconds} s`);
@@ -224,7 +218,7 @@ describe('the work budget', { timeout: 120000 }, () => {
 
     test('a request that waits is dropped when its user is deactivated', async () => {
         const user = rig.user();
-        const { c } = await user.post('chat.new', { key: 'a', users: ['witness'] });
+        const { c } = await user.ask('chat.new', { key: 'a', users: ['witness'] });
         const connection = await user.connect();
         await connection.ask('chat.ban', { c, users: times(500, (i) => `x${i}`) });
         await connection.ask('chat.add', { c, users: times(500, (i) => `y${i}`) });
@@ -241,11 +235,11 @@ describe('shared pools', { timeout: 120000 }, () => {
 
     test("one user's slow push services get only half of the outgoing requests", async (t) => {
         const user = rig.user();
-        await user.post('push.get'); // This makes the server's key.
+        await user.ask('push.get'); // This makes the server's key.
         const hanging = new Set();
         const chats = [];
         for (let i = 0; i < 32; i++)
-            chats.push((await user.post('chat.new', { key: `${i}`, users: ['sender'] })).c);
+            chats.push((await user.ask('chat.new', { key: `${i}`, users: ['sender'] })).c);
         for (let i = 0; i < 10; i++) {
             const host = `127.0.0.${i + 2}`;
             let answered = false; // The first answer shows that the service does not multiplex.
@@ -264,9 +258,9 @@ describe('shared pools', { timeout: 120000 }, () => {
             });
         }
         const sender = rig.user('sender');
-        await Promise.all(chats.map((c) => sender.post('send', message(c, 1, { text: 'hello' }))));
-        await until(() => hanging.size >= 128);
-        assert.equal((await sender.post('link.get', { url: rig.fast })).title, 'Fast');
+        await Promise.all(chats.map((c) => sender.ask('send', message(c, 1, { text: 'hello' }))));
+        await until('128 requests hang', () => hanging.size >= 128);
+        assert.equal((await sender.ask('link.get', { url: rig.fast })).title, 'Fast');
         assert.equal(hanging.size, 128);
     });
 });
@@ -281,9 +275,7 @@ describe('memory', { timeout: 300000 }, () => {
         assert.ok(bytes <= MEMORY * 1.2 - 64 * MIB, `chatd took ${Math.round(bytes / MIB)} MiB`);
     }
 
-    const long = { skip: !SOAKING && 'only in a soak run' };
-
-    test('600 followed groups with 8 large messages each can be read again', long, async () => {
+    test('600 followed groups with 8 large messages each can be read again', async () => {
         const user = rig.user();
         const connection = await user.connect();
         const chats = [];
@@ -301,14 +293,10 @@ describe('memory', { timeout: 300000 }, () => {
         await withinMemory();
 
         const reader = await user.connect();
-        const bodies = [];
-        reader.socket.on('message', (data) => {
-            const { ev } = JSON.parse(data);
-            if (ev) bodies.push(ev.b?.pad);
-        });
+        const pushes = reader.record();
         await reader.ask('open', { c: chats[0], from: 8 });
-        await until(() => bodies.length > 0);
-        assert.ok(bodies[0] === PAD, 'the body of the latest event is missing');
+        const { ev } = await until('an event', () => pushes.find(({ ev }) => ev));
+        assert.ok(ev.b?.pad === PAD, 'the body of the latest event is missing');
         user.close();
     });
 
@@ -317,7 +305,7 @@ describe('memory', { timeout: 300000 }, () => {
         const { c } = await owner.ask('chat.new', { key: 'all' });
         for (let i = 0; i < 100; i++)
             await owner.ask('chat.add', { c, users: times(500, (k) => `m${i}-${k}`) });
-        await rig.user('m99-499').post('send', message(c, 1, { text: 'hello' }));
+        await rig.user('m99-499').ask('send', message(c, 1, { text: 'hello' }));
         assert.equal((await owner.ask('chat.get', { c })).count, 50001);
         await withinMemory();
         owner.close();
@@ -326,15 +314,15 @@ describe('memory', { timeout: 300000 }, () => {
     test("connections that do not read are closed, and another user's are not", async () => {
         const user = rig.user();
         const other = await rig.user().connect();
-        const { c } = await user.post('chat.new', { key: 'a' });
-        for (let i = 0; i < 16; i++) await user.post('send', message(c, i, { pad: PAD }));
+        const { c } = await user.ask('chat.new', { key: 'a' });
+        for (let i = 0; i < 16; i++) await user.ask('send', message(c, i, { pad: PAD }));
         await rig.peakMemory('chatd-1');
         for (let i = 0; i < 120; i++) {
             const connection = await user.connect();
             connection.socket.pause();
             times(40, () => connection.request('hist', { c, from: 1 }).catch(() => {}));
         }
-        await until(async () => (await metric('chatd_evicted_total')) > 0);
+        await rises('chatd_evicted_total');
         await other.ask('me.get');
         await withinMemory();
         user.close();

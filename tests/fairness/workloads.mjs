@@ -9,7 +9,7 @@
  *           accounts have the same one
  *   long    it takes a few seconds to build up */
 import { BYSTANDER_LOGIN } from './bystander.mjs';
-import { TUS } from './client.mjs';
+import { TUS } from '../lib/client.mjs';
 import { BODY_BYTES, coin, subscription, words } from './fixtures.mjs';
 import { KEYS } from './key_workloads.mjs';
 import { MIB, PASSWORD, times } from './rig.mjs';
@@ -30,7 +30,7 @@ const repeated = (op, fields = {}, options = {}) => ({
 /* The same as a member of the big group. */
 const inBigGroup = (op, fields = {}) => ({
     async run(f) {
-        await f.user.post('chat.join', { c: f.big.c });
+        await f.user.ask('chat.join', { c: f.big.c });
         await f.requests(op, (lane) => ({ c: f.big.c, ...call(fields, f, lane) }));
     },
 });
@@ -52,13 +52,13 @@ const inOwnGroup = (steps, options = {}) => ({
 const everybody = (_, users) => ({ users });
 
 const posted = (name, fields = {}, options = {}) => ({
-    run: (f) => f.repeat(64, () => f.user.post(name, call(fields, f))),
+    run: (f) => f.repeat(64, () => f.user.ask(name, call(fields, f))),
     ...options,
 });
 
 const fetched = (path, options = {}) => ({
     async run(f) {
-        await f.user.post('chat.join', { c: f.big.c });
+        await f.user.ask('chat.join', { c: f.big.c });
         f.repeat(16, () => f.user.fetch('GET', call(path, f)));
     },
     ...options,
@@ -112,7 +112,7 @@ const MESSAGES = {
     'hist: on 300 connections that do not read': {
         long: true,
         async run(f) {
-            await f.user.post('chat.join', { c: f.big.c });
+            await f.user.ask('chat.join', { c: f.big.c });
             await f.hold(300, async () => {
                 const connection = await f.user.connect();
                 connection.socket.pause();
@@ -146,7 +146,7 @@ const MESSAGES = {
             const chats = await manyGroups(f, 100);
             // The user's own mentions of everybody are read, but never fill the page.
             for (const c of chats.slice(0, 20))
-                await f.user.post('send', message(f, c, { b: { pad: PAD }, ment: ['@all'] }));
+                await f.user.ask('send', message(f, c, { b: { pad: PAD }, ment: ['@all'] }));
             await f.requests('activity', { limit: 50 });
         },
     },
@@ -157,24 +157,24 @@ const MESSAGES = {
     saved: {
         async run(f) {
             const { c, messages } = f.big;
-            await f.user.post('chat.join', { c });
+            await f.user.ask('chat.join', { c });
             for (const s of messages.slice(0, 50))
-                await f.user.post('saved.set', { c, s, saved: true });
+                await f.user.ask('saved.set', { c, s, saved: true });
             await f.requests('saved', { limit: 1000 });
         },
     },
     threads: {
         async run(f) {
             const { c, messages } = f.big;
-            await f.user.post('chat.join', { c });
+            await f.user.ask('chat.join', { c });
             for (const th of messages.slice(0, 50))
-                await f.user.post('chat.thread', { c, th, follow: true });
+                await f.user.ask('chat.thread', { c, th, follow: true });
             await f.requests('threads', { limit: 50 });
         },
     },
     find: {
         async run(f) {
-            await f.user.post('chat.join', { c: f.big.c });
+            await f.user.ask('chat.join', { c: f.big.c });
             const q = times(32, (i) => `${(i + 1).toString(36)}*`).join(' ');
             await f.requests('find', { q, best: true, limit: 25 }, { connections: 100, depth: 1 });
         },
@@ -233,7 +233,7 @@ const GROUPS = {
     'chat.bans': {
         async run(f) {
             const c = await f.group();
-            await f.hold(2, () => f.user.post('chat.ban', { c, users: f.strangers() }));
+            await f.hold(2, () => f.user.ask('chat.ban', { c, users: f.strangers() }));
             await f.requests('chat.bans', { c, limit: 1000 });
         },
     },
@@ -301,7 +301,7 @@ const GROUPS = {
     'pres.watch': {
         async run(f) {
             const { c, members } = f.big;
-            await f.user.post('chat.join', { c });
+            await f.user.ask('chat.join', { c });
             const all = await Promise.all(times(4, () => f.user.connect()));
             f.repeat(4, async (lane) => {
                 const users = members.slice(lane * 500, lane * 500 + 500);
@@ -363,7 +363,7 @@ const PEOPLE = {
     'me.unblock': repeated('me.unblock', (f) => ({ user: f.strangers(1)[0] })),
     'me.blocks': {
         async run(f) {
-            await f.hold(100, () => f.user.post('me.block', { user: f.strangers(1)[0] }));
+            await f.hold(100, () => f.user.ask('me.block', { user: f.strangers(1)[0] }));
             await f.requests('me.blocks', {});
         },
     },
@@ -394,7 +394,7 @@ const addedAndRemoved = (op) => ({
         const c = await f.group();
         const connection = await f.user.connect();
         f.repeat(8, async (lane) => {
-            const fields = { c, name: `name${lane}`, url: `${f.rig.url}/healthz` };
+            const fields = { c, name: `name${lane}`, url: `${f.user.origin}/healthz` };
             const { u } = await connection.ask(op, fields);
             await connection.request('bot.remove', { user: u });
         });
@@ -421,10 +421,10 @@ const ADMINISTRATION = {
         async run(f) {
             const maker = f.rig.user();
             const c = await f.group({ users: [maker.id] });
-            await f.user.post('chat.role', { c, users: [maker.id], role: 'admin' });
-            const { u } = await maker.post('hook.new', { c, name: 'Hook' });
+            await f.user.ask('chat.role', { c, users: [maker.id], role: 'admin' });
+            const { u } = await maker.ask('hook.new', { c, name: 'Hook' });
             maker.close();
-            await f.user.post('chat.kick', { c, users: [maker.id] });
+            await f.user.ask('chat.kick', { c, users: [maker.id] });
             await f.requests('bot.adopt', { c, user: u });
         },
     },
@@ -459,7 +459,7 @@ const FILES = {
         expect: '429',
         extra: 'upload',
         async run(f) {
-            await f.user.post('chat.join', { c: f.big.c });
+            await f.user.ask('chat.join', { c: f.big.c });
             f.occupy(1100, 'GET', bigFile(f));
         },
     },
@@ -475,7 +475,7 @@ const FILES = {
         expect: '429',
         extra: 'upload',
         async run(f) {
-            const { id } = await f.user.post('file.new', { c: await f.group(), size: MIB });
+            const { id } = await f.user.ask('file.new', { c: await f.group(), size: MIB });
             const headers = { ...TUS, 'content-length': MIB };
             f.occupy(1100, 'PATCH', `/v1/files/${id}`, headers, (request) => request.write(PAD));
         },
@@ -514,7 +514,7 @@ const ROUTES = {
             const c = await f.group();
             const paths = [];
             while (paths.length < 20)
-                paths.push((await f.user.post('hook.new', { c, name: 'Hook' })).path);
+                paths.push((await f.user.ask('hook.new', { c, name: 'Hook' })).path);
             f.repeat(60, (lane) =>
                 f.user.fetch('POST', pick(paths, lane), JSON.stringify({ text: words(16000) })),
             );
@@ -531,7 +531,7 @@ const ROUTES = {
     },
     '/v1/stream': {
         async run(f) {
-            await f.user.post('chat.join', { c: f.big.c });
+            await f.user.ask('chat.join', { c: f.big.c });
             const body = JSON.stringify({ pos: positions([f.big.c]) });
             await f.hold(300, () =>
                 f.user.open('POST', '/v1/stream', { 'parley-device': f.unique() }, (request) =>
@@ -557,7 +557,7 @@ const ROUTES = {
         expect: 'TAKEN',
         async run(f) {
             const fields = { code: f.invitation, name: 'Again', password: PASSWORD };
-            f.repeat(64, () => f.user.post('join', { ...fields, login: BYSTANDER_LOGIN }));
+            f.repeat(64, () => f.user.ask('join', { ...fields, login: BYSTANDER_LOGIN }));
         },
     },
     '/v1/login': posted(
@@ -589,7 +589,7 @@ const ROUTES = {
                 await f.rig.cluster.parley('user', 'reset', f.user.id),
             )[1];
             f.repeat(64, () =>
-                f.user.post('reset', { code, login: BYSTANDER_LOGIN, password: PASSWORD }),
+                f.user.ask('reset', { code, login: BYSTANDER_LOGIN, password: PASSWORD }),
             );
         },
     },
@@ -629,7 +629,7 @@ const ROUTES = {
         run: (f) =>
             f.repeat(64, async () => {
                 const { headers } = await f.user.fetch('GET', '/v1/oidc/login?page=/');
-                const state = new URL(headers.location, f.rig.url).searchParams.get('state');
+                const state = new URL(headers.location, f.user.origin).searchParams.get('state');
                 const cookie = headers['set-cookie']?.[0].split(';')[0] ?? '';
                 await f.user.fetch('GET', `/v1/oidc/back?code=${WRONG}&state=${state}`, undefined, {
                     cookie,

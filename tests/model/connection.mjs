@@ -1,11 +1,11 @@
 /* tests/model/connection.mjs -- a client's WebSocket or event stream, with what it has received. */
 import { createInterface } from 'node:readline';
 
-import WebSocket from 'ws';
-
+import { Connection as Socket } from '../lib/client.mjs';
 import { FACT } from './rules.mjs';
 
 const LOST = { code: 0, text: '' };
+const REVOKED = { code: 401, text: 'closed with 4501' };
 
 /* JSON.stringify cannot write a number in a chosen notation, so "raw:..." stands for raw JSON. */
 export const encode = (value) => JSON.stringify(value).replace(/"raw:([^"]*)"/g, '$1');
@@ -17,8 +17,6 @@ export function authHeaders(deployment, client) {
 }
 
 export class Connection {
-    #waiting = new Map(); // By request id.
-    #requests = 0;
     closed = false;
     following = new Set(); // Chat ids.
     events = new Map(); // The pushed events, by FACT.event.
@@ -41,12 +39,10 @@ export class Connection {
         const headers = authHeaders(deployment, this.client);
         if (this.isStream) return this.#openStream(headers, fields);
         delete headers.Authorization;
-        const url = `${deployment.origin(this.front).replace('http', 'ws')}/ws`;
-        this.socket = new WebSocket(url, 'parley.v1', { headers });
-        this.socket.on('error', () => {}); // A close event follows.
-        this.socket.on('message', (data) => `${data}`.split('\n').forEach((l) => this.#hear(l)));
-        this.socket.on('close', (code) => this.#end(code));
-        await new Promise((resolve) => this.socket.once('open', resolve).once('close', resolve));
+        this.socket = new Socket(deployment.origin(this.front), { headers });
+        this.socket.on('push', (line) => this.#hear(`${line}`));
+        this.socket.closed.then(() => (this.closed = true));
+        await this.socket.opened;
         const { token: tok, device: dev } = this.client;
         return this.request('hello', { v: [1, 1], tok, dev, ...fields });
     }
@@ -60,40 +56,42 @@ export class Connection {
             headers,
             encode(fields),
         );
-        this.stream = response?.on('error', () => {}).on('close', () => this.#end());
+        this.stream = response?.on('error', () => {}).on('close', () => (this.closed = true));
         if (response?.statusCode !== 200) {
             this.close();
             return { ...LOST, code: response?.statusCode ?? 0 };
         }
         const lines = createInterface({ input: response }).on('error', () => {});
-        lines.on('line', (line) => line.startsWith('data: ') && this.#hear(line.slice(6)));
-        return new Promise((resolve) => this.#waiting.set('hello', { resolve, since: this.since }));
+        return new Promise((resolve) => {
+            response.on('close', () => resolve(LOST));
+            lines.on('line', (line) => {
+                const reply = line.startsWith('data: ') && this.#hear(line.slice(6));
+                if (reply) resolve(reply);
+            });
+        });
     }
 
     /* Resolves to {code, text, value}. The code 0 means that the outcome is unknown. */
     request(op, fields) {
-        if (this.closed) return this.#lost();
-        this.socket.send(encode({ i: ++this.#requests, [op]: fields }));
         const since = this.run.settled;
-        return new Promise((resolve) => this.#waiting.set(this.#requests, { resolve, since }));
+        return new Promise((resolve) =>
+            this.socket.send(op, encode(fields), (line) => {
+                if (!line) return resolve(this.socket.closeCode === 4501 ? REVOKED : LOST);
+                // Whatever follows this reply left the server after the request was sent.
+                this.since = since;
+                return resolve(this.#hear(`${line}`));
+            }),
+        );
     }
 
-    #lost() {
-        return this.closeCode === 4501 ? { code: 401, text: 'closed with 4501' } : LOST;
-    }
-
+    /* Returns a reply in the form of request(), and nothing for a push. */
     #hear(text) {
         const message = JSON.parse(text);
         const { ok, err } = message;
         if (!ok && !err) return this.tracked && this.#hearPush(text, message);
         // The server does not push the entries that it has just returned.
         if (Array.isArray(ok?.chats)) for (const entry of ok.chats) this.inbox.set(entry.c, entry);
-        const id = this.isStream ? 'hello' : message.i;
-        const { resolve, since } = this.#waiting.get(id) ?? {};
-        this.#waiting.delete(id);
-        // Whatever follows this reply left the server after the request was sent.
-        this.since = since ?? this.since;
-        return resolve?.({ code: ok ? 200 : err.code, value: ok ?? err, text });
+        return { code: ok ? 200 : err.code, value: ok ?? err, text };
     }
 
     #hearPush(text, value) {
@@ -111,16 +109,9 @@ export class Connection {
         });
     }
 
-    #end(code) {
-        this.closed = true;
-        this.closeCode ??= code;
-        for (const { resolve } of this.#waiting.values()) resolve(this.#lost());
-        this.#waiting.clear();
-    }
-
     close() {
-        this.socket?.terminate();
+        this.socket?.close();
         this.stream?.destroy();
-        this.#end();
+        this.closed = true;
     }
 }

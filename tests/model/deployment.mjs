@@ -1,13 +1,12 @@
 /* tests/model/deployment.mjs -- a cluster with two front-ends, its stand-in servers, and its
  * clock. */
-import { createHmac } from 'node:crypto';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
-import http from 'node:http';
 import path from 'node:path';
 
+import { User } from '../lib/client.mjs';
+import { Cluster } from '../lib/cluster.mjs';
 import { IdentityProvider } from '../web/lib/provider.mjs';
-import { Site } from '../web/lib/push_site.mjs';
 import { Receivers } from './receivers.mjs';
 
 export const FRONTS = [1, 2];
@@ -19,10 +18,9 @@ const FAKETIME = readdirSync('/usr/lib')
     .find(existsSync);
 
 export class Deployment {
-    #agents = new Map(); // By front-end.
+    #clients = new Map(); // By front-end. Each request brings its own credentials.
     #hours = 0;
     #tokens = 0;
-    #killAll = () => this.site.running.forEach(({ child }) => child.kill('SIGKILL'));
 
     /* folder: for the clock's file, which must exist before the first daemon starts. */
     async start(folder, nodes, run) {
@@ -35,11 +33,10 @@ export class Deployment {
             FAKETIME_DONT_FAKE_MONOTONIC: '1',
         });
         await this.#advanceClock(0);
-        this.site = await Site.open({ nodes, encryption: true });
-        process.on('exit', this.#killAll);
+        this.cluster = await Cluster.start({ nodes, encryption: true });
         this.receivers = await Receivers.open(run);
         this.provider = await IdentityProvider.start(FRONTS.map((j) => `${this.origin(j)}/`));
-        const secret = await this.site.file('provider.secret', this.provider.secret);
+        const secret = await this.cluster.file('provider.secret', this.provider.secret);
         this.options = [
             ...['--oidc', this.provider.issuer, '--oidc-client', this.provider.client],
             ...['--oidc-secret', secret, '--oidc-days', '1'],
@@ -60,70 +57,55 @@ export class Deployment {
 
     /* A running node follows a jump of its clock only slowly, so the nodes are down meanwhile. */
     async sleepFor(hours) {
-        const nodes = [...this.site.running].map(([name, { child }]) => [name, child.spawnargs]);
-        for (const [name] of nodes) await this.site.end(name, 'SIGKILL');
+        await this.cluster.endAll('SIGKILL');
         await this.#advanceClock(hours);
-        for (const [name, [, ...args]] of nodes) this.site.spawn(name, 'logd', args);
+        for (const i of this.cluster.nodes) this.cluster.spawn(`logd-${i}`);
     }
 
     origin(front = 1) {
-        return this.site.origin(front);
+        return this.cluster.origin(front);
     }
 
     async startFront(front) {
-        const index = path.join(this.site.dir, `index-${front}`);
-        await this.site.startFront(front, [...this.options, '--index', index]);
+        const index = this.cluster.path(`index-${front}`);
+        await this.cluster.startFront(front, [...this.options, '--index', index]);
         // libfaketime's shared memory would outlive a kill, and then break a process with that pid.
-        for (const { child } of this.site.running.values()) {
-            rmSync(`/dev/shm/faketime_shm_${child.pid}`, { force: true });
-            rmSync(`/dev/shm/sem.faketime_sem_${child.pid}`, { force: true });
+        for (const name of this.cluster.running()) {
+            rmSync(`/dev/shm/faketime_shm_${this.cluster.pid(name)}`, { force: true });
+            rmSync(`/dev/shm/sem.faketime_sem_${this.cluster.pid(name)}`, { force: true });
         }
-        this.#agents.get(front)?.destroy();
-        this.#agents.set(front, new http.Agent({ keepAlive: true, timeout: 2000 }));
-    }
-
-    /* The names of daemons that have exited by themselves. */
-    get crashed() {
-        const ended = ([, { child }]) => child.exitCode !== null || child.signalCode !== null;
-        return [...this.site.running].filter(ended).map(([name]) => name);
+        this.#clients.get(front)?.close();
+        this.#clients.set(front, new User(this.origin(front)));
     }
 
     token(user, hours) {
-        const encode = (object) => Buffer.from(JSON.stringify(object)).toString('base64url');
-        const now = Math.floor(Date.now() / 1000);
-        const claims = { sub: user, iat: now, exp: now + hours * 3600, jti: `${++this.#tokens}` };
-        const text = `${encode({ alg: 'HS256' })}.${encode(claims)}`;
-        return `${text}.${createHmac('sha256', this.site.secret).update(text).digest('base64url')}`;
+        const iat = Math.floor(Date.now() / 1000);
+        return this.cluster.token(user, { iat, exp: iat + hours * 3600, jti: `${++this.#tokens}` });
     }
 
     /* Resolves to the response, whose body is still unread, or to null if the connection failed. */
     open(front, method, url, headers, body) {
-        return new Promise((resolve) => {
-            const agent = url.startsWith('/v1/') && this.#agents.get(front);
-            const request = http.request(this.origin(front) + url, { method, headers, agent });
-            request.on('response', resolve).on('error', () => resolve(null));
-            request.end(body);
-        });
+        return this.#clients
+            .get(front)
+            .open(method, url, headers, (request) => request.end(body))
+            .catch(() => null);
     }
 
     /* Resolves to {code, text, headers}. The code 0 means that the outcome is unknown. */
-    async http(...request) {
-        const response = await this.open(...request);
-        const chunks = await response?.toArray().catch(() => null);
-        if (!chunks) return { code: 0, text: '' };
-        const { statusCode: code, headers } = response;
-        return { code, headers, text: Buffer.concat(chunks).toString() };
+    async http(front, method, url, headers, body) {
+        const reply = await this.#clients
+            .get(front)
+            .exchange(method, url, body, headers)
+            .catch(() => ({ status: 0, body: '' }));
+        return { code: reply.status, headers: reply.headers, text: `${reply.body}` };
     }
 
     async stop() {
-        for (const name of [...(this.site?.running.keys() ?? [])]) {
-            await this.site.end(name, 'SIGKILL');
-        }
-        await this.site?.close();
+        await this.cluster?.endAll('SIGKILL');
+        await this.cluster?.stop();
         await this.receivers?.close();
         await this.provider?.goAway();
-        for (const agent of this.#agents.values()) agent.destroy();
-        process.off('exit', this.#killAll);
+        for (const client of this.#clients.values()) client.close();
         Date.now = realNow;
     }
 }

@@ -1,6 +1,7 @@
 /* tests/model/findings.mjs -- differences between the product and the model. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+
+import { until } from '../lib/until.mjs';
 
 export class Finding extends Error {
     /* Findings with the same rule count as one. */
@@ -20,16 +21,17 @@ export function expectEqual(actual, expected, rule, subject = '') {
     throw new Finding(rule, `${subject}: got ${got}, expected ${wanted}`);
 }
 
-/* Repeats a check until it throws no Finding, and rethrows the last one at the deadline. */
+/* Repeats a check until it throws no Finding, and rethrows the last one at its deadline. */
 export async function eventually(deadlineMs, check) {
     const start = performance.now();
-    for (let pause = 1; ; pause = Math.min(2 * pause, 100)) {
+    const attempt = async () => {
         try {
-            return await check();
+            return { value: await check() };
         } catch (error) {
-            if (!(error instanceof Finding)) throw error;
-            if (performance.now() - start >= deadlineMs(error)) throw error;
+            if (error instanceof Finding && performance.now() - start < deadlineMs(error))
+                return null;
+            throw error;
         }
-        await sleep(pause);
-    }
+    };
+    return (await until('no finding', attempt, { timeoutMs: Infinity })).value;
 }

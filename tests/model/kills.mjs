@@ -34,7 +34,7 @@ export class Kills {
         const { deployment, world } = this.run;
         this.run.log(`front-end ${fronts.join(' and ')} killed`);
         this.steps.push(this.run.step);
-        await Promise.all(fronts.map((front) => deployment.site.killFront(front)));
+        await Promise.all(fronts.map((front) => deployment.cluster.killFront(front)));
         for (const { connection } of world.users.flatMap((user) => user.clients)) {
             if (fronts.includes(connection?.front)) connection.close();
         }

@@ -1,7 +1,7 @@
 /* tests/model/main.mjs -- the model test's command line; README.md describes it. */
 import { parseArgs } from 'node:util';
 
-import { program, run as execute } from '../web/lib/push_site.mjs';
+import { program, run as execute } from '../lib/environment.mjs';
 import { missingCoverage } from './coverage.mjs';
 import { Finding } from './findings.mjs';
 import { Inconclusive } from './requests.mjs';

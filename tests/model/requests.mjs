@@ -75,7 +75,7 @@ export class Requests {
             if (final.includes(reply.code) || !(temporary || UNKNOWN.includes(reply.code))) {
                 return { ...reply, repeated };
             }
-            const detail = `${reply.code} ${reply.text} ${this.run.deployment.crashed}`;
+            const detail = `${reply.code} ${reply.text} ${this.run.deployment.cluster.crashed}`;
             expect(performance.now() < deadline, `${op} never gets a final reply`, detail);
             if (this.run.options.trace) this.run.log(`${op} is repeated after ${detail}`);
             await sleep(Math.min(1000, reply.value?.after_ms ?? 50));

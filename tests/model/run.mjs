@@ -7,7 +7,7 @@ import { actorKinds, assembleCast } from './cast.mjs';
 import { Choices } from './choices.mjs';
 import { stepsForGaps } from './coverage.mjs';
 import { Deployment } from './deployment.mjs';
-import { eventually, expect, Finding } from './findings.mjs';
+import { eventually, Finding } from './findings.mjs';
 import { Kills } from './kills.mjs';
 import { Random } from './random.mjs';
 import { markersIn, World } from './reference.mjs';
@@ -130,8 +130,12 @@ export class Run {
         for (const barrier of this.#barriers.splice(0)) await this.eventually(barrier);
         this.settled = this.step;
         this.watchdog.drain();
-        const { crashed, site } = this.deployment;
-        expect(crashed.length === 0, 'a daemon crashed', `${crashed}: ${site.log.slice(-2000)}`);
+        const { cluster } = this.deployment;
+        if (cluster.crashed.length > 0)
+            throw new Finding(
+                'a daemon crashed',
+                `${cluster.crashed}: ${cluster.log.slice(-2000)}`,
+            );
     }
 
     /* The step ends only when this check passes. It runs after the model has been updated. */
@@ -182,7 +186,7 @@ export class Run {
     /* Runs an operator command, and returns its output. */
     async operator(...words) {
         try {
-            const text = await this.deployment.site.parley(...words, '--json');
+            const text = await this.deployment.cluster.parley(...words, '--json');
             this.log(`parley ${words.join(' ')} -> ${text.trim().slice(0, 80)}`);
             return text;
         } catch (error) {

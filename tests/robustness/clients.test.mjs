@@ -13,44 +13,48 @@ import { foldOf } from '../../chatd/js/chats/fold.js';
 import { Client } from '../../chatd/js/client.js';
 import { Parley } from '../../chatd/js/parley.js';
 import { Memory, Store } from '../../chatd/js/storage/store.js';
-import { PARLEY } from '../web/lib/cluster.mjs';
-import { PATIENCE_MS, searchFor, startBrowser, until } from '../web/lib/pages.mjs';
+import { Cluster } from '../lib/cluster.mjs';
+import { PARLEY, program, run, SOAKING } from '../lib/environment.mjs';
+import { notYet, until } from '../lib/until.mjs';
+import { PATIENCE_MS, searchFor, startBrowser } from '../web/lib/pages.mjs';
 import { PushService } from '../web/lib/push_service.mjs';
-import { eventually, program, run, Site } from '../web/lib/push_site.mjs';
 import { attempt, inBatches, LAST_TEXT, openLanes } from './corpus.mjs';
 import { Reader, UNSHOWABLE } from './reader.mjs';
-import { pathsOf, RAW_CONTROL, SOAKING, VALUES, withValue } from './values.mjs';
+import { pathsOf, RAW_CONTROL, VALUES, withValue } from './values.mjs';
 
 globalThis.WebSocket ??= WebSocket;
 
 const LARGE = { maxBuffer: 1 << 28, timeout: 3 * PATIENCE_MS };
-let site, service, browser, reader, lanes, groups;
+let cluster, service, browser, reader, lanes, groups;
 
-const tokenOf = (user) => site.person(user).headers.Authorization.slice('Bearer '.length);
 const parley = async (...args) =>
-    (await run(PARLEY, [...args, '--nodes', site.nodes], LARGE)).stdout;
+    (await run(PARLEY, [...args, '--nodes', cluster.nodeAddresses], LARGE)).stdout;
 const messagesIn = (some) => some.flatMap(({ messages }) => messages).length;
 const bodies = (events) => events.map(({ s, k, b, media }) => ({ s, k, b, media }));
 const linesOf = (text) => text.split('\n').slice(0, -1);
 
 before(async () => {
-    [site, service, browser] = await Promise.all([Site.open(), PushService.open(), startBrowser()]);
-    await site.startFront(1, ['--web', program('web'), '--index', path.join(site.dir, 'index')]);
+    [cluster, service, browser] = await Promise.all([
+        Cluster.start(),
+        PushService.open(),
+        startBrowser(),
+    ]);
+    await cluster.startFront(1, ['--web', program('web'), '--index', cluster.path('index')]);
     await parley('user', 'role', 'reader', 'admin');
-    await site.person('away').ask('push.get');
-    await site.person('away').ask('push.add', service.subscribe('/away').toJSON());
-    lanes = await openLanes(site);
+    await cluster.user('away').ask('push.get');
+    await cluster.user('away').ask('push.add', service.subscribe('/away').toJSON());
+    lanes = await openLanes(cluster);
     groups = lanes.filter(({ form }) => !form.direct);
-    reader = await Reader.open(browser, site, 'reader');
+    reader = await Reader.open(browser, cluster, 'reader');
 });
 
 after(async () => {
     await browser?.close();
-    await site?.close();
+    await cluster?.stop();
     await service?.close();
 });
 
-/* The default suite sends two values between reloads; neighboring lanes end with different ones.
+/* Outside soak, two values are sent between reloads; neighboring lanes end with different ones.
  * After a failure all fields get their valid values back, so that each round is judged alone. */
 test('the chat list shows each event: live, from the cache and from the server', async (t) => {
     const look = async (what) => {
@@ -136,8 +140,8 @@ test('reports, followed threads and search results are listed', async () => {
     await reader.click('a.place', 'Threads');
     assert.equal(await reader.expectList('threads', '.page'), acceptedOf('thread root'));
     for (const words of ['needle', 'a', 'http', 'script']) {
-        const find = () => site.person('reader').ask('find', { q: words });
-        await eventually(words, async () => (await find()).hits.length > 0);
+        const find = () => cluster.user('reader').ask('find', { q: words });
+        await until(words, async () => (await find()).hits.length > 0);
         const box = await searchFor(reader.page, words);
         await reader.page.locator('.found .entry').first().waitFor();
         await reader.expectIntact(`search for ${words}`);
@@ -169,11 +173,11 @@ test('the chats open from the cache when the server cannot be reached', async ()
         'the end',
         lanes.map(({ c, events }) => [c, events.at(-1).s]),
     );
-    await reader.page.goto(`${site.origin()}/healthz`);
+    await reader.page.goto(`${cluster.origin()}/healthz`);
     const unchecked = lanes.filter(({ name }) => name.startsWith('no text: media.0.'));
     await reader.page.evaluate(cacheAsSent, JSON.stringify(unchecked.map(({ events }) => events)));
     await reader.page.routeWebSocket('**/ws', (socket) => socket.close());
-    await reader.page.goto(site.origin());
+    await reader.page.goto(cluster.origin());
     await reader.expectCount('offline', '[data-chat]', lanes.length);
     const isFirstOfForm = (lane) => lane === lanes.find(({ form }) => form === lane.form);
     for (const lane of lanes)
@@ -185,7 +189,7 @@ test('the chats open from the cache when the server cannot be reached', async ()
 test('the service worker shows the notifications that the server sent', async () => {
     const notices = service.told.map(({ notice }) => notice);
     assert.ok(notices.length >= groups.length, `only ${notices.length} were pushed`);
-    const { context, page } = await Reader.open(browser, site, 'notified', {
+    const { context, page } = await Reader.open(browser, cluster, 'notified', {
         serviceWorkers: 'allow',
     });
     await page.evaluate(() => navigator.serviceWorker.ready);
@@ -207,13 +211,13 @@ test('the service worker shows the notifications that the server sent', async ()
         ),
     );
     await session.send('ServiceWorker.enable');
-    const to = { origin: site.origin(), registrationId: (await registered).registrationId };
+    const to = { origin: cluster.origin(), registrationId: (await registered).registrationId };
     await inBatches(notices, (notice) =>
         session.send('ServiceWorker.deliverPushMessage', { ...to, data: JSON.stringify(notice) }),
     );
     await until('all notifications', async () => {
         const count = await worker.evaluate(() => self.shown.length);
-        return count === notices.length || count;
+        return count === notices.length || notYet(count);
     });
     for (const text of (await worker.evaluate(() => self.shown)).flat())
         assert.ok(typeof text === 'string' && !text.includes('[object'), JSON.stringify(text));
@@ -221,8 +225,8 @@ test('the service worker shows the notifications that the server sent', async ()
 });
 
 test('notes with any body leave the client able to take a call', async () => {
-    const callee = await Reader.open(browser, site, 'callee');
-    const caller = site.person('caller');
+    const callee = await Reader.open(browser, cluster, 'callee');
+    const caller = cluster.user('caller');
     const c = 'd/callee/caller';
     const { s: re } = await caller.ask('send', { c, key: 'call', k: 'call', b: {} });
     const note = { c, re, to: { u: 'callee' }, b: { sdp: 'v=0', video: false, why: '' } };
@@ -249,14 +253,14 @@ function injectFault() {
 }
 
 test('a message that fails to render spoils only its row, and can be reported and deleted', async () => {
-    const [moderator, member] = ['moderator', 'member'].map((user) => site.person(user));
+    const [moderator, member] = ['moderator', 'member'].map((user) => cluster.user(user));
     const { c } = await moderator.ask('chat.new', { key: 'g', title: 'G', users: ['member'] });
     await member.say(c, 'before');
     const { s } = await member.say(c, 'faulty');
     await member.say(c, 'after');
     await member.say(c, 'a reply', { th: s });
     await member.ask('send', { c, key: 'pin', k: 'pin', re: s });
-    const { page, context, errors } = await Reader.open(browser, site, 'moderator', {
+    const { page, context, errors } = await Reader.open(browser, cluster, 'moderator', {
         prepare: injectFault,
     });
     await member.say('d/member/moderator', 'faulty');
@@ -274,7 +278,7 @@ test('a message that fails to render spoils only its row, and can be reported an
     await page.getByRole('menuitem', { name: 'Report' }).click();
     await page.getByRole('button', { name: 'Report', exact: true }).click();
     await page.locator('.toast').waitFor();
-    const { reports } = await site.person('reader').ask('reports', { limit: 1 });
+    const { reports } = await cluster.user('reader').ask('reports', { limit: 1 });
     assert.deepEqual([reports[0].c, reports[0].s], [c, s]);
 
     await row.hover();
@@ -286,7 +290,7 @@ test('a message that fails to render spoils only its row, and can be reported an
 });
 
 test('the JavaScript library delivers each message, with a string as its text', async (t) => {
-    const bot = new Parley(site.origin(), tokenOf('javascript'));
+    const bot = new Parley(cluster.origin(), cluster.token('javascript'));
     t.after(() => bot.close());
     let count = 0;
     let finished = 0;
@@ -299,8 +303,8 @@ test('the JavaScript library delivers each message, with a string as its text', 
 });
 
 test("the JavaScript library's Client keeps each event as it was sent", async (t) => {
-    const identity = { user: 'away', tok: tokenOf('away'), dev: 'library' };
-    const address = `ws://${site.address(1001)}/ws`;
+    const identity = { user: 'away', tok: cluster.token('away'), dev: 'library' };
+    const address = cluster.socketUrl(1);
     const client = new Client(identity, address, new Store(new Memory()));
     t.after(() => client.session.stop());
     await client.start();
@@ -316,7 +320,7 @@ test("the JavaScript library's Client keeps each event as it was sent", async (t
 
 test('the Python library delivers each message, with a string as its text', async () => {
     const script = fileURLToPath(new URL('listen.py', import.meta.url));
-    const args = [script, site.origin(), tokenOf('python'), `${groups.length}`, LAST_TEXT];
+    const args = [script, cluster.origin(), cluster.token('python'), `${groups.length}`, LAST_TEXT];
     assert.equal(Number((await run('python3', args, LARGE)).stdout), messagesIn(groups));
 });
 
@@ -348,7 +352,7 @@ test('exports hold each event, and their pages hold no HTML of a sender', async 
             assert.ok(!/<script|<img src=x/.test(page + (await read('index.html'))), name);
         }
     };
-    const [all, own] = ['all', 'own'].map((name) => path.join(site.dir, name));
+    const [all, own] = ['all', 'own'].map((name) => cluster.path(name));
     await parley('chat', 'export', 'all', all);
     await expectExport(all, lanes);
     const lane = lanes.find(({ name }) => name === 'text: b.text');

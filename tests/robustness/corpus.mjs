@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { TUS } from '../lib/client.mjs';
 import { pathsOf, withValue } from './values.mjs';
 
 /* The members of every lane's group. `reader` uses the browser, and moderates. */
@@ -90,11 +91,9 @@ const FORMS = {
 /* Posts JSON text. Returns the answer, or null if the server refuses the input. */
 export async function attempt(person, op, body) {
     for (let tries = 0; ; tries++) {
-        const request = { method: 'POST', headers: person.headers, body };
-        const response = await fetch(`${person.site.origin()}/v1/${op}`, request);
-        const text = await response.text();
-        if (response.ok) return JSON.parse(text);
-        if ([400, 404, 409, 413, 422].includes(response.status)) return null;
+        const { status, body: text } = await person.exchange('POST', `/v1/${op}`, body);
+        if (status < 300) return JSON.parse(text);
+        if ([400, 404, 409, 413, 422].includes(status)) return null;
         const { retry, after_ms: afterMs = 100 } = JSON.parse(text);
         assert.ok(retry && tries < 100, `${op}: ${text}`);
         await sleep(afterMs);
@@ -105,14 +104,14 @@ class Lane {
     accepted = 0; // Values that the server took.
     reports = 0;
 
-    constructor(site, id, [name, form], path) {
-        Object.assign(this, { site, id, form, path, name: `${name}: ${path.join('.')}` });
-        this.sender = site.person(id);
+    constructor(cluster, id, [name, form], path) {
+        Object.assign(this, { cluster, id, form, path, name: `${name}: ${path.join('.')}` });
+        this.sender = cluster.user(id);
         this.valid = path.reduce((object, key) => object[key], form.vary);
     }
 
     async open() {
-        const { site, form, id } = this;
+        const { cluster, form, id } = this;
         if (form.direct) {
             this.c = `d/${id}/reader`;
         } else {
@@ -123,8 +122,7 @@ class Lane {
         this.root = (await this.say('the first message')).s;
         if (form.file) this.file = await this.upload(form.file);
         if (!form.bot) return;
-        const token = (await site.parley('bot', 'add', id, '--chat', this.c)).trim();
-        this.sender.headers = { Authorization: `Bearer ${token}` };
+        this.sender.token = (await cluster.parley('bot', 'add', id, '--chat', this.c)).trim();
     }
 
     async ask(op, fields) {
@@ -143,14 +141,7 @@ class Lane {
 
     async upload(mime) {
         const { id } = await this.ask('file.new', { c: this.c, size: PNG.length, name: 'a', mime });
-        const headers = {
-            ...this.sender.headers,
-            'Tus-Resumable': '1.0.0',
-            'Upload-Offset': '0',
-            'Content-Type': 'application/offset+octet-stream',
-        };
-        const url = `${this.site.origin()}/v1/files/${id}`;
-        assert.ok((await fetch(url, { method: 'PATCH', headers, body: PNG })).ok);
+        await this.sender.fetch('PATCH', `/v1/files/${id}`, PNG, TUS);
         return id;
     }
 
@@ -158,7 +149,7 @@ class Lane {
     async report(body) {
         const user = `${this.id}-reporter-${++this.reports}`;
         await this.ask('chat.add', { c: this.c, users: [user] });
-        return attempt(this.site.person(user), 'report', body);
+        return attempt(this.cluster.user(user), 'report', body);
     }
 
     /* Sends the form with one value, as JSON text, in this lane's field. */
@@ -182,7 +173,7 @@ class Lane {
     /* Ends the lane with an ordinary message, and reads back all that it holds. */
     async finish() {
         await this.say(LAST_TEXT);
-        const reader = this.site.person('reader');
+        const reader = this.cluster.user('reader');
         this.events = [];
         for (let page = { next: 1, more: true }; page.more;) {
             page = await attempt(reader, 'hist', JSON.stringify({ c: this.c, from: page.next }));
@@ -200,11 +191,11 @@ export async function inBatches(items, fn) {
     return results;
 }
 
-export async function openLanes(site) {
+export async function openLanes(cluster) {
     const lanes = [];
     for (const form of Object.entries(FORMS))
         for (const path of form[1].vary === SHORT ? SHORT_PATHS : pathsOf(form[1].vary))
-            lanes.push(new Lane(site, `lane-${lanes.length}`, form, path));
+            lanes.push(new Lane(cluster, `lane-${lanes.length}`, form, path));
     await inBatches(lanes, (lane) => lane.open());
     return lanes;
 }

@@ -1,7 +1,8 @@
 /* tests/robustness/reader.mjs -- the web client of the user who receives everything. */
 import assert from 'node:assert/strict';
 
-import { newContext, until } from '../web/lib/pages.mjs';
+import { notYet, until } from '../lib/until.mjs';
+import { newContext } from '../web/lib/pages.mjs';
 
 export const UNSHOWABLE = 'This message cannot be shown';
 
@@ -11,7 +12,7 @@ const GARBLED = /\[object \w+\]|undefined|NaN|Infinity|native code|Invalid Date/
 export class Reader {
     errors = []; // Uncaught in the page.
 
-    static async open(browser, site, user, { prepare = () => {}, ...options } = {}) {
+    static async open(browser, cluster, user, { prepare = () => {}, ...options } = {}) {
         const reader = new Reader();
         reader.context = await newContext(browser, options);
         await reader.context.grantPermissions(['notifications']);
@@ -19,16 +20,19 @@ export class Reader {
         const page = (reader.page = await reader.context.newPage());
         page.on('pageerror', (error) => reader.errors.push(error.stack));
         page.on('dialog', () => reader.errors.push('HTML from a message was executed'));
-        const token = site.person(user).headers.Authorization.slice('Bearer '.length);
-        await page.goto(`${site.origin()}/#token=${token}`);
+        const token = cluster.token(user);
+        await page.goto(`${cluster.origin()}/#token=${token}`);
         await page.locator('.dot.online').waitFor();
         return reader;
     }
 
-    /* Waits until check() returns true in the page; fails at the first uncaught error. */
+    /* Waits until check() returns true in the page, and not what it found instead.
+     * Fails at the first uncaught error. */
     async until(what, check, argument) {
-        const done = async () => this.errors.length > 0 || this.page.evaluate(check, argument);
-        await until(what, done);
+        await until(what, async () => {
+            const found = this.errors.length > 0 || (await this.page.evaluate(check, argument));
+            return found === true || notYet(found);
+        });
         assert.ok(this.errors.length === 0, `${what}: ${this.errors[0]}`);
     }
 

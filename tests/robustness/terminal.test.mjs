@@ -4,15 +4,15 @@
  * them raw, and JSON output must still parse to the text that the user wrote. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { PARLEY } from '../web/lib/cluster.mjs';
-import { eventually, run, Site } from '../web/lib/push_site.mjs';
+import { Cluster } from '../lib/cluster.mjs';
+import { PARLEY, run } from '../lib/environment.mjs';
+import { until } from '../lib/until.mjs';
 import { attempt } from './corpus.mjs';
 import { CONTROLS, RAW_CONTROL } from './values.mjs';
 
-let site, eve, c;
+let cluster, eve, c;
 
 const stringsIn = (value) =>
     typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [value];
@@ -38,13 +38,13 @@ async function expectEscaped(args, wanted = CONTROLS) {
     );
 }
 
-const online = (...args) => [...args, '--nodes', site.nodes];
+const online = (...args) => [...args, '--nodes', cluster.nodeAddresses];
 
 before(async () => {
-    site = await Site.open();
-    await site.startFront(1, ['--log-level', 'debug']);
-    eve = site.person('eve');
-    await site.parley('user', 'role', 'eve', 'admin');
+    cluster = await Cluster.start();
+    await cluster.startFront(1, ['--log-level', 'debug']);
+    eve = cluster.user('eve');
+    await cluster.parley('user', 'role', 'eve', 'admin');
     await eve.ask('me.set', { name: CONTROLS, status: CONTROLS });
     ({ c } = await eve.ask('chat.new', { key: 'group', title: CONTROLS }));
     await eve.say(c, CONTROLS);
@@ -52,7 +52,7 @@ before(async () => {
     await eve.ask('bot.add', { name: 'bot \u202e\x9b' });
 });
 
-after(() => site?.close());
+after(() => cluster?.stop());
 
 test('chat tail', () => expectEscaped(online('chat', 'tail', c)));
 test('chat list', () => expectEscaped(online('chat', 'list')));
@@ -78,7 +78,7 @@ test('trace', async (t) => {
         let output = '';
         for (const stream of [child.stdout, child.stderr])
             stream.setEncoding('utf8').on('data', (data) => (output += data));
-        await eventually('a traced request', async () => {
+        await until('a traced request', async () => {
             await attempt(eve, 'chat.get', JSON.stringify({ c: CONTROLS }));
             await eve.ask('chat.members', { c });
             return /chat\.get[^]*chat\.members/.test(output);
@@ -88,13 +88,13 @@ test('trace', async (t) => {
 });
 
 test("the daemons' logs", async () => {
-    await attempt(eve, 'link.get', JSON.stringify({ url: `${site.origin()}/${CONTROLS}` }));
+    await attempt(eve, 'link.get', JSON.stringify({ url: `${cluster.origin()}/${CONTROLS}` }));
     const headers = { Origin: 'http://\x9b\xe2\x80\xae', 'User-Agent': '\x9b' };
-    await fetch(`${site.origin()}/v1/login`, { method: 'POST', headers, body: '{}' });
-    assert.equal(await site.end('chatd-1', 'SIGTERM'), 0);
-    await site.end('logd-1', 'SIGTERM');
-    assert.doesNotMatch(site.log, RAW_CONTROL);
+    await fetch(`${cluster.origin()}/v1/login`, { method: 'POST', headers, body: '{}' });
+    assert.equal(await cluster.end('chatd-1', 'SIGTERM'), 0);
+    await cluster.end('logd-1', 'SIGTERM');
+    assert.doesNotMatch(cluster.log, RAW_CONTROL);
 });
 
-test('log dump', () => expectEscaped(['log', 'dump', path.join(site.dir, 'logd-1'), c], '\u202e'));
-test('log search', () => expectEscaped(['log', 'search', site.dir, 'only \u202e'], '\u202e'));
+test('log dump', () => expectEscaped(['log', 'dump', cluster.path('logd-1'), c], '\u202e'));
+test('log search', () => expectEscaped(['log', 'search', cluster.dir, 'only \u202e'], '\u202e'));

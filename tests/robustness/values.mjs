@@ -1,6 +1,7 @@
 /* tests/robustness/values.mjs -- the values that are tried in every field, and how they get there.
  *
  * Values are JSON text, because JavaScript cannot represent all that a sender can write. */
+import { SOAKING } from '../lib/environment.mjs';
 
 const json = JSON.stringify;
 
@@ -43,8 +44,6 @@ const RARE = {
     'long array': json(Array(7000).fill(0)),
     'empty object': '{}',
 };
-
-export const SOAKING = process.env.PARLEY_SEED !== undefined;
 
 /* Only `tests/run --soak` tries the rare values too. */
 export const VALUES = SOAKING ? { ...TYPICAL, ...RARE } : TYPICAL;

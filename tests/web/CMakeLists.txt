@@ -3,13 +3,15 @@ find_program(CHROMIUM chromium)
 # The same browser without its own windows, menus and bars: a page costs a third of the CPU.
 find_program(HEADLESS chromium-headless-shell)
 
-# The browser's driver, the linters and other packages, as package-lock.json pins them.
+# tests/package.json has the few packages that the unit tests and tests/lib need. This folder adds
+# the browser drivers, the linters and the mock servers.
+npm_packages(unit_packages ${PROJECT_SOURCE_DIR}/tests)
 npm_packages(test_packages ${CMAKE_CURRENT_SOURCE_DIR})
+add_dependencies(test_packages unit_packages)
 
 # The seed is for Math.random, which the client uses for jitter.
-parley_add_test(web_logic_test unit NEEDS web test_packages
+parley_add_test(web_logic_test unit NEEDS web unit_packages
   COMMAND ${NODE} ${NODE_18} --random-seed=1 --test
-    app/build.test.mjs
     app/links.test.mjs
     calls/calls.test.mjs
     calls/meeting.test.mjs
@@ -39,6 +41,9 @@ parley_add_test(web_logic_test unit NEEDS web test_packages
     sdk/words.test.mjs
     search/typed_filters.test.mjs
     sidebar/sections.test.mjs
+  DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+parley_add_test(web_build_test compute NEEDS web
+  COMMAND ${NODE} ${NODE_18} --test app/build.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(translations_test unit NEEDS web
   COMMAND ${NODE} --test i18n/translations.test.mjs
@@ -105,12 +110,12 @@ foreach(name devices failures files messages restore)
 endforeach()
 
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
-web_tests(browser sanitized auth/oidc)
-web_tests(process sanitized files/tus notifications/push notifications/push_apps
-  notifications/push_mail notifications/push_failover server/bolt server/permit server/waiting)
+web_tests(browser sanitized auth/oidc notifications/push notifications/push_mail)
+web_tests(process sanitized files/tus notifications/push_apps notifications/push_failover
+  server/bolt server/permit server/waiting)
 parley_needs(web_bolt_test build:chatd)
 web_test(inbox_test process server/inbox sanitized)
-web_test(compression_test process server/compression sanitized)
+web_test(compression_test browser server/compression sanitized)
 web_test(doctor_test process doctor/doctor sanitized)
 
 web_test(web_access_soak soak e2e/access release)
@@ -119,6 +124,8 @@ web_test(cold_chats_soak soak server/cold sanitized)
 web_test(sdk_encryption_soak soak encryption/interruptions release)
 web_test(web_push_failover_soak soak notifications/push_failover sanitized)
 set_property(TEST sdk_encryption_soak web_push_failover_soak PROPERTY FIXTURES_REQUIRED release_0_2)
+set_property(TEST sdk_encryption_soak web_push_failover_soak
+  APPEND PROPERTY ENVIRONMENT RELEASE_0_2=${CMAKE_SOURCE_DIR}/build/594cd2a)
 parley_needs(sdk_encryption_soak pack_packages)
 
 # Firefox runs in a network namespace that has only loopback, together with the cluster.

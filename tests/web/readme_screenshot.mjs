@@ -19,13 +19,6 @@ function lateMorningZone() {
     return `Etc/GMT${hoursWest < 0 ? '' : '+'}${hoursWest}`;
 }
 
-/** In the page: connects another user. @param {string} tok */
-function goOnline(tok) {
-    const socket = new WebSocket(`ws://${location.host}/ws`, 'parley.v1');
-    const hello = { v: [1, 1], tok, dev: 'screenshot' };
-    socket.onopen = () => socket.send(JSON.stringify({ i: 0, hello }));
-}
-
 const pages = await Pages.open(['--font-render-hinting=none']);
 try {
     const ids = await addSampleTeam(pages.cluster);
@@ -38,8 +31,7 @@ try {
     });
     // The client uses the system's font, which would make the picture depend on the machine.
     await page.addStyleTag({ content: ":root { font-family: Inter, 'Noto Color Emoji'; }" });
-    for (const name of ['Bob', 'Carol', 'Erin'])
-        await page.evaluate(goOnline, (await pages.cluster.parley('token', ids[name])).trim());
+    for (const name of ['Bob', 'Carol', 'Erin']) await pages.cluster.user(ids[name]).connect();
     await page.locator('.list .presence').nth(2).waitFor();
     await page.locator('.chat', { hasText: 'checkout-launch' }).click();
     await page.getByRole('button', { name: '4 replies' }).click();

@@ -5,9 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { chromium } from 'playwright-core';
-
-import { FLAGS } from '../../web/lib/pages.mjs';
+import { chromium, FLAGS } from '../../web/lib/pages.mjs';
 
 const TIMEOUT_MS = 600_000;
 const QUIET_MS = 700;

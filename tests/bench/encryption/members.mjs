@@ -2,8 +2,9 @@
  *
  * Node's crypto makes and signs their public keys, so a sender validates them and starts Olm sessions
  * as with real devices. The private keys are thrown away: these users never read anything. */
-import assert from 'node:assert/strict';
 import { generateKeyPairSync, sign } from 'node:crypto';
+
+import { User } from '../../lib/client.mjs';
 
 const ALGORITHMS = ['m.olm.v1.curve25519-aes-sha2', 'm.megolm.v1.aes-sha2'];
 
@@ -51,12 +52,7 @@ function deviceKeys(owner, selfSigning, id, more) {
 
 /** Calls an operation over HTTP. @param {any} world @param {string} user @param {string} op @param {object} fields */
 export async function post(world, user, op, fields) {
-    const headers = { authorization: `Bearer ${await world.token(user)}` };
-    const request = { method: 'POST', headers, body: JSON.stringify(fields) };
-    const reply = await fetch(`${world.cluster.url(1)}v1/${op}`, request);
-    const answer = await reply.json();
-    assert.ok(reply.ok, `${op} failed for ${user}: ${JSON.stringify(answer)}`);
-    return answer;
+    return new User(world.cluster.origin(), { token: await world.token(user) }).ask(op, fields);
 }
 
 /** Returns the new user's id. @param {any} world - a World of tests/web/encryption/harness.mjs */

@@ -11,8 +11,8 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 
+import { PARLEY } from '../../lib/environment.mjs';
 import { World } from '../../web/encryption/harness.mjs';
-import { PARLEY } from '../../web/lib/cluster.mjs';
 import { has } from '../../web/lib/pages.mjs';
 import { Browser } from './browser.mjs';
 import { createMember, post } from './members.mjs';

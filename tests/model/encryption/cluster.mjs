@@ -1,16 +1,16 @@
 /* cluster.mjs -- three nodes and two front-ends under `parley-jepsen serve`, with a search index, a
  * push service, backups and optionally a bucket. */
 import { spawn } from 'node:child_process';
-import { createHmac, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 
+import { signToken, User } from '../../lib/client.mjs';
+import { program, reservePorts, run as execute } from '../../lib/environment.mjs';
 import { Bucket } from '../../web/lib/bucket.mjs';
-import { freePort, releasePort } from '../../web/lib/ports.mjs';
 import { PushService } from '../../web/lib/push_service.mjs';
-import { program, run as execute } from '../../web/lib/push_site.mjs';
 import { retry } from './waiting.mjs';
 
 const TOKEN_SECONDS = 365 * 86400; // Longer than any jump of a clock.
@@ -38,8 +38,8 @@ export class Cluster {
         this.pushes = await PushService.open();
         const settings = ['[chatd]', 'workers = 1', 'allow-network = 127.0.0.1/32'];
         if (bucket) {
-            this.port = await freePort();
-            this.bucket = await Bucket.open(this);
+            this.ports = await reservePorts();
+            this.bucket = await Bucket.open({ dir: this.dir, port: this.ports.base });
             process.once('exit', () => this.bucket.process.kill('SIGKILL'));
             const [, files, , url, , login] = this.bucket.options;
             settings.push(`files = ${files}`, `s3 = ${url}`, `s3-login = ${login}`);
@@ -96,24 +96,16 @@ export class Cluster {
     }
 
     token(user) {
-        const encode = (object) => Buffer.from(JSON.stringify(object)).toString('base64url');
         const exp = Math.floor(Date.now() / 1000) + TOKEN_SECONDS;
-        const text = `${encode({ alg: 'HS256' })}.${encode({ sub: user, exp, jti: randomUUID() })}`;
-        return `${text}.${createHmac('sha256', this.secret).update(text).digest('base64url')}`;
+        return signToken(this.secret, user, { exp, jti: randomUUID() });
     }
 
     /* An idempotent request over HTTP, which involves none of the user's devices. */
     request(user, op, fields, front = this.fronts[0]) {
         const attempt = async () => {
-            const response = await fetch(`http://${front}/v1/${op}`, {
-                method: 'POST',
-                headers: { 'Authorization': `Bearer ${this.token(user)}`, 'Parley-Device': 'http' },
-                body: JSON.stringify(fields),
-                signal: AbortSignal.timeout(REQUEST_MS),
-            });
-            const reply = await response.json();
-            if (response.ok) return reply;
-            throw Object.assign(new Error(JSON.stringify(reply)), { status: response.status });
+            const client = new User(`http://${front}`, { token: this.token(user), device: 'http' });
+            const timer = setTimeout(() => client.close(), REQUEST_MS);
+            return client.ask(op, fields).finally(() => clearTimeout(timer));
         };
         return retry(op, attempt, ({ status = 500 }) => status >= 500 || status === 429);
     }
@@ -121,6 +113,6 @@ export class Cluster {
     async stop() {
         this.harness?.stdin.end();
         await Promise.all([this.ended, this.pushes?.close(), this.bucket?.close()]);
-        releasePort(this.port);
+        this.ports?.release();
     }
 }

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
-import { program, run as execute } from '../../web/lib/push_site.mjs';
+import { program, run as execute } from '../../lib/environment.mjs';
 import { until } from './waiting.mjs';
 
 export const SECRET = 'zqsecretmarker';

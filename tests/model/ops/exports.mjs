@@ -13,7 +13,7 @@ const parseLines = (text) =>
         .map((line) => JSON.parse(line));
 
 async function tail(t, chat, limit) {
-    return t.deployment.site.parley('chat', 'tail', chat.id, '--limit', `${limit}`, '--json');
+    return t.deployment.cluster.parley('chat', 'tail', chat.id, '--limit', `${limit}`, '--json');
 }
 
 /* The model learns from these the seq of an event whose request does not return it. */

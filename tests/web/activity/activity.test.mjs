@@ -3,21 +3,14 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { has, Pages, until } from '../lib/pages.mjs';
+import { notYet, until } from '../../lib/until.mjs';
+import { has, Pages } from '../lib/pages.mjs';
 
 let pages;
 let page; // Bob's.
 let c;
-const tokens = {};
 
-async function ask(user, op, fields = {}) {
-    tokens[user] ??= (await pages.cluster.parley('token', user)).trim();
-    const headers = { Authorization: `Bearer ${tokens[user]}` };
-    const request = { method: 'POST', headers, body: JSON.stringify(fields) };
-    const reply = await fetch(`${pages.cluster.url(1)}v1/${op}`, request);
-    assert.ok(reply.ok, op);
-    return reply.json();
-}
+const ask = (user, op, fields) => pages.cluster.user(user).ask(op, fields);
 
 const say = (user, text, more) =>
     ask(user, 'send', { c, key: text, k: 'msg', b: { text }, ...more });
@@ -92,7 +85,7 @@ test('a mention that is marked as unread has its badges again, until the channel
     const counts = (expected) =>
         until('the badges', async () => {
             const found = String(await badges.allInnerTexts());
-            return found === expected || found;
+            return found === expected || notYet(found);
         });
     await say('alice', 'Bob saw this', { ment: ['bob'] });
     const { s } = await say('alice', 'Bob, for later', { ment: ['bob'] });

@@ -6,15 +6,17 @@ import { execSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { program } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
 import { Reader } from '../../robustness/reader.mjs';
 import { violationsIn } from '../lib/axe.mjs';
-import { startBrowser, until } from '../lib/pages.mjs';
-import { program, Site } from '../lib/push_site.mjs';
+import { startBrowser } from '../lib/pages.mjs';
 
 const PEOPLE = 60; // More than one page.
 const PASSWORD = 'correct horse battery';
 
-let site, browser, reader, page, boss, ann, general;
+let cluster, browser, reader, page, boss, ann, general;
 
 const press = (name, within = page) => within.getByRole('button', { name, exact: true }).click();
 const row = (text) => page.locator('.page .entry', { hasText: text });
@@ -49,25 +51,25 @@ async function check(name) {
 async function signUp(name, login, uses = 1) {
     const { code } = await boss.ask('invite.new', { uses, note: 'New colleagues' });
     const context = await browser.newContext();
-    const joined = await context.request.post(`${site.origin()}/v1/join`, {
+    const joined = await context.request.post(`${cluster.origin()}/v1/join`, {
         data: { code, name, login, password: PASSWORD },
-        headers: { Origin: site.origin() },
+        headers: { Origin: cluster.origin() },
     });
     return { context, id: (await joined.json()).user };
 }
 
 before(async () => {
-    [site, browser] = await Promise.all([Site.open(), startBrowser()]);
-    await site.startFront(1, ['--web', program('web')]);
-    await site.parley('user', 'role', 'boss', 'admin');
-    boss = site.person('boss');
+    [cluster, browser] = await Promise.all([Cluster.start(), startBrowser()]);
+    await cluster.startFront(1, ['--web', program('web')]);
+    await cluster.parley('user', 'role', 'boss', 'admin');
+    boss = cluster.user('boss');
     await boss.ask('me.set', { name: 'Bea Okafor' });
     for (let i = 0; i < PEOPLE; i++)
-        await site.person(`user${i}`).ask('me.set', { name: `Colleague ${100 + i}` });
+        await cluster.user(`user${i}`).ask('me.set', { name: `Colleague ${100 + i}` });
     ann = await signUp('Ann Berg', 'a.berg@example.org', 2);
     const channel = { key: 'g', title: 'general', settings: { join: 'open' }, users: ['user1'] };
     ({ c: general } = await boss.ask('chat.new', channel));
-    reader = await Reader.open(browser, site, 'boss');
+    reader = await Reader.open(browser, cluster, 'boss');
     ({ page } = reader);
     page.setDefaultTimeout(20000);
     await page.setViewportSize({ width: 1440, height: 900 });
@@ -76,7 +78,7 @@ before(async () => {
 
 after(async () => {
     await browser?.close();
-    await site?.close();
+    await cluster?.stop();
 });
 
 test('people are paged, searched, filtered and changed', async () => {
@@ -86,7 +88,7 @@ test('people are paged, searched, filtered and changed', async () => {
     await act('Colleague 101', 'Make administrator', 'Make administrator');
     await act('Colleague 102', 'Deactivate', 'Deactivate');
     await row('Colleague 102').getByText('Deactivated').waitFor();
-    await assert.rejects(site.person('user2').ask('me.get', {}));
+    await assert.rejects(cluster.user('user2').ask('me.get', {}));
     await check('people');
 
     await choose('Filter', 'Guests');
@@ -101,7 +103,7 @@ test('people are paged, searched, filtered and changed', async () => {
 test('a deactivated user is told so, also after a reload', async () => {
     const { context, id } = await signUp('Dan Eld', 'dan@example.org');
     const own = await context.newPage();
-    await own.goto(site.origin());
+    await own.goto(cluster.origin());
     await own.locator('.dot.online').waitFor();
     await boss.ask('user.deactivate', { user: id });
     await own.getByText('Your account has been deactivated').waitFor();
@@ -112,7 +114,7 @@ test('a deactivated user is told so, also after a reload', async () => {
 
 test('a user is told of a reset, until they dismiss the notice', async () => {
     const own = await ann.context.newPage();
-    await own.goto(site.origin());
+    await own.goto(cluster.origin());
     await own.getByText('Ann Berg').first().waitFor();
     await act('Ann Berg', 'Reset password', 'Create link');
     const notice = own.getByRole('alert').filter({ hasText: 'created by Bea Okafor' });
@@ -152,7 +154,7 @@ test('a slash command is created and removed', async () => {
     await openTab('Slash commands');
     await press('Add a slash command');
     await dialog().getByLabel('Command').fill('deploy');
-    await dialog().getByLabel('Request URL').fill(`${site.origin()}/healthz`);
+    await dialog().getByLabel('Request URL').fill(`${cluster.origin()}/healthz`);
     await check('command-form');
     await press('Create');
     assert.match(await dialog().getByLabel('Signing secret').inputValue(), /^whsec_/);
@@ -188,7 +190,7 @@ test('a new webhook comes with a command that posts a message', async () => {
 
 test('a reported message is deleted', async () => {
     const message = { c: general, key: '1', k: 'msg', b: { text: 'Buy my coins!' } };
-    const { s } = await site.person('user1').ask('send', message);
+    const { s } = await cluster.user('user1').ask('send', message);
     await boss.ask('report', { c: general, s, why: 'Spam' });
     await press('1 reported message');
     await row('Buy my coins!').getByText('#general').waitFor();

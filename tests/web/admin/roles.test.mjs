@@ -2,22 +2,23 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { program } from '../../lib/environment.mjs';
 import { Reader } from '../../robustness/reader.mjs';
 import { startBrowser } from '../lib/pages.mjs';
-import { program, Site } from '../lib/push_site.mjs';
 
-let site, browser, admin;
+let cluster, browser, admin;
 
 before(async () => {
-    [site, browser] = await Promise.all([Site.open(), startBrowser()]);
-    await site.startFront(1, ['--web', program('web')]);
-    await site.parley('user', 'role', 'admin', 'admin');
-    ({ page: admin } = await Reader.open(browser, site, 'admin'));
+    [cluster, browser] = await Promise.all([Cluster.start(), startBrowser()]);
+    await cluster.startFront(1, ['--web', program('web')]);
+    await cluster.parley('user', 'role', 'admin', 'admin');
+    ({ page: admin } = await Reader.open(browser, cluster, 'admin'));
 });
 
 after(async () => {
     await browser?.close();
-    await site?.close();
+    await cluster?.stop();
 });
 
 test('an administrator invites a guest, who is not offered groups', async () => {
@@ -59,22 +60,22 @@ async function takeOver() {
 }
 
 test('an administrator takes over the webhook and the bots of a deactivated user', async () => {
-    const maker = site.person('maker');
-    await site.parley('user', 'role', 'maker', 'admin');
-    const { c } = await site
+    const maker = cluster.user('maker');
+    await cluster.parley('user', 'role', 'maker', 'admin');
+    const { c } = await cluster
         .person('admin')
         .ask('chat.new', { key: 'g', title: 'G', users: ['maker'] });
-    await site.person('admin').ask('chat.role', { c, users: ['maker'], role: 'admin' });
+    await cluster.user('admin').ask('chat.role', { c, users: ['maker'], role: 'admin' });
     await maker.ask('hook.new', { c, name: 'Monitor' });
     const member = await maker.ask('bot.add', { name: 'Builder' });
     const loner = await maker.ask('bot.add', { name: 'Loner' });
     await maker.ask('chat.add', { c, users: [member.u] });
-    await site.parley('user', 'deactivate', 'maker');
-    await site.person('admin').say(`d/admin/${loner.u}`, 'Hello');
+    await cluster.parley('user', 'deactivate', 'maker');
+    await cluster.user('admin').say(`d/admin/${loner.u}`, 'Hello');
     await admin.reload();
     const userOf = async (token) => {
         const headers = { Authorization: `Bearer ${token}` };
-        return (await (await fetch(`${site.origin()}/v1/me`, { headers })).json()).u;
+        return (await (await fetch(`${cluster.origin()}/v1/me`, { headers })).json()).u;
     };
 
     await admin.locator(`[data-chat="${c}"]`).click();

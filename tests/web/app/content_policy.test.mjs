@@ -3,11 +3,11 @@
  * Method: a page with a service worker requests the second front-end, which the first does not list. */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 
+import { until } from '../../lib/until.mjs';
 import { World } from '../encryption/harness.mjs';
-import { Pages, until } from '../lib/pages.mjs';
+import { Pages } from '../lib/pages.mjs';
 
 let pages, cluster, page;
 
@@ -56,7 +56,7 @@ test('where encryption has always been off, the page reaches any host', async ()
 });
 
 test('a front-end that does not know the policy is strict, but replaces no cached page', async () => {
-    await cluster.signalNodes('SIGSTOP');
+    cluster.signalNodes('SIGSTOP');
     await cluster.killFront(1);
     const starting = cluster.startFront(1);
     try {
@@ -68,7 +68,7 @@ test('a front-end that does not know the policy is strict, but replaces no cache
         await page.reload();
         assert.equal(await reachesUnlisted(), true);
     } finally {
-        await cluster.signalNodes('SIGCONT');
+        cluster.signalNodes('SIGCONT');
         await starting;
     }
     await servesStrict(false);
@@ -103,14 +103,14 @@ test('a page that was cached before encryption was allowed replaces itself', asy
 });
 
 test('a strict page reloads when a bucket is added', async () => {
-    const login = path.join(cluster.dir, 's3.login');
+    const login = cluster.path('s3.login');
     await writeFile(login, 'key:secret\n');
     // No file is transferred, so the bucket need not exist.
     const bucket = ['--files', 's3', '--s3', `${cluster.url(2)}chat`, '--s3-login', login];
     await page.locator('.dot.online').waitFor();
     await page.evaluate(() => sessionStorage.clear());
     await cluster.killFront(1);
-    await reloadsAfter(() => cluster.startFront(1, ...bucket));
+    await reloadsAfter(() => cluster.startFront(1, bucket));
 });
 
 test('once a chat is encrypted, the policy stays strict', async (t) => {

@@ -1,21 +1,15 @@
 /* tests/web/app/https.test.mjs -- what `parley dev --tls --host NAME` prints works in a browser that
  * trusts its authority, and in no other. */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { promisify } from 'node:util';
 
 import { chromium } from 'playwright-core';
 
-import { freePort, PARLEY } from '../lib/cluster.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { run } from '../../lib/environment.mjs';
 import { FLAGS, has, PATIENCE_MS, say, writeTo } from '../lib/pages.mjs';
 
-const run = promisify(execFile);
-
-let dir; // Of the cluster, and the browser's home.
+let cluster; // Its folder is also the browser's home.
 let links;
 let browser;
 
@@ -23,29 +17,18 @@ const launch = () =>
     chromium.launch({
         executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
         args: FLAGS,
-        env: { ...process.env, HOME: dir },
+        env: { ...process.env, HOME: cluster.dir },
         timeout: 2 * PATIENCE_MS,
     });
 
 before(async () => {
-    dir = await mkdtemp(path.join(tmpdir(), 'parley-https-'));
-    const where = ['--dir', path.join(dir, 'data'), '--port', String(await freePort())];
-    const { stdout } = await run(PARLEY, [
-        'dev',
-        '--detach',
-        '--no-e2ee',
-        '--tls',
-        '--host',
-        'localhost',
-        ...where,
-    ]);
-    links = stdout.match(/https:\/\/localhost:\d+\/#token=\S+/g);
+    cluster = await Cluster.dev({ nodes: 3, options: ['--tls', '--host', 'localhost'] });
+    links = cluster.output.match(/https:\/\/localhost:\d+\/#token=\S+/g);
 });
 
 after(async () => {
     await browser?.close();
-    await run(PARLEY, ['dev', '--stop', '--dir', path.join(dir, 'data')]);
-    await rm(dir, { recursive: true, force: true, maxRetries: 10 });
+    await cluster?.stop();
 });
 
 test('a stranger is warned', async () => {
@@ -57,10 +40,10 @@ test('a stranger is warned', async () => {
 });
 
 test('who trusts the authority chats', async () => {
-    const trusted = `sql:${dir}/.pki/nssdb`;
-    await run('mkdir', ['-p', path.join(dir, '.pki/nssdb')]);
+    const trusted = `sql:${cluster.dir}/.pki/nssdb`;
+    await run('mkdir', ['-p', cluster.path('.pki/nssdb')]);
     await run('certutil', ['-N', '-d', trusted, '--empty-password']);
-    const ca = path.join(dir, 'data/https/ca.pem');
+    const ca = cluster.path('https/ca.pem');
     await run('certutil', ['-A', '-d', trusted, '-n', 'parley', '-t', 'C,,', '-i', ca]);
     browser = await launch();
     const pages = [];

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { program } from '../../lib/environment.mjs';
 import { PATIENCE_MS, startBrowser } from '../lib/pages.mjs';
-import { program, Site } from '../lib/push_site.mjs';
 
 /* What the first release served. Programs depend on it, so nothing may be removed. */
 const RELEASED = {
@@ -32,18 +33,18 @@ const RELEASED = {
     wire: 'Refusal Wire',
 };
 
-let site, browser, page;
+let cluster, browser, page;
 
 before(async () => {
-    [site, browser] = await Promise.all([Site.open(), startBrowser()]);
-    await site.startFront(1, ['--web', program('web')]);
+    [cluster, browser] = await Promise.all([Cluster.start(), startBrowser()]);
+    await cluster.startFront(1, ['--web', program('web')]);
     page = await browser.newPage();
-    await page.goto(`${site.origin()}/healthz`); // Any page of this origin but the client's own.
+    await page.goto(`${cluster.origin()}/healthz`); // Any page of this origin but the client's own.
 });
 
 after(async () => {
     await browser?.close();
-    await site?.close();
+    await cluster?.stop();
 });
 
 test('each module has its exports', async () => {
@@ -54,7 +55,7 @@ test('each module has its exports', async () => {
 });
 
 test('a page sends a message with them, and draws it', { timeout: PATIENCE_MS }, async () => {
-    const tok = site.person('alice').headers.Authorization.slice('Bearer '.length);
+    const tok = cluster.token('alice');
     const use = async (identity) => {
         const names = ['client', 'store', 'outbox', 'ui_rows', 'ui_message', 'ui_dom', 'ui_notify'];
         const all = Object.assign(

@@ -1,49 +1,44 @@
 /* tests/web/app/shell.test.mjs -- the page opens: without a network, while front-ends are upgraded, and
  * it says why where it cannot. Front-ends alone serve it here: no node runs. */
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFile, cp, mkdtemp, rm, symlink } from 'node:fs/promises';
+import { appendFile, cp, symlink } from 'node:fs/promises';
 import net from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 
-import { freePort, PARLEY } from '../lib/cluster.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { program, run } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
 import { PATIENCE_MS, startBrowser } from '../lib/pages.mjs';
 
 const SOURCES = fileURLToPath(new URL('../../../chatd/web', import.meta.url));
-const CHATD = path.join(path.dirname(PARLEY), 'chatd');
 
-let work;
+let cluster;
 let browser;
 let server;
 let address;
-const fronts = [];
 const versions = []; // Which front-ends answer now, in turn.
 
 /* Another version of the page: what people see is the same. */
 async function buildNext(folder) {
-    const sources = path.join(work, 'sources');
-    await symlink(path.join(SOURCES, '../js'), path.join(work, 'js'));
+    const sources = cluster.path('sources');
+    await symlink(path.join(SOURCES, '../js'), cluster.path('js'));
     const ours = (file) => !file.startsWith(path.join(SOURCES, 'node_modules'));
     await cp(SOURCES, sources, { recursive: true, filter: ours });
     await symlink(path.join(SOURCES, 'node_modules'), path.join(sources, 'node_modules'));
     await appendFile(path.join(sources, 'main.js'), "document.documentElement.id = 'next';\n");
     await appendFile(path.join(sources, 'app/boot.css'), '#next { color: red; }\n');
     const build = [path.join(sources, 'build.mjs'), folder, '--no-compress'];
-    await promisify(execFile)(process.execPath, build);
+    await run(process.execPath, build);
 }
 
-async function startFront(port, folder) {
-    const where = ['--listen', `127.0.0.1:${port}`, '--nodes', `127.0.0.1:${base + 3}`];
-    fronts.push(spawn(CHATD, [...where, '--web', folder], { stdio: 'ignore' }));
-    const answers = () => fetch(`http://127.0.0.1:${port}/`).catch(() => null);
-    for (const end = Date.now() + PATIENCE_MS; !(await answers())?.ok; await sleep(100))
-        assert.ok(Date.now() < end, 'the front-end serves no page');
+/* Returns its port. */
+async function startFront(j, folder) {
+    cluster.spawn(`chatd-${j}`, ['--web', folder]);
+    await cluster.ready(j, '/');
+    return new URL(cluster.origin(j)).port;
 }
 
 /* Sends each connection to the next front-end, as a proxy does. */
@@ -59,18 +54,14 @@ async function startProxy() {
     address = `http://127.0.0.1:${server.address().port}/`;
 }
 
-let base; // Of their ports; where nodes would be, nobody listens.
 let old;
 let next;
 
 before(async () => {
-    work = await mkdtemp(path.join(tmpdir(), 'parley-shell-'));
-    await buildNext(path.join(work, 'next'));
-    base = await freePort();
-    old = base + 1;
-    next = base + 2;
-    await startFront(old, path.join(path.dirname(PARLEY), 'web'));
-    await startFront(next, path.join(work, 'next'));
+    cluster = await Cluster.create();
+    await buildNext(cluster.path('next'));
+    old = await startFront(1, program('web'));
+    next = await startFront(2, cluster.path('next'));
     await startProxy();
     browser = await startBrowser();
 });
@@ -78,8 +69,7 @@ before(async () => {
 after(async () => {
     await browser?.close();
     server?.close();
-    for (const front of fronts) front.kill('SIGKILL');
-    await rm(work, { recursive: true, force: true, maxRetries: 10 });
+    await cluster?.stop();
 });
 
 async function open(script) {
@@ -104,11 +94,10 @@ async function isNext(page) {
     return script;
 }
 
-/* In the page: until another version is kept, and answers from then on. */
-async function awaitNext() {
+/* In the page: whether another version is cached, and answers from now on. */
+async function hasNext() {
     const registration = await navigator.serviceWorker.ready;
-    while ((await caches.keys()).length < 2 || registration.installing || registration.waiting)
-        await new Promise((done) => setTimeout(done, 100));
+    return (await caches.keys()).length >= 2 && !registration.installing && !registration.waiting;
 }
 
 test('the page opens without a network, and the next version at the opening after', async () => {
@@ -123,7 +112,7 @@ test('the page opens without a network, and the next version at the opening afte
 
     versions.splice(0, 2, next);
     await page.reload();
-    await page.evaluate(awaitNext);
+    await until('the next version', () => page.evaluate(hasNext));
     assert.equal(await isNext(page), false);
     await page.reload();
     await welcome(page);

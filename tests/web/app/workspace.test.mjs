@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { notYet, until } from '../../lib/until.mjs';
 import { RULES, violationsIn } from '../lib/axe.mjs';
-import { has, jumpTo, Pages, say, searchFor, until, writeTo } from '../lib/pages.mjs';
+import { has, jumpTo, Pages, say, searchFor, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let ann;
@@ -16,18 +17,9 @@ const row = (page, title) =>
     page.locator('.chat', { has: page.locator('.chat-title', { hasText: title }) });
 const isOpen = (page, title) => page.locator('.thread .bar-title', { hasText: title }).waitFor();
 const hasTitle = (page, title) =>
-    until(title, async () => (await page.title()) === title || page.title());
+    until(title, async () => (await page.title()) === title || notYet(await page.title()));
 
-async function ask(user, operation, fields) {
-    const token = (await pages.cluster.parley('token', user)).trim();
-    const response = await fetch(`${pages.cluster.url(1)}v1/${operation}`, {
-        method: 'POST',
-        headers: { authorization: `Bearer ${token}` },
-        body: JSON.stringify(fields),
-    });
-    assert.ok(response.ok, await response.clone().text());
-    return response.json();
-}
+const ask = (user, op, fields) => pages.cluster.user(user).ask(op, fields);
 
 const send = (user, c, text, fields) =>
     ask(user, 'send', { c, key: text, k: 'msg', b: { text }, ...fields });
@@ -106,7 +98,9 @@ test('the filters of the search page narrow the results, and survive Back', asyn
     const finds = (...texts) =>
         until('the results', async () => {
             const found = await ann.locator('.found .text').allTextContents();
-            return String(found.map((text) => text.slice(0, 10))) === String(texts) || found;
+            return (
+                String(found.map((text) => text.slice(0, 10))) === String(texts) || notYet(found)
+            );
         });
     await until(
         'it is indexed',

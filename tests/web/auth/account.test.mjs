@@ -5,8 +5,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { until } from '../../lib/until.mjs';
 import { Mailbox } from '../lib/mailbox.mjs';
-import { comeIn, makeGroup, Pages, until, writeTo } from '../lib/pages.mjs';
+import { comeIn, makeGroup, Pages, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let zoe;
@@ -226,8 +227,8 @@ test('who confirmed their mail address has a link for a new password sent there'
     const page = pages.cluster.url(2);
     await pages.cluster.killFront(2);
     const server = ['--mail', `smtp://127.0.0.1:${mailbox.port}`];
-    await pages.cluster.startFront(2, ...server, '--mail-from', 'chat@example.org');
-    const code = (await pages.cluster.parley('invite')).match(/#join=(\S+)/)[1];
+    await pages.cluster.startFront(2, [...server, '--mail-from', 'chat@example.org']);
+    const code = await pages.cluster.invite();
     const fields = { code, name: 'Ann', login: 'ann@example.org', password: 'correct horse' };
     const request = { method: 'POST', body: JSON.stringify(fields) };
     assert.ok((await fetch(`${page}v1/join`, request)).ok);

@@ -8,8 +8,6 @@ import { after, before, test } from 'node:test';
 import { violationsIn } from '../lib/axe.mjs';
 import { comeIn, has, Pages, say, writeTo } from '../lib/pages.mjs';
 
-const SOAKING = process.env.PARLEY_SEED !== undefined;
-
 let pages;
 let link;
 let teamLink;
@@ -19,7 +17,7 @@ let yara;
 before(async () => {
     pages = await Pages.open();
     link = pages.invitation;
-    zoe = await pages.newcomer(link, 390, { serviceWorkers: 'allow', bypassCSP: SOAKING });
+    zoe = await pages.newcomer(link, 390, { serviceWorkers: 'allow' });
 });
 
 after(() => pages?.close());
@@ -33,7 +31,7 @@ const inGeneral = (page) => page.locator('.thread .bar-title', { hasText: 'gener
 
 /* Only the founder sees these screens, and only once, so they are not among the scenes. */
 async function checkAccessibility(page) {
-    if (SOAKING) assert.deepEqual(await violationsIn(page), []);
+    assert.deepEqual(await violationsIn(page), []);
 }
 
 test('the founder names the organization, gets a link and is in #general', async () => {

@@ -4,8 +4,7 @@
  * The provider is a certified one, on this machine. Front-end 1 is where people are; front-end 2
  * hears from the provider that somebody left. */
 import assert from 'node:assert/strict';
-import { readFile, writeFile } from 'node:fs/promises';
-import path from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 
 import { Mailbox } from '../lib/mailbox.mjs';
@@ -20,22 +19,14 @@ let mailbox;
 
 /* Start front-end j anew, with the settings that a company adds. */
 async function connect(j, secret = provider.secret, ...more) {
-    const file = path.join(pages.cluster.dir, 'oidc.secret');
-    await writeFile(file, `${secret}\n`);
+    const file = await pages.cluster.file('oidc.secret', `${secret}\n`);
     await pages.cluster.stopFront(j);
-    const settings = ['--oidc', provider.issuer, '--oidc-client', provider.client];
-    await pages.cluster.startFront(
-        j,
-        ...settings,
-        '--oidc-secret',
-        file,
-        '--oidc-admins',
-        'admins',
-        '--oidc-guests',
-        'guests',
+    await pages.cluster.startFront(j, [
+        ...['--oidc', provider.issuer, '--oidc-client', provider.client, '--oidc-secret', file],
+        ...['--oidc-admins', 'admins', '--oidc-guests', 'guests'],
         ...['--mail', `smtp://127.0.0.1:${mailbox.port}`, '--mail-from', 'chat@example.org'],
         ...more,
-    );
+    ]);
 }
 
 before(async () => {
@@ -44,12 +35,8 @@ before(async () => {
     mailbox = await Mailbox.open();
     await connect(1);
     await connect(2);
-    const token = (await pages.cluster.parley('token', 'founder')).trim();
-    await fetch(`${pages.cluster.url(1)}v1/chat.new`, {
-        method: 'POST',
-        headers: { authorization: `Bearer ${token}` },
-        body: JSON.stringify({ key: 'k', title: 'general', settings: { join: 'open' } }),
-    });
+    const general = { key: 'k', title: 'general', settings: { join: 'open' } };
+    await pages.cluster.user('founder').ask('chat.new', general);
     await pages.cluster.parley('org', 'profile', '--channels', 'general');
 });
 
@@ -148,7 +135,7 @@ test('who is in the group of administrators is one', async () => {
 
 /* A new browser of somebody who came by an invitation, and has a password. */
 async function invited(name) {
-    const code = (await pages.cluster.parley('invite')).match(/#join=(\S+)/)[1];
+    const code = await pages.cluster.invite();
     const page = await pages.newcomer(`${pages.cluster.url(1)}healthz`, WIDTH);
     const { origin } = new URL(page.url());
     const data = { code, name, login: name, password: 'correct horse' };
@@ -227,9 +214,7 @@ test('who comes by the provider can make no other way in', async () => {
     await boss.context().close();
 });
 
-const SOAK = { skip: process.env.PARLEY_SEED === undefined && 'only in a soak run' };
-
-test('the provider is trusted with the second factor, but linking needs it', SOAK, async (t) => {
+test('the provider is trusted with the second factor, but linking needs it', async (t) => {
     const lena = await invited('lena');
     await pages.cluster.parley('org', 'second-factor', 'everyone');
     t.after(() => pages.cluster.parley('org', 'second-factor', 'optional'));
@@ -342,7 +327,7 @@ async function logInByHttp(name, edit) {
     return typeof call === 'string' ? call : ((await call('me.get')).rank ?? 'member');
 }
 
-const frontLog = () => readFile(path.join(pages.cluster.dir, 'chatd-1.log'), 'utf8');
+const frontLog = () => readFile(pages.cluster.path('chatd-1.log'), 'utf8');
 
 test('a provider may sign with EdDSA, and may sign its userinfo responses', async () => {
     const metadata = {

@@ -35,7 +35,7 @@ async function check(page, name, text) {
 }
 
 async function join(login, width, options) {
-    const code = (await pages.cluster.parley('invite')).match(/#join=(\S+)/)[1];
+    const code = await pages.cluster.invite();
     const page = await open(`${home}#join=${code}`, width, options);
     await page.getByLabel('Your name').fill(login);
     await logIn(page, login); // The join form has the same two fields.

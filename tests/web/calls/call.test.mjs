@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { Cluster } from '../lib/cluster.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
 import { newContext, PATIENCE_MS, startBrowser } from '../lib/pages.mjs';
 import { CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 
@@ -15,7 +15,7 @@ let browser;
 let relay;
 
 before(async () => {
-    cluster = await Cluster.start();
+    cluster = await Cluster.dev();
     relay = await startRelay(cluster);
     browser = await startBrowser(CALL_FLAGS);
 });

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { makeGroup, newContext, Pages, say, until, writeTo } from '../lib/pages.mjs';
+import { notYet, until } from '../../lib/until.mjs';
+import { makeGroup, newContext, Pages, say, writeTo } from '../lib/pages.mjs';
 import { byRelay, CALL_FLAGS, restartRelay, startRelay } from '../lib/relay.mjs';
 
 let pages;
@@ -88,7 +89,7 @@ async function connected(all, peers = all.length - 1) {
     for (const page of all)
         await until(`${peers} peers are connected`, async () => {
             const now = await states(page);
-            return now.filter((state) => state === 'connected').length === peers || now;
+            return now.filter((state) => state === 'connected').length === peers || notYet(now);
         });
 }
 

@@ -5,7 +5,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { makeGroup, newContext, Pages, say, until, writeTo } from '../lib/pages.mjs';
+import { notYet, until } from '../../lib/until.mjs';
+import { makeGroup, newContext, Pages, say, writeTo } from '../lib/pages.mjs';
 import { byRelay, CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 
 const PLAIN = 'parley.test'; // A name of this machine that browsers do not take for it.
@@ -70,7 +71,7 @@ test('a call rings on all devices; where it is taken they see and hear each othe
         await call(page).getByRole('timer').filter({ hasText: ':' }).waitFor();
         await until('sound and picture come', async () => {
             const now = await comes(page);
-            return (now.sound && now.width > 0 && !now.paused) || now;
+            return (now.sound && now.width > 0 && !now.paused) || notYet(now);
         });
     }
 });
@@ -110,7 +111,10 @@ test('another microphone is used at once, and a muted user stays muted', async (
     await mute.click();
     await call(alice).getByRole('button', { name: 'Choose a microphone' }).click();
     await alice.getByRole('menuitemradio', { name: 'Input 2', checked: false }).click();
-    await until('it is sent', async () => /Input 2, live, muted/.test(await sent()) || sent());
+    await until(
+        'it is sent',
+        async () => /Input 2, live, muted/.test(await sent()) || notYet(await sent()),
+    );
     await mute.click();
     assert.match(await sent(), /Input 2, live, audible/);
 });
@@ -178,7 +182,7 @@ const see = (page, who) =>
         const now = await others(page);
         const all = now.every(({ sound }) => sound);
         const names = now.map(({ name, shown }) => (shown ? `${name}, filmed` : name)).sort();
-        return (all && JSON.stringify(names) === JSON.stringify(who)) || now;
+        return (all && JSON.stringify(names) === JSON.stringify(who)) || notYet(now);
     });
 
 test('three people talk in a group, each with each; who calls somebody leaves it', async () => {

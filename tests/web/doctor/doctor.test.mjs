@@ -1,5 +1,5 @@
 /* tests/web/doctor/doctor.test.mjs -- `parley doctor` accepts correct settings, and names the cause of
- * each typical mistake. The default suite tries one mistake for each check, and --soak all of them. */
+ * each typical mistake. */
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -11,7 +11,6 @@ import { Bucket } from '../lib/bucket.mjs';
 import { Fcm } from '../lib/push_providers.mjs';
 import { PASSWORD, Services } from './services.mjs';
 
-const SOAKING = process.env.PARLEY_SEED !== undefined;
 const NOBODY = '0'.repeat(64); // The device token that the push checks use.
 const UNRESOLVABLE = `${'x'.repeat(64)}.invalid`; // Its label is too long, so no query is sent.
 
@@ -47,7 +46,9 @@ const refusing = (code, text) => (_, __, done) => done(smtpError(code, text));
 const mail = async (options, { certificate, scheme = 'smtp' } = {}) => ({
     mail: `${scheme}://127.0.0.2:${(await s.startMailbox(options, certificate)).port}`,
 });
-const turn = (address, secret = s.path('turn.secret')) => ({ turn: `${secret} ${address}` });
+const turn = (address, secret = s.cluster.path('turn.secret')) => ({
+    turn: `${secret} ${address}`,
+});
 const relay = async (port, ...options) => turn((await s.startRelay(port, port + 2, options))[0]);
 const via = (proxy) => () => ({ origin: s.origins[proxy] });
 const apns = (status, reason) => () => void s.apns.faults.set(NOBODY, [status, { reason }]);
@@ -118,7 +119,7 @@ const MISTAKES = {
         ['a front-end of 0.2', 'warning old-front-end', 'Upgrade', async () => ({ origin: `http://${await answering(401, '{"code":401}')}` })],
     ],
     smtp: [
-        ['a wrong password', 'failed login', 'mail-login', async () => ({ 'mail-login': await s.file('wrong', 'chat:wrong') })],
+        ['a wrong password', 'failed login', 'mail-login', async () => ({ 'mail-login': await s.cluster.file('wrong', 'chat:wrong') })],
         ['no login', 'failed login-required', 'Set mail-login', () => ({ 'mail-login': null })],
         ['passwords are turned off', 'failed login-disabled', 'mail-oauth', () => mail({ onAuth: refusing(535, '5.7.139 disabled') })],
         ['only XOAUTH2 is offered', 'failed login-method', 'XOAUTH2', () => mail({ authMethods: ['XOAUTH2'] })],
@@ -139,17 +140,17 @@ const MISTAKES = {
             'mail-login': null,
             'mail-oauth': `http://${await answering(200, JSON.stringify({ access_token: 'Ab1'.repeat(40) }))}`,
             'mail-oauth-client': 'parley',
-            'mail-oauth-secret': s.path('oidc.secret'),
+            'mail-oauth-secret': s.cluster.path('oidc.secret'),
         })],
         ['a wrong OAuth secret', 'failed oauth', 'mail-oauth-secret', async () => ({
             'mail-login': null,
             'mail-oauth': `${s.provider.issuer}/token`,
             'mail-oauth-client': s.provider.client,
-            'mail-oauth-secret': await s.file('wrong', 'wrong'),
+            'mail-oauth-secret': await s.cluster.file('wrong', 'wrong'),
         })],
     ],
     oidc: [
-        ['a wrong secret', 'failed client', 'oidc-secret', async () => ({ 'oidc-secret': await s.file('wrong', 'wrong') })],
+        ['a wrong secret', 'failed client', 'oidc-secret', async () => ({ 'oidc-secret': await s.cluster.file('wrong', 'wrong') })],
         ['an unknown client', 'failed client', 'oidc-client', () => ({ 'oidc-client': 'nobody' })],
         ['an unregistered redirect URI', 'failed redirect-uri', 'Register https://chat.example.org/v1/oidc/back', () => ({ origin: 'https://chat.example.org' })],
         ['another name for the issuer', 'failed issuer', 'http://127.0.0.1:', () => ({ oidc: s.provider.issuer.replace('127.0.0.1', 'localhost') })],
@@ -162,8 +163,8 @@ const MISTAKES = {
         ['a provider that hangs', 'failed timeout', 'in oidc', async () => ({ oidc: `http://${await silent()}` })],
     ],
     s3: [
-        ['a wrong secret', 'failed secret', 's3-login', async () => ({ 's3-login': await s.file('wrong', 'parley:another-word') })],
-        ['a wrong key id', 'failed key-id', 's3-login', async () => ({ 's3-login': await s.file('wrong', 'nobody:a-secret-word') })],
+        ['a wrong secret', 'failed secret', 's3-login', async () => ({ 's3-login': await s.cluster.file('wrong', 'parley:another-word') })],
+        ['a wrong key id', 'failed key-id', 's3-login', async () => ({ 's3-login': await s.cluster.file('wrong', 'nobody:a-secret-word') })],
         ['the default region', 'failed region', 'eu-central-1', () => ({ 's3-region': null })],
         ['a missing bucket', 'failed bucket', 'NoSuchBucket', () => ({ s3: `${s.bucket.url}s` })],
         ['no bucket in the URL', 'failed not-s3', 'HOST/BUCKET', () => ({ s3: new URL(s.bucket.url).origin })],
@@ -195,7 +196,7 @@ const MISTAKES = {
         ['a deleted project', 'failed rejected', 'project', fcm(404, { status: 'NOT_FOUND' })],
     ],
     turn: [
-        ['a wrong secret', 'failed credentials', 'static-auth-secret', async () => turn(s.turn[0], await s.file('wrong', 'wrong'))],
+        ['a wrong secret', 'failed credentials', 'static-auth-secret', async () => turn(s.turn[0], await s.cluster.file('wrong', 'wrong'))],
         ['slashes', 'failed syntax', 'without slashes', () => turn(s.turn[0].replace(':', '://'))],
         ['a closed UDP port', 'failed refused', 'in turn', () => turn(`turn:127.0.0.1:${s.closed}`)],
         ['a closed TCP port', 'failed refused', 'in turn', () => turn(`turn:127.0.0.1:${s.closed}?transport=tcp`)],
@@ -269,11 +270,9 @@ test('settings that chatd would refuse, and unknown checks, are usage errors', a
 });
 
 for (const [check, mistakes] of Object.entries(MISTAKES)) {
-    for (const [mistake, expected, text, cause, args = []] of mistakes.slice(
-        0,
-        SOAKING ? undefined : 1,
-    )) {
-        test(`${check}: ${mistake}`, { skip: check === 's3' && !Bucket.there }, async () => {
+    for (const [mistake, expected, text, cause, args = []] of mistakes) {
+        const skip = check === 's3' && !Bucket.there && 'MinIO is not installed';
+        test(`${check}: ${mistake}`, { skip }, async () => {
             const found = await results([check, ...args], await cause());
             assert.deepEqual(found.map(verdict), [expected], JSON.stringify(found));
             assert.ok(JSON.stringify(found).includes(text), JSON.stringify(found));

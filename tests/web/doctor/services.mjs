@@ -1,23 +1,20 @@
 /* tests/web/doctor/services.mjs -- everything that a front-end connects to, on loopback: nginx, coturn,
- * MinIO, oidc-provider and smtp-server, and stand-ins for APNs and FCM. There is no cluster. */
+ * MinIO, oidc-provider and smtp-server, and stand-ins for APNs and FCM. No node runs. */
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import net from 'node:net';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { PARLEY, run } from '../../lib/environment.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 import { Bucket } from '../lib/bucket.mjs';
-import { freePort, PARLEY } from '../lib/cluster.mjs';
 import { Mailbox } from '../lib/mailbox.mjs';
 import { IdentityProvider } from '../lib/provider.mjs';
 import { Apns, Fcm } from '../lib/push_providers.mjs';
 
-const run = promisify(execFile);
-
+const FRONT = 9; // The relays of doctor.test.mjs use the ports of the others.
 export const PASSWORD = 'a mail password';
 const TURN_SECRET = 'between the front-ends and the relay';
 const SAMPLE = new URL('../../../admin/package/nginx.conf', import.meta.url);
@@ -52,10 +49,10 @@ export class Services {
 
     static async start() {
         const services = new Services();
-        services.dir = await mkdtemp(path.join(tmpdir(), 'parley-doctor-'));
-        services.port = await freePort();
+        services.cluster = await Cluster.create();
+        services.port = services.cluster.port;
         services.closed = services.port + 1; // Nothing listens there.
-        services.front = services.port + 2;
+        services.front = services.port + 1000 + FRONT;
         try {
             await services.startAll();
         } catch (error) {
@@ -80,15 +77,18 @@ export class Services {
             'http://127.0.0.1/',
         ]);
         this.closers.push(() => this.provider.goAway());
-        this.apns = this.closing(await Apns.open(this));
-        this.fcm = this.closing(await Fcm.open(this));
+        this.apns = this.closing(await Apns.open(this.cluster));
+        this.fcm = this.closing(await Fcm.open(this.cluster));
         const cors = `${this.origins.sample},https://chat.example.org`;
         const env = { MINIO_SITE_REGION: 'eu-central-1', MINIO_API_CORS_ALLOW_ORIGIN: cors };
-        if (Bucket.there) this.bucket = this.closing(await Bucket.open(this, env));
+        if (Bucket.there) this.bucket = this.closing(await Bucket.open(this.cluster, env));
         const trusted = ['good', 'other', 'expired', 'apns'].map((name) =>
-            this.path(`${name}.pem`),
+            this.cluster.path(`${name}.pem`),
         );
-        await this.file('trusted.pem', await Promise.all(trusted.map((file) => readFile(file))));
+        await this.cluster.file(
+            'trusted.pem',
+            await Promise.all(trusted.map((file) => readFile(file))),
+        );
         this.settings = await this.correctSettings();
     }
 
@@ -105,21 +105,12 @@ export class Services {
             'allow-network': '127.0.0.0/8',
             mail: `smtp://127.0.0.2:${this.mailbox.port}`,
             'mail-from': 'chat@example.org',
-            'mail-login': await this.file('mail.login', `chat:${PASSWORD}\n`),
+            'mail-login': await this.cluster.file('mail.login', `chat:${PASSWORD}\n`),
             oidc: this.provider.issuer,
             'oidc-client': this.provider.client,
-            'oidc-secret': await this.file('oidc.secret', this.provider.secret),
-            turn: `${await this.file('turn.secret', TURN_SECRET)} ${this.turn.join(' ')}`,
+            'oidc-secret': await this.cluster.file('oidc.secret', this.provider.secret),
+            turn: `${await this.cluster.file('turn.secret', TURN_SECRET)} ${this.turn.join(' ')}`,
         };
-    }
-
-    path(name) {
-        return path.join(this.dir, name);
-    }
-
-    async file(name, content = '') {
-        await writeFile(this.path(name), content);
-        return this.path(name);
     }
 
     closing(server) {
@@ -143,20 +134,19 @@ export class Services {
             ],
             ...['-keyout', '-'],
         ];
-        await this.file(`${name}.pem`, (await run(program, args)).stdout);
+        await this.cluster.file(`${name}.pem`, (await run(program, args)).stdout);
     }
 
     async serve(port, program, ...args) {
         const server = spawn(program, args.map(String), { stdio: ['ignore', 'ignore', 2] });
         this.closers.push(() => server.kill('SIGKILL') && once(server, 'exit'));
-        for (const end = Date.now() + 60000; server.exitCode === null && Date.now() < end;) {
+        await until(`${program} listens`, () => {
+            assert.equal(server.exitCode, null, `${program} exited`);
             const socket = net.connect(port, '127.0.0.1');
-            const listening = await once(socket, 'connect').catch(() => null);
-            socket.destroy();
-            if (listening) return;
-            await sleep(20);
-        }
-        throw new Error(`${program} does not listen`);
+            return once(socket, 'connect')
+                .catch(notYet)
+                .finally(() => socket.destroy());
+        });
     }
 
     async startProxies() {
@@ -167,28 +157,32 @@ export class Services {
             this.origins[name] = `https://127.0.0.1:${port}`;
             config += server
                 .replace('listen 443', `listen 127.0.0.1:${port}`)
-                .replace(/\/etc\/parley\/\w+\.pem/g, this.path('good.pem'))
+                .replace(/\/etc\/parley\/\w+\.pem/g, this.cluster.path('good.pem'))
                 .replace('location / {', '$& proxy_bind 127.0.0.2;')
                 .replace(from, to)
                 .replace('CLOSED', this.closed);
         }
         assert.doesNotMatch(config, /192\.0\.2\./, "the sample's addresses must be replaced");
         const kinds = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
-        const file = await this.file(
+        const file = await this.cluster.file(
             'nginx.conf',
             'daemon off; master_process off; pid nginx.pid; events { } http { access_log off;' +
                 `${kinds.map((kind) => `${kind}_temp_path ${kind};`).join('')}\n${config} }`,
         );
-        await this.serve(this.port + 100, 'nginx', '-p', this.dir, '-e', 'error.log', '-c', file);
+        await this.serve(
+            this.port + 100,
+            'nginx',
+            '-p',
+            this.cluster.dir,
+            '-e',
+            'error.log',
+            '-c',
+            file,
+        );
 
         const listed = Object.values(this.origins).filter((one) => one !== this.origins.unlisted);
-        await this.serve(
-            this.front,
-            path.join(path.dirname(PARLEY), 'chatd'),
-            ...['--listen', `127.0.0.1:${this.front}`, '--nodes', `127.0.0.1:${this.closed}`],
-            ...['--proxy', '127.0.0.2', '--origin', listed.join(), '--workers', 1],
-            ...['--log-level', 'error'],
-        );
+        this.cluster.spawn(`chatd-${FRONT}`, ['--proxy', '127.0.0.2', '--origin', listed.join()]);
+        await this.cluster.ready(FRONT, '/healthz');
     }
 
     /* Returns its addresses for UDP, TCP and TLS. */
@@ -198,10 +192,10 @@ export class Services {
             'turnserver',
             ...['-n', '--listening-ip', '127.0.0.1', '--listening-port', port, ...options],
             ...['--tls-listening-port', tlsPort, '--no-dtls', '--no-cli', '--relay-threads', 0],
-            ...['--cert', this.path('good.pem'), '--pkey', this.path('good.pem')],
+            ...['--cert', this.cluster.path('good.pem'), '--pkey', this.cluster.path('good.pem')],
             ...(options.includes('--no-auth') ? [] : [`--static-auth-secret=${TURN_SECRET}`]),
-            ...['--realm', 'parley', '--db', this.path(`turn-${port}.db`)],
-            ...['--log-file', 'stdout', '--pidfile', this.path('relay.pid')],
+            ...['--realm', 'parley', '--db', this.cluster.path(`turn-${port}.db`)],
+            ...['--log-file', 'stdout', '--pidfile', this.cluster.path('relay.pid')],
         );
         const address = `127.0.0.1:${port}`;
         return [`turn:${address}`, `turn:${address}?transport=tcp`, `turns:127.0.0.1:${tlsPort}`];
@@ -209,7 +203,7 @@ export class Services {
 
     /* By default it requires STARTTLS and a login. chatd uses TLS, as this is not 127.0.0.1. */
     async startMailbox(options = {}, certificate = 'good', host = '127.0.0.2') {
-        const pem = await readFile(this.path(`${certificate}.pem`));
+        const pem = await readFile(this.cluster.path(`${certificate}.pem`));
         const onAuth = ({ password }, _, done) =>
             password === PASSWORD ? done(null, { user: 'chat' }) : done(new Error('Invalid login'));
         const all = { key: pem, cert: pem, hideSTARTTLS: false, authOptional: false, onAuth };
@@ -223,9 +217,9 @@ export class Services {
         const lines = Object.entries({ ...this.settings, ...changes })
             .filter(([, value]) => value !== null)
             .map(([name, value]) => `${name} = ${value}\n`);
-        const config = await this.file('chatd.ini', ['[chatd]\n', ...lines]);
+        const config = await this.cluster.file('chatd.ini', ['[chatd]\n', ...lines]);
         const words = ['doctor', '--config', config, ...args];
-        const env = { ...process.env, SSL_CERT_FILE: this.path('trusted.pem') };
+        const env = { ...process.env, SSL_CERT_FILE: this.cluster.path('trusted.pem') };
         const { code = 0, stdout, stderr } = await run(PARLEY, words, { env }).catch((e) => e);
         if (/Sanitizer|runtime error/.test(stderr)) throw new Error(stderr);
         return { code, stdout, stderr };
@@ -233,6 +227,6 @@ export class Services {
 
     async stop() {
         for (const close of this.closers.reverse()) await close();
-        await rm(this.dir, { recursive: true, force: true });
+        await this.cluster.stop();
     }
 }

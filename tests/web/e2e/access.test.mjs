@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { SOAKING } from '../../lib/environment.mjs';
 import { RULES, violationsIn } from '../lib/axe.mjs';
 import { SCENES, Stage } from '../lib/scenes.mjs';
 
-const SOAKING = process.env.PARLEY_SEED !== undefined;
 const COMPUTER_PX = 1280;
 const PHONE_PX = 390;
 const THUMB_PX = 44;
@@ -139,7 +139,7 @@ test('where a row goes, the focus goes to the next', async () => {
 });
 
 /* These come last and have their own windows, because some go offline or change the sample data. */
-for (const scene of SOAKING ? SCENES.filter(({ alike }) => alike) : [])
+for (const scene of SCENES.filter(({ alike }) => alike))
     test(`axe finds nothing: ${scene.name}`, async (t) => {
         for (const page of windows.values()) await page.context().close();
         windows.clear();

@@ -9,7 +9,8 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { Cluster } from '../lib/cluster.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 import {
     has,
     makeGroup,
@@ -18,7 +19,6 @@ import {
     showsLine,
     startBrowser,
     texts,
-    until,
     writeMany,
     writeTo,
 } from '../lib/pages.mjs';
@@ -43,7 +43,7 @@ const at = {};
 
 before(async () => {
     pages = new Pages();
-    cluster = pages.cluster = await Cluster.start();
+    cluster = pages.cluster = await Cluster.dev();
     pages.browser = await (firefox ? firefox.startPlaywrightFirefox() : startBrowser(CALL_FLAGS));
     for (const [place, user] of Object.keys(NAMES).entries()) {
         at[user] = await pages.visit(1 + (place % 2), user, user === 'emeka' ? PHONE : {});
@@ -58,15 +58,7 @@ before(async () => {
 
 after(() => pages?.close());
 
-async function rename(user) {
-    const tok = (await cluster.parley('token', user)).trim();
-    const reply = await fetch(`${cluster.url(1)}v1/me.set`, {
-        method: 'POST',
-        headers: { authorization: `Bearer ${tok}`, 'parley-device': 'names' },
-        body: JSON.stringify({ name: NAMES[user] }),
-    });
-    assert.ok(reply.ok);
-}
+const rename = (user) => cluster.user(user).ask('me.set', { name: NAMES[user] });
 
 let stages = 0;
 
@@ -182,7 +174,7 @@ test('a front-end dies while all of them write', async () => {
     await until('everybody has every line once, in one order', async () => {
         const orders = await everybody(order);
         const whole = JSON.stringify([...orders[0]].sort()) === JSON.stringify([...said].sort());
-        return (whole && new Set(orders.map((one) => one.join())).size === 1) || orders;
+        return (whole && new Set(orders.map((one) => one.join())).size === 1) || notYet(orders);
     });
     await cluster.startFront(1);
     await picture('killed');
@@ -197,7 +189,7 @@ test('in the evening hundreds of messages are new; a link leads to one of them',
     }
     await emeka.getByRole('button', { name: 'Back to chats' }).click();
     const lines = Array.from({ length: NIGHT }, (_, n) => `Build ${n + 1} has passed.`);
-    await writeMany(pages, chiara, 'dmitri', c, lines);
+    await writeMany(cluster.user('dmitri'), c, lines);
     await emeka.getByRole('button', { name: new RegExp(`^Launch .*${NIGHT} unread`) }).waitFor();
     await picture('evening', ['emeka']);
     await chat(emeka, 'Launch');

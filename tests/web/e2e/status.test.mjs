@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { has, makeGroup, newContext, Pages, say, until, writeTo } from '../lib/pages.mjs';
+import { notYet, until } from '../../lib/until.mjs';
+import { has, makeGroup, newContext, Pages, say, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let alice;
@@ -159,7 +160,7 @@ test('emoji come by their names while one writes, and from a picker that keys le
     await area.pressSequentially(':heart:');
     await until('the name becomes the emoji', async () => {
         const text = await area.inputValue();
-        return text === 'done \u{1f389} \u2764\ufe0f' || text;
+        return text === 'done \u{1f389} \u2764\ufe0f' || notYet(text);
     });
     await area.press('Control+z');
     assert.match(await area.inputValue(), /:heart:$/);
@@ -180,19 +181,13 @@ test('emoji come by their names while one writes, and from a picker that keys le
     assert.deepEqual(await used.allTextContents(), ['\u{1f383}', '\u2764\ufe0f', '\u{1f389}']);
     await used.last().click();
     await until('it stands where one writes', async () => {
-        return (await area.inputValue()) === '\u{1f389}' || area.inputValue();
+        return (await area.inputValue()) === '\u{1f389}' || notYet(await area.inputValue());
     });
     await area.fill('');
 });
 
 test('members are proposed behind an @, and who is chosen is told that they are mentioned', async () => {
-    const tok = (await pages.cluster.parley('token', 'bob')).trim();
-    const reply = await fetch(`${pages.cluster.url(2)}v1/me.set`, {
-        method: 'POST',
-        headers: { authorization: `Bearer ${tok}`, 'parley-device': 'names' },
-        body: JSON.stringify({ name: 'Bob Brown' }),
-    });
-    assert.ok(reply.ok);
+    await pages.cluster.user('bob', { front: 2 }).ask('me.set', { name: 'Bob Brown' });
     await makeGroup(alice, 'Cake', ['bob', 'carol']);
     const area = alice.locator('.thread .composer textarea');
     const proposed = alice.getByRole('listbox', { name: 'Suggestions' });

@@ -7,6 +7,7 @@ import http from 'node:http';
 import net from 'node:net';
 import { after, before, test } from 'node:test';
 
+import { notYet, until } from '../../lib/until.mjs';
 import {
     has,
     jumpTo,
@@ -14,7 +15,6 @@ import {
     Pages,
     say,
     searchFor,
-    until,
     writeMany,
     writeTo,
 } from '../lib/pages.mjs';
@@ -59,12 +59,7 @@ test('a picture is asked for where its address says', async () => {
         });
         server.listen(0, '127.0.0.1', async () => {
             const address = `https://127.0.0.1:${server.address().port}/alice.png`;
-            const token = (await pages.cluster.parley('token', 'alice')).trim();
-            await fetch(`${pages.cluster.url(1)}v1/me.set`, {
-                method: 'POST',
-                headers: { authorization: `Bearer ${token}` },
-                body: JSON.stringify({ avatar: address }),
-            });
+            await pages.cluster.user('alice').ask('me.set', { avatar: address });
         });
     });
     await asked;
@@ -267,9 +262,7 @@ test('a reply goes into a thread, which is summarized at its first message, and 
 test('a thread is whole, though its message is further up than what is loaded', async () => {
     const moves = Array.from({ length: 50 }, (_, at) => `move ${at + 1}`); // More than a page.
     await writeMany(
-        pages,
-        alice,
-        'alice',
+        pages.cluster.user('alice'),
         await chat(alice, 'Tea').getAttribute('data-chat'),
         moves,
     );
@@ -292,7 +285,7 @@ test('a thread is whole, though its message is further up than what is loaded', 
     const whole = ['who has the board?', 'not me', 'then I bring one', 'found it'];
     await until('all of it is there', async () => {
         const texts = await said.allTextContents();
-        return JSON.stringify(texts) === JSON.stringify(whole) || texts;
+        return JSON.stringify(texts) === JSON.stringify(whole) || notYet(texts);
     });
     await bob.getByLabel('Reply', { exact: true }).fill('good');
     await bob.keyboard.press('Enter');
@@ -509,7 +502,7 @@ test('keys do what their list says, and what one writes stays as written', async
     await alice.keyboard.press('Enter');
     await until('the code keeps its indentation', async () => {
         const text = await alice.locator('.thread .msg .text').last().textContent();
-        return text === '    if (tea)\n        pour();' || text;
+        return text === '    if (tea)\n        pour();' || notYet(text);
     });
     await until('it is edited', async () => {
         await alice.keyboard.press('ArrowUp'); // Does nothing before the message is stored.

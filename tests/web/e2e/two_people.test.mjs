@@ -11,7 +11,8 @@ import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual, promisify } from 'node:util';
 
-import { PARLEY } from '../lib/cluster.mjs';
+import { PARLEY } from '../../lib/environment.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 import {
     has,
     jumpTo,
@@ -22,7 +23,6 @@ import {
     say,
     showsLine,
     texts,
-    until,
     writeMany,
     writeTo,
 } from '../lib/pages.mjs';
@@ -127,7 +127,7 @@ async function linesAdded(page, lines) {
         const old = all.slice(0, -lines.length);
         added = all.slice(-lines.length);
         const follows = isDeepStrictEqual(old, transcript.slice(-old.length));
-        return (follows && isDeepStrictEqual([...added].sort(), [...lines].sort())) || all;
+        return (follows && isDeepStrictEqual([...added].sort(), [...lines].sort())) || notYet(all);
     });
     return added;
 }
@@ -149,7 +149,7 @@ async function writeThrough(mark, trouble) {
     ]) {
         await until(`${user} has sent everything`, async () => {
             const waiting = await page.locator('.tick.sending, .tick.failed').count();
-            return waiting === 0 || `${waiting} waiting`;
+            return waiting === 0 || notYet(`${waiting} waiting`);
         });
     }
     const expected = [...lines('alice'), ...lines('bob')];
@@ -171,7 +171,7 @@ test('after the move ticks, typing and presence go on', async () => {
         const states = await alice
             .locator('.msg .tick')
             .evaluateAll((ticks) => ticks.map((one) => one.classList[1]));
-        return states.every((state) => state === 'read') || states;
+        return states.every((state) => state === 'read') || notYet(states);
     });
     await alice.locator('.dot.online').waitFor();
     await alice.locator('.thread .bar-sub', { hasText: 'online' }).waitFor();
@@ -276,7 +276,7 @@ const rowsIn = (page) => page.locator('.thread .row').count();
 test('a long chat begins at what is new; the latest, and any message, is one step away', async () => {
     const count = 600;
     const lines = Array.from({ length: count }, (_, at) => `line ${at + 1}`);
-    await writeMany(pages, bob, 'carol', 'd/bob/carol', lines);
+    await writeMany(cluster.user('carol'), 'd/bob/carol', lines);
     await bob.locator('.chat', { hasText: `line ${count}` }).click();
     await showsLine(bob, 'line 1');
     await bob.locator('.thread .unread-line').waitFor();
@@ -310,7 +310,7 @@ test('short lines fill the screen before a chat is first painted', async () => {
 test('what one has selected, and the place where one reads, stay when others write', async () => {
     const line = bob.locator('.text', { hasText: /^line 600$/ });
     await line.evaluate((text) => getSelection().selectAllChildren(text));
-    await writeMany(pages, bob, 'carol', 'd/bob/carol', ['one more']);
+    await writeMany(cluster.user('carol'), 'd/bob/carol', ['one more']);
     await has(bob, 'one more');
     assert.equal(await bob.evaluate(() => getSelection().toString()), 'line 600');
     await bob.locator('.thread .messages').focus(); // By keyboard alone, to what one can do there.
@@ -326,7 +326,7 @@ test('what one has selected, and the place where one reads, stay when others wri
     await bob.locator('.chat', { hasText: 'one more' }).click();
     await until('it stands as it was left', async () => {
         const now = await onScreen(bob);
-        return JSON.stringify(now) === JSON.stringify(before) || now;
+        return JSON.stringify(now) === JSON.stringify(before) || notYet(now);
     });
     await bob.locator('.chat', { hasText: 'alice' }).click();
 });
@@ -421,7 +421,7 @@ test("the README's curl command sends one message when it runs twice", async () 
 });
 
 test("the README's bot can be found by name, and replies", async (t) => {
-    await writeFile(path.join(cluster.dir, 'bot.py'), await readmeBlock('parley.messages()'));
+    await writeFile(cluster.path('bot.py'), await readmeBlock('parley.messages()'));
     const bot = spawn('sh', ['-c', await readmeBlock('bot add')], {
         cwd: cluster.dir,
         env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
@@ -429,7 +429,7 @@ test("the README's bot can be found by name, and replies", async (t) => {
         detached: true,
     });
     t.after(() => process.kill(-bot.pid, 'SIGKILL'));
-    await until('the bot runs', () => existsSync(path.join(cluster.dir, 'bot.store')));
+    await until('the bot runs', () => existsSync(cluster.path('bot.store')));
     const erin = await pages.visit(1, 'erin');
     await erin.getByRole('button', { name: 'New chat' }).click();
     await erin.locator('input[name=people]').fill('Echo');
@@ -457,7 +457,7 @@ test('no node answers: the page says that it waits, and no message is lost', asy
     await closing.goto(cluster.url(1));
     await closing.locator('.chat-title', { hasText: 'bob' }).click();
     await has(closing, 'second tab');
-    await cluster.signalNodes('SIGSTOP');
+    cluster.signalNodes('SIGSTOP');
     try {
         await alice.locator('.dot.busy').waitFor(); // Though nobody did anything.
         await say(alice, 'is anybody there?');
@@ -466,7 +466,7 @@ test('no node answers: the page says that it waits, and no message is lost', asy
         await closing.locator('.tick.sending').waitFor();
         await closing.close();
     } finally {
-        await cluster.signalNodes('SIGCONT');
+        cluster.signalNodes('SIGCONT');
     }
     await alice.locator('.dot.online').waitFor();
     await until('it is sent', async () => (await alice.locator('.tick.sending').count()) === 0);

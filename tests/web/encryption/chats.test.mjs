@@ -1,7 +1,7 @@
 /* chats.test.mjs -- encrypted chats in the web client, as users go through them in browsers.
  *
- * The tests build on each other. The soak run adds the rarer flows, and checks every scene with axe.
- * With SCREENSHOTS=FOLDER it also takes pictures of the scenes, at two widths, light and dark. */
+ * The tests build on each other, and check every scene with axe.
+ * With SCREENSHOTS=FOLDER they also take pictures of the scenes, at two widths, light and dark. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
@@ -10,8 +10,9 @@ import net from 'node:net';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 
+import { PARLEY } from '../../lib/environment.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 import { violationsIn } from '../lib/axe.mjs';
-import { PARLEY } from '../lib/cluster.mjs';
 import {
     has,
     makeGroup,
@@ -20,14 +21,11 @@ import {
     say,
     searchFor,
     texts,
-    until,
     writeTo,
 } from '../lib/pages.mjs';
 import { byRelay, CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 import { World } from './harness.mjs';
 
-const SOAKING = process.env.PARLEY_SEED !== undefined;
-const soak = (name, run) => test(name, { skip: !SOAKING }, run);
 const MARKER = 'zanzibar'; // Every encrypted text has it, and nothing that the server gets may.
 const DIRECT = 'd/alice/bob';
 const PLAIN_HOST = 'parley.test'; // A name of this machine that browsers do not take for it.
@@ -42,14 +40,13 @@ const leaks = [];
 
 before(async () => {
     const flags = [...CALL_FLAGS, `--host-resolver-rules=MAP ${PLAIN_HOST} 127.0.0.1`];
-    pages = await Pages.open(SOAKING ? flags : [], { encryption: true });
-    if (!SOAKING) return;
+    pages = await Pages.open(flags, { encryption: true });
     [shop, mirror] = await Promise.all([serveShop(), serveMirror()]);
     const origins = [shop, mirror].map(originOf);
     const plain = new URL(pages.cluster.url(1).replace('127.0.0.1', PLAIN_HOST)).origin;
     const allowed = ['--frame', origins[0], '--origin', origins[1], '--origin', plain];
     relay = await startRelay(pages.cluster, ...allowed);
-    await pages.cluster.kill('chatd-2'); // It does not know the relay.
+    await pages.cluster.killFront(2); // It does not know the relay.
 });
 
 after(async () => {
@@ -111,13 +108,7 @@ const openChat = (page, c) => page.locator(`.chat[data-chat="${c}"]`).click();
 const tokenOf = async (user) => (await pages.cluster.parley('token', user)).trim();
 
 /* Calls an operation as another program of the user's would. */
-async function post(user, op, fields) {
-    const headers = { authorization: `Bearer ${await tokenOf(user)}` };
-    const request = { method: 'POST', headers, body: JSON.stringify(fields) };
-    const reply = await fetch(`${pages.cluster.url(1)}v1/${op}`, request);
-    assert.ok(reply.ok, `${op}: ${await reply.clone().text()}`);
-    return reply.json();
-}
+const post = (user, op, fields) => pages.cluster.user(user).ask(op, fields);
 
 /* Opens a tab, and records whatever plain text it sends. */
 async function openTab(context, user, url) {
@@ -139,7 +130,7 @@ function allowNotifications() {
 
 async function visit(user, options = {}, origin = pages.cluster.url(1)) {
     const context = await newContext(pages.browser, options);
-    if (SOAKING) await context.addInitScript(byRelay);
+    await context.addInitScript(byRelay);
     if (options.serviceWorkers) await context.addInitScript(allowNotifications);
     return openTab(context, user, `${origin}#token=${await tokenOf(user)}`);
 }
@@ -150,10 +141,9 @@ const hasIdentity = (user) =>
         async () => 'master_key' in (await post(user, 'keys.mine', {})),
     );
 
-/* Waits for a scene. The soak run also checks it. */
+/* Waits for a scene, and checks its accessibility. */
 async function scene(page, name, text) {
     await shows(page, text);
-    if (!SOAKING) return;
     assert.deepEqual(await violationsIn(page), [], name);
     await page.emulateMedia({ colorScheme: 'dark' });
     assert.deepEqual(await violationsIn(page, ['color-contrast']), [], `${name}, dark`);
@@ -200,7 +190,7 @@ async function useChatMenu(page, item) {
     await page.getByRole('menuitem', { name: item }).click();
 }
 
-soak('where encryption is off, the library is neither loaded nor precached', async () => {
+test('where encryption is off, the library is neither loaded nor precached', async () => {
     await pages.cluster.parley('org', 'encrypt', 'off');
     const page = await visit('dora', { serviceWorkers: 'allow' });
     await writeTo(page, 'bob');
@@ -323,23 +313,21 @@ test('the service worker decrypts a push, or says who wrote if it cannot in time
     // A busy machine may need more than 3 s at first.
     await until('the text is shown', async () => {
         const shown = await push(head + 1);
-        return shown.join() === `Alice,${MARKER} while you were away` || shown;
+        return shown.join() === `Alice,${MARKER} while you were away` || notYet(shown);
     });
-    if (SOAKING) {
-        await bob.evaluate(
-            () =>
-                new Promise((held) =>
-                    navigator.locks.request('parley keys bob', () => new Promise(() => held())),
-                ),
-        );
-        assert.deepEqual(await push(head + 1), ['Alice', '']);
-    }
+    await bob.evaluate(
+        () =>
+            new Promise((held) =>
+                navigator.locks.request('parley keys bob', () => new Promise(() => held())),
+            ),
+    );
+    assert.deepEqual(await push(head + 1), ['Alice', '']);
     await bob.goto(pages.cluster.url(1));
     await openChat(bob, DIRECT);
     await has(bob, 'while you were away');
 });
 
-soak('threads, pins and voice messages work', async () => {
+test('threads, pins and voice messages work', async () => {
     await useTool(bob, 'A photo of', 'Reply in thread');
     await bob.locator('.replies textarea').fill(`${MARKER} in a thread`);
     await bob.keyboard.press('Enter');
@@ -360,7 +348,7 @@ soak('threads, pins and voice messages work', async () => {
     );
 });
 
-soak('an encrypted chat opens offline', async () => {
+test('an encrypted chat opens offline', async () => {
     await bob.reload();
     await has(bob, 'while you were away');
     await bob.context().setOffline(true);
@@ -370,7 +358,7 @@ soak('an encrypted chat opens offline', async () => {
     await bob.locator('.dot.online').waitFor();
 });
 
-soak('the device searches and exports the chat', async () => {
+test('the device searches and exports the chat', async () => {
     await useChatMenu(alice, 'Search in this chat');
     await alice.getByRole('searchbox').fill('killed');
     await scene(alice, 'search', '1 message found');
@@ -400,7 +388,7 @@ async function ring(page) {
     await page.getByRole('menuitem', { name: 'Call', exact: true }).click();
 }
 
-soak('a call is encrypted, and an unencrypted offer does not ring', async () => {
+test('a call is encrypted, and an unencrypted offer does not ring', async () => {
     const { s: re } = await post('alice', 'send', {
         c: DIRECT,
         key: 'old client',
@@ -420,7 +408,7 @@ soak('a call is encrypted, and an unencrypted offer does not ring', async () => 
     await call(bob).getByText('Call ended').waitFor();
 });
 
-soak('a new group is encrypted, and hides what it cannot do', async () => {
+test('a new group is encrypted, and hides what it cannot do', async () => {
     await press(alice, 'New chat');
     await alice.getByText('Channel', { exact: true }).click();
     await alice.getByRole('radio', { name: 'Private' }).check();
@@ -452,7 +440,7 @@ async function add(user) {
     await alice.locator('.members .member', { hasText: user }).waitFor();
 }
 
-soak('a late joiner sees one line, until a member shares the earlier messages', async () => {
+test('a late joiner sees one line, until a member shares the earlier messages', async () => {
     carol = await visit('carol');
     await hasIdentity('carol');
     await add('carol');
@@ -479,7 +467,7 @@ soak('a late joiner sees one line, until a member shares the earlier messages', 
     await erin.context().close();
 });
 
-soak('three people talk in an encrypted group call', async () => {
+test('three people talk in an encrypted group call', async () => {
     await ring(alice);
     for (const page of [bob, carol])
         await page.getByRole('button', { name: 'in a call' }).press('Enter');
@@ -494,7 +482,7 @@ soak('three people talk in an encrypted group call', async () => {
     for (const page of [alice, bob, carol]) await press(page, 'Leave call');
 });
 
-soak('nothing is sent until a member whom the server added is accepted', async () => {
+test('nothing is sent until a member whom the server added is accepted', async () => {
     const mallory = await visit('mallory');
     await hasIdentity('mallory');
     await post('alice', 'chat.add', { c: group, users: ['mallory'] }); // Without a signature.
@@ -510,39 +498,29 @@ soak('nothing is sent until a member whom the server added is accepted', async (
     for (const page of [alice, carol]) await press(notice(page), 'Accept');
 });
 
-soak(
-    'a message is forwarded with its photo, and out of encryption only after a warning',
-    async () => {
-        await openChat(alice, DIRECT);
-        await useTool(alice, 'A photo of', 'More', 'Forward');
-        await dialog(alice).getByRole('button', { name: 'Secret plans' }).click();
-        await message(carol, 'A photo of').getByText('Forwarded').waitFor();
-        const image = carol.locator('.media-cell img[src^="blob:"]');
-        await until('the photo is shown', () => image.evaluate((img) => img.naturalWidth === 1));
+test('a message is forwarded with its photo, and out of encryption only after a warning', async () => {
+    await openChat(alice, DIRECT);
+    await useTool(alice, 'A photo of', 'More', 'Forward');
+    await dialog(alice).getByRole('button', { name: 'Secret plans' }).click();
+    await message(carol, 'A photo of').getByText('Forwarded').waitFor();
+    const image = carol.locator('.media-cell img[src^="blob:"]');
+    await until('the photo is shown', () => image.evaluate((img) => img.naturalWidth === 1));
 
-        await makeGroup(alice, 'Public', ['bob']);
-        await openChat(
-            bob,
-            await alice.locator('.chat[aria-current=true]').getAttribute('data-chat'),
-        );
-        await press(bob, 'Members');
-        await scene(
-            bob,
-            'switch-not-admin',
-            'Only the channel\u2019s admins can turn on encryption',
-        );
-        await openChat(alice, DIRECT);
-        await say(alice, 'nothing secret');
-        await message(alice, 'nothing secret').locator('.tick:not(.sending)').waitFor();
-        await useTool(alice, 'nothing secret', 'More', 'Forward');
-        await dialog(alice).getByRole('button', { name: 'Public' }).click();
-        await scene(alice, 'forward-warning', 'Public is not encrypted');
-        await press(dialog(alice), 'Forward');
-        await has(bob, 'nothing secret');
-    },
-);
+    await makeGroup(alice, 'Public', ['bob']);
+    await openChat(bob, await alice.locator('.chat[aria-current=true]').getAttribute('data-chat'));
+    await press(bob, 'Members');
+    await scene(bob, 'switch-not-admin', 'Only the channel\u2019s admins can turn on encryption');
+    await openChat(alice, DIRECT);
+    await say(alice, 'nothing secret');
+    await message(alice, 'nothing secret').locator('.tick:not(.sending)').waitFor();
+    await useTool(alice, 'nothing secret', 'More', 'Forward');
+    await dialog(alice).getByRole('button', { name: 'Public' }).click();
+    await scene(alice, 'forward-warning', 'Public is not encrypted');
+    await press(dialog(alice), 'Forward');
+    await has(bob, 'nothing secret');
+});
 
-soak('a report has the text, and administrators learn that it is unverified', async () => {
+test('a report has the text, and administrators learn that it is unverified', async () => {
     await openChat(bob, DIRECT);
     await useTool(bob, 'nothing secret', 'More', 'Report');
     await scene(bob, 'report', 'The report includes the text of this message');
@@ -555,20 +533,17 @@ soak('a report has the text, and administrators learn that it is unverified', as
     await carol.goBack();
 });
 
-soak(
-    'a new device, with the client from another server, is locked until it has the key',
-    async () => {
-        const laptop = await visit('alice', {}, `${originOf(mirror)}/`);
-        await openChat(laptop, DIRECT);
-        await scene(laptop, 'locked', 'Unlock encrypted chats to read these messages');
-        assert.deepEqual(await texts(laptop), ['in the open']);
-        await unlock(laptop, 'alice');
-        await has(laptop, 'from the killed tab');
-        await laptop.context().close();
-    },
-);
+test('a new device, with the client from another server, is locked until it has the key', async () => {
+    const laptop = await visit('alice', {}, `${originOf(mirror)}/`);
+    await openChat(laptop, DIRECT);
+    await scene(laptop, 'locked', 'Unlock encrypted chats to read these messages');
+    assert.deepEqual(await texts(laptop), ['in the open']);
+    await unlock(laptop, 'alice');
+    await has(laptop, 'from the killed tab');
+    await laptop.context().close();
+});
 
-soak('<parley-chat> reads and writes an encrypted chat', async () => {
+test('<parley-chat> reads and writes an encrypted chat', async () => {
     const page = await pages.tab(await newContext(pages.browser), 'shop');
     await page.goto(originOf(shop));
     await page.evaluate(
@@ -584,7 +559,7 @@ soak('<parley-chat> reads and writes an encrypted chat', async () => {
     await page.context().close();
 });
 
-soak('an insecure page says why it cannot take part, and sends nothing', async () => {
+test('an insecure page says why it cannot take part, and sends nothing', async () => {
     const page = await visit('alice', {}, pages.cluster.url(1).replace('127.0.0.1', PLAIN_HOST));
     await openChat(page, DIRECT);
     await scene(page, 'insecure', 'Encrypted chats work only on secure pages');
@@ -593,7 +568,7 @@ soak('an insecure page says why it cannot take part, and sends nothing', async (
     await page.context().close();
 });
 
-soak('a large group shows progress, and does not load its unreadable past', async (t) => {
+test('a large group shows progress, and does not load its unreadable past', async (t) => {
     const { cluster } = pages;
     const world = new World();
     world.cluster = { url: () => cluster.url(1), parley: (...args) => cluster.parley(...args) };
@@ -624,7 +599,7 @@ soak('a large group shows progress, and does not load its unreadable past', asyn
     await shows(carol, 'Encrypted from here on');
 });
 
-soak('with the policy `default`, new chats are encrypted without being asked', async () => {
+test('with the policy `default`, new chats are encrypted without being asked', async () => {
     await pages.cluster.parley('org', 'encrypt', 'default');
     await carol.reload();
     await carol.locator('.dot.online').waitFor();
@@ -635,7 +610,7 @@ soak('with the policy `default`, new chats are encrypted without being asked', a
     await pages.cluster.parley('org', 'encrypt', 'allowed');
 });
 
-soak('a library that failed to download is fetched again with the next connection', async () => {
+test('a library that failed to download is fetched again with the next connection', async () => {
     const context = await newContext(pages.browser);
     await context.route('**/*.wasm', (route) => route.fulfill({ contentType: 'text/plain' }));
     const page = await openTab(context, 'alice', await pages.cluster.link(1, 'alice'));
@@ -648,7 +623,7 @@ soak('a library that failed to download is fetched again with the next connectio
     await context.close();
 });
 
-soak('"New chat" makes way for the recovery key, and comes back as it was', async () => {
+test('"New chat" makes way for the recovery key, and comes back as it was', async () => {
     const page = await visit('frank');
     await hasIdentity('frank');
     await press(page, 'New chat');
@@ -667,7 +642,7 @@ soak('"New chat" makes way for the recovery key, and comes back as it was', asyn
     await page.context().close();
 });
 
-soak('on a locked device, opening a chat clears its badge only there', async () => {
+test('on a locked device, opening a chat clears its badge only there', async () => {
     const c = 'd/bob/frank';
     const badge = (page) => page.locator(`.chat[data-chat="${c}"] .badge:visible`);
     const page = await visit('bob');
@@ -688,7 +663,7 @@ async function resetEncryption(page, user) {
     while ((await page.locator('dialog[open]').count()) > 0) await page.keyboard.press('Escape');
 }
 
-soak('a changed identity is a warning, and a barrier if it was verified', async () => {
+test('a changed identity is a warning, and a barrier if it was verified', async () => {
     await resetEncryption(alice, 'alice');
     const draft = bob.locator('.thread .composer textarea');
     await draft.fill(`${MARKER} despite the warning`);
@@ -714,14 +689,14 @@ soak('a changed identity is a warning, and a barrier if it was verified', async 
     await has(alice, 'after the barrier');
 });
 
-soak('opening a chat shows a changed identity', async () => {
+test('opening a chat shows a changed identity', async () => {
     await openChat(bob, group);
     await resetEncryption(alice, 'alice');
     await openChat(bob, DIRECT);
     await notice(bob).getByText('The identity of alice has changed').waitFor();
 });
 
-soak('the reset dialog names a recovery key only if there is one', async () => {
+test('the reset dialog names a recovery key only if there is one', async () => {
     for (const page of [alice, carol]) {
         await press(page, 'Settings');
         await press(dialog(page), 'Encryption');

@@ -3,7 +3,6 @@
  * Every text that must stay private starts with "secret", and the last test looks for that in all frames. */
 import assert from 'node:assert/strict';
 import { resolveObjectURL } from 'node:buffer';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { file, randomId } from '../../../chatd/js/node.js';
@@ -54,7 +53,7 @@ test('messages that were queued as plain text are encrypted, in order', LIMIT, a
     bob.say(group, 'three');
     bob.session.connect();
     await expect(() => alice.texts(group), ['before', 'one', 'two', 'three']);
-    const { ev } = await world.site.person('alice').ask('hist', { c: group });
+    const { ev } = await world.cluster.user('alice').ask('hist', { c: group });
     const stored = ev.filter(({ k }) => k === 'msg').map(({ b }) => b.text);
     assert.deepEqual(stored, ['before', ...Array(3).fill('Encrypted message')]);
     const { content, encryption } = await attachment(alice, group, 'two');
@@ -175,13 +174,13 @@ test(
         const images = [];
         await bob.encryption.search(group, 'has:image', (ev) => images.push(ev.b.text));
         assert.deepEqual(images, ['secret photo']);
-        const { headers } = world.site.person('bob');
-        const stored = await fetch(world.site.origin() + bob.addresses.at(group, photo.id), {
+        const { headers } = world.cluster.user('bob');
+        const stored = await fetch(world.cluster.origin() + bob.addresses.at(group, photo.id), {
             headers,
         });
         assert.doesNotMatch([...stored.headers] + (await stored.text()), /secret|png/);
 
-        await world.site.parley('org', 'encrypt', 'default');
+        await world.cluster.parley('org', 'encrypt', 'default');
         await expect(() => bob.encryption.policy, 'default');
         await bob.encryption.forward(group, bob.seqOf(group, 'secret photo'), DIRECT, 'copy');
         await expect(() => alice.encryption.isEncrypted(DIRECT), true);
@@ -236,7 +235,7 @@ test('a new device is locked, and shows everything once it is unlocked', LIMIT, 
 });
 
 test('a bot is a member, keeps its keys in its file, and answers once', LIMIT, async () => {
-    const store = () => file(path.join(world.site.dir, 'bot.store'));
+    const store = () => file(world.cluster.path('bot.store'));
     let bot = world.bot('echo', { store: store(), encryption: true });
     await bot.encryption.ready();
     await alice.groups.add(group, 'echo');

@@ -2,18 +2,16 @@
  * cluster. It records every frame that they send. */
 import assert from 'node:assert/strict';
 import { register } from 'node:module';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { openEngine } from '../../../chatd/js/encryption/node_engine.js';
 import { Cache, Client, connect, Memory, randomId, Store } from '../../../chatd/js/node.js';
 import { foldOf } from '../../../chatd/js/chats/fold.js';
 import { validate } from '../../../chatd/web/messages/validate.js';
-import { Site } from '../lib/push_site.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 
-const PATIENCE_MS = 60000;
-
-export const LIMIT = { timeout: 4 * PATIENCE_MS };
+export const LIMIT = { timeout: 240000 };
 export const frames = [];
 
 globalThis.WebSocket = class extends WebSocket {
@@ -45,13 +43,8 @@ register(
 
 /* Waits until get() equals what is expected. */
 export async function expect(get, expected) {
-    for (const end = Date.now() + PATIENCE_MS; ; await sleep(20)) {
-        try {
-            return assert.deepEqual(await get(), expected);
-        } catch (error) {
-            if (Date.now() > end) throw error;
-        }
-    }
+    const compare = async () => assert.deepEqual(await get(), expected);
+    await until(`${get}`, () => compare().then(() => true, notYet), { pauseMs: 20 });
 }
 
 /* What a view would show of some events: each message's text, or why it has none. */
@@ -72,19 +65,19 @@ export class World {
 
     static async start() {
         const world = new World();
-        world.site = await Site.open({ partitions: 1, encryption: true });
-        await world.site.startFront(1, []);
-        globalThis.parleyOrigin = world.site.origin();
+        world.cluster = await Cluster.start({ partitions: 1, encryption: true });
+        await world.cluster.startFront(1);
+        globalThis.parleyOrigin = world.cluster.origin();
         return world;
     }
 
     token(user) {
-        return this.site.person(user).headers.Authorization.slice('Bearer '.length);
+        return this.cluster.token(user);
     }
 
     /* A tab. Pass the `browser` and `dev` of another to reload it. */
     async tab(user, { browser = new Store(new Memory()), dev = randomId(), cache = false } = {}) {
-        const url = `${this.site.origin().replace('http', 'ws')}/ws`;
+        const url = this.cluster.socketUrl();
         const client = new Client(
             { user, tok: this.token(user), dev },
             url,
@@ -114,13 +107,13 @@ export class World {
     }
 
     bot(user, options) {
-        const bot = connect(this.site.origin(), this.token(user), options);
+        const bot = connect(this.cluster.origin(), this.token(user), options);
         this.open.add(bot);
         return bot;
     }
 
     async stop() {
         for (const one of [...this.open]) await one.close();
-        await this.site.close();
+        await this.cluster.stop();
     }
 }

@@ -2,7 +2,6 @@
  *
  * The cluster is real, but the outage is simulated in each client's session. */
 import assert from 'node:assert/strict';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { Refusal } from '../../../chatd/js/connection/wire.js';
@@ -33,7 +32,7 @@ function outage({ session }, { hangs }) {
 before(async () => {
     world = await World.start();
     [alice, bob] = [await world.tab('alice'), await world.tab('bob')];
-    const store = (id) => file(path.join(world.site.dir, `${id}.store`));
+    const store = (id) => file(world.cluster.path(`${id}.store`));
     bots = ['echo', 'audit'].map((id) => world.bot(id, { store: store(id), encryption: true }));
     for (const bot of bots) await bot.encryption.ready();
     team = await alice.groups.make('a', 'Team', ['bob', 'echo', 'audit']);

@@ -8,8 +8,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, test as nodeTest } from 'node:test';
 
+import { until } from '../../lib/until.mjs';
 import { FirefoxTab, startFirefox } from '../lib/firefox.mjs';
-import { has, Pages, say, texts, until } from '../lib/pages.mjs';
+import { has, Pages, say, texts } from '../lib/pages.mjs';
 
 const DIRECT = 'd/alice/bob';
 const CHAT = `.chat[data-chat="${DIRECT}"]`;
@@ -34,7 +35,7 @@ after(async () => {
 /* Skips the rest after a failure. */
 function test(name, run) {
     nodeTest(name, async (t) => {
-        if (failed) return t.skip();
+        if (failed) return t.skip('an earlier step failed');
         failed = true;
         await run();
         failed = false;
@@ -51,13 +52,7 @@ async function newFirefoxDevice(user) {
     return FirefoxTab.open(context, await pages.cluster.link(1, user), pages.complaints);
 }
 
-async function post(user, op, fields) {
-    const headers = {
-        authorization: `Bearer ${(await pages.cluster.parley('token', user)).trim()}`,
-    };
-    const request = { method: 'POST', headers, body: JSON.stringify(fields) };
-    return (await fetch(`${pages.cluster.url(1)}v1/${op}`, request)).json();
-}
+const post = (user, op, fields) => pages.cluster.user(user).ask(op, fields);
 
 async function useFirefoxTool(text, name) {
     await (await alice.has(text)).hover();

@@ -19,7 +19,7 @@ import { Session } from '../../../chatd/js/connection/session.js';
 import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { Engine } from '../../../chatd/js/encryption/engine/engine.js';
 import { Memory, Store } from '../../../chatd/js/storage/store.js';
-import { Cluster } from '../lib/cluster.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
 
 globalThis.WebSocket ??= WebSocket;
 
@@ -61,7 +61,7 @@ export class World {
     static async start(options) {
         const world = new World();
         world.options = { encryption: true, ...options };
-        world.cluster = await Cluster.start(world.options);
+        world.cluster = await Cluster.dev(world.options);
         return world;
     }
 
@@ -103,10 +103,10 @@ export class World {
         for (const device of this.devices) device.disconnect();
         await this.cluster.stop();
         this.tokens.clear();
-        this.cluster = await Cluster.start({
+        this.cluster = await Cluster.dev({
             ...this.options,
             ...options,
-            restore: this.backupDir,
+            options: ['--restore', this.backupDir],
         });
     }
 }

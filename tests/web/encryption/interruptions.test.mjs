@@ -10,11 +10,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 import { inherit } from '../../../chatd/js/device.js';
 import { Memory } from '../../../chatd/js/node.js';
-import { eventually, run } from '../lib/push_site.mjs';
+import { NEEDS_0_2, RELEASE_0_2, run } from '../../lib/environment.mjs';
 import { expect, frames, LIMIT, World } from './clients.mjs';
 
 const TOP = fileURLToPath(new URL('../../..', import.meta.url));
-const RELEASE = process.env.RELEASE_SOURCE ?? path.join(TOP, 'build/594cd2a/source');
 const PEERS = ['@matrix-org', 'fake-indexeddb'];
 const DIRECT = 'd/alice/bob';
 const BOT = `import { connect, file } from 'parley-client';
@@ -93,21 +92,27 @@ test(
     },
 );
 
-test('version 0.2 shows a placeholder, and its messages are refused', LIMIT, async () => {
-    const { Parley } = await import(pathToFileURL(path.join(RELEASE, 'chatd/js/parley.js')).href);
-    const old = new Parley(world.site.origin(), world.token('bob'));
-    world.open.add(old);
-    await expect(() => bob.marksWait, false);
-    alice.say(DIRECT, 'secret news');
-    const { value: message } = await old.messages().next();
-    assert.equal(message.text, 'Encrypted message');
-    await assert.rejects(message.answer('plain'), {
-        code: 403,
-        t: 'ENCRYPTED',
-        message: /end-to-end encrypted/,
-    });
-    old.close();
-});
+test(
+    'version 0.2 shows a placeholder, and its messages are refused',
+    { ...LIMIT, ...NEEDS_0_2 },
+    async () => {
+        const { Parley } = await import(
+            pathToFileURL(path.join(RELEASE_0_2, 'source/chatd/js/parley.js')).href
+        );
+        const old = new Parley(world.cluster.origin(), world.token('bob'));
+        world.open.add(old);
+        await expect(() => bob.marksWait, false);
+        alice.say(DIRECT, 'secret news');
+        const { value: message } = await old.messages().next();
+        assert.equal(message.text, 'Encrypted message');
+        await assert.rejects(message.answer('plain'), {
+            code: 403,
+            t: 'ENCRYPTED',
+            message: /end-to-end encrypted/,
+        });
+        old.close();
+    },
+);
 
 test('a late member reads earlier messages only if they are shared', LIMIT, async () => {
     const [carol, dora] = [await world.tab('carol'), await world.tab('dora')];
@@ -124,17 +129,17 @@ test('a late member reads earlier messages only if they are shared', LIMIT, asyn
 });
 
 test('the packed library needs its peers, and a bot survives being killed', LIMIT, async () => {
-    const folder = path.join(world.site.dir, 'bot');
+    const folder = world.cluster.path('bot');
     const modules = path.join(folder, 'node_modules');
     await mkdir(modules, { recursive: true });
     await run('node', [path.join(TOP, 'chatd/js/pack/build.mjs'), path.join(folder, 'pack')]);
     await cp(path.join(folder, 'pack/package'), path.join(modules, 'parley-client'), {
         recursive: true,
     });
-    const script = await world.site.file('bot/bot.mjs', BOT);
+    const script = await world.cluster.file('bot/bot.mjs', BOT);
     const options = {
         cwd: folder,
-        env: { ...process.env, URL: world.site.origin(), TOKEN: world.token('echo') },
+        env: { ...process.env, URL: world.cluster.origin(), TOKEN: world.token('echo') },
     };
     await assert.rejects(run('node', [script], options), { stderr: /npm install @matrix-org/ });
     for (const name of PEERS)
@@ -174,31 +179,23 @@ test(
     'after a restore, waiting messages are encrypted, even if the chat no longer was',
     LIMIT,
     async () => {
-        const { site } = world;
+        const { cluster } = world;
         const c = await alice.groups.make('r', 'Restored', ['bob']);
         alice.say(c, 'plain');
         await expect(() => bob.texts(c), ['plain']);
         const kept = bob.texts(DIRECT);
-        const backup = path.join(site.dir, 'backup');
-        await site.parley('backup', backup);
+        const backup = cluster.path('backup');
+        await cluster.parley('backup', backup);
         await alice.encryption.enable(c);
         for (const chat of [c, DIRECT]) alice.say(chat, 'secret lost');
         for (const chat of [c, DIRECT]) await expect(() => bob.texts(chat).at(-1), 'secret lost');
         await expect(() => [c, DIRECT].flatMap((chat) => alice.open(chat).outbox.items), []);
 
-        for (const name of [...site.running.keys()]) await site.end(name, 'SIGKILL');
+        await cluster.replaceNodes(1);
         const waiting = ['secret a', 'secret b'];
         for (const chat of [c, DIRECT]) for (const text of waiting) alice.say(chat, text);
-        const where = ['--client', site.address(1), '--peer', site.address(101)];
-        site.spawn('logd-1', 'logd', [
-            '--node',
-            '1',
-            '--dir',
-            path.join(site.dir, 'new'),
-            ...where,
-        ]);
-        await eventually('a restore', () => site.parley('restore', backup));
-        await site.startFront(1, []);
+        await cluster.parley('restore', backup);
+        await cluster.startFront(1);
         await expect(() => bob.texts(c), ['plain', ...waiting]);
         await expect(() => bob.texts(DIRECT), [...kept, ...waiting]);
     },

@@ -1,7 +1,7 @@
 /* keys.test.mjs -- recovery, new devices and verification, as users go through them in browsers.
  *
- * The tests build on each other. The soak run adds the rarer flows, and checks every step with axe.
- * With SCREENSHOTS=FOLDER it also takes pictures of the steps, at two widths, light and dark. */
+ * The tests build on each other, and check every step with axe.
+ * With SCREENSHOTS=FOLDER they also take pictures of the steps, at two widths, light and dark. */
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test as nodeTest } from 'node:test';
@@ -9,7 +9,6 @@ import { after, before, test as nodeTest } from 'node:test';
 import { violationsIn } from '../lib/axe.mjs';
 import { comeIn, has, Pages, say, searchFor, writeTo } from '../lib/pages.mjs';
 
-const SOAKING = process.env.PARLEY_SEED !== undefined;
 const PASSWORD = 'correct horse battery';
 const REMINDER = 'Save a recovery key, or you could lose your encrypted messages';
 const SECRET = 'The launch is on Friday';
@@ -24,9 +23,9 @@ after(() => pages?.close());
 let failed = false;
 
 /* Skips the rest after a failure, which reports what each page shows. */
-function test(name, run, skip = false) {
-    nodeTest(name, { skip }, async (t) => {
-        if (failed) return t.skip();
+function test(name, run) {
+    nodeTest(name, async (t) => {
+        if (failed) return t.skip('an earlier step failed');
         try {
             return await run();
         } catch (error) {
@@ -39,7 +38,6 @@ function test(name, run, skip = false) {
     });
 }
 
-const soak = (name, run) => test(name, run, !SOAKING);
 const press = (scope, name) => scope.getByRole('button', { name, exact: true }).click();
 const dialog = (page) => page.locator('dialog[open]').last();
 const alert = (page) => page.locator('.key-alert');
@@ -50,10 +48,9 @@ const post = (page, op, fields = {}) =>
         [`/v1/${op}`, JSON.stringify(fields)],
     );
 
-/* Waits for a step. The soak run also checks it. */
+/* Waits for a step, and checks its accessibility. */
 async function step(page, name, text) {
     await shows(page, text);
-    if (!SOAKING) return;
     assert.deepEqual(await violationsIn(page), [], name);
     if (!process.env.SCREENSHOTS) return;
     const size = page.viewportSize();
@@ -161,18 +158,17 @@ test('a user with an encrypted chat is reminded to save a recovery key', async (
     await comeIn(laptop, 'Alice');
     alice = (await post(laptop, 'me.get')).u;
     await post(laptop, 'me.password', { login: 'alice', new: PASSWORD });
-    // To save a browser, the default run has Alice write to herself.
-    if (SOAKING) bob = await pages.visit(2, 'bob');
-    for (const page of SOAKING ? [laptop, bob] : [laptop]) {
+    bob = await pages.visit(2, 'bob');
+    for (const page of [laptop, bob]) {
         await openSettings(page, 'Encryption');
         await shows(page, 'This device can read your encrypted chats');
         await closeDialogs(page);
     }
-    const c = `d/${[alice, SOAKING ? 'bob' : alice].sort().join('/')}`;
+    const c = `d/${[alice, 'bob'].sort().join('/')}`;
     assert.ok((await post(laptop, 'chat.encrypt', { c })).seq > 0);
-    await (SOAKING ? writeTo(bob, alice) : laptop.locator(`.chat[data-chat="${c}"]`).click());
-    await say(bob ?? laptop, SECRET);
-    await has(bob ?? laptop, SECRET);
+    await writeTo(bob, alice);
+    await say(bob, SECRET);
+    await has(bob, SECRET);
     await laptop.getByRole('img', { name: 'Sending' }).waitFor({ state: 'detached' });
 
     // Logging out offers the key too, and closing that dialog keeps the user logged in.
@@ -275,59 +271,56 @@ test('logging out wipes the keys, and a passkey restores them without telling th
     await press(alert(laptop), 'OK');
 });
 
-soak(
-    'declining and a mismatch unlock nothing; a QR code works with two tabs on each side',
-    async () => {
-        const tablet = await newBrowser();
-        const otherTabs = [];
-        for (const page of [laptop, tablet]) {
-            const tab = await pages.tab(page.context(), 'second tab');
-            await tab.goto(page.url());
-            await tab.locator('.chat').first().waitFor();
-            otherTabs.push(tab);
-        }
-        await shows(otherTabs[1], 'Unlock encrypted chats');
-        await startUnlock(tablet);
+test('declining and a mismatch unlock nothing; a QR code works with two tabs on each side', async () => {
+    const tablet = await newBrowser();
+    const otherTabs = [];
+    for (const page of [laptop, tablet]) {
+        const tab = await pages.tab(page.context(), 'second tab');
+        await tab.goto(page.url());
+        await tab.locator('.chat').first().waitFor();
+        otherTabs.push(tab);
+    }
+    await shows(otherTabs[1], 'Unlock encrypted chats');
+    await startUnlock(tablet);
+    await press(dialog(tablet), 'Use another device');
+    await press(alert(phone), 'Decline');
+    await shows(tablet, 'The request was declined');
+    await alert(laptop).getByText('wants to read').waitFor({ state: 'hidden' });
+
+    const ask = async () => {
+        await press(dialog(tablet), 'Try again');
         await press(dialog(tablet), 'Use another device');
-        await press(alert(phone), 'Decline');
-        await shows(tablet, 'The request was declined');
-        await alert(laptop).getByText('wants to read').waitFor({ state: 'hidden' });
+        await shows(otherTabs[0], 'wants to read');
+        await press(alert(laptop), 'Accept');
+        await alert(otherTabs[0]).getByText('wants to read').waitFor({ state: 'hidden' });
+    };
+    await ask();
+    await compareEmoji(laptop, tablet);
+    await press(dialog(laptop), 'They do not match');
+    await step(tablet, 'approval-mismatch', 'The codes did not match');
+    await closeDialogs(laptop);
 
-        const ask = async () => {
-            await press(dialog(tablet), 'Try again');
-            await press(dialog(tablet), 'Use another device');
-            await shows(otherTabs[0], 'wants to read');
-            await press(alert(laptop), 'Accept');
-            await alert(otherTabs[0]).getByText('wants to read').waitFor({ state: 'hidden' });
-        };
-        await ask();
-        await compareEmoji(laptop, tablet);
-        await press(dialog(laptop), 'They do not match');
-        await step(tablet, 'approval-mismatch', 'The codes did not match');
-        await closeDialogs(laptop);
+    await ask();
+    await press(dialog(laptop), 'Scan QR code');
+    await shows(laptop, 'The camera is not available');
+    await openChat(otherTabs[0]);
+    await say(otherTabs[0], 'Sent during a verification');
+    await has(bob, 'Sent during a verification');
+    await scan(tablet, laptop);
+    await step(laptop, 'approval-scanned', 'Does the other device say');
+    await press(dialog(laptop), 'Yes');
+    await readsHistory(tablet);
+    await openChat(otherTabs[1]);
+    await has(otherTabs[1], SECRET);
+    await press(dialog(laptop), 'Done');
+    await otherTabs[0].close();
+    await openSettings(tablet, 'Log out');
+    await otherTabs[1].getByLabel('Username or email').waitFor();
+    await tablet.context().close();
+    for (const page of [laptop, phone]) await press(alert(page), 'OK');
+});
 
-        await ask();
-        await press(dialog(laptop), 'Scan QR code');
-        await shows(laptop, 'The camera is not available');
-        await openChat(otherTabs[0]);
-        await say(otherTabs[0], 'Sent during a verification');
-        await has(bob, 'Sent during a verification');
-        await scan(tablet, laptop);
-        await step(laptop, 'approval-scanned', 'Does the other device say');
-        await press(dialog(laptop), 'Yes');
-        await readsHistory(tablet);
-        await openChat(otherTabs[1]);
-        await has(otherTabs[1], SECRET);
-        await press(dialog(laptop), 'Done');
-        await otherTabs[0].close();
-        await openSettings(tablet, 'Log out');
-        await otherTabs[1].getByLabel('Username or email').waitFor();
-        await tablet.context().close();
-        for (const page of [laptop, phone]) await press(alert(page), 'OK');
-    },
-);
-
-soak('two users verify each other', async () => {
+test('two users verify each other', async () => {
     await press(bob, 'User profile');
     await step(bob, 'person-unverified', 'Not verified');
     await press(bob.locator('.identity'), 'Verify');
@@ -340,7 +333,7 @@ soak('two users verify each other', async () => {
     await step(bob, 'person-verified', 'Verified');
 });
 
-soak('after a theft the history stays, the thief is out, and the old key is useless', async () => {
+test('after a theft the history stays, the thief is out, and the old key is useless', async () => {
     await openSettings(laptop, 'Devices');
     await press(dialog(laptop), 'Report as lost or stolen');
     await step(laptop, 'stolen', 'will log out that device');
@@ -363,28 +356,25 @@ soak('after a theft the history stays, the thief is out, and the old key is usel
     await press(alert(laptop), 'OK');
 });
 
-soak(
-    'the last device warns before it logs out, and a user without keys can start again',
-    async () => {
-        await openSettings(bob, 'Log out');
-        await step(bob, 'log-out', 'you may never be able to read');
-        await press(dialog(bob), 'Log out anyway');
-        await bob.locator('.card').waitFor();
-        await bob.context().close();
-        bob = await pages.visit(1, 'bob');
-        await startUnlock(bob);
-        await step(bob, 'unlock-impossible', 'No other device is logged in');
-        await press(dialog(bob), 'Reset encryption');
-        await step(bob, 'reset', 'Do this only if');
-        await press(dialog(bob), 'Reset encryption');
-        await saveKey(bob);
-        await openChat(bob);
-        await say(bob, 'I am back');
-        await has(phone, 'I am back');
-    },
-);
+test('the last device warns before it logs out, and a user without keys can start again', async () => {
+    await openSettings(bob, 'Log out');
+    await step(bob, 'log-out', 'you may never be able to read');
+    await press(dialog(bob), 'Log out anyway');
+    await bob.locator('.card').waitFor();
+    await bob.context().close();
+    bob = await pages.visit(1, 'bob');
+    await startUnlock(bob);
+    await step(bob, 'unlock-impossible', 'No other device is logged in');
+    await press(dialog(bob), 'Reset encryption');
+    await step(bob, 'reset', 'Do this only if');
+    await press(dialog(bob), 'Reset encryption');
+    await saveKey(bob);
+    await openChat(bob);
+    await say(bob, 'I am back');
+    await has(phone, 'I am back');
+});
 
-soak('a profile that was restored from a backup becomes a new device, and says so', async () => {
+test('a profile that was restored from a backup becomes a new device, and says so', async () => {
     await say(phone, 'Before the restore');
     await has(bob, 'Before the restore');
     await phone.evaluate(async (name) => {
@@ -401,7 +391,7 @@ soak('a profile that was restored from a backup becomes a new device, and says s
     await has(phone, SECRET);
 });
 
-soak('a reset without a recent login needs the password', async () => {
+test('a reset without a recent login needs the password', async () => {
     const page = await pages.visit(1, alice);
     await startUnlock(page);
     await press(dialog(page), 'I cannot use any of these');
@@ -417,7 +407,7 @@ soak('a reset without a recent login needs the password', async () => {
     await shows(laptop, 'Your encryption was reset on another device');
 });
 
-soak('a theft replaces the keys although both devices used the same login link', async () => {
+test('a theft replaces the keys although both devices used the same login link', async () => {
     const link = await pages.cluster.link(1, 'carol');
     const unlockWith = async (page, key) => {
         await startUnlock(page);
@@ -453,7 +443,7 @@ soak('a theft replaces the keys although both devices used the same login link',
     await next.context().close();
 });
 
-soak('a browser that cannot encrypt says why', async () => {
+test('a browser that cannot encrypt says why', async () => {
     const inWorker = (script) =>
         phone.context().route('**/encryption_worker*.js', async (route) => {
             const response = await route.fetch();

@@ -2,7 +2,7 @@
  *
  * Method: a Liar changes the answers that Alice's real Client gets from a real cluster. Mallory is the
  * server's own account. The server also has `fake` keys for Bob: they are his first identity, which he
- * replaces before Alice hears of it. The tests build on each other, and the soak run adds the dearer ones.
+ * replaces before Alice hears of it. The tests build on each other.
  * Every text that must stay private starts with "secret", and the last test looks for that in all frames. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
@@ -15,7 +15,6 @@ import { Liar } from './liar.mjs';
 
 const DIRECT = 'd/alice/bob';
 const FORGED = { text: 'forged' };
-const SOAK = { ...LIMIT, skip: process.env.PARLEY_SEED === undefined };
 
 let world, alice, bob, mallory, liar, group, fake;
 let version = 0;
@@ -23,7 +22,7 @@ let version = 0;
 const engine = (client, method, ...args) => client.encryption.call(method, ...args);
 const keysOf = async (user) =>
     (await bob.session.request('keys.query', { users: { [user]: -1 } })).users[user];
-const stored = async (c) => (await world.site.person('bob').ask('hist', { c })).ev;
+const stored = async (c) => (await world.cluster.user('bob').ask('hist', { c })).ev;
 const makeGroup = (...users) => bob.groups.make(randomId(), 'Team', users, { encrypt: true });
 const dehydratedOf = ({ devices }) => Object.keys(devices).find((id) => devices[id].dehydrated);
 
@@ -420,7 +419,7 @@ test('a malformed key names its owner, and nothing is sent', LIMIT, async () => 
     assert.equal(await send(alice, group, 'secret well-formed'), 'sent');
 });
 
-test('a malformed identity or one-time key of a new contact does too', SOAK, async (t) => {
+test('a malformed identity or one-time key of a new contact does too', LIMIT, async (t) => {
     const erin = await world.tab('erin');
     const c = await makeGroup('alice', 'erin');
     const dehydrated = dehydratedOf(await keysOf('erin'));
@@ -443,7 +442,7 @@ test('a malformed identity or one-time key of a new contact does too', SOAK, asy
     await expect(() => erin.texts(c), ['secret for erin']);
 });
 
-test('a forged backup key or backup entry is not used', SOAK, async () => {
+test('a forged backup key or backup entry is not used', LIMIT, async () => {
     const recoveryKey = await engine(bob, 'createRecoveryKey');
     const c = await makeGroup('alice');
     await send(alice, c, 'secret first');

@@ -29,7 +29,7 @@ try {
     await encryption.call('sync');
 
     const mine = await session.request('keys.mine', {});
-    const { ev } = await world.site.person('alice').ask('hist', { c });
+    const { ev } = await world.cluster.user('alice').ask('hist', { c });
     const store = alice.browser.under('keys');
     const saved = {
         c,

@@ -4,11 +4,12 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 
+import { User } from '../../lib/client.mjs';
+import { until } from '../../lib/until.mjs';
 import { Bucket } from '../lib/bucket.mjs';
-import { comeIn, has, Pages, say, until } from '../lib/pages.mjs';
+import { comeIn, has, Pages, say } from '../lib/pages.mjs';
 
 const PLACE = 'N 53 33 02';
 const LARGE = 6 * 1024 * 1024;
@@ -136,7 +137,7 @@ test('a screenshot is pasted, and sent before it is ready', async () => {
 /* The network is slow, so that the page is loaded again in the midst of it. */
 test('a large file pauses, and goes on after a reload from where it was', async () => {
     const film = randomBytes(LARGE);
-    const place = path.join(pages.cluster.dir, 'film.bin');
+    const place = pages.cluster.path('film.bin');
     await writeFile(place, film);
     const network = await ada.context().newCDPSession(ada);
     const limit = (uploadThroughput) =>
@@ -229,79 +230,78 @@ test('an administrator makes a bot, which writes until it is removed', async () 
     await ada.keyboard.press('Enter');
     const token = await ada.getByRole('textbox', { name: 'Token' }).inputValue();
     assert.equal(await ada.getByRole('textbox', { name: 'Name' }).count(), 0); // No second bot.
-    const ask = (op, fields) =>
-        fetch(`${pages.cluster.url(1)}v1/${op}`, {
-            method: 'POST',
-            headers: { authorization: `Bearer ${token}` },
-            body: JSON.stringify(fields),
-        });
+    const bot = new User(pages.cluster.origin(), { token });
     const c = `d/${token.split('.')[0]}/${me}`;
-    assert.ok((await ask('send', { c, key: '1', k: 'msg', b: { text: 'on time' } })).ok);
+    await bot.say(c, 'on time');
     await ada.keyboard.press('Escape');
     await ada.getByRole('button', { name: /^Ferry bot/ }).click();
     await ada.getByRole('button', { name: 'User profile' }).click();
     await ada.getByRole('button', { name: 'Remove this bot' }).click();
     await ada.locator('dialog').getByRole('button', { name: 'Remove' }).click();
     await ada.getByText('Removed Ferry bot').waitFor();
-    assert.equal((await ask('me.get', {})).status, 401);
+    assert.equal(await bot.status('me.get'), 401);
     await ada.getByRole('button', { name: 'Notes to self', exact: true }).click();
 });
 
-test('with a bucket, files go there and come from there', { skip: !Bucket.there }, async (t) => {
-    const bucket = await Bucket.open(pages.cluster);
-    t.after(() => bucket.close());
-    for (const j of [1, 2]) {
-        await pages.cluster.killFront(j);
-        await pages.cluster.startFront(j, ...bucket.options);
-    }
-    const film = { name: 'reel.bin', mimeType: '', buffer: randomBytes(LARGE) };
-    const puts = [];
-    await ada.reload();
-    await ada.locator('.dot.online').waitFor();
-    await ada.route(`${bucket.url}/**`, (route) => {
-        if (route.request().method() !== 'PUT') return route.continue();
-        puts.push(new URL(route.request().url()).searchParams.get('partNumber'));
-        return puts.length === 2 ? route.abort() : route.continue();
-    });
-    const place = path.join(pages.cluster.dir, film.name); // The driver is slow to pass a buffer.
-    await writeFile(place, film.buffer);
-    await attach(ada, place);
-    await say(ada, 'in parts');
-    await has(phone, 'in parts');
-    assert.deepEqual(puts.slice(2), [puts[1]], 'the part that was lost comes again, no other');
-    await ada.unrouteAll();
-    for (const page of [ada, phone]) {
-        await page.reload();
-        const card = page.getByRole('button', { name: /^Download reel/ });
-        const { name, bytes } = await saved(page, () => card.click());
-        assert.ok(name === film.name && bytes.equals(film.buffer));
-    }
-    await attach(phone, await photo('pier.jpg', 300, 200));
-    await say(phone, 'and a picture');
-    await until('the picture is there', () =>
-        ada
-            .getByRole('button', { name: 'Photo: pier.jpg' })
-            .locator('img')
-            .evaluate((img) => img.naturalWidth === 300),
-    );
-    assert.equal(await bucket.count(), 2);
-    await ada.getByRole('button', { name: 'Photo: pier.jpg' }).click();
-    assert.equal(await ada.locator('.viewer-title').textContent(), 'pier.jpg', 'not the first one');
-    await ada.keyboard.press('Escape');
-    await bucket.close();
-    for (const page of [ada, phone]) {
-        await page.reload();
-        await page.getByRole('button', { name: /^Download reel/ }).click();
-        await page.getByText('File unavailable').waitFor();
-    }
-    await attach(ada, { ...film, buffer: randomBytes(100) });
-    await say(ada, 'to a store that is down');
-    const metrics = async () =>
-        (await fetch(`http://127.0.0.1:${pages.cluster.port + 1101}/metrics`)).text();
-    await until('operators are told', async () =>
-        /^chatd_s3_failures_total [1-9]/m.test(await metrics()),
-    );
-});
+test(
+    'with a bucket, files go there and come from there',
+    { skip: !Bucket.there && 'MinIO is not installed' },
+    async (t) => {
+        const bucket = await Bucket.open(pages.cluster);
+        t.after(() => bucket.close());
+        for (const j of [1, 2]) {
+            await pages.cluster.killFront(j);
+            await pages.cluster.startFront(j, bucket.options);
+        }
+        const film = { name: 'reel.bin', mimeType: '', buffer: randomBytes(LARGE) };
+        const puts = [];
+        await ada.reload();
+        await ada.locator('.dot.online').waitFor();
+        await ada.route(`${bucket.url}/**`, (route) => {
+            if (route.request().method() !== 'PUT') return route.continue();
+            puts.push(new URL(route.request().url()).searchParams.get('partNumber'));
+            return puts.length === 2 ? route.abort() : route.continue();
+        });
+        const place = pages.cluster.path(film.name); // The driver is slow to pass a buffer.
+        await writeFile(place, film.buffer);
+        await attach(ada, place);
+        await say(ada, 'in parts');
+        await has(phone, 'in parts');
+        assert.deepEqual(puts.slice(2), [puts[1]], 'the part that was lost comes again, no other');
+        await ada.unrouteAll();
+        for (const page of [ada, phone]) {
+            await page.reload();
+            const card = page.getByRole('button', { name: /^Download reel/ });
+            const { name, bytes } = await saved(page, () => card.click());
+            assert.ok(name === film.name && bytes.equals(film.buffer));
+        }
+        await attach(phone, await photo('pier.jpg', 300, 200));
+        await say(phone, 'and a picture');
+        await until('the picture is there', () =>
+            ada
+                .getByRole('button', { name: 'Photo: pier.jpg' })
+                .locator('img')
+                .evaluate((img) => img.naturalWidth === 300),
+        );
+        assert.equal(await bucket.count(), 2);
+        await ada.getByRole('button', { name: 'Photo: pier.jpg' }).click();
+        assert.equal(
+            await ada.locator('.viewer-title').textContent(),
+            'pier.jpg',
+            'not the first one',
+        );
+        await ada.keyboard.press('Escape');
+        await bucket.close();
+        for (const page of [ada, phone]) {
+            await page.reload();
+            await page.getByRole('button', { name: /^Download reel/ }).click();
+            await page.getByText('File unavailable').waitFor();
+        }
+        await attach(ada, { ...film, buffer: randomBytes(100) });
+        await say(ada, 'to a store that is down');
+        await until('operators are told', () => pages.cluster.metric('chatd_s3_failures_total'));
+    },
+);
 
 test('the pages had nothing to complain about', () => {
     const isRetried = (text) => text.includes('Failed to load resource');

@@ -9,8 +9,8 @@ import { after, before, test } from 'node:test';
 
 import { Upload } from 'tus-js-client';
 
-import { Cluster } from '../lib/cluster.mjs';
-import { until } from '../lib/pages.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { until } from '../../lib/until.mjs';
 
 const CHUNK = 60 * 1024; // The cluster stores a file's bytes as soon as this many have arrived.
 const SIZE = 8 * CHUNK;
@@ -22,7 +22,7 @@ const NOTHING = Buffer.alloc(0);
 let cluster, endpoint, headers;
 
 before(async () => {
-    cluster = await Cluster.start();
+    cluster = await Cluster.dev();
     endpoint = `${cluster.url(1)}v1/files?c=d/alice/bob`;
     headers = { authorization: `Bearer ${(await cluster.parley('token', 'alice')).trim()}` };
 });

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
-import { until } from './pages.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 
 const MINIO = new URL('../../../build-tools/bin/minio', import.meta.url).pathname;
 
@@ -14,7 +14,7 @@ export class Bucket {
     static there = existsSync(MINIO);
 
     /**
-     * @param {import('./cluster.mjs').Cluster} cluster
+     * @param {import('../../lib/cluster.mjs').Cluster} cluster
      * @param {Record<string, string>} settings - more of MinIO's environment
      */
     static async open({ dir, port }, settings = {}) {
@@ -37,7 +37,7 @@ export class Bucket {
         const args = ['server', '--quiet', '--address', address, path.join(dir, 's3')];
         bucket.process = spawn(MINIO, args, { env, stdio: ['ignore', 2, 2] });
         const health = () => fetch(`http://${address}/minio/health/cluster`);
-        await until('the store answers', () => health().then(({ ok }) => ok, String));
+        await until('the store answers', () => health().then(({ ok }) => ok, notYet));
         return bucket;
     }
 

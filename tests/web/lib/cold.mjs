@@ -1,30 +1,17 @@
-/* tests/web/lib/cold.mjs -- cold history in MinIO for a cluster of one node, and users who never retry. */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
-
-import WebSocket from 'ws';
+/* tests/web/lib/cold.mjs -- cold history in MinIO for a cluster of one node, and members who fill it. */
 
 import { randomId } from '../../../chatd/js/base/ids.js';
-import { Wire } from '../../../chatd/js/connection/wire.js';
+import { notYet, until } from '../../lib/until.mjs';
 import { Bucket } from './bucket.mjs';
-import { until } from './pages.mjs';
-
-globalThis.WebSocket = class extends WebSocket {
-    constructor(url, protocol) {
-        super(url, protocol);
-        this.on('error', () => {}); // `close` follows, as in a browser.
-    }
-};
 
 export class ColdHistory {
-    /** @param {import('./cluster.mjs').Cluster} cluster */
+    /** @param {import('../../lib/cluster.mjs').Cluster} cluster */
     static async open(cluster) {
         const cold = new ColdHistory();
         cold.cluster = cluster;
         cold.bucket = await Bucket.open(cluster);
-        const login = path.join(cluster.dir, 's3.login');
-        const options = ['--cold-bucket', cold.bucket.url, '--cold-bucket-login', login];
-        cold.command = [...(await cluster.commandOf('logd-1')), ...options];
+        const login = cluster.path('s3.login');
+        cold.options = ['--cold-bucket', cold.bucket.url, '--cold-bucket-login', login];
         await cold.restartNode();
         return cold;
     }
@@ -32,11 +19,10 @@ export class ColdHistory {
     /* This empties the node's cache. Returns what stopped() returns, which runs in between. */
     async restartNode(stopped = () => {}) {
         const { cluster } = this;
-        const pid = await cluster.kill('logd-1', 'SIGTERM');
-        await until('the node has stopped', () => !existsSync(`/proc/${pid}`));
+        await cluster.end('logd-1', 'SIGTERM');
         const result = await stopped();
-        await cluster.spawnAs('logd-1', this.command);
-        await until('the node leads', () => cluster.parley('status').then(() => true, String));
+        cluster.spawn('logd-1', this.options);
+        await until('the node leads', () => cluster.parley('status').catch(notYet));
         return result;
     }
 
@@ -65,24 +51,19 @@ export class ColdHistory {
     }
 }
 
-export class User {
-    /** @type {any[]} */
-    pushes = [];
-
-    static async connect(cluster, id, j = 1) {
-        const user = new User();
-        user.token = (await cluster.parley('token', id)).trim();
-        user.url = `${cluster.url(j).replace('http', 'ws')}ws`;
-        await new Promise((open) => {
-            const push = (object) => user.pushes.push(object);
-            user.wire = new Wire(user.url, { open, push, probe: () => null, close() {} });
+export class Member {
+    static async connect(cluster, id, front) {
+        const user = cluster.user(id, { front });
+        const connection = await user.connect();
+        return Object.assign(new Member(), {
+            token: user.token,
+            connection,
+            pushes: connection.record(),
         });
-        await user.ask('hello', { v: [1, 1], dev: randomId(), tok: user.token });
-        return user;
     }
 
-    ask(op, fields = {}) {
-        return this.wire.request(op, fields);
+    ask(op, fields) {
+        return this.connection.ask(op, fields);
     }
 
     async createGroup(title, users) {

@@ -1,10 +1,12 @@
 /* tests/web/lib/pages.mjs -- people in browsers, each with a page of the client, on a cluster of their
  * own; and what they do there. */
-import assert from 'node:assert/strict';
 
 import { chromium } from 'playwright-core';
 
-import { Cluster } from './cluster.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { notYet, until } from '../../lib/until.mjs';
+
+export { chromium }; // Only this folder has the package, and the benchmarks need it too.
 
 export const PATIENCE_MS = 60000;
 export const FLAGS = [
@@ -67,10 +69,10 @@ export class Pages {
     /** @type {string[]} Errors of all pages. */
     complaints = [];
 
-    /* flags: more of the browser's. options: for Cluster.start. */
+    /* flags: more of the browser's. options: for Cluster.dev. */
     static async open(flags = [], options = {}) {
         const pages = new Pages();
-        pages.cluster = await Cluster.start(options);
+        pages.cluster = await Cluster.dev(options);
         pages.browser = await startBrowser(flags);
         return pages;
     }
@@ -152,17 +154,6 @@ export function texts(page) {
 export const has = (page, text) =>
     page.locator('.thread .msg .text', { hasText: text }).last().waitFor();
 
-/* check() gives true, or what is there instead. */
-export async function until(what, check) {
-    const end = Date.now() + PATIENCE_MS;
-    for (let pauseMs = 20; ; pauseMs = Math.min(pauseMs * 1.5, 200)) {
-        const found = await check();
-        if (found === true) return;
-        if (Date.now() > end) assert.fail(`${what}: ${JSON.stringify(found)}`);
-        await new Promise((resolve) => setTimeout(resolve, pauseMs));
-    }
-}
-
 /* Which messages are on the screen: their texts. */
 export const onScreen = (page) =>
     page.locator('.thread .messages').evaluate((box) => {
@@ -179,38 +170,16 @@ export const onScreen = (page) =>
 export const showsLine = (page, line) =>
     until(`${line} is on the screen`, async () => {
         const lines = await onScreen(page);
-        return lines.includes(line) || lines;
+        return lines.includes(line) || notYet(lines);
     });
 
-/* Have a user write lines to a chat, by a program of their own; page: anybody's. */
-export async function writeMany(pages, page, user, c, texts) {
-    const tok = (await pages.cluster.parley('token', user)).trim();
-    const write = ({ url, tok, c, texts }) =>
-        new Promise((resolve, reject) => {
-            const socket = new WebSocket(url, 'parley.v1');
-            const say = (i, fields) => socket.send(JSON.stringify({ i, ...fields }));
-            const next = (n) =>
-                n <= texts.length &&
-                say(n, { send: { c, n, k: 'msg', b: { text: texts[n - 1] } } });
-            socket.onopen = () =>
-                say(0, { hello: { v: [1, 1], tok, dev: `writer-${Date.now()}` } });
-            socket.onclose = reject;
-            socket.onmessage = ({ data }) => {
-                for (const { i, ok, err } of data.split('\n').map(JSON.parse)) {
-                    if (err) reject(new Error(err.msg));
-                    if (ok && i === 0)
-                        for (let n = 1; n <= 32; n++) next(n); // So many at once.
-                    else if (ok) next(i + 32);
-                    if (i === texts.length) resolve();
-                }
-            };
-        });
-    await page.evaluate(write, {
-        url: new URL('/ws', page.url()).href.replace('http', 'ws'),
-        tok,
-        c,
-        texts,
-    });
+/* Sends many messages in order, from another device of the user. */
+export async function writeMany(user, c, texts) {
+    const connection = await user.connect();
+    const send = (text, n) => connection.ask('send', { c, n, k: 'msg', b: { text } });
+    for (let at = 0; at < texts.length; at += 32)
+        await Promise.all(texts.slice(at, at + 32).map((text, i) => send(text, at + i + 1)));
+    connection.close();
 }
 
 /* Open a direct chat with somebody, by their id. */

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import http from 'node:http';
 import http2 from 'node:http2';
 
-import { run } from './push_site.mjs';
+import { run } from '../../lib/environment.mjs';
 
 const PAYLOAD_BYTES_MAX = 4096;
 const SHUTDOWN = Buffer.from('{"reason":"Shutdown"}');
@@ -82,9 +82,9 @@ export class Apns extends Provider {
     #onNextRequest; // See goAway.
 
     /* options and env are for chatd. */
-    static async open(site, host = '127.0.0.2') {
+    static async open(cluster, host = '127.0.0.2') {
         const apns = new Apns();
-        const [key, cert] = [await site.file('apns.key'), await site.file('apns.pem')];
+        const [key, cert] = [await cluster.file('apns.key'), await cluster.file('apns.pem')];
         await run('openssl', [
             ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'],
             ...['-subj', '/CN=apns', '-addext', `subjectAltName=IP:${host}`],
@@ -93,7 +93,7 @@ export class Apns extends Provider {
         const tls = { key: await readFile(key), cert: await readFile(cert) };
         await apns.listen(http2.createSecureServer(tls, apns.handler()), 'https', host);
         apns.server.on('session', (session) => (apns.#session = session.on('error', () => {})));
-        const p8 = await site.file('apns.p8', pem(apns.keys.privateKey));
+        const p8 = await cluster.file('apns.p8', pem(apns.keys.privateKey));
         apns.options = ['--apns', apns.origin, '--apns-key', `TEAM123456:KEY1234567:${p8}`];
         apns.options.push('--apns-topic', 'org.example.chat');
         apns.env = { SSL_CERT_FILE: cert };
@@ -144,7 +144,7 @@ export class Fcm extends Provider {
     grants = []; // The access tokens that it gave.
     grantFault = null; // How the next request for one is answered.
 
-    static async open(site, host = '127.0.0.3') {
+    static async open(cluster, host = '127.0.0.3') {
         const fcm = new Fcm();
         await fcm.listen(http.createServer(fcm.handler()), 'http', host);
         fcm.account = {
@@ -155,7 +155,7 @@ export class Fcm extends Provider {
             client_email: 'push@chat-1234.example.org',
             token_uri: `${fcm.origin}/token`,
         };
-        const file = await site.file('fcm.json', JSON.stringify(fcm.account));
+        const file = await cluster.file('fcm.json', JSON.stringify(fcm.account));
         fcm.options = ['--fcm', fcm.origin, '--fcm-account', file];
         return fcm;
     }

@@ -2,8 +2,6 @@
  * microphone and a camera that make up what they hear and see. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFile } from 'node:fs/promises';
-import path from 'node:path';
 
 const SECRET = 'between the front-ends and the relay';
 
@@ -15,7 +13,7 @@ export const CALL_FLAGS = [
 ];
 
 /**
- * @param {import('./cluster.mjs').Cluster} cluster
+ * @param {import('../../lib/cluster.mjs').Cluster} cluster
  * @param {...string} options - more of front-end 1
  */
 export async function startRelay(cluster, ...options) {
@@ -25,15 +23,13 @@ export async function startRelay(cluster, ...options) {
         ['-n', '--listening-ip', '127.0.0.1', '--listening-port', port, '--relay-ip', '127.0.0.1']
             .concat('--use-auth-secret', `--static-auth-secret=${SECRET}`, '--realm', 'parley')
             .concat('--allow-loopback-peers', '--no-cli', '--no-tls', '--no-dtls')
-            .concat('--log-file', 'stdout', '--pidfile', path.join(cluster.dir, 'relay'))
+            .concat('--log-file', 'stdout', '--pidfile', cluster.path('relay'))
             .map(String),
         { stdio: 'ignore' },
     );
-    const secret = path.join(cluster.dir, 'turn.secret');
-    await writeFile(secret, SECRET);
+    const secret = await cluster.file('turn.secret', SECRET);
     await cluster.killFront(1);
-    cluster.command.push('--turn', `${secret} turn:127.0.0.1:${port}`, ...options);
-    await cluster.startFront(1);
+    await cluster.startFront(1, ['--turn', `${secret} turn:127.0.0.1:${port}`, ...options]);
     return relay;
 }
 

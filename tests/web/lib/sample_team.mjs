@@ -172,11 +172,11 @@ async function writeExport(folder) {
 
 /**
  * Fills a cluster with the team's chats.
- * @param {import('./cluster.mjs').Cluster} cluster
+ * @param {import('../../lib/cluster.mjs').Cluster} cluster
  * @returns {Promise<Record<string, string>>} user ids by name
  */
 export async function addSampleTeam(cluster) {
-    const folder = path.join(cluster.dir, 'sample');
+    const folder = cluster.path('sample');
     await writeExport(folder);
     await cluster.parley('import', folder);
 
@@ -189,16 +189,7 @@ export async function addSampleTeam(cluster) {
     for (const name of USERS) chats[name] = `d/${[ids.Alice, ids[name]].sort().join('/')}`;
 
     /** @param {string} name @param {string} operation @param {object} fields */
-    const request = async (name, operation, fields) => {
-        const token = (await cluster.parley('token', ids[name])).trim();
-        const response = await fetch(`${cluster.url(1)}v1/${operation}`, {
-            method: 'POST',
-            headers: { authorization: `Bearer ${token}` },
-            body: JSON.stringify(fields),
-        });
-        if (!response.ok) throw new Error(`${operation} by ${name}: ${await response.text()}`);
-        return response.json();
-    };
+    const request = (name, operation, fields) => cluster.user(ids[name]).ask(operation, fields);
     for (const [chat, name, text] of UNREAD) {
         const b = text.includes('@Alice') ? { text, mentions: [ids.Alice] } : { text };
         await request(name, 'send', { c: chats[chat], key: text, k: 'msg', b });

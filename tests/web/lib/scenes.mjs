@@ -149,7 +149,7 @@ const withKeys = (then) => async (page, stage) => {
  * @typedef {object} Scene
  * @property {string} name
  * @property {boolean} [out] - nobody is signed in
- * @property {boolean} [alike] - made of the same parts as another one, so only --soak checks it
+ * @property {boolean} [alike] - made of the same parts as another one, so it is checked last
  * @property {(stage: Stage) => string} [at] - the address that is opened
  * @property {(page: import('playwright-core').Page, stage: Stage) => Promise<any>} [go]
  */

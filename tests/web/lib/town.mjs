@@ -111,7 +111,7 @@ const ALARMS = 120;
 
 /**
  * Fill a cluster with talk, in which user me takes part.
- * @param {import('./cluster.mjs').Cluster} cluster
+ * @param {import('../../lib/cluster.mjs').Cluster} cluster
  * @param {string} me
  * @param {string} token - of theirs
  * @param {string} name - whom "@me" mentions
@@ -120,18 +120,10 @@ const ALARMS = 120;
  */
 export async function fill(cluster, me, token, name) {
     const tokens = { me: token };
-    const ask = async (who, operation, fields) => {
-        const reply = await fetch(`${cluster.url(1)}v1/${operation}`, {
-            method: 'POST',
-            headers: { authorization: `Bearer ${tokens[who]}`, 'parley-device': 'town' },
-            body: JSON.stringify(fields),
-        });
-        const body = await reply.json();
-        if (!reply.ok) throw new Error(`${who} ${operation}: ${JSON.stringify(body)}`);
-        return body;
-    };
+    const ask = (who, operation, fields) =>
+        cluster.user(who, { token: tokens[who], device: 'town' }).ask(operation, fields);
     for (const [user, profile] of Object.entries(PEOPLE)) {
-        tokens[user] = (await cluster.parley('token', user)).trim();
+        tokens[user] = cluster.token(user);
         await ask(user, 'me.set', profile);
     }
     /* A file of the page's own. */

@@ -142,8 +142,18 @@ test('a short text cannot make a huge table', () => {
     assert.equal(read(text)[0].pieces.length, 1);
 });
 
-/* A browser that reads for minutes would be lost: a message of 32 KiB may hold anything. */
+/* The CPU time for reading a message of 32 KiB that repeats `part`. */
+function costOf(part) {
+    const start = process.cpuUsage();
+    assert.ok(read(part.repeat(32768 / part.length)).length > 0);
+    const { user, system } = process.cpuUsage(start);
+    return user + system;
+}
+
+/* A message may hold anything, and must not freeze a browser. The limit is relative, so the machine's
+ * speed does not matter. The worst of these texts costs up to ten times as much as an ordinary one. */
 test('no text takes long to read', () => {
+    const limit = 100 * costOf('Some *bold* text, `code` and https://a.b/c\n\n');
     const parts = [
         '*',
         '_a ',
@@ -168,5 +178,5 @@ test('no text takes long to read', () => {
         '(*',
         '*_',
     ])
-        assert.ok(read(part.repeat(32768 / part.length)).length > 0);
+        assert.ok(costOf(part) < limit, JSON.stringify(part));
 });

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
+import { until } from '../../lib/until.mjs';
 import { Bucket } from '../lib/bucket.mjs';
-import { ColdHistory, User } from '../lib/cold.mjs';
-import { has, Pages, say, searchFor, until } from '../lib/pages.mjs';
+import { ColdHistory, Member } from '../lib/cold.mjs';
+import { has, Pages, say, searchFor } from '../lib/pages.mjs';
 
 const OLDER = 'Older messages are temporarily unavailable.';
 const LINKED = 'This message is temporarily unavailable.';
@@ -36,20 +37,20 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
     before(async () => {
         pages = await Pages.open();
         cold = await ColdHistory.open(pages.cluster);
-        alice = await User.connect(pages.cluster, 'alice');
+        alice = await Member.connect(pages.cluster, 'alice');
         team = await alice.createGroup('Team', ['bob']);
         root = await alice.send(team, { b: { text: 'the root' } });
         await alice.fill(team, await alice.send(team, { th: root, b: { text: 'walrus' } }), 340);
         const find = () => alice.ask('find', { q: 'message 340' });
         await until('it is indexed', async () => (await find()).hits.length > 0);
         await cold.move(async () => (await alice.hotFrom(team)) === 321);
-        const bob = await User.connect(pages.cluster, 'bob');
+        const bob = await Member.connect(pages.cluster, 'bob');
         await bob.ask('mark', { c: team, read: 340 });
-        bob.wire.close();
+        bob.connection.close();
     });
 
     after(async () => {
-        alice?.wire.close();
+        alice?.connection.close();
         await cold?.close();
         await pages?.close();
         assert.deepEqual(pages.complaints, []);

@@ -4,22 +4,24 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { program } from '../../lib/environment.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 import { Reader } from '../../robustness/reader.mjs';
-import { has, onScreen, say, startBrowser, until } from '../lib/pages.mjs';
-import { program, Site } from '../lib/push_site.mjs';
+import { has, onScreen, say, startBrowser } from '../lib/pages.mjs';
 
-let site, browser, page, ann, ben;
+let cluster, browser, page, ann, ben;
 
 before(async () => {
-    [site, browser] = await Promise.all([Site.open(), startBrowser()]);
-    await site.startFront(1, ['--web', program('web')]);
-    [ann, ben] = ['ann', 'ben'].map((user) => site.person(user));
-    ({ page } = await Reader.open(browser, site, 'ann'));
+    [cluster, browser] = await Promise.all([Cluster.start(), startBrowser()]);
+    await cluster.startFront(1, ['--web', program('web')]);
+    [ann, ben] = ['ann', 'ben'].map((user) => cluster.user(user));
+    ({ page } = await Reader.open(browser, cluster, 'ann'));
 });
 
 after(async () => {
     await browser?.close();
-    await site?.close();
+    await cluster?.stop();
 });
 
 /* Ann makes a group with Ben, and opens it. */
@@ -105,7 +107,7 @@ test("a moderator reports a member's call, and deletes it and a reaction", async
     await gone(row.locator('.reaction'));
     await until('both are erased', async () => {
         const { ev } = await ben.ask('hist', { c, from: reaction.s, to: call.s });
-        return ev.every(({ b }) => b === undefined) || ev;
+        return ev.every(({ b }) => b === undefined) || notYet(ev);
     });
     await page.keyboard.press('Escape');
 });
@@ -125,9 +127,9 @@ async function post(c, text) {
 }
 
 test('typed names mention people and link channels, and the sender learns who was missed', async () => {
-    const priya = site.person('ps');
+    const priya = cluster.user('ps');
     await priya.ask('me.set', { name: 'Priya Shah' });
-    await site.person('zed').ask('me.set', { name: 'Zoe Martin' });
+    await cluster.user('zed').ask('me.set', { name: 'Zoe Martin' });
     const other = await openGroup('launch plan');
     const c = await openGroup('tea', ['ps']);
     await priya.say(c, 'hello');
@@ -159,7 +161,7 @@ test('typed names mention people and link channels, and the sender learns who wa
 });
 
 test('a name of a non-member opens a profile but notifies nobody, and ~x~ is struck', async () => {
-    await site.person('yan').ask('me.set', { name: 'Yan Weber' });
+    await cluster.user('yan').ask('me.set', { name: 'Yan Weber' });
     const c = await openGroup();
     await area().fill('~ask~ @Yan');
     await page.getByRole('option', { name: 'Yan Weber' }).click();
@@ -237,9 +239,9 @@ test('a right click opens the menu of a message, which is highlighted while it i
 test('mentions tell namesakes apart and leave out a deactivated user, whose chat is labeled', async () => {
     const omars = ['omar1', 'omar2', 'omar3'];
     for (const user of omars)
-        await site.person(user).ask('me.set', { name: 'Omar', title: 'Cook' });
-    await site.person('omar1').say('d/ann/omar1', 'goodbye');
-    await site.parley('user', 'deactivate', 'omar1');
+        await cluster.user(user).ask('me.set', { name: 'Omar', title: 'Cook' });
+    await cluster.user('omar1').say('d/ann/omar1', 'goodbye');
+    await cluster.parley('user', 'deactivate', 'omar1');
     await page.locator('[data-chat="d/ann/omar1"]').getByText('Deactivated').waitFor();
     await openGroup('G', omars);
     await area().fill('@om');
@@ -307,7 +309,10 @@ test('20 messages by alternating authors fit at 1440 by 900, and toolbars cover 
     const c = await openGroup();
     for (let n = 1; n <= 22; n++) await (n % 2 ? ben : ann).say(c, `line ${n}`);
     await has(page, 'line 22');
-    await until('20 fit', async () => (await onScreen(page)).length >= 20 || onScreen(page));
+    await until(
+        '20 fit',
+        async () => (await onScreen(page)).length >= 20 || notYet(await onScreen(page)),
+    );
 
     for (const [n, user] of [ben, ann, ann].entries())
         await user.say(c, `${'i '.repeat(300)}${n}.`);

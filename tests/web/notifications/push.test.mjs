@@ -6,8 +6,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
-import { Cluster } from '../lib/cluster.mjs';
-import { startBrowser, until } from '../lib/pages.mjs';
+import { User } from '../../lib/client.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { until } from '../../lib/until.mjs';
+import { startBrowser } from '../lib/pages.mjs';
 import { PushService } from '../lib/push_service.mjs';
 
 const LIMIT = { timeout: 120000 };
@@ -16,43 +18,28 @@ let cluster;
 let service;
 let browser;
 
-class Person {
-    static async make(name) {
-        const person = new Person();
-        person.name = name;
-        person.token = (await cluster.parley('token', name)).trim();
-        return person;
-    }
-
-    async ask(op, fields = {}, device = 'phone') {
-        const headers = { Authorization: `Bearer ${this.token}`, 'Parley-Device': device };
-        const body = JSON.stringify(fields);
-        const reply = await fetch(`${cluster.url(1)}v1/${op}`, { method: 'POST', headers, body });
-        const answer = await reply.json();
-        assert.ok(reply.ok, `${op}: ${JSON.stringify(answer)}`);
-        return answer;
-    }
-
-    /* A number of its own for each text: the same one twice is one message. */
-    say(c, text, more = {}) {
-        return this.ask('send', { c, key: text, k: 'msg', b: { text }, ...more }, 'desk');
+class Person extends User {
+    constructor(id) {
+        super(cluster.origin(), { id, token: cluster.token(id), device: 'phone' });
     }
 
     subscribe(device = 'phone') {
-        const subscription = service.subscribe(`/${this.name}/${device}`);
+        const subscription = service.subscribe(`/${this.id}/${device}`);
         return this.ask('push.add', { ...subscription.toJSON(), site: 'https://x.test' }, device);
     }
 
     /* What this person's device is told next. */
     async hears(device = 'phone') {
         return (
-            await service.next(({ path, notice }) => notice && path === `/${this.name}/${device}`)
+            await service.next(({ path, notice }) => notice && path === `/${this.id}/${device}`)
         ).notice;
     }
 }
 
+const people = (ids) => ids.map((id) => new Person(id));
+
 before(async () => {
-    cluster = await Cluster.start();
+    cluster = await Cluster.dev();
     service = await PushService.open();
     browser = await startBrowser();
 });
@@ -68,7 +55,7 @@ describe('who is away', { concurrency: true }, () => {
         'a message to somebody who is away comes by their push service, encrypted',
         LIMIT,
         async () => {
-            const [anna, ben] = await Promise.all(['anna', 'ben'].map(Person.make));
+            const [anna, ben] = people(['anna', 'ben']);
             await anna.ask('me.set', { name: 'Anna Bell' });
             const { key, on } = await ben.ask('push.get');
             assert.equal(on, false);
@@ -88,7 +75,7 @@ describe('who is away', { concurrency: true }, () => {
         LIMIT,
         async () => {
             const names = ['cleo', 'dan', 'eve', 'finn'];
-            const [cleo, dan, eve, finn] = await Promise.all(names.map(Person.make));
+            const [cleo, dan, eve, finn] = people(names);
             await Promise.all([cleo, dan, eve, finn].map((person) => person.subscribe()));
             const { c } = await cleo.ask('chat.new', {
                 key: 'x',
@@ -114,7 +101,7 @@ describe('who is away', { concurrency: true }, () => {
     );
 
     test('a chat may have a rule of its own', LIMIT, async () => {
-        const [mia, ned] = await Promise.all(['mia', 'ned'].map(Person.make));
+        const [mia, ned] = people(['mia', 'ned']);
         await mia.subscribe();
         const c = 'd/mia/ned';
         await mia.say(c, 'Hello');
@@ -136,7 +123,7 @@ describe('who is away', { concurrency: true }, () => {
         'a service that is busy is asked again; one that forgot a browser is not',
         LIMIT,
         async () => {
-            const [gus, hana] = await Promise.all(['gus', 'hana'].map(Person.make));
+            const [gus, hana] = people(['gus', 'hana']);
             await gus.subscribe();
             service.faults.set('/gus/phone', [503, { 'Retry-After': '1' }]);
             await hana.say('d/gus/hana', 'One');
@@ -145,7 +132,7 @@ describe('who is away', { concurrency: true }, () => {
             service.subscriptions.delete('/gus/phone');
             await hana.say('d/gus/hana', 'Two');
             assert.equal((await service.next(({ path }) => path === '/gus/phone')).status, 410);
-            while ((await gus.ask('push.get')).on); // Until that is written.
+            await until('it is forgotten', async () => !(await gus.ask('push.get')).on);
         },
     );
 
@@ -162,7 +149,7 @@ describe('who is away', { concurrency: true }, () => {
         const page = await context.newPage();
         await page.goto(await cluster.link(1, 'ida'));
         await page.locator('.dot.online').waitFor();
-        const [ida, jan] = await Promise.all(['ida', 'jan'].map(Person.make));
+        const [ida, jan] = people(['ida', 'jan']);
         await until('a subscription', async () => {
             const { devices } = await ida.ask('me.devices');
             const there = devices.map(({ dev }) => ida.ask('push.get', {}, dev));
@@ -175,7 +162,7 @@ describe('who is away', { concurrency: true }, () => {
 });
 
 test('an organisation may keep what is said from the screens of phones', LIMIT, async () => {
-    const [kim, leo] = await Promise.all(['kim', 'leo'].map(Person.make));
+    const [kim, leo] = people(['kim', 'leo']);
     await kim.subscribe();
     await cluster.parley('org', 'notices', 'none');
     let notice = { text: '' };
@@ -187,7 +174,7 @@ test('an organisation may keep what is said from the screens of phones', LIMIT, 
 });
 
 test('push.get finds a subscription that is stored after 16 KiB of others', LIMIT, async () => {
-    const mia = await Person.make('mia');
+    const mia = new Person('mia');
     const subscription = service.subscribe(`/mia/${'x'.repeat(950)}`).toJSON();
     const devices = Array.from({ length: 20 }, (_, i) => `device-${10 + i}`);
     for (const device of devices) await mia.ask('push.add', subscription, device);

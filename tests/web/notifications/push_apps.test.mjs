@@ -5,38 +5,37 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { program, run } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
 import { Apns, Fcm } from '../lib/push_providers.mjs';
 import { PushService } from '../lib/push_service.mjs';
-import { eventually, program, run, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 180000 };
 
-let site;
+let cluster;
 let apns;
 let fcm;
 
-const start = (j) => site.startFront(j, [...apns.options, ...fcm.options], apns.env);
-const people = (...names) => names.map((name) => site.person(name));
+const start = (j) => cluster.startFront(j, [...apns.options, ...fcm.options], { env: apns.env });
+const people = (...names) => names.map((name) => cluster.user(name));
 const counted = (name, labels) =>
-    eventually(
-        labels,
-        async () => (await site.metric(`chatd_notices_${name}_total{${labels}}`)) > 0,
-    );
+    until(labels, async () => (await cluster.metric(`chatd_notices_${name}_total{${labels}}`)) > 0);
 
 before(async () => {
-    site = await Site.open();
-    [apns, fcm] = await Promise.all([Apns.open(site), Fcm.open(site)]);
+    cluster = await Cluster.start();
+    [apns, fcm] = await Promise.all([Apns.open(cluster), Fcm.open(cluster)]);
     await start(1);
 });
 
 after(async () => {
-    await site?.close().finally(() => [apns?.close(), fcm?.close()]);
+    await cluster?.stop().finally(() => [apns?.close(), fcm?.close()]);
 });
 
 test('a front-end does not start with half of the settings, or a wrong key', LIMIT, async () => {
     const check = (...options) =>
-        run(program('chatd'), [...site.frontOptions(2), ...options, '--check']);
-    const rsa = await site.file('rsa.p8', fcm.account.private_key);
+        run(program('chatd'), [...cluster.argumentsOf('chatd-2'), ...options, '--check']);
+    const rsa = await cluster.file('rsa.p8', fcm.account.private_key);
     await check(...apns.options, ...fcm.options);
     await assert.rejects(check(...apns.options.slice(0, 4)), /apns-key.*apns-topic/);
     await assert.rejects(check(...fcm.options.slice(2)), /fcm .*fcm-account/);
@@ -92,7 +91,7 @@ describe('an app', { concurrency: true }, () => {
         const phone = await apns.register(cleo);
         const { c } = await cleo.ask('chat.new', {
             key: 'x',
-            users: others.map(({ name }) => name),
+            users: others.map(({ id }) => id),
         });
         const sent = await Promise.all(others.map((other) => other.say(c, 'Hello')));
         for (const s of sent.map((one) => one.s).sort((a, b) => a - b))
@@ -172,7 +171,7 @@ describe('an app', { concurrency: true }, () => {
             await jan.say(`d/ida${i}/jan`, 'One');
             assert.equal((await provider().next(phone)).status, fault[0]);
             const off = async () => !(await ida.ask('push.get', {}, 'phone')).on;
-            if (gone) return eventually('it is forgotten', off);
+            if (gone) return until('it is forgotten', off);
             const { s } = await jan.say(`d/ida${i}/jan`, 'Two');
             assert.equal(Number((await provider().next(phone)).data.s), s);
             assert.equal(await off(), false);
@@ -262,15 +261,15 @@ test('Web Push is urgent, and reuses a token that names our origin', LIMIT, asyn
     }
     await xia.say('d/wes/xia', 'Hello');
     const [first, second] = [await service.next(() => true), await service.next(() => true)];
-    assert.deepEqual([first.headers.urgency, first.sub], ['high', site.origin()]);
+    assert.deepEqual([first.headers.urgency, first.sub], ['high', cluster.origin()]);
     assert.equal(second.headers.authorization, first.headers.authorization);
 });
 
 test('an organisation may keep names and texts from the providers', LIMIT, async () => {
     const [mia, ned] = people('mia', 'ned');
     const [phone, tablet] = [await apns.register(mia), await fcm.register(mia, 'tablet')];
-    await site.parley('org', 'notices', 'none');
-    const [{ aps }, { data }] = await eventually('the setting counts', async () => {
+    await cluster.parley('org', 'notices', 'none');
+    const [{ aps }, { data }] = await until('the setting counts', async () => {
         await ned.say('d/mia/ned', 'Secret');
         const both = [await apns.next(phone), await fcm.next(tablet)];
         return !('text' in both[1].data) && both;
@@ -281,7 +280,7 @@ test('an organisation may keep names and texts from the providers', LIMIT, async
 
 /* The front-end is killed before it has the provider's answer. */
 test('another front-end repeats with the same id, and knows the badge', LIMIT, async () => {
-    await site.stopFront(1); // The kill below would hide what it leaked in the earlier tests.
+    await cluster.stopFront(1); // The kill below would hide what it leaked in the earlier tests.
     await start(1);
     const [rosa, sam] = people('rosa', 'sam');
     const phone = await apns.register(rosa);
@@ -290,15 +289,15 @@ test('another front-end repeats with the same id, and knows the badge', LIMIT, a
     apns.hangs = true;
     await sam.say('d/rosa/sam', 'One');
     const first = await apns.next(phone);
-    await site.killFront(1);
+    await cluster.killFront(1);
     apns.hangs = false;
     await start(2);
-    sam.front = 2;
+    sam.origin = cluster.origin(2);
     const { s } = await sam.say('d/rosa/sam', 'Two');
     for (let one = first; one.data.s !== s; one = await apns.next(phone))
         if (one.data.s === first.data.s)
             assert.deepEqual([one.id, one.topic], [first.id, first.topic]);
-    rosa.front = 2;
+    rosa.origin = cluster.origin(2);
     await rosa.ask('mark', { c: 'd/rosa/sam', read: s });
     assert.deepEqual((await apns.next(phone)).aps, { badge: 0, 'content-available': 1 });
 });

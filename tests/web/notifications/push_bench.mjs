@@ -7,9 +7,9 @@
  * message is for one person, who has one device. Exit code 1: a target was missed. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { Cluster } from '../../lib/cluster.mjs';
 import { Apns, Fcm } from '../lib/push_providers.mjs';
 import { PushService } from '../lib/push_service.mjs';
-import { Site } from '../lib/push_site.mjs';
 
 const PER_SECOND = 100;
 const PEOPLE = 300;
@@ -17,8 +17,12 @@ const P99_MS_MAX = 3000;
 const FAILOVER_MS_MAX = 5000;
 const DRAIN_MS = 30000; // Then what has not come is missing.
 
-const site = await Site.open({ nodes: 3, partitions: 16 });
-const [apns, fcm, web] = [await Apns.open(site), await Fcm.open(site), await PushService.open()];
+const cluster = await Cluster.start({ nodes: 3, partitions: 16 });
+const [apns, fcm, web] = [
+    await Apns.open(cluster),
+    await Fcm.open(cluster),
+    await PushService.open(),
+];
 
 const arrivals = new Map(); // By chat and seq: the requests for that message.
 function arrived({ c, s }, at, identity) {
@@ -33,12 +37,12 @@ web.tell = ({ notice, headers }) => arrived(notice, Date.now(), headers.topic);
 async function crowd(prefix) {
     const chats = [];
     for (let i = 0; i < PEOPLE; i++) {
-        const [to, from] = [site.person(`${prefix}${i}`), site.person(`writer${i % 30}`)];
+        const [to, from] = [cluster.user(`${prefix}${i}`), cluster.user(`writer${i % 30}`)];
         const provider = [apns, fcm, web][i % 3];
-        to.front = from.front = 2;
-        if (provider === web) await to.ask('push.add', web.subscribe(`/${to.name}`).toJSON());
+        to.origin = from.origin = cluster.origin(2);
+        if (provider === web) await to.ask('push.add', web.subscribe(`/${to.id}`).toJSON());
         else await provider.register(to);
-        chats.push({ c: `d/${to.name}/${from.name}`, from, provider });
+        chats.push({ c: `d/${to.id}/${from.id}`, from, provider });
     }
     return chats;
 }
@@ -75,15 +79,16 @@ async function report(what, messages, [fraction, mostMs] = [0.99, P99_MS_MAX]) {
 }
 
 try {
-    for (const j of [1, 2]) await site.startFront(j, [...apns.options, ...fcm.options], apns.env);
-    await site.person('first').ask('push.get'); // It makes the key for WebPush.
+    for (const j of [1, 2])
+        await cluster.startFront(j, [...apns.options, ...fcm.options], { env: apns.env });
+    await cluster.user('first').ask('push.get'); // It makes the key for WebPush.
     await report('the leaders are new', await load(await crowd('early'), 15));
     const chats = await crowd('user');
     await report('steady', await load(chats, 30));
 
     /* Each front-end has about half of the feeds. The first dies while a request is open. */
     const killed = sleep(5000).then(() =>
-        apns.prependOnceListener('told', () => site.killFront(1)),
+        apns.prependOnceListener('told', () => cluster.killFront(1)),
     );
     const [around] = await Promise.all([load(chats, 20), killed]);
     await report('a front-end is killed', around, [1, FAILOVER_MS_MAX]);
@@ -92,5 +97,5 @@ try {
     const others = (await load(chats, 25)).filter(({ provider }) => provider !== apns);
     await report('APNs hangs, of the others', others);
 } finally {
-    await site.close().finally(() => [apns, fcm, web].map((provider) => provider.close()));
+    await cluster.stop().finally(() => [apns, fcm, web].map((provider) => provider.close()));
 }

@@ -5,30 +5,27 @@
  * enough chats that both front-ends have some of them. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import http from 'node:http';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { NEEDS_0_2, program, RELEASE_0_2, run } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
 import { Apns } from '../lib/push_providers.mjs';
-import { eventually, program, run, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 120000 };
-const SOAK = { ...LIMIT, skip: process.env.PARLEY_SEED === undefined };
-const OLD_CHATD = fileURLToPath(new URL('../../../build/594cd2a/chatd', import.meta.url));
 const PARTITIONS = 8;
 const CHATS = 12;
 const busy = (seconds) => [503, { reason: 'ServiceUnavailable' }, { 'retry-after': `${seconds}` }];
 
-let site;
+let cluster;
 let apns;
 let wendysPhone;
 
-const start = (j) => site.startFront(j, apns.options, apns.env);
-const feeds = (j) => site.metric('chatd_feeds', j);
+const start = (j) => cluster.startFront(j, apns.options, { env: apns.env });
+const feeds = (j) => cluster.metric('chatd_feeds', `chatd-${j}`);
 const shared = () =>
-    eventually('both have feeds', async () => {
+    until('both have feeds', async () => {
         const [first, second] = [await feeds(1), await feeds(2)];
         return first > 0 && second > 0 && first + second === 2 * PARTITIONS;
     });
@@ -36,11 +33,11 @@ const shared = () =>
 /* Users with a phone, who are notified only of mentions. Each is in a group with `sam` and
  * `wendy`. All requests go to the second front-end. */
 async function createChats(prefix) {
-    const sam = Object.assign(site.person('sam'), { front: 2 });
+    const sam = cluster.user('sam', { front: 2 });
     const create = async (_, i) => {
-        const user = Object.assign(site.person(`${prefix}${i}`), { front: 2 });
+        const user = cluster.user(`${prefix}${i}`, { front: 2 });
         await user.ask('push.set', { rule: 'mentions' });
-        const group = { key: user.name, title: 'Team', users: [user.name, 'wendy'] };
+        const group = { key: user.id, title: 'Team', users: [user.id, 'wendy'] };
         const { c } = await sam.ask('chat.new', group);
         return { c, user, sam, phone: await apns.register(user) };
     };
@@ -54,29 +51,29 @@ const forAll = (chats, action) => Promise.all(chats.map(action));
 async function passFeed({ c, sam }) {
     const { s } = await sam.say(c, 'Two');
     const isNext = ({ token, data }) => token === wendysPhone && data.c === c && data.s === s;
-    await eventually('the next message', async () => apns.told.some(isNext));
+    await until('the next message', async () => apns.told.some(isNext));
 }
 
 /* Sends a message that APNs refuses, and returns that attempt once it is saved. */
 async function sayAndFail(chat, seconds) {
     apns.faults.set(chat.phone, busy(seconds));
-    await chat.sam.say(chat.c, 'One', { ment: [chat.user.name] });
+    await chat.sam.say(chat.c, 'One', { ment: [chat.user.id] });
     const attempt = await apns.next(chat.phone);
     await passFeed(chat);
     return attempt;
 }
 
 before(async () => {
-    site = await Site.open({ partitions: PARTITIONS });
-    apns = await Apns.open(site);
+    cluster = await Cluster.start({ partitions: PARTITIONS });
+    apns = await Apns.open(cluster);
     await start(2);
     await start(1);
-    wendysPhone = await apns.register(site.person('wendy'));
+    wendysPhone = await apns.register(cluster.user('wendy'));
     await shared();
 });
 
 after(async () => {
-    await site?.close().finally(() => apns?.close());
+    await cluster?.stop().finally(() => apns?.close());
 });
 
 test('retries and webhooks continue after their front-end is killed', LIMIT, async (t) => {
@@ -94,17 +91,17 @@ test('retries and webhooks continue after their front-end is killed', LIMIT, asy
     const hooks = Array.from({ length: 8 }, (_, i) => `/${i}`);
     for (const hook of hooks) {
         const url = `http://127.0.0.1:${server.address().port}${hook}`;
-        await site.parley('webhook', 'add', 'Hook', '--chat', group, '--to', url);
+        await cluster.parley('webhook', 'add', 'Hook', '--chat', group, '--to', url);
     }
     const postToAll = async () => {
         const { s } = await sam.say(group, 'Hello');
         const has = (hook) => posts.some(([url, event]) => url === hook && event.s === s);
-        await eventually('webhooks', async () => hooks.every(has));
+        await until('webhooks', async () => hooks.every(has));
     };
     await postToAll();
 
     const firsts = await forAll(chats, (chat) => sayAndFail(chat, 4));
-    await site.killFront(1);
+    await cluster.killFront(1);
     const killedAt = Date.now();
     await postToAll();
     assert.ok(Date.now() - killedAt < 20000, 'webhooks do not wait for their leases of 30 s');
@@ -116,7 +113,7 @@ test('retries and webhooks continue after their front-end is killed', LIMIT, asy
     });
 });
 
-test('a new front-end inherits retries, but none that is outdated', SOAK, async () => {
+test('a new front-end inherits retries, but none that is outdated', LIMIT, async () => {
     const chats = await createChats('lee');
     const seqs = await forAll(chats, async (chat) => (await sayAndFail(chat, 8)).data.s);
     const [deleted, edited, removed] = chats;
@@ -124,7 +121,7 @@ test('a new front-end inherits retries, but none that is outdated', SOAK, async 
     await change(deleted, { k: 'del', re: seqs[0] });
     await change(edited, { k: 'edit', re: seqs[1], b: { text: 'Edited' } });
     await removed.user.ask('push.drop', {}, 'phone');
-    await site.stopFront(2);
+    await cluster.stopFront(2);
     await start(2);
     await start(1);
 
@@ -135,47 +132,55 @@ test('a new front-end inherits retries, but none that is outdated', SOAK, async 
     assert.ok(!apns.told.some(({ token }) => [deleted.phone, removed.phone].includes(token)));
 });
 
-test('a front-end of 0.2 shares the feeds, and takes over', SOAK, async (t) => {
-    if (!existsSync(OLD_CHATD)) return t.skip('version 0.2 is not built');
-    const chats = await createChats('old');
-    const notifyAll = () =>
-        forAll(chats, async ({ c, user, sam, phone }) => {
-            const { s } = await sam.say(c, 'One', { ment: [user.name] });
-            while ((await apns.next(phone)).data.s !== s);
-        });
-    await site.stopFront(1);
-    await site.stopFront(2);
-    await site.startFront(2, apns.options, apns.env, OLD_CHATD);
-    await notifyAll();
-    await start(1);
-    await notifyAll();
-    await eventually('idle feeds move', async () => (await feeds(1)) === 2 * PARTITIONS);
-    await notifyAll();
-    await site.killFront(1);
-    await notifyAll();
-    await site.stopFront(2);
-    await start(1);
-    await start(2);
-});
+test(
+    'a front-end of 0.2 shares the feeds, and takes over',
+    { ...LIMIT, ...NEEDS_0_2 },
+    async () => {
+        const chats = await createChats('old');
+        const notifyAll = () =>
+            forAll(chats, async ({ c, user, sam, phone }) => {
+                const { s } = await sam.say(c, 'One', { ment: [user.id] });
+                while ((await apns.next(phone)).data.s !== s);
+            });
+        await cluster.stopFront(1);
+        await cluster.stopFront(2);
+        await cluster.startFront(2, apns.options, { env: apns.env, build: RELEASE_0_2 });
+        await notifyAll();
+        await start(1);
+        await notifyAll();
+        await until('idle feeds move', async () => (await feeds(1)) === 2 * PARTITIONS);
+        await notifyAll();
+        await cluster.killFront(1);
+        await notifyAll();
+        await cluster.stopFront(2);
+        await start(1);
+        await start(2);
+    },
+);
 
-test('a paused front-end gets its feeds back, with the retries saved meanwhile', SOAK, async () => {
-    await shared();
-    const chats = await createChats('max');
-    const { child } = site.running.get('chatd-1');
-    child.kill('SIGSTOP');
-    try {
-        await eventually('a takeover', async () => (await feeds(2)) === 2 * PARTITIONS);
-        await forAll(chats, (chat) => sayAndFail(chat, 4));
-    } finally {
-        child.kill('SIGCONT');
-    }
-    await shared();
-    await forAll(chats, async ({ phone }) => assert.equal((await apns.next(phone)).status, 200));
-    await forAll(chats, passFeed);
-    await forAll(chats, passFeed);
-});
+test(
+    'a paused front-end gets its feeds back, with the retries saved meanwhile',
+    LIMIT,
+    async () => {
+        await shared();
+        const chats = await createChats('max');
+        cluster.signal('chatd-1', 'SIGSTOP');
+        try {
+            await until('a takeover', async () => (await feeds(2)) === 2 * PARTITIONS);
+            await forAll(chats, (chat) => sayAndFail(chat, 4));
+        } finally {
+            cluster.signal('chatd-1', 'SIGCONT');
+        }
+        await shared();
+        await forAll(chats, async ({ phone }) =>
+            assert.equal((await apns.next(phone)).status, 200),
+        );
+        await forAll(chats, passFeed);
+        await forAll(chats, passFeed);
+    },
+);
 
-test('a late response does not make a webhook repeat later events', SOAK, async (t) => {
+test('a late response does not make a webhook repeat later events', LIMIT, async (t) => {
     const posts = [];
     let held = [];
     const server = http.createServer(async (request, reply) => {
@@ -186,12 +191,12 @@ test('a late response does not make a webhook repeat later events', SOAK, async 
     });
     t.after(() => server.close());
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const sam = Object.assign(site.person('sam'), { front: 2 });
+    const sam = cluster.user('sam', { front: 2 });
     const hooks = Array.from({ length: 8 }, (_, i) => `/${i}`);
     const groups = await forAll(hooks, async (hook) => {
         const { c } = await sam.ask('chat.new', { key: `late${hook}`, title: 'Hooks' });
         const url = `http://127.0.0.1:${server.address().port}${hook}`;
-        await site.parley('webhook', 'add', 'Hook', '--chat', c, '--to', url);
+        await cluster.parley('webhook', 'add', 'Hook', '--chat', c, '--to', url);
         return c;
     });
     const sayToAll = () => forAll(groups, async (c) => (await sam.say(c, 'Hello')).s);
@@ -200,32 +205,31 @@ test('a late response does not make a webhook repeat later events', SOAK, async 
 
     // Each webhook's first request stays open while the second front-end takes over and goes on.
     await sayToAll();
-    await eventually('open requests', async () => held.length === hooks.length);
-    const { child } = site.running.get('chatd-1');
-    child.kill('SIGSTOP');
+    await until('open requests', async () => held.length === hooks.length);
+    cluster.signal('chatd-1', 'SIGSTOP');
     let later;
     try {
         later = await sayToAll();
-        await eventually('a takeover', async () => arrived(later) > 0);
+        await until('a takeover', async () => arrived(later) > 0);
     } finally {
-        child.kill('SIGCONT');
+        cluster.signal('chatd-1', 'SIGCONT');
     }
     await shared();
     for (const [, reply] of held) reply.end();
     held = null;
     const last = await sayToAll();
-    await eventually('the last events', async () => arrived(last) === hooks.length);
+    await until('the last events', async () => arrived(last) === hooks.length);
     assert.deepEqual(
         later.map((seq, i) => count(i, seq)),
         hooks.map(() => 1),
     );
 });
 
-test('nothing stays saved once it is delivered or dropped', SOAK, async () => {
-    await site.stopFront(1);
-    await site.stopFront(2);
-    await site.end('logd-1', 'SIGTERM');
-    const dump = ['log', 'dump', path.join(site.dir, 'logd-1'), '--json'];
+test('nothing stays saved once it is delivered or dropped', LIMIT, async () => {
+    await cluster.stopFront(1);
+    await cluster.stopFront(2);
+    await cluster.end('logd-1', 'SIGTERM');
+    const dump = ['log', 'dump', cluster.path('logd-1'), '--json'];
     const { stdout } = await run(program('parley'), dump, { maxBuffer: Infinity });
     const live = new Set();
     for (const line of stdout.trim().split('\n')) {

@@ -8,14 +8,16 @@ import { once } from 'node:events';
 import http from 'node:http';
 import { after, before, test } from 'node:test';
 
+import { Cluster } from '../../lib/cluster.mjs';
+import { program } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
 import { Mailbox } from '../lib/mailbox.mjs';
 import { startBrowser } from '../lib/pages.mjs';
 import { Fcm } from '../lib/push_providers.mjs';
-import { eventually, Person, program, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 180000 };
 
-let site;
+let cluster;
 let fcm;
 let mailbox;
 let tokenEndpoint;
@@ -27,14 +29,14 @@ let zoe;
 let yara;
 
 const startSender = (j = 2, after = 1) =>
-    site.startFront(j, [...server, '--mail-after', `${after}`]);
-const direct = (a, b) => `d/${[a.name, b.name].sort().join('/')}`;
-const sent = () => site.metric('chatd_notices_sent_total{provider="mail"}', 2);
+    cluster.startFront(j, [...server, '--mail-after', `${after}`]);
+const direct = (a, b) => `d/${[a.id, b.id].sort().join('/')}`;
+const sent = () => cluster.metric('chatd_notices_sent_total{provider="mail"}', 2);
 
 /* The next mail to person: its headers, and its text as a mail program shows it. */
 async function mailTo(person) {
     const find = async () => mailbox.mails.find(({ to }) => to === person.address);
-    const mail = await eventually(`a mail to ${person.address}`, find);
+    const mail = await until(`a mail to ${person.address}`, find);
     mailbox.mails.splice(mailbox.mails.indexOf(mail), 1);
     assert.match(mail.text, /^([ -~]{0,998}\r\n)+$/, 'every server passes it on');
     const cut = mail.text.indexOf('\r\n\r\n');
@@ -51,14 +53,9 @@ async function mailTo(person) {
 
 /* Somebody who logs in by a mail address. */
 async function account(name) {
-    const [, code] = /#join=(\S+)/.exec(await site.parley('invite', '--url', site.origin()));
-    const person = new Person(site, '', { Origin: site.origin() });
-    person.address = `${name}@example.org`;
-    const fields = { code, name, login: person.address, password: 'correct horse' };
-    const reply = await person.post('join', fields);
-    person.name = (await reply.json()).user;
-    person.headers.Cookie = reply.headers.get('set-cookie').split(';')[0];
-    return person;
+    const login = `${name}@example.org`;
+    const fields = { code: await cluster.invite(), name, login, password: 'correct horse' };
+    return Object.assign(await cluster.visitor().signIn('join', fields), { address: login });
 }
 
 /* Their app shows when a message was dealt with. */
@@ -83,8 +80,8 @@ async function read(person, c, s) {
 }
 
 before(async () => {
-    site = await Site.open();
-    fcm = await Fcm.open(site);
+    cluster = await Cluster.start();
+    fcm = await Fcm.open(cluster);
     const onData = (stream, { envelope }, done) => {
         const answer = refuse;
         refuse = null;
@@ -112,19 +109,24 @@ before(async () => {
             'Our Chat <chat@example.org>',
         ],
         ...['--mail-oauth', `http://127.0.0.1:${tokenEndpoint.address().port}/token`],
-        ...['--mail-oauth-client', 'id', '--mail-oauth-secret', await site.file('client', 's\n')],
-        ...['--mail-oauth-refresh-token', await site.file('refresh', 'r\r\n')],
+        ...[
+            '--mail-oauth-client',
+            'id',
+            '--mail-oauth-secret',
+            await cluster.file('client', 's\n'),
+        ],
+        ...['--mail-oauth-refresh-token', await cluster.file('refresh', 'r\r\n')],
         ...['--mail-oauth-scope', 'mail', '--mail-oauth-user', 'bot@example.org'],
     ];
     server.push(...fcm.options);
-    await site.startFront(1, [...server, '--web', program('web')]);
-    anna = site.person('anna');
+    await cluster.startFront(1, [...server, '--web', program('web')]);
+    anna = cluster.user('anna');
     await anna.ask('me.set', { name: 'Аня\r\nBcc: x@example.org' });
     [zoe, yara] = [await account('zoe'), await account('yara')];
 });
 
 after(async () => {
-    await site?.close().finally(() => [fcm?.close(), mailbox?.close(), tokenEndpoint?.close()]);
+    await cluster?.stop().finally(() => [fcm?.close(), mailbox?.close(), tokenEndpoint?.close()]);
 });
 
 test('summaries go to a confirmed address alone', LIMIT, async () => {
@@ -143,7 +145,7 @@ let mailed; // Chats that were in zoe's first mail.
 
 test('one mail tells what is unread, as it is now, to who is away', LIMIT, async () => {
     const group = async (title) =>
-        (await anna.ask('chat.new', { key: title, title, users: [zoe.name] })).c;
+        (await anna.ask('chat.new', { key: title, title, users: [zoe.id] })).c;
     const change = (c, k, re, b) => anna.ask('send', { c, key: `${k}${re}`, k, re, b });
     const [c, picnic, lunch] = [direct(anna, zoe), await group('野餐'), await group('Lunch')];
     await change(c, 'del', await tell(zoe, c, 'Deleted'));
@@ -154,12 +156,12 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     const cheese = await tell(zoe, picnic, 'And cheese?');
     const plans = await group('Plans');
     const { s: th } = await zoe.say(plans, 'Who comes?');
-    const { s: reply } = await anna.say(plans, 'You?', { th, ment: [zoe.name] });
+    const { s: reply } = await anna.say(plans, 'You?', { th, ment: [zoe.id] });
     await zoe.ask('mark', { c: plans, read: await tell(zoe, plans, 'Read, unlike the thread') });
     await read(zoe, lunch, await tell(zoe, lunch, 'Read'));
     const hers = await tell(yara, direct(anna, yara), 'Hello');
     const headers = { ...yara.headers, 'Parley-Device': 'desk' };
-    const looking = (await fetch(`${site.origin()}/v1/stream`, { headers })).body.getReader();
+    const looking = (await fetch(`${cluster.origin()}/v1/stream`, { headers })).body.getReader();
     await looking.read();
 
     mailed = { c, s, picnic, cheese, plans };
@@ -170,16 +172,16 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     assert.equal(mail.headers.From, 'Our Chat <chat@example.org>');
     assert.equal(mail.headers.Bcc, undefined);
     assert.deepEqual(mail.text.split('\n\n').slice(0, 4), [
-        `While you were away, you received messages in 3 chats at\n${site.origin()}`,
+        `While you were away, you received messages in 3 chats at\n${cluster.origin()}`,
         `From Аня  Bcc: x@example.org, unread messages: 2\n${long.replace(/^/gm, '> ')}\n` +
-            `${site.origin()}/#chat=${c}&s=${s}`,
+            `${cluster.origin()}/#chat=${c}&s=${s}`,
         'From Аня  Bcc: x@example.org in 野餐, unread messages: 2\n> Bread?\n' +
-            `${site.origin()}/#chat=${picnic}&s=${edited}`,
+            `${cluster.origin()}/#chat=${picnic}&s=${edited}`,
         'From Аня  Bcc: x@example.org in Plans\n> You?\n' +
-            `${site.origin()}/#chat=${plans}&s=${reply}`,
+            `${cluster.origin()}/#chat=${plans}&s=${reply}`,
     ]);
     assert.ok(mail.text.endsWith(`\n${link}\n`));
-    await eventually('it is counted', sent);
+    await until('it is counted', sent);
 
     assert.deepEqual(mailbox.mails, [], 'none to who looks at a device');
     await looking.cancel();
@@ -215,8 +217,8 @@ test(
     'a mail that failed comes again with its id; it shows no more than notices',
     LIMIT,
     async () => {
-        await site.parley('org', 'notices', 'none');
-        await site.stopFront(2);
+        await cluster.parley('org', 'notices', 'none');
+        await cluster.stopFront(2);
         await tell(yara, direct(anna, yara), 'Secret');
         refuse = (done) => {
             refuse = () => {};
@@ -224,13 +226,13 @@ test(
         };
         await startSender();
         const mails = [await mailTo(yara), await mailTo(yara)];
-        await site.killFront(2);
+        await cluster.killFront(2);
         await startSender();
         mails.push(await mailTo(yara));
         assert.equal(new Set(mails.map(({ headers }) => headers['Message-ID'])).size, 1);
         assert.match(mails[2].text, /in 1 chat at/);
         assert.doesNotMatch(mails[2].text, /Secret|Аня|anna/);
-        await eventually('it is counted', sent);
+        await until('it is counted', sent);
         assert.deepEqual(mailbox.mails, [], 'no more');
     },
 );
@@ -240,14 +242,14 @@ test('the settings of the web client have a switch for it', LIMIT, async (t) => 
     t.after(() => browser.close());
     const page = await browser.newPage();
     page.setDefaultTimeout(LIMIT.timeout);
-    const [name, value] = zoe.headers.Cookie.split('=');
-    await page.context().addCookies([{ name, value, url: site.origin() }]);
-    await page.goto(site.origin());
+    const [name, value] = zoe.cookie.split('=');
+    await page.context().addCookies([{ name, value, url: cluster.origin() }]);
+    await page.goto(cluster.origin());
     await page.locator('.dot.online').waitFor();
     await page.getByRole('button', { name: 'Your profile' }).click();
     await page.locator('dialog').getByRole('button', { name: 'Notifications' }).click();
     await page.getByLabel('Email a digest to zoe@example.org').check();
-    await eventually('it is on', async () => (await zoe.ask('push.get')).mail);
+    await until('it is on', async () => (await zoe.ask('push.get')).mail);
 });
 
 test(
@@ -257,9 +259,9 @@ test(
         const pia = await account('pia');
         await subscribe(pia);
         await pia.ask('logout');
-        assert.equal((await pia.post('me.get')).status, 401);
+        assert.equal(await pia.status('me.get'), 401);
         await anna.say(direct(anna, pia), 'Hello');
-        if (!site.running.has('chatd-2')) await startSender();
+        if (!cluster.running().includes('chatd-2')) await startSender();
         assert.match((await mailTo(pia)).text, /in 1 chat at/);
     },
 );
@@ -270,7 +272,7 @@ test(
     'a slow mail server blocks neither other emails nor a shutdown, and gets one copy',
     LIMIT,
     async () => {
-        await site.stopFront(2);
+        await cluster.stopFront(2);
         await read(yara, direct(anna, yara), await tell(yara, direct(anna, yara), 'Read'));
         await tell(yara, direct(anna, yara), 'Slow');
         refuse = () => {};
@@ -278,11 +280,11 @@ test(
         await mailTo(yara);
 
         const quinn = await account('quinn');
-        quinn.front = 2;
+        quinn.origin = cluster.origin(2);
         refuse = (done) => done(Object.assign(new Error('greylisted'), { responseCode: 450 }));
         await subscribe(quinn);
         await mailTo(quinn); // The confirmation was sent again after the 450.
-        quinn.front = 1;
+        quinn.origin = cluster.origin(1);
 
         const waitForDigest = async () => {
             const s = await tell(quinn, direct(anna, quinn), 'Hello');
@@ -293,8 +295,8 @@ test(
         await waitForDigest(); // Only the front-end with the slow email can send this one.
         await startSender(3, 3);
         await waitForDigest();
-        await site.stopFront(2);
-        assert.match(site.log, /not confirmed by the server.*shutting down/);
+        await cluster.stopFront(2);
+        assert.match(cluster.log, /not confirmed by the server.*shutting down/);
         await waitForDigest();
     },
 );

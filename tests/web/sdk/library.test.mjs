@@ -1,21 +1,20 @@
 /* tests/web/sdk/library.test.mjs -- what other people's programs and pages use: the client libraries,
  * packed, installed, in a bot; and <parley-chat> on a page of another site. */
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import http from 'node:http';
 import { cp, mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
 
-import { PARLEY } from '../lib/cluster.mjs';
-import { has, Pages, until } from '../lib/pages.mjs';
+import { PARLEY, run } from '../../lib/environment.mjs';
+import { notYet, until } from '../../lib/until.mjs';
+import { has, Pages } from '../lib/pages.mjs';
 
 const LIMIT = { timeout: 120000 };
 const LINES = 12;
-const run = promisify(execFile);
 const top = new URL('../../..', import.meta.url).pathname;
 
 let pages;
@@ -57,7 +56,7 @@ async function installPython(target) {
 before(async () => {
     pages = await Pages.open();
     cluster = pages.cluster;
-    folder = path.join(cluster.dir, 'bots');
+    folder = cluster.path('bots');
     await mkdir(path.join(folder, 'python'), { recursive: true });
     const built = path.dirname(PARLEY);
     await run('cmake', ['--build', built, '--target', 'parley-client']);
@@ -79,13 +78,12 @@ after(async () => {
 });
 
 test('parley dev starts again what was killed, and says so', async () => {
-    const pid = () => readFile(path.join(cluster.dir, 'chatd-1.pid'), 'utf8');
-    const before = await pid();
-    process.kill(Number(before), 'SIGKILL');
-    await until('another process', async () => (await pid()) !== before || before);
+    const before = cluster.pid('chatd-1');
+    cluster.signal('chatd-1', 'SIGKILL');
+    await until('another process', () => cluster.pid('chatd-1') !== before);
     await cluster.ready(1);
     const said = /chatd 1 exited \(killed by signal 9\), restarting in 1 s/;
-    await until('a line about it', () => said.test(cluster.output) || cluster.output);
+    await until('a line about it', () => said.test(cluster.output) || notYet(cluster.output));
 });
 
 /* Goal: nothing is lost and nothing doubled when a front-end and the bots themselves are killed.
@@ -231,7 +229,7 @@ test('pages that chatd allows show a chat, whoever is logged in there', async ()
     assert.match((await refused).text(), new RegExp(`frame = ${origin}$`));
 
     await cluster.killFront(2);
-    await cluster.startFront(2, '--frame', origin);
+    await cluster.startFront(2, ['--frame', origin]);
     await page.goto(`${origin}/2`);
     const token = await tokenOf('alice');
     await page.evaluate((tok) => (document.querySelector('parley-chat').token = () => tok), token);

@@ -11,26 +11,25 @@ import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
 import bolt from '@slack/bolt';
-import WebSocket from 'ws';
 
-import { eventually, Site } from '../lib/push_site.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { until } from '../../lib/until.mjs';
 
 // ASan does not work with the preloaded libfaketime, so the front-end that needs it is a release build.
-const RELEASE_CHATD = fileURLToPath(new URL('../../../build/chatd', import.meta.url));
+const RELEASE_BUILD = fileURLToPath(new URL('../../../build', import.meta.url));
 
-let site, server, socket, app, settings, alice, bob, ops, to;
+let cluster, server, pushes, app, settings, alice, bob, ops, to;
 let failures = 0; // How many of the next requests get a 500 before Bolt sees them.
 const refused = []; // Their bodies.
 const commands = [];
 const events = [];
-const notes = [];
 
-const first = (list, match) => eventually(`${match}`, async () => list.find(match));
+const first = (list, match) => until(`${match}`, async () => list.find(match));
 const history = async (c) => (await alice.ask('hist', { c, from: 1, limit: 500 })).ev;
 const posted = (c, text) =>
-    eventually(text, async () => (await history(c)).find(({ b }) => b?.text === text));
+    until(text, async () => (await history(c)).find(({ b }) => b?.text === text));
 const add = (kind, c, ...args) =>
-    site.parley(
+    cluster.parley(
         kind,
         'add',
         ...args,
@@ -41,7 +40,7 @@ const add = (kind, c, ...args) =>
         '--format',
         'slack',
         '--url',
-        site.origin(2),
+        cluster.origin(2),
     );
 const addToApp = (kind, c, ...args) => add(kind, c, ...args, '--app', 'deploy');
 const group = async (title) =>
@@ -83,16 +82,16 @@ function addListeners() {
 }
 
 before(async () => {
-    site = await Site.open({ partitions: 1 });
-    await Promise.all([1, 2].map((j) => site.startFront(j, [])));
-    [alice, bob] = ['alice', 'bob'].map((name) => site.person(name));
+    cluster = await Cluster.start({ partitions: 1 });
+    await Promise.all([1, 2].map((j) => cluster.startFront(j)));
+    [alice, bob] = ['alice', 'bob'].map((name) => cluster.user(name));
     ops = await group('Ops & more');
     server = http.createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     to = `http://127.0.0.1:${server.address().port}/slack/events`;
     const lines = (await add('command', ops, 'deploy')).trim().split('\n');
     settings = Object.fromEntries(lines.map((line) => line.split('=')));
-    assert.equal(settings.SLACK_API_URL, `${site.origin(2)}/hooks/api/`); // Bolt calls no other.
+    assert.equal(settings.SLACK_API_URL, `${cluster.origin(2)}/hooks/api/`); // Bolt calls no other.
 
     const receiver = new bolt.HTTPReceiver({ signingSecret: settings.SLACK_SIGNING_SECRET });
     const clientOptions = { slackApiUrl: settings.SLACK_API_URL, retryConfig: { retries: 0 } };
@@ -105,21 +104,14 @@ before(async () => {
         response.writeHead(500).end();
     });
 
-    socket = new WebSocket(`ws://${site.address(1001)}/ws`, 'parley.v1');
-    socket.on('message', (data) => {
-        for (const line of `${data}`.split('\n')) notes.push(JSON.parse(line).note ?? {});
-    });
-    await once(socket, 'open');
-    const tok = bob.headers.Authorization.slice('Bearer '.length);
-    socket.send(JSON.stringify({ i: 1, hello: { v: [1, 1], tok, dev: 'phone' } }));
-    await once(socket, 'message');
+    pushes = (await bob.connect()).record();
 });
 
 after(async () => {
-    socket?.terminate();
+    bob?.close();
     server?.closeAllConnections();
     server?.close();
-    await site?.close();
+    await cluster?.stop();
 });
 
 test("a command has Slack's fields, and is acknowledged in each of the three ways", async () => {
@@ -139,7 +131,7 @@ test("a command has Slack's fields, and is acknowledged in each of the three way
         text,
         is_enterprise_install: 'false',
     });
-    assert.ok(url.startsWith(site.origin(2)) && trigger);
+    assert.ok(url.startsWith(cluster.origin(2)) && trigger);
     assert.deepEqual(await run('private'), { text: 'only for you' });
     assert.deepEqual(await run('public'), {});
     assert.equal((await posted(ops, '**for all**')).u, bot);
@@ -147,7 +139,7 @@ test("a command has Slack's fields, and is acknowledged in each of the three way
 
 test('respond() reaches the user or the group, and say() the group', async () => {
     await bob.ask('command', { c: ops, name: 'deploy', text: 'slow' });
-    const note = await first(notes, ({ k }) => k === 'command');
+    const { note } = await first(pushes, ({ note }) => note?.k === 'command');
     assert.deepEqual([note.c, note.u, note.b], [ops, commands[0].api_app_id, { text: 'working' }]);
     await posted(ops, 'done');
     await posted(ops, '**said**');
@@ -162,7 +154,7 @@ test('a response_url can be used five times, even by concurrent requests', async
         ...Array(5).fill('200 ok'),
         ...Array(2).fill('404 used_url'),
     ]);
-    const guessed = `${site.origin()}/hooks/commands/${'A'.repeat(43)}`;
+    const guessed = `${cluster.origin()}/hooks/commands/${'A'.repeat(43)}`;
     assert.equal((await fetch(guessed, { method: 'POST', body: '{"text":"x"}' })).status, 404);
 });
 
@@ -189,25 +181,23 @@ test('a response_url stops when the user or the command loses access', async () 
     await assert.rejects(said, /channel_not_found/);
 });
 
-test('a response_url expires, and expired ones are removed', async (t) => {
+test('a response_url expires, and expired ones are removed', async () => {
     const library = readdirSync('/usr/lib')
         .map((folder) => `/usr/lib/${folder}/faketime/libfaketimeMT.so.1`)
         .find(existsSync);
     const respond = await respondLater(ops);
     const [oldest, latest] = [0, -1].map((i) => new URL(commands.at(i).response_url).pathname);
-    const post = (j, path) => fetch(site.origin(j) + path, { method: 'POST', body: '{}' }); // This is not a use.
+    const post = (j, path) => fetch(cluster.origin(j) + path, { method: 'POST', body: '{}' }); // This is not a use.
     const clock = { LD_PRELOAD: library, FAKETIME: '+61m', FAKETIME_DONT_FAKE_MONOTONIC: '1' };
-    await site.startFront(3, [], clock, RELEASE_CHATD);
+    await cluster.startFront(3, [], { env: clock, build: RELEASE_BUILD });
     assert.equal(await (await post(3, latest)).text(), 'expired_url');
 
     assert.equal(await (await post(1, oldest)).text(), 'invalid_payload');
-    const later = Date.now() + 3600000;
-    t.mock.method(Date, 'now', () => later, { times: 1 }); // Her token must not have expired there.
-    const future = Object.assign(site.person('alice'), { front: 3 });
+    const future = cluster.user('alice', { front: 3 });
     await future.ask('command', { c: ops, name: 'deploy', text: 'sweep' });
     assert.equal(await (await post(1, oldest)).text(), 'expired_url');
     assert.equal(await respond(), '200 ok', 'a URL that is newer than the last sweep stays');
-    await site.stopFront(3);
+    await cluster.stopFront(3);
 });
 
 test('messages, mentions, edits and deletions arrive as events, in each group', async () => {
@@ -216,7 +206,7 @@ test('messages, mentions, edits and deletions arrive as events, in each group', 
     await addToApp('webhook', other);
     const bot = commands[0].api_app_id;
     await bob.ask('me.set', { name: 'Bob B' });
-    await site.person('carol').ask('me.set', { name: 'Carol C' });
+    await cluster.user('carol').ask('me.set', { name: 'Carol C' });
     const root = await bob.say(ops, '@Deploy ping <@alice> & @deployer', { ment: [bot] });
     const message = await first(events, ({ type }) => type === 'message');
     const mention = await first(events, ({ type }) => type === 'app_mention');
@@ -264,7 +254,7 @@ test('the Web API names what it does not do, and ends with the bot', async () =>
     const reply = await fetch(url, { method: 'POST', headers, body: unread });
     assert.equal((await reply.json()).error, 'invalid_auth');
     const respond = await respondLater(ops);
-    await site.parley('bot', 'remove', 'deploy');
+    await cluster.parley('bot', 'remove', 'deploy');
     await assert.rejects(post(), /invalid_auth/);
     assert.equal(await respond(), '403 action_prohibited');
 });

@@ -3,22 +3,22 @@
  * The cluster has one partition, so a job that waited for one chat would hold up all the others. The
  * tests run in order. */
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { promisify } from 'node:util';
 
+import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { Client, connect, Memory, Store } from '../../../chatd/js/index.js';
+import { Cluster } from '../../lib/cluster.mjs';
+import { PARLEY, run } from '../../lib/environment.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 import { Bucket } from '../lib/bucket.mjs';
-import { Cluster, PARLEY } from '../lib/cluster.mjs';
-import { ColdHistory, User } from '../lib/cold.mjs';
-import { until } from '../lib/pages.mjs';
+import { ColdHistory, Member } from '../lib/cold.mjs';
 
 const COLD = { code: 503, t: 'COLD', retry: true };
-const SOAK = { skip: !process.env.PARLEY_SEED && 'only in --soak' };
 const HOT_FROM = 129; // Two pieces of 64 events are cold.
 const HEAD = 150;
 const CONTENT = 'the old file';
@@ -29,7 +29,7 @@ for message in Parley(*sys.argv[1:]).messages():
     print(message.text, flush=True)
 `;
 
-const run = promisify(execFile);
+globalThis.WebSocket = WebSocket;
 
 let cluster, cold, alice, bob;
 let team, news; // A group that is mostly cold, and one that is not.
@@ -51,14 +51,14 @@ async function download() {
 }
 
 async function login(id, j) {
-    const user = await User.connect(cluster, id, j);
-    stops.push(() => user.wire.close());
+    const user = await Member.connect(cluster, id, j);
+    stops.push(() => user.connection.close());
     return user;
 }
 
 /* The attributes of a stream that have a value. This restarts the node. */
 async function keysOf(stream) {
-    const dump = ['log', 'dump', path.join(cluster.dir, 'logd-1'), stream, '--json'];
+    const dump = ['log', 'dump', cluster.path('logd-1'), stream, '--json'];
     const { stdout } = await cold.restartNode(() => run(PARLEY, dump));
     const rows = stdout.split('\n').filter(Boolean).map(JSON.parse);
     const latest = new Map(rows.map((row) => [row.key, row]));
@@ -88,13 +88,13 @@ async function writeHistory() {
 
 describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, () => {
     before(async () => {
-        cluster = await Cluster.start({ partitions: 1 });
+        cluster = await Cluster.dev({ partitions: 1 });
         cold = await ColdHistory.open(cluster);
         [alice, bob] = await Promise.all([login('alice'), login('bob')]);
         await writeHistory();
         await cold.move(async () => (await bob.hotFrom(team)) === HOT_FROM);
         // The front-end caches a chat's latest events while anyone uses it.
-        for (const { wire } of [alice, bob]) wire.close();
+        for (const { connection } of [alice, bob]) connection.close();
         cold.hang();
         await cold.restartNode();
         [alice, bob] = await Promise.all([login('alice'), login('bob')]);
@@ -155,7 +155,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
 
     test('the libraries and the indexer go on with other chats, and catch up later', async () => {
         await cluster.stopFront(2);
-        await rm(path.join(cluster.dir, 'search-2'), { recursive: true });
+        await rm(cluster.path('search-2'), { recursive: true });
         await cluster.startFront(2);
         const [searcher, dave, erin] = await Promise.all(
             ['bob', 'dave', 'erin'].map((id) => login(id, 2)),
@@ -172,7 +172,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         python.stdout.on('data', (lines) => heard.python.push(...`${lines}`.trim().split('\n')));
         const client = new Client(
             { user: 'alice', tok: alice.token, dev: 'sdk' },
-            alice.url,
+            cluster.socketUrl(),
             new Store(new Memory()),
         );
         stops.push(() => (bot.close(), python.kill(), client.session.stop()));
@@ -191,7 +191,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         await until('it is found', async () => (await found('walrus', searcher))[0] === s);
         assert.equal((await searcher.ask('find', { q: 'aardvark' })).whole, false);
         const last = () => one.chat.events.at(-1).b.text;
-        await until('the message is sent', () => last() === 'after the reaction' || last());
+        await until('the message is sent', () => last() === 'after the reaction' || notYet(last()));
         assert.deepEqual(refusals, ['COLD']);
 
         cold.resume();
@@ -255,9 +255,9 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         assert.deepEqual(await found('yak'), []);
     });
 
-    test('records that go cold before a feed sees them are repaired later', SOAK, async () => {
+    test('records that go cold before a feed sees them are repaired later', async () => {
         for (const j of [2, 1]) await cluster.stopFront(j);
-        const archive = path.join(cluster.dir, 'export');
+        const archive = cluster.path('export');
         const message = (i) => ({
             type: 'message',
             user: 'U1',
@@ -271,7 +271,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
             'old/2001-09-09.json': range(1, 100).map(message),
         }))
             await writeFile(path.join(archive, name), JSON.stringify(content));
-        await cluster.parley('import', archive, '--report', path.join(cluster.dir, 'report.csv'));
+        await cluster.parley('import', archive, '--report', cluster.path('report.csv'));
         const status = async () => JSON.parse(await cluster.parley('status', '--json'));
         await cold.move(async () => (await status()).nodes[0].status.cold.moved_bytes > 0);
         cold.hang();
@@ -287,7 +287,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
         });
     });
 
-    test("a webhook in Slack's format goes on after a thread's root is lost", SOAK, async () => {
+    test("a webhook in Slack's format goes on after a thread's root is lost", async () => {
         alice = await login('alice');
         const c = await alice.createGroup('Hooked', ['bob']);
         const events = [];

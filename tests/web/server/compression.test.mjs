@@ -2,101 +2,88 @@
  * library, curl and Chromium receive it. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 
-import { WebSocket } from 'ws';
-
+import { Cluster } from '../../lib/cluster.mjs';
+import { run } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
 import { startBrowser } from '../lib/pages.mjs';
-import { eventually, run, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 180000 };
 const LONG = 'A long message with ünïcödé and "quotes", said again and again. '.repeat(100);
 const SECRET = randomBytes(150).toString('base64');
 
-let site;
+let cluster;
 let ada;
 let team;
 const sockets = [];
 
-const tokenOf = (person) => person.headers.Authorization.split(' ')[1];
-const inputBytes = () => site.metric('chatd_compression_input_bytes_total');
+const inputBytes = () => cluster.metric('chatd_compression_input_bytes_total');
 
 /* inClear(text) returns whether text has appeared uncompressed on the network. */
 async function connect(person, { front = 1, perMessageDeflate = { threshold: 0 } } = {}) {
-    const url = `ws://${site.address(1000 + front)}/ws`;
-    const ws = new WebSocket(url, 'parley.v1', { perMessageDeflate });
-    const upgraded = once(ws, 'upgrade');
-    const [received, chunks] = [[], []];
-    sockets.push(ws);
-    ws.on('message', (data) => received.push(JSON.parse(data)));
-    await once(ws, 'open');
-    const [{ socket }] = await upgraded;
-    socket.on('data', (chunk) => chunks.push(chunk));
-    const next = (check) => eventually('a frame', async () => received.find(check));
-    let requests = 0;
-    const ask = async (op, fields = {}) => {
-        const i = ++requests;
-        ws.send(JSON.stringify({ i, [op]: fields }));
-        const { ok, err } = await next((object) => object.i === i);
-        assert.ok(ok, JSON.stringify(err));
-        return ok;
-    };
-    await ask('hello', { v: [1, 1], tok: tokenOf(person), dev: `d${sockets.length}` });
-    return { ws, ask, next, inClear: (text) => Buffer.concat(chunks).includes(text) };
+    const user = cluster.user(person.id, { front, socketOptions: { perMessageDeflate } });
+    const connection = await user.connect();
+    const [pushes, chunks] = [connection.record(), []];
+    sockets.push(connection.socket);
+    connection.tcp.on('data', (chunk) => chunks.push(chunk));
+    return Object.assign(connection, {
+        next: (check) => until('a push', () => pushes.find(check)),
+        inClear: (text) => Buffer.concat(chunks).includes(text),
+    });
 }
 
 async function curl(person, op, fields, { front = 1, gzip = true } = {}) {
     const { stdout } = await run('curl', [
         ...['-sSf', '--noproxy', '*', ...(gzip ? ['--compressed'] : [])],
-        ...['-H', `Authorization: Bearer ${tokenOf(person)}`, '-d', JSON.stringify(fields)],
+        ...['-H', `Authorization: Bearer ${person.token}`, '-d', JSON.stringify(fields)],
         ...['-w', '\n%{size_download}\n%header{content-encoding}'],
-        `${site.origin(front)}/v1/${op}`,
+        `${cluster.origin(front)}/v1/${op}`,
     ]);
     const [body, bytes, encoding] = stdout.split('\n');
     return { ok: JSON.parse(body), bytes: Number(bytes), encoding };
 }
 
 before(async () => {
-    site = await Site.open();
-    await Promise.all([site.startFront(1, []), site.startFront(2, ['--compression', 'off'])]);
-    ada = site.person('ada');
+    cluster = await Cluster.start();
+    await Promise.all([cluster.startFront(1), cluster.startFront(2, ['--compression', 'off'])]);
+    ada = cluster.user('ada');
     team = (await ada.ask('chat.new', { key: 'team', title: 'Team', users: ['bo', 'cy'] })).c;
     for (let i = 0; i < 20; i++) await ada.say(team, `Message ${i} of a short conversation`);
 });
 
 after(async () => {
     for (const ws of sockets) ws.terminate();
-    await site?.close();
+    await cluster?.stop();
 });
 
 // This comes first, so that the metric counts nothing else.
 test('a long event is compressed once for all who follow its chat', LIMIT, async () => {
-    const [bo, cy] = [site.person('bo'), site.person('cy')];
+    const [bo, cy] = [cluster.user('bo'), cluster.user('cy')];
     const plain = await connect(cy, { perMessageDeflate: false });
     const followers = [plain, await connect(bo), await connect(bo), await connect(cy)];
-    for (const { ask } of followers) await ask('open', { c: team });
+    for (const follower of followers) await follower.ask('open', { c: team });
     await ada.say(team, LONG);
     for (const follower of followers) {
         await follower.next(({ ev }) => ev?.b.text === LONG);
         assert.equal(follower.inClear('{"ev":'), follower === plain);
     }
-    const bytes = await eventually('the metric', inputBytes);
+    const bytes = await until('the metric', inputBytes);
     assert.ok(bytes > LONG.length && bytes < 2 * LONG.length, `${bytes}`);
 });
 
 test('a user pays for compressing missed events, but not new ones', LIMIT, async () => {
     const [COUNT, NS_PER_BYTE, text] = [4, 20, LONG.repeat(4)];
     const { c } = await ada.ask('chat.new', { key: 'long', title: 'Long', users: ['di'] });
-    const [live, late] = [await connect(site.person('di')), await connect(site.person('di'))];
+    const [live, late] = [await connect(cluster.user('di')), await connect(cluster.user('di'))];
     const { head } = await live.ask('open', { c });
     let [bytes, seconds] = [0, 0];
     // The work for each byte that was compressed since the last call, in ns.
     const charged = async () => {
         const least = bytes + COUNT * text.length;
-        await eventually('the metric', async () => (await inputBytes()) >= least);
+        await until('the metric', async () => (await inputBytes()) >= least);
         const before = seconds;
-        [bytes, seconds] = [await inputBytes(), await site.metric('chatd_work_seconds_total')];
+        [bytes, seconds] = [await inputBytes(), await cluster.metric('chatd_work_seconds_total')];
         return ((seconds - before) * 1e9) / (COUNT * text.length);
     };
     const send = (key) => curl(ada, 'send', { c, key, k: 'msg', b: { text } }, { front: 2 });
@@ -126,7 +113,7 @@ test('history is compressed for clients that ask for that', LIMIT, async () => {
 // Ruby's Net::HTTP and Alamofire send weights by default.
 test('gzip is used unless its weight is zero', LIMIT, async () => {
     const encoding = async (accepted) => {
-        const response = await fetch(`${site.origin()}/v1/events?c=${team}`, {
+        const response = await fetch(`${cluster.origin()}/v1/events?c=${team}`, {
             headers: { ...ada.headers, 'Accept-Encoding': accepted },
         });
         assert.ok((await response.json()).ev.length > 0);
@@ -141,13 +128,13 @@ function texts({ ev }) {
 }
 
 test('the size of the inbox does not confirm a guess of another message', LIMIT, async () => {
-    const [victim, attacker] = [site.person('victim'), site.person('attacker')];
-    for (let i = 0; i < 8; i++) await site.person(`u${i}`).say(`d/u${i}/victim`, 'Hello');
+    const [victim, attacker] = [cluster.user('victim'), cluster.user('attacker')];
+    for (let i = 0; i < 8; i++) await cluster.user(`u${i}`).say(`d/u${i}/victim`, 'Hello');
     await ada.say('d/ada/victim', SECRET);
     const sizes = [];
     for (const guess of [randomBytes(150).toString('base64'), SECRET]) {
         await attacker.say('d/attacker/victim', guess);
-        const inbox = await eventually('the whole inbox', async () => {
+        const inbox = await until('the whole inbox', async () => {
             const response = await curl(victim, 'inbox', {});
             const lasts = response.ok.chats.map(({ last }) => last.b.text);
             return lasts.length === 10 && lasts[0] === guess && response;
@@ -174,16 +161,16 @@ test('a response is not compressed unless its operation allows that', LIMIT, asy
 
 test('`compression off` turns off both kinds', LIMIT, async () => {
     assert.equal((await curl(ada, 'hist', { c: team }, { front: 2 })).encoding, '');
-    assert.equal((await connect(ada, { front: 2 })).ws.extensions, '');
+    assert.equal((await connect(ada, { front: 2 })).socket.extensions, '');
 });
 
 test('Chromium sends and receives compressed messages', LIMIT, async (t) => {
     const browser = await startBrowser();
     t.after(() => browser.close());
     const page = await browser.newPage();
-    await page.goto(`${site.origin()}/healthz`);
+    await page.goto(`${cluster.origin()}/healthz`);
     const requests = [
-        { hello: { v: [1, 1], tok: tokenOf(ada), dev: 'browser' } },
+        { hello: { v: [1, 1], tok: ada.token, dev: 'browser' } },
         { send: { c: team, key: 'browser', k: 'msg', b: { text: `${LONG}!` } } },
         { hist: { c: team, back: true } },
     ];

@@ -9,36 +9,31 @@ import { after, before, describe, test } from 'node:test';
 import { Client } from '../../../chatd/js/client.js';
 import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { Memory, Store } from '../../../chatd/js/storage/store.js';
+import { Cluster } from '../../lib/cluster.mjs';
+import { until } from '../../lib/until.mjs';
 import { PushService } from '../lib/push_service.mjs';
-import { eventually, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 180000 };
 
 globalThis.WebSocket = WebSocket;
 
-let site;
+let cluster;
 let service;
 const clients = [];
 
-const people = (...names) => names.map((name) => site.person(name));
-const until = (what, check) => eventually(what, async () => check());
+const people = (...names) => names.map((name) => cluster.user(name));
 const seqs = ({ items }) => items.map(({ s }) => s);
-const status = async (person, op, fields) => (await person.post(op, fields)).status;
 const rowOf = async (person, c) => (await person.ask('inbox')).chats.find((row) => row.c === c);
 
 async function group(owner, members, key = 'group') {
-    const users = members.map((member) => member.name ?? member);
+    const users = members.map((member) => member.id ?? member);
     return (await owner.ask('chat.new', { key, title: key, users, settings: { history: 'all' } }))
         .c;
 }
 
-async function connect({ name, headers }) {
-    const identity = {
-        user: name,
-        tok: headers.Authorization.split(' ')[1],
-        dev: `d${clients.length}`,
-    };
-    const client = new Client(identity, `ws://${site.address(1002)}/ws`, new Store(new Memory()));
+async function connect({ id, token }) {
+    const identity = { user: id, tok: token, dev: `d${clients.length}` };
+    const client = new Client(identity, cluster.socketUrl(2), new Store(new Memory()));
     clients.push(client);
     await client.start();
     await until('the inbox', () => client.inboxLoaded);
@@ -52,14 +47,14 @@ async function open(client, c) {
 }
 
 before(async () => {
-    site = await Site.open();
+    cluster = await Cluster.start();
     service = await PushService.open();
-    await Promise.all([1, 2].map((j) => site.startFront(j, [])));
+    await Promise.all([1, 2].map((j) => cluster.startFront(j)));
 });
 
 after(async () => {
     for (const client of clients) client.session.stop();
-    await site?.close().finally(() => service?.close());
+    await cluster?.stop().finally(() => service?.close());
 });
 
 describe('the inbox', { concurrency: true }, () => {
@@ -106,7 +101,7 @@ describe('the inbox', { concurrency: true }, () => {
         await ada.ask('chat.kick', { c, users: ['bo'] });
         for (const fields of [{}, { c }])
             assert.deepEqual(seqs(await bo.ask('activity', fields)), []);
-        assert.equal(await status(bo, 'activity', { from: 'x' }), 422);
+        assert.equal(await bo.status('activity', { from: 'x' }), 422);
     });
 
     test('activity pages through more chats than are read at once', LIMIT, async () => {
@@ -149,10 +144,10 @@ describe('the inbox', { concurrency: true }, () => {
             const { next } = await gus.ask('saved', { limit: 1 });
             assert.equal((await gus.ask('saved', { from: next })).items[0].th, th);
 
-            assert.equal(await status(out, 'saved.set', { c, s, saved: true }), 404);
-            assert.equal(await status(gus, 'saved.set', { c, s: s + 1, saved: true }), 422);
+            assert.equal(await out.status('saved.set', { c, s, saved: true }), 404);
+            assert.equal(await gus.status('saved.set', { c, s: s + 1, saved: true }), 422);
             await fay.ask('send', { c, key: 'del', k: 'del', re: s });
-            assert.equal(await status(fay, 'saved.set', { c, s, saved: true }), 409);
+            assert.equal(await fay.status('saved.set', { c, s, saved: true }), 409);
             assert.deepEqual(await texts(), ['root', undefined]);
             await fay.ask('chat.kick', { c, users: ['gus'] });
             assert.deepEqual(await texts(), [undefined, undefined]);
@@ -181,8 +176,8 @@ describe('the inbox', { concurrency: true }, () => {
             await until('the marks are sent', () => !client.marksWait);
             const { read, unseen, unread_from } = await rowOf(ida, c);
             assert.deepEqual([read, unseen, unread_from], [s, true, s]);
-            assert.equal(await status(ida, 'chat.mine', { c, unread_from: s }), 422);
-            assert.equal(await status(ida, 'chat.mine', { c, unseen: true, unread_from: 99 }), 422);
+            assert.equal(await ida.status('chat.mine', { c, unread_from: s }), 422);
+            assert.equal(await ida.status('chat.mine', { c, unseen: true, unread_from: 99 }), 422);
 
             await client.markAllRead();
             await until('nothing unread', async () => {

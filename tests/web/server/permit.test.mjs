@@ -3,103 +3,78 @@
  *
  * Method: one node and two front-ends; each test has users of its own. */
 import assert from 'node:assert/strict';
-import { createHmac, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { cp, mkdir, rename, rm } from 'node:fs/promises';
 import http from 'node:http';
 import { after, before, test } from 'node:test';
 
-import WebSocket from 'ws';
-
+import { User } from '../../lib/client.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { program, run } from '../../lib/environment.mjs';
+import { notYet, until } from '../../lib/until.mjs';
 import { PushService } from '../lib/push_service.mjs';
-import { eventually, Person, program, run, Site } from '../lib/push_site.mjs';
 
 const LIMIT = { timeout: 120000 };
 const PASSWORD = 'correct horse';
 
-let site;
+let cluster;
 let service;
 
 before(async () => {
-    site = await Site.open();
+    cluster = await Cluster.start();
     service = await PushService.open();
-    await Promise.all([1, 2].map((j) => site.startFront(j, [])));
+    await Promise.all([1, 2].map((j) => cluster.startFront(j)));
 });
 
-after(() => site?.close().finally(() => service?.close()));
+after(() => cluster?.stop().finally(() => service?.close()));
 
-const status = async (person, op, fields, device) => (await person.post(op, fields, device)).status;
-const tokenOf = (person) => person.headers.Authorization.slice('Bearer '.length);
-const bearer = (token) => new Person(site, '', { Authorization: `Bearer ${token}` });
-const direct = (a, b) => `d/${[a.name, b.name].sort().join('/')}`;
+const bearer = (token, front) => cluster.user('', { token, front });
+const direct = (a, b) => `d/${[a.id, b.id].sort().join('/')}`;
 
 /* A token unlike any other, issued in the coming second. */
 function freshToken(sub) {
-    const part = (object) => Buffer.from(JSON.stringify(object)).toString('base64url');
     const iat = Math.ceil(Date.now() / 1000);
-    const claims = { sub, iat, exp: iat + 3600, jti: randomUUID() };
-    const text = `${part({ alg: 'HS256' })}.${part(claims)}`;
-    return `${text}.${createHmac('sha256', site.secret).update(text).digest('base64url')}`;
+    return cluster.token(sub, { iat, jti: randomUUID() });
 }
 
-/* A WebSocket after its hello. `hello` is the answer; `closed` resolves to the close code. */
-async function connect(token, dev, front = 1) {
-    const socket = new WebSocket(`ws://${site.address(1000 + front)}/ws`, 'parley.v1');
-    const waiting = new Map();
-    const pushes = [];
-    const closed = once(socket, 'close').then(([code]) => code);
-    socket.on('message', (data) => {
-        for (const line of `${data}`.split('\n').map((text) => JSON.parse(text))) {
-            if (line.i) waiting.get(line.i)(line);
-            else pushes.push(line);
-        }
-    });
-    const ask = (op, fields) =>
-        new Promise((resolve) => {
-            waiting.set(waiting.size + 1, resolve);
-            socket.send(JSON.stringify({ i: waiting.size, [op]: fields }));
-            closed.then(() => resolve({}));
-        });
-    await once(socket, 'open');
-    const hello = await ask('hello', { v: [1, 1], tok: token, dev, ua: 'x'.repeat(128) });
-    return { hello, ask, pushes, closed, close: () => socket.terminate() };
-}
+const connect = (token, dev, front) => bearer(token, front).connect({ dev });
 
-/* The answer to one hello. */
+/* The outcome of one hello, as { ok } or { err }. */
 async function visit(token, dev, front) {
-    const socket = await connect(token, dev, front);
-    socket.close();
-    return socket.hello;
+    const user = bearer(token, front);
+    try {
+        return { ok: await user.connect({ dev, ua: 'x'.repeat(128) }) };
+    } catch (err) {
+        return { err };
+    } finally {
+        user.close();
+    }
 }
 
 async function account(name, ...invitation) {
-    const link = await site.parley('invite', '--url', site.origin(), ...invitation);
-    const person = new Person(site, '', { Origin: site.origin() });
-    const code = /#join=(\S+)/.exec(link)[1];
-    const reply = await person.post('join', { code, name, login: name, password: PASSWORD });
-    person.name = (await reply.json()).user;
-    person.headers.Cookie = reply.headers.get('set-cookie').split(';')[0];
-    return person;
+    const code = await cluster.invite(...invitation);
+    return cluster.visitor().signIn('join', { code, name, login: name, password: PASSWORD });
 }
 
 async function group(owner, users, settings = {}) {
     const fields = { key: randomUUID(), title: 'Team', settings };
-    return (await owner.ask('chat.new', { ...fields, users: users.map(({ name }) => name) })).c;
+    return (await owner.ask('chat.new', { ...fields, users: users.map(({ id }) => id) })).c;
 }
 
 test('hundreds of devices at once leave 50, and hide no deactivation', LIMIT, async () => {
-    const eve = site.person('eve');
+    const eve = cluster.user('eve');
     for (let round = 0; round < 6; round++) {
         const names = Array.from({ length: 150 }, (_, i) => `${round}-${i}`.padEnd(64, 'x'));
-        await Promise.all(names.map((dev, i) => visit(tokenOf(eve), dev, 1 + (i % 2))));
+        await Promise.all(names.map((dev, i) => visit(eve.token, dev, 1 + (i % 2))));
     }
     assert.equal((await eve.ask('me.devices')).devices.length, 50);
-    await site.parley('user', 'deactivate', 'eve');
-    assert.equal((await visit(tokenOf(eve), 'late')).err?.code, 401);
+    await cluster.parley('user', 'deactivate', 'eve');
+    assert.equal((await visit(eve.token, 'late')).err?.code, 401);
 });
 
 test('a dropped device stays out, however many are dropped after it', LIMIT, async () => {
-    const lost = tokenOf(site.person('dora'));
+    const lost = cluster.token('dora');
     await visit(lost, 'lost');
     const dora = bearer(freshToken('dora'));
     await dora.ask('me.device.drop', { dev: 'lost' });
@@ -121,21 +96,21 @@ test('a dropped device stays out, however many are dropped after it', LIMIT, asy
 
 test('a name that fits two users is refused, and u/ means the id', LIMIT, async () => {
     const zoe = await account('zoe');
-    await site.person('bob').say('d/bob/zoe', 'Hello');
+    await cluster.user('bob').say('d/bob/zoe', 'Hello');
     for (const command of ['deactivate', 'erase']) {
-        await assert.rejects(site.parley('user', command, 'zoe'), ({ stderr }) => {
-            assert.match(stderr, new RegExp(`u/zoe.*${zoe.name}`));
+        await assert.rejects(cluster.parley('user', command, 'zoe'), ({ stderr }) => {
+            assert.match(stderr, new RegExp(`u/zoe.*${zoe.id}`));
             return true;
         });
     }
-    await site.parley('user', 'deactivate', 'u/zoe');
-    assert.equal(await status(site.person('zoe'), 'me.get'), 401);
-    assert.equal(await status(zoe, 'me.get'), 200);
+    await cluster.parley('user', 'deactivate', 'u/zoe');
+    assert.equal(await cluster.user('zoe').status('me.get'), 401);
+    assert.equal(await zoe.status('me.get'), 200);
 });
 
 test('reset links end when the account is secured', LIMIT, async () => {
-    const anybody = new Person(site, '', {});
-    const usable = async (code) => (await status(anybody, 'reset', { code })) === 200;
+    const anybody = new User(cluster.origin());
+    const usable = async (code) => (await anybody.status('reset', { code })) === 200;
     const rita = await account('rita');
     const change = (fields) => rita.ask('me.password', { old: PASSWORD, new: PASSWORD, ...fields });
     const steps = {
@@ -144,68 +119,71 @@ test('reset links end when the account is secured', LIMIT, async () => {
         'other browsers are signed out': () => rita.ask('me.session.end', { all: true }),
         'all devices are signed out': () => rita.ask('me.device.drop', { all: true }),
         deactivation: async () => {
-            await site.parley('user', 'deactivate', rita.name);
-            await site.parley('user', 'activate', rita.name);
+            await cluster.parley('user', 'deactivate', rita.id);
+            await cluster.parley('user', 'activate', rita.id);
         },
     };
     for (const [what, step] of Object.entries(steps)) {
-        const link = await site.parley('user', 'reset', rita.name, '--url', site.origin());
+        const link = await cluster.parley('user', 'reset', rita.id, '--url', cluster.origin());
         const code = /#reset=(\S+)/.exec(link)[1];
         assert.ok(await usable(code), `before ${what}`);
         await step();
         assert.ok(!(await usable(code)), `after ${what}`);
     }
-    await site.parley('user', 'role', 'ruler', 'admin');
-    const { code } = await site.person('ruler').ask('user.reset', { user: rita.name });
-    await site.parley('user', 'deactivate', 'ruler');
+    await cluster.parley('user', 'role', 'ruler', 'admin');
+    const { code } = await cluster.user('ruler').ask('user.reset', { user: rita.id });
+    await cluster.parley('user', 'deactivate', 'ruler');
     assert.ok(!(await usable(code)), 'after its maker was deactivated');
 });
 
 test('a token cannot take over an account, nor a restricted key name one', LIMIT, async () => {
     const tina = await account('tina');
-    const forged = site.person(tina.name);
+    const forged = cluster.user(tina.id);
     const change = { old: PASSWORD, new: 'battery staple' };
-    assert.equal(await status(forged, 'me.password', change), 403);
-    assert.equal(await status(forged, 'me.get'), 200);
+    assert.equal(await forged.status('me.password', change), 403);
+    assert.equal(await forged.status('me.get'), 200);
 
-    const { user: bot } = JSON.parse(await site.parley('bot', 'add', 'Helper', '--json'));
-    await site.end('chatd-2', 'SIGTERM');
-    await site.startFront(2, ['--restrict-key', '*']);
-    const refusal = async (id) => (await visit(tokenOf(site.person(id)), 'd', 2)).err?.code;
-    assert.deepEqual([await refusal(tina.name), await refusal(bot)], [401, 401]);
+    const { user: bot } = JSON.parse(await cluster.parley('bot', 'add', 'Helper', '--json'));
+    await cluster.end('chatd-2', 'SIGTERM');
+    await cluster.startFront(2, ['--restrict-key', '*']);
+    const refusal = async (id) => (await visit(cluster.token(id), 'd', 2)).err?.code;
+    assert.deepEqual([await refusal(tina.id), await refusal(bot)], [401, 401]);
     assert.equal(await refusal('outsider'), undefined);
 });
 
 test('parley token warns when its user id is the login of an account', LIMIT, async () => {
     const uma = await account('uma@example.org');
-    const args = ['--secret', `${site.dir}/secret`];
-    const sign = (user, nodes = site.nodes) =>
+    const args = ['--secret', `${cluster.dir}/secret`];
+    const sign = (user, nodes = cluster.nodeAddresses) =>
         run(program('parley'), ['token', user, ...args], { env: { PARLEY_NODES: nodes } });
-    const { stdout, stderr } = await eventually('a warning', async () => {
+    const { stdout, stderr } = await until('a warning', async () => {
         const result = await sign('Uma@example.org');
         return result.stderr !== '' && result;
     });
-    assert.match(stderr, new RegExp(`^parley: warning: .* ${uma.name}\n$`));
+    assert.match(stderr, new RegExp(`^parley: warning: .* ${uma.id}\n$`));
     assert.equal(JSON.parse(Buffer.from(stdout.split('.')[1], 'base64url')).sub, 'Uma@example.org');
     assert.equal((await sign('nobody@example.org')).stderr, '');
-    assert.equal((await sign('uma@example.org', site.address(9))).stderr, '', 'no cluster');
+    assert.equal((await sign('uma@example.org', cluster.address(9))).stderr, '', 'no cluster');
 });
 
 test('a webhook follows the rights of its owner until an admin adopts it', LIMIT, async () => {
-    const boss = site.person('boss');
+    const boss = cluster.user('boss');
     const post = async (path) => {
-        const reply = await fetch(site.origin(2) + path, { method: 'POST', body: '{"text":"x"}' });
+        const reply = await fetch(cluster.origin(2) + path, {
+            method: 'POST',
+            body: '{"text":"x"}',
+        });
         return reply.status;
     };
     const losses = {
         banned: (c, user) => boss.ask('chat.ban', { c, users: [user] }),
         demoted: (c, user) => boss.ask('chat.role', { c, users: [user], role: 'member' }),
-        silenced: (c, user) => site.parley('user', 'silence', user, '--hours', '1'),
-        deactivated: (c, user) => site.parley('user', 'deactivate', user),
-        erased: (c, user) => site.parley('user', 'erase', user),
+        silenced: (c, user) => cluster.parley('user', 'silence', user, '--hours', '1'),
+        deactivated: (c, user) => cluster.parley('user', 'deactivate', user),
+        erased: (c, user) => cluster.parley('user', 'erase', user),
     };
     for (const [user, lose] of Object.entries(losses)) {
-        const owner = site.person(user);
+        const owner = cluster.user(user);
         const c = await group(boss, [owner]);
         await boss.ask('chat.role', { c, users: [user], role: 'admin' });
         const hook = await owner.ask('hook.new', { c, name: 'Alerts' });
@@ -213,41 +191,41 @@ test('a webhook follows the rights of its owner until an admin adopts it', LIMIT
         await lose(c, user);
         assert.equal(await post(hook.path), 403, user);
         const elsewhere = await group(boss, []);
-        assert.equal(await status(boss, 'bot.adopt', { user: hook.u, c: elsewhere }), 422);
+        assert.equal(await boss.status('bot.adopt', { user: hook.u, c: elsewhere }), 422);
         const { path } = await boss.ask('bot.adopt', { user: hook.u, c });
         assert.deepEqual([await post(hook.path), await post(path)], [404, 200]);
-        assert.equal(await status(boss, 'bot.adopt', { user: hook.u, c }), 403, 'not suspended');
+        assert.equal(await boss.status('bot.adopt', { user: hook.u, c }), 403, 'not suspended');
     }
 });
 
 test('a bot is disconnected when its owner loses access', LIMIT, async () => {
-    const [maker, heir] = [site.person('maker'), site.person('heir')];
-    for (const { name } of [maker, heir]) await site.parley('user', 'role', name, 'admin');
+    const [maker, heir] = [cluster.user('maker'), cluster.user('heir')];
+    for (const { id } of [maker, heir]) await cluster.parley('user', 'role', id, 'admin');
     const bot = await maker.ask('bot.add', { name: 'Reader' });
     const socket = await connect(bot.token, 'd', 2);
-    await site.parley('user', 'deactivate', 'maker');
+    await cluster.parley('user', 'deactivate', 'maker');
     assert.equal((await visit(bot.token, 'e')).err?.code, 401);
     assert.equal(await socket.closed, 4501);
 
     const { token } = await heir.ask('bot.adopt', { user: bot.u });
     assert.equal((await visit(bot.token, 'd')).err?.code, 401);
     const adopted = await connect(token, 'd');
-    await site.parley('user', 'role', 'heir', 'member');
+    await cluster.parley('user', 'role', 'heir', 'member');
     assert.equal(await adopted.closed, 4501);
-    const renewed = await site.parley('bot', 'token', bot.u);
+    const renewed = await cluster.parley('bot', 'token', bot.u);
     assert.ok((await visit(renewed.trim(), 'd')).ok, 'the operator owns it now');
 });
 
 test('a ban takes the bots of the banned user out of the group', LIMIT, async () => {
-    const [chief, spy] = [site.person('chief'), site.person('spy')];
-    for (const { name } of [chief, spy]) await site.parley('user', 'role', name, 'admin');
+    const [chief, spy] = [cluster.user('chief'), cluster.user('spy')];
+    for (const { id } of [chief, spy]) await cluster.parley('user', 'role', id, 'admin');
     const [own, theirs] = await Promise.all(
         [chief, spy].map((person) => person.ask('bot.add', { name: 'Reader' })),
     );
-    const c = await group(chief, [spy, { name: own.u }, { name: theirs.u }]);
+    const c = await group(chief, [spy, { id: own.u }, { id: theirs.u }]);
     await chief.ask('chat.ban', { c, users: ['spy'] });
-    assert.equal(await status(bearer(theirs.token), 'hist', { c }), 404);
-    assert.equal(await status(bearer(own.token), 'hist', { c }), 200);
+    assert.equal(await bearer(theirs.token).status('hist', { c }), 404);
+    assert.equal(await bearer(own.token).status('hist', { c }), 200);
 });
 
 test('an outgoing webhook gets no edit of a message from before it joined', LIMIT, async (t) => {
@@ -258,14 +236,14 @@ test('an outgoing webhook gets no edit of a message from before it joined', LIMI
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close().closeAllConnections());
-    const olga = site.person('olga');
+    const olga = cluster.user('olga');
     const c = await group(olga, []);
     const { s } = await olga.say(c, 'old');
     const to = `http://127.0.0.1:${server.address().port}/`;
-    await site.parley('hook', 'add', 'Archive', '--chat', c, '--to', to);
+    await cluster.parley('hook', 'add', 'Archive', '--chat', c, '--to', to);
     await olga.say(c, 'secret', { k: 'edit', re: s });
     await olga.say(c, 'new');
-    await eventually('two events', async () => events.length === 2);
+    await until('two events', async () => events.length === 2);
     assert.deepEqual(
         events.map(({ b }) => b?.text),
         [undefined, 'new'],
@@ -273,57 +251,58 @@ test('an outgoing webhook gets no edit of a message from before it joined', LIMI
 });
 
 test('blocking a stranger grants neither presence nor notes', LIMIT, async () => {
-    const stranger = await connect(tokenOf(site.person('stranger')), 'd');
-    const snoop = await connect(tokenOf(site.person('snoop')), 'd', 2);
+    const stranger = await connect(cluster.token('stranger'), 'd');
+    const snoop = await connect(cluster.token('snoop'), 'd', 2);
     const c = 'd/snoop/stranger';
     await snoop.ask('me.block', { user: 'stranger' });
     await snoop.ask('me.unblock', { user: 'stranger' });
     const watch = () => snoop.ask('pres.watch', { c, users: ['stranger'] });
     const note = () => snoop.ask('note', { c, k: 'ice', to: { u: 'stranger' }, b: {} });
-    assert.deepEqual([(await watch()).err?.code, (await note()).err?.code], [404, 404]);
-    assert.equal((await snoop.ask('note', { c, k: 'typing' })).err?.code, 404);
+    const typing = () => snoop.ask('note', { c, k: 'typing' });
+    for (const request of [watch, note, typing]) await assert.rejects(request, { code: 404 });
     await snoop.ask('send', { c, n: 1, k: 'msg', b: { text: 'Hello' } });
-    await eventually('presence in a real chat', async () => (await watch()).ok);
-    assert.ok((await note()).ok);
+    await until('presence in a real chat', () => watch().catch(notYet));
+    await note();
     for (const socket of [stranger, snoop]) socket.close();
 });
 
 test('a note waits for a chat that the front-end has not loaded', LIMIT, async () => {
-    const typist = site.person('typist');
+    const typist = cluster.user('typist');
     const c = await group(typist, []);
-    typist.front = 2;
-    assert.equal(await status(typist, 'note', { c, k: 'typing' }), 200);
+    typist.origin = cluster.origin(2);
+    assert.equal(await typist.status('note', { c, k: 'typing' }), 200);
 });
 
 test('someone who may no longer write is out of the call', LIMIT, async () => {
-    const host = site.person('host');
-    const c = await group(host, [site.person('muted'), site.person('reader')]);
+    const host = cluster.user('host');
+    const c = await group(host, [cluster.user('muted'), cluster.user('reader')]);
     const sockets = [];
     for (const name of ['host', 'muted', 'reader']) {
-        sockets.push(await connect(tokenOf(site.person(name)), 'd'));
-        assert.ok((await sockets.at(-1).ask('call.join', { c })).ok);
+        sockets.push(await connect(cluster.token(name), 'd'));
+        await sockets.at(-1).ask('call.join', { c });
     }
+    const pushes = sockets[0].record();
     await host.ask('chat.role', { c, users: ['reader'], role: 'reader' });
-    await site.parley('user', 'silence', 'muted', '--hours', '1');
-    const callers = () => sockets[0].pushes.findLast(({ call }) => call).call.in.map(({ u }) => u);
-    await eventually('only the host is left', async () => `${callers()}` === 'host');
+    await cluster.parley('user', 'silence', 'muted', '--hours', '1');
+    const callers = () => pushes.findLast(({ call }) => call)?.call.in.map(({ u }) => u);
+    await until('only the host is left', async () => `${callers()}` === 'host');
     for (const socket of sockets) socket.close();
 });
 
 test('a retried notification is not sent once access has ended', LIMIT, async () => {
-    const sender = site.person('sender');
+    const sender = cluster.user('sender');
     await sender.ask('push.get');
     const losses = {
-        kicked: (person, c) => sender.ask('chat.kick', { c, users: [person.name] }),
+        kicked: (person, c) => sender.ask('chat.kick', { c, users: [person.id] }),
         deleted: (person, c, s) => sender.ask('send', { c, key: 'del', k: 'del', re: s }),
         unsubscribed: (person) => person.ask('push.drop', {}, 'phone'),
         dropped: (person) => person.ask('me.device.drop', { dev: 'phone' }),
-        disabled: (person) => site.parley('user', 'deactivate', person.name),
+        disabled: (person) => cluster.parley('user', 'deactivate', person.id),
         control: async () => {},
     };
     /* The control fails last and waits longest, so the other retries are over when it arrives. */
     for (const [name, lose] of Object.entries(losses)) {
-        const person = site.person(name);
+        const person = cluster.user(name);
         await person.ask('push.add', service.subscribe(`/${name}`).toJSON(), 'phone');
         const c = await group(sender, [person]);
         service.faults.set(`/${name}`, [503, { 'Retry-After': name === 'control' ? 6 : 5 }]);
@@ -339,41 +318,41 @@ test('a retried notification is not sent once access has ended', LIMIT, async ()
 });
 
 test('a guest sees only their groups and the people in them', LIMIT, async () => {
-    const [lead, other] = [site.person('lead'), site.person('other')];
-    for (const person of [lead, other]) await person.ask('me.set', { name: person.name });
+    const [lead, other] = [cluster.user('lead'), cluster.user('other')];
+    for (const person of [lead, other]) await person.ask('me.set', { name: person.id });
     const own = await group(lead, []);
     const open = await group(other, [], { join: 'open' });
     const guest = await account('gil', '--guest', '--group', own);
     const found = async (op, list) => (await guest.ask(op))[list].map(({ u, c }) => u ?? c).sort();
     assert.equal((await guest.ask('me.get')).rank, 'guest');
-    assert.deepEqual(await found('user.find', 'users'), ['lead', guest.name]);
+    assert.deepEqual(await found('user.find', 'users'), ['lead', guest.id]);
     assert.deepEqual(await found('chat.find', 'groups'), []);
     assert.equal((await guest.ask('user.get', { user: 'other' })).ver, 0);
-    assert.equal(await status(guest, 'chat.join', { c: open }), 404);
-    assert.equal(await status(guest, 'chat.new', { key: 'k' }), 403);
+    assert.equal(await guest.status('chat.join', { c: open }), 404);
+    assert.equal(await guest.status('chat.new', { key: 'k' }), 403);
     const hello = { key: 'k', k: 'msg', b: {} };
-    assert.equal(await status(guest, 'send', { c: direct(guest, other), ...hello }), 403);
-    assert.equal(await status(guest, 'send', { c: direct(guest, lead), ...hello }), 200);
-    await lead.ask('chat.role', { c: own, users: [guest.name], role: 'admin' });
+    assert.equal(await guest.status('send', { c: direct(guest, other), ...hello }), 403);
+    assert.equal(await guest.status('send', { c: direct(guest, lead), ...hello }), 200);
+    await lead.ask('chat.role', { c: own, users: [guest.id], role: 'admin' });
     await guest.ask('chat.add', { c: own, users: ['other'] });
     assert.equal((await guest.ask('chat.get', { c: own })).count, 2, 'a stranger is not added');
 
     await lead.ask('me.set', { name: 'Lena Berg' });
-    await assert.rejects(site.parley('user', 'role', 'Lena', 'guest'), /Lena Berg/);
-    await site.parley('user', 'role', 'newcomer', 'guest');
-    assert.equal((await site.person('newcomer').ask('me.get')).rank, 'guest');
+    await assert.rejects(cluster.parley('user', 'role', 'Lena', 'guest'), /Lena Berg/);
+    await cluster.parley('user', 'role', 'newcomer', 'guest');
+    assert.equal((await cluster.user('newcomer').ask('me.get')).rank, 'guest');
 
-    await site.parley('user', 'role', guest.name, 'member');
-    await eventually('a member joins', async () => guest.ask('chat.join', { c: open }));
-    await site.parley('user', 'role', 'other', 'guest');
-    await eventually('it applies at once', async () => !(await other.ask('chat.find')).groups[0]);
+    await cluster.parley('user', 'role', guest.id, 'member');
+    await until('a member joins', () => guest.ask('chat.join', { c: open }).catch(notYet));
+    await cluster.parley('user', 'role', 'other', 'guest');
+    await until('it applies at once', async () => !(await other.ask('chat.find')).groups[0]);
 });
 
 test('the pages of user.find reveal nobody whom a guest cannot see', LIMIT, async () => {
-    const hidden = Array.from({ length: 200 }, (_, i) => site.person(`hidden${i}`));
+    const hidden = Array.from({ length: 200 }, (_, i) => cluster.user(`hidden${i}`));
     await Promise.all(hidden.map((person) => person.ask('me.set', { name: 'Quentin Adams' })));
-    await site.parley('user', 'role', 'u/visitor', 'guest');
-    const guest = site.person('visitor');
+    await cluster.parley('user', 'role', 'u/visitor', 'guest');
+    const guest = cluster.user('visitor');
     await guest.ask('me.set', { name: 'Quentin Zed' });
     const first = await guest.ask('user.find', { q: 'quentin' });
     assert.deepEqual(first.users, []);
@@ -384,7 +363,7 @@ test('the pages of user.find reveal nobody whom a guest cannot see', LIMIT, asyn
     /* Neither a cursor of the guest's choice nor `more` tests for a name. */
     const { next } = await hidden[0].ask('user.find', { q: 'quentin' });
     for (const from of [next, '~', '~'.padEnd(640, 'z'), first.next.slice(0, -2)]) {
-        assert.equal(await status(guest, 'user.find', { q: 'quentin', from }), 422);
+        assert.equal(await guest.status('user.find', { q: 'quentin', from }), 422);
     }
     const more = async (name) => {
         await guest.ask('me.set', { name });
@@ -399,10 +378,10 @@ test('guests of Slack and Mattermost are imported as guests', LIMIT, async () =>
         { id: 'U2', name: 'Imported guest', is_restricted: true },
         { id: 'U3', name: 'Imported guest', is_ultra_restricted: true },
     ];
-    await mkdir(`${site.dir}/slack`);
-    await site.file('slack/users.json', JSON.stringify(slack));
-    await site.file('slack/channels.json', '[]');
-    await site.parley('import', `${site.dir}/slack`);
+    await mkdir(`${cluster.dir}/slack`);
+    await cluster.file('slack/users.json', JSON.stringify(slack));
+    await cluster.file('slack/channels.json', '[]');
+    await cluster.parley('import', `${cluster.dir}/slack`);
     const user = (name, roles) => ({
         type: 'user',
         user: { username: name, first_name: 'Imported', last_name: name, roles },
@@ -413,33 +392,31 @@ test('guests of Slack and Mattermost are imported as guests', LIMIT, async () =>
         user('guest', 'system_guest'),
     ];
     const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
-    await site.parley('import', await site.file('import.jsonl', text));
-    const imported = JSON.parse(await site.parley('user', 'list', 'Imported', '--json'));
+    await cluster.parley('import', await cluster.file('import.jsonl', text));
+    const imported = JSON.parse(await cluster.parley('user', 'list', 'Imported', '--json'));
     assert.equal(imported.length, 5);
     for (const { name, rank } of imported) assert.equal(name, `Imported ${rank ?? 'member'}`);
 });
 
 /* The front-end can no longer tell what happens to the owner. This test restarts the node. */
 test('a bot must reconnect when the state of its owner is rolled back', LIMIT, async () => {
-    const [folder, copy] = [`${site.dir}/logd-1`, `${site.dir}/copy`];
-    const keeper = site.person('keeper');
+    const [folder, copy] = [`${cluster.dir}/logd-1`, `${cluster.dir}/copy`];
+    const keeper = cluster.user('keeper');
     const restartNode = async (meanwhile) => {
-        const [, ...args] = site.running.get('logd-1').child.spawnargs;
-        assert.equal(await site.end('logd-1', 'SIGTERM'), 0);
+        assert.equal(await cluster.end('logd-1', 'SIGTERM'), 0);
         await meanwhile();
-        site.spawn('logd-1', 'logd', args);
-        await eventually('the node is back', () => keeper.ask('me.get'));
+        cluster.spawn('logd-1');
+        await until('the node is back', () => keeper.ask('me.get').catch(notYet));
     };
-    await site.parley('user', 'role', 'keeper', 'admin');
+    await cluster.parley('user', 'role', 'keeper', 'admin');
     const { token } = await keeper.ask('bot.add', { name: 'Reader' });
     await connect(token, 'd', 2); // It records the device, so the next hello writes nothing.
     await restartNode(() => cp(folder, copy, { recursive: true }));
-    await eventually('a change that gets lost', () => keeper.ask('me.set', { name: 'Keeper' }));
-    const socket = await eventually('the bot is connected', async () => {
-        const attempt = await connect(token, 'd', 1);
-        return attempt.hello.ok && attempt;
-    });
+    await until('a change that gets lost', () =>
+        keeper.ask('me.set', { name: 'Keeper' }).catch(notYet),
+    );
+    const socket = await until('the bot is connected', () => connect(token, 'd', 1).catch(notYet));
     await restartNode(() => rm(folder, { recursive: true }).then(() => rename(copy, folder)));
     assert.equal(await socket.closed, 1001);
-    await eventually('it can reconnect', async () => (await visit(token, 'd')).ok);
+    await until('it can reconnect', async () => (await visit(token, 'd')).ok);
 });

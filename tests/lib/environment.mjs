@@ -1,0 +1,32 @@
+/* tests/lib/environment.mjs -- what a test gets from outside: programs, ports and its mode. */
+import { execFile, spawn } from 'node:child_process';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+const here = (name) => fileURLToPath(new URL(name, import.meta.url));
+
+/* SOAKING may make a case run longer, but must not decide whether it runs. */
+export const SOAKING = process.env.PARLEY_SOAK === '1';
+export const SEED = Number(process.env.PARLEY_SEED ?? 1);
+
+export const PARLEY = path.resolve(process.env.PARLEY ?? here('../../build/parley'));
+export const BUILD = path.dirname(PARLEY);
+export const program = (name) => path.join(BUILD, name);
+export const run = promisify(execFile);
+
+/* The build folder of release 0.2, and the options of a case that needs it. */
+export const { RELEASE_0_2 } = process.env;
+export const NEEDS_0_2 = { skip: !RELEASE_0_2 && 'only tests/run --soak builds release 0.2' };
+
+/* Reserves a range of ports until release() or the end of this process. See ./reserve_ports. */
+export async function reservePorts() {
+    const holder = spawn(here('reserve_ports'), { stdio: ['ignore', 'pipe', 'inherit'] });
+    for await (const line of createInterface(holder.stdout)) {
+        holder.unref();
+        holder.stdout.unref();
+        return { base: Number(line), release: () => holder.stdout.destroy() };
+    }
+    throw new Error('cannot reserve a range of ports');
+}
