@@ -10,6 +10,7 @@ add_executable(parley-jepsen
   run.c
   selftest.c
   serve.c
+  smoke.c
   target.c
   year/people.c
   year/site.c

@@ -223,6 +223,15 @@ static const struct command_option RUN[] = {
     {0},
 };
 
+static const struct command_option SMOKE[] = {
+    {"workload", "W,...", "choose the workloads that run beside send (default hist,follow,member)",
+     .set = set_workloads},
+    {"seed", "S", "set the seed of the client workload (default random)", .set = set_seed},
+    {"out", "DIR", "write the history, report and node logs here (default jepsen-SEED)",
+     .set = set_out},
+    {0},
+};
+
 static const struct command_option YEAR[] = {
     {"minutes", "M",
      "spread the steps over this many minutes, or run them back to back if they take longer "
@@ -323,6 +332,19 @@ static int command_run(struct cli *cli)
     return rv != 0 ? rv : judge(cli->run.dir);
 }
 
+static int command_smoke(struct cli *cli)
+{
+    const char *why;
+    uint32_t chosen = cli->run.workloads;
+    CHECK(set_workloads(cli, chosen != 0 ? "send" : "send,hist,follow,member", &why) == 0);
+    cli->run.workloads |= chosen;
+    cli->run.smoke = true;
+    cli->run.faults = "none";
+    cli->run.rate = 120;
+    cli->run.patience = 3;
+    return command_run(cli);
+}
+
 static int command_year(struct cli *cli)
 {
     if (cli->run.seconds == 0) cli->run.seconds = 3600;
@@ -374,6 +396,10 @@ static const struct command COMMANDS[] = {
      .summary = "Drive a cluster through faults and check the history",
      .shared = RUN,
      .run = command_run},
+    {.name = "smoke",
+     .summary = "Kill one leader while users chat, and check the history",
+     .shared = SMOKE,
+     .run = command_smoke},
     {.name = "year",
      .summary = "Run a year of operator tasks on a cluster under load, and check it",
      .shared = YEAR,

@@ -7,6 +7,7 @@
 
 #include "jepsen/load/health.h"
 #include "jepsen/load/watch.h"
+#include "jepsen/smoke.h"
 #include "jepsen/target.h"
 #include "log/env/env_uv.h"
 #include "raft/program/commands.h"
@@ -14,6 +15,7 @@
 
 enum {
     FRONTS = 3, /* Two may be dead, and a client still has somewhere to go. */
+    SMOKE_FRONTS = 2,
     LOOK_MS = 20,
     STALL_MS = 1000, /* The check of progress counts whole seconds. */
     FIND_MS = 5000,
@@ -47,6 +49,7 @@ struct run {
     struct rooms *rooms;
     struct watch *watch;
     struct health_probes *health; /* NULL: health is not sampled, or no longer. */
+    struct smoke smoke;
     void *works[WORKLOADS];
     bool client_ready, client_closed;
     bool healed;
@@ -109,7 +112,7 @@ static void healthy_begin(struct run *run)
 {
     const struct target *target = &run->target;
     /* With an external cluster, the run may know only some nodes and a front-end proxy. */
-    if (target->own != NULL)
+    if (target->own != NULL && !run->config->smoke)
         run->health = health_open(run->load, target->nodes_count,
                                   target->prometheus.port != 0 ? &target->prometheus : NULL);
     if (run->rooms != NULL) rooms_talk(run->rooms);
@@ -178,6 +181,37 @@ static bool calm_over(struct run *run)
     return phase_ms(run) >= CALM_S * 1000 * run->config->patience && watch_led(run->watch);
 }
 
+/* ---- the smoke test ---- */
+
+static void chat_begin(struct run *run)
+{
+    run->smoke =
+        (struct smoke){.rig = target_rig(&run->target), .load = run->load, .rooms = run->rooms};
+    smoke_begin(&run->smoke);
+    healthy_begin(run);
+}
+
+static bool chat_over(struct run *run)
+{
+    return smoke_chatted(&run->smoke);
+}
+
+static bool kill_over(struct run *run)
+{
+    run->hurt = smoke_kill(&run->smoke);
+    return run->hurt;
+}
+
+static void rejoin_begin(struct run *run)
+{
+    smoke_restart(&run->smoke);
+}
+
+static bool rejoin_over(struct run *run)
+{
+    return chat_over(run) && watch_led(run->watch);
+}
+
 /* ---- the end of it ---- */
 
 static void health_stop(struct run *run)
@@ -240,6 +274,7 @@ static bool again_over(struct run *run)
 static void leave_begin(struct run *run)
 {
     again_begin(run); /* Unless that was done. */
+    run->load->acknowledged = NULL;
     if (run->rooms != NULL) rooms_close(run->rooms);
     run->rooms = NULL;
 }
@@ -305,16 +340,30 @@ static bool close_over(struct run *run)
     return run->client_closed && run->load->devices_open == 0;
 }
 
-static const struct phase PHASES[] = {
+static const struct phase FIRST_PHASES[] = {
     {"find", find_begin, find_over, 20, "no cluster node responds", true},
     {"set up", set_up_begin, set_up_over, 60,
      "cannot create chats; with --cluster, check --fronts and --secret", true},
+};
+
+static const struct phase SMOKE_PHASES[] = {
+    {"chat", chat_begin, chat_over, 60, "a chat accepts too few messages without faults", true},
+    {"kill", NULL, kill_over, 30, "no node reports that it leads a chat", true},
+    {"fail over", NULL, chat_over, 60, "a chat accepts too few messages after the kill", true},
+    {"rejoin", rejoin_begin, rejoin_over, 60, "the cluster did not recover after the restart",
+     false},
+};
+
+static const struct phase FAULT_PHASES[] = {
     {"healthy", healthy_begin, healthy_over, 60,
      "the clients make too little progress even without faults: is the machine busy?", true},
     {"faults", faults_begin, faults_over, 10, "", false},
     {"heal", heal_begin, heal_over, 900, "the faults did not end",
      true}, /* A replacement takes long. */
     {"calm", NULL, calm_over, 30, "a partition has no leader after all faults ended", false},
+};
+
+static const struct phase LAST_PHASES[] = {
     {"stop", stop_begin, stop_over, 60, "a send still has no result after all faults ended", false},
     {"catch up", NULL, catch_up_over, 60,
      "clients are still waiting for a response or an event in workload", false},
@@ -386,10 +435,20 @@ static bool phase_run(struct run *run, const struct phase *phase)
     return false;
 }
 
+/* Returns false if the run cannot continue. */
+static bool table_run(struct run *run, const struct phase *phases, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (!phase_run(run, &phases[i]) && phases[i].fatal) return false;
+    return true;
+}
+
 static void phases_run(struct run *run)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(PHASES); i++)
-        if (!phase_run(run, &PHASES[i]) && PHASES[i].fatal) return;
+    if (!table_run(run, FIRST_PHASES, ARRAY_COUNT(FIRST_PHASES))) return;
+    bool done = run->config->smoke ? table_run(run, SMOKE_PHASES, ARRAY_COUNT(SMOKE_PHASES))
+                                   : table_run(run, FAULT_PHASES, ARRAY_COUNT(FAULT_PHASES));
+    if (done) (void)table_run(run, LAST_PHASES, ARRAY_COUNT(LAST_PHASES));
 }
 
 /* ---- what a run needs, opened and closed ---- */
@@ -435,7 +494,8 @@ static int open_target(struct run *run)
     char dir[RUN_PATH_BYTES + 16], why[TARGET_WHY_BYTES];
     struct target_config target = {.dir = dir,
                                    .nodes_count = config->nodes,
-                                   .fronts_count = FRONTS,
+                                   .fronts_count = config->smoke ? SMOKE_FRONTS : FRONTS,
+                                   .plain = config->smoke,
                                    .faults = config->faults,
                                    .schedule = config->schedule,
                                    .alerts = config->alerts,
@@ -451,7 +511,7 @@ static int open_target(struct run *run)
                                         .orders = config->orders,
                                         .seed = config->seed};
     int err = target_open(&target, &run->target, why);
-    if (err == 0 && why[0] != '\0') say(run, "%s", why);
+    if (err == 0 && why[0] != '\0') puts(why);
     if (err == 0) return 0;
     (void)fail("%s", why[0] == '\0' ? err_text(err) : why);
     return err == ERR_INVAL ? EXIT_USAGE : EXIT_FAILED;
@@ -471,11 +531,24 @@ int run_history(const struct run_config *config, struct history **out)
     return 0;
 }
 
+/* These limits depend on timing. Instead, the phases wait for messages and for subscribers. */
+static void smoke_limits(struct history *history)
+{
+    tell_number(history, "limit seconds", 0);
+    tell_number(history, "limit unknown", 0);
+    tell_number(history, "limit retries", 0);
+    tell_number(history, "limit catch_up_s", 0);
+    tell_number(history, "limit recover_s", 60);
+    tell_number(history, "limit without_s", 60);
+}
+
 static int open_history(struct run *run)
 {
     int rv = run_history(run->config, &run->history);
     if (rv != 0) return rv;
-    if (run->config->orders == NULL) /* Some come while the cluster still recovers from others. */
+    if (run->config->smoke)
+        smoke_limits(run->history);
+    else if (run->config->orders == NULL) /* Some come while the cluster recovers from others. */
         tell_number(run->history, "limit faults", run->target.faults_count / 2);
     write_schedule(run);
     return 0;

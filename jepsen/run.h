@@ -18,6 +18,7 @@ struct run_config {
     const char *faults;              /* "kill,pause", "all" or "none". */
     const struct schedule *schedule; /* Replaces the random faults, unless it is NULL. */
     const char *alerts;              /* A file of alerting rules to be checked too, or NULL. */
+    bool smoke;                      /* The script of jepsen/smoke.h replaces the timed faults. */
     unsigned nodes;
     double seconds; /* Of faults. */
     uint64_t seed, rate, floor, patience;

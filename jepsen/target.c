@@ -90,7 +90,7 @@ int target_open(const struct target_config *config, struct target *out, char why
     struct rig *made;
     why[0] = '\0';
     if (config->secret != NULL) return target_there(config, out, why);
-    int err = rig_choose(&rig, NULL, NULL, why);
+    int err = rig_choose(&rig, config->plain ? "none" : NULL, config->plain ? "dir" : NULL, why);
     if (err == 0) err = schedule_make(config, rig_can(&rig), &schedule, left_out);
     if (err != 0) {
         if (left_out[0] != '\0') memcpy(why, left_out, TARGET_WHY_BYTES);
@@ -128,6 +128,11 @@ void target_close(struct target *target)
     schedule_free(&own->schedule);
     free(own);
     target->own = NULL;
+}
+
+struct rig *target_rig(const struct target *target)
+{
+    return target->own->rig;
 }
 
 void target_schedule(const struct target *target, struct buf *out)

@@ -27,6 +27,7 @@ struct target_config {
     const char *alerts; /* Prometheus runs with the rules in this file; NULL: it does not. */
     uint64_t seed;
     uint32_t faults_ms;
+    bool plain; /* Use loopback and ordinary directories, even as root. */
     /* Or there already: of the above only the counts and the seed. */
     const struct env_address *nodes, *fronts;
     const char *secret; /* NULL: to be started. */
@@ -60,6 +61,8 @@ struct target_handlers {
  * ERR_INVAL: the faults asked for are not known, or not to be had. */
 MUST_CHECK int target_open(const struct target_config *config, struct target *out,
                            char why[TARGET_WHY_BYTES]);
+/* Returns the processes of a cluster that target_open started; borrowed until target_close. */
+struct rig *target_rig(const struct target *target);
 /* The schedule in EDN: appended to out. */
 void target_schedule(const struct target *target, struct buf *out);
 /* Faults begin now; healed comes once, after the last, perhaps from inside a call here. handlers:

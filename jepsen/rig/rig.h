@@ -149,6 +149,8 @@ bool rig_majority(struct rig *rig);
 bool rig_settled(struct rig *rig, procs_t set, int ms);
 /* How many partitions each node leads as it believes; 0 for one that does not answer. */
 void rig_leads(struct rig *rig, unsigned leads[RIG_NODES_MAX]);
+/* Returns how many entries of parts the node leads, or 0 if it does not answer. */
+unsigned rig_leads_among(struct rig *rig, unsigned node, const part_t *parts, unsigned count);
 /* Start Prometheus with the alerts in this file, sped up; it ends with the rig. *at: its address.
  * ERR_INVAL: the file cannot be read. */
 MUST_CHECK int rig_alerts_start(struct rig *rig, const char *rules_path, struct env_address *at,

@@ -175,6 +175,17 @@ void rig_leads(struct rig *rig, unsigned leads[RIG_NODES_MAX])
     }
 }
 
+unsigned rig_leads_among(struct rig *rig, unsigned node, const part_t *parts, unsigned count)
+{
+    struct series series;
+    unsigned led = 0;
+    leads_read(rig, node, &series);
+    for (unsigned k = 0; k < series.count; k++)
+        for (unsigned i = 0; i < count; i++)
+            led += series.parts[k] == parts[i] && series.values[k] != 0;
+    return led;
+}
+
 int rig_groups_find(struct rig *rig, char why[RIG_WHY_BYTES])
 {
     part_t firsts[RIG_NODES_MAX];

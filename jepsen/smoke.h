@@ -1,0 +1,31 @@
+/* jepsen/smoke.h -- the script of `parley-jepsen smoke`: users chat, a leader is killed, they chat
+ * on, and the node returns.
+ *
+ * Each step waits for a number of acknowledged messages in every chat, and never for a time, so a
+ * slow machine only makes the run longer. Thread: the loop's. */
+#ifndef JEPSEN_SMOKE_H_
+#define JEPSEN_SMOKE_H_
+
+#include "jepsen/load/rooms.h"
+#include "jepsen/rig/rig.h"
+
+/* The caller sets the first three fields, which are borrowed. The others are private. */
+struct smoke {
+    struct rig *rig;
+    struct load *load;
+    const struct rooms *rooms;
+    int64_t since_ns;             /* Messages that were first sent before this do not count. */
+    unsigned counts[ROOMS_COUNT]; /* Acknowledged messages. */
+    unsigned victim;              /* The killed node. */
+};
+
+/* Starts counting messages. The kill and the restart each reset the counts. */
+void smoke_begin(struct smoke *smoke);
+/* Returns whether every chat has acknowledged enough messages. */
+bool smoke_chatted(const struct smoke *smoke);
+/* Kills the node that leads the most chats. Returns false if no node reports leading any. */
+bool smoke_kill(struct smoke *smoke);
+/* Starts that node again. A failure is one of the rig's troubles. */
+void smoke_restart(struct smoke *smoke);
+
+#endif /* JEPSEN_SMOKE_H_ */
