@@ -65,6 +65,7 @@ struct grid_resizing {
     nodes_t nodes;                       /* That it names. */
     unsigned count;                      /* Of changes begun. */
     unsigned added_count, removed_count; /* Nodes, in all changes that are over. */
+    unsigned placed_count;               /* Finished changes that only moved replicas. */
     bool asking;                         /* req is open. */
     uint64_t ask_us;                     /* Not again before. */
     struct client_resize req;

@@ -113,6 +113,7 @@ void grid_place(struct grid *grid, enum resize_kind kind, nodes_t nodes, unsigne
     *resizing = (struct grid_resizing){.on = true,
                                        .nodes = nodes,
                                        .count = resizing->count + 1,
+                                       .placed_count = resizing->placed_count,
                                        .added_count = resizing->added_count,
                                        .removed_count = resizing->removed_count};
     struct client_resize *req = &resizing->req;
@@ -157,6 +158,7 @@ static void resize_done(struct client_resize *req, int err, const char *why)
     }
     if (req->kind == RESIZE_ADD) resizing->added_count += nodes_size(resizing->nodes);
     if (req->kind == RESIZE_REMOVE) resizing->removed_count += nodes_size(resizing->nodes);
+    if (req->kind != RESIZE_ADD && req->kind != RESIZE_REMOVE) resizing->placed_count++;
     if (req->kind == RESIZE_REPLICAS) grid->replicas_count = req->replicas_count;
     grid->drained = req->kind == RESIZE_DRAIN ? grid->drained | resizing->nodes
                                               : grid->drained & ~resizing->nodes;

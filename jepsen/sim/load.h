@@ -62,6 +62,8 @@ void load_erase_newest(struct load *load);
 /* Then: ask for each operation alone, and say what is wrong when one costs more than it is worth.
  */
 void load_costs(struct load *load);
+/* One such measurement: returns the loop steps that all nodes take for one record. */
+uint64_t load_send_cost(struct load *load, const char *stream);
 /* After load_stop: no request is open, every subscriber has all of its stream and knows who is
  * there, every record was dealt with. Otherwise what is not so, for people, in why. */
 bool load_quiet(const struct load *load, char *why, size_t bytes);

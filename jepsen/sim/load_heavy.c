@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "jepsen/sim/load_impl.h"
+#include "log/base/mutant.h"
 
 enum {
     DEADLINE_MS = 5000,
@@ -335,7 +336,7 @@ static bool answered(void *arg)
 /* Followers learn from the leader's next heartbeat that they may apply it. */
 static bool applied(void *arg)
 {
-    return grid_settled(((struct heavy *)arg)->load->grid);
+    return MUTANT(cost_unsettled) || grid_settled(((struct heavy *)arg)->load->grid);
 }
 
 /* Of the loops of all nodes so far. Workers write checkpoints and merge runs at any time. */
@@ -373,6 +374,11 @@ static const struct heavy_kind *kind_of(const char *name)
     return NULL;
 }
 
+uint64_t load_send_cost(struct load *load, const char *stream)
+{
+    return cost_of(load->heavy, stream, kind_of("send"), 1);
+}
+
 /* A chat with that many members, and reactions to its first message. */
 static void chat_make(struct heavy *heavy, const char *stream, unsigned members, unsigned reactions)
 {
@@ -390,7 +396,7 @@ static void chat_make(struct heavy *heavy, const char *stream, unsigned members,
         free(keys);
     }
     CHECK(world_run_until(heavy->load->grid->world, answered, heavy, WAIT_US));
-    (void)cost_of(heavy, stream, kind_of("send"), 1);
+    (void)load_send_cost(heavy->load, stream);
     (void)cost_of(heavy, stream, kind_of("react"), reactions);
 }
 

@@ -79,6 +79,7 @@ static bool outcome_note(struct attempt *a, const struct outcome *outcome)
     }
     load_say_wrong(load, "%s n=%llu got an unexpected response: %s", w->producer,
                    (unsigned long long)a->n, err_text(outcome->status));
+    op->outcome = OP_INFO;
     return true;
 }
 

@@ -54,6 +54,12 @@ static int set_faults(void *config, const char *value, const char **why)
     return faults_parse(value, &((struct runner_options *)config)->trial.faults) ? 0 : -1;
 }
 
+static int set_require(void *config, const char *value, const char **why)
+{
+    *why = "expected a list of scenarios (see --help)";
+    return scenarios_parse(value, &((struct runner_options *)config)->required) ? 0 : -1;
+}
+
 static int set_seconds(void *config, const char *value, const char **why)
 {
     uint64_t seconds;
@@ -135,6 +141,8 @@ static const struct option options[] = {
     {"partitions", "N", "set the number of partitions (default 4 for each node group)",
      set_partitions},
     {"faults", "F,...", "inject only these faults (default all)", set_faults},
+    {"require", "S,...", "exit with 11 unless each of these scenarios occurred in some run",
+     set_require},
     {"seconds", "T", "inject faults for this many virtual seconds, 1 to 60 (default 8)",
      set_seconds},
     {"skip", "N,...", "skip these faults of the run; --shrink finds the ones to skip", set_skip},
@@ -158,6 +166,7 @@ static void usage(void)
     printf("\nFaults (each run uses a random subset):\n");
     for (unsigned i = 0; i < FAULT_KINDS; i++)
         printf("  %-10s %s\n", fault_name((enum fault_kind)i), fault_what((enum fault_kind)i));
+    scenarios_print("\nScenarios:", UINT32_MAX);
     selftest_list();
     printf(
         "\nExit codes: 0 all checks passed, 12 a guarantee was violated, 11 inconclusive (too "
@@ -190,6 +199,10 @@ static int work_run(const struct runner_options *o)
         fprintf(stderr,
                 "parley-sim: --work needs --nodes 9, 12, ... or 63, and at least 4 partitions per "
                 "node\n");
+        return 2;
+    }
+    if (!MUTANTS_BUILT) {
+        fprintf(stderr, "parley-sim: this build counts no steps: configure with -DMUTANTS=ON\n");
         return 2;
     }
     return work_compare(o->trial.seed, size);

@@ -231,6 +231,7 @@ int runner_run(const struct runner_options *options)
     struct trial_options o;
     struct storage_counts storage = {0};
     int worst = RUNNER_HELD;
+    uint32_t scenarios = 0;
     uint64_t seeds = 0, violated = 0, virtual_us = 0;
     if (options->mutant != NULL) mutant_plant(options->mutant);
     runner_open(&r);
@@ -242,6 +243,7 @@ int runner_run(const struct runner_options *options)
         int code = code_of(r.trial->end);
         if (code > worst) worst = code;
         virtual_us += r.trial->load_us;
+        scenarios |= r.trial->scenarios;
         storage_add(&storage, &r.trial->storage);
         if (code == RUNNER_VIOLATED) violated++;
         if (code == RUNNER_VIOLATED && options->shrink) shrink(&r, &o);
@@ -249,6 +251,10 @@ int runner_run(const struct runner_options *options)
         if (options->seeds == 1 || code == RUNNER_TOO_LITTLE) trial_print(r.trial, o.seed);
     }
     storage_print(&storage);
+    scenarios_print("scenarios:", scenarios);
+    uint32_t missing = options->required & ~scenarios;
+    scenarios_print("required scenarios that did not occur:", missing);
+    if (missing != 0 && worst == RUNNER_HELD) worst = RUNNER_TOO_LITTLE;
     printf("%" PRIu64 " runs, %" PRIu64
            " violated; %.0f virtual seconds, %.0f per minute of one "
            "core\n",

@@ -34,6 +34,7 @@ struct runner_options {
     uint64_t seeds;     /* How many. */
     uint64_t minutes;   /* Of processor time; 0: no limit. */
     const char *mutant; /* A bug to plant; NULL: none. */
+    uint32_t required;  /* Scenarios that must occur in some run. */
     bool shrink, selftest, version, help;
 };
 

@@ -48,8 +48,6 @@ static void group_run(const struct trial_options *options, struct trial *trial)
     struct chaos_options group = {
         .nodes = options->size.nodes_count, .steps = GROUP_STEPS, .rules = GATE_RULES_ALL};
     struct chaos_result result;
-    for (size_t i = 0; i < ARRAY_COUNT(rows); i++)
-        if (mutant_is(rows[i].name)) group.rules &= ~rows[i].rule;
     group.members = group.nodes == GROUP_NODES && options->seed % 4 == 1;
     chaos_run(options->seed, &group, &result);
     snprintf(trial->why, sizeof(trial->why), "%s", result.violation);

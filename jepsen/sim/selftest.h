@@ -6,12 +6,7 @@
 #define JEPSEN_SIM_SELFTEST_H_
 
 #include "jepsen/sim/runner.h"
-
-#ifdef PARLEY_MUTANTS
-enum { MUTANTS_BUILT = true };
-#else
-enum { MUTANTS_BUILT = false };
-#endif
+#include "log/base/mutant.h"
 
 bool selftest_knows(const char *mutant); /* False in a build without mutants. */
 void selftest_list(void);                /* Print them, for the usage. */

@@ -22,6 +22,7 @@
 #include "jepsen/sim/storage/cold.h"
 #include "jepsen/sim/watch.h"
 #include "log/base/level.h"
+#include "log/base/mutant.h"
 
 enum {
     MS = 1000,
@@ -92,6 +93,11 @@ static void end_with(struct running *run, enum trial_end end, const char *format
     vsnprintf(trial->why, sizeof(trial->why), format, args);
     va_end(args);
     trial->end = end;
+}
+
+static void occurred(struct running *run, enum scenario scenario)
+{
+    run->trial->scenarios |= 1u << scenario;
 }
 
 /* ---- processes that give themselves up ---- */
@@ -266,6 +272,7 @@ static void cluster_set_up(struct running *run, struct splitmix *chance)
     run->scene = (struct scene){
         .grid = &run->grid, .trace = &run->trial->trace, .counts = &run->trial->storage};
     if (plan->keys) run->keys = sim_keys_create(&run->scene, &grid);
+    if (old) occurred(run, SCENARIO_upgrade);
     grid_set_up_with(&run->grid, &grid);
     for (unsigned i = 0;
          i < plan->machines_count && plan->resizes && !plan->regions && !plan->groups; i++)
@@ -372,6 +379,7 @@ static void firewall(struct running *run)
     firewall_close(&run->grid, &run->trial->trace, splitmix_next(&chance));
     pass_looking(run, FIREWALL_US);
     firewall_open(&run->grid);
+    occurred(run, SCENARIO_firewall);
 }
 
 /* Other faults are too short for jepsen/check/check_health.c to demand that status notices them. */
@@ -387,6 +395,7 @@ static void outage(struct running *run)
         if (kind == FAULT_stall) disk_stall(sim_node_disk(run->grid.nodes[i].sim), OUTAGE_US);
     }
     pass_looking(run, OUTAGE_US);
+    occurred(run, SCENARIO_outage);
 }
 
 static void gray_failures(struct running *run)
@@ -395,6 +404,7 @@ static void gray_failures(struct running *run)
     /* A new key starts a new log file, which takes one more sync. A key every second would double
      * the time of every write, and the bounds assume that none takes longer than one sync. */
     if (run->keys != NULL) sim_keys_limit(run->keys, 1);
+    occurred(run, SCENARIO_gray);
     run->liveness = liveness_begin(&run->grid, run->faults, &run->trial->trace, run->options->seed,
                                    run->plan.resizes);
     while (run->trial->end == TRIAL_OPEN && !liveness_step(run->liveness)) {
@@ -407,6 +417,7 @@ static void gray_failures(struct running *run)
 static void region_failure(struct running *run)
 {
     if (!recover(run)) return;
+    occurred(run, SCENARIO_region);
     run->region_loss =
         region_loss_begin(&run->grid, run->faults, &run->trial->trace, run->options->seed);
     while (run->trial->end == TRIAL_OPEN && !region_loss_step(run->region_loss)) {
@@ -488,6 +499,7 @@ static void repair_runs(struct running *run)
     repair_begin(&repair, &run->grid, &run->trial->trace, splitmix_next(&chance));
     for (uint64_t us = 0; run->trial->end == TRIAL_OPEN && !repair_step(&repair);
          us += run->look_us) {
+        occurred(run, SCENARIO_repair);
         if (us >= REPAIR_US) end_with(run, TRIAL_VIOLATED, "a damaged run is not repaired");
         pass_looking(run, run->look_us);
     }
@@ -528,6 +540,7 @@ static void restore(struct running *run)
     if (run->trial->end != TRIAL_OPEN) return;
     trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "restored into %u nodes",
               count);
+    occurred(run, SCENARIO_restore);
     load_leave(run->load);
     if (run->cold != NULL && sim_cold_any(run->cold)) run->trial->storage.cold_restores++;
     if (!grid_backup_restore(run->backup, count, splitmix_next(&chance)))
@@ -552,6 +565,7 @@ static void costs_measure(struct running *run)
         pass_looking(run, run->look_us);
     }
     if (run->trial->end == TRIAL_OPEN) load_costs(run->load);
+    if (MUTANTS_BUILT) occurred(run, SCENARIO_costs); /* Other builds count no steps. */
 }
 
 static void judge(struct running *run)
@@ -618,6 +632,18 @@ static void erasure_check(struct running *run)
     map_free(&needles);
 }
 
+/* These scenarios have no phase of their own. */
+static void scenarios_note(struct running *run)
+{
+    const struct trial *trial = run->trial;
+    if (trial->added_count > 0) occurred(run, SCENARIO_add);
+    if (trial->removed_count > 0) occurred(run, SCENARIO_remove);
+    if (run->grid.resizing.placed_count > 0) occurred(run, SCENARIO_place);
+    if (run->plan.groups) occurred(run, SCENARIO_groups);
+    if (run->keys != NULL) occurred(run, SCENARIO_keys);
+    if (trial->storage.cold_reads > 0) occurred(run, SCENARIO_cold);
+}
+
 static void tear_down(struct running *run)
 {
     load_destroy(run->load);
@@ -654,6 +680,7 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     if (trial->end == TRIAL_OPEN) judge(&run);
     if (trial->end == TRIAL_OPEN) erasure_check(&run);
     if (trial->end == TRIAL_VIOLATED) return;
+    scenarios_note(&run);
     tear_down(&run);
     if (trial->end == TRIAL_OPEN) trial->end = TRIAL_HELD;
 }

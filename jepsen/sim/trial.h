@@ -14,6 +14,7 @@
 
 #include "jepsen/sim/load.h"
 #include "jepsen/sim/plan.h"
+#include "jepsen/sim/scenario.h"
 #include "jepsen/sim/storage/counts.h"
 
 struct trial_options {
@@ -42,6 +43,7 @@ struct trial {
     uint64_t hash;    /* Of every event: the same run, the same hash. */
     unsigned planned_count, faults_count, leaders_count;
     unsigned added_count, removed_count; /* Nodes. */
+    uint32_t scenarios;                  /* The set of those that occurred. */
     struct load_counts counts;
     struct storage_counts storage;
     struct trace trace;

@@ -170,7 +170,7 @@ static bool cluster_measure(uint64_t seed, struct plan_size size, struct work ou
 static bool row_print(const char *phase, const char *measure, const char *node, double small,
                       double large)
 {
-    if (small == 0) return true; /* This build counts no steps. */
+    CHECK(small > 0);
     printf("%-7s %-11s %-8s %10.0f %10.0f %6.2f\n", phase, measure, node, small, large,
            large / small);
     return 100 * large <= RATIO_PERCENT_MAX * small;
@@ -197,8 +197,6 @@ int work_compare(uint64_t seed, struct plan_size size)
                               large[p].busiest[m]);
         }
     }
-    if (small[LOADED].mean[STEPS] == 0)
-        printf("loop steps were not counted: configure with -DMUTANTS=ON\n");
     printf("%s: the limit is %.2f\n", held ? "passed" : "VIOLATED", RATIO_PERCENT_MAX / 100.0);
     return held ? RUNNER_HELD : RUNNER_VIOLATED;
 }

@@ -21,7 +21,7 @@ bool mutant_is(const char *name)
 
 void mutant_plant(const char *name)
 {
-    planted_name = name;
+    planted_name = name != NULL ? name : getenv("PARLEY_MUTANT");
     planted = MUTANT_none;
 #define X(row, what) \
     if (mutant_is(#row)) planted = MUTANT_##row;

@@ -5,6 +5,7 @@
  * A mutant is a row below and, mostly, one line at its place in the code. At most one is active in
  * a process: the one that the environment's PARLEY_MUTANT names, or mutant_plant. The rules of
  * raft/gate/gate_rules.h are mutants as well, each switched off by its name.
+ * Each needs a row in tests/jepsen/mutants, which names the test that catches it.
  * Only builds with -DMUTANTS=ON, and those with sanitizers, hold any; in all others MUTANT(...) is
  * false for the compiler and nothing of them is left.
  * Thread: planted before threads start; asked from any. */
@@ -69,17 +70,21 @@
     X(fence_skipped, "a device change is acknowledged without rewriting the rosters")       \
     X(roster_unchecked, "an encrypted message is accepted whatever its roster")
 
-/* Bugs that need a history or a load that random seeds do not produce. Each has a test that plants
- * it and expects its own check to fail. */
+/* Bugs that need a history or a load that random seeds do not produce. Each has a scripted test. */
 #define MUTANTS_OF_TESTS(X)                                                            \
     X(erased_by_age, "the search for erased payloads assumes that runs never overlap") \
     X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")     \
     X(erasure_first, "erasure takes both compaction slots, however many runs wait")    \
     X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")    \
     X(copy_unnoticed, "a copied data directory starts as if it were the original")     \
+    X(dead_source_awaited, "a follower waits 30 s for a snapshot from a dead node")    \
+    X(apply_unscaled, "a slow event loop applies no more per turn than a fast one")    \
+    X(tie_unbroken, "two candidates whose pre-vote requests cross split the vote")     \
+    X(cost_unsettled, "the simulator measures a request before followers apply it")    \
     X(overwritten_dropped, "entries that a restored node caused to be lost are not kept")
 
 #ifdef PARLEY_MUTANTS
+enum { MUTANTS_BUILT = true };
 enum mutant {
     MUTANT_none,
 #define X(name, what) MUTANT_##name,
@@ -90,12 +95,13 @@ enum mutant {
 /* The one that is active; MUTANT_none: none of this table. */
 enum mutant mutant_planted(void);
 /* Plant the mutant, or switch the gate's rule off, of this name from now on; borrowed for good.
- * NULL: none. */
+ * NULL: the one that PARLEY_MUTANT names, if any. */
 void mutant_plant(const char *name);
 /* Whether it was planted by this name; for rules of the gate, which are not in the table. */
 bool mutant_is(const char *name);
 #define MUTANT(name) (mutant_planted() == MUTANT_##name)
 #else
+enum { MUTANTS_BUILT = false };
 #define MUTANT(name) false
 static inline void mutant_plant(const char *name)
 {

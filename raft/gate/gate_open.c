@@ -100,6 +100,10 @@ static struct gate *gate_create(const struct gate_config *config)
 {
     struct gate *gate = mem_zero(sizeof(*gate)); /* raft_init leaves fields as they are. */
     gate->config = *config;
+#define X(bit, rule, without) \
+    if (mutant_is(#rule)) gate->config.rules &= ~(uint32_t)(rule);
+    GATE_RULES(X)
+#undef X
     gate->timing.election_ms = config->election_ms;
     gate->held_bytes_max = GATE_HELD_BYTES_MAX;
     gate->durable = wal_durable(config->wal);

@@ -259,7 +259,7 @@ bool gate_vote_intercept(struct gate *gate, const struct raft_message *message)
         /* If the candidate that we voted for asks again, it is no longer waiting for its disk. */
         if (message->server_id == r->voted_for) gate->ballot.unsynced_ms = 0;
         if (election_pending(gate)) return true;
-        if (yields_to(gate, message)) gate->ballot.yields = true;
+        if (yields_to(gate, message) && !MUTANT(tie_unbroken)) gate->ballot.yields = true;
         return false;
     }
     if (message->type != RAFT_IO_REQUEST_VOTE_RESULT) return false;

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #include "log/base/level.h"
+#include "log/base/mutant.h"
 #include "raft/node/install_impl.h"
 
 enum {
@@ -397,7 +398,8 @@ static void fetch_tick(struct fetch *fetch, uint64_t now_ms)
 {
     if (fetch->phase == FETCH_STAGED) repair_tick(fetch);
     if (fetch->phase < FETCH_OPENING || fetch->phase >= FETCH_FINISHING) return;
-    if (fetch->tries > (fetch->phase == FETCH_OPENING ? OPEN_TRIES_MAX : READ_TRIES_MAX))
+    bool opening = fetch->phase == FETCH_OPENING && !MUTANT(dead_source_awaited);
+    if (fetch->tries > (opening ? OPEN_TRIES_MAX : READ_TRIES_MAX))
         fetch_fail(fetch, "no response");
     else if (fetch->phase == FETCH_READING)
         reads_tick(fetch, now_ms);

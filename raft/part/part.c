@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/mutant.h"
 #include "raft/part/part_impl.h"
 
 static void part_work(struct env_task *task);
@@ -136,17 +135,6 @@ bool part_blank(const struct part *part)
     return boot_blank(part->boot);
 }
 
-/* All of them, but for one that a test switches off in whole nodes. */
-static uint32_t gate_rules(void)
-{
-    uint32_t rules = GATE_RULES_ALL;
-#define X(bit, rule, without) \
-    if (mutant_is(#rule)) rules &= ~(uint32_t)(rule);
-    GATE_RULES(X)
-#undef X
-    return rules;
-}
-
 int part_gate_open(struct part *part, const struct gate_boot *boot)
 {
     struct gate_config config = {.env = part->env,
@@ -156,7 +144,7 @@ int part_gate_open(struct part *part, const struct gate_boot *boot)
                                  .election_ms = part->config.election_ms,
                                  .heartbeat_ms = part->config.heartbeat_ms,
                                  .log_bytes = part->config.log_bytes,
-                                 .rules = gate_rules(),
+                                 .rules = GATE_RULES_ALL,
                                  .host = {.send = host_send,
                                           .clogged = host_clogged,
                                           .room = host_room,

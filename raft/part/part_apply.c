@@ -218,7 +218,7 @@ static void item_go_on(struct env_timer *timer)
 static unsigned turn_scale(const struct part *part)
 {
     unsigned scale = part->config.election_ms / TURN_ELECTION_MS;
-    return scale > 1 ? scale : 1;
+    return scale > 1 && !MUTANT(apply_unscaled) ? scale : 1;
 }
 
 /* Whether a turn that began with store_work at `before` has done its share. */

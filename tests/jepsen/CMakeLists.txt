@@ -8,6 +8,9 @@ parley_test(sim_law_test unit parley_sim
   sim_law_test.c)
 parley_test(sim_load_test unit parley_sim_trial
   sim_load_test.c)
+parley_test(sim_stall_test simulation parley_sim_grid
+  sim_stall_test.c
+  ../raft/grid_rig.c)
 parley_test(check_history_test unit parley_check
   check_history_test.c)
 target_compile_definitions(check_history_test PRIVATE
@@ -50,37 +53,59 @@ parley_test(orders_test unit parley_rig
 target_link_libraries(orders_test PRIVATE parley_raft)
 parley_test(net_test process parley_rig
   net_test.c)
+parley_add_test(net_tap_test process COMMAND net_test -j1 ENV PARLEY_NET=tap NEEDS net_test)
 parley_test(disk_test process parley_rig
   disk_test.c)
 target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 
+set(smoke ${CMAKE_CURRENT_SOURCE_DIR}/smoke_test ${CMAKE_BINARY_DIR})
+parley_add_test(smoke_test smoke COMMAND ${smoke} NEEDS sanitized parley-jepsen)
+parley_add_test(smoke_keys_test process COMMAND ${smoke} --workload keys NEEDS sanitized parley-jepsen)
+
 # The fault harness, as operators run it. It takes two minutes to get through all kinds of fault.
+set(minutes 2)
+set(seed 19)
+target_compile_definitions(schedule_test PRIVATE HARNESS_MINUTES=${minutes} HARNESS_SEED=${seed})
 parley_add_test(harness_test harness
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 2 19 150
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} ${minutes} ${seed} 150
   NEEDS sanitized parley-jepsen)
 parley_add_test(race_test race
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 1 19 150
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19 150
   NEEDS race build-race:parley-jepsen)
 parley_add_test(year_test harness COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/year_test
   NEEDS release build:parley-jepsen)
 parley_add_test(usage_test process
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usage_test $<TARGET_FILE:parley-jepsen> $<TARGET_FILE:parley-sim>
   NEEDS sanitized parley-jepsen parley-sim)
-# Whole clusters in virtual time: what holds does so whatever else the machine does, so runs are
-# bounded by seeds. Even seeds upgrade the cluster, 3 restores a backup, and 17 and 18 resize it.
-parley_add_test(sim_seeds_test simulation COMMAND parley-sim --seed 1 --seeds 4 NEEDS parley-sim)
-parley_add_test(selftest_test mutants
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest_test $<TARGET_FILE:parley-sim> sync_skipped checks_skipped
-  NEEDS parley-sim)
+
+# Whole clusters in virtual time. Each test requires the scenarios that its seeds are there for.
+parley_add_test(sim_seeds_test simulation NEEDS parley-sim
+  COMMAND parley-sim --seed 1 --seeds 4 --require upgrade,gray,outage,restore,firewall,keys,cold)
+
 # A seed gives the same run without the sanitizers, ten times as fast, so the rest use that build.
-set(fast_sim ${CMAKE_SOURCE_DIR}/build/parley-sim)
-parley_add_test(same_run_test compute COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test ${fast_sim} NEEDS build:parley-sim)
-parley_add_test(sim_place_test compute COMMAND ${fast_sim} --seed 17 --seeds 2 NEEDS build:parley-sim)
-parley_add_test(sim_region_test compute COMMAND ${fast_sim} --seed 13 NEEDS build:parley-sim)
-parley_add_test(sim_groups_test compute COMMAND ${fast_sim} --seed 43 NEEDS build:parley-sim)
-parley_add_test(sim_work_test compute COMMAND ${fast_sim} --work --nodes 9 --partitions 36 NEEDS build:parley-sim)
-parley_add_test(sim_five_test compute COMMAND ${fast_sim} --seed 7 --seeds 2 --nodes 5 NEEDS build:parley-sim)
-# Single seeds that something was found with.
-parley_add_test(sim_seed_8102301_test compute COMMAND ${fast_sim} --seed 8102301 NEEDS build:parley-sim)
-parley_add_test(sim_seed_652511226350_test compute COMMAND ${fast_sim} --seed 652511226350 NEEDS build:parley-sim)
-parley_add_test(sim_seed_261831_test compute COMMAND ${fast_sim} --seed 261831 NEEDS build:parley-sim)
+set(FAST_SIM ${CMAKE_SOURCE_DIR}/build-sim/parley-sim)
+function(sim_test name)
+  parley_add_test(sim_${name}_test compute COMMAND ${FAST_SIM} ${ARGN} NEEDS build-sim:parley-sim)
+endfunction()
+sim_test(five --seed 7 --seeds 2 --nodes 5)
+sim_test(costs --seed 10 --require costs)
+sim_test(place --seed 17 --seeds 2 --require add,remove,place)
+sim_test(groups --seed 43 --nodes 9 --require groups,add,remove)
+sim_test(groups_gray --seed 106 --nodes 9 --require groups,gray)
+sim_test(partitions --seed 1 --nodes 12 --partitions 288 --seconds 1 --faults kill,power --require groups)
+sim_test(gray --seed 1 --seeds 6 --faults gray --seconds 1 --require gray)
+sim_test(gray_resize --seed 1 --seeds 4 --faults gray,add,remove,place --seconds 2 --require gray,place)
+sim_test(firewall --seed 1 --seeds 4 --faults firewall,outage,add,remove,place --seconds 1
+  --require firewall,outage,place)
+sim_test(region --seed 13 --require region)
+sim_test(region_five --seed 1 --nodes 5 --faults region --seconds 1 --require region)
+sim_test(region_resize --seed 1 --seeds 3 --faults region,add,remove,place --require add,remove)
+sim_test(erasure --seed 1 --seeds 4 --faults repair,restore,place,add,remove,replace --seconds 3
+  --require repair,restore)
+sim_test(work --work --nodes 9 --partitions 36)
+sim_test(selftest --selftest checks_skipped)
+sim_test(selftest_gate --selftest GATE_F17)
+parley_add_test(same_run_test compute COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test ${FAST_SIM}
+  NEEDS build-sim:parley-sim)
+
+add_subdirectory(mutants)

@@ -21,8 +21,7 @@ static char why[RIG_WHY_BYTES], path[128];
 static void set_up(void)
 {
     char log[128];
-    if (getuid() != 0) cr_skip("needs root");
-    if (access("/dev/fuse", F_OK) != 0) cr_skip("needs /dev/fuse");
+    if (rig_choose(&(struct rig_config){0}, "none", "fuse", why) != 0) cr_skip_test("%s", why);
     dir_set_up(&dir);
     snprintf(path, sizeof(path), "%s/n1", dir.path);
     snprintf(log, sizeof(log), "%s/tools.log", dir.path);
@@ -35,6 +34,7 @@ static void set_up(void)
 
 static void tear_down(void)
 {
+    if (disk == NULL) return;
     disk_destroy(disk);
     keeper_destroy(keeper);
     dir_tear_down(&dir);

@@ -5,6 +5,7 @@
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "jepsen/rig/net.h"
@@ -22,15 +23,17 @@ static void address_to(const char *host, struct sockaddr_in *out)
     cr_assert_eq(inet_pton(AF_INET, host, &out->sin_addr), 1);
 }
 
-/* Make the network of that number with a connection in it; false: that was all that can be here. */
-static bool net_open(unsigned number)
+/* Makes the network that PARLEY_NET names (default proxy), with a connection in it. */
+static void net_open(void)
 {
-    static const enum rig_net kinds[] = {RIG_NET_PROXY, RIG_NET_TAP};
+    const char *kind = getenv("PARLEY_NET");
+    struct rig_config chosen;
     struct sockaddr_in address;
     char host[64];
-    if (number == (getuid() == 0 ? 2 : 1)) return false;
+    if (rig_choose(&chosen, kind != NULL ? kind : "proxy", "dir", why) != 0)
+        cr_skip_test("%s", why);
     struct net_config config = {
-        .kind = kinds[number], .places = PLACES, .seed = 1, .ports = {PORT, PORT + 1}};
+        .kind = chosen.net, .places = PLACES, .seed = 1, .ports = {PORT, PORT + 1}};
     cr_assert_eq(net_create(&config, &net, why), 0, "%s", why);
     int listener = net_socket(net, 0);
     net_address(net, 0, 0, host);
@@ -44,17 +47,17 @@ static bool net_open(unsigned number)
     server = accept(listener, NULL, NULL);
     cr_assert(server >= 0);
     close(listener);
-    return true;
 }
 
 static void net_close(void)
 {
+    if (net == NULL) return;
     close(server);
     close(client);
     net_destroy(net);
 }
 
-TestSuite(net, .timeout = 120);
+TestSuite(net, .init = net_open, .fini = net_close, .timeout = 120);
 
 /* A byte sent on one socket comes out of the other within ms. */
 static bool passes(int from, int to, int ms)
@@ -73,50 +76,42 @@ static uint64_t now_ms(void)
 
 Test(net, a_delay_is_kept_and_each_way_has_its_own)
 {
-    for (unsigned i = 0; net_open(i); i++, net_close()) {
-        cr_assert(passes(client, server, LATE_MS));
-        net_set(net, 1, 0, (struct net_link){.delay_us = 150000});
-        uint64_t start_ms = now_ms();
-        cr_assert(passes(client, server, LATE_MS));
-        cr_expect_geq(now_ms() - start_ms, 150);
-        net_heal(net);
-        cr_expect(passes(server, client, LATE_MS));
-    }
+    cr_assert(passes(client, server, LATE_MS));
+    net_set(net, 1, 0, (struct net_link){.delay_us = 150000});
+    uint64_t start_ms = now_ms();
+    cr_assert(passes(client, server, LATE_MS));
+    cr_expect_geq(now_ms() - start_ms, 150);
+    net_heal(net);
+    cr_expect(passes(server, client, LATE_MS));
 }
 
 /* What was sent meanwhile comes after healing: TCP sends it again. */
 Test(net, a_cut_holds_one_way_until_it_is_healed)
 {
-    for (unsigned i = 0; net_open(i); i++, net_close()) {
-        char byte;
-        net_set(net, 1, 0, (struct net_link){.cut = true});
-        cr_assert(!passes(client, server, SOON_MS));
-        cr_expect(passes(server, client, LATE_MS), "the other way is open");
-        cr_expect(net_get(net, 1, 0).cut && !net_get(net, 0, 1).cut);
-        net_heal(net);
-        cr_expect_eq(read(server, &byte, 1), 1);
-        cr_expect(passes(client, server, LATE_MS));
-    }
+    char byte;
+    net_set(net, 1, 0, (struct net_link){.cut = true});
+    cr_assert(!passes(client, server, SOON_MS));
+    cr_expect(passes(server, client, LATE_MS), "the other way is open");
+    cr_expect(net_get(net, 1, 0).cut && !net_get(net, 0, 1).cut);
+    net_heal(net);
+    cr_expect_eq(read(server, &byte, 1), 1);
+    cr_expect(passes(client, server, LATE_MS));
 }
 
 /* An unplugged place is as one without power: not even the end of a connection gets out. */
 Test(net, an_unplugged_place_says_nothing)
 {
-    for (unsigned i = 0; net_open(i); i++, net_close()) {
-        struct pollfd fd = {.fd = server, .events = POLLIN};
-        net_plug(net, 1, false);
-        cr_assert_eq(shutdown(client, SHUT_RDWR), 0);
-        cr_expect_eq(poll(&fd, 1, SOON_MS), 0);
-        net_plug(net, 1, true);
-        cr_expect_eq(poll(&fd, 1, LATE_MS), 1);
-    }
+    struct pollfd fd = {.fd = server, .events = POLLIN};
+    net_plug(net, 1, false);
+    cr_assert_eq(shutdown(client, SHUT_RDWR), 0);
+    cr_expect_eq(poll(&fd, 1, SOON_MS), 0);
+    net_plug(net, 1, true);
+    cr_expect_eq(poll(&fd, 1, LATE_MS), 1);
 }
 
 Test(net, a_lossy_link_is_slow_but_delivers_all)
 {
-    for (unsigned i = 0; net_open(i); i++, net_close()) {
-        net_set(net, 1, 0, (struct net_link){.loss_permille = 200, .jitter_us = 2000});
-        for (int k = 0; k < 20; k++)
-            cr_assert(passes(client, server, LATE_MS));
-    }
+    net_set(net, 1, 0, (struct net_link){.loss_permille = 200, .jitter_us = 2000});
+    for (int k = 0; k < 20; k++)
+        cr_assert(passes(client, server, LATE_MS));
 }

@@ -40,6 +40,12 @@ static void create(unsigned nodes, unsigned fronts, const char *net, const char 
     cr_assert_eq(err, 0, "%s", why);
 }
 
+static void skip_without(const char *net, const char *disk)
+{
+    struct rig_config config;
+    if (rig_choose(&config, net, disk, why) != 0) cr_skip_test("%s", why);
+}
+
 /* Each partition has a leader: soon, when a leadership is just moving. */
 static bool all_led(void)
 {
@@ -179,7 +185,7 @@ Test(rig, faults_of_processes_begin_and_end_and_all_run_afterwards)
 /* The last one is long enough for an election: the leader hears nobody. */
 Test(rig, faults_of_the_network_begin_and_heal)
 {
-    if (getuid() != 0) cr_skip("needs root");
+    skip_without("tap", "dir");
     create(3, 1, "tap", "dir");
     cr_expect(all_led());
     struct seen seen = let_loose(
@@ -197,7 +203,7 @@ Test(rig, faults_of_the_network_begin_and_heal)
 /* All nodes lose power at once, one fails to sync, disks fill up and stall, clocks go wild. */
 Test(rig, faults_of_disks_and_clocks_begin_and_heal)
 {
-    if (getuid() != 0) cr_skip("needs root");
+    skip_without("none", "fuse");
     create(3, 1, "none", "fuse");
     struct seen seen = let_loose(
         "{:at 0, :for 100, :fault :power, :how :all, :seed 1}\n"
@@ -295,7 +301,7 @@ Test(rig, a_killed_harness_leaves_nothing_behind)
 {
     int ready[2];
     char byte;
-    if (getuid() != 0) cr_skip("needs root");
+    skip_without("tap", "fuse");
     cr_assert_eq(pipe(ready), 0);
     pid_t harness = fork();
     if (harness == 0) {

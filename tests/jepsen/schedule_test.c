@@ -96,6 +96,19 @@ Test(schedule, every_kind_comes_and_families_do_not_overlap)
     }
 }
 
+Test(schedule, the_seed_of_harness_test_draws_every_kind)
+{
+    struct schedule schedule;
+    size_t count;
+    const struct fault_kind *kinds = fault_kinds(&count);
+    uint32_t seen = 0;
+    schedule_draw(HARNESS_SEED, all_kinds(), HARNESS_MINUTES * 60000, &schedule);
+    for (size_t i = 0; i < schedule.count; i++)
+        seen |= 1u << (schedule.faults[i].kind - kinds);
+    cr_expect_eq(seen, all_kinds(), "missing kinds: %#x", all_kinds() & ~seen);
+    schedule_free(&schedule);
+}
+
 /* Whatever was not synced is missed then, by all nodes at once. */
 Test(schedule, the_power_of_all_nodes_goes_in_the_end)
 {

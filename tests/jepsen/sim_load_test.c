@@ -43,3 +43,18 @@ Test(sim_load, signals_may_be_lost_while_the_leader_changes)
     cr_expect_null(load_wrong(load));
     cr_expect_gt(load_counts(load)->signals, 0);
 }
+
+/* Otherwise, a follower's work would be missing, or be counted with the next request. */
+Test(sim_load, a_cost_includes_the_work_of_a_late_follower)
+{
+    load_calm(load);
+    load_stop(load);
+    world_run_for(grid.world, 10 * SECOND_US);
+    part_t part = client_partition_of(grid.client, slice_str("k/small"));
+    unsigned leader = (unsigned)grid_leader(&grid, part), late = (leader + 1) % 3;
+    index_t before = part_applied(grid_part(&grid, leader, part));
+    sim_node_pause(grid.nodes[late].sim, SECOND_US / 5);
+    cr_expect_gt(load_send_cost(load, "k/small"), 0);
+    cr_expect_gt(part_applied(grid_part(&grid, late, part)), before,
+                 "the measurement ended before the follower applied the request");
+}

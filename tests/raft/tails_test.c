@@ -505,7 +505,7 @@ static uint64_t longest_turn(unsigned count)
 Test(tails, turns_during_a_leader_change_do_not_grow_with_the_number_of_tails)
 {
     uint64_t few = longest_turn(3000), many = longest_turn(12000);
-    cr_expect_lt(many, 2 * few, "%llu steps, after %llu", (unsigned long long)many,
+    cr_expect_lt(many, few + few / 4, "%llu steps, after %llu", (unsigned long long)many,
                  (unsigned long long)few);
     mutant_plant("tails_unpaced");
     cr_expect_gt(longest_turn(12000), 2 * few);

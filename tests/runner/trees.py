@@ -15,6 +15,7 @@ OPTIONS = {
     "build-test": [*CLANG, "-DSANITIZE=address,undefined", "-DTESTS=ON"],
     "build": ["-DCMAKE_BUILD_TYPE=Release"],
     "build-race": [*CLANG, "-DSANITIZE=thread"],
+    "build-sim": [*CLANG, "-DMUTANTS=ON"],
 }
 PROGRESS_SECONDS = 15
 

@@ -34,36 +34,22 @@ soak(second_factor soak "./second_factor_test -j1" second_factor_test sanitized)
 # Whole clusters, simulated and real, and the checker of their histories.
 soak(sim_seeds soak-compute "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five soak-compute "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
-soak(sim_groups soak-compute "${PROJECT_SOURCE_DIR}/build/parley-sim --seed $seed --seeds 30 --nodes 9"
-  build:parley-sim)
-soak(sim_split_votes soak-compute "${PROJECT_SOURCE_DIR}/build/parley-sim --seed 106 --nodes 9" build:parley-sim)
-soak(sim_63_nodes soak-compute "${PROJECT_SOURCE_DIR}/build/parley-sim --seed $seed --nodes 63 --partitions 1024 \
-  --seconds 30" build:parley-sim)
+soak(sim_groups soak-compute "${PROJECT_SOURCE_DIR}/build-sim/parley-sim --seed $seed --seeds 30 --nodes 9"
+  build-sim:parley-sim)
+soak(sim_63_nodes soak-compute "${PROJECT_SOURCE_DIR}/build-sim/parley-sim --seed $seed --nodes 63 --partitions 1024 \
+  --seconds 30" build-sim:parley-sim)
 soak(sim_work soak-compute "./parley-sim --work --seed $seed --nodes 63 --partitions 1024" parley-sim)
-soak(selftest soak-compute "${tests}/jepsen/selftest_test ./parley-sim duplicate_admitted cursor_last_wins \
-  apply_unstable resume_skips GATE_F17" parley-sim)
-soak(selftest_keys soak "for bug in claim_unchecked claimed_revived enqueued_twice fence_skipped \
-  roster_unchecked; do ./parley-jepsen selftest $bug --out jepsen-keys; done; rm -r jepsen-keys"
-  sanitized parley-jepsen)
 soak(sim_gray soak-compute "./parley-sim --seed $seed --seeds 60 --faults gray --seconds 1" parley-sim)
 soak(sim_gray_resize soak-compute "./parley-sim --seed $seed --seeds 20 --faults gray,add,remove,place --seconds 2"
   parley-sim)
-soak(selftest_gray soak-compute "for bug in late_votes_lost election_interrupted timeouts_fixed slow_disk_stalled \
-  handover_unapplied map_saved_on_loop; do \
-  ./parley-sim --selftest --mutant $bug --faults gray --seconds 1; done" parley-sim)
 soak(sim_firewall soak-compute "./parley-sim --seed $seed --seeds 20 --faults firewall,outage,add,remove,place \
-  --seconds 1 && ./parley-sim --selftest --mutant relay_off --faults firewall" parley-sim)
+  --seconds 1" parley-sim)
 soak(sim_regions soak-compute "./parley-sim --seed $seed --seeds 20 --faults region,kill,power,cut,isolate,halves,deaf,\
 lossy,transfer,restart,replace,client && ./parley-sim --seed $seed --seeds 10 --nodes 5 --faults region \
   --seconds 1 && ./parley-sim --seed $seed --seeds 10 --faults region,add,remove,place" parley-sim)
 soak(regions soak-system "${tests}/bench/regions --quiet-seconds 60" release build:parley-jepsen)
 soak(sim_erasure soak-compute "./parley-sim --seed $seed --seeds 20 --faults repair,restore,place,add,remove,replace \
-  --seconds 3 && for bug in erased_stays erased_first_only; do \
-  ./parley-sim --selftest --mutant $bug --faults repair --seconds 1; done" parley-sim)
-soak(selftest_storage soak-compute "for bug in salt_reused delta_plain wrong_key_damage; do \
-  ./parley-sim --selftest --mutant $bug --faults keys,wrongkey,replace; done && \
-  for bug in cold_erase_lost cold_key_kept cold_unverified; do \
-  ./parley-sim --selftest --mutant $bug --faults cold; done" parley-sim)
+  --seconds 3" parley-sim)
 soak(harness_gray soak-system "${PROJECT_SOURCE_DIR}/build/parley-jepsen run --faults slowkill,crawl --minutes 6 \
   --rate 100 --seed $seed --out jepsen-gray && rm -r jepsen-gray" release build:parley-jepsen)
 soak(harness_nine soak-system "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build 5 $seed 200 --nodes 9"

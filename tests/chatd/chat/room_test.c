@@ -539,6 +539,20 @@ Test(room, who_follows_from_the_middle_of_a_transaction_gets_all_of_it)
     cr_expect_eq(seat->following.position, 11);
 }
 
+Test(room, a_blocked_subscriber_is_told_that_it_missed_a_message)
+{
+    struct seat *seat = seat_take(&session, slice_str("c/g"));
+    room_learns(3, 20);
+    follow_begin(seat, 9, FOLLOW_EV);
+    tell_event(10, EVENT_MSG);
+    blocked = true;
+    tell_event(11, EVENT_MSG);
+    tell_head(11, 21);
+    blocked = false;
+    session_unblocked(&session);
+    cr_expect(heard("\"why\":\"lag\""), "the message was dropped silently");
+}
+
 /* ---- what a client asks for ---- */
 
 static void ask(const char *text)
