@@ -4,6 +4,7 @@
  * could demote that user, reset their password, and act as them. */
 #include "chatd/admin/people.h"
 #include "chatd/admin/user_state.h"
+#include "chatd/db/lock.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -135,7 +136,6 @@ static void note_admin(void *arg, const struct person_view *admin)
     search->found_other |= !slice_is(search->user, admin->id);
 }
 
-/* If the last two step down at the same moment, an operator has to appoint a new one. */
 static int require_other_admin(struct rpc *rpc)
 {
     const struct txn_check checks[] = {
@@ -155,6 +155,17 @@ static int require_other_admin(struct rpc *rpc)
     return rpc_fail(rpc, FAULT_DENIED, "you are the only administrator: appoint another one first");
 }
 
+/* Without the lock, the last two administrators could each rely on the other one to stay. */
+static int resign(struct rpc *rpc, const char *role)
+{
+    struct db_lock lock;
+    int err = db_lock(rpc->task, slice_str(LOCK_ADMINS), rpc->user, &lock);
+    if (err == 0) err = require_other_admin(rpc);
+    if (err == 0) err = change_user(rpc, role, user_state_role(rpc->task, role), true);
+    db_unlock(rpc->task, &lock, err);
+    return err;
+}
+
 static int op_user_role(struct rpc *rpc)
 {
     const char *role = ROLES_BY_NAME[arg_choice(rpc->args, "rank")];
@@ -165,10 +176,8 @@ static int op_user_role(struct rpc *rpc)
      * could undo a demotion that an operator has just made. */
     if (own && strcmp(role, RANK_ADMIN) == 0)
         return rpc_bad_field(rpc, "user", "is an administrator already");
-    int err = own ? require_other_admin(rpc) : 0;
-    if (err != 0) return err;
-    return change_user(rpc, role, user_state_role(rpc->task, role),
-                       own || strcmp(role, RANK_ADMIN) == 0);
+    if (own) return resign(rpc, role);
+    return change_user(rpc, role, user_state_role(rpc->task, role), strcmp(role, RANK_ADMIN) == 0);
 }
 
 static int op_user_deactivate(struct rpc *rpc)

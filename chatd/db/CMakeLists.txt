@@ -8,6 +8,7 @@ target_sources(parley_chat PRIVATE
   group_state.c
   keys.c
   lists.c
+  lock.c
   message_ref.c
   org_profile.c
   photo.c

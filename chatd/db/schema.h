@@ -345,9 +345,10 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define DIRECTORY_LIST "l/"              /* <digit> <words of the name> <subject>: the name. */
 #define DIRECTORY_LISTS_COMPLETE "lists" /* Empty: every user has their DIRECTORY_LIST keys. */
 
-/* Locks on the titles that open groups are about to get (chatd/groups/unique_title.h). A key is the
- * hash of a title, and its value is the u64 time at which the lock expires, then the group. */
-#define TITLE_LOCKS_STREAM "open/locks"
+/* Locks (chatd/db/lock.h). A value is the u64 time at which the lock expires, then its holder. A
+ * key is the hash of a title that an open group is about to get, or LOCK_ADMINS. */
+#define LOCKS_STREAM "open/locks"
+#define LOCK_ADMINS "admins" /* An administrator is giving up the role. */
 
 /* ---- A profile photo or the logo (LEVEL_WORKPLACE, chatd/db/photo.h) ---- */
 

@@ -228,7 +228,7 @@ static int check_unique(struct rpc *rpc, struct change *change, const struct roo
     bool open = wanted->settings != NULL ? chat_rules_of(wanted->settings).open : about->rules.open;
     bool kept = about->rules.open && unchanged(title, about->title, "");
     if (!wanted->unique || !open || !has_text(title) || kept) return CHANGE_COMMIT;
-    if (wanted->lock.version != 0) /* If it differs, the group was renamed meanwhile. */
+    if (wanted->lock.held.version != 0) /* If it differs, the group was renamed meanwhile. */
         return slice_equal(wanted->lock.title, slice_str(title))
                    ? CHANGE_COMMIT
                    : rpc_refuse(rpc, (struct fault){.kind = FAULT_RATE});

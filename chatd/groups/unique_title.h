@@ -2,20 +2,19 @@
  *
  * The directory tells which titles are in use, but it follows the groups with a delay. So the title
  * is locked from before the lookup until the directory has it. If a front-end dies in between, the
- * lock expires after TITLE_LOCK_MS, and by then the repair job has normally updated the directory.
+ * lock expires after DB_LOCK_MS, and by then the repair job has normally updated the directory.
  * Titles are compared after normalization (chatd/proto/normalize.h).
  * Thread: the worker's. Tests: channels_test. */
 #ifndef CHATD_GROUPS_UNIQUE_TITLE_H_
 #define CHATD_GROUPS_UNIQUE_TITLE_H_
 
+#include "chatd/db/lock.h"
 #include "chatd/rpc/rpc.h"
-
-enum { TITLE_LOCK_MS = 60000 };
 
 /* All zeroes: nothing is locked. The slices are in the task's memory. */
 struct title_lock {
-    struct slice title, key;
-    uint64_t version;
+    struct slice title;
+    struct db_lock held;
 };
 
 /* Lock the title for chat, and refuse with FAULT_TAKEN if another open group has it. title: copied.
