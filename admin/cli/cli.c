@@ -62,7 +62,7 @@ int cli_set_nodes(void *arg, const char *value, const char **why)
 static int set_json(void *arg, const char *value, const char **why)
 {
     (void)arg, (void)value, (void)why;
-    output_use_json();
+    output_use_json(true);
     return 0;
 }
 

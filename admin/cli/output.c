@@ -12,9 +12,9 @@ enum { PROGRESS_INTERVAL_S = 3 };
 static bool json_mode;
 static time_t progress_s; /* When progress was last printed, or first reported. */
 
-void output_use_json(void)
+void output_use_json(bool json)
 {
-    json_mode = true;
+    json_mode = json;
 }
 
 bool output_is_json(void)

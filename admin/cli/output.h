@@ -19,7 +19,7 @@ enum { EXIT_NO_NODE = 3, EXIT_UNHEALTHY = 10 };
 /* Both values of "%" PRIu64 " chat%s": 1 chat, 2 chats. */
 #define PLURAL(count) (uint64_t)(count), (count) == 1 ? "" : "s"
 
-void output_use_json(void); /* --json was given. */
+void output_use_json(bool json); /* Whether --json was given. */
 bool output_is_json(void);
 
 /* Print one line to stderr, with --json as {"error": "...", "exit": 1}. Returns exit_code. */

@@ -29,9 +29,6 @@
 #endif
 
 enum {
-    /* Address space; only the pages that are touched take memory. Libraries such as OpenSSL and
-     * ICU run on this stack too. */
-    STACK_BYTES = 512 * 1024,
     GUARD_BYTES = 64 * 1024, /* A multiple of every page size. */
 };
 
@@ -84,28 +81,28 @@ static void prepare(struct coroutine *coroutine)
     ucontext_t *context = &coroutine->inside.context;
     uint64_t address = (uintptr_t)coroutine;
     CHECK(getcontext(context) == 0);
-    context->uc_stack =
-        (stack_t){.ss_sp = coroutine->mapping + GUARD_BYTES, .ss_size = STACK_BYTES};
+    context->uc_stack = (stack_t){.ss_sp = coroutine->mapping + GUARD_BYTES,
+                                  .ss_size = coroutine->inside.stack_bytes};
     makecontext(context, (void (*)(void))start, 2, (unsigned)(address >> 32), (unsigned)address);
 }
 
-struct coroutine *coroutine_create(void (*body)(void *arg), void *arg)
+struct coroutine *coroutine_create(void (*body)(void *arg), void *arg, size_t stack_bytes)
 {
-    char *mapping = mmap(NULL, GUARD_BYTES + STACK_BYTES, PROT_NONE,
+    char *mapping = mmap(NULL, GUARD_BYTES + stack_bytes, PROT_NONE,
                          MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK, -1, 0);
     if (mapping == MAP_FAILED) return NULL;
     char *stack = mapping + GUARD_BYTES;
-    if (mprotect(stack, STACK_BYTES, PROT_READ | PROT_WRITE) != 0) {
-        CHECK(munmap(mapping, GUARD_BYTES + STACK_BYTES) == 0);
+    if (mprotect(stack, stack_bytes, PROT_READ | PROT_WRITE) != 0) {
+        CHECK(munmap(mapping, GUARD_BYTES + stack_bytes) == 0);
         return NULL;
     }
     struct coroutine *coroutine = mem_alloc(sizeof(*coroutine));
     *coroutine =
-        (struct coroutine){.inside = {.stack = stack, .stack_bytes = STACK_BYTES},
+        (struct coroutine){.inside = {.stack = stack, .stack_bytes = stack_bytes},
                            .body = body,
                            .arg = arg,
                            .mapping = mapping,
-                           .valgrind_id = VALGRIND_STACK_REGISTER(stack, stack + STACK_BYTES)};
+                           .valgrind_id = VALGRIND_STACK_REGISTER(stack, stack + stack_bytes)};
     TSAN(coroutine->inside.sanitizer = __tsan_create_fiber(0));
     prepare(coroutine);
     return coroutine;
@@ -114,10 +111,10 @@ struct coroutine *coroutine_create(void (*body)(void *arg), void *arg)
 void coroutine_destroy(struct coroutine *coroutine)
 {
     /* Its frames never returned, and would leave the next mapping at this address poisoned. */
-    ASAN(__asan_unpoison_memory_region(coroutine->inside.stack, STACK_BYTES));
+    ASAN(__asan_unpoison_memory_region(coroutine->inside.stack, coroutine->inside.stack_bytes));
     TSAN(__tsan_destroy_fiber(coroutine->inside.sanitizer));
     VALGRIND_STACK_DEREGISTER(coroutine->valgrind_id);
-    CHECK(munmap(coroutine->mapping, GUARD_BYTES + STACK_BYTES) == 0);
+    CHECK(munmap(coroutine->mapping, GUARD_BYTES + coroutine->inside.stack_bytes) == 0);
     free(coroutine);
 }
 

@@ -46,7 +46,7 @@ static struct task_stack *stack_take(struct scheduler *scheduler)
         return stack;
     }
     stack = mem_zero(sizeof(*stack));
-    stack->coroutine = coroutine_create(stack_main, stack);
+    stack->coroutine = coroutine_create(stack_main, stack, COROUTINE_STACK_BYTES);
     if (stack->coroutine != NULL) return stack;
     free(stack);
     return NULL;

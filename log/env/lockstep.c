@@ -6,13 +6,12 @@
 #include "log/env/lockstep.h"
 
 #include <poll.h>
+#include <stdlib.h>
 
 #include "log/base/pack.h"
 #include "log/env/env_uv_impl.h"
 
 enum { LOOPS_MAX = 8, ROUND_US = 50 };
-
-#define BEGIN_WALL_MS INT64_C(1800000000000) /* Any day; always the same, for times are stored. */
 
 struct loop {
     struct env_ops ops; /* What its env points to. */
@@ -28,6 +27,7 @@ struct lockstep {
     unsigned loops_count;
     uint64_t now_us;
     struct lockstep_counts counts;
+    bool (*guest)(uint64_t *due_us); /* NULL if there is none. */
 };
 
 static struct loop *loop_of(const struct env *env)
@@ -44,7 +44,7 @@ static uint64_t loop_now_us(struct env *env)
 
 static int64_t loop_wall_ms(struct env *env)
 {
-    return BEGIN_WALL_MS + (int64_t)(loop_now_us(env) / 1000);
+    return LOCKSTEP_WALL_MS + (int64_t)(loop_now_us(env) / 1000);
 }
 
 static uint64_t loop_slept_ms(struct env *env)
@@ -146,11 +146,12 @@ bool lockstep_run(struct lockstep *lockstep, const bool *done, uint64_t ms)
 {
     uint64_t until_us = lockstep->now_us + ms * 1000;
     while (done == NULL || !*done) {
-        bool busy = false;
+        uint64_t due_us = until_us;
         if (lockstep->now_us >= until_us) return false;
+        bool busy = lockstep->guest != NULL && lockstep->guest(&due_us);
         for (unsigned i = 0; i < lockstep->loops_count; i++)
             busy |= loop_turn(&lockstep->loops[i]);
-        lockstep->now_us = busy ? lockstep->now_us + ROUND_US : next_due_us(lockstep, until_us);
+        lockstep->now_us = busy ? lockstep->now_us + ROUND_US : next_due_us(lockstep, due_us);
     }
     return true;
 }
@@ -162,6 +163,22 @@ struct lockstep *lockstep_create(void)
     struct lockstep *lockstep = mem_zero(sizeof(*lockstep));
     lockstep->now_us = 1000 * 1000; /* To many, 0 is never. */
     return lockstep;
+}
+
+void lockstep_destroy(struct lockstep *lockstep)
+{
+    CHECK(lockstep->loops_count == 0);
+    free(lockstep);
+}
+
+void lockstep_set_guest(struct lockstep *lockstep, bool (*turn)(uint64_t *due_us))
+{
+    lockstep->guest = turn;
+}
+
+uint64_t lockstep_now_us(const struct lockstep *lockstep)
+{
+    return lockstep->now_us;
 }
 
 void lockstep_add(struct lockstep *lockstep, struct env_uv *uv)

@@ -258,7 +258,7 @@ int main(int argc, char **argv)
 {
     static struct bench bench;
     struct cpu cpu;
-    output_use_json();
+    output_use_json(true);
     if (argc != 5 + SERVERS) {
         fprintf(stderr, "usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID\n");
         return EXIT_USAGE;

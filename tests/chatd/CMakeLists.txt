@@ -1,3 +1,16 @@
+# virtual_test(NAME LIBRARY FILE...): NAME_test runs its cluster in one process, on virtual time.
+function(virtual_test name library)
+  parley_test(${name}_test chat "${library}" ${ARGN})
+  target_link_libraries(${name}_test PRIVATE parley_test_virtual)
+  set_property(TEST ${name}_test APPEND PROPERTY ENVIRONMENT PARLEY_CLUSTER=virtual)
+endfunction()
+
+# chat_test(NAME LIBRARY FILE...): the same, and NAME_process_test runs its cases on real processes.
+function(chat_test name library)
+  virtual_test(${name} "${library}" ${ARGN})
+  parley_add_test(${name}_process_test process COMMAND ${name}_test -j1 NEEDS ${name}_test sanitized)
+endfunction()
+
 parley_test(ids_test unit parley_chat
   proto/ids_test.c)
 parley_test(position_test unit parley_chat
@@ -12,14 +25,12 @@ parley_test(metrics_test unit parley_chat
 parley_test(chatd_test process parley_chat
   chatd_test.c)
 add_dependencies(chatd_test chatd)
-target_compile_definitions(chatd_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(https_test process parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
   ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   net/https_test.c)
 add_dependencies(https_test chatd)
 target_link_libraries(https_test PRIVATE PkgConfig::SSL)
-target_compile_definitions(https_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(cert_keeper_test unit parley_chat
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
   ${CMAKE_SOURCE_DIR}/admin/cli/output.c
@@ -114,53 +125,53 @@ foreach(name compress transport transport_http transport_api transport_chaos)
   parley_add_test(${name}_tls_test process COMMAND ${name}_test -j1 --filter ${tls_${name}}
     ENV PARLEY_TLS=1 NEEDS ${name}_test)
 endforeach()
-parley_test(protocol_test process parley_chat
+chat_test(protocol parley_chat
   lib/people.c
   protocol_test.c)
-parley_test(about_test process parley_chat
+chat_test(about parley_chat
   messages/about_test.c
   lib/people.c)
-parley_test(block_test process parley_chat
+chat_test(block parley_chat
   users/block_test.c
   lib/people.c)
-parley_test(device_test process parley_chat
+chat_test(device parley_chat
   accounts/device_test.c
   lib/people.c)
-parley_test(keys_test process parley_chat
+chat_test(keys parley_chat
   keys/keys_test.c
   lib/browser.c
   lib/people.c)
 parley_fuzz(chat_keys_fuzz parley_chat 3000
   keys/signatures_fuzz.c)
-parley_test(me_test process parley_chat
+chat_test(me parley_chat
   users/me_test.c
   lib/people.c)
-parley_test(call_test process parley_chat
+chat_test(call parley_chat
   calls/call_test.c
   lib/people.c)
-parley_test(note_test process parley_chat
+chat_test(note parley_chat
   sync/note_test.c
   lib/people.c)
-parley_test(inputs_test process parley_chat
+chat_test(inputs parley_chat
   rpc/inputs_test.c
   lib/people.c)
-parley_test(groups_test process parley_chat
+chat_test(groups parley_chat
   groups/groups_test.c
   lib/people.c)
-parley_test(encryption_test process parley_chat
+chat_test(encryption parley_chat
   groups/encryption_test.c
   lib/browser.c
   lib/people.c)
-parley_test(fold_test process parley_chat
+chat_test(fold parley_chat
   messages/fold_test.c
   lib/people.c)
-parley_test(forward_test process parley_chat
+chat_test(forward parley_chat
   messages/forward_test.c
   lib/people.c)
-parley_test(thread_test process parley_chat
+chat_test(thread parley_chat
   lib/people.c
   messages/thread_test.c)
-parley_test(hist_test process parley_chat
+chat_test(hist parley_chat
   messages/hist_test.c
   lib/people.c)
 # Plays the client library and the connection: named before the libraries that have them.
@@ -178,22 +189,22 @@ parley_test(query_test unit parley_chat
   search/query_test.c)
 parley_fuzz(query_fuzz parley_chat 3000
   search/query_fuzz.c)
-parley_test(search_test process parley_chat
+chat_test(search parley_chat
   lib/people.c
   search/search_test.c)
-parley_test(seen_test process parley_chat
+chat_test(seen parley_chat
   lib/people.c
   messages/seen_test.c)
-parley_test(account_test process parley_chat
+chat_test(account parley_chat
   accounts/account_test.c
   lib/browser.c
   lib/people.c)
-parley_test(console_test process parley_chat
+chat_test(console parley_chat
   admin/console_test.c
   lib/browser.c
   lib/people.c
   lib/receiver.c)
-parley_test(acts_test process parley_chat
+chat_test(acts parley_chat
   moderation/acts_test.c
   lib/browser.c
   lib/people.c)
@@ -203,7 +214,7 @@ parley_test(audit_test unit parley_chat
 parley_test(challenge_test unit parley_sim_grid
   accounts/challenge_test.c)
 target_link_libraries(challenge_test PRIVATE parley_chat)
-parley_test(passkey_test process parley_chat
+chat_test(passkey parley_chat
   lib/authenticator.c
   lib/browser.c
   accounts/passkey_test.c
@@ -216,28 +227,28 @@ parley_test(totp_test unit parley_chat
   lib/oathtool.c)
 parley_fuzz(totp_fuzz parley_chat 5000
   accounts/totp_fuzz.c)
-parley_test(second_factor_test process parley_chat
+chat_test(second_factor parley_chat
   accounts/second_factor_test.c
   lib/authenticator.c
   lib/browser.c
   lib/oathtool.c
   lib/people.c)
 target_link_libraries(second_factor_test PRIVATE PkgConfig::CRYPTO)
-parley_test(signin_test process parley_chat
+chat_test(signin parley_chat
   lib/browser.c
   lib/people.c
   accounts/signin_test.c)
-parley_test(welcome_test process parley_chat
+chat_test(welcome parley_chat
   lib/browser.c
   lib/people.c
   accounts/welcome_test.c)
-parley_test(sight_test process parley_chat
+chat_test(sight parley_chat
   lib/browser.c
   lib/people.c
   live/sight_test.c)
 parley_test(sends_test unit parley_chat
   live/sends_test.c)
-parley_test(repair_test process parley_sim_grid
+chat_test(repair parley_sim_grid
   groups/repair_test.c
   lib/people.c)
 target_link_libraries(repair_test PRIVATE parley_chat)
@@ -254,23 +265,22 @@ target_link_libraries(db_test PRIVATE parley_chat)
 parley_test(directory_test unit parley_sim_grid
   db/directory_test.c)
 target_link_libraries(directory_test PRIVATE parley_chat)
-parley_test(hooks_test process parley_chat
+chat_test(hooks parley_chat
   lib/browser.c
   bots/hooks_test.c
   lib/people.c
   lib/receiver.c)
 target_compile_definitions(hooks_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
-parley_test(preview_test process parley_chat
+chat_test(preview parley_chat
   lib/people.c
   previews/preview_test.c
   lib/receiver.c)
 parley_fuzz(page_fuzz parley_chat 9000
   previews/page_fuzz.c)
-parley_test(trace_test process parley_chat
+chat_test(trace parley_chat
   lib/people.c
   live/trace_test.c)
-target_compile_definitions(trace_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_test(files_test process parley_chat
+chat_test(files parley_chat
   files/files_rig.c
   files/files_test.c
   lib/people.c
@@ -287,26 +297,26 @@ if(EXISTS ${MINIO})
 else()
   parley_add_test(s3_test process COMMAND sh -c "echo needs MinIO && exit 77")
 endif()
-parley_test(http_test process parley_chat
+chat_test(http parley_chat
   rpc/http_test.c
   lib/people.c)
 target_compile_definitions(http_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_test(rates_test process parley_chat
+chat_test(rates parley_chat
   lib/people.c
   limits/rates_test.c)
-parley_test(ops_chaos_test process parley_chat
+chat_test(ops_chaos parley_chat
   ops_chaos_test.c)
-parley_test(chaos_test process parley_chat
+chat_test(chaos parley_chat
   chaos_person.c
   chaos_test.c
   lib/people.c)
-parley_test(counts_test process parley_chat
+chat_test(counts parley_chat
   live/counts_device.c
   live/counts_model.c
   live/counts_test.c)
-parley_test(reference_test process parley_chat
+chat_test(reference parley_chat
   lib/authenticator.c
   lib/browser.c
   lib/people.c
@@ -314,13 +324,13 @@ parley_test(reference_test process parley_chat
   rpc/reference_test.c)
 target_link_libraries(reference_test PRIVATE PkgConfig::CRYPTO)
 target_compile_definitions(reference_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
-parley_test(reports_test process parley_chat
+chat_test(reports parley_chat
   lib/people.c
   moderation/reports_test.c)
-parley_test(rpc_test process parley_chat
+chat_test(rpc parley_chat
   lib/people.c
   rpc/rpc_test.c)
-parley_test(rights_test process parley_chat
+chat_test(rights parley_chat
   lib/people.c
   rpc/rights_test.c)
 parley_test(slack_test unit parley_chat
@@ -340,10 +350,31 @@ parley_fuzz(stun_fuzz parley_chat 20000
   doctor/stun_fuzz.c)
 parley_test(words_test unit parley_chat
   proto/words_test.c)
-parley_test(silence_test process parley_chat
+chat_test(silence parley_chat
   lib/people.c
   moderation/silence_test.c)
-parley_test(slow_reader_test process parley_chat
+chat_test(slow_reader parley_chat
   live/slow_reader_test.c)
 parley_add_test(python_client_test unit
   COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py -v)
+virtual_test(expiry parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/expiry_test.c
+  timing/scene.c)
+virtual_test(interleaving parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/interleaving_test.c
+  timing/scene.c)
+virtual_test(propagation parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/propagation_test.c
+  timing/scene.c)
+virtual_test(push_retry parley_chat
+  lib/browser.c
+  lib/people.c
+  lib/receiver.c
+  timing/push_retry_test.c
+  timing/scene.c)

@@ -22,12 +22,6 @@ static int64_t now_ms(void)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-static void sleep_ms(long ms)
-{
-    struct timespec time = {ms / 1000, ms % 1000 * 1000000};
-    (void)nanosleep(&time, NULL);
-}
-
 static void wrong(struct person *p, const char *format, ...) PRINTF_LIKE(2, 3);
 static void wrong(struct person *p, const char *format, ...)
 {
@@ -38,25 +32,14 @@ static void wrong(struct person *p, const char *format, ...)
     va_end(args);
 }
 
-static void say(struct person *p, const char *format, ...) PRINTF_LIKE(2, 3);
-static void say(struct person *p, const char *format, ...)
-{
-    char text[4096];
-    va_list args;
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
-    ws_send(&p->ws, text);
-}
-
 /* ---- following ---- */
 
 static void ask_hist(struct person *p)
 {
     p->catching_up = true;
     p->hists++;
-    say(p, "{\"i\":%d,\"hist\":{\"c\":\"%s\",\"from\":%lld,\"limit\":500}}", HIST_I, p->chat,
-        (long long)p->last + 1);
+    chat_send(&p->ws, "{\"i\":%d,\"hist\":{\"c\":\"%s\",\"from\":%lld,\"limit\":500}}", HIST_I,
+              p->chat, (long long)p->last + 1);
 }
 
 static void event_apply(struct person *p, json_t *ev)
@@ -93,14 +76,15 @@ static void hist_answered(struct person *p, json_t *tree)
     json_array_foreach(json_object_get(ok, "ev"), at, ev) event_apply(p, ev);
     bool more = ok == NULL || json_is_true(json_object_get(ok, "more"));
     if (more) {
-        if (p->last == before) sleep_ms(AGAIN_MS);
+        if (p->last == before) cluster_advance(AGAIN_MS);
         ask_hist(p);
         return;
     }
     p->catching_up = false;
     if (!p->reopen) return;
     p->reopen = false;
-    say(p, "{\"i\":%d,\"open\":{\"c\":\"%s\",\"from\":%lld}}", OPEN_I, p->chat, (long long)p->last);
+    chat_send(&p->ws, "{\"i\":%d,\"open\":{\"c\":\"%s\",\"from\":%lld}}", OPEN_I, p->chat,
+              (long long)p->last);
 }
 
 /* ---- sending ---- */
@@ -113,7 +97,8 @@ static void send_next(struct person *p)
     p->outstanding++;
     p->sent_ms = now_ms();
     if (p->outstanding == 1) p->heard_ms = p->sent_ms;
-    say(p,
+    chat_send(
+        &p->ws,
         "{\"i\":%lld,\"send\":{\"c\":\"%s\",\"n\":%lld,\"k\":\"msg\",\"b\":{\"text\":\"%s says "
         "%lld\"}}}",
         (long long)p->i, p->chat, (long long)n, p->user, (long long)n);
@@ -204,24 +189,10 @@ static void take(struct person *p, json_t *tree)
         hist_answered(p, tree);
     } else if (i == OPEN_I && json_object_get(tree, "ok") == NULL) {
         p->reopen = true;
-        sleep_ms(AGAIN_MS);
+        cluster_advance(AGAIN_MS);
         ask_hist(p);
     } else if (i >= FIRST_SEND_I) {
         send_answered(p, i, tree);
-    }
-}
-
-static void take_text(struct person *p, struct slice text)
-{
-    const char *at = text.data, *end = at + text.len;
-    while (at < end) {
-        const char *line = memchr(at, '\n', (size_t)(end - at));
-        if (line == NULL) line = end;
-        json_t *tree = json_loadb(at, (size_t)(line - at), 0, NULL);
-        if (tree == NULL) wrong(p, "no JSON: %.*s", (int)(line - at), at);
-        take(p, tree);
-        json_decref(tree);
-        at = line + 1;
     }
 }
 
@@ -229,7 +200,7 @@ static void person_connect(struct person *p)
 {
     uint16_t port = cluster_front(p->cluster, 1 + p->front++ % 2);
     if (!ws_try(&p->ws, port)) {
-        sleep_ms(AGAIN_MS);
+        cluster_advance(AGAIN_MS);
         return;
     }
     p->connects++;
@@ -239,10 +210,10 @@ static void person_connect(struct person *p)
     p->outstanding = 0;
     p->next_n = p->acked_n + 1;
     p->heard_ms = now_ms();
-    say(p,
-        "{\"i\":%d,\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"d\",\"epoch\":1,"
-        "\"pos\":{\"%s\":%lld}}}",
-        HELLO_I, p->token, p->chat, (long long)p->last);
+    char fields[256];
+    snprintf(fields, sizeof(fields), ",\"epoch\":1,\"pos\":{\"%s\":%lld}", p->chat,
+             (long long)p->last);
+    chat_hello(&p->ws, HELLO_I, p->token, "d", fields);
 }
 
 static void hangs(struct person *p)
@@ -263,13 +234,15 @@ static void person_turn(struct person *p)
     }
     send_due(p);
     if (ws_waits(&p->ws, TURN_MS)) {
-        struct slice text = ws_text(&p->ws);
-        if (text.data == NULL) {
+        json_t *objects = chat_receive(&p->ws);
+        if (objects == NULL) {
             ws_close(&p->ws);
             p->connected = false;
             return;
         }
-        take_text(p, text);
+        for (size_t i = 0; i < json_array_size(objects); i++)
+            take(p, json_array_get(objects, i));
+        json_decref(objects);
     }
     if (atomic_load(&p->finish) && p->acked_n == p->sent_n) atomic_store(&p->all_acked, true);
 }

@@ -15,8 +15,8 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+#include "tests/lib/chat_client.h"
 #include "tests/lib/cluster.h"
-#include "tests/lib/ws.h"
 
 enum {
     PERSON_SENDS_MAX = 4000,

@@ -31,12 +31,6 @@ static void tear_down(void)
 }
 TestSuite(chat_chaos, .init = set_up, .fini = tear_down, .timeout = 240);
 
-static void sleep_ms(long ms)
-{
-    struct timespec time = {ms / 1000, ms % 1000 * 1000000};
-    (void)nanosleep(&time, NULL);
-}
-
 /* A group of all, made by the first. */
 static void make_chat(char out[64])
 {
@@ -59,20 +53,20 @@ static void kill_and_restart(void)
         bool two = round == ROUNDS / 2; /* No majority for a while. */
         cluster_kill(&cluster, "logd", node, SIGKILL);
         if (two) cluster_kill(&cluster, "logd", other, SIGKILL);
-        sleep_ms(500);
+        cluster_advance(500);
         cluster_kill(&cluster, "chatd", front, SIGKILL);
-        sleep_ms(500);
+        cluster_advance(500);
         cluster_restart_logd(&cluster, node);
         if (two) cluster_restart_logd(&cluster, other);
         cluster_restart_chatd(&cluster, front);
-        sleep_ms(1500);
+        cluster_advance(1500);
     }
 }
 
 static void wait_for(atomic_bool *flag, atomic_bool *over)
 {
     while (!atomic_load(flag) && !atomic_load(over))
-        sleep_ms(10);
+        cluster_advance(10);
 }
 
 /* What one front-end says of the chat from seq on; the caller decrefs. */
@@ -151,7 +145,7 @@ Test(chat_chaos, nothing_acknowledged_is_lost_doubled_or_swapped)
         snprintf(user, sizeof(user), "p%d", i);
         person_start(&people[i], &cluster, chat, user, i < SENDERS);
     }
-    sleep_ms(1000);
+    cluster_advance(1000);
     kill_and_restart();
     for (int i = 0; i < PEOPLE; i++)
         atomic_store(&people[i].finish, true);

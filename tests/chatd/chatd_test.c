@@ -3,18 +3,16 @@
  *
  * Method: the real program, without a log store; hello needs none. */
 #include <criterion/criterion.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "chatd/client/auth.h"
+#include "tests/lib/chat_client.h"
 #include "tests/lib/dir.h"
 #include "tests/lib/ports.h"
-#include "tests/lib/ws.h"
+#include "tests/lib/program.h"
 
 enum { LISTEN, OPS }; /* Our ports, written {0} and {1} in settings. */
 
@@ -56,37 +54,15 @@ static void settings(const char *listen, const char *secret)
 
 static void start(void)
 {
-    chatd = fork();
-    cr_assert_geq(chatd, 0);
-    if (chatd > 0) return;
-    int fd = open(log_path, O_WRONLY | O_CREAT | O_APPEND, 0600);
-    if (dup2(fd, 2) == 2) execl(PARLEY_PROGRAMS "/chatd", "chatd", "--config", ini, (char *)NULL);
-    _exit(127);
+    chatd = program_start(log_path, "chatd --config '%s/chatd.ini'", dir.path);
 }
 
 /* Its exit code; its last words are in the log. */
 static int end(void)
 {
-    int status;
-    cr_assert_eq(waitpid(chatd, &status, 0), chatd);
+    int code = program_wait(chatd);
     chatd = 0;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
-
-static bool logged(const char *words)
-{
-    static char text[16384];
-    FILE *file = fopen(log_path, "re");
-    size_t got = file == NULL ? 0 : fread(text, 1, sizeof(text) - 1, file);
-    if (file != NULL) fclose(file);
-    text[got] = '\0';
-    return strstr(text, words) != NULL;
-}
-
-static void wait_log(const char *words)
-{
-    while (!logged(words)) /* The test has a time limit. */
-        (void)nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
+    return code;
 }
 
 static bool hears(struct ws *ws, const char *words)
@@ -97,15 +73,13 @@ static bool hears(struct ws *ws, const char *words)
 
 static void say_hello(struct ws *ws, const char *secret)
 {
-    struct buf hello = {0};
+    struct buf token = {0};
     struct auth_grant grant = {.user = slice_str("ann"), .exp_ms = 4000000000000};
-    static const char begin[] = "{\"i\":1,\"hello\":{\"v\":[1,1],\"dev\":\"d\",\"tok\":\"";
-    buf_put(&hello, begin, strlen(begin));
-    cr_assert_eq(auth_sign(&grant, slice_str(secret), &hello), 0);
-    buf_put(&hello, "\"}}", 4);
+    cr_assert_eq(auth_sign(&grant, slice_str(secret), &token), 0);
+    buf_u8(&token, 0);
     ws_open(ws, ports_get(LISTEN));
-    ws_send(ws, (char *)hello.data);
-    buf_free(&hello);
+    chat_hello(ws, 1, (char *)token.data, "d", "");
+    buf_free(&token);
 }
 
 /* Whether a token signed with secret is good for a hello. */
@@ -132,7 +106,7 @@ Test(chatd, probes_tell_alive_from_ready)
 {
     settings("[::]:{0}", "old");
     start();
-    wait_log("serving");
+    program_await_log(log_path, "serving");
     cr_expect(says("/healthz", 200, "ok"));
     cr_expect(says("/readyz", 503, "leader"));
     cr_expect(says("/metrics", 200, "chatd_sessions 0"));
@@ -145,21 +119,21 @@ Test(chatd, sighup_reads_the_keys_again)
 {
     settings("localhost:{0}", "old");
     start();
-    wait_log("serving");
+    program_await_log(log_path, "serving");
     cr_expect(welcome(OLD));
     cr_expect_not(welcome(NEW));
 
     settings("localhost:{2}", "new");
     kill(chatd, SIGHUP);
-    wait_log("configuration reloaded");
+    program_await_log(log_path, "configuration reloaded");
     cr_expect(welcome(NEW));
     cr_expect_not(welcome(OLD));
-    cr_expect(logged("restart option=listen"));
+    cr_expect(program_logged(log_path, "restart option=listen"));
 
     settings("localhost:{0}", "nowhere");
     kill(chatd, SIGHUP);
-    wait_log("keeping the current configuration");
-    cr_expect(logged("chatd.ini:5: key = "));
+    program_await_log(log_path, "keeping the current configuration");
+    cr_expect(program_logged(log_path, "chatd.ini:5: key = "));
     cr_expect(welcome(NEW));
     kill(chatd, SIGTERM);
     cr_expect_eq(end(), 0);
@@ -181,7 +155,7 @@ Test(chatd, the_exit_code_says_whether_to_try_again)
         settings(cases[i].listen, "old");
         start();
         cr_expect_eq(end(), cases[i].code, "%s", cases[i].listen);
-        cr_expect(logged(cases[i].words), "%s", cases[i].listen);
+        cr_expect(program_logged(log_path, cases[i].words), "%s", cases[i].listen);
         (void)unlink(log_path);
     }
 }
@@ -192,7 +166,7 @@ Test(chatd, without_the_cluster_nothing_is_done_for_a_device)
     struct ws ws;
     settings("localhost:{0}", "old");
     start();
-    wait_log("serving");
+    program_await_log(log_path, "serving");
     say_hello(&ws, OLD);
     cr_expect(hears(&ws, "\"ok\""));
     ws_send(&ws, "{\"i\":2,\"me.devices\":{}}");

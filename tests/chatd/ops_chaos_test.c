@@ -16,8 +16,8 @@
 #include "chatd/operations.h"
 #include "chatd/proto/ids.h"
 #include "jepsen/sim/splitmix.h"
+#include "tests/lib/chat_client.h"
 #include "tests/lib/cluster.h"
-#include "tests/lib/ws.h"
 
 enum { PEOPLE = 3, WAITING_MAX = 16 };
 
@@ -188,14 +188,11 @@ static void ask(struct talker *talker)
 
 /* ---- answers ---- */
 
-static void hear_line(struct talker *talker, struct slice text)
+static void hear_object(struct talker *talker, const json_t *tree)
 {
-    json_t *tree = json_loadb(text.data, text.len, 0, NULL);
-    cr_assert_not_null(tree, "%.*s", (int)text.len, (const char *)text.data);
     json_int_t i = json_integer_value(json_object_get(tree, "i"));
     for (unsigned place = 0; place < talker->waiting; place++)
         if (talker->number[place] == i) answered(talker, place);
-    json_decref(tree);
 }
 
 /* Read one frame. The server may close; it may not fall silent: an answer takes 10 s at most, what
@@ -218,13 +215,10 @@ static void hear(struct talker *talker)
     }
     if (frame.opcode == WS_CLOSE) vanish(talker);
     if (frame.opcode != WS_TEXT) return;
-    const char *at = frame.payload.data, *end = at + frame.payload.len;
-    while (at < end) { /* A line each. */
-        const char *newline = memchr(at, '\n', (size_t)(end - at));
-        struct slice line = {at, (size_t)((newline != NULL ? newline : end) - at)};
-        hear_line(talker, line);
-        at += line.len + 1;
-    }
+    json_t *objects = chat_objects(frame.payload);
+    for (size_t i = 0; i < json_array_size(objects); i++)
+        hear_object(talker, json_array_get(objects, i));
+    json_decref(objects);
 }
 
 /* Send the request that text is; its answer is awaited like any other. */

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "chatd/proto/ids.h"
 #include "tests/chatd/lib/people.h"
@@ -577,7 +578,7 @@ Test(protocol, bad_frames_get_an_error_that_says_what_was_wrong)
     expect_err(&alice, 10, 422, "FIELD"); /* Not built yet: all would hear it. */
     say(&alice, "[1,2]\n{\"i\":8,\"inbox\":{}}");
     expect_ok(&alice, 8);
-    check_files(cluster_pid(&cluster, "chatd", 1));
+    check_files(cluster_is_virtual() ? getpid() : cluster_pid(&cluster, "chatd", 1));
     ws_close(&alice.ws);
 }
 

@@ -1,6 +1,9 @@
 /* tests/lib/cluster.h -- a real cluster for one test: `parley dev` in a temporary folder, on ports
  * that nobody else uses.
  *
+ * With PARLEY_CLUSTER=virtual, the programs run inside the test's process on virtual time
+ * (virtual/README.md). Otherwise they are processes.
+ *
  * Owns:   the processes and the folder, until cluster_tear_down.
  * Errors: what cannot be started aborts the test (CHECK), after the logs were printed. */
 #ifndef TESTS_LIB_CLUSTER_H_
@@ -45,5 +48,21 @@ int cluster_parley(const struct cluster *cluster, char **out, const char *args, 
     PRINTF_LIKE(3, 4);
 /* A token for user, signed with the cluster's secret; the caller frees it. */
 char *cluster_token(const struct cluster *cluster, const char *user);
+
+/* Whether the environment selects virtual time. */
+bool cluster_is_virtual(void);
+/* Let the cluster run for this long. On real processes, this sleeps. */
+void cluster_advance(int ms);
+
+/* ---- only on virtual time ---- */
+
+/* Let each message travel one hop. If there is none, run the next timer. */
+void cluster_step(void);
+/* Move the wall clock of all programs. No time passes for their timers. */
+void cluster_set_clock_forward(uint64_t ms);
+/* Delay everything that the store sends to front-end j, until the link is released. The
+ * front-end's own requests still reach the store. */
+void cluster_hold_link(const struct cluster *cluster, unsigned j);
+void cluster_release_link(const struct cluster *cluster, unsigned j);
 
 #endif /* TESTS_LIB_CLUSTER_H_ */

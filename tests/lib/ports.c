@@ -1,9 +1,12 @@
 /* tests/lib/ports.c -- see ports.h. */
 #include "tests/lib/ports.h"
 
+#include <arpa/inet.h>
 #include <ctype.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "log/base/base.h"
 
@@ -39,4 +42,24 @@ void ports_expand(const char *text, char *out, size_t out_bytes)
         }
     }
     out[used] = '\0';
+}
+
+static bool has_listener(uint16_t port)
+{
+    struct sockaddr_in at = {
+        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    CHECK(fd >= 0);
+    bool connected = connect(fd, (struct sockaddr *)&at, sizeof(at)) == 0;
+    close(fd);
+    return connected;
+}
+
+void ports_await_listener(uint16_t port)
+{
+    enum { WAIT_MS = 120000 };
+    for (int waited_ms = 0; !has_listener(port); waited_ms++) {
+        CHECK(waited_ms < WAIT_MS);
+        (void)poll(NULL, 0, 1);
+    }
 }

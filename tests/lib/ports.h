@@ -18,4 +18,7 @@ uint16_t ports_get(unsigned n);
 /* Copy text to out, replacing each of "{0}" to "{9}" with that port of ports_get. */
 void ports_expand(const char *text, char *out, size_t out_bytes);
 
+/* Wait until something listens on this port of 127.0.0.1. */
+void ports_await_listener(uint16_t port);
+
 #endif /* TESTS_LIB_PORTS_H_ */

@@ -121,7 +121,6 @@ add_dependencies(cluster_test chatd logd parley)
 parley_test(logd_test process parley_raft
   logd_test.c)
 add_dependencies(logd_test logd)
-target_compile_definitions(logd_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_fuzz(items_fuzz parley_raft 10000
   items_fuzz.c)
 if(TARGET items_fuzz)

@@ -4,24 +4,21 @@
  * Method: the real program, in a temporary folder; those that should start are ended with SIGTERM.
  */
 #include <criterion/criterion.h>
-#include <netinet/in.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "log/env/env_uv.h"
 #include "raft/wire/identity.h"
 #include "tests/lib/dir.h"
 #include "tests/lib/ports.h"
+#include "tests/lib/program.h"
 
 static struct dir dir;
-static char said[4096]; /* The last program's stderr and stdout. */
+static char *said; /* The last program's stderr and stdout. */
 
 static void set_up(void)
 {
@@ -35,19 +32,14 @@ TestSuite(logd, .init = set_up, .fini = tear_down, .timeout = 240);
 
 PRINTF_LIKE(1, 2) static int logd(const char *format, ...)
 {
-    char text[1024], args[1024], command[2048];
+    char text[1024], args[1024];
     va_list list;
     va_start(list, format);
     vsnprintf(text, sizeof(text), format, list);
     va_end(list);
     ports_expand(text, args, sizeof(args));
-    snprintf(command, sizeof(command), "timeout 60 '%s/logd' %s 2>&1", PARLEY_PROGRAMS, args);
-    FILE *pipe = popen(command, "re");
-    cr_assert_not_null(pipe);
-    size_t got = fread(said, 1, sizeof(said) - 1, pipe);
-    said[got] = '\0';
-    int status = pclose(pipe);
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    free(said);
+    return program_run(&said, "logd %s", args);
 }
 
 static unsigned lines_said(void)
@@ -85,43 +77,21 @@ static const char *failure(const char *address, int err)
     return text;
 }
 
-static bool listens(unsigned port)
-{
-    struct sockaddr_in address = {.sin_family = AF_INET,
-                                  .sin_port = htons((uint16_t)port),
-                                  .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    cr_assert_geq(fd, 0);
-    bool good = connect(fd, (struct sockaddr *)&address, sizeof(address)) == 0;
-    close(fd);
-    return good;
-}
-
 /* Starts a node on ports {0} and {1} that runs until stop. */
 static pid_t start(const char *folder)
 {
-    unsigned port = ports_get(0);
-    char path[256], number[3][32];
-    snprintf(path, sizeof(path), "%s/%s", dir.path, folder);
-    for (unsigned i = 0; i < 2; i++)
-        snprintf(number[i], sizeof(number[i]), "127.0.0.1:%u", port + i);
-    pid_t pid = fork();
-    if (pid == 0) {
-        execl(PARLEY_PROGRAMS "/logd", "logd", "--node", "1", "--dir", path, "--client", number[0],
-              "--peer", number[1], "--log-level", "error", (char *)NULL);
-        _exit(127);
-    }
-    while (!listens(port)) /* Behind it are its lock and its other port. */
-        (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
+    pid_t pid = program_start(
+        "/dev/stderr",
+        "logd --node 1 --dir '%s/%s' --client 127.0.0.1:%u --peer 127.0.0.1:%u --log-level error",
+        dir.path, folder, ports_get(0), ports_get(1));
+    ports_await_listener(ports_get(0)); /* By then it has its lock and its other port. */
     return pid;
 }
 
 static void stop(pid_t pid)
 {
-    int status;
     cr_expect_eq(kill(pid, SIGTERM), 0);
-    cr_expect_eq(waitpid(pid, &status, 0), pid);
-    cr_expect(WIFEXITED(status) && WEXITSTATUS(status) == 0, "status %d", status);
+    cr_expect_eq(program_wait(pid), 0);
 }
 
 Test(logd, a_wrong_configuration_is_one_line)
@@ -233,16 +203,6 @@ Test(logd, a_formed_folder_without_its_log_is_refused)
         "belongs to node 1");
 }
 
-static bool logged(const char *path, const char *words)
-{
-    char text[8192];
-    FILE *file = fopen(path, "re");
-    size_t got = file == NULL ? 0 : fread(text, 1, sizeof(text) - 1, file);
-    if (file != NULL) fclose(file);
-    text[got] = '\0';
-    return strstr(text, words) != NULL;
-}
-
 /* Its settings are read again, and those that are wrong change nothing. Its log is JSON here. */
 Test(logd, sighup_ends_nothing)
 {
@@ -252,24 +212,15 @@ Test(logd, sighup_ends_nothing)
              "    peer = localhost:%u\n    log-level = warn\n",
              dir.path, ports_get(0), ports_get(1));
     dir_put(&dir, "logd.ini", 0, slice_str(text));
-    pid_t pid = fork();
-    if (pid == 0) {
-        if (freopen(log, "w", stderr) != NULL)
-            execl(PARLEY_PROGRAMS "/logd", "logd", "--config", ini, "--log-format", "json",
-                  (char *)NULL);
-        _exit(127);
-    }
-    while (!listens(ports_get(0)))
-        (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
+    pid_t pid = program_start(log, "logd --config '%s' --log-format json", ini);
+    ports_await_listener(ports_get(0));
     dir_put(&dir, "logd.ini", strlen(text) - 5, slice_str("info\n"));
     cr_expect_eq(kill(pid, SIGHUP), 0);
-    while (!logged(log, "\"msg\":\"configuration reloaded\""))
-        (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
+    program_await_log(log, "\"msg\":\"configuration reloaded\"");
     dir_put(&dir, "logd.ini", strlen(text) - 5, slice_str("loud\n"));
     cr_expect_eq(kill(pid, SIGHUP), 0);
-    while (!logged(log, "reload failed"))
-        (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
-    cr_expect(logged(log, "logd.ini:6: log-level = loud"));
+    program_await_log(log, "reload failed");
+    cr_expect(program_logged(log, "logd.ini:6: log-level = loud"));
     stop(pid);
     free(ini);
     free(log);

@@ -30,14 +30,14 @@ Test(output, a_table_aligns_and_escapes_its_cells)
 
 Test(output, json_replaces_all_text)
 {
-    output_use_json();
+    output_use_json(true);
     print_users();
     cr_assert_stdout_eq_str("[{\"name\":\"Zo\u00eb\"},{\"name\":\"a\\tb\"}]\n");
 }
 
 Test(output, json_takes_invalid_text_and_rounds_numbers)
 {
-    output_use_json();
+    output_use_json(true);
     output_json(json_pack("[o, o, o]", json_of_text(slice_str("a\xff")), json_of_real(0.104, 2),
                           json_of_real(7.6, 0)));
     fflush(stdout);

@@ -14,7 +14,6 @@
 #include "tests/chatd/lib/authenticator.h"
 #include "tests/chatd/lib/browser.h"
 #include "tests/chatd/lib/oathtool.h"
-#include "tests/lib/soak.h"
 
 #define PASSWORD "correct horse"
 #define OLD "'old':'" PASSWORD "'"
@@ -310,6 +309,6 @@ Test(second_factor, no_login_gets_around_it)
 {
     a_code_works_once_and_guesses_are_counted_across_front_ends();
     a_requirement_shuts_out_sessions_until_the_user_has_an_app();
-    if (soaking()) a_passkey_meets_the_requirement_and_the_password_then_is_not_enough();
+    a_passkey_meets_the_requirement_and_the_password_then_is_not_enough();
     one_user_cannot_fill_the_audit_log();
 }

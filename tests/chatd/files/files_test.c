@@ -292,7 +292,7 @@ static size_t read_to_the_end(struct ws *ws)
 {
     static char bytes[64 * 1024];
     size_t total = 0;
-    for (ssize_t got; (got = read(ws->fd, bytes, sizeof(bytes))) > 0;)
+    for (ssize_t got; ws_waits(ws, -1) && (got = read(ws->fd, bytes, sizeof(bytes))) > 0;)
         total += (size_t)got;
     ws_close(ws);
     return total;

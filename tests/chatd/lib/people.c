@@ -4,7 +4,6 @@
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -135,14 +134,9 @@ struct buf read_rows(const struct cluster *cluster, struct store_query query)
     return behind.query.query.rows;
 }
 
-void say(struct talker *p, const char *format, ...)
+void require_real_time(void)
 {
-    char text[CLIENT_FRAME_BYTES_MAX];
-    va_list args;
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
-    ws_send(&p->ws, text);
+    if (cluster_is_virtual()) cr_skip_test("it runs a shell script, so only stage process has it");
 }
 
 static const struct field *heard[512]; /* Each test runs in its own process. */
@@ -298,7 +292,7 @@ void connect_as(struct talker *p, const struct cluster *cluster, const char *use
     char *token = cluster_token(cluster, user);
     p->user = user;
     ws_open(&p->ws, cluster_front(cluster, front));
-    say(p, "{\"i\":1,\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"%s\"}}", token, device);
+    chat_hello(&p->ws, 1, token, device, "");
     free(token);
     expect_ok(p, 1);
 }

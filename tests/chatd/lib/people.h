@@ -10,8 +10,8 @@
 
 #include "chatd/proto/args.h"
 #include "log/store/store.h"
+#include "tests/lib/chat_client.h"
 #include "tests/lib/cluster.h"
-#include "tests/lib/ws.h"
 
 struct talker {
     struct ws ws;
@@ -21,7 +21,7 @@ struct talker {
 /* Connect to front-end j and say hello; what answers is awaited. */
 void connect_as(struct talker *p, const struct cluster *cluster, const char *user,
                 const char *device, unsigned front);
-void say(struct talker *p, const char *format, ...) PRINTF_LIKE(2, 3);
+#define say(p, ...) chat_send(&(p)->ws, __VA_ARGS__)
 
 /* The next object that has member key; others are skipped. The caller decrefs. All that is heard is
  * compared with the tables of REFERENCE.md. */
@@ -52,6 +52,9 @@ void put_imported(const struct cluster *cluster, const char *chat, const char *u
 void put_imported_with(const struct cluster *cluster, const char *chat, const char *user,
                        const char *text, int64_t at_ms, const char *fields);
 struct buf read_rows(const struct cluster *cluster, struct store_query query); /* Yours to free. */
+
+/* Skip the case on virtual time, where it cannot wait for another program such as curl. */
+void require_real_time(void);
 
 /* Member inner of member outer, as an integer. */
 json_int_t member(json_t *tree, const char *outer, const char *inner);

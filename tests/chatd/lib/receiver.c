@@ -44,7 +44,7 @@ static bool whole(struct receiver *receiver)
     if (end == NULL) return false;
     size_t bytes = length == NULL ? 0 : strtoul(length + strlen("\r\ncontent-length:"), NULL, 10);
     receiver->body = end + 4;
-    return strlen(receiver->body) >= bytes;
+    return receiver->heard.len - (size_t)(receiver->body - text) >= bytes;
 }
 
 void receiver_take(struct receiver *receiver)

@@ -230,6 +230,7 @@ Test(rates, news_that_was_put_off_is_told)
     expect_ok(&alice, 4);
     pid_t front = cluster_pid(&cluster, "chatd", 1);
     for (int n = 2; !put_off(); n++) {
+        cr_assert_lt(n, 30, "nothing was ever put off");
         cr_assert_eq(kill(front, SIGSTOP), 0);
         say(&bob, SEND "\n{\"i\":1000,\"mark\":{\"c\":\"d/alice/bob\",\"read\":%d}}", n,
             "d/alice/bob", n - 1, n - 1);

@@ -5,15 +5,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 enum { TEXT_BYTES = 4000, CONNECT_TRIES = 3000, AGAIN_MS = 10, PAGE = 50 };
-
-static void pause_ms(long ms)
-{
-    struct timespec time = {ms / 1000, ms % 1000 * 1000000};
-    (void)nanosleep(&time, NULL);
-}
 
 static void note(struct device *device, const char *what, const char *text)
 {
@@ -87,13 +80,7 @@ static void list_take(struct device *device, const json_t *list)
 
 static void asked_send(struct device *device, const struct device_asked *asked)
 {
-    char number[40];
-    struct buf out = {0};
-    snprintf(number, sizeof(number), "{\"i\":%lld,", (long long)asked->i);
-    buf_put(&out, number, strlen(number));
-    buf_put(&out, asked->text, strlen(asked->text) + 1);
-    ws_send(&device->ws, (char *)out.data);
-    buf_free(&out);
+    chat_send(&device->ws, "{\"i\":%lld,%s", (long long)asked->i, asked->text);
 }
 
 void device_ask(struct device *device, struct device_asked asked, const char *format, ...)
@@ -121,7 +108,7 @@ static void answered(struct device *device, const json_t *tree)
     cr_assert_lt(place, device->asked_count);
     struct device_asked asked = device->asked[place];
     if (holds(err, "retry")) {
-        pause_ms(AGAIN_MS);
+        cluster_advance(AGAIN_MS);
         asked_send(device, &asked);
         return;
     }
@@ -131,34 +118,25 @@ static void answered(struct device *device, const json_t *tree)
     free(asked.text);
 }
 
-static void hear_line(struct device *device, struct slice line)
+static void hear_object(struct device *device, const json_t *tree)
 {
-    json_t *tree = json_loadb(line.data, line.len, 0, NULL);
-    cr_assert_not_null(tree, "%.*s", (int)line.len, (const char *)line.data);
     if (json_object_get(tree, "i") != NULL) answered(device, tree);
     if (json_object_get(tree, "inbox") != NULL) list_take(device, json_object_get(tree, "inbox"));
-    json_decref(tree);
 }
 
 bool device_hear(struct device *device, int wait_ms)
 {
     if (!ws_waits(&device->ws, wait_ms)) return false;
-    struct ws_frame frame;
-    if (!ws_read(&device->ws, &frame) || frame.opcode == WS_CLOSE) { /* The front-end died. */
+    json_t *objects = chat_receive(&device->ws);
+    if (objects == NULL) { /* The front-end died. */
         device_leave(device);
         device_connect(device);
         device->returned = true;
         return true;
     }
-    if (frame.opcode == WS_PING) ws_send_frame(&device->ws, WS_PONG, true, frame.payload);
-    if (frame.opcode != WS_TEXT) return true;
-    const char *at = frame.payload.data, *end = at + frame.payload.len;
-    while (at < end) { /* A line each. */
-        const char *newline = memchr(at, '\n', (size_t)(end - at));
-        struct slice line = {at, (size_t)((newline != NULL ? newline : end) - at)};
-        hear_line(device, line);
-        at += line.len + 1;
-    }
+    for (size_t i = 0; i < json_array_size(objects); i++)
+        hear_object(device, json_array_get(objects, i));
+    json_decref(objects);
     return true;
 }
 
@@ -181,16 +159,12 @@ void device_connect(struct device *device)
     while (!ws_try(&device->ws, cluster_front(device->cluster, device->front))) {
         cr_assert_lt(tries++, CONNECT_TRIES);
         device->front = 1 + device->front % device->cluster->fronts;
-        pause_ms(AGAIN_MS);
+        cluster_advance(AGAIN_MS);
     }
     if (device->iv != NULL) snprintf(iv, sizeof(iv), ",\"iv\":\"%s\"", device->iv);
     note(device, "connects", iv);
     struct device_asked hello = {.i = ++device->i};
-    char text[TEXT_BYTES];
-    snprintf(text, sizeof(text), "\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"%s\"%s}}",
-             device->token, device->name, iv);
-    hello.text = text;
-    asked_send(device, &hello);
+    chat_hello(&device->ws, hello.i, device->token, device->name, iv);
     hello.text = mem_string(slice_str("hello"));
     device->asked[device->asked_count++] = hello;
     for (unsigned i = 0; i + 1 < device->asked_count; i++)

@@ -8,8 +8,8 @@
 #define TESTS_CHATD_LIVE_COUNTS_DEVICE_H_
 
 #include "tests/chatd/live/counts_model.h"
+#include "tests/lib/chat_client.h"
 #include "tests/lib/cluster.h"
-#include "tests/lib/ws.h"
 
 enum { DEVICE_CHATS = 10, DEVICE_ASKED_MAX = 32 };
 

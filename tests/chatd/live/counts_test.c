@@ -524,8 +524,10 @@ static void some_are_trimmed(void)
         if (chats[i].head > chat->head) chat = &chats[i];
     cr_assert_eq(cluster_parley(&cluster, &text, "keep %s --bytes 1500", chat->id), 0, "%s", text);
     free(text);
-    for (int64_t until = now_ms() + QUIET_MS; chat->first <= 1 && now_ms() < until;)
+    for (int64_t until = now_ms() + QUIET_MS; chat->first <= 1 && now_ms() < until;) {
+        cluster_advance(50);
         (void)chat_read(chat);
+    }
     cr_assert_gt(chat->first, 1);
     cr_assert_eq(cluster_parley(&cluster, &text, "keep %s --forever", chat->id), 0, "%s", text);
     free(text);

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "chatd/proto/limits.h"
+#include "tests/lib/chat_client.h"
 #include "tests/lib/cluster.h"
-#include "tests/lib/ws.h"
 
 enum {
     TEXT_BYTES = 30000,
@@ -59,9 +59,7 @@ static void hello(struct ws *ws, const char *user)
 {
     char *token = cluster_token(&cluster, user);
     cr_assert_eq(ws_upgrade(ws, "/ws", "Sec-WebSocket-Protocol: parley.v1\r\n"), 101);
-    snprintf(line, sizeof(line), "{\"i\":1,\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"d\"}}",
-             token);
-    ws_send(ws, line);
+    chat_hello(ws, 1, token, "d", "");
     json_decref(hear_ok(ws));
     free(token);
 }

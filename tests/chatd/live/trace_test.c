@@ -2,13 +2,13 @@
  * trace`.
  */
 #include <criterion/criterion.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "raft/program/logging.h"
 #include "tests/chatd/lib/people.h"
+#include "tests/lib/program.h"
 
 Test(logging, a_line_in_json_has_its_text_and_its_values)
 {
@@ -81,14 +81,8 @@ Test(trace, a_refusal_stands_in_the_log_but_a_flood_does_not)
 /* Front-ends hear of the command in a moment: until then people go on. */
 Test(trace, follows_one_person)
 {
-    char command[512], line[512];
-    snprintf(command, sizeof(command),
-             "echo $$; exec " PARLEY_PROGRAMS "/parley trace alice --json --dir %s",
-             cluster.dir.path);
-    FILE *trace = popen(command, "re");
-    cr_assert_not_null(fgets(line, sizeof(line), trace));
-    pid_t pid = (pid_t)strtol(line, NULL, 10);
-    struct pollfd told = {.fd = fileno(trace), .events = POLLIN};
+    char line[512], *output = dir_path(&cluster.dir, "trace");
+    pid_t pid = program_start(output, "parley trace alice --json --dir %s", cluster.dir.path);
     int n = 0;
     do {
         cr_assert_lt(++n, 3000);
@@ -97,7 +91,11 @@ Test(trace, follows_one_person)
                 n);
             expect_ok(who, 2);
         }
-    } while (poll(&told, 1, 20) == 0);
+        cluster_advance(20);
+    } while (!program_logged(output, "}\n"));
+    cr_assert_eq(kill(pid, SIGTERM), 0);
+    cr_expect_eq(program_wait(pid), 0);
+    FILE *trace = fopen(output, "re");
     cr_assert_not_null(fgets(line, sizeof(line), trace));
     cr_expect_not_null(strstr(line, "\"u\":\"alice\",\"d\":\"phone\""), "%s", line);
     cr_expect_not_null(strstr(line, "\"op\":\"send\",\"c\":\"d/alice/bob\",\"code\":200"), "%s",
@@ -108,8 +106,8 @@ Test(trace, follows_one_person)
               line);
     json_decref(tree);
 
-    kill(pid, SIGTERM);
     while (fgets(line, sizeof(line), trace) != NULL)
         cr_expect_null(strstr(line, "\"u\":\"bob\""));
-    cr_expect_eq(pclose(trace), 0);
+    fclose(trace);
+    free(output);
 }

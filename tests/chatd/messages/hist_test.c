@@ -87,6 +87,7 @@ static json_int_t trimmed_first(const char *chat)
     json_int_t first = 1;
     for (unsigned i = 0; i < 200 && first == 1; i++) {
         char *said;
+        if (i > 0) cluster_advance(250);
         cr_assert_eq(cluster_parley(&cluster, &said, "keep %s --json", chat), 0);
         json_t *kept = json_loads(said, 0, NULL);
         first = json_integer_value(json_object_get(kept, "first"));

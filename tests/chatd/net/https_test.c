@@ -4,12 +4,10 @@
  * Method: the real program, without a log store; curl, and a client of OpenSSL. */
 #include <arpa/inet.h>
 #include <criterion/criterion.h>
-#include <fcntl.h>
 #include <openssl/ssl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -17,6 +15,7 @@
 #include "tests/lib/dir.h"
 #include "tests/lib/mentions.h"
 #include "tests/lib/ports.h"
+#include "tests/lib/program.h"
 #include "tests/lib/ws.h"
 
 enum { LISTEN, HTTP }; /* Our ports, written {0} and {1} in commands and settings. */
@@ -24,7 +23,7 @@ enum { DAY_MS = 86400000 };
 
 static struct dir dir; /* Each test runs in its own process. */
 static pid_t chatd;
-static char said[16384];
+static char said[16384], *log_path;
 
 /* A certificate for localhost in NAME.pem, made days ago and good for one day more than that. */
 static void make(const char *name, int64_t days_ago)
@@ -40,6 +39,7 @@ static void make(const char *name, int64_t days_ago)
 static void set_up(void)
 {
     dir_set_up(&dir);
+    log_path = dir_path(&dir, "log");
     cr_assert_eq(authority_create(dir.path, 100, (int64_t)time(NULL) * 1000), 0);
     make("first", 0);
     dir_put(&dir, "secret", 0, slice_str("a secret of 32 bytes............"));
@@ -47,6 +47,7 @@ static void set_up(void)
 static void tear_down(void)
 {
     if (chatd > 0) kill(chatd, SIGKILL);
+    free(log_path);
     dir_tear_down(&dir);
 }
 TestSuite(https, .init = set_up, .fini = tear_down, .timeout = 120);
@@ -54,14 +55,12 @@ TestSuite(https, .init = set_up, .fini = tear_down, .timeout = 120);
 /* The output of a shell command in the test's folder; its exit code. */
 static int run(const char *command)
 {
-    char expanded[900], line[1024];
+    char expanded[900], *out;
     ports_expand(command, expanded, sizeof(expanded));
-    snprintf(line, sizeof(line), "cd '%s' && %s 2>&1", dir.path, expanded);
-    FILE *pipe = popen(line, "re");
-    cr_assert(pipe != NULL);
-    said[fread(said, 1, sizeof(said) - 1, pipe)] = '\0';
-    int status = pclose(pipe);
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    int code = shell_run(&out, "cd '%s' && %s 2>&1", dir.path, expanded);
+    snprintf(said, sizeof(said), "%s", out);
+    free(out);
+    return code;
 }
 
 static void want(const char *words, const char *command)
@@ -86,29 +85,14 @@ static void settings(const char *more)
 
 static void start(void)
 {
-    chatd = fork();
-    cr_assert_geq(chatd, 0);
-    if (chatd > 0) return;
-    int fd = openat(dir.fd, "log", O_WRONLY | O_CREAT | O_APPEND, 0600);
-    char *ini = dir_path(&dir, "chatd.ini");
-    if (dup2(fd, 2) == 2) execl(PARLEY_PROGRAMS "/chatd", "chatd", "--config", ini, (char *)NULL);
-    _exit(127);
+    chatd = program_start(log_path, "chatd --config '%s/chatd.ini'", dir.path);
 }
 
 static int end(void)
 {
-    int status;
-    cr_assert_eq(waitpid(chatd, &status, 0), chatd);
+    int code = program_wait(chatd);
     chatd = 0;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
-
-static void wait_log(const char *words)
-{
-    char command[256];
-    snprintf(command, sizeof(command), "grep -q '%s' log", words);
-    while (run(command) != 0) /* The test has a time limit. */
-        (void)nanosleep(&(struct timespec){.tv_nsec = 10000000}, NULL);
+    return code;
 }
 
 #define CURL "curl -sS --cacert ca.pem --resolve chat.test:{0}:127.0.0.1 "
@@ -120,7 +104,7 @@ Test(https, clients_that_trust_the_authority_are_served)
 {
     settings("first.pem\n");
     start();
-    wait_log("serving");
+    program_await_log(log_path, "serving");
     want("ok", CURL "https://localhost:{0}/healthz");
     want("ok", CURL "--tls-max 1.2 https://chat.test:{0}/healthz");
     want("ok", CURL "--tlsv1.3 https://chat.test:{0}/healthz");
@@ -197,7 +181,7 @@ Test(https, another_certificate_counts_for_who_comes_next)
     char name[CERT_TEXT_BYTES];
     settings("first.pem\n");
     start();
-    wait_log("serving");
+    program_await_log(log_path, "serving");
     SSL *ssl = open_ws(name);
     cr_expect_str_eq(name, "first");
 
@@ -205,13 +189,13 @@ Test(https, another_certificate_counts_for_who_comes_next)
     make("ended", 3);
     settings("second.pem\n");
     kill(chatd, SIGHUP);
-    wait_log("file=.*/second.pem");
+    program_await_log(log_path, "file=.*/second.pem");
     cr_expect(lives(ssl), "nobody is cut off");
     want_name("second");
 
     settings("ended.pem\n");
     kill(chatd, SIGHUP);
-    wait_log("reload failed.*ended.pem: .*expired");
+    program_await_log(log_path, "reload failed.*ended.pem: .*expired");
     want_name("second");
     cr_expect(lives(ssl));
     close_ws(ssl);
@@ -240,7 +224,7 @@ Test(https, a_bad_token_ends_nobody_elses_connection)
     snprintf(head, sizeof(head), "first.pem\nworkers = 1\nkey = RS256::%s/public.pem\n", dir.path);
     settings(head);
     start();
-    wait_log("serving");
+    program_await_log(log_path, "serving");
     SSL *innocent = open_ws(name), *stranger = SSL_new(context);
     struct ws ws;
     ws_connect(&ws, ports_get(LISTEN));
@@ -302,8 +286,8 @@ Test(https, the_plain_port_sends_people_on_and_answers_challenges)
     snprintf(more, sizeof(more), "later.pem\nhttp = localhost:{1}\nacme = %s/web\n", dir.path);
     settings(more);
     start();
-    wait_log("users cannot log in until a certificate");
-    wait_log("serving");
+    program_await_log(log_path, "users cannot log in until a certificate");
+    program_await_log(log_path, "serving");
     run("mkdir -p web/.well-known/acme-challenge && echo proof "
         ">web/.well-known/acme-challenge/a-_1");
     want("proof", "curl -sS http://localhost:{1}/.well-known/acme-challenge/a-_1");
@@ -314,7 +298,7 @@ Test(https, the_plain_port_sends_people_on_and_answers_challenges)
     want("HTTP/1.1 404", "curl -sSi http://localhost:{1}/.well-known/acme-challenge/%2e%2e%2fa");
     make("later", 0);
     kill(chatd, SIGHUP); /* As certbot's hook does. */
-    wait_log("certificate loaded");
+    program_await_log(log_path, "certificate loaded");
     want("HTTP/1.1 308 ", "curl -sSi http://localhost:{1}/");
     want("Location: https://localhost:{0}/a%20b?c=%64\r\n",
          "curl -sSi 'http://localhost:{1}/a%20b?c=%64'");

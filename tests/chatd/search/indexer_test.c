@@ -11,7 +11,6 @@
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 #include "tests/lib/dir.h"
-#include "tests/lib/soak.h"
 
 #define CHAT "d/alice/bob"
 
@@ -191,7 +190,6 @@ Test(indexer, a_piece_that_is_restored_in_time_is_indexed)
 
 Test(indexer, only_the_lost_piece_is_left_out_after_an_hour)
 {
-    if (!soaking()) return; /* An hour of heartbeats takes several seconds. */
     run_for_minutes(57);
     cr_expect_not(lookers.whole);
     run_for_minutes(6);

@@ -1,0 +1,43 @@
+/* tests/lib/virtual/clock.c -- see clock.h. */
+#include "tests/lib/virtual/clock.h"
+
+#include <sys/time.h>
+#include <time.h>
+
+#include "log/env/lockstep.h"
+#include "tests/lib/virtual/real.h"
+#include "tests/lib/virtual/threads.h"
+
+static uint64_t wall_offset_ms = LOCKSTEP_WALL_MS;
+
+void clock_set_forward(uint64_t ms)
+{
+    wall_offset_ms += ms;
+}
+
+/* The CPU clocks are virtual too, so that no budget depends on the machine's speed. */
+int clock_gettime(clockid_t clock, struct timespec *out)
+{
+    if (!threads_are_on()) return REAL(clock_gettime)(clock, out);
+    bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+    uint64_t us = threads_now_us() + (wall ? wall_offset_ms * 1000 : 0);
+    *out = (struct timespec){(time_t)(us / 1000000), (long)(us % 1000000 * 1000)};
+    return 0;
+}
+
+int gettimeofday(struct timeval *out, void *zone)
+{
+    struct timespec now;
+    (void)zone;
+    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    *out = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
+    return 0;
+}
+
+time_t time(time_t *out)
+{
+    struct timespec now;
+    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    if (out != NULL) *out = now.tv_sec;
+    return now.tv_sec;
+}

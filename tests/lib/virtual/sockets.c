@@ -1,0 +1,119 @@
+/* tests/lib/virtual/sockets.c -- see sockets.h.
+ *
+ * Loopback usually delivers within the call that sends. But the kernel may defer that under load,
+ * or hold data back until a delayed ACK arrives, and its timers run on real time. */
+#include "tests/lib/virtual/sockets.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <linux/tcp.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include "tests/lib/virtual/real.h"
+
+enum {
+    FDS_MAX = 20000,
+    SETTLE_MS = 60000,
+    STATE_CLOSED = 7, /* TCP_CLOSE of <netinet/tcp.h>, which conflicts with <linux/tcp.h>. */
+};
+
+/* By descriptor. Closing one is not tracked, so an entry may be stale. */
+static struct connection {
+    uint64_t cookie; /* The kernel's id of the socket; 0 if the entry is unused. */
+    const struct process *owner;
+    uint16_t port; /* That it connected to; 0 if it was accepted. */
+} connections[FDS_MAX];
+static int fds_limit;
+
+static void set_option(int fd, int level, int name, int value)
+{
+    (void)setsockopt(fd, level, name, &value, sizeof(value));
+}
+
+static uint64_t cookie_of(int fd)
+{
+    uint64_t cookie = 0;
+    (void)getsockopt(fd, SOL_SOCKET, SO_COOKIE, &cookie, &(socklen_t){sizeof(cookie)});
+    return cookie;
+}
+
+static void apply_faults(int fd)
+{
+    const struct process *owner = connections[fd].owner;
+    uint16_t port = connections[fd].port;
+    if (owner == NULL) return;
+    if (owner->killed) (void)shutdown(fd, SHUT_RDWR);
+    /* A socket is not readable below its low-water mark, which Linux caps at a few megabytes. */
+    bool held = port != 0 && port >= owner->held_first && port <= owner->held_last;
+    set_option(fd, SOL_SOCKET, SO_RCVLOWAT, held ? INT_MAX : 1);
+}
+
+static void track(int fd, uint16_t port)
+{
+    CHECK(fd < FDS_MAX);
+    connections[fd] = (struct connection){cookie_of(fd), threads_process(), port};
+    if (fd >= fds_limit) fds_limit = fd + 1;
+    set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+    apply_faults(fd);
+}
+
+int connect(int fd, const struct sockaddr *address, socklen_t bytes)
+{
+    if (threads_are_on() && address->sa_family == AF_INET) {
+        if (threads_process() != NULL && threads_process()->killed) {
+            errno = ENETUNREACH;
+            return -1;
+        }
+        track(fd, ntohs(((const struct sockaddr_in *)address)->sin_port));
+    }
+    return REAL(connect)(fd, address, bytes);
+}
+
+int accept4(int listener, struct sockaddr *address, socklen_t *bytes, int flags)
+{
+    int fd = REAL(accept4)(listener, address, bytes, flags);
+    if (fd >= 0 && threads_are_on()) track(fd, 0);
+    return fd;
+}
+
+int accept(int listener, struct sockaddr *address, socklen_t *bytes)
+{
+    return accept4(listener, address, bytes, 0);
+}
+
+void sockets_update(const struct process *process)
+{
+    for (int fd = 0; fd < fds_limit; fd++) {
+        const struct connection *one = &connections[fd];
+        if (one->cookie != 0 && one->owner == process && one->cookie == cookie_of(fd))
+            apply_faults(fd);
+    }
+}
+
+static bool is_sending(int fd)
+{
+    struct tcp_info info = {0};
+    if (connections[fd].cookie == 0) return false;
+    if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}) != 0)
+        connections[fd].cookie = 0;
+    if (info.tcpi_state == STATE_CLOSED || info.tcpi_snd_wnd == 0) return false;
+    return info.tcpi_unacked > 0 || info.tcpi_notsent_bytes > 0;
+}
+
+static bool any_is_sending(void)
+{
+    for (int fd = 0; fd < fds_limit; fd++)
+        if (is_sending(fd)) return true;
+    return false;
+}
+
+void sockets_settle(void)
+{
+    for (int tries = 0; any_is_sending(); tries++) {
+        CHECK(tries < SETTLE_MS);
+        if (tries > 1) (void)REAL(poll)(NULL, 0, 1);
+        for (int fd = 0; fd < fds_limit; fd++)
+            if (connections[fd].cookie != 0) set_option(fd, IPPROTO_TCP, TCP_QUICKACK, 1);
+    }
+}
