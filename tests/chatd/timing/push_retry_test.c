@@ -22,6 +22,7 @@ static void set_up(void)
     scene_connect(&bob, "bob#");
     snprintf(fields, sizeof(fields), "'endpoint':'http://127.0.0.1:%u/bob','keys':" KEYS,
              service.port);
+    must("bob#", "push.get", ""); /* The first call creates the server's key. */
     submit(&bob, "push.add", fields);
     cr_assert_eq(status_of(&bob), 200);
     ws_close(&bob.ws);

@@ -15,12 +15,24 @@ void clock_set_forward(uint64_t ms)
     wall_offset_ms += ms;
 }
 
+/* libwebsockets rounds a timeout down to 0 ms, and libuv then repeats that timer without waiting
+ * until the time has come. So the clock creeps forward for a thread that keeps reading it. */
+static uint64_t monotonic_us(void)
+{
+    enum { FREE_READS = 200 };
+    static uint64_t round_us, reads, crept_us;
+    if (round_us != threads_now_us()) reads = 0;
+    round_us = threads_now_us();
+    if (++reads > FREE_READS) crept_us++;
+    return round_us + crept_us;
+}
+
 /* The CPU clocks are virtual too, so that no budget depends on the machine's speed. */
 int clock_gettime(clockid_t clock, struct timespec *out)
 {
     if (!threads_are_on()) return REAL(clock_gettime)(clock, out);
     bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-    uint64_t us = threads_now_us() + (wall ? wall_offset_ms * 1000 : 0);
+    uint64_t us = monotonic_us() + (wall ? wall_offset_ms * 1000 : 0);
     *out = (struct timespec){(time_t)(us / 1000000), (long)(us % 1000000 * 1000)};
     return 0;
 }
