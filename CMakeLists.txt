@@ -6,9 +6,9 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 
-# admin/quickstart's build type compiles in little more than half the time of a release build. It has
+# admin/quickstart's build type compiles in a fraction of the time of a release build. It has
 # no warnings, because the compiler finds different ones at each optimization level.
-set(CMAKE_C_FLAGS_QUICK "-O1 -DNDEBUG -w -pipe")
+set(CMAKE_C_FLAGS_QUICK "-Og -DNDEBUG -w -pipe")
 
 # Release builds are hardened. A project that includes this one chooses its own flags.
 if(PROJECT_IS_TOP_LEVEL)
@@ -40,12 +40,22 @@ pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd)
 
 # The gate needs exactly libraft 0.15, so the system's version is never used.
 set(LIBRAFT_DIR ${PROJECT_BINARY_DIR}/libraft)
-execute_process(COMMAND ${PROJECT_SOURCE_DIR}/admin/libraft ${LIBRAFT_DIR} COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND ${PROJECT_SOURCE_DIR}/admin/libraft ${LIBRAFT_DIR} ${CMAKE_SYSTEM_PROCESSOR}
+  COMMAND_ERROR_IS_FATAL ANY)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS admin/libraft)
 add_library(parley::libraft STATIC IMPORTED GLOBAL)
 set_target_properties(parley::libraft PROPERTIES
   IMPORTED_LOCATION ${LIBRAFT_DIR}/lib/libraft.a
   INTERFACE_INCLUDE_DIRECTORIES ${LIBRAFT_DIR}/include)
+
+# Other compilers, headers and processors have other warnings, which must not stop a user's build.
+cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
+string(JOIN " " system ${system} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_C_COMPILER_ID} ${CMAKE_C_COMPILER_VERSION})
+set(tested OFF)
+if(PROJECT_IS_TOP_LEVEL AND system MATCHES "^debian (12 x86_64 (GNU 12|Clang 14)|13 x86_64 (GNU 14|Clang 19))")
+  set(tested ON)
+endif()
+option(PARLEY_WERROR "Treat compiler warnings as errors" ${tested})
 
 # What every target of ours is compiled with. -iquote, not -I: our folder raft/ would otherwise
 # shadow libraft's <raft/...>.
@@ -56,7 +66,7 @@ target_compile_options(parley_flags INTERFACE
   -Wshadow
   -Wconversion
   -Wmissing-prototypes
-  $<$<BOOL:${PROJECT_IS_TOP_LEVEL}>:-Werror>
+  $<$<BOOL:${PARLEY_WERROR}>:-Werror>
   -fno-omit-frame-pointer
   -iquote ${PROJECT_SOURCE_DIR})
 # Our integer constants are enumerators, and Debian 13's clang warns about arithmetic with them.
@@ -133,6 +143,10 @@ endif()
 option(YARDSTICK "Build rocksdb-age of tests/bench, which needs librocksdb-dev" OFF)
 if(NOT SANITIZE)
   add_subdirectory(tests/bench obj/bench)
+endif()
+
+if(CMAKE_BUILD_TYPE STREQUAL "Quick")
+  include(admin/precompile.cmake)
 endif()
 
 if(TESTS)

@@ -1,6 +1,6 @@
-/* build.mjs FOLDER [--dev | --no-compress] -- writes the web client as browsers load it: one script and
- * one style sheet for the first view, what is loaded when it is wanted, and what keeps all of it
- * without a network.
+/* build.mjs FOLDER [--dev | --no-compress | --quick] -- writes the web client as browsers load it: one
+ * script and one style sheet for the first view, what is loaded when it is wanted, and what keeps all of
+ * it without a network.
  *
  * The names of built files hold a hash of what is in them. Beside each stand the same bytes packed,
  * for front-ends to send. FOLDER.d tells ninja which files were read. Old files of FOLDER go last,
@@ -10,7 +10,7 @@
  *
  * --dev is for watch.mjs: it skips compression, and the service worker leaves the page to the
  * network, so that a single reload shows a change. --no-compress skips only compression, which takes
- * most of the time. */
+ * most of the time. --quick compresses at a lower quality, for admin/quickstart. */
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -143,7 +143,8 @@ async function pack([name, content]) {
     if (/\.(map|png)$/.test(name)) return;
     const body = Buffer.from(content);
     // Brotli's best quality would take half a minute for the encryption library.
-    const params = name.startsWith('encryption_') ? { [constants.BROTLI_PARAM_QUALITY]: 5 } : {};
+    const quick = process.argv[3] === '--quick' || name.startsWith('encryption_');
+    const params = quick ? { [constants.BROTLI_PARAM_QUALITY]: 5 } : {};
     for (const [ending, packer] of Object.entries(PACKERS)) {
         const packed = await packer(body, { params });
         if (packed.length < body.length) await write(`${name}.${ending}`, packed);

@@ -6,6 +6,7 @@ script_test(version_test process release)
 script_test(system_test process)
 python_tests(cdn_test samples_test server_test)
 
+kit_test(arm64_soak soak-system arm64_test)
 script_test(git_url_test soak-system)
 foreach(release 12 13)
   parley_add_test(debian_${release}_soak soak-system
