@@ -3,7 +3,7 @@
  * With P partitions in the backup and a multiple of P in the new cluster, the streams of partition
  * q all come from partition q mod P, its parent, and q continues at the parent's commit index.
  *
- * Thread: runs the link's loop. Tests: restore_partitions_test. */
+ * Thread: runs the link's loop. Tests: repartition_test.py. */
 #ifndef ADMIN_BACKUP_REPARTITION_H_
 #define ADMIN_BACKUP_REPARTITION_H_
 

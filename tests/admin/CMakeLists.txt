@@ -18,17 +18,22 @@ function(kit_test name stage file)
     COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${file}.py ${ARGN})
 endfunction()
 
-# python_test(NAME STAGE FILE [CASE...] [OPTION OF parley_add_test...]): FILE.py on a cluster of the
-# release build, with this build's `parley`.
-function(python_test name stage file)
-  cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME folder)
-  parley_add_test(${name} ${stage} NEEDS release parley
-    COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run ${folder}/${file} $<TARGET_FILE:parley> -v ${ARGN})
+# kit_test_per_class(PREFIX STAGE FILE [OPTION...]): one test for each subclass of Scenario, named
+# PREFIX_CLASS_test in stage process and PREFIX_CLASS_soak in stage soak.
+function(kit_test_per_class prefix stage file)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file}.py)
+  file(STRINGS ${file}.py classes REGEX "^class .*\\(Scenario\\)")
+  list(TRANSFORM classes REPLACE "class (.*)\\(.*" "\\1")
+  string(REPLACE process test suffix ${stage})
+  foreach(class IN LISTS classes)
+    string(TOLOWER ${prefix}_${class}_${suffix} name)
+    kit_test(${name} ${stage} ${file} ${class} ${ARGN})
+  endforeach()
 endfunction()
 
-function(python_tests)
+function(kit_tests)
   foreach(name ${ARGN})
-    python_test(${name} process ${name})
+    kit_test(${name} process ${name})
   endforeach()
 endfunction()
 

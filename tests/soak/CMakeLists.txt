@@ -60,13 +60,6 @@ soak(harness soak-system "${tests}/jepsen/harness_test $PWD 10 $seed 300 \
 soak(race soak-system "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed 300"
   race build-race:parley-jepsen)
 soak(check_search soak-compute "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
-soak(backup_damage soak "BACKUP_SEED=$seed ${tests}/admin/run backup/backup_damage_test $PWD/parley"
-  release parley)
-foreach(scenario Feeds Large Groups)
-  string(TOLOWER ${scenario} name)
-  soak(restore_${name} soak "${tests}/admin/run backup/repartition_test $PWD/parley ${scenario}" release parley)
-endforeach()
-soak(seaweedfs soak "${tests}/admin/run backup/seaweedfs_test $PWD/parley" release parley chatd)
 
 # The chat layer and the web client.
 foreach(name challenge directory grid_feed)
@@ -80,9 +73,6 @@ soak(transport_chaos soak "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_CLIENTS=10000 ./
   transport_chaos_test)
 soak(slack soak-compute "./slack_test -j1 && CONVERT=./convert_lines ROUNDS=10000 \
   ${NODE} ${tests}/chatd/slack/property.test.mjs" slack_test convert_lines)
-soak(inbox_cursor soak "PARTITIONS=1024 ${tests}/admin/run cluster/inbox_cursor_test $PWD/parley"
-  release parley)
-soak(directory_scale soak "${tests}/admin/run users/directory_scale_test $PWD/parley" release parley)
 soak(connections soak-system "PROGRAMS=${PROJECT_SOURCE_DIR}/build ${tests}/bench/connections" release)
 soak(web_losses soak-compute "SEED=$seed SEEDS=$((seed + 499)) ${NODE} ${NODE_18} --test ${tests}/web/sdk/losses.test.mjs" web test_packages)
 
@@ -90,10 +80,4 @@ get_property(fuzz_targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)
 foreach(name IN LISTS fuzz_targets)
   soak(${name} soak-compute "./${name} -seed=$seed -max_total_time=30 ${FUZZ_OPTIONS} \
     -seed_inputs=@fuzz/${name}/seeds -dict=fuzz/${name}/dictionary" ${name} fuzz_seeds)
-endforeach()
-
-# Cold history in MinIO, as an operator uses it.
-foreach(scenario Cluster Erasure Losses Restores Repartitions Sweeps Uploads)
-  string(TOLOWER ${scenario} name)
-  soak(cold_${name} soak "${tests}/admin/run cold/cold_history_test $PWD/parley ${scenario}" release sanitized parley)
 endforeach()

@@ -1,23 +1,21 @@
 """Backups whose files are deleted, truncated or corrupted, in a local folder and in a bucket.
 
-BACKUP_SEED selects another sequence of damage, and makes the run long.
+PARLEY_SEED selects the sequence of damage.
 """
 import contextlib
 import itertools
 import json
-import os
 import random
 import re
 import shutil
 import subprocess
 import time
 import unittest
-from pathlib import Path
 
-from rig import HERE, MINIO, PORT, WORK, User, minio, request, until
+from kit import (BUILD, HERE, PORT, SEED, SOAK, TESTED, WORK, User, cli, dev, lone_node, main, metric, minio,
+                 needs_minio, until, watch)
 
-SEED = int(os.environ.get("BACKUP_SEED", 1))
-SOAK = "BACKUP_SEED" in os.environ
+dev().ok()
 STORE = f"http://127.0.0.1:{PORT + 9}"
 NEW = ["--nodes", f"127.0.0.1:{PORT + 2}"]
 ALICE = User("alice")
@@ -25,10 +23,9 @@ CHATS = [f"d/alice/friend{i}" for i in range(9)]
 SERIAL = itertools.count()
 
 
-def run(*words, code=0, program="RELEASE"):
-    done = subprocess.run([os.environ[program], *map(str, words)], capture_output=True, text=True,
-                          timeout=300)
-    assert code in (None, done.returncode) and "Sanitizer" not in done.stderr, done
+def run(*words, code=0, build=BUILD):
+    done = cli(*words, build=build)
+    assert code in (None, done.code), done
     return done
 
 
@@ -47,14 +44,9 @@ def messages(cluster):
 @contextlib.contextmanager
 def new_node(status):
     """Run a node on the folder `new` for a while. status: the exit code that shows it is up."""
-    with subprocess.Popen([Path(os.environ["RELEASE"]).parent / "logd", "--node", "1",
-                           "--dir", WORK / "new", "--client", NEW[1],
-                           "--peer", f"127.0.0.1:{PORT + 102}"], stderr=subprocess.DEVNULL) as node:
-        try:
-            until(lambda: run("status", *NEW, code=None).returncode == status)
-            yield node
-        finally:
-            node.kill()
+    with lone_node(WORK / "new", 2) as node:
+        watch("status", *NEW).want("the node is up", status)
+        yield node
 
 
 def empty_node():
@@ -137,8 +129,7 @@ def backup(place, *words, **how):
 
 
 def verified_time():
-    text = request(f"http://127.0.0.1:{PORT + 201}/metrics")[2].decode()
-    return int(re.search(r"^parley_logd_backup_verified_timestamp_seconds (\d+)", text, re.M)[1])
+    return metric(201, "parley_logd_backup_verified_timestamp_seconds")
 
 
 def later_backup(place, *words):
@@ -165,7 +156,7 @@ class Damage(unittest.TestCase):
     def test_after_any_damage_the_next_backup_can_be_restored(self):
         self.check_property(Folder("property"), 300 if SOAK else 10)
 
-    @unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
+    @needs_minio
     def test_the_same_in_a_bucket(self):
         minio(self.addCleanup, PORT + 9, "safe")
         self.check_property(Bucket(), 60 if SOAK else 3)
@@ -178,7 +169,7 @@ class Damage(unittest.TestCase):
         warnings = backup(place, "--quick").stderr
         self.assertIn("00000001-001.rows: not found", warnings)
         self.assertNotIn("00000001-002.rows", warnings, "--quick checks only sizes")
-        self.assertRegex(backup(place, program="PARLEY").stderr, r"00000001-002\.rows: .*damaged")
+        self.assertRegex(backup(place, build=TESTED).stderr, r"00000001-002\.rows: .*damaged")
         self.assertNotIn("warning", backup(place).stderr)
 
     def test_a_damaged_list_hides_no_other_backup(self):
@@ -217,7 +208,7 @@ class Damage(unittest.TestCase):
         flip(place, "00000002-002.rows")
         with empty_node() as node:
             self.assertIn("--salvage", run("restore", place.path, *NEW, code=1).stderr)
-            done = run("restore", place.path, *NEW, "--salvage", "--json", program="PARLEY")
+            done = run("restore", place.path, *NEW, "--salvage", "--json", build=TESTED)
             parts, found = json.loads(done.stdout)["partitions"], messages(NEW)
             run("backup", WORK / "flushed", *NEW)
             node.kill()
@@ -279,7 +270,7 @@ class Damage(unittest.TestCase):
         self.assertIn("`parley backup` without --quick", failed.stderr)
         self.assertEqual(verified_time(), first)
         flip(place, "00000001-001.rows")
-        run("backup", "verify", place.path, "--record", *HERE, program="PARLEY")
+        run("backup", "verify", place.path, "--record", *HERE, build=TESTED)
         until(lambda: verified_time() == second)
 
 
@@ -288,4 +279,4 @@ def value_of(attribute):
         attribute["value"].encode()
 
 
-unittest.main(buffer=True)
+main(buffer=True)

@@ -1,13 +1,11 @@
 """Backups in a bucket of MinIO: made, interrupted, checked, restored; and an operator's mistakes."""
 import json
-import os
 import random
 import re
 import subprocess
 import unittest
-from pathlib import Path
 
-from rig import HERE, MINIO, PORT, WORK, User, minio, until
+from kit import HERE, PORT, TESTED, WORK, User, cli, lone_node, main, minio, needs_minio, run, until
 
 STORE = PORT + 9
 BUCKET = WORK / "s3/safe"
@@ -16,14 +14,12 @@ CONTENT = random.Random(3).randbytes(20 << 20)  # Three parts.
 
 
 def words(*command, login="s3.login", key="key"):
-    return [os.environ["PARLEY"], *map(str, command), "--s3-endpoint", f"http://127.0.0.1:{STORE}",
+    return [TESTED / "parley", *map(str, command), "--s3-endpoint", f"http://127.0.0.1:{STORE}",
             "--s3-login", str(WORK / login), "--key", str(WORK / key)]
 
 
 def said(*command, code=0, **how):
-    done = subprocess.run(words(*command, **how), capture_output=True, text=True, timeout=300)
-    assert done.returncode == code and "Sanitizer" not in done.stderr, done
-    return done.stdout + done.stderr
+    return run(*words(*command, **how)).want("parley", code).out
 
 
 def halves():
@@ -31,7 +27,7 @@ def halves():
     return [*BUCKET.glob("parley/12/*.new"), *WORK.glob("s3/.minio.sys/multipart/*/*/xl.meta")]
 
 
-@unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
+@needs_minio
 class InBucket(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -59,16 +55,9 @@ class InBucket(unittest.TestCase):
         self.assertIn("--key", said("backup", "verify", PLACE, key="wrong.key", code=1))
 
         new = f"127.0.0.1:{PORT + 2}"
-        node = subprocess.Popen([Path(os.environ["RELEASE"]).parent / "logd", "--node", "1",
-                                 "--dir", WORK / "new", "--client", new,
-                                 "--peer", f"127.0.0.1:{PORT + 102}"], stderr=subprocess.DEVNULL)
-        self.addCleanup(node.wait)
-        self.addCleanup(node.kill)
-        until(lambda: subprocess.run([os.environ["RELEASE"], "status", "--nodes", new],
-                                     capture_output=True).returncode == 10)
+        self.enterContext(lone_node(WORK / "new", 2))
         self.assertIn("1 message deleted", said("restore", PLACE, "--nodes", new))
-        subprocess.run([os.environ["RELEASE"], "chat", "export", chat, WORK / "out", "--nodes", new],
-                       check=True, capture_output=True)
+        cli("chat", "export", chat, WORK / "out", "--nodes", new).ok()
         self.assertTrue([path.read_bytes() for path in WORK.glob("out/files/*/*")] == [CONTENT])
 
     def test_temporary_credentials_come_from_the_environment(self):
@@ -78,7 +67,7 @@ class InBucket(unittest.TestCase):
         names = {"AWS_ACCESS_KEY_ID": "AccessKeyId", "AWS_SECRET_ACCESS_KEY": "SecretAccessKey",
                  "AWS_SESSION_TOKEN": "SessionToken"}
         key = {name: re.search(f"<{tag}>(.*?)<", issued)[1] for name, tag in names.items()}
-        command = [os.environ["PARLEY"], "backup", "verify", "s3://safe/other",
+        command = [TESTED / "parley", "backup", "verify", "s3://safe/other",
                    "--s3-endpoint", f"http://127.0.0.1:{STORE}"]
         for more, expected in ({}, "no complete backup"), ({"AWS_SESSION_TOKEN": ""}, "InvalidTokenId"):
             self.assertIn(expected, subprocess.run(command, env={**key, **more}, capture_output=True, text=True).stderr)
@@ -92,4 +81,4 @@ class InBucket(unittest.TestCase):
         self.assertIn("letters, digits", said("backup", "s3://safe/a b", *HERE, code=2))
 
 
-unittest.main()
+main(on_dev=True)

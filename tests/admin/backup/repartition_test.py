@@ -1,24 +1,18 @@
 """`parley restore --partitions`: a backup becomes a cluster with more partitions, and nothing changes for its users.
 
 Each class needs a cluster of its own, so run one at a time."""
-import contextlib
 import json
-import os
-import subprocess
 import tempfile
 import unittest
-from pathlib import Path
 
-from rig import PORT, WORK, User, helper, serve, until
+from kit import PORT, SOAK, TESTED, WORK, User, cli, dev, helper, lone_node, main, resume_dev, stop_dev, until
 
 BACKUP = WORK / "backup"
 SLOW_S = 900  # With 1,024 partitions, a command takes minutes on a busy machine.
 
 
 def run(*words):
-    done = subprocess.run([os.environ["PARLEY"], *map(str, words)], capture_output=True, text=True, timeout=300)
-    assert done.returncode == 0, done
-    return done.stdout
+    return cli(*words, build=TESTED).ok().stdout
 
 
 def result(*words):
@@ -26,8 +20,8 @@ def result(*words):
 
 
 def restore(folder, partitions, *options, nodes=1, code=0):
-    return helper("dev", "--detach", "--fresh", "--restore", folder, "--partitions", partitions, "--nodes", nodes,
-                  "--fronts", 1, "--port", PORT, *options, code=code, timeout=SLOW_S)
+    started = dev("--fresh", "--restore", folder, *options, partitions=partitions, nodes=nodes, timeout=SLOW_S)
+    return started.want("a restore", code).out
 
 
 class Scenario(unittest.TestCase):
@@ -84,9 +78,7 @@ class Feeds(Scenario):
         """By partition. No front-end runs on the new cluster, so only the restore can have written them."""
         address, folder = f"127.0.0.1:{PORT + 2}", tempfile.mkdtemp(dir=WORK)
         helper("backup", BACKUP)
-        with contextlib.ExitStack() as stack:
-            serve(stack.callback, PORT + 2, None, Path(os.environ["RELEASE"]).with_name("logd"), "--node", "1",
-                  "--dir", folder, "--client", address, "--peer", f"127.0.0.1:{PORT + 102}")
+        with lone_node(folder, 2):
             restored = json.loads(run("restore", BACKUP, "--partitions", 8, "--nodes", address, "--json"))
         self.assertEqual(restored["partitions_count"], 8)
         return {int(line["stream"].split("/")[-1]): line.get("value_hex", line.get("value"))
@@ -100,18 +92,19 @@ class Feeds(Scenario):
 
 
 class Large(Scenario):
-    def test_1024_partitions_restart_and_are_backed_up(self):
-        restore(BACKUP, 1024, "--encrypt-at-rest")
-        self.assert_restored(1024)
-        helper("dev", "--stop")
-        helper("dev", "--detach")
-        self.assert_restored(1024)
+    def test_many_partitions_restart_and_are_backed_up(self):
+        count = 1024 if SOAK else 260  # Version 0.2 allowed 256.
+        restore(BACKUP, count, "--encrypt-at-rest")
+        self.assert_restored(count)
+        stop_dev()
+        resume_dev().ok()
+        self.assert_restored(count)
         for _ in range(2):
             helper("backup", WORK / "large", timeout=SLOW_S)
-        self.assertTrue(list(WORK.glob("large/*-1023.rows")))
+        self.assertTrue(list(WORK.glob(f"large/*-{count - 1}.rows")))
         helper("backup", "verify", WORK / "large")
-        restore(WORK / "large", 1024)
-        self.assert_restored(1024)
+        restore(WORK / "large", count)
+        self.assert_restored(count)
 
 
 class Groups(Scenario):
@@ -126,4 +119,4 @@ class Groups(Scenario):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main(on_dev=True)

@@ -1,7 +1,6 @@
 """File storage and backups in SeaweedFS, a second implementation of S3, through a forward proxy."""
 import contextlib
 import json
-import os
 import random
 import re
 import signal
@@ -9,7 +8,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from rig import HERE, MINIO, PORT, WORK, User, request, serve, tinyproxy, until
+from kit import HERE, MINIO, PORT, TESTED, WORK, User, extra_front, lone_node, main, request, serve, tinyproxy, until
 
 WEED = MINIO.with_name("weed")
 STORE = f"http://127.0.0.1:{PORT + 202}"
@@ -47,7 +46,7 @@ def keys(path):
 
 
 def words(*command):
-    return [os.environ["PARLEY"], *map(str, [*command, "--s3-login", WORK / "s3.login", *PROXY])]
+    return [TESTED / "parley", *map(str, [*command, "--s3-login", WORK / "s3.login", *PROXY])]
 
 
 def parley(*command, code=0):
@@ -84,17 +83,14 @@ class SeaweedFS(unittest.TestCase):
         self.assertIn("NoSuchBucket", parley("backup", "verify", "s3://sage/x", *place[1:], code=1))
 
         new = ["--nodes", f"127.0.0.1:{PORT + 2}"]
-        serve(self.addCleanup, PORT + 2, None, Path(os.environ["RELEASE"]).with_name("logd"), "--node", "1",
-              "--dir", WORK / "new", "--client", new[1], "--peer", f"127.0.0.1:{PORT + 102}")
+        self.enterContext(lone_node(WORK / "new", 2))
         parley("restore", *place, *new)
         parley("chat", "export", chat, WORK / "restored", *new)
         self.assertTrue([path.read_bytes() for path in WORK.glob("restored/files/*/*")] == [CONTENT])
 
     def start_front(self, port, login):
-        serve(self.addCleanup, port, "/readyz", Path(os.environ["PARLEY"]).with_name("chatd"),
-              "--listen", f"127.0.0.1:{port}", "--nodes", f"127.0.0.1:{PORT + 1}",
-              "--key", f"HS256::{WORK}/data/secret", "--files", "s3", "--s3", f"{STORE}/chat/files",
-              "--s3-login", login, *PROXY)
+        extra_front(self.addCleanup, port, "--files", "s3", "--s3", f"{STORE}/chat/files", "--s3-login", login, *PROXY,
+                    build=TESTED)
 
     def test_a_file_is_uploaded_and_downloaded_by_signed_links(self):
         login = WORK / "chatd.login"
@@ -150,4 +146,4 @@ class SeaweedFS(unittest.TestCase):
         until(lambda: (len(keys("/chat")), keys("/chat?uploads=")) == (1, []))
 
 
-unittest.main()
+main(on_dev=True)

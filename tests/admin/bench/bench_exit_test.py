@@ -1,9 +1,9 @@
 """A benchmark closes its users' connections. The program under test has LeakSanitizer, and
-rig.parley fails if that reports anything."""
+the kit fails if that reports anything."""
 import json
 import unittest
 
-from rig import parley
+from kit import main, parley
 
 
 class Exit(unittest.TestCase):
@@ -12,4 +12,4 @@ class Exit(unittest.TestCase):
         self.assertEqual(result["verified"], 2)
 
 
-unittest.main()
+main(on_dev=True)

@@ -4,5 +4,4 @@ parley_test(authority_test process parley_raft
   authority_test.c)
 add_dependencies(authority_test parley)
 target_compile_definitions(authority_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-script_test(certs_test process release)
-script_test(encrypt_test process release)
+kit_tests(certs_test encrypt_test)

@@ -11,17 +11,21 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from time import gmtime, strftime, time as now
 
-from rig import HERE, PORT, WORK, User, command, parley, until, zipped
+from kit import BUILD, HERE, PORT, TESTED, WORK, User, at, cli, command, lone_node, main, parley, until, zipped
 
 NOWHERE = f"127.0.0.1:{PORT + 8}"  # Nobody listens there.
 COMPLETION = Path(__file__).resolve().parents[3] / "admin/package/completion"
 
 
 def run(*words, **how):
-    """The release build starts sooner: there are hundreds of these."""
-    how = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **how}
-    return subprocess.run([os.environ["RELEASE"], *map(str, words)], text=True, timeout=120,
-                          cwd=WORK, **how)
+    return cli(*words, cwd=WORK, **how)
+
+
+def run_all(commands):
+    """Run commands that only parse their arguments. The leak check would be a third of their cost."""
+    env = {**os.environ, "ASAN_OPTIONS": os.environ["ASAN_OPTIONS"] + ":detect_leaks=0"}
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        return list(pool.map(lambda words: run(*words, env=env), commands))
 
 
 def entries(usage):
@@ -32,17 +36,18 @@ def entries(usage):
 COMMANDS = [re.match(r"[a-z-]+( [a-z][a-z-]*(?= |$))?", left)[0].split()
             for left in entries(run("help").stdout) if left != "version"]
 GROUPS = sorted({words[0] for words in COMMANDS if len(words) > 1})
-HELP = [(words, run(*words, "--help")) for words in [[], *COMMANDS, *([group] for group in GROUPS)]]
+TOPICS = [[], *COMMANDS, *([group] for group in GROUPS)]
+HELP = list(zip(TOPICS, run_all([*words, "--help"] for words in TOPICS)))
 
 
 class Every(unittest.TestCase):
     def refused(self, done, code):
-        self.assertEqual((done.returncode, json.loads(done.stderr)["exit"]), (code, code), done)
+        self.assertEqual((done.code, json.loads(done.stderr)["exit"]), (code, code), done)
 
     def test_help_has_the_exit_codes_and_all_commands_of_a_group(self):
         self.assertIn(["upgrade-check"], COMMANDS)
         for words, done in HELP:
-            self.assertEqual((done.returncode, "\nexit codes: 0 " in done.stdout), (0, True), done)
+            self.assertEqual((done.code, "\nexit codes: 0 " in done.stdout), (0, True), done)
             for member in COMMANDS:
                 if member[:len(words)] == words:
                     self.assertIn(" ".join(member), done.stdout)
@@ -54,16 +59,18 @@ class Every(unittest.TestCase):
         self.assertEqual(run("help", "--all").stdout, "\n".join(done.stdout for _, done in HELP[:len(COMMANDS) + 1]))
 
     def test_every_command_has_an_example_whose_options_are_valid(self):
+        first_examples = []
         for words, done in HELP[1:len(COMMANDS) + 1]:
             examples = re.findall(rf"^    .*?parley ({' '.join(words)}\b[^;|>)\n]*)", done.stdout, re.M)
             self.assertTrue(examples, words)
-            parsed = run(*shlex.split(examples[0]), "--help")
+            first_examples.append([*shlex.split(examples[0]), "--help"])
+        for parsed, (_, done) in zip(run_all(first_examples), HELP[1:]):
             self.assertEqual(parsed.stdout, done.stdout, parsed)
 
     def test_the_shell_completes_commands_and_options(self):
         def completed(*words):
             script = '. "$0"; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _parley; echo "${COMPREPLY[*]}"'
-            path = os.path.dirname(os.environ["RELEASE"]) + os.pathsep + os.environ["PATH"]
+            path = str(BUILD) + os.pathsep + os.environ["PATH"]
             return subprocess.check_output(["bash", "-c", script, COMPLETION, "parley", *words], text=True,
                                            env={**os.environ, "PATH": path}).split()
 
@@ -75,14 +82,14 @@ class Every(unittest.TestCase):
     def test_an_option_takes_its_value_behind_an_equals_sign(self):
         options = {left: words for words, done in HELP for left in entries(done.stdout)
                    if left.startswith("--") and " " in left}
-        for left, words in options.items():
-            option = left.split()[0]
-            done = run(*words, f"{option}=1", "-h")
-            self.assertTrue(done.returncode == 0 or f"{option} 1: " in done.stderr, done)
+        self.assertIn("--dir DIR", options)
+        for done in run_all([*words, f"{left.split()[0]}=1", "-h"] for left, words in options.items()):
+            option = done.words[-2].removesuffix("=1")
+            self.assertTrue(done.code == 0 or f"{option} 1: " in done.stderr, done)
 
     def test_what_is_not_understood_is_told_in_json_on_wish(self):
-        for words, _ in HELP:
-            self.refused(run(*words, "--nonsense", "--json"), 2)
+        for done in run_all([*words, "--nonsense", "--json"] for words in TOPICS):
+            self.refused(done, 2)
         self.refused(run("status", "\udcff", "--json"), 2)  # No UTF-8.
 
     def test_the_last_line_names_what_was_mistyped(self):
@@ -114,7 +121,7 @@ class Every(unittest.TestCase):
                 (["chat", "list", *HERE, "--who="], "the value is empty")]:
             with self.subTest(words):
                 done = run(*words)
-                self.assertEqual((done.returncode, cause in done.stderr.splitlines()[-1]), (2, True), done)
+                self.assertEqual((done.code, cause in done.stderr.splitlines()[-1]), (2, True), done)
 
     def test_a_typo_gets_a_suggestion(self):
         for typed, meant in [
@@ -128,7 +135,7 @@ class Every(unittest.TestCase):
                 ("status --zap", None), ("x" * 300, None), ("status --" + "x" * 300, None)]:
             with self.subTest(typed):
                 done = run(*typed.split())
-                self.assertEqual((done.returncode, re.findall(r"did you mean (.*)\?", done.stderr)),
+                self.assertEqual((done.code, re.findall(r"did you mean (.*)\?", done.stderr)),
                                  (2, [meant] if meant else []))
 
     def test_the_help_teaches_the_name_and_the_alias_works_too(self):
@@ -149,7 +156,7 @@ class Every(unittest.TestCase):
 
     def test_a_time_may_be_written_in_the_usual_ways(self):
         for time in ("2028-02-29", "2026-12-24 18:30:05", "2026-12-24 18:30 utc", "2026-12-24T18:30:05Z"):
-            self.assertEqual(run("restore", "--until", time, "-h").returncode, 0, time)
+            self.assertEqual(run("restore", "--until", time, "-h").code, 0, time)
 
     def test_setup_gives_every_node_the_bucket(self):
         (WORK / "cold.login").write_text("\ufeffkey:secret\r\n")
@@ -166,11 +173,11 @@ class Every(unittest.TestCase):
         self.assertIn(f"scp '{WORK}/my setup'/1/* ", run("setup", "a", "--dir", WORK / "my setup").stdout)
 
 
-class OnACluster(unittest.TestCase):
+class WithAChat(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.alice = User("alice")
-        cls.chat = cls.alice.ask("chat.new", key="g", title="ours")["c"]
+        cls.chat = cls.alice.ask("chat.new", key=cls.__name__, title="ours")["c"]
 
     def table(self, new):
         """Commands that end by themselves, and whether they change the cluster. new: a word that
@@ -200,21 +207,23 @@ class OnACluster(unittest.TestCase):
                     ["cluster", "regions", "--round-trip", 0]]
         return [(words, False) for words in looking] + [(words, True) for words in changing]
 
+
+class OnACluster(WithAChat):
     def test_what_changes_a_cluster_says_which(self):
         for words, changes in self.table("plain"):
             done = run(*words, *HERE)
             said = re.search(f"using cluster [0-9a-f]{{16}} at 127.0.0.1:{PORT + 1}\n", done.stderr)
-            self.assertEqual((done.returncode, bool(said)), (0, changes), done)
+            self.assertEqual((done.code, bool(said)), (0, changes), done)
 
     def test_cold_history_needs_a_bucket(self):
         for words in (["org", "keep", "--hot-days", 90], ["cold", "verify"], ["cold", "sweep", "--after", "60d"]):
             done = run(*words, *HERE)
-            self.assertEqual((done.returncode, "no node has a bucket" in done.stderr), (1, True), done)
+            self.assertEqual((done.code, "no node has a bucket" in done.stderr), (1, True), done)
 
     def test_doctor_finds_the_settings_of_a_dev_cluster(self):
         self.alice.do("push.get")  # This creates the VAPID key.
         done = run("doctor", *HERE, "--json")
-        self.assertEqual((done.returncode, done.stderr), (0, ""), done)
+        self.assertEqual((done.code, done.stderr), (0, ""), done)
         passed = {one["check"]: one["summary"] for one in json.loads(done.stdout)["checks"]
                   if one["status"] == "ok"}
         self.assertEqual(list(passed), ["proxy", "webpush"])
@@ -223,28 +232,10 @@ class OnACluster(unittest.TestCase):
     def test_programs_get_json_and_nothing_else(self):
         for words, _ in self.table("json"):
             done = run(*words, *HERE, "--json")
-            self.assertEqual((done.returncode, done.stderr), (0, ""), done)
+            self.assertEqual((done.code, done.stderr), (0, ""), done)
             several = words[:2] == ["chat", "tail"] or words == ["audit"]  # One in each line.
             for text in done.stdout.splitlines() if several else [done.stdout]:
                 json.loads(text)
-
-    def test_output_that_does_not_arrive_is_a_failure(self):
-        with open("/dev/full", "w") as full:
-            for words, _ in self.table("full"):
-                done = run(*words, *HERE, "--json", stdout=full)
-                self.assertEqual((done.returncode, json.loads(done.stderr)["exit"]), (1, 1), done)
-        reader, writer = os.pipe()
-        os.close(reader)
-        for words, _ in self.table("pipe"):
-            self.assertEqual(run(*words, *HERE, stdout=writer).returncode, 1, words)
-        os.close(writer)
-
-    def test_where_no_node_answers_each_says_so(self):
-        table = self.table("nowhere")
-        with ThreadPoolExecutor(len(table)) as pool:
-            for done in pool.map(lambda row: run(*row[0], "--nodes", NOWHERE, "--json"), table):
-                self.assertEqual((done.returncode, json.loads(done.stderr)["exit"]), (3, 3), done)
-                self.assertIn(NOWHERE, done.stderr)
 
     def test_a_text_may_begin_with_dashes(self):
         texts = ["--- failed ---", "--force was used", "-1", "--\nsigned", "--json", "-h"]
@@ -252,7 +243,7 @@ class OnACluster(unittest.TestCase):
             parley("chat", "post", self.chat, text)
         self.assertIn("put `--` before it", parley("chat", "post", self.chat, "--jsno", code=2))
         for text in texts[4:]:
-            self.assertEqual(run("chat", "post", *HERE, self.chat, "--", text).returncode, 0)
+            self.assertEqual(run("chat", "post", *HERE, self.chat, "--", text).code, 0)
         self.assertEqual([event["b"]["text"] for event in self.alice.events(self.chat)[-6:]], texts)
 
     def test_every_chat_argument_may_be_a_title(self):
@@ -263,7 +254,7 @@ class OnACluster(unittest.TestCase):
                       ["invite", "--group", title, *url], ["bot", "add", "titled", "--chat", title],
                       ["webhook", "add", "in", "--chat", title, *url],
                       ["command", "add", "titled", "--to", "https://bot.example", "--chat", title, *url]]:
-            self.assertEqual(run(*words, *HERE).returncode, 0, words)
+            self.assertEqual(run(*words, *HERE).code, 0, words)
         events = self.alice.events(chat)
         self.assertIn("by title", json.dumps(events))
         self.assertEqual(json.dumps(events).count('"users": ["bot:'), 3)
@@ -271,16 +262,6 @@ class OnACluster(unittest.TestCase):
         audited = [json.loads(line) for line in run("audit", *HERE, "--json").stdout.splitlines()]
         self.assertEqual({entry["what"] for entry in audited if entry.get("on") == chat},
                          {"chat.post", "chat.tail", "chat.export", "keep", "invite.new", "hook.add", "command.add"})
-
-    def test_a_full_group_gets_a_slash_command_only_in_place_of_a_removed_one(self):
-        def add(name):
-            return run("command", "add", name, "--to", "https://bot.example", "--chat", chat, *HERE, "--json")
-
-        chat = self.alice.ask("chat.new", key="commands", title="Commands")["c"]
-        bots = [json.loads(add(f"c{i}").stdout)["user"] for i in range(50)]
-        self.assertEqual(add("extra").returncode, 1)
-        self.alice.do("chat.kick", c=chat, users=[bots[7]])
-        self.assertEqual([add("extra").returncode, add("another").returncode], [0, 1])
 
     def test_a_title_is_never_guessed_and_an_id_wins(self):
         def new(key, title):
@@ -294,38 +275,65 @@ class OnACluster(unittest.TestCase):
         for name, candidates in [("Twins", twins), ("harbor news", [other]), ("Harbor", [other]),
                                  ("Unheard of", []), ("d/bob/alice", []), ("", [])]:
             done = post(name)
-            self.assertEqual((done.returncode, sorted(re.findall(r"c/[0-9a-f]{32}", done.stderr))),
+            self.assertEqual((done.code, sorted(re.findall(r"c/[0-9a-f]{32}", done.stderr))),
                              (2, sorted(candidates)), done)
-        self.assertEqual(run("retention", "Twins", "--days", 1, *HERE).returncode, 1)
-        self.assertEqual(post(other).returncode, 0)
+        self.assertEqual(run("retention", "Twins", "--days", 1, *HERE).code, 1)
+        self.assertEqual(post(other).code, 0)
         self.assertEqual([chat for chat in [*twins, other, *impostors]
                           if "which one?" in json.dumps(self.alice.events(chat))], [other])
         stream = run("retention", "u/alice", *HERE)
-        self.assertEqual((stream.returncode, impostors[2] in stream.stderr), (0, False))
+        self.assertEqual((stream.code, impostors[2] in stream.stderr), (0, False))
 
     def test_a_title_is_found_among_more_groups_than_one_batch(self):
         channels = [{"id": f"C{n}", "name": f"many-{n}", "members": ["U1"]} for n in range(70)]
         archive = zipped("many.zip", {"users.json": [{"id": "U1", "name": "many"}], "channels.json": channels})
-        self.assertEqual(run("import", archive, *HERE).returncode, 0)
+        self.assertEqual(run("import", archive, *HERE).code, 0)
         listed = json.loads(run("chat", "list", "many", *HERE, "--json").stdout)
         self.assertEqual(len(listed), 70)
         for chat in (listed[0], listed[63], listed[-1]):
             self.assertIn(chat["c"], run("retention", chat["title"], *HERE).stderr)
 
+    def test_a_node_whose_number_nobody_knows_has_none(self):
+        with lone_node(WORK / "fresh", 7):
+            said = until(lambda: run("status", "--nodes", f"{at(7)},{NOWHERE}").stdout)
+        self.assertIn(f"\n?     {NOWHERE} ", said)
+
+
+class Slow(WithAChat):
+    """These wait for real time to pass, or run very many commands, so stage smoke leaves them out."""
+
+    def test_output_that_does_not_arrive_is_a_failure(self):
+        with open("/dev/full", "w") as full:
+            for words, _ in self.table("full"):
+                done = run(*words, *HERE, "--json", stdout=full)
+                self.assertEqual((done.code, json.loads(done.stderr)["exit"]), (1, 1), done)
+        reader, writer = os.pipe()
+        os.close(reader)
+        for words, _ in self.table("pipe"):
+            self.assertEqual(run(*words, *HERE, stdout=writer).code, 1, words)
+        os.close(writer)
+
+    def test_where_no_node_answers_each_says_so(self):
+        table = self.table("nowhere")
+        with ThreadPoolExecutor(len(table)) as pool:
+            for done in pool.map(lambda row: run(*row[0], "--nodes", NOWHERE, "--json"), table):
+                self.assertEqual((done.code, json.loads(done.stderr)["exit"]), (3, 3), done)
+                self.assertIn(NOWHERE, done.stderr)
+
+    def test_a_full_group_gets_a_slash_command_only_in_place_of_a_removed_one(self):
+        def add(name):
+            return run("command", "add", name, "--to", "https://bot.example", "--chat", chat, *HERE, "--json")
+
+        chat = self.alice.ask("chat.new", key="commands", title="Commands")["c"]
+        bots = [json.loads(add(f"c{i}").stdout)["user"] for i in range(50)]
+        self.assertEqual(add("extra").code, 1)
+        self.alice.do("chat.kick", c=chat, users=[bots[7]])
+        self.assertEqual([add("extra").code, add("another").code], [0, 1])
+
     def test_trace_takes_a_log_in_name_and_tells_of_one_that_is_nobodys(self):
         zoe = User.joined("Zoe Miller", "z.miller")
         self.assertIn(f"tracing {zoe.id} ", run("trace", "z.miller", "--seconds", 1, *HERE).stderr)
         self.assertIn("no user matches zoey", run("trace", "zoey", "--seconds", 1, *HERE).stderr)
-
-    def test_a_node_whose_number_nobody_knows_has_none(self):
-        logd = [os.path.join(os.path.dirname(os.environ["RELEASE"]), "logd"), "--node", "1", "--dir",
-                WORK / "fresh", "--client", f"127.0.0.1:{PORT + 7}", "--peer", f"127.0.0.1:{PORT + 107}"]
-        with subprocess.Popen(logd, stderr=subprocess.DEVNULL) as fresh:
-            try:
-                said = until(lambda: run("status", "--nodes", f"127.0.0.1:{PORT + 7},{NOWHERE}").stdout)
-            finally:
-                fresh.kill()
-        self.assertIn(f"\n?     {NOWHERE} ", said)
 
     def test_top_tells_who_sends_most_and_where(self):
         loud, quiet = User("loud"), User("quiet")
@@ -389,22 +397,22 @@ class LoneNode(unittest.TestCase):
 
     def test_scripts_make_one_and_are_warned(self):
         done = self.init()
-        self.assertEqual((done.returncode, "no redundancy" in done.stderr), (0, True))
+        self.assertEqual((done.code, "no redundancy" in done.stderr), (0, True))
 
     def test_one_that_the_settings_name_with_others_must_be_asked_for(self):
         named = {**os.environ, "PARLEY_NODES": f"{self.NODE},{NOWHERE},127.0.0.1:{PORT + 9}"}
         done = self.init(env=named)
-        self.assertEqual((done.returncode, "is one of several" in done.stderr), (2, True))
-        self.assertEqual(self.init("--alone", env=named).returncode, 0)
+        self.assertEqual((done.code, "is one of several" in done.stderr), (2, True))
+        self.assertEqual(self.init("--alone", env=named).code, 0)
 
     def test_people_are_asked(self):
         for answer, code in ((b"\n", 2), (b"no\n", 2), (b" Y\n", 0)):
             pid, terminal = pty.fork()
             if pid == 0:
-                os.execl(os.environ["PARLEY"], "parley", "cluster", "init", "--nodes", self.NODE)
+                os.execl(TESTED / "parley", "parley", "cluster", "init", "--nodes", self.NODE)
             os.write(terminal, answer)
             self.assertEqual(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), code)
             os.close(terminal)
 
 
-unittest.main()
+main(on_dev=True)

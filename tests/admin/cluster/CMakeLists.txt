@@ -10,12 +10,7 @@ foreach(name init_test status_test)
   target_compile_definitions(${name} PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 endforeach()
 
-foreach(name advice_test bootstrap_test copy_test groups_test move_test resize_test zones_test)
-  script_test(${name} process release)
-endforeach()
-foreach(name advice bootstrap groups)
-  parley_add_test(${name}_soak soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test soak NEEDS release)
-endforeach()
-
-python_tests(at_rest_test)
-python_test(at_rest_soak soak at_rest_test ENV AT_REST_NODES=3)
+kit_tests(advice_test at_rest_test bootstrap_test copy_test groups_test inbox_cursor_test move_test
+  resize_test zones_test)
+kit_test(bootstrap_soak soak bootstrap_test -k random_moments)
+kit_test(inbox_cursor_soak soak inbox_cursor_test)

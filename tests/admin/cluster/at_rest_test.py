@@ -1,5 +1,5 @@
 """Encryption at rest with real processes: what the files show, key changes under load, wrong keys,
-and the commands that read a stopped node. AT_REST_NODES sets the size of the cluster."""
+and the commands that read a stopped node."""
 import contextlib
 import json
 import os
@@ -7,17 +7,16 @@ import re
 import shutil
 import signal
 import stat
-import subprocess
 import threading
 import unittest
 from pathlib import Path
 
-from rig import PORT, WORK, User, helper, serve, until
+from kit import (BUILD, DATA, HERE, PORT, TESTED, WORK, Cluster, User, at, cli, dev, helper, lone_node, main, serve,
+                 stop_dev, until)
 
-NODES = int(os.environ.get("AT_REST_NODES", 1))
-DATA, KEY = WORK / "data", WORK / "data.key"
+NODES = 3
+KEY = WORK / "data.key"
 NODE, INDEX = DATA / "logd-1", DATA / "search-1"
-PROGRAMS = Path(os.environ["RELEASE"]).parent
 # These are random, so that compression leaves their first occurrence as it is.
 TEXT, TITLE, FILE_NAME = "k3vq9zx7wj2m", "p8dh4ty6bn1c", "g5rl0su3ef7a"
 STREAM, NAME, CONTENT = "w2mx6cq8hz4d", "j9yb1nv5tk7s", "f4oa7ie2lr0u"
@@ -25,11 +24,9 @@ IN_INDEX = {TEXT, TITLE, FILE_NAME, STREAM}
 MARKERS = IN_INDEX | {NAME, CONTENT}
 
 
-def run(*words, code=0, program="PARLEY"):
+def run(*words, code=0, build=TESTED):
     """Run the `parley` under test without naming a cluster, and return all its output."""
-    done = subprocess.run([os.environ[program], *map(str, words)], capture_output=True, text=True, timeout=300)
-    assert done.returncode == code and "Sanitizer" not in done.stderr, done
-    return done.stdout + done.stderr
+    return cli(*words, build=build).want("parley", code).out
 
 
 def contents(folder, pattern="*"):
@@ -47,9 +44,10 @@ def readable(folder, pattern="*"):
 
 def start(*more):
     """With settings files, so that a reload can add data-key."""
+    DATA.mkdir(exist_ok=True)
     for daemon in "logd", "chatd":
         (DATA / f"{daemon}.ini").write_text(f"[{daemon}]\n")
-    helper("dev", "--detach", "--fresh", "--nodes", NODES, "--fronts", 1, "--partitions", 4, "--port", PORT, *more)
+    dev("--fresh", *more, nodes=NODES).ok()
 
 
 def reload(expected="configuration reloaded", daemon="*d"):
@@ -61,8 +59,7 @@ def reload(expected="configuration reloaded", daemon="*d"):
 
 
 def status():
-    words = [os.environ["RELEASE"], "status", "--json", "--dir", DATA]
-    return json.loads(subprocess.run(words, capture_output=True).stdout)
+    return cli("status", "--json", *HERE).json
 
 
 def settled(key):
@@ -78,7 +75,7 @@ def settled(key):
 
 
 def add_key(path=KEY):
-    return json.loads(run("data-key", "add", path, "--json", program="RELEASE"))["key"]
+    return json.loads(run("data-key", "add", path, "--json", build=BUILD))["key"]
 
 
 def write_markers():
@@ -185,7 +182,6 @@ class AtRest(unittest.TestCase):
         reload(warning, "chatd")
         until(lambda: status()["healthy"])
 
-    @unittest.skipIf(NODES == 1, "the other nodes must notice the older copy")
     def test_a_key_is_kept_for_a_node_that_was_restored_from_an_older_copy(self):
         key, folder, copy = DATA / "data.key", DATA / f"logd-{NODES}", WORK / "older"
         start("--encrypt-at-rest")
@@ -217,11 +213,10 @@ class AtRest(unittest.TestCase):
         user, _, _ = write_markers()
         self.assertEqual(readable(NODE) | readable(INDEX), set())
         self.repair_a_deleted_key_file(key)
-        if NODES > 1:
-            self.restore_under_another_key(key, user)
+        self.restore_under_another_key(key, user)
         for pid in DATA.glob("chatd-*.pid"):  # This leaves the WAL of the index behind.
             os.kill(int(pid.read_text().split()[0]), signal.SIGKILL)
-        helper("dev", "--stop")
+        stop_dev()
         add_key(wrong)
         self.refuse_to_start(wrong)
         for command in ["stat", NODE], ["verify", NODE], ["dump", NODE], ["search", INDEX, TEXT]:
@@ -236,7 +231,7 @@ class AtRest(unittest.TestCase):
 
     def restore_under_another_key(self, key, user):
         helper("backup", WORK / "backup")
-        helper("dev", "--stop")
+        stop_dev()
         key.unlink()
         start("--encrypt-at-rest", "--restore", WORK / "backup")
         until(lambda: user.ask("find", q=TEXT)["hits"])
@@ -244,24 +239,17 @@ class AtRest(unittest.TestCase):
 
     def refuse_to_start(self, wrong):
         before = contents(NODE), contents(INDEX)
-        logd = ["logd", "--node", 1, "--dir", NODE, "--client", f"127.0.0.1:{PORT + 1}",
-                "--peer", f"127.0.0.1:{PORT + 101}"]
-        chatd = ["chatd", "--listen", f"127.0.0.1:{PORT + 1001}", "--nodes", f"127.0.0.1:{PORT + 1}", "--index", INDEX]
-        for (daemon, *flags), folder in (logd, NODE), (chatd, INDEX):
-            for more, named in ([], [folder]), ([wrong], [folder, wrong]), ([WORK / "gone"], [WORK / "gone"]):
-                words = [PROGRAMS / daemon, *flags, *(f"--data-key={path}" for path in more)]
-                done = subprocess.run(list(map(str, words)), capture_output=True, text=True, timeout=60)
-                self.assertEqual(done.returncode, 2, done)
-                for path in named:
-                    self.assertIn(str(path), done.stderr)
+        cluster = self.enterContext(Cluster())
+        for key, named in (None, []), (wrong, [wrong]), (WORK / "gone", [WORK / "gone"]):
+            for folder, daemon in [(NODE, cluster.node(1, dir=NODE, data_key=key, wait=False)),
+                                   (INDEX, cluster.front(1, nodes=at(1), index=INDEX, data_key=key, wait=False))]:
+                daemon.wait().want(f"a start with the key {key}", 2, *named, *[folder] * (key != WORK / "gone"))
         self.assertTrue(before == (contents(NODE), contents(INDEX)))
 
     def recover(self, key, other):
         """The new node has a key of its own."""
         address, folder = f"127.0.0.1:{PORT + 1}", WORK / "recovered"
-        with contextlib.ExitStack() as stack:
-            serve(stack.callback, PORT + 1, None, PROGRAMS / "logd", "--node", "1", "--dir", folder,
-                  "--client", address, "--peer", f"127.0.0.1:{PORT + 101}", "--data-key", other)
+        with lone_node(folder, 1, "--data-key", other):
             words = ["cluster", "recover", NODE, "--nodes", address]
             self.assertIn("is encrypted with key", run(*words, "--salvage", "--data-key", other, code=1))
             run(*words, "--data-key", key)
@@ -293,4 +281,4 @@ class AtRest(unittest.TestCase):
         self.assertEqual(contents(folder, "data.key"), keys)
 
 
-unittest.main()
+main()

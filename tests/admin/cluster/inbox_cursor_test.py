@@ -1,7 +1,7 @@
 """The inbox cursor on a cluster with far more partitions than a user has chats."""
 import unittest
 
-from rig import User
+from kit import SOAK, User, dev, main
 
 CHATS = [f"d/ann/friend{i}" for i in range(40)]
 
@@ -17,6 +17,7 @@ def sync(user, cursor):
 
 class Cursor(unittest.TestCase):
     def test_it_is_short_and_reports_exactly_what_changed(self):
+        dev(partitions=1024 if SOAK else 256).ok()
         ann = User("ann")
         for chat in CHATS:
             ann.send(chat, "hello")
@@ -31,4 +32,4 @@ class Cursor(unittest.TestCase):
         self.assertEqual(sync(ann, cursor)[0], [])
 
 
-unittest.main()
+main()

@@ -1,3 +1,2 @@
-# The default suite runs one short scenario on the release build, and --soak runs all of them on
-# this build's daemons.
-python_test(cold_history_test process cold_history_test Short)
+kit_test_per_class(cold process cold_history_test)
+kit_test_per_class(cold soak cold_history_test NEEDS sanitized)

@@ -19,21 +19,21 @@ import time
 import unittest
 from pathlib import Path
 
-from rig import HERE, MINIO, PORT, WORK, User, helper, lines, minio, request, serve, until, zipped
+from kit import (BUILD, DATA, HERE, PORT, SOAK, TESTED, WORK, Cluster, User, at, cli, dev_pid, helper, lines, lone_node,
+                 main, metric, minio, needs_minio, request, resume_dev, stop_dev, until, watch, zipped)
 
-DATA, LOGIN = WORK / "data", WORK / "s3.login"
+LOGIN = WORK / "s3.login"
 STORE = f"http://127.0.0.1:{PORT + 9}"
 FOLDER = "history/parley"  # A bucket, and a folder in it.
 CREDENTIALS = ["--cold-bucket-login", LOGIN]
 BUCKET = ["--cold-bucket", f"{STORE}/{FOLDER}", *CREDENTIALS]
 KEY = ["--data-key", DATA / "data.key"]
+DAEMONS = TESTED if SOAK else BUILD  # Sanitized daemons take several times as long.
 OLD = 1500000000  # Seconds.
 
 
-def run(*words, code=0, program="PARLEY", **how):
-    done = subprocess.run([os.environ[program], *map(str, words)], capture_output=True, text=True, timeout=600, **how)
-    assert done.returncode == code and "Sanitizer" not in done.stderr, done
-    return done.stdout + done.stderr
+def run(*words, code=0, build=TESTED, **how):
+    return cli(*words, build=build, **how).want("parley", code).out
 
 
 def parley(*words, **how):
@@ -46,8 +46,7 @@ def values(text):
 
 def poll(*words):
     """The JSON result, whatever the exit code; {} if there is none."""
-    done = subprocess.run([os.environ["RELEASE"], *map(str, words), *HERE, "--json"], capture_output=True, text=True)
-    return json.loads(done.stdout or "{}")
+    return json.loads(cli(*words, *HERE, "--json").stdout or "{}")
 
 
 def s3(method, path, body=None):
@@ -71,9 +70,9 @@ def disk_bytes(node):
     return sum(map(size, DATA.glob(f"logd-{node}/*/*.run")))
 
 
-@unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
+@needs_minio
 class Scenario(unittest.TestCase):
-    PROGRAM, NODES, MESSAGES, TEXT_BYTES = "PARLEY", 1, 400, 30
+    NODES, MESSAGES, TEXT_BYTES = 1, 400, 30
     OPTIONS = []  # For `parley dev`.
 
     def setUp(self):
@@ -83,7 +82,7 @@ class Scenario(unittest.TestCase):
         s3("PUT", "history?versioning=", b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
         self.dev("--fresh", "--nodes", self.NODES, "--fronts", 1, "--partitions", 2, "--port", PORT, *BUCKET,
                  *self.OPTIONS)
-        self.addCleanup(self.stop)
+        self.addCleanup(stop_dev)
         generator = random.Random(1)
         self.said = {name: [f"{name}{i}x " + base64.b32encode(generator.randbytes(self.TEXT_BYTES)).decode()
                             for i in range(self.MESSAGES)] for name in ("red", "blue")}
@@ -114,17 +113,12 @@ class Scenario(unittest.TestCase):
         while self.ends:
             self.ends.pop()()
 
-    def dev(self, *options, **how):
-        return parley("dev", "--detach", *options, program=self.PROGRAM, **how)
-
-    def stop(self):
-        helper("dev", "--stop")
-        for log in WORK.rglob("*d-*.log"):
-            self.assertNotRegex(log.read_text(), "Sanitizer|runtime error|CHECK")
+    def dev(self, *options, code=0):
+        return resume_dev(*options, build=DAEMONS).want("parley dev", code).out
 
     def restart(self):
         """This also empties the caches."""
-        self.stop()
+        stop_dev()
         self.dev(*BUCKET)
 
     def move(self, days=90):
@@ -161,16 +155,12 @@ class Scenario(unittest.TestCase):
     def causes(self):
         return {problem["cause"] for problem in poll("cold", "status").get("problems", [])}
 
-    def metric(self, name):
-        return int(re.search(f"^parley_logd_{name} (\\d+)$",
-                             request(f"http://127.0.0.1:{PORT + 201}/metrics")[2].decode(), re.M)[1])
-
     def verify(self, code=0):
         return values(parley("cold", "verify", *CREDENTIALS, "--json", code=code))
 
 
 class Short(Scenario):
-    PROGRAM, MESSAGES = "RELEASE", 200
+    MESSAGES = 200
 
     def test_history_moves_is_verified_and_comes_back(self):
         status = self.move()
@@ -192,28 +182,17 @@ class Short(Scenario):
         self.assertEqual(poll("cold", "status")["pieces"], 0)
 
 
-class Cluster(Scenario):
+class Nodes(Scenario):
     NODES, MESSAGES, TEXT_BYTES = 3, 2000, 1500
 
     def start_node(self, number, *options):
-        with open(DATA / f"logd-{number}.log", "a") as log:
-            node = subprocess.Popen(list(map(str, [
-                Path(os.environ["PARLEY"]).with_name("logd"), "--node", number, "--dir", DATA / f"logd-{number}",
-                "--client", f"127.0.0.1:{PORT + number}", "--peer", f"127.0.0.1:{PORT + 100 + number}",
-                "--cluster-cert", DATA / f"certs/node-{number}.pem", "--cluster-ca", DATA / "certs/ca.pem",
-                "--cluster-tls", "own", *options])), stderr=log)
-        self.addCleanup(node.wait)
-        self.addCleanup(node.kill)
-        until(lambda: self.listens(number))
-        return node
-
-    def listens(self, number):
-        return subprocess.run([os.environ["RELEASE"], "status", "--nodes", f"127.0.0.1:{PORT + number}"],
-                              capture_output=True).returncode != 3
+        return self.enterContext(Cluster(DAEMONS)).node(
+            number, *options, dir=DATA / f"logd-{number}", cluster_cert=DATA / f"certs/node-{number}.pem",
+            cluster_ca=DATA / "certs/ca.pem", cluster_tls="own")
 
     def kill_node(self, number):
-        os.kill(int((DATA / f"logd-{number}.pid").read_text()), signal.SIGKILL)
-        until(lambda: not self.listens(number))
+        os.kill(dev_pid(f"logd-{number}"), signal.SIGKILL)
+        watch("status", "--nodes", at(number)).want("the node is gone", 3)
 
     def test_disks_shrink_and_nodes_come_and_go(self):
         self.kill_node(3)
@@ -224,7 +203,6 @@ class Cluster(Scenario):
             self.assertIn(cause, parley("org", "keep", "--hot-days", 90, code=1))
             self.assertIn(cause, parley("status", code=10))
             node.kill()
-            node.wait()
         self.assertEqual(objects(), set())
 
         helper("backup", WORK / "hot")
@@ -267,15 +245,14 @@ class Erasure(Scenario):
         clock = WORK / "clock"
         clock.write_text(f"+{24 * days - 20}h")
         (DATA / "logd.ini").write_text(f"[logd]\ncold-bucket = {BUCKET[1]}\ncold-bucket-login = {LOGIN}\n")
-        helper("dev", "--detach", env={
+        resume_dev(env={
             **os.environ, "LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(clock), "FAKETIME_NO_CACHE": "1",
-            "FAKETIME_DONT_FAKE_MONOTONIC": "1"})
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1"}).ok()
         for hours in 24 * days - 18, 24 * days:
             (WORK / "clock.new").write_text(f"+{hours}h")
             (WORK / "clock.new").rename(clock)
             until(lambda: len(list(DATA.glob("logd-1/*/*.run"))) > 1)
-        return lambda: sum(map(int, re.findall(r"^parley_logd_part_erased_ms{.* (\d+)$", request(
-            f"http://127.0.0.1:{PORT + 201}/metrics")[2].decode(), re.M))) == 0
+        return lambda: metric(201, "parley_logd_part_erased_ms") == 0
 
     def test_no_key_on_the_disk_opens_an_erased_message_in_any_version(self):
         self.move()
@@ -290,13 +267,13 @@ class Erasure(Scenario):
         self.move(91)
         self.assertLess(first, objects())
         self.assert_history()
-        self.stop()
+        stop_dev()
         self.assertEqual(self.search(kept, bobs, deleted), {kept, bobs, deleted})
 
         def erased():
             settled = self.days_later(next(days))
             until(settled)
-            self.stop()
+            stop_dev()
             return self.search(kept, bobs, deleted) == {kept}
         days = iter(range(1, 4))
         until(erased)
@@ -319,7 +296,7 @@ class Losses(Scenario):
         self.assertTrue(self.first_page()["retry"])
         self.send("while the bucket is down")
         self.delete(self.MESSAGES - 2)
-        until(lambda: self.causes() == {"bucket"} and self.metric("cold_failing_seconds") > 0)
+        until(lambda: self.causes() == {"bucket"} and metric(201, "parley_logd_cold_failing_seconds") > 0)
         self.assertIn("unable to use the bucket", parley("status", code=10))
         self.assertIn("unable to use the bucket", parley("org", "keep", "--hot-days", 30, code=10))
         self.assertIn("is not responding", parley("cold", "verify", *CREDENTIALS, code=1))
@@ -353,7 +330,7 @@ class Losses(Scenario):
             seqs = [event["s"] for event in lines(WORK / "out" / chat["folder"] / "events.jsonl")]
             first = 65 if chat["c"] in {loss["chat"] for loss in losses} else 1
             self.assertEqual(seqs, list(range(first, seqs[-1] + 1)))
-        until(lambda: self.causes() == {"lost"} and self.metric("cold_lost") > 0)
+        until(lambda: self.causes() == {"lost"} and metric(201, "parley_logd_cold_lost") > 0)
         self.assertIn("missing or damaged", parley("status", code=10))
         self.assertIn("except from", parley("user", "erase", self.bob.id, code=1))
         self.assertIn("the recall is stuck", parley("cold", "recall", code=1))
@@ -405,7 +382,7 @@ class Restores(Scenario):
         parley("backup", "revocations", WORK / "second")
         shutil.copy(WORK / "second/revocations/latest", WORK / "first/revocations/latest")
 
-        self.stop()
+        stop_dev()
         restore = ["--fresh", "--restore", WORK / "first", "--nodes", 1, "--fronts", 1, "--port", PORT]
         self.assertIn("cannot read the bucket", self.dev(*restore, code=1))
         self.start_store()
@@ -422,16 +399,14 @@ class Restores(Scenario):
 
         # The other ways to restore: from the stopped node, and from a backup with a damaged list.
         parley("backup", WORK / "third")
-        self.stop()
+        stop_dev()
         shutil.move(DATA / "logd-1", WORK / "survivor")
         for path in WORK.glob("third/*.backup"):
             path.write_bytes(b"damaged")
         for number, words in [(4, ["cluster", "recover", WORK / "survivor", *KEY]),
                               (5, ["restore", WORK / "third", "--salvage"])]:
             address = f"127.0.0.1:{PORT + number}"
-            serve(self.addCleanup, PORT + number, None, Path(os.environ["PARLEY"]).with_name("logd"), "--node", "1",
-                  "--dir", WORK / f"new-{number}", "--client", address, "--peer", f"127.0.0.1:{PORT + 100 + number}",
-                  *BUCKET)
+            self.enterContext(lone_node(WORK / f"new-{number}", number, *BUCKET, build=DAEMONS))
             self.assertIn("still in the bucket", run(*words, "--nodes", address))
             events = values(run("chat", "tail", self.red, "--limit", 1000, "--nodes", address, "--json"))
             self.assertTrue([e.get("b", {}).get("text") for e in events if e["k"] == "msg"] == self.said["red"])
@@ -556,7 +531,7 @@ class Uploads(Scenario):
         self.addCleanup(proxy.server_close)
         self.addCleanup(proxy.shutdown)
         self.addCleanup(released.set)
-        self.stop()
+        stop_dev()
         self.dev("--cold-bucket", f"http://127.0.0.1:{PORT + 8}/{FOLDER}", *CREDENTIALS)
         parley("org", "retention", "--hot-days", 90)
         self.assertTrue(stored.wait(120))
@@ -569,4 +544,4 @@ class Uploads(Scenario):
         self.assertEqual((result["used"]["objects"], result["waiting"]["objects"]), (1, 0))
 
 
-unittest.main()
+main()

@@ -1,1 +1,1 @@
-python_tests(channels_test erase_test export_test traces_test)
+kit_tests(channels_test erase_test export_test traces_test)

@@ -6,7 +6,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
-from rig import PORT, WORK, User, helper, lines, parley, until
+from kit import WORK, User, dev, helper, lines, main, parley, until
 
 OPEN = {"join": "open", "history": "all"}
 PUBLIC = {**OPEN, "preview": "open", "add": "members"}
@@ -22,9 +22,7 @@ def with_rank(name, rank):
 
 def bot(name, *options):
     made = json.loads(helper("bot", "add", name, "--json", *options))
-    program = User.__new__(User)
-    program.id, program.auth = made["user"], {"Authorization": "Bearer " + made["token"]}
-    return program
+    return User(made["user"], made["token"])
 
 
 def status(answer):
@@ -314,10 +312,10 @@ class Restore(Delete):
         helper("backup", WORK / "backup")
         parley("chat", "delete", chat)
         helper("backup", "revocations", WORK / "backup")
-        helper("dev", "--detach", "--fresh", "--restore", WORK / "backup", "--nodes", 1, "--fronts", 1, "--port", PORT)
+        dev("--fresh", "--restore", WORK / "backup", partitions=None).ok()
         user.cache_clear()
         self.assertEqual(user("eve").ask("chat.get", c=kept, preview=True)["title"], "kept")
         self.assert_gone(chat, user("ana"), user("eve"))
 
 
-unittest.main()
+main(on_dev=True)

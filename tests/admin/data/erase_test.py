@@ -3,7 +3,7 @@ import json
 import subprocess
 import unittest
 
-from rig import WORK, User, command, direct, helper, lines, parley, post, until, zipped
+from kit import WORK, User, command, direct, helper, lines, main, parley, post, until, zipped
 
 
 def everything(name):
@@ -156,4 +156,4 @@ class Many(unittest.TestCase):
         self.assertEqual(parley("org", "keep", "--forever"), "groups: forever\ndirect chats: forever\n")
 
 
-unittest.main()
+main(on_dev=True)

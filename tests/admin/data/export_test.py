@@ -1,15 +1,13 @@
 """`parley chat export`: what people wrote through a front-end, read from the folder."""
 import json
-import os
 import random
 import subprocess
 import unittest
 import urllib.parse
 from html.parser import HTMLParser
-from pathlib import Path
 
-from rig import (MINIO, PORT, WORK, User, command, direct, helper, lines, minio, parley, request,
-                 serve, until, zipped)
+from kit import (BUILD, PORT, WORK, User, command, direct, extra_front, helper, lines, main, minio, needs_minio, parley,
+                 request, until, zipped)
 
 CONTENT = random.Random(2).randbytes(300000)
 MARKUP = '<script>alert(1)</script> & "<b>"'
@@ -85,7 +83,7 @@ class Export(unittest.TestCase):
             "users.json": [{"id": f"U{i}", "is_bot": True} for i in range(1000)],  # Pages of streams.
             "channels.json": [{"id": "C1", "name": "old"}],
             "old/2017-07-15.json": [{"user": "U1", "ts": f"{midnight + 60 * i}.0", "text": str(i)}
-                                    for i in range(-1, 2900)]}), program="RELEASE")
+                                    for i in range(-1, 2900)]}), build=BUILD)
         out = WORK / "range"
         parley("chat", "export", "all", out, "--since", "2017-07-15", "--until", "2017-07-17")
         (chat,) = lines(out / "chats.jsonl")
@@ -133,15 +131,13 @@ class Export(unittest.TestCase):
         self.assertIn("already exists", parley("chat", "export", "all", WORK, code=1))
 
 
-@unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
+@needs_minio
 class InBucket(unittest.TestCase):
     def test_files_come_from_the_bucket_that_is_named(self):
         store, front, content = PORT + 9, PORT + 1002, CONTENT * 30  # More than one range.
         minio(self.addCleanup, store, "chat")
         bucket = ["--s3", f"http://127.0.0.1:{store}/chat", "--s3-login", WORK / "s3.login"]
-        serve(self.addCleanup, front, "/readyz", Path(os.environ["RELEASE"]).parent / "chatd",
-              "--listen", f"127.0.0.1:{front}", "--nodes", f"127.0.0.1:{PORT + 1}",
-              "--key", f"HS256::{WORK}/data/secret", "--files", "s3", *bucket)
+        extra_front(self.addCleanup, front, "--files", "s3", *bucket)
         carol, chat = User("carol"), "d/carol/carol"
         file = carol.ask("file.new", c=chat, size=len(content), name="large")["id"]
 
@@ -159,4 +155,4 @@ class InBucket(unittest.TestCase):
         self.assertTrue((WORK / "s3-out/files" / file / "large").read_bytes() == content)
 
 
-unittest.main()
+main(on_dev=True)

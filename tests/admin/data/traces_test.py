@@ -2,17 +2,13 @@
 
 The cluster is stopped for each look. Its clock on the wall is put forward by libfaketime."""
 import contextlib
-import json
 import os
-import re
 import sqlite3
-import subprocess
 import unittest
 from pathlib import Path
 
-from rig import PORT, WORK, User, direct, helper, request, until
+from kit import BUILD, DATA, TESTED, WORK, User, cli, direct, helper, main, metric, resume_dev, stop_dev, until
 
-DATA = WORK / "data"
 NODE, CLOCK = DATA / "logd-1", WORK / "clock"
 NAME, LOGIN, EARLIER = "Zo\u00eb Quillfeather", "zq@heron.example", "Wrenfield"
 SAID = "meet me at the \u00e9tang behind xylophonics"
@@ -20,11 +16,9 @@ HERS = [NAME, "quillfeather", EARLIER, LOGIN, SAID, "kestrel"]
 DELETED = ["osprey-plans.txt", "ospreys nest"]  # The name and content of another user's file.
 
 
-def search(folder, *texts, code=1, program="PARLEY"):
-    done = subprocess.run([os.environ[program], "log", "search", folder, *texts, "--json"],
-                          capture_output=True, text=True)
-    assert done.returncode == code and "Sanitizer" not in done.stderr, done
-    return json.loads(done.stdout)["found"], done.stderr
+def search(folder, *texts, code=1, build=TESTED):
+    done = cli("log", "search", folder, *texts, "--json", build=build).want("a search", code)
+    return done.json["found"], done.stderr
 
 
 def texts(found, ending, where=None):
@@ -36,18 +30,12 @@ def hours_later(hours):
     CLOCK.with_suffix(".new").rename(CLOCK)
 
 
-def later(*words):
-    """A command that goes by that clock, as do the daemons that it starts."""
+def faked_clock():
+    """Return an environment in which programs go by that clock."""
     (library,) = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    helper(*words, env={
+    return {
         **os.environ, "LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(CLOCK),
-        "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"})
-
-
-def metric(name):
-    """Of all partitions together."""
-    text = request(f"http://127.0.0.1:{PORT + 201}/metrics")[2].decode()
-    return sum(map(int, re.findall(f"^parley_logd_part_{name}{{.* (\\d+)$", text, re.M)))
+        "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 
 
 def index_rows(which):
@@ -77,35 +65,36 @@ class Traces(unittest.TestCase):
         logs = sorted(NODE.glob("wal/*.wal"))[:-1]  # The last one is newer than this start.
         hours_later(15)
         until(lambda: not any(log.exists() for log in logs))
-        until(lambda: metric("erased_ms") == 0 and metric("runs") == len(list(NODE.glob("*/*.run"))))
+        until(lambda: metric(201, "parley_logd_part_erased_ms") == 0
+              and metric(201, "parley_logd_part_runs") == len(list(NODE.glob("*/*.run"))))
         until(lambda: index_rows("dirty") == 0)
 
     def test_all_that_is_hers_is_found_before_and_nothing_but_her_id_a_day_after(self):
         self.assertIn("stop it first", search(NODE, NAME)[1])
-        helper("dev", "--stop")
+        stop_dev()
         hours_later(0)
-        later("dev", "--detach")
+        resume_dev(env=faked_clock()).ok()
         alice, zoe = self.write()
-        helper("dev", "--stop")
+        stop_dev()
         found, _ = search(DATA, *HERS)
         self.assertEqual((texts(found, ".run"), texts(found, ".wal")), (set(HERS), set(HERS)))
         self.assertEqual(texts(found, "", "messages"), {SAID, "kestrel"})
         self.assertEqual(texts(search(DATA, *DELETED)[0], ".run"), set(DELETED))
 
-        later("dev", "--detach")
+        resume_dev(env=faked_clock()).ok()
         alice.send(self.group, k="del", re=self.carrier)
         until(lambda: alice.download(self.group, self.file) == 404)
-        later("user", "erase", LOGIN)
+        helper("user", "erase", LOGIN, env=faked_clock())
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 1)
         # A search hides them before the index has deleted them, which it must have done by the next start.
         until(lambda: index_rows("message WHERE text LIKE '%xylophonics%' OR text LIKE '%kestrel%'") == 0)
-        helper("dev", "--stop")
-        later("dev", "--detach")  # An index forgets when it starts, and then every hour.
+        stop_dev()
+        resume_dev(env=faked_clock()).ok()  # An index forgets when it starts, and then every hour.
         self.let_half_a_day_pass()
-        helper("dev", "--stop")
-        search(DATA, *HERS, "xylophonics", code=0, program="RELEASE")
-        search(DATA, *DELETED, code=0, program="RELEASE")
-        found, _ = search(NODE, zoe.id, "xylophones stay", "login/name/", program="RELEASE")
+        stop_dev()
+        search(DATA, *HERS, "xylophonics", code=0, build=BUILD)
+        search(DATA, *DELETED, code=0, build=BUILD)
+        found, _ = search(NODE, zoe.id, "xylophones stay", "login/name/", build=BUILD)
         self.assertEqual(texts(found, ".run"), {zoe.id, "xylophones stay", "login/name/"})
         self.assertEqual({one["in"][:6] for one in found if one["text"] == "login/name/"}, {"login/"})
 
@@ -121,4 +110,4 @@ class Traces(unittest.TestCase):
         self.assertIn(f"cannot search {folder}/stray", search(folder, "anything")[1])
 
 
-unittest.main()
+main(on_dev=True)

@@ -1,4 +1,2 @@
-script_test(dev_test upgrade release)
-set_tests_properties(dev_test PROPERTIES FIXTURES_REQUIRED release_0_1)
-script_test(dev_settings_test process release)
-script_test(dev_demo_test process release)
+kit_test(dev_test upgrade dev_test FIXTURES release_0_1)
+kit_tests(dev_demo_test dev_settings_test)

@@ -8,7 +8,7 @@ import unittest
 import zipfile
 from unittest import mock
 
-from rig import WORK, User, as_bytes, command, direct, helper, parley, post, unpacked, until, zipped
+from kit import BUILD, WORK, User, as_bytes, command, direct, helper, main, parley, post, unpacked, until, zipped
 
 THEN = 1500000000  # Seconds.
 PICTURE = random.Random(1).randbytes(1200000)  # More than an upload has under way.
@@ -272,7 +272,7 @@ class Guards(unittest.TestCase):
                                         thread_ts=f"{THEN + i % 7}.250100") for i in range(count)]})
         with subprocess.Popen(command("import", archive, "--json")) as first:
             until(lambda: b'"last":' in (told := subprocess.run(
-                command("keep", chat, "--json", program="RELEASE"), capture_output=True).stdout)
+                command("keep", chat, "--json", build=BUILD), capture_output=True).stdout)
                 and b'"last":0' not in told)
             first.kill()
         parley("import", archive)
@@ -290,4 +290,4 @@ class Guards(unittest.TestCase):
         self.assertIn("records 2 to 2", helper("keep", chat))
 
 
-unittest.main()
+main(on_dev=True)

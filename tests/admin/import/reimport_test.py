@@ -1,7 +1,6 @@
 """`parley import` more than once: later archives, --dry-run, --replace, and the report.
 
-FIRST_IMPORTER names another `parley` for the first import of a test, such as that of
-version 0.2. With PARLEY_SEED, the slow tests run too.
+FIRST_IMPORTER is the folder of another `parley` for the first import of a test, such as that of version 0.2.
 """
 import csv
 import http.server
@@ -16,15 +15,20 @@ import time
 import unittest
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
-from rig import WORK, User, command, direct, helper, parley, unpacked, until, zipped
+from kit import BUILD, SEED, TESTED, WORK, User, command, direct, helper, main, parley, unpacked, until, zipped
 
 THEN = 1500000000  # Seconds.
 DAY = 86400
 signal.signal(signal.SIGINT, signal.default_int_handler)  # In the background, children would ignore it.
 REPORT = WORK / "report.csv"
-if not os.path.exists(os.environ.get("FIRST_IMPORTER", "")):
-    os.environ["FIRST_IMPORTER"] = os.environ["RELEASE"]
+FIRST_IMPORTER = Path(os.environ.get("FIRST_IMPORTER", BUILD))
+
+
+def setUpModule():
+    if not (FIRST_IMPORTER / "parley").exists():
+        raise unittest.SkipTest(f"{FIRST_IMPORTER} has not been built")
 
 
 def ts(second):
@@ -57,7 +61,7 @@ class Team:
 
     def first(self, *words, **how):
         """Import an archive, and return alice and the channel."""
-        parley("import", self.archive(*words, **how), program="FIRST_IMPORTER")
+        parley("import", self.archive(*words, **how), build=FIRST_IMPORTER)
         alice = self.user("alice")
         return alice, alice.chats()[self.name]["c"]
 
@@ -65,9 +69,9 @@ class Team:
         return User.named(f"{name}@{self.name}.example")
 
 
-def imported(archive, *options, program="PARLEY", code=0):
+def imported(archive, *options, build=TESTED, code=0):
     """Read, imported, present and skipped by type. They add up, and the report lists all that is skipped."""
-    output = parley("import", archive, "--json", "--report", REPORT, *options, program=program, code=code)
+    output = parley("import", archive, "--json", "--report", REPORT, *options, build=build, code=code)
     result = json.loads(output.splitlines()[0])
     counts = {name: tuple(row.values()) for name, row in result["records"].items()}
     assert all(read == sum(rest) for read, *rest in counts.values()), counts
@@ -82,7 +86,7 @@ def rehearsed(archive, *options, code=0):
         return [helper(*words) for words in (["chat", "list"], ["user", "list"], ["audit", "--action", "import"])]
 
     before = state()
-    expected, rows = imported(archive, "--dry-run", *options, program="RELEASE", code=code), report()
+    expected, rows = imported(archive, "--dry-run", *options, build=BUILD, code=code), report()
     assert state() == before
     counts = imported(archive, *options, code=code)
     assert (counts, report()) == (expected, rows), (counts, expected)
@@ -119,7 +123,7 @@ class Later(unittest.TestCase):
         alice, chat = team.first([team.said("alice", 10, "before")])
         helper("chat", "delete", chat)
         imported(team.archive([team.said("alice", 10, "before"), team.said("carol", 20, "after")],
-                              members=["alice", "bob", "carol"]), program="RELEASE")
+                              members=["alice", "bob", "carol"]), build=BUILD)
         self.assertIn("deleted here", REPORT.read_text())
         self.assertEqual(team.user("carol").ask("hist", c=chat)["code"], 404)
 
@@ -151,10 +155,10 @@ class Later(unittest.TestCase):
         self.assertEqual(team.user("carol").chats()["repair"]["unread"], 0)
 
         before = alice.events(chat)
-        self.assertEqual({row[1] for row in imported(repaired, program="RELEASE").values()}, {0})
+        self.assertEqual({row[1] for row in imported(repaired, build=BUILD).values()}, {0})
         self.assertEqual(alice.events(chat), before)
         # An export of a date range lacks the root.
-        imported(team.archive([said("bob", 60, "late reply", root=10)]), program="RELEASE")
+        imported(team.archive([said("bob", 60, "late reply", root=10)]), build=BUILD)
         self.assertEqual(alice.events(chat)[-1]["th"], 1)
 
     def test_a_reply_is_not_confused_with_its_copy_in_the_channel(self):
@@ -163,7 +167,7 @@ class Later(unittest.TestCase):
         helper("import", team.archive([root, reply]))
         later = team.archive([root, {**reply, "text": "converted differently", "subtype": "thread_broadcast"}])
         for added in 1, 0:
-            counts = imported(later, program="RELEASE")
+            counts = imported(later, build=BUILD)
             self.assertEqual((counts["messages"][1], counts["reactions"][1]), (added, 0))
 
     def test_nothing_that_was_removed_comes_back(self):
@@ -173,7 +177,7 @@ class Later(unittest.TestCase):
                said("bob", 40, "stays too"), said("alice", 50, "deleted last")]
         alice, chat = team.first(old, members=members)
         late = [said("alice", 5, "late and deleted"), said("alice", 6, "late")]
-        imported(team.archive(old + late, members=members), program="RELEASE")
+        imported(team.archive(old + late, members=members), build=BUILD)
         for seq in 2, 5, 6:
             alice.send(chat, k="del", re=seq)
         team.user("carol").do("chat.leave", c=chat)
@@ -216,7 +220,7 @@ class Later(unittest.TestCase):
                 "channels.json": [{"id": channel, "name": "moved"}],
                 "dms.json": [{"id": "Dmoved", "members": [team.key("alice"), team.key("bob")]}],
                 "Dmoved/2017-07-14.json": private})
-            counts = imported(later, "--dry-run", program="RELEASE")
+            counts = imported(later, "--dry-run", build=BUILD)
             return counts["users"][1], counts["messages"][1]
 
         self.assertEqual(added(name="bob", profile={"email": "new@moved.example"}), (0, 0))
@@ -233,7 +237,7 @@ class Later(unittest.TestCase):
             counts = imported(zipped("guess.zip", {
                 "users.json": [{"id": team.key(name)} for name in ("alice", "bob")],
                 "groups.json": [{"id": "Gguess", "name": "guess", "creator": team.key("bob"), "members": members}]}),
-                program="RELEASE")
+                build=BUILD)
         self.assertEqual(counts["members"], (1, 0, 0, 1))
 
     def test_expired_messages_stay_away_and_late_ones_expire(self):
@@ -248,7 +252,7 @@ class Later(unittest.TestCase):
         self.assertEqual(imported(archive)["messages"], (4, 2, 1, 1))
         helper("keep", chat, "--days", 10)
         until(lambda: "records 4 to 4" in helper("keep", chat))
-        self.assertEqual(imported(archive, program="RELEASE")["messages"], (4, 0, 1, 3))
+        self.assertEqual(imported(archive, build=BUILD)["messages"], (4, 0, 1, 3))
 
     def test_replace_starts_over_unless_somebody_has_written(self):
         team = Team("again")
@@ -261,7 +265,7 @@ class Later(unittest.TestCase):
         self.assertNotIn("garbled", helper("chat", "tail", old))
         self.assertIn(old, helper("chat", "list", "replaced"))
         self.assertNotIn(old, json.dumps(alice.ask("chat.find", q="again")))
-        self.assertEqual(imported(good, "--replace", old, program="RELEASE")["messages"], (2, 0, 2, 0))
+        self.assertEqual(imported(good, "--replace", old, build=BUILD)["messages"], (2, 0, 2, 0))
 
         self.assertEqual(rehearsed(good, "--replace", direct(alice, bob))["messages"], (2, 1, 1, 0))
         self.assertEqual([e["b"]["text"] for e in alice.ask("hist", c=direct(alice, bob))["ev"]], ["good"])
@@ -322,11 +326,11 @@ class Archives(unittest.TestCase):
         self.assertIn("the archive is damaged", helper("import", archive, "--replace", "short", code=1))
         with zipfile.ZipFile(team.archive(day), "a") as more:
             more.writestr("canvases.json", "[{")
-        self.assertEqual(imported(archive, program="RELEASE")["messages"], (3, 1, 1, 1))
+        self.assertEqual(imported(archive, build=BUILD)["messages"], (3, 1, 1, 1))
 
     def test_ctrl_c_says_how_to_resume(self):
         os.mkfifo(WORK / "stuck")  # The import waits for a reader of its report.
-        words = command("import", Team("stop").archive([]), "--report", WORK / "stuck", program="RELEASE")
+        words = command("import", Team("stop").archive([]), "--report", WORK / "stuck", build=BUILD)
         with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
             process.stdout.readline()
             process.send_signal(signal.SIGINT)
@@ -368,12 +372,11 @@ class Archives(unittest.TestCase):
             self.assertIn(why, helper("import", zipped("unsupported.zip", files), code=1))
 
 
-@unittest.skipUnless("PARLEY_SEED" in os.environ, "slow")
-class Slow(unittest.TestCase):
+class RacesAndInterruptions(unittest.TestCase):
     COUNT = 6000
 
     def setUp(self):
-        self.random = random.Random(os.environ["PARLEY_SEED"])
+        self.random = random.Random(SEED)
 
     def messages(self, team, step=1):
         """The first 10 are the roots of threads."""
@@ -393,7 +396,7 @@ class Slow(unittest.TestCase):
     def interrupt(self, *words):
         """Stop the import at ever later moments, until it finishes."""
         for attempt in range(1, 1000):
-            with subprocess.Popen(command("import", *words, program="RELEASE"), stdout=subprocess.DEVNULL,
+            with subprocess.Popen(command("import", *words, build=BUILD), stdout=subprocess.DEVNULL,
                                   stderr=subprocess.PIPE, text=True) as process:
                 try:
                     self.assertEqual(process.wait(self.random.uniform(0, 0.03 * attempt)), 0, process.stderr.read())
@@ -408,7 +411,7 @@ class Slow(unittest.TestCase):
         archive = team.archive([team.said("carol", 10, "erased"), team.said("bob", 20, "stays"),
                                 team.said("carol", 30, "erased too"), team.said("bob", future, "future")],
                                members=["alice", "bob", "carol"])
-        parley("import", archive, "--unconfirmed", program="FIRST_IMPORTER")
+        parley("import", archive, "--unconfirmed", build=FIRST_IMPORTER)
         helper("user", "erase", carol.id)
         counts = imported(archive)
         self.assertEqual((counts["messages"], counts["users"][1], counts["members"][1]), ((4, 0, 2, 2), 0, 0))
@@ -450,4 +453,4 @@ class Slow(unittest.TestCase):
         self.assertNotIn("msg", helper("chat", "tail", old, "--json"))
 
 
-unittest.main()
+main(on_dev=True)

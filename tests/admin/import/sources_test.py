@@ -3,7 +3,7 @@ import json
 import time
 import unittest
 
-from rig import WORK, User, helper, parley, post, zipped
+from kit import WORK, User, helper, main, parley, post, zipped
 
 THEN = 1500000000  # Seconds.
 DAY = "2017-07-14.json"
@@ -290,4 +290,4 @@ class Times(unittest.TestCase):
         self.assertEqual((last["at"], last["after"]), ((THEN - 9) * 1000, (THEN + today) * 1000))
 
 
-unittest.main()
+main(on_dev=True)

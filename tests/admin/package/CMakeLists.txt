@@ -1,10 +1,9 @@
-script_test(alerts_test process release)
 script_test(hardening_test process release)
 script_test(package_test process build:all)
 script_test(install_test process build:all)
 script_test(version_test process release)
 script_test(system_test process)
-python_tests(cdn_test samples_test server_test)
+kit_tests(alerts_test cdn_test samples_test server_test)
 
 kit_test(arm64_soak soak-system arm64_test)
 script_test(git_url_test soak-system)

@@ -3,17 +3,13 @@ and nothing else."""
 import contextlib
 import hashlib
 import json
-import os
 import re
 import shutil
 import subprocess
 import unittest
-from pathlib import Path
 
-from rig import PORT, WORK, User, helper, nginx, request, serve
+from kit import BUILD, PORT, TOP, WORK, User, extra_front, helper, main, nginx, request
 
-TOP = Path(__file__).resolve().parents[3]
-BUILD = Path(os.environ["RELEASE"]).parent
 PROXY, NEW, OLD = PORT + 9, PORT + 1002, PORT + 1003
 HASHED = re.compile(r"-[A-Z2-7]{8}\.(js|css|json|wasm|js\.map|css\.map)$")
 IMMUTABLE = "public, max-age=31536000, immutable"
@@ -37,8 +33,7 @@ server {{
 
 
 def front(later, port, web):
-    serve(later, port, "/readyz", BUILD / "chatd", "--listen", f"127.0.0.1:{port}", "--web", web,
-          "--nodes", f"127.0.0.1:{PORT + 1}", "--key", f"HS256::{WORK}/data/secret")
+    extra_front(later, port, "--web", web)
 
 
 def cached(path, body=None, headers=()):
@@ -145,4 +140,4 @@ class Cdn(unittest.TestCase):
             self.assertEqual((status, headers["X-Cache"], body.decode()), (200, "HIT", path[1:]))
 
 
-unittest.main()
+main(on_dev=True)

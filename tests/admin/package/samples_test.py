@@ -3,14 +3,12 @@ front-ends of which the last one alone runs."""
 import contextlib
 import http.client
 import json
-import os
 import random
 import ssl
-import subprocess
 import unittest
 from pathlib import Path
 
-from rig import PORT, WORK, User, helper, nginx, serve
+from kit import PORT, WORK, User, cli, extra_front, helper, main, nginx, serve
 
 PACKAGE = Path(__file__).resolve().parents[3] / "admin/package"
 PROXY, FRONT, NOBODY = PORT + 9, PORT + 1002, PORT + 8
@@ -23,7 +21,7 @@ PLACES = {"192.0.2.1:8001": f"127.0.0.1:{NOBODY}", "192.0.2.2:8001": f"127.0.0.2
 
 def setUpModule():
     for words in (["ca", "init"], ["cert", "new", "web", "--host", "localhost"]):
-        subprocess.run([os.environ["RELEASE"], *words], cwd=WORK, check=True, capture_output=True)
+        cli(*words, cwd=WORK).ok()
 
 
 def sample(name):
@@ -48,9 +46,7 @@ def ask(method, path, body, headers):
 
 class Samples(unittest.TestCase):
     def setUp(self):
-        serve(self.addCleanup, FRONT, "/readyz", Path(os.environ["RELEASE"]).parent / "chatd",
-              "--listen", f"127.0.0.1:{FRONT}", "--nodes", f"127.0.0.1:{PORT + 1}",
-              "--key", f"HS256::{WORK}/data/secret", "--proxy", "127.0.0.1")
+        extra_front(self.addCleanup, FRONT, "--proxy", "127.0.0.1")
 
     def join(self, name):
         """Her cookie is for TLS alone, and the audit does not believe the address that she claims."""
@@ -105,4 +101,4 @@ class Samples(unittest.TestCase):
         self.use("hanna")
 
 
-unittest.main()
+main(on_dev=True)

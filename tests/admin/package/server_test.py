@@ -10,11 +10,10 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from rig import WORK, helper
+from kit import BUILD, WORK, helper, main
 
 SCRIPT = Path(__file__).resolve().parents[3] / "admin/package/server/parley-server"
-os.environ["PATH"] = f"{Path(os.environ['RELEASE']).parent}:{os.environ['PATH']}"
-os.environ["PARLEY_CONFIG"] = os.devnull
+os.environ["PATH"] = f"{BUILD}:{os.environ['PATH']}"
 
 
 class Server(unittest.TestCase):
@@ -96,4 +95,4 @@ class Server(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main(on_dev=True)

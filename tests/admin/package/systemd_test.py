@@ -474,7 +474,9 @@ def life_cycle():
     machine = boot(5)
     check_each_package_alone(machine)
     has_old = any((WORK / "debs/old").iterdir())
-    step("install " + ("0.2" if has_old else "this version, because there are no packages of 0.2 for this system"))
+    if not has_old:
+        print("skipped: the upgrade from 0.2, which has no packages for this system")
+    step("install " + ("0.2" if has_old else "this version"))
     machine.run(f"""{INSTALL} iproute2 {'/debs/old/*.deb' if has_old else THREE_PACKAGES}
         parley setup 127.0.0.1; cp parley-setup/1/* /etc/parley/; chown parley /etc/parley/*
         systemctl enable --now logd chatd""")

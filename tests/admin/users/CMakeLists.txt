@@ -1,1 +1,2 @@
-python_tests(webhook_test)
+kit_tests(webhook_test)
+kit_test(directory_scale_soak soak directory_scale_test)

@@ -5,15 +5,15 @@ import base64
 import hmac
 import http.client
 import json
-import re
 import statistics
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
-from rig import PORT, WORK, User, helper, request, until
+from kit import PORT, WORK, User, dev, helper, main, metric, until
 
+dev().ok()
 FEW, MANY, PAGE, RUNS = 50, 50000, 20, 9
 THREADS = 64
 EXTRA_READS_MAX = 100  # Which of two words is looked up, and so which users are checked, depends on the others.
@@ -47,8 +47,7 @@ def populate(first, end):
 
 
 def reads():
-    text = request(f"http://127.0.0.1:{PORT + 201}/metrics")[2].decode()
-    return sum(map(int, re.findall(r"^parley_logd_part_reads_total{.* (\d+)$", text, re.M)))
+    return int(metric(201, "parley_logd_part_reads_total"))
 
 
 def fill_page(boss, op, fields):
@@ -109,4 +108,4 @@ class Scale(unittest.TestCase):
         self.assertEqual(grown, [])
 
 
-unittest.main()
+main()

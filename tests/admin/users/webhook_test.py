@@ -5,11 +5,12 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from rig import FRONT, PORT, WORK, User, helper, request, serve, until
+from kit import FRONT, PORT, WORK, User, dev, helper, main, request, serve, until
 
 MANUAL = Path(__file__).resolve().parents[3] / "admin/docs/integrations.md"
 ALERTMANAGER = f"127.0.0.1:{PORT + 9}"
 TRUNCATED = "\n\u2026 (message truncated)"
+dev().ok()
 ALICE = User("alice")
 
 
@@ -118,4 +119,4 @@ class Alertmanager(unittest.TestCase):
         self.assertEqual((len(burst.texts()), len(set(burst.texts()))), (220, 220))
 
 
-unittest.main()
+main()

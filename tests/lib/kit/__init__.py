@@ -7,12 +7,12 @@ the programs that a test singles out as under test, usually a sanitized build (d
 """
 # flake8: noqa: F401
 from .case import ClusterCase, main
-from .client import FRONT, User, WebSocket, direct, post, request
-from .cluster import Cluster
+from .client import FRONT, User, WebSocket, direct, metric, metrics, post, request
+from .cluster import Cluster, extra_front, lone_node
 from .commands import Result, cli, run, watch
-from .dev import DATA, HERE, command, dev, dev_pid, helper, parley
-from .files import as_bytes, lines, overwrite, unpacked, zipped
-from .process import Process, listening
+from .dev import DATA, HERE, command, dev, dev_pid, helper, parley, resume_dev, stop_dev
+from .files import as_bytes, lines, overwrite, unpacked, write_settings, zipped
+from .process import Process, listening, paused
 from .sandbox import BUILD, PORT, SEED, SOAK, TESTED, TOP, WORK, at
-from .servers import MINIO, minio, nginx, serve, tinyproxy
+from .servers import MINIO, minio, needs_minio, nginx, serve, tinyproxy
 from .waiting import Repeating, until

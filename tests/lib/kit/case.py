@@ -8,6 +8,7 @@ from unittest import mock
 
 from .cluster import Cluster
 from .dev import dev, stop_dev
+from .files import write_settings
 from .sandbox import print_logs
 
 
@@ -22,7 +23,7 @@ class ClusterCase(unittest.TestCase):
     def configure(self, **settings: object) -> None:
         """Write the settings file of `parley`, as on an operator's machine."""
         path = self.cluster.dir / "parley.ini"
-        path.write_text("[parley]\n" + "".join(f"{name.replace('_', '-')} = {settings[name]}\n" for name in settings))
+        write_settings(path, **settings)
         os.environ["PARLEY_CONFIG"] = str(path)
 
 

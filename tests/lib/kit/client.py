@@ -1,6 +1,7 @@
 """Clients of the chat protocol. They connect to front-end 1."""
 import base64
 import json
+import re
 import socket
 import urllib.error
 import urllib.parse
@@ -22,6 +23,20 @@ def request(path, body=None, headers=(), method=None):
             return answer.status, answer.headers, answer.read()
     except urllib.error.HTTPError as refusal:
         return refusal.code, refusal.headers, refusal.read()
+
+
+def metrics(offset):
+    """Return the metrics page of the daemon whose ops port is at this offset from PORT."""
+    status, _, body = request(f"http://{at(offset)}/metrics")
+    assert status == 200, body
+    return body.decode()
+
+
+def metric(offset, name):
+    """Return the sum of a metric over all its labels. A missing metric is an error, not zero."""
+    values = re.findall(rf"(?m)^{name}(?:{{.*}})? (\S+)$", metrics(offset))
+    assert values, f"there is no metric {name}"
+    return sum(map(float, values))
 
 
 def post(op, fields, headers=()):

@@ -1,13 +1,17 @@
 """Nodes and front-ends that a test starts one by one. They use the ports and file names of `parley dev`."""
+import contextlib
 import secrets
+import shutil
 import tempfile
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
 from .client import User, request
 from .commands import Result, cli, watch
+from .dev import DATA
 from .process import Process
-from .sandbox import BUILD, WORK, at, check_reports
+from .sandbox import BUILD, PORT, WORK, at, check_reports
 from .waiting import until
 
 
@@ -36,7 +40,14 @@ class Cluster:
         """End all processes, and fail if one had a sanitizer report or a failed CHECK."""
         for process in reversed(self.processes):
             process.kill()
-        check_reports(*self.dir.glob("*.log"))
+        if (self.dir / "dev").exists():
+            cli("dev", "--stop", "--dir", self.dir / "dev", build=self.build)
+        check_reports(*self.dir.glob("*.log"), *self.dir.glob("dev/*.log"))
+
+    def dev(self, *options: object) -> Path:
+        """Let `parley dev` start all the daemons instead, and return its folder."""
+        cli("dev", "--detach", "--dir", self.dir / "dev", "--port", PORT, *options, build=self.build).ok()
+        return self.dir / "dev"
 
     def spawn(self, name: str, *words: object, **how: Any) -> Process:
         """Start any program, which logs to NAME.log and ends with the cluster."""
@@ -49,12 +60,13 @@ class Cluster:
         return self.dir / f"logd-{node}"
 
     def node(self, number: int, *more: object, build: Path | None = None, wait: bool = True,
-             **options: Any) -> Process:
+             env: dict[str, str] | None = None, **options: Any) -> Process:
         """Start logd, and wait until it listens. Options replace the defaults; with `config` there are none."""
         if "config" not in options:
             options = {"node": number, "dir": self.folder(number), "client": at(number), "peer": at(100 + number),
                        **options}
-        self.nodes[number] = self.spawn(f"logd-{number}", (build or self.build) / "logd", *flags(options), *more)
+        self.nodes[number] = self.spawn(f"logd-{number}", (build or self.build) / "logd", *flags(options), *more,
+                                        env=env)
         if wait:
             self.nodes[number].listens(options.get("client", at(number)))
         return self.nodes[number]
@@ -83,6 +95,12 @@ class Cluster:
         for number in numbers:
             self.nodes[number].kill()
 
+    def wipe(self, *numbers: int) -> None:
+        """Kill these nodes, and delete their data."""
+        self.kill(*numbers)
+        for number in numbers:
+            shutil.rmtree(self.folder(number))
+
     def init(self, nodes: str, *more: object) -> Result:
         """Run `parley cluster init` on these addresses, and wait until the cluster is healthy."""
         result = cli("cluster", "init", "--nodes", nodes, *more, build=self.build).ok()
@@ -99,5 +117,23 @@ class Cluster:
             made = cli("cert", "new", name, "--role", role, "--dir", folder, build=self.build)
             made.want("a certificate", 0, f"{role} {name}")
 
+    def tls(self, name: str, folder: Path | str = "") -> dict[str, Path]:
+        """Return the options that select one of those certificates."""
+        return {"cluster_cert": self.dir / folder / f"{name}.pem", "cluster_ca": self.dir / folder / "ca.pem"}
+
     def user(self, name: str) -> User:
         return User(name, cli("token", name, "--secret", self.secret, build=self.build).ok().stdout.strip())
+
+
+def extra_front(later: Callable[..., object], port: int, *more: object, build: Path = BUILD) -> None:
+    """Add a front-end to the `parley dev` cluster. `later` registers its cleanup."""
+    cluster = Cluster(build)
+    later(cluster.close)
+    cluster.front(1, *more, listen=f"127.0.0.1:{port}", ops=None, nodes=at(1), key=f"HS256::{DATA}/secret")
+
+
+@contextlib.contextmanager
+def lone_node(folder: Path, offset: int, *more: object, build: Path = BUILD) -> Iterator[Process]:
+    """Run node 1 of a separate cluster, such as the target of a restore, at this offset from PORT."""
+    with Cluster(build) as cluster:
+        yield cluster.node(offset, *more, node=1, dir=folder)

@@ -73,6 +73,9 @@ class watch:
         until(holds, lambda: f"{what}; last, {self.last}")
         return self.last
 
+    def ok(self) -> Result:
+        return self.until("it succeeds", lambda result: result.code == 0)
+
     def says(self, text: str) -> Result:
         """Wait for this text, whatever the exit code."""
         return self.until(text, lambda result: text in result.out)

@@ -12,15 +12,20 @@ HERE = ["--dir", str(DATA)]
 
 def dev(*more: object, nodes: int = 1, fronts: int = 1, partitions: int | None = 4, **how: Any) -> Result:
     """Run `parley dev --detach`. The caller checks the result."""
-    check_reports(*DATA.glob("*d-*.log"))  # --fresh deletes the logs.
     sized = ["--partitions", partitions] if partitions else []
-    return cli("dev", "--detach", "--nodes", nodes, "--fronts", fronts, *sized, "--port", PORT, *HERE, *more, **how)
+    return resume_dev("--nodes", nodes, "--fronts", fronts, *sized, "--port", PORT, *more, **how)
+
+
+def resume_dev(*more: object, **how: Any) -> Result:
+    """Like dev(), but with the size and the ports that the folder has recorded."""
+    check_reports(*DATA.glob("*d-*.log"))  # --fresh deletes the logs.
+    return cli("dev", "--detach", *HERE, *more, **how)
 
 
 @atexit.register
 def stop_dev() -> None:
     if any(DATA.glob("*.pid")):
-        cli("dev", "--stop", *HERE)
+        cli("dev", "--stop", *HERE).ok()
     check_reports(*DATA.glob("*d-*.log"))
 
 

@@ -11,6 +11,11 @@ def overwrite(path, offset, data):
         file.write(data)
 
 
+def write_settings(path, **settings):
+    """Write a file such as logd.ini, with its one section."""
+    path.write_text(f"[{path.stem}]\n" + "".join(f"{name.replace('_', '-')} = {settings[name]}\n" for name in settings))
+
+
 def lines(path):
     return [json.loads(line) for line in path.read_text().split("\n")[:-1]]
 

@@ -1,8 +1,11 @@
 """A child process that runs in the background and writes to a log."""
 import atexit
+import contextlib
+import os
 import signal
 import socket
 import subprocess
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +18,19 @@ def listening(address: str) -> bool:
     host, port = address.split(":")
     with socket.socket() as probe:
         return probe.connect_ex((host, int(port))) == 0
+
+
+@contextlib.contextmanager
+def paused(*pids: int) -> Iterator[None]:
+    try:
+        for pid in pids:
+            os.kill(pid, signal.SIGSTOP)
+        until(lambda: all("\nState:\tT" in file.read_text()
+                          for pid in pids for file in Path(f"/proc/{pid}/task").glob("*/status")), "all threads stop")
+        yield
+    finally:
+        for pid in pids:
+            os.kill(pid, signal.SIGCONT)
 
 
 class Process:

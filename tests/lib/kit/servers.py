@@ -1,4 +1,5 @@
 """Third-party servers. `later` registers their cleanup, as unittest's addCleanup does."""
+import unittest
 from pathlib import Path
 
 from .client import request
@@ -7,6 +8,7 @@ from .sandbox import TOP, WORK
 from .waiting import until
 
 MINIO = TOP / "build-tools/bin/minio"
+needs_minio = unittest.skipUnless(MINIO.exists(), "MinIO is missing; admin/install needs micromamba to install it")
 
 
 def serve(later, port, path, *words, **how):

@@ -6,13 +6,14 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 
-def until(condition: Callable[[], Any], what: str | Callable[[], str] = "", seconds: float = 120) -> Any:
+def until(condition: Callable[[], Any], what: str | Callable[[], str] = "", seconds: float = 120,
+          longest_pause: float = 0.2) -> Any:
     """Return the first true value of condition(). `what` describes it, or the last state, on a timeout."""
     end, pause = time.monotonic() + seconds, 0.01
     while not (value := condition()):
         assert time.monotonic() < end, f"timed out after {seconds} s: {what() if callable(what) else what}"
         time.sleep(pause)
-        pause = min(pause * 1.3, 0.2)
+        pause = min(pause * 1.3, longest_pause)
     return value
 
 
