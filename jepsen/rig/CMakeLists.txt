@@ -42,7 +42,7 @@ target_compile_options(parley-shim PRIVATE
   -Wextra
   -Wshadow
   -Wconversion
-  -Werror
+  $<$<BOOL:${PARLEY_WERROR}>:-Werror>
   -iquote ${CMAKE_SOURCE_DIR})
 target_compile_definitions(parley-shim PRIVATE
   _GNU_SOURCE)

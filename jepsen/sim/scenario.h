@@ -8,12 +8,12 @@
 
 #include "log/base/base.h"
 
-#define SCENARIOS(X)                                                                        \
-    X(upgrade)                                                                              \
-    X(add)                                                                                  \
-    X(remove)                                                                               \
-    X(place) X(groups) X(gray) X(firewall) X(outage) X(region) X(repair) X(restore) X(keys) \
-        X(cold) X(costs)
+#define SCENARIOS(X) \
+    X(upgrade)       \
+    X(add)           \
+    X(remove)        \
+    X(place)         \
+    X(groups) X(gray) X(firewall) X(outage) X(region) X(repair) X(restore) X(keys) X(cold) X(costs)
 
 enum scenario {
 #define X(name) SCENARIO_##name,

@@ -68,10 +68,27 @@ set(seed 19)
 target_compile_definitions(schedule_test PRIVATE HARNESS_MINUTES=${minutes} HARNESS_SEED=${seed})
 parley_add_test(harness_test harness
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} ${minutes} ${seed} 150
+    --alerts ${CMAKE_SOURCE_DIR}/admin/package/alerts.yml
   NEEDS sanitized parley-jepsen)
+parley_add_test(harness_nine_test harness
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build 0.3 2 200 --nodes 9
+  NEEDS release build:parley-jepsen)
+# With more patience, these faults would end before a write could be too late.
+parley_add_test(harness_gray_test harness
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build 0.8 1 200 --patience 1
+    --schedule ${CMAKE_CURRENT_SOURCE_DIR}/gray.edn
+  NEEDS release build:parley-jepsen)
 parley_add_test(race_test race
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19 150
   NEEDS race build-race:parley-jepsen)
+function(race_cases suite cases)
+  parley_add_test(race_${suite}_test race NEEDS race sanitized ${suite}_test
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/race_cases_test ${CMAKE_SOURCE_DIR}/build-race
+      $<TARGET_FILE:${suite}_test> -j1 --filter ${suite}/${cases})
+endfunction()
+race_cases(search *) # The index's thread.
+race_cases(signin two_tabs_log_in*) # Password hashing.
+race_cases(hooks a_command_is_asked*) # Outgoing requests.
 parley_add_test(year_test harness COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/year_test
   NEEDS release build:parley-jepsen)
 parley_add_test(usage_test process

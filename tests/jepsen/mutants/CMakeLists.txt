@@ -9,13 +9,9 @@ function(by_simulator bug faults seconds reason)
     COMMAND ${catch} seeds ${bug} "VIOLATED: .*${reason}" ${FAST_SIM} --faults ${faults} --seconds ${seconds} ${ARGN})
 endfunction()
 
-# An assertion fails in the case of SUITE_test whose name starts with CASE.
+# An assertion fails in the case of SUITE_test whose name starts with CASE. Further arguments are needs.
 function(by_case bug suite case reason)
-  set(stage mutants)
-  if(sanitized IN_LIST ARGN) # The case starts real processes.
-    set(stage process)
-  endif()
-  parley_add_test(mutant_${bug} ${stage} NEEDS ${suite}_test ${ARGN}
+  parley_add_test(mutant_${bug} mutants NEEDS ${suite}_test ${ARGN} ENV PARLEY_CLUSTER=virtual
     COMMAND ${catch} once ${bug} "^.----. .*${reason}" $<TARGET_FILE:${suite}_test> -j1 --filter ${suite}/${case}*)
 endfunction()
 
