@@ -1,14 +1,15 @@
-# virtual_test(NAME LIBRARY FILE...): NAME_test runs its cluster in one process, on virtual time.
+# virtual_test(NAME LIBRARY FILE...): the test runs its cluster in one process, on virtual time.
 function(virtual_test name library)
-  parley_test(${name}_test chat "${library}" ${ARGN})
-  target_link_libraries(${name}_test PRIVATE parley_test_virtual)
-  set_property(TEST ${name}_test APPEND PROPERTY ENVIRONMENT PARLEY_CLUSTER=virtual)
+  parley_test(${name} chat "${library}" ${ARGN})
+  target_link_libraries(${name} PRIVATE parley_test_virtual)
+  set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT PARLEY_CLUSTER=virtual)
 endfunction()
 
-# chat_test(NAME LIBRARY FILE...): the same, and NAME_process_test runs its cases on real processes.
+# chat_test(X_test LIBRARY FILE...): the same, and X_process_test runs its cases on real processes.
 function(chat_test name library)
   virtual_test(${name} "${library}" ${ARGN})
-  parley_add_test(${name}_process_test process COMMAND ${name}_test -j1 NEEDS ${name}_test sanitized)
+  string(REGEX REPLACE "_test$" _process_test twin ${name})
+  parley_add_test(${twin} process COMMAND ${name} -j1 NEEDS ${name} sanitized)
 endfunction()
 
 parley_test(ids_test unit parley_chat
@@ -125,53 +126,53 @@ foreach(name compress transport transport_http transport_api transport_chaos)
   parley_add_test(${name}_tls_test process COMMAND ${name}_test -j1 --filter ${tls_${name}}
     ENV PARLEY_TLS=1 NEEDS ${name}_test)
 endforeach()
-chat_test(protocol parley_chat
+chat_test(protocol_test parley_chat
   lib/people.c
   protocol_test.c)
-chat_test(about parley_chat
+chat_test(about_test parley_chat
   messages/about_test.c
   lib/people.c)
-chat_test(block parley_chat
+chat_test(block_test parley_chat
   users/block_test.c
   lib/people.c)
-chat_test(device parley_chat
+chat_test(device_test parley_chat
   accounts/device_test.c
   lib/people.c)
-chat_test(keys parley_chat
+chat_test(keys_test parley_chat
   keys/keys_test.c
   lib/browser.c
   lib/people.c)
 parley_fuzz(chat_keys_fuzz parley_chat 3000
   keys/signatures_fuzz.c)
-chat_test(me parley_chat
+chat_test(me_test parley_chat
   users/me_test.c
   lib/people.c)
-chat_test(call parley_chat
+chat_test(call_test parley_chat
   calls/call_test.c
   lib/people.c)
-chat_test(note parley_chat
+chat_test(note_test parley_chat
   sync/note_test.c
   lib/people.c)
-chat_test(inputs parley_chat
+chat_test(inputs_test parley_chat
   rpc/inputs_test.c
   lib/people.c)
-chat_test(groups parley_chat
+chat_test(groups_test parley_chat
   groups/groups_test.c
   lib/people.c)
-chat_test(encryption parley_chat
+chat_test(encryption_test parley_chat
   groups/encryption_test.c
   lib/browser.c
   lib/people.c)
-chat_test(fold parley_chat
+chat_test(fold_test parley_chat
   messages/fold_test.c
   lib/people.c)
-chat_test(forward parley_chat
+chat_test(forward_test parley_chat
   messages/forward_test.c
   lib/people.c)
-chat_test(thread parley_chat
+chat_test(thread_test parley_chat
   lib/people.c
   messages/thread_test.c)
-chat_test(hist parley_chat
+chat_test(hist_test parley_chat
   messages/hist_test.c
   lib/people.c)
 # Plays the client library and the connection: named before the libraries that have them.
@@ -189,22 +190,22 @@ parley_test(query_test unit parley_chat
   search/query_test.c)
 parley_fuzz(query_fuzz parley_chat 3000
   search/query_fuzz.c)
-chat_test(search parley_chat
+chat_test(search_test parley_chat
   lib/people.c
   search/search_test.c)
-chat_test(seen parley_chat
+chat_test(seen_test parley_chat
   lib/people.c
   messages/seen_test.c)
-chat_test(account parley_chat
+chat_test(account_test parley_chat
   accounts/account_test.c
   lib/browser.c
   lib/people.c)
-chat_test(console parley_chat
+chat_test(console_test parley_chat
   admin/console_test.c
   lib/browser.c
   lib/people.c
   lib/receiver.c)
-chat_test(acts parley_chat
+chat_test(acts_test parley_chat
   moderation/acts_test.c
   lib/browser.c
   lib/people.c)
@@ -214,7 +215,7 @@ parley_test(audit_test unit parley_chat
 parley_test(challenge_test unit parley_sim_grid
   accounts/challenge_test.c)
 target_link_libraries(challenge_test PRIVATE parley_chat)
-chat_test(passkey parley_chat
+chat_test(passkey_test parley_chat
   lib/authenticator.c
   lib/browser.c
   accounts/passkey_test.c
@@ -227,28 +228,28 @@ parley_test(totp_test unit parley_chat
   lib/oathtool.c)
 parley_fuzz(totp_fuzz parley_chat 5000
   accounts/totp_fuzz.c)
-chat_test(second_factor parley_chat
+chat_test(second_factor_test parley_chat
   accounts/second_factor_test.c
   lib/authenticator.c
   lib/browser.c
   lib/oathtool.c
   lib/people.c)
 target_link_libraries(second_factor_test PRIVATE PkgConfig::CRYPTO)
-chat_test(signin parley_chat
+chat_test(signin_test parley_chat
   lib/browser.c
   lib/people.c
   accounts/signin_test.c)
-chat_test(welcome parley_chat
+chat_test(welcome_test parley_chat
   lib/browser.c
   lib/people.c
   accounts/welcome_test.c)
-chat_test(sight parley_chat
+chat_test(sight_test parley_chat
   lib/browser.c
   lib/people.c
   live/sight_test.c)
 parley_test(sends_test unit parley_chat
   live/sends_test.c)
-chat_test(repair parley_sim_grid
+chat_test(repair_test parley_sim_grid
   groups/repair_test.c
   lib/people.c)
 target_link_libraries(repair_test PRIVATE parley_chat)
@@ -265,22 +266,22 @@ target_link_libraries(db_test PRIVATE parley_chat)
 parley_test(directory_test unit parley_sim_grid
   db/directory_test.c)
 target_link_libraries(directory_test PRIVATE parley_chat)
-chat_test(hooks parley_chat
+chat_test(hooks_test parley_chat
   lib/browser.c
   bots/hooks_test.c
   lib/people.c
   lib/receiver.c)
 target_compile_definitions(hooks_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
-chat_test(preview parley_chat
+chat_test(preview_test parley_chat
   lib/people.c
   previews/preview_test.c
   lib/receiver.c)
 parley_fuzz(page_fuzz parley_chat 9000
   previews/page_fuzz.c)
-chat_test(trace parley_chat
+chat_test(trace_test parley_chat
   lib/people.c
   live/trace_test.c)
-chat_test(files parley_chat
+chat_test(files_test parley_chat
   files/files_rig.c
   files/files_test.c
   lib/people.c
@@ -297,26 +298,26 @@ if(EXISTS ${MINIO})
 else()
   parley_add_test(s3_test process COMMAND sh -c "echo needs MinIO && exit 77")
 endif()
-chat_test(http parley_chat
+chat_test(http_test parley_chat
   rpc/http_test.c
   lib/people.c)
 target_compile_definitions(http_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-chat_test(rates parley_chat
+chat_test(rates_test parley_chat
   lib/people.c
   limits/rates_test.c)
-chat_test(ops_chaos parley_chat
+chat_test(ops_chaos_test parley_chat
   ops_chaos_test.c)
-chat_test(chaos parley_chat
+chat_test(chaos_test parley_chat
   chaos_person.c
   chaos_test.c
   lib/people.c)
-chat_test(counts parley_chat
+chat_test(counts_test parley_chat
   live/counts_device.c
   live/counts_model.c
   live/counts_test.c)
-chat_test(reference parley_chat
+chat_test(reference_test parley_chat
   lib/authenticator.c
   lib/browser.c
   lib/people.c
@@ -324,13 +325,13 @@ chat_test(reference parley_chat
   rpc/reference_test.c)
 target_link_libraries(reference_test PRIVATE PkgConfig::CRYPTO)
 target_compile_definitions(reference_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
-chat_test(reports parley_chat
+chat_test(reports_test parley_chat
   lib/people.c
   moderation/reports_test.c)
-chat_test(rpc parley_chat
+chat_test(rpc_test parley_chat
   lib/people.c
   rpc/rpc_test.c)
-chat_test(rights parley_chat
+chat_test(rights_test parley_chat
   lib/people.c
   rpc/rights_test.c)
 parley_test(slack_test unit parley_chat
@@ -350,29 +351,29 @@ parley_fuzz(stun_fuzz parley_chat 20000
   doctor/stun_fuzz.c)
 parley_test(words_test unit parley_chat
   proto/words_test.c)
-chat_test(silence parley_chat
+chat_test(silence_test parley_chat
   lib/people.c
   moderation/silence_test.c)
-chat_test(slow_reader parley_chat
+chat_test(slow_reader_test parley_chat
   live/slow_reader_test.c)
 parley_add_test(python_client_test unit
   COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py -v)
-virtual_test(expiry parley_chat
+virtual_test(expiry_test parley_chat
   lib/browser.c
   lib/people.c
   timing/expiry_test.c
   timing/scene.c)
-virtual_test(interleaving parley_chat
+virtual_test(interleaving_test parley_chat
   lib/browser.c
   lib/people.c
   timing/interleaving_test.c
   timing/scene.c)
-virtual_test(propagation parley_chat
+virtual_test(propagation_test parley_chat
   lib/browser.c
   lib/people.c
   timing/propagation_test.c
   timing/scene.c)
-virtual_test(push_retry parley_chat
+virtual_test(push_retry_test parley_chat
   lib/browser.c
   lib/people.c
   lib/receiver.c

@@ -80,16 +80,20 @@ Test(expiry, an_event_stream_ends_with_its_token)
     buf_free(&text);
 }
 
-/* The front-end validates the token only once, for the session that these requests share. */
+/* Each worker validates the token only once, for a session that its requests share. The kernel
+ * chooses the worker, so it takes many requests to reach them all. */
 Test(expiry, http_requests_are_refused_once_their_token_has_expired)
 {
+    enum { REQUESTS = 16 };
     char header[1024];
     issue_token(5);
     snprintf(header, sizeof(header), "Authorization: Bearer %s\r\n", token);
     cluster_advance(3 * SECOND);
-    cr_expect_eq(post_with(&response, 2, "me.get", header, "{}"), 200);
+    for (int i = 0; i < REQUESTS; i++)
+        cr_expect_eq(post_with(&response, 2, "me.get", header, "{}"), 200);
     cluster_advance(3 * SECOND);
-    cr_expect_eq(post_with(&response, 2, "me.get", header, "{}"), 401);
+    for (int i = 0; i < REQUESTS; i++)
+        cr_expect_eq(post_with(&response, 2, "me.get", header, "{}"), 401);
 }
 
 Test(expiry, a_connection_has_ten_seconds_for_its_hello)
