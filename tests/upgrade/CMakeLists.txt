@@ -9,6 +9,9 @@ old_release(1 upgrade)
 old_release(2 soak)
 old_release(3 upgrade)
 
+web_test(upgrade_0_3_test upgrade last_release release)
+set_tests_properties(upgrade_0_3_test PROPERTIES FIXTURES_REQUIRED release_0_3)
+
 # 0.3 has the current cluster level, so CI raises the level from 0.1, which is the quickest to build.
 kit_test(levels_test upgrade levels_test FIXTURES release_0_1)
 foreach(minor 1 2)
