@@ -31,7 +31,7 @@ let yara;
 const startSender = (j = 2, after = 1) =>
     cluster.startFront(j, [...server, '--mail-after', `${after}`]);
 const direct = (a, b) => `d/${[a.id, b.id].sort().join('/')}`;
-const sent = () => cluster.metric('chatd_notices_sent_total{provider="mail"}', 2);
+const sent = () => cluster.metric('chatd_notices_sent_total{provider="mail"}', 'chatd-2');
 
 /* The next mail to person: its headers, and its text as a mail program shows it. */
 async function mailTo(person) {
