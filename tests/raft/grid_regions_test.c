@@ -36,12 +36,11 @@ static unsigned await_leaders_in(unsigned region)
 
 static void set_up(unsigned nodes_count, unsigned ms, unsigned configured_ms, uint32_t late_ppm)
 {
-    grid_set_up_with(&grid,
-                     &(struct grid_options){.level = LEVEL_MAX,
-                                            .seed = test_seed(),
-                                            .nodes_count = nodes_count,
-                                            .zones_count = REGIONS,
-                                            .memory_bytes = LARGE_MEMORY});
+    grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,
+                                                   .seed = test_seed(),
+                                                   .nodes_count = nodes_count,
+                                                   .zones_count = REGIONS,
+                                                   .memory_bytes = LARGE_MEMORY});
     regions_prefer(&grid, configured_ms);
     cr_assert(world_run_until(grid.world, resized, NULL, 30 * SECOND_US), "%s", grid.resizing.why);
     regions_separate(&grid, (unsigned[]){ms, ms, ms}, late_ppm);

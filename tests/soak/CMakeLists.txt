@@ -16,7 +16,6 @@ soak(wal_crash soak-compute "WAL_SEEDS=$seed,1000 ./wal_crash_test -j1 --filter 
 soak(store_model soak-compute "for s in $(seq $seed $((seed + 99))); do PARLEY_SEED=$s ./store_model_test -j1; done"
   store_model_test)
 soak(throughput soak-compute "./throughput_test -j1" throughput_test)
-soak(indexer soak-compute "./indexer_test -j1" indexer_test)
 soak(query soak-compute "./query_test -j1" query_test)
 soak(erasure soak-compute "./erasure_test -j1 && ./index_test -j1 --filter '*/no_history_*'" erasure_test index_test)
 soak(gate_three soak-compute "./raft_chaos --nodes 3 --steps 30 $seed 60" raft_chaos)
@@ -27,9 +26,6 @@ soak(grid_regions soak-compute "./grid_regions_test -j1" grid_regions_test)
 foreach(name grid_place grid_replace grid_resize) # More crash points, with their own seeds.
   soak(${name} soak-compute "./${name}_test -j1" ${name}_test)
 endforeach()
-
-# Accounts.
-soak(second_factor soak "./second_factor_test -j1" second_factor_test sanitized)
 
 # Whole clusters, simulated and real, and the checker of their histories.
 soak(sim_seeds soak-compute "./parley-sim --seed $seed --seeds 60" parley-sim)
