@@ -182,6 +182,7 @@ const struct op_row INTEGRATION_OPS[] = {
     {.name = "integrations",
      .run = op_integrations,
      .flags = OP_ORG_ADMIN,
+     .pool = POOL_SCAN,
      .does = "Lists the bots, webhooks or slash commands of the organization, in no particular "
              "order. `bot.remove` removes any of them. For administrators of the organization.",
      .fields = FIELDS(

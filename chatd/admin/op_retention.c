@@ -73,6 +73,7 @@ const struct op_row RETENTION_OPS[] = {
     {.name = "retention",
      .run = op_retention,
      .flags = OP_ORG_ADMIN,
+     .pool = POOL_SCAN,
      .does = "Returns for how many days messages are kept, where 0 means forever. For "
              "administrators of the organization.",
      .fields =

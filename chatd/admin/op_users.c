@@ -194,6 +194,7 @@ const struct op_row ADMIN_USER_OPS[] = {
     {.name = "admin.users",
      .run = op_admin_users,
      .flags = OP_ORG_ADMIN,
+     .pool = POOL_SCAN,
      .does = "Lists users with their logins and roles, sorted by name. Bots and erased users are "
              "left out. For administrators of the organization.",
      .fields = FIELDS(

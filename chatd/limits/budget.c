@@ -133,6 +133,7 @@ static bool has_place(const struct budget *budget, enum pool pool)
         [POOL_BLOCKS] = 1,
         [POOL_MAIL] = 1,
         [POOL_KEYS] = 4,
+        [POOL_SCAN] = 4,
         [POOL_BUCKET] = 32, /* As many as one host gets at a time. */
         [POOL_COLD] = POOL_COLD_MAX,
         [POOL_REQUESTS] = POOL_REQUESTS_MAX};

@@ -41,6 +41,7 @@ enum pool {
     POOL_BLOCKS,   /* Changes of the block list, which are counted one at a time. */
     POOL_MAIL,
     POOL_KEYS,     /* Requests for the encryption keys of many users, which take many stacks. */
+    POOL_SCAN,     /* Lists that take many reads, which are charged only as they happen. */
     POOL_COLD,     /* Requests that read cold history. Nobody waits for a place (live/call.h). */
     POOL_REQUESTS, /* Stacks for request handlers (chatd/rpc/rpc.h). */
     POOLS

@@ -186,6 +186,7 @@ const struct op_row REPORTS_OPS[] = {
     {.name = "reports",
      .run = op_reports,
      .flags = OP_ORG_ADMIN,
+     .pool = POOL_SCAN,
      .does = "Lists reported messages, newest first. For administrators of the organization.",
      .fields = FIELDS(PAGE_FIELDS),
      .answers =

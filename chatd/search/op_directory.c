@@ -267,6 +267,7 @@ const struct op_row DIRECTORY_OPS[] = {
     {.name = "chat.find",
      .run = op_chat_find,
      .flags = OP_COMPRESS,
+     .pool = POOL_SCAN,
      .does = "Finds open groups by the words of their titles, ignoring case and accents. A search "
              "word also matches longer words that start with it. Without `q`, the operation lists "
              "all open groups, sorted by title.",
@@ -294,6 +295,7 @@ const struct op_row DIRECTORY_OPS[] = {
     {.name = "user.find",
      .run = op_user_find,
      .flags = OP_COMPRESS,
+     .pool = POOL_SCAN,
      .does = "Finds users by the words of their display names, ignoring case and accents. A search "
              "word also matches longer words that start with it. Without `q`, the operation lists "
              "all users, sorted by name. Users whom the caller may not see are left out.",
