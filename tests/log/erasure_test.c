@@ -240,10 +240,12 @@ static void finish_erasure(struct rig *rig)
     sim_node_wall_shift(rig->node, -24 * HOUR_MS);
 }
 
-/* By chance, compression may take the first or last few random bytes as part of a repetition. */
+/* Compression may replace a few random bytes that happen to repeat earlier ones. That is common at
+ * either end, and rare in the middle, where it leaves one of two separate samples intact. */
 static bool holds_random(struct rig *rig, const uint8_t *bytes, size_t count)
 {
-    return rig_holds(rig, (struct slice){bytes + 4, count - 8});
+    return rig_holds(rig, (struct slice){bytes + 4, 9}) ||
+           rig_holds(rig, (struct slice){bytes + count - 13, 9});
 }
 
 /* Append all records in the bucket that a key on the rig's disk opens. */
