@@ -63,7 +63,7 @@ foreach(page
     README admin/README
     chatd/ENCRYPTION chatd/PROTOCOL chatd/README chatd/REFERENCE chatd/files/README chatd/js/README chatd/web/README
     chatd/web/i18n/README jepsen/README jepsen/check/FORMAT log/FORMAT log/README raft/README raft/client/README
-    tests/README tests/bench/README tests/model/README tests/model/encryption/README)
+    tests/README tests/bench/README tests/lib/virtual/README tests/model/README tests/model/encryption/README)
   cmake_path(GET page PARENT_PATH folder)
   install(FILES ${PROJECT_SOURCE_DIR}/${page}.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder}
     COMPONENT parley)

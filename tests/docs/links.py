@@ -7,6 +7,7 @@ import argparse
 import functools
 import os
 import re
+import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -27,10 +28,11 @@ NOT_SCANNED = ("tests/docs/links_test.py", "package-lock.json")
 
 def files_of(top: Path) -> list[str]:
     """Return the files that git knows or, outside a clone, all files that were neither built nor fetched."""
-    if (top / ".git").exists():
-        names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-                                        cwd=top, text=True).split("\0")
-        return [name for name in names if (top / name).is_file()]
+    if (top / ".git").exists() and shutil.which("git"):
+        listed = subprocess.run(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+                                cwd=top, text=True, capture_output=True)
+        if listed.returncode == 0:  # git refuses a clone that belongs to another user.
+            return [name for name in listed.stdout.split("\0") if (top / name).is_file()]
     names = []
     for folder, folders, files in os.walk(top):
         folders[:] = [name for name in folders if name != "node_modules" and not name.startswith("build")]

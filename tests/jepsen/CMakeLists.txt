@@ -32,7 +32,7 @@ parley_test(check_chat_test unit parley_check
 parley_test(check_health_test unit parley_check
   check_health_test.c
   tale.c)
-parley_test(check_report_test unit parley_check
+parley_test(check_report_test browser parley_check
   check_report_test.c
   ideal.c)
 parley_fuzz(history_fuzz parley_check 3000
@@ -60,6 +60,7 @@ target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR
 
 set(smoke ${CMAKE_CURRENT_SOURCE_DIR}/smoke_test ${CMAKE_BINARY_DIR})
 parley_add_test(smoke_test smoke COMMAND ${smoke} NEEDS sanitized parley-jepsen)
+set_property(TEST smoke_test PROPERTY DEPENDS command_smoke_test round_trip_test) # It ends tests/run.
 parley_add_test(smoke_keys_test process COMMAND ${smoke} --workload keys NEEDS sanitized parley-jepsen)
 
 # The fault harness, as operators run it. It takes two minutes to get through all kinds of fault.

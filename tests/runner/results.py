@@ -5,7 +5,7 @@ from typing import Literal, NamedTuple
 from xml.etree import ElementTree
 
 SKIPPED_CASE = [
-    r"^skipped: (.*)",  # Scripts, and Criterion through tests/lib/skips.c
+    r"^(?: *# )?skipped: (.*)",  # Scripts, and Criterion through tests/lib/skips.c
     r"^ *ok \d+ - (.*) # SKIP ?(.*)",  # Node
     r"^(?:(.*) \.\.\. )?skipped ['\"](.*)['\"]$",  # unittest -v
 ]

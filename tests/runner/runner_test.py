@@ -76,7 +76,7 @@ class Runner(unittest.TestCase):
 
     def test_skipped_cases_are_listed_in_every_language(self):
         output = self.run_tests("""parley_add_test(c unit COMMAND cases NEEDS cases)
-            parley_add_test(node unit COMMAND node --test ../cases.test.mjs)
+            parley_add_test(node unit COMMAND node --test --test-reporter=tap ../cases.test.mjs)
             parley_add_test(python unit COMMAND python3 ../cases.py)""", passed=3, failed=0)
         for test, reason in ("c", "no tape"), ("node", "no modem"), ("python", "no fax"):
             self.assertRegex(output, f"partly skipped: {test}\n.*skips.*: {reason}\n")
@@ -91,6 +91,7 @@ class Runner(unittest.TestCase):
     def test_a_misplaced_test_stops_the_configuration(self):
         for test, message in [("add_test(NAME a COMMAND true)", "has no stage"),
                               ("parley_add_test(a units COMMAND true)", "is not a stage"),
+                              (TIERS + "\nparley_add_test(fast chat COMMAND true)", "two tests are named"),
                               ("parley_add_test(a unit COMMAND true NEEDS release)", "second build tree")]:
             self.assertIn(message, self.run_tests(test, passed=0, failed=1))
 

@@ -11,7 +11,7 @@ add_dependencies(test_packages unit_packages)
 
 # The seed is for Math.random, which the client uses for jitter.
 parley_add_test(web_logic_test unit NEEDS web unit_packages
-  COMMAND ${NODE} ${NODE_18} --random-seed=1 --test
+  COMMAND ${NODE} ${NODE_18} --random-seed=1 --test --test-reporter=tap
     app/links.test.mjs
     calls/calls.test.mjs
     calls/meeting.test.mjs
@@ -43,13 +43,13 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     sidebar/sections.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(web_build_test compute NEEDS web
-  COMMAND ${NODE} ${NODE_18} --test app/build.test.mjs
+  COMMAND ${NODE} ${NODE_18} --test --test-reporter=tap app/build.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(translations_test unit NEEDS web
-  COMMAND ${NODE} --test i18n/translations.test.mjs
+  COMMAND ${NODE} --test --test-reporter=tap i18n/translations.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(web_layers_test lint NEEDS web
-  COMMAND ${NODE} --test layers.test.mjs
+  COMMAND ${NODE} --test --test-reporter=tap layers.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 
 parley_add_test(web_lint_test lint NEEDS test_packages
@@ -74,7 +74,7 @@ function(web_test name stage file programs)
     set(NODE_18 "") # The packed library must run in Node 18 without help.
   endif()
   parley_add_test(${name} ${stage}
-    COMMAND ${ARGN} ${NODE} ${NODE_18} --test ${file}.test.mjs
+    COMMAND ${ARGN} ${NODE} ${NODE_18} --test --test-reporter=tap ${file}.test.mjs
     DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     ENV PARLEY=${tree_${programs}}/parley CHROMIUM=${HEADLESS}
     NEEDS ${programs} test_packages)

@@ -63,7 +63,7 @@ class Backup(ClusterCase):
         cli("backup", "kept", OLD, KEY, "--json").want("what changed since", 0, '"backup":3')
         self.assertFalse(partial.exists(), "half a file stays")
         os.remove("kept/00000003.backup")  # As if it had been interrupted just before its end.
-        cli("backup", "kept", OLD, KEY).want("the next goes on behind it", 0, "backup 4 ")
+        cli("backup", "kept", OLD, KEY).want("the next backup continues after it", 0, "backup 4 ")
 
     def use_keys_with_a_byte_order_mark(self):
         key, mark = Path("key").read_bytes().strip(), b"\xef\xbb\xbf"
@@ -126,7 +126,7 @@ class Backup(ClusterCase):
         status.want("status reports the restore that stopped halfway", 10, "unfinished", "parley restore")
         self.assertNotIn("cluster init", status.out, "status advises init during a restore")
         restored = cli("restore", "kept", NEW, KEY, "--json")
-        restored.want("what came of it is in nobody's way", 0, '"nodes":3,"backup":4,')
+        restored.want("a failed restore does not block the next", 0, '"nodes":3,"backup":4,')
         self.assertEqual(cli(*TAIL, NEW).out, history, "what was said before the backup is there, and nothing else")
         cli("chat", "post", CHAT, "after it", NEW).want("the chat goes on", 0)
         self.assertRegex(str(self.start_front(NEW)), r"^\d{10,16}$", "clients learn that it was restored")

@@ -57,7 +57,7 @@ class Move(ClusterCase):
             self.cluster.node(number, client=at(6 + number), peer=at(106 + number))
         move(at(7, 8), "--json").want("all moved but one, which is down", 0, '{"moved":2}')
         self.cluster.node(3, client=at(9), peer=at(109))
-        move(at(7, 8, 9)).want("it is told when it comes, too", 0, "addresses")
+        move(at(7, 8, 9)).want("the last node moves when it returns", 0, "addresses")
         status(7).ok().want("they found each other", 0, f"{at(9)} ")
 
 

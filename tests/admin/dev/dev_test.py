@@ -20,9 +20,9 @@ class OldFolder(unittest.TestCase):
         parley("chat", "post", CHAT, "said before", build=OLD)
         parley("dev", "--stop", build=OLD)
 
-        resume_dev().want("today's on its folder", 0, "page:")
+        resume_dev().want("it starts on the folder of 0.1", 0, "page:")
         watch("status", "--cluster-tls", "require", *HERE).want("its nodes encrypt", 0, "healthy")
-        watch("status", "--json", *HERE).ok().want("they say when their certificates end", 0, '"cert_days":36')
+        watch("status", "--json", *HERE).ok().want("they say when their certificates expire", 0, '"cert_days":36')
         self.assertGreater(metric(201, "parley_logd_certificate_seconds"), 0)
         self.assertGreater(metric(1101, "chatd_cluster_certificate_seconds"), 0)
         cli("chat", "tail", CHAT, *HERE).want("what was said is there", 0, "said before")

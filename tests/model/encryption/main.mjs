@@ -33,6 +33,7 @@ const SHORT = {
     ].flat(),
 };
 const LONG = { people: 5, faults: 'all', rounds: Number(values.rounds), bucket: Bucket.there };
+if (!values.short && !Bucket.there) console.log('skipped: the steps with a bucket need MinIO');
 
 /* A run proves too little unless each of these was counted. */
 const required = ['msg events stored', 'decryptions', 'leak searches', 'a device reads alone'];

@@ -231,6 +231,7 @@ test('correct settings pass without a cluster, and leave nothing behind', async 
     assert.deepEqual(s.mailbox.mails, []);
     assert.equal((await s.fcm.next(NOBODY)).dryRun, true);
     if (Bucket.there) assert.equal(await s.bucket.count(), 0);
+    else console.log('skipped: the check of a working bucket needs MinIO');
 });
 
 test('--send-to sends one email', async () => {
