@@ -15,6 +15,7 @@ target_link_libraries(parley_test_programs PUBLIC parley_chat parley_status parl
 add_library(parley_test_virtual OBJECT
   blocking.c
   clock.c
+  disk.c
   programs.c
   secrets.c
   sockets.c

@@ -91,17 +91,6 @@ int timerfd_create(clockid_t clock, int flags)
     return -1;
 }
 
-/* No test here loses power, so waiting for the disk would only take time. */
-int fsync(int fd)
-{
-    return threads_are_on() ? 0 : REAL(fsync)(fd);
-}
-
-int fdatasync(int fd)
-{
-    return threads_are_on() ? 0 : REAL(fdatasync)(fd);
-}
-
 /* ---- threads ---- */
 
 int pthread_create(pthread_t *id, const pthread_attr_t *attributes, void *(*run)(void *), void *arg)

@@ -15,6 +15,7 @@
 enum {
     FDS_MAX = 20000,
     SETTLE_MS = 60000,
+    STATE_ESTABLISHED = 1,
     STATE_CLOSED = 7, /* TCP_CLOSE of <netinet/tcp.h>, which conflicts with <linux/tcp.h>. */
 };
 
@@ -22,7 +23,8 @@ enum {
 static struct connection {
     uint64_t cookie; /* The kernel's id of the socket; 0 if the entry is unused. */
     const struct process *owner;
-    uint16_t port; /* That it connected to; 0 if it was accepted. */
+    uint16_t port;    /* That it connected to; 0 if it was accepted. */
+    uint16_t ends[2]; /* The local and the remote port, once ends_of has looked them up. */
 } connections[FDS_MAX];
 static int fds_limit;
 
@@ -52,7 +54,7 @@ static void apply_faults(int fd)
 static void track(int fd, uint16_t port)
 {
     CHECK(fd < FDS_MAX);
-    connections[fd] = (struct connection){cookie_of(fd), threads_process(), port};
+    connections[fd] = (struct connection){cookie_of(fd), threads_process(), port, {0}};
     if (fd >= fds_limit) fds_limit = fd + 1;
     set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
     apply_faults(fd);
@@ -91,14 +93,47 @@ void sockets_update(const struct process *process)
     }
 }
 
-static bool is_sending(int fd)
+static struct tcp_info info_of(int fd)
 {
     struct tcp_info info = {0};
-    if (connections[fd].cookie == 0) return false;
     if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}) != 0)
         connections[fd].cookie = 0;
+    return info;
+}
+
+static const uint16_t *ends_of(int fd)
+{
+    struct sockaddr_in local, remote;
+    uint16_t *ends = connections[fd].ends;
+    if (ends[0] == 0 &&
+        getsockname(fd, (struct sockaddr *)&local, &(socklen_t){sizeof(local)}) == 0 &&
+        getpeername(fd, (struct sockaddr *)&remote, &(socklen_t){sizeof(remote)}) == 0) {
+        ends[0] = local.sin_port;
+        ends[1] = remote.sin_port;
+    }
+    return ends;
+}
+
+static bool peer_has_received(int fd, uint64_t bytes)
+{
+    const uint16_t *ends = ends_of(fd);
+    for (int peer = 0; peer < fds_limit; peer++)
+        if (connections[peer].cookie != 0 && ends_of(peer)[0] == ends[1] &&
+            ends_of(peer)[1] == ends[0])
+            return info_of(peer).tcpi_bytes_received == bytes;
+    return false;
+}
+
+static bool is_sending(int fd)
+{
+    if (connections[fd].cookie == 0) return false;
+    struct tcp_info info = info_of(fd);
     if (info.tcpi_state == STATE_CLOSED || info.tcpi_snd_wnd == 0) return false;
-    return info.tcpi_unacked > 0 || info.tcpi_notsent_bytes > 0;
+    if (info.tcpi_notsent_bytes > 0) return true;
+    if (info.tcpi_unacked == 0) return false;
+    /* A peer that does not read, such as a paused one, acknowledges only after 40 real ms. */
+    return info.tcpi_state != STATE_ESTABLISHED ||
+           !peer_has_received(fd, info.tcpi_bytes_sent - info.tcpi_bytes_retrans);
 }
 
 static bool any_is_sending(void)
