@@ -1,8 +1,10 @@
 /* chatd/task/coroutine.h -- a function on a stack of its own, which can pause and continue.
  *
  * In chatd, only task.c uses this. It is built on glibc's ucontext, and tells the sanitizers and
- * Valgrind about every switch of stacks. Owns:   the stack, which has a guard page: an overflow
- * stops the process. Thread: one at a time. */
+ * Valgrind about every switch of stacks.
+ *
+ * Owns:   the stack, which has a guard page: an overflow stops the process.
+ * Thread: one at a time. */
 #ifndef CHATD_TASK_COROUTINE_H_
 #define CHATD_TASK_COROUTINE_H_
 

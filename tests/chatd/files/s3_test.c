@@ -440,7 +440,7 @@ Test(s3, what_lies_in_the_cluster_moves_into_the_bucket)
     send_file(id, 1);
     char stream[FILE_STREAM_BYTES];
     const uint8_t long_ago[9] = {FILE_IN_BOTH}; /* And the time 0. */
-    (void)file_stream(stream, slice_str(id));
+    snprintf(stream, sizeof(stream), FILE_STREAM "%s", id);
     put_attribute(&cluster, stream,
                   (struct txn_set){.key = slice_str(FILE_USE), .value = {long_ago + 1, 8}});
     cluster_kill(&cluster, "chatd", 2, SIGKILL);
