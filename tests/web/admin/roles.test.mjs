@@ -63,7 +63,7 @@ test('an administrator takes over the webhook and the bots of a deactivated user
     const maker = cluster.user('maker');
     await cluster.parley('user', 'role', 'maker', 'admin');
     const { c } = await cluster
-        .person('admin')
+        .user('admin')
         .ask('chat.new', { key: 'g', title: 'G', users: ['maker'] });
     await cluster.user('admin').ask('chat.role', { c, users: ['maker'], role: 'admin' });
     await maker.ask('hook.new', { c, name: 'Monitor' });
