@@ -1,0 +1,33 @@
+/* tests/chatd/timing/burst_test.c -- sending many costly requests at once does not get a user
+ * around the CPU budget (admin/docs/limits.md). */
+#include <criterion/criterion.h>
+
+#include "tests/chatd/timing/scene.h"
+
+enum {
+    BOTS = 20,
+    REQUESTS = 100,
+    BUDGET_US = 3 * 10000,      /* At 10 ms per second: a burst of two seconds, and one more. */
+    REQUEST_US_MIN = BOTS * 25, /* At least one read for each bot. */
+};
+
+TestSuite(burst, .init = scene_set_up, .fini = scene_tear_down);
+
+Test(burst, listings_that_arrive_together_wait_for_the_budget)
+{
+    struct talker ann;
+    scene_make_admin("ann#");
+    for (int i = 0; i < BOTS; i++)
+        must("ann#", "bot.add", "'name':'Bot'");
+    restart_front(&cluster, 2, "--limit-cpu 10");
+    scene_connect(&ann, "ann#");
+    for (int i = 0; i < REQUESTS; i++)
+        submit(&ann, "integrations", "'kind':'bot'");
+
+    cr_assert_eq(listen_for(&ann, 1000), 0);
+    int early = occurrences("'integrations'");
+    cr_expect(early > 0 && early <= BUDGET_US / REQUEST_US_MIN, "%d were answered", early);
+    cr_assert_eq(listen_for(&ann, 60000), 0);
+    cr_expect_eq(early + occurrences("'integrations'"), REQUESTS);
+    ws_close(&ann.ws);
+}
