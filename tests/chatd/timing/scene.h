@@ -18,7 +18,7 @@ void scene_set_up(void);
 void scene_tear_down(void);
 /* Start the next scene: ann# owns an open group, of which bob# and eve# are members. */
 void scene_next(void);
-void scene_make_admin(const char *user); /* Of the organization. */
+void scene_make_admin(const char *user); /* Makes the user an organization administrator. */
 void scene_keep(const char *field);      /* Store this field of the response as $X. */
 
 /* An HTTP request. user is NULL if it needs no login. */
