@@ -15,3 +15,4 @@ kit_tests(advice_test at_rest_test bootstrap_test copy_test inbox_cursor_test mo
   resize_test zones_test)
 kit_test(bootstrap_soak soak bootstrap_test -k random_moments)
 kit_test(inbox_cursor_soak soak inbox_cursor_test)
+kit_test(at_rest_one_node_test process at_rest_test ENV AT_REST_NODES=1)

@@ -14,7 +14,7 @@ from pathlib import Path
 from kit import (BUILD, DATA, HERE, PORT, TESTED, WORK, Cluster, User, at, cli, dev, helper, lone_node, main, serve,
                  stop_dev, until)
 
-NODES = 3
+NODES = int(os.environ.get("AT_REST_NODES", 3))
 KEY = WORK / "data.key"
 NODE, INDEX = DATA / "logd-1", DATA / "search-1"
 # These are random, so that compression leaves their first occurrence as it is.
@@ -182,6 +182,7 @@ class AtRest(unittest.TestCase):
         reload(warning, "chatd")
         until(lambda: status()["healthy"])
 
+    @unittest.skipIf(NODES == 1, "the other nodes must notice the older copy")
     def test_a_key_is_kept_for_a_node_that_was_restored_from_an_older_copy(self):
         key, folder, copy = DATA / "data.key", DATA / f"logd-{NODES}", WORK / "older"
         start("--encrypt-at-rest")
