@@ -50,7 +50,8 @@ export class Conversation {
         this.info = null; // {title, role, settings, topic?, archived?, users?}
         this.members = null; // [{u, role}]
         this.infoTimer = 0;
-        this.checked = false; // The server was asked whether the chat is encrypted.
+        this.checked = false; // The server was asked on this connection whether the chat is encrypted.
+        this.interrupted = false; // The connection was lost since the chat opened, so events may be missing.
         this.preparing = false; // That question, or the encryption of a message, is under way.
         if (client.encryption.isEncrypted(c)) this.outbox.encrypt();
         for (const item of this.outbox.items.filter(isLoading)) client.uploads.add(this, item);
@@ -177,6 +178,7 @@ export class Conversation {
     opened(reply) {
         if (this.phase !== 'opening') return;
         this.phase = 'open';
+        this.interrupted = false;
         if (this.fresh) {
             this.chat.begin(reply);
             this.past.clear();
@@ -214,7 +216,8 @@ export class Conversation {
         clearTimeout(this.heldTimer);
         this.heldTimer = 0;
         this.outbox.lost();
-        this.asking = this.loading = false;
+        this.asking = this.loading = this.checked = false;
+        this.interrupted = true;
         if (this.phase === 'opening') this.phase = 'closed';
     }
 
@@ -522,14 +525,15 @@ export class Conversation {
         this.pump();
     }
 
-    /* Whether it is known if messages and files must be encrypted. If not, this finds out. */
+    /* Whether it is known if messages and files must be encrypted. If not, this finds out. The inbox
+     * is no evidence, because its rows lag behind the chats. */
     maySend() {
-        const { encryption, inbox } = this.client;
+        const { encryption } = this.client;
         const { policy } = encryption;
         if (!this.outbox.encrypted && encryption.isEncrypted(this.c)) this.outbox.encrypt(); // Another tab saw it.
-        const known = this.checked || this.phase === 'open' || inbox.rows.has(this.c);
-        if (known || this.outbox.encrypted || policy === undefined) return true;
-        if (this.phase === 'absent' && (policy === 'off' || policy === 'allowed')) return true;
+        if (this.checked || this.outbox.encrypted || policy === undefined) return true;
+        const startsPlain = this.phase === 'absent' && (policy === 'off' || policy === 'allowed');
+        if (!this.interrupted && (this.phase === 'open' || startsPlain)) return true;
         if (this.outbox.items.length > 0 && !this.preparing) this.check();
         return false;
     }

@@ -60,6 +60,32 @@ test('messages that were queued as plain text are encrypted, in order', LIMIT, a
     assert.ok(content === 'notes' && encryption);
 });
 
+for (const state of ['only listed', 'open before a reconnection'])
+    test(`a chat that is ${state} is checked before plain text is sent`, LIMIT, async (t) => {
+        const c = await alice.groups.make(randomId(), 'Late', ['bob']);
+        await expect(() => bob.inbox.rows.has(c), true);
+        if (state !== 'only listed') {
+            await expect(() => bob.open(c).phase, 'open');
+            bob.session.leave();
+            bob.session.change('waiting');
+        }
+        const { validate } = bob.session.on;
+        t.mock.method(bob.session.on, 'validate', (source, data) => {
+            if (source === 'push') for (const late of ['inbox', 'ev']) delete data[late];
+            return validate(source, data);
+        });
+        await alice.encryption.enable(c);
+        assert.equal(bob.encryption.isEncrypted(c), false);
+        const text = `secret in a chat that is ${state}`;
+        bob.say(c, text);
+        if (!bob.session.online) bob.session.connect();
+        await expect(() => alice.texts(c), [text]);
+        assert.deepEqual(
+            frames.filter((frame) => frame.includes(text)),
+            [],
+        );
+    });
+
 test('edits, reactions, threads and mentions look like ordinary ones', LIMIT, async () => {
     alice.conversation(group).send({ text: 'secret 1', mentions: ['bob'] }, randomId());
     await expect(() => bob.heard.at(-1), 'secret 1');
