@@ -111,7 +111,7 @@ export class DetailsView {
             const users = await this.names.users();
             if (client.encryption.isEncrypted(c)) await this.addEncrypted(c, users);
             else for (const user of users) await client.groups.add(c, user);
-            this.names.clear();
+            if (this.names.input.value.trim() === typed) this.names.clear(); // Keep a next name.
         } catch (refusal) {
             toast(t('Could not add {who}: {why}', { who: typed, why: whyNot(refusal) }));
         }

@@ -111,6 +111,7 @@ export class SearchView {
                 this.params.q.slice(0, start) + this.params.q.slice(end).trimStart()
             ).trim();
         this.set(kind, value);
+        this.app.page.draw(); // On a later frame, the user could already be editing the old text.
     }
 
     /** @param {Kind} kind */

@@ -3,6 +3,7 @@
 
 import { html, nothing, render } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
+import { repeat } from 'lit-html/directives/repeat.js';
 
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { mayAddPasskey, passkeysDialog } from '../auth/passkeys.js';
@@ -77,8 +78,16 @@ class Preferences {
         this.element.className = 'preferences';
         this.element.setAttribute('aria-label', t('Settings'));
         this.draw();
-        openDialog(this.element);
+        const listener = (/** @type {string} */ what) => what === 'state' && this.refresh();
+        openDialog(this.element, app.client.subscribe(listener));
         if (!this.narrow) this.choose(this.parts[0]);
+    }
+
+    /** Most sections depend on the reply to `hello`, which may arrive after the dialog has opened. */
+    refresh() {
+        const shown = new Map(this.parts.map((part) => [part.name, part]));
+        this.parts = partsOf(this.app).map((part) => shown.get(part.name) ?? part);
+        this.draw();
     }
 
     /** @param {Part | null} part */
@@ -118,7 +127,12 @@ class Preferences {
         element.classList.toggle('has-part', chosen !== null);
         render(
             html`<nav class="parts" aria-label=${t('Settings')}>
-                    ${this.parts.map((part) => this.button(part))} ${app.signOut ? logOut : nothing}
+                    ${repeat(
+                        this.parts,
+                        (part) => part,
+                        (part) => this.button(part),
+                    )}
+                    ${app.signOut ? logOut : nothing}
                 </nav>
                 <div class="dialog-head">
                     ${iconAction('back', t('Back to settings'), back, 'back')}

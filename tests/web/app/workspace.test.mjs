@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 
 import { notYet, until } from '../../lib/until.mjs';
 import { RULES, violationsIn } from '../lib/axe.mjs';
-import { has, jumpTo, Pages, say, searchFor, writeTo } from '../lib/pages.mjs';
+import { has, jumpTo, newContext, Pages, say, searchFor, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let ann;
@@ -146,7 +146,13 @@ test('typed filters take names with spaces, show on the buttons, and are complet
         await ann.getByRole('button', { name: filter, exact: true }).waitFor();
         await ann.locator('.found .entry', { hasText: 'the budget' }).waitFor();
     }
-    await press(ann, 'Remove filter: In Design Team');
+    // The text changes with the click. A later change would get in the way of typing.
+    const remove = ann.getByRole('button', { name: 'Remove filter: In Design Team', exact: true });
+    const afterClick = await remove.evaluate((button) => {
+        button.click();
+        return document.querySelector('.page input[type=search]').value;
+    });
+    assert.equal(afterClick, 'budget');
     await box.fill('budget from:@fio');
     await press(ann.getByRole('group', { name: 'Suggestions' }), 'Fiona Grant');
     await ann.getByRole('button', { name: 'From Fiona Grant', exact: true }).waitFor();
@@ -238,6 +244,23 @@ test('a channel gets a topic, and is archived, unarchived and deleted', async ()
     await press(ben, 'Delete channel');
     await press(ben.getByRole('dialog'), 'Delete');
     for (const page of [ann, ben]) await row(page, 'garden').waitFor({ state: 'detached' });
+});
+
+test('Settings gets all its sections even if it opens before the page has connected', async () => {
+    const context = await newContext(pages.browser);
+    let connect;
+    const allowed = new Promise((resolve) => (connect = resolve));
+    await context.routeWebSocket(/./, (socket) => allowed.then(() => socket.connectToServer()));
+    const page = await pages.tab(context, 'cleo');
+    await page.goto(await pages.cluster.link(1, 'cleo'));
+    await press(page, 'Settings');
+    await press(page, 'Appearance');
+    const devices = page.getByRole('button', { name: 'Devices', exact: true });
+    assert.equal(await devices.count(), 0);
+    connect();
+    await devices.waitFor();
+    assert.equal(await page.locator('.parts [aria-current=true]:focus').innerText(), 'Appearance');
+    await context.close();
 });
 
 test('26 channels fit the sidebar at 1440 by 900', async () => {
