@@ -199,6 +199,7 @@ test('who forgot the password sets a new one by the link of an administrator', a
     const desk = await pages.tab(zoe.context(), 'zoe');
     const dialog = desk.locator('dialog');
     await desk.goto(pages.cluster.page(2));
+    await desk.locator('.dot.online').waitFor();
     await writeTo(desk, 'Bob');
     await desk.getByRole('button', { name: 'User profile' }).click();
     await desk.getByRole('button', { name: 'Reset password' }).click();

@@ -114,6 +114,9 @@ test('a dialog gives the focus back, and a menu that led to it, too', async () =
 
 test('a new message is said once, with who wrote it', async () => {
     const page = await show(COMPUTER_PX, sceneOf('chat-direct'));
+    // A message that is stored before the chat has opened is history, and is not announced.
+    await stage.say('ben', stage.chats.ben, 'Are you there?');
+    await page.locator('.thread .msg', { hasText: 'Are you there?' }).waitFor();
     for (let time = 1; time <= 2; time++) {
         await page.evaluate(() => {
             const live = document.querySelector('.unseen[aria-live]');

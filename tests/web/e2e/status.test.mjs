@@ -189,6 +189,7 @@ test('emoji come by their names while one writes, and from a picker that keys le
 test('members are proposed behind an @, and who is chosen is told that they are mentioned', async () => {
     await pages.cluster.user('bob', { front: 2 }).ask('me.set', { name: 'Bob Brown' });
     await makeGroup(alice, 'Cake', ['bob', 'carol']);
+    await alice.getByTitle('3 members').waitFor();
     const area = alice.locator('.thread .composer textarea');
     const proposed = alice.getByRole('listbox', { name: 'Suggestions' });
     await area.pressSequentially('for @');

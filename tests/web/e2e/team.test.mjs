@@ -63,8 +63,15 @@ test('a picture is asked for where its address says', async () => {
         });
     });
     await asked;
-    await alice.getByRole('button', { name: 'Your profile' }).click();
     const remove = alice.getByRole('button', { name: 'Remove photo' });
+    // Bob's page may have requested the photo before Alice's page knew of it.
+    await until('the profile has the photo', async () => {
+        await alice.getByRole('button', { name: 'Your profile' }).click();
+        await alice.getByRole('button', { name: 'Save' }).waitFor();
+        if (await remove.isVisible()) return true;
+        await alice.keyboard.press('Escape');
+        return false;
+    });
     await remove.click();
     await remove.waitFor({ state: 'detached' });
     await alice.getByRole('button', { name: 'Save' }).click();
@@ -133,6 +140,7 @@ test('a chat is pinned, muted, marked as unread and hidden, on all devices', asy
     await phone.locator('.chat', { hasText: 'Tea' }).waitFor({ state: 'detached' });
     await say(alice, 'more tea?');
     await phone.locator('.chat', { hasText: 'Tea' }).waitFor();
+    await chat(bob, 'Tea').waitFor();
     await phone.context().close();
 });
 
@@ -188,7 +196,13 @@ test('a group is handed over; who is banned stays out until that is lifted', asy
     await bob.locator('.member', { hasText: 'you' }).getByText('owner').waitFor();
     await member(bob, 'Alice', 'Ban', true);
     await alice.getByText('You are no longer a member of this chat.').waitFor();
-    await (await jumpTo(alice, 'chess')).filter({ hasText: 'Not joined' }).click();
+    const option = await until('the channel has left her inbox', async () => {
+        const found = (await jumpTo(alice, 'chess')).filter({ hasText: 'Chess club' });
+        if ((await found.textContent()).includes('Not joined')) return found;
+        await alice.keyboard.press('Escape');
+        return false;
+    });
+    await option.click();
     await alice.getByRole('button', { name: 'Join Chess club' }).click();
     await alice.locator('.toast', { hasText: 'Could not join' }).waitFor();
 
@@ -402,6 +416,7 @@ test('who is blocked cannot write, until that is taken back', async () => {
     await say(carol, 'and this!');
     await carol.getByText('Not sent').waitFor();
     await bob.getByRole('button', { name: 'Unblock' }).click();
+    await bob.getByText('You have blocked this person.').waitFor({ state: 'hidden' });
     await carol.getByRole('button', { name: 'Try again' }).click();
     await has(bob, 'and this!');
     await carol.context().close();

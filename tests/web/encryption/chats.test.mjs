@@ -421,6 +421,7 @@ test('a new group is encrypted, and hides what it cannot do', async () => {
     await press(alice, 'Create channel');
     await alice.locator('.thread .bar-title', { hasText: 'Secret plans' }).waitFor();
     group = await alice.locator('.chat[aria-current=true]').getAttribute('data-chat');
+    await alice.getByTitle('2 members').waitFor(); // Only members can be mentioned.
     for (const text of [`/deploy ${MARKER}`, `@bob ${MARKER} first`, `${MARKER} second`])
         await say(alice, text);
     await openChat(bob, group);

@@ -139,6 +139,7 @@ const withKeys = (then) => async (page, stage) => {
     const token = (await cluster.parley('token', `keys${++stage.usersWithKeys}`)).trim();
     await page.goto('about:blank'); // A page from before the change would reload itself.
     await page.goto(`${stage.home}#token=${token}`);
+    await page.locator('.dot.online').waitFor();
     await inSettings('Encryption')(page);
     await page.getByText('This device can read').waitFor();
     await cluster.parley('org', 'encrypt', 'off');

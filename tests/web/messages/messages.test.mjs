@@ -134,6 +134,7 @@ test('typed names mention people and link channels, and the sender learns who wa
     const c = await openGroup('tea', ['ps']);
     await priya.say(c, 'hello');
     await page.locator('.author', { hasText: 'Priya Shah' }).waitFor();
+    await page.getByTitle('2 members').waitFor();
     assert.match(await area().getAttribute('placeholder'), /^Message #tea$/);
 
     assert.deepEqual((await post(c, '@channel tea is ready')).ment, ['@all']);
