@@ -6,6 +6,7 @@ import socket
 import urllib.error
 import urllib.parse
 import urllib.request
+import uuid
 
 from .dev import helper
 from .sandbox import PORT, at
@@ -80,7 +81,7 @@ class User:
         """Return the sequence number."""
         self.sent += 1
         body = {} if text is None else {"b": {"text": text}}
-        answer = self.ask("send", **{"c": chat, "key": f"{id(self)} {self.sent}", "k": "msg",
+        answer = self.ask("send", **{"c": chat, "key": uuid.uuid4().hex, "k": "msg",
                                      **body, **more})
         assert "s" in answer, answer
         return answer["s"]
