@@ -9,8 +9,8 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-CLANG = ["-DCMAKE_C_COMPILER=clang", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_C_FLAGS=-O1 -gline-tables-only",
-         "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold -no-pie"]
+CLANG = ["-DCMAKE_C_COMPILER=clang", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold -no-pie",
+         "-DCMAKE_C_FLAGS=-O1 -gline-tables-only -fdebug-compilation-dir=."]
 OPTIONS = {
     "build-test": [*CLANG, "-DSANITIZE=address,undefined", "-DTESTS=ON"],
     "build": ["-DCMAKE_BUILD_TYPE=Release"],
@@ -33,6 +33,8 @@ def configure(tree: str) -> None:
 
 def ninja(tree: str, targets: list[str]) -> None:
     command = ["ninja", *targets]
+    if "PARLEY_PROFILES" not in os.environ:  # With relative paths, all clones share ccache's results.
+        command = ["env", f"CCACHE_BASEDIR={Path.cwd()}", "CCACHE_NOHASHDIR=1", *command]
     if sys.stdout.isatty():  # Ninja then shows its progress in a single line.
         status = subprocess.call(command, cwd=tree)
     else:
