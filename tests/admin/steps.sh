@@ -15,7 +15,7 @@ run() { # COMMAND...: its output in $out, its exit code in $code
     code=$?
 }
 
-again() { # COMMAND...: run it until it succeeds, for a while: a leadership may just be moving
+again() { # COMMAND...: repeat a command that only reads until it succeeds
     local i
     for ((i = 0; i < 100; i++)); do
         run "$@"

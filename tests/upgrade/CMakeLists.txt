@@ -3,7 +3,7 @@
 # A test that uses release 0.N requires the fixture release_0_N.
 function(old_release minor stage)
   parley_add_test(release_0_${minor}_build ${stage} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_release 0.${minor})
-  set_tests_properties(release_0_${minor}_build PROPERTIES FIXTURES_SETUP release_0_${minor})
+  set_tests_properties(release_0_${minor}_build PROPERTIES FIXTURES_SETUP release_0_${minor} RUN_SERIAL ON)
 endfunction()
 old_release(1 upgrade)
 old_release(2 soak)

@@ -1,4 +1,4 @@
-"""The directory and the admin console cost no more with 50,000 people than with 50.
+"""The directory and the admin console cost no more with 2,000 people (50,000 in a soak run) than with 50.
 
 The cost is the number of reads from the log store that it takes to fill a page. Times are only printed."""
 import base64
@@ -11,10 +11,10 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
-from kit import PORT, WORK, User, dev, helper, main, metric, until
+from kit import PORT, SOAK, WORK, User, dev, helper, main, metric, until
 
 dev().ok()
-FEW, MANY, PAGE, RUNS = 50, 50000, 20, 9
+FEW, MANY, PAGE, RUNS = 50, 50000 if SOAK else 2000, 20, 9
 THREADS = 64
 EXTRA_READS_MAX = 100  # Which of two words is looked up, and so which users are checked, depends on the others.
 SECRET = (WORK / "data/secret").read_bytes().strip()
