@@ -65,11 +65,12 @@ def fill_page(boss, op, fields):
 
 def measure(boss, op, fields):
     """Requests, reads and milliseconds. The fewest reads are those without any of the background jobs."""
-    runs = []
+    runs, after = [], reads()
     for _ in range(RUNS):
-        before, start = reads(), time.monotonic()
+        before, start = after, time.monotonic()
         count = fill_page(boss, op, fields)
-        runs.append((time.monotonic() - start, reads() - before))
+        seconds, after = time.monotonic() - start, reads()
+        runs.append((seconds, after - before))
     return count, min(run[1] for run in runs), 1000 * statistics.median(run[0] for run in runs)
 
 
