@@ -8,7 +8,8 @@ endif()
 
 # admin/quickstart's build type compiles in a fraction of the time of a release build. It has
 # no warnings, because the compiler finds different ones at each optimization level.
-set(CMAKE_C_FLAGS_QUICK "-Og -DNDEBUG -w -pipe")
+# At -Og, GCC 14 fails on the forced inlining in xxHash 0.8.3.
+set(CMAKE_C_FLAGS_QUICK "-Og -DNDEBUG -DXXH_NO_INLINE_HINTS=1 -w -pipe")
 
 # Release builds are hardened. A project that includes this one chooses its own flags.
 if(PROJECT_IS_TOP_LEVEL)
