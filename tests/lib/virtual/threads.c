@@ -122,7 +122,8 @@ void threads_wake(const void *channel)
         thread->ready |= thread->wait.channel == channel;
 }
 
-static void thread_main(void *arg)
+/* libuv starts its threads through a cast, from a function that returns nothing. */
+__attribute__((no_sanitize("function"))) static void thread_main(void *arg)
 {
     struct thread *thread = arg;
     thread->result = thread->run(thread->arg);
