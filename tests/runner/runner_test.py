@@ -1,4 +1,5 @@
 """Runs tests/run on a tiny project with the real CMake, ctest, Criterion, Node and unittest."""
+import contextlib
 import os
 import shutil
 import subprocess
@@ -106,6 +107,16 @@ class Runner(unittest.TestCase):
     def test_a_process_that_outlives_its_test_is_killed(self):
         output = self.run_tests('parley_add_test(a unit COMMAND sh -c "sleep 600 >&- 2>&- &")', passed=1, failed=0)
         self.assertIn("left running, killed", output)
+
+
+class Ports(unittest.TestCase):
+    @unittest.skipUnless(os.geteuid() == 0, "a mount namespace needs root")
+    def test_systems_that_share_only_the_network_get_different_ranges(self):
+        command = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs own /tmp && exec ./reserve_ports"]
+        with contextlib.ExitStack() as stack:
+            holders = [stack.enter_context(subprocess.Popen(command, cwd=TESTS / "lib", stdout=subprocess.PIPE))
+                       for _ in range(3)]
+            self.assertEqual(len({int(holder.stdout.readline()) for holder in holders}), 3)
 
 
 if __name__ == "__main__":
