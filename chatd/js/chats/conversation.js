@@ -51,6 +51,7 @@ export class Conversation {
         this.members = null; // [{u, role}]
         this.infoTimer = 0;
         this.checked = false; // The server was asked on this connection whether the chat is encrypted.
+        this.checkTimer = 0;
         this.interrupted = false; // The connection was lost since the chat opened, so events may be missing.
         this.preparing = false; // That question, or the encryption of a message, is under way.
         if (client.encryption.isEncrypted(c)) this.outbox.encrypt();
@@ -343,6 +344,7 @@ export class Conversation {
     /* The server stopped following for us, and says why. */
     async closed({ why, head = 0, first = 1 }) {
         this.phase = why === 'gone' ? 'gone' : 'closed';
+        this.checked = false;
         this.client.changed(this.c);
         if (why === 'gone') return;
         const { chat } = this;
@@ -367,7 +369,7 @@ export class Conversation {
     }
 
     later(again, { after_ms: afterMs = AGAIN_MS }) {
-        setTimeout(() => this.client.session.online && again(), afterMs * (0.5 + Math.random()));
+        return setTimeout(() => this.client.session.online && again(), afterMs * (0.5 + Math.random()));
     }
 
     trim() {
@@ -547,8 +549,9 @@ export class Conversation {
             this.client.uploads.next();
             this.pump();
         };
+        clearTimeout(this.checkTimer); // Other chats' retries start checks here too, and must not multiply.
         if (this.checked) next();
-        else this.later(next, refusal);
+        else this.checkTimer = this.later(next, refusal);
     }
 
     /* The chat turned out to be encrypted. */
