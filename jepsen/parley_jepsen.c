@@ -338,8 +338,8 @@ static int command_smoke(struct cli *cli)
     uint32_t chosen = cli->run.workloads;
     CHECK(set_workloads(cli, "mark", &why) == 0);
     if (chosen & cli->run.workloads)
-        return fail(EXIT_USAGE, "--workload mark",
-                    "is checked against a deadline; use run instead");
+        return fail(EXIT_USAGE, "--workload",
+                    "cannot be all or include mark, which is checked against a deadline");
     CHECK(set_workloads(cli, chosen != 0 ? "send" : "send,hist,follow,member", &why) == 0);
     cli->run.workloads |= chosen;
     cli->run.smoke = true;

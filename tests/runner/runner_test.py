@@ -110,8 +110,9 @@ class Runner(unittest.TestCase):
 
 
 class Ports(unittest.TestCase):
-    @unittest.skipUnless(os.geteuid() == 0, "a mount namespace needs root")
     def test_systems_that_share_only_the_network_get_different_ranges(self):
+        if subprocess.run(["unshare", "--mount", "true"], capture_output=True).returncode != 0:
+            self.skipTest("this user may not create a mount namespace")
         command = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs own /tmp && exec ./reserve_ports"]
         with contextlib.ExitStack() as stack:
             holders = [stack.enter_context(subprocess.Popen(command, cwd=TESTS / "lib", stdout=subprocess.PIPE))

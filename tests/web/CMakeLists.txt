@@ -110,7 +110,7 @@ foreach(name devices failures files messages restore)
 endforeach()
 set_property(TEST engine_devices_test PROPERTY COST 200) # It waits for a rate limit, so it starts first.
 
-# No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
+# No C test covers every push service or the OIDC flow, so these run under ASan and UBSan.
 web_tests(browser sanitized auth/oidc notifications/push notifications/push_mail)
 web_tests(process sanitized files/tus notifications/push_apps notifications/push_failover
   server/bolt server/permit server/waiting)
