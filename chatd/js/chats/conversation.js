@@ -52,7 +52,6 @@ export class Conversation {
         this.infoTimer = 0;
         this.checked = false; // The server was asked on this connection whether the chat is encrypted.
         this.checkTimer = 0;
-        this.interrupted = false; // The connection was lost since the chat opened, so events may be missing.
         this.preparing = false; // That question, or the encryption of a message, is under way.
         if (client.encryption.isEncrypted(c)) this.outbox.encrypt();
         for (const item of this.outbox.items.filter(isLoading)) client.uploads.add(this, item);
@@ -179,7 +178,7 @@ export class Conversation {
     opened(reply) {
         if (this.phase !== 'opening') return;
         this.phase = 'open';
-        this.interrupted = false;
+        this.checked = true;
         if (this.fresh) {
             this.chat.begin(reply);
             this.past.clear();
@@ -218,7 +217,6 @@ export class Conversation {
         this.heldTimer = 0;
         this.outbox.lost();
         this.asking = this.loading = this.checked = false;
-        this.interrupted = true;
         if (this.phase === 'opening') this.phase = 'closed';
     }
 
@@ -531,11 +529,8 @@ export class Conversation {
      * is no evidence, because its rows lag behind the chats. */
     maySend() {
         const { encryption } = this.client;
-        const { policy } = encryption;
         if (!this.outbox.encrypted && encryption.isEncrypted(this.c)) this.outbox.encrypt(); // Another tab saw it.
-        if (this.checked || this.outbox.encrypted || policy === undefined) return true;
-        const startsPlain = this.phase === 'absent' && (policy === 'off' || policy === 'allowed');
-        if (!this.interrupted && (this.phase === 'open' || startsPlain)) return true;
+        if (this.checked || this.outbox.encrypted || encryption.policy === undefined) return true;
         if (this.outbox.items.length > 0 && !this.preparing) this.check();
         return false;
     }
