@@ -62,7 +62,7 @@ struct making {
     wal_number_t number;
     uint64_t whole_bytes;
     uint64_t sync_mib;     /* As for wal_file_make. */
-    uint64_t bytes;        /* How large it became. */
+    uint64_t bytes;        /* The size to create, and afterwards the size that it has. */
     struct env_file *file; /* Owned when AHEAD_READY. */
     int err;
     bool low; /* There was no room for a whole one. */
@@ -136,12 +136,20 @@ static uint64_t small_bytes(uint64_t whole_bytes)
     return whole_bytes < WAL_SMALL_BYTES ? whole_bytes : WAL_SMALL_BYTES;
 }
 
+/* A node cannot vote until its first file is filled with zeros, so files start small. They grow
+ * with the amount written since startup, which spreads the cost over the writes. */
+static uint64_t next_file_bytes(const struct wal *wal)
+{
+    uint64_t whole = wal->making.whole_bytes, small = small_bytes(whole);
+    uint64_t grown = small + wal->stats.bytes / small * small;
+    return grown < whole ? grown : whole;
+}
+
 static void make_work(struct env_work *work)
 {
     struct making *making = CONTAINER_OF(work, struct making, work);
     struct env *env = making->env;
-    making->bytes = making->whole_bytes;
-    making->err = wal_files_room(env, making->dir, making->bytes);
+    making->err = wal_files_room(env, making->dir, making->whole_bytes);
     if (making->err == 0)
         making->err = wal_file_make(env, making->dir, making->number, making->bytes,
                                     making->sync_mib, &making->file);
@@ -159,6 +167,7 @@ static void make_begin(struct wal *wal)
 {
     wal->making.sync_mib =
         wal->file == NULL ? UINT64_MAX : 1 + wal->stats.sync_us_last / FILL_US_PER_MIB;
+    wal->making.bytes = next_file_bytes(wal);
     wal->making.number = wal->number + 1;
     wal->making.file = NULL;
     wal->making.err = ERR_CANCELED; /* Until the lane says otherwise. */

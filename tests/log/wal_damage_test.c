@@ -429,7 +429,7 @@ static uint64_t append_us(void)
     return world_now_us(scene.world) - begun_us;
 }
 
-/* Syncing each of its 16 MiB would take 16 syncs. */
+/* Syncing after each MiB would take four syncs even for the smallest file. */
 Test(wal_damage, on_a_slow_disk_a_new_file_takes_few_syncs)
 {
     enum { SYNC_US = 1000 * 1000 };

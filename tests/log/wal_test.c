@@ -308,6 +308,23 @@ Test(wal, a_start_cuts_older_files_to_their_batches)
     cr_expect_leq(dir_size(&dir, "wal/0000000004.wal"), 4096 + 3 * 4096);
 }
 
+Test(wal, files_start_small_and_grow_to_their_limit)
+{
+    enum { LIMIT = 5 * WAL_SMALL_BYTES / 2, ENTRY_BYTES = 16 * 1024 };
+    rig->config.file_bytes = LIMIT;
+    open_again();
+    for (unsigned i = 0; i < 4 * WAL_SMALL_BYTES / ENTRY_BYTES; i++)
+        rig_entry(rig, 0, ENTRY_BYTES);
+    run_until(all_durable);
+    run_until(turned);
+    run_until(all_durable);
+    rig_close(rig, false);
+    cr_expect_eq(dir_size(&dir, "wal/0000000003.wal"), WAL_SMALL_BYTES);
+    cr_expect_eq(dir_size(&dir, "wal/0000000007.wal"), LIMIT);
+    rig_open(rig);
+    cr_expect(rig_found_prefix(rig, 4 * WAL_SMALL_BYTES / ENTRY_BYTES));
+}
+
 /* A node that crashes whenever it starts must not leave a file each time. */
 Test(wal, opening_an_idle_log_again_and_again_makes_no_more_files)
 {
