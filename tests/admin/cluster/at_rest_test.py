@@ -17,7 +17,7 @@ from kit import (BUILD, DATA, HERE, PORT, TESTED, WORK, Cluster, User, at, cli, 
 NODES = int(os.environ.get("AT_REST_NODES", 3))
 KEY = WORK / "data.key"
 NODE, INDEX = DATA / "logd-1", DATA / "search-1"
-# These are random, so that compression leaves their first occurrence as it is.
+# These are random, so that compression leaves the middle of their first occurrence as it is.
 TEXT, TITLE, FILE_NAME = "k3vq9zx7wj2m", "p8dh4ty6bn1c", "g5rl0su3ef7a"
 STREAM, NAME, CONTENT = "w2mx6cq8hz4d", "j9yb1nv5tk7s", "f4oa7ie2lr0u"
 IN_INDEX = {TEXT, TITLE, FILE_NAME, STREAM}
@@ -38,8 +38,9 @@ def contents(folder, pattern="*"):
 
 
 def readable(folder, pattern="*"):
+    """The ends of a marker are ignored: compression may merge them with the bytes around it."""
     files = contents(folder, pattern).values()
-    return {marker for marker in MARKERS if any(marker.encode() in data for data in files)}
+    return {marker for marker in MARKERS if any(marker[1:-3].encode() in data for data in files)}
 
 
 def start(*more):

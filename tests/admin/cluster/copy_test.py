@@ -85,8 +85,10 @@ class Copies(ClusterCase):
         watch("org", "keep").ok().want("the write is missing", 0, "78 days")
         self.cluster.start(1)
         watch("status").says("possible loss").want("the loss is reported", 10)
-        # Node 1 wins the next election if its last term happens to be the later one.
-        if "79 days" not in watch("org", "keep").ok().out:
+        # Node 1 wins the next election if its last term happens to be the later one. Each partition
+        # stores the setting and has its own election, so the write may also survive in only one.
+        shown = watch("org", "keep").until("it answers", lambda result: result.code == 0 or "only some" in result.out)
+        if shown.code != 0 or "78 days" in shown.out:
             watch("log", "dump", "logd-1/overwritten").want("the lost write is saved", 0, f'value="{79 * 86400000}"')
         self.replace()
         os.remove("logd-1/overwritten")
