@@ -79,6 +79,28 @@ static int dir_list(struct env *env, const char *path, env_name_cb each, void *a
     return err;
 }
 
+struct size_search {
+    struct slice key;
+    uint64_t bytes;
+    bool found;
+};
+
+static void size_listed(void *arg, const char *key, uint64_t bytes)
+{
+    struct size_search *search = arg;
+    if (!slice_is(search->key, key)) return;
+    search->bytes = bytes;
+    search->found = true;
+}
+
+static int object_size(struct remote *remote, struct slice key, uint64_t *bytes)
+{
+    struct size_search search = {.key = key};
+    int err = s3_list(&remote->s3, key, size_listed, &search);
+    *bytes = search.bytes;
+    return err == 0 && !search.found ? ERR_NOT_FOUND : err;
+}
+
 static int dir_make(struct env *env, const char *path)
 {
     (void)env;
@@ -223,6 +245,25 @@ static int parts_list(struct remote *remote, struct buf *body)
     return err == 0 && bytes != writing->bytes ? ERR_CORRUPT : err;
 }
 
+/* If the response to a successful attempt was lost, the retry no longer finds the upload. */
+static int parts_join(struct remote *remote, struct slice body)
+{
+    const struct writing *writing = &remote->writing;
+    struct slice key = key_whole(buf_bytes(&writing->key));
+    struct s3_exchange exchange = {.request.http.body = body};
+    uint64_t bytes;
+    int err = s3_ask(&remote->s3, &exchange,
+                     (struct bucket_link){.method = "POST",
+                                          .object = key,
+                                          .fields = {{"uploadId", buf_bytes(&writing->upload)}}});
+    if (err == ERR_NOT_FOUND && exchange.retried && object_size(remote, key, &bytes) == 0 &&
+        bytes == writing->bytes)
+        err = 0;
+    if (err == ERR_NOT_FOUND) err = s3_fail(&remote->s3, &exchange.request);
+    s3_exchange_end(&exchange);
+    return err;
+}
+
 static int upload_complete(struct remote *remote)
 {
     const struct writing *writing = &remote->writing;
@@ -231,12 +272,7 @@ static int upload_complete(struct remote *remote)
     int err = part_send(remote);
     if (err == 0) err = parts_list(remote, &body);
     buf_str(&body, S3_COMPLETE_END);
-    if (err == 0)
-        err = s3_tell(&remote->s3,
-                      (struct bucket_link){.method = "POST",
-                                           .object = key_whole(buf_bytes(&writing->key)),
-                                           .fields = {{"uploadId", buf_bytes(&writing->upload)}}},
-                      buf_bytes(&body));
+    if (err == 0) err = parts_join(remote, buf_bytes(&body));
     buf_free(&body);
     if (err != 0) return err;
     return s3_tell(&remote->s3,
@@ -277,12 +313,6 @@ static int file_truncate(struct env *env, struct env_file *file, uint64_t bytes)
 
 /* ---- reading ---- */
 
-static void size_listed(void *arg, const char *key, uint64_t bytes)
-{
-    struct object *object = arg;
-    if (slice_equal(slice_str(key), buf_bytes(&object->key))) object->bytes = bytes;
-}
-
 static void file_close(struct env *env, struct env_file *file)
 {
     struct object *object = (struct object *)file;
@@ -309,8 +339,7 @@ static int file_open(struct env *env, const char *path, int flags, struct env_fi
         remote->writing.part_bytes = s3_part_bytes(remote->expected_bytes);
         remote->expected_bytes = 0;
     } else {
-        err = s3_list(&remote->s3, buf_bytes(&object->key), size_listed, object);
-        if (err == 0 && object->bytes == UINT64_MAX) err = ERR_NOT_FOUND;
+        err = object_size(remote, buf_bytes(&object->key), &object->bytes);
     }
     if (err == 0)
         *out = (struct env_file *)object;

@@ -5,9 +5,11 @@
 #include "log/base/bytes.h"
 
 enum {
-    TRIES_MAX = 4,
-    PAUSE_MS = 250,      /* Doubled each time. */
-    SLOW_MS = 60 * 1000, /* A retry after this long is announced, or the command seems to hang. */
+    TRIES_MIN = 4,
+    RETRY_MS = 90 * 1000,
+    PAUSE_MS = 250, /* Doubled each time, with jitter. */
+    PAUSE_MS_MAX = 8000,
+    EMPTY_PAGES_MAX = 100000, /* A page is empty if it covers only deleted objects. */
 };
 
 void s3_client_start(struct s3_client *client, struct cli_link *link)
@@ -56,23 +58,37 @@ int s3_fail(struct s3_client *client, const struct s3_request *request)
     return ERR_IO;
 }
 
+static bool is_transient(const struct s3_request *request)
+{
+    const char *code = s3_text(request, "Code");
+    int status = request->http.status;
+    if (status / 100 == 3 || status == 501) return false;
+    if (status / 100 != 4 || status == 408 || status == 429) return true;
+    return strcmp(code, "RequestTimeout") == 0 || strcmp(code, "BadDigest") == 0 ||
+           strcmp(code, "IncompleteBody") == 0 || strcmp(code, "OperationAborted") == 0;
+}
+
 int s3_ask(struct s3_client *client, struct s3_exchange *exchange, struct bucket_link link)
 {
+    struct env *env = client->s3.env;
+    uint64_t end_ms = env_now_ms(env) + RETRY_MS, pause_ms = PAUSE_MS;
     exchange->request.http.took = exchange->into == NULL ? NULL : took;
     for (unsigned tries = 1;; tries++) {
         s3_exchange_end(exchange);
         exchange->task = task_create(client->link->task->scheduler);
+        exchange->retried = tries > 1;
         if (exchange->into != NULL) exchange->into->len = 0;
-        uint64_t began_ms = env_now_ms(client->s3.env);
         int err = s3_fetch(exchange->task, &client->s3, link, &exchange->request);
-        int status = exchange->request.http.status;
+        if (exchange->request.http.status > 0) client->reached = true;
         if (err != ERR_IO) return err;
-        bool passes = status / 100 != 3 && (status / 100 != 4 || status == 429);
-        if (!passes || tries == TRIES_MAX) return s3_fail(client, &exchange->request);
-        if (status < 0 && env_now_ms(client->s3.env) - began_ms >= SLOW_MS)
-            output_note("parley: %s is not responding; trying again (attempt %u of %d)\n",
-                        client->bucket.origin, tries + 1, TRIES_MAX);
-        cli_sleep(client->link, (uint64_t)PAUSE_MS << (tries - 1));
+        bool late = env_now_ms(env) >= end_ms;
+        if (!is_transient(&exchange->request) || (tries >= TRIES_MIN && (late || !client->reached)))
+            return s3_fail(client, &exchange->request);
+        if (tries >= TRIES_MIN || late) /* Otherwise the command would seem to hang. */
+            output_note("parley: %s is %s; trying again\n", client->bucket.origin,
+                        exchange->request.http.status < 0 ? "not responding" : "busy or failing");
+        cli_sleep(client->link, pause_ms / 2 + env_random(env) % pause_ms);
+        if (pause_ms < PAUSE_MS_MAX) pause_ms *= 2;
     }
 }
 
@@ -91,27 +107,52 @@ int s3_page_more(struct s3_client *client, const struct s3_request *page, bool *
     return truncated[0] != '\0' ? 0 : s3_fail(client, page);
 }
 
+/* Amazon rejects an empty token, so the request for the first page has none. */
+static struct bucket_link page_link(struct slice prefix, struct slice token)
+{
+    struct bucket_link link = {.method = "GET", .object = slice_str("")};
+    size_t count = 0;
+    if (token.len > 0) link.fields[count++] = (struct link_field){"continuation-token", token};
+    link.fields[count++] = (struct link_field){"list-type", slice_str("2")};
+    link.fields[count] = (struct link_field){"prefix", prefix};
+    return link;
+}
+
+/* An incomplete list would make an old backup look like the newest, so it is an error. */
+static int fail_truncated(struct s3_client *client)
+{
+    if (client->why[0] == '\0')
+        snprintf(
+            client->why, sizeof(client->why),
+            "%.200s returned an incomplete list of objects that cannot be continued; the store "
+            "must support ListObjectsV2",
+            client->bucket.origin);
+    return ERR_IO;
+}
+
 int s3_list(struct s3_client *client, struct slice prefix,
             void (*each)(void *arg, const char *key, uint64_t bytes), void *arg)
 {
     struct s3_exchange page = {0};
-    struct buf marker = {0};
+    struct buf token = {0};
+    unsigned empty_pages = 0;
     int err = 0;
-    for (bool more = true, moved = true; more && moved && err == 0;) {
-        err = s3_ask(
-            client, &page,
-            (struct bucket_link){.method = "GET",
-                                 .object = slice_str(""),
-                                 .fields = {{"marker", buf_bytes(&marker)}, {"prefix", prefix}}});
+    for (bool more = true; more && err == 0;) {
+        err = s3_ask(client, &page, page_link(prefix, buf_bytes(&token)));
         if (err == 0) err = s3_page_more(client, &page.request, &more);
-        moved = false;
-        for (struct s3_entry object = {0}; err == 0 && s3_next_object(&page.request, &object);) {
-            moved |= !slice_is(buf_bytes(&marker), object.key);
-            buf_keep(&marker, slice_str(object.key));
+        if (err != 0) break;
+        empty_pages++;
+        for (struct s3_entry object = {0}; s3_next_object(&page.request, &object);) {
+            empty_pages = 0;
             each(arg, object.key, object.bytes);
         }
+        const char *next = s3_text(&page.request, "NextContinuationToken");
+        if (more &&
+            (next[0] == '\0' || slice_is(buf_bytes(&token), next) || empty_pages > EMPTY_PAGES_MAX))
+            err = fail_truncated(client);
+        buf_keep(&token, slice_str(next));
     }
     s3_exchange_end(&page);
-    buf_free(&marker);
+    buf_free(&token);
     return err;
 }

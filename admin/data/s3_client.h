@@ -16,6 +16,7 @@ struct s3_client {
     struct outbound_proxy proxy;
     struct cli_link *link;
     struct s3 s3;
+    bool reached;  /* The store has responded to some request. */
     char why[512]; /* The first failure, for the operator. */
 };
 void s3_client_start(struct s3_client *client, struct cli_link *link);
@@ -26,8 +27,10 @@ struct s3_exchange {
     struct s3_request request;
     struct buf *into;  /* Gets the response's body; NULL: it is XML. */
     struct task *task; /* Owns the response. */
+    bool retried;      /* An earlier attempt failed, but may have taken effect. */
 };
-/* Send the request, and retry while the store is down or busy. The caller ends the exchange. */
+/* Send the request, and retry for 90 s while the store is down or busy. If it has never responded,
+ * the address is probably wrong, so this gives up within seconds. The caller ends the exchange. */
 MUST_CHECK int s3_ask(struct s3_client *client, struct s3_exchange *exchange,
                       struct bucket_link link);
 void s3_exchange_end(struct s3_exchange *exchange);
@@ -38,7 +41,8 @@ int s3_fail(struct s3_client *client, const struct s3_request *request);
 
 /* Find out whether a list has another page. */
 MUST_CHECK int s3_page_more(struct s3_client *client, const struct s3_request *page, bool *more);
-/* Call each for the objects whose keys start with prefix. The bucket's path must be its root. */
+/* Call each for the objects whose keys start with prefix. The bucket's path must be its root.
+ * Success means that the list was complete. */
 MUST_CHECK int s3_list(struct s3_client *client, struct slice prefix,
                        void (*each)(void *arg, const char *key, uint64_t bytes), void *arg);
 

@@ -120,6 +120,23 @@ bool s3_is_set(struct s3 *s3)
     return s3->bucket->origin != NULL;
 }
 
+static const char *const *headers_of(struct task *task, const struct bucket *bucket,
+                                     const struct bucket_link *link,
+                                     const struct s3_request *request)
+{
+    const char **headers = task_alloc(task, 5 * sizeof(*headers)), **next = headers;
+    *next++ = "Content-Type: application/octet-stream";
+    if (link->md5[0] != '\0') *next++ = task_format(task, "Content-MD5: %s", link->md5).data;
+    if (link->body_bytes > 0 && bucket_guards(bucket))
+        *next++ = BUCKET_GUARD ": " BUCKET_GUARD_VALUE;
+    if (request->to > 0)
+        *next++ =
+            task_format(task, "Range: bytes=%" PRIu64 "-%" PRIu64, request->from, request->to - 1)
+                .data;
+    *next = NULL;
+    return headers;
+}
+
 int s3_fetch(struct task *task, struct s3 *s3, struct bucket_link link, struct s3_request *request)
 {
     struct outgoing_request *http = &request->http;
@@ -130,22 +147,15 @@ int s3_fetch(struct task *task, struct s3 *s3, struct bucket_link link, struct s
     struct buf *url = task_buf(task);
     link.from_ms = env_wall_ms(s3->env);
     link.life_s = LINK_S;
+    if (strcmp(link.method, "PUT") == 0) bucket_link_checksum(&link, http->body);
     bucket_link(s3->bucket, &link, url);
-    const char **headers = task_alloc(task, 3 * sizeof(*headers));
-    headers[0] = "Content-Type: application/octet-stream";
-    if (link.body_bytes > 0 && bucket_guards(s3->bucket))
-        headers[1] = BUCKET_GUARD ": " BUCKET_GUARD_VALUE;
-    else if (request->to > 0)
-        headers[1] =
-            task_format(task, "Range: bytes=%" PRIu64 "-%" PRIu64, request->from, request->to - 1)
-                .data;
     struct reach *reach = task_alloc(task, sizeof(*reach));
     *reach = REACH_ALL;
     reach->proxy = s3->bucket->proxy;
     http->reach = reach;
     http->url = (const char *)url->data;
     http->method = link.method;
-    http->headers = headers;
+    http->headers = headers_of(task, s3->bucket, &link, request);
     http->limit_ms = TIMEOUT_MS * (uint32_t)(1 + http->body.len / S3_BODY_BYTES_MAX);
     http->bytes_max = http->body.len > XML_BYTES_MAX ? http->body.len : XML_BYTES_MAX;
     int err = outgoing_fetch(task, s3->outgoing, http);

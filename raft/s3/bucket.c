@@ -2,6 +2,7 @@
 #include "raft/s3/bucket.h"
 
 #include <ctype.h>
+#include <openssl/err.h>
 #include <openssl/hmac.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -74,7 +75,7 @@ struct signing {
     char time[sizeof("20261224T183000Z")];
     const char *region;
     struct access_key key;
-    struct buf scope;
+    struct buf scope, header_names, header_lines;
 };
 
 static void put_signature(const struct signing *signing, struct slice request, struct buf *out)
@@ -103,15 +104,38 @@ bool bucket_guards(const struct bucket *bucket)
     return len < strlen(AMAZON) || strcmp(bucket->origin + len - strlen(AMAZON), AMAZON) != 0;
 }
 
-static const char *headers_signed(const struct bucket *bucket, const struct bucket_link *link)
+void bucket_link_checksum(struct bucket_link *link, struct slice body)
 {
-    if (link->body_bytes == 0) return "host";
-    return bucket_guards(bucket) ? "content-length;host;" BUCKET_GUARD : "content-length;host";
+    uint8_t digest[EVP_MAX_MD_SIZE];
+    unsigned bytes;
+    if (EVP_Digest(body.data, body.len, digest, &bytes, EVP_md5(), NULL) == 1)
+        EVP_EncodeBlock((uint8_t *)link->md5, digest, (int)bytes);
+    else
+        ERR_clear_error();
+}
+
+/* Headers must be added in byte order. */
+static void sign_header(struct signing *signing, const char *name, const char *value)
+{
+    buf_printf(&signing->header_names, "%s%s", signing->header_names.len > 0 ? ";" : "", name);
+    buf_printf(&signing->header_lines, "%s:%s\n", name, value);
+}
+
+static void sign_headers(const struct bucket *bucket, const struct bucket_link *link,
+                         struct signing *signing)
+{
+    char length[24];
+    snprintf(length, sizeof(length), "%llu", (unsigned long long)link->body_bytes);
+    if (link->body_bytes > 0) sign_header(signing, "content-length", length);
+    if (link->md5[0] != '\0') sign_header(signing, "content-md5", link->md5);
+    sign_header(signing, "host", strstr(bucket->origin, "://") + 3);
+    if (link->body_bytes > 0 && bucket_guards(bucket))
+        sign_header(signing, BUCKET_GUARD, BUCKET_GUARD_VALUE);
 }
 
 /* In byte order, as it is signed. */
-static void put_query(const struct bucket *bucket, const struct bucket_link *link,
-                      const struct signing *signing, struct buf *out)
+static void put_query(const struct bucket_link *link, const struct signing *signing,
+                      struct buf *out)
 {
     buf_str(out, "X-Amz-Algorithm=" ALGORITHM "&X-Amz-Credential=");
     buf_percent(out, slice_str(signing->key.id), "-._~");
@@ -121,7 +145,7 @@ static void put_query(const struct bucket *bucket, const struct bucket_link *lin
     if (signing->key.token[0] != '\0') buf_str(out, "&X-Amz-Security-Token=");
     buf_percent(out, slice_str(signing->key.token), "-._~");
     buf_str(out, "&X-Amz-SignedHeaders=");
-    buf_percent(out, slice_str(headers_signed(bucket, link)), "-._~");
+    buf_percent(out, buf_bytes(&signing->header_names), "-._~");
     for (size_t i = 0; i < LINK_FIELDS_MAX && link->fields[i].name != NULL; i++) {
         buf_printf(out, "&%s=", link->fields[i].name);
         buf_percent(out, link->fields[i].value, "-._~");
@@ -138,19 +162,18 @@ void bucket_link(const struct bucket *bucket, const struct bucket_link *link, st
     CHECK(gmtime_r(&seconds, &parts) != NULL);
     CHECK(strftime(signing.time, sizeof(signing.time), "%Y%m%dT%H%M%SZ", &parts) > 0);
     buf_printf(&signing.scope, "%.8s/%s/s3/aws4_request", signing.time, signing.region);
-    put_query(bucket, link, &signing, &query);
+    sign_headers(bucket, link, &signing);
+    put_query(link, &signing, &query);
     buf_u8(&query, 0);
 
     int len = (int)link->object.len;
     const char *object = link->object.data;
     buf_printf(&request, "%s\n%s%.*s\n%s\n", link->method, bucket->path, len, object,
                (char *)query.data);
-    if (link->body_bytes > 0)
-        buf_printf(&request, "content-length:%llu\n", (unsigned long long)link->body_bytes);
-    buf_printf(&request, "host:%s\n", strstr(bucket->origin, "://") + 3);
-    if (link->body_bytes > 0 && bucket_guards(bucket))
-        buf_str(&request, BUCKET_GUARD ":" BUCKET_GUARD_VALUE "\n");
-    buf_printf(&request, "\n%s\nUNSIGNED-PAYLOAD", headers_signed(bucket, link));
+    buf_append(&request, buf_bytes(&signing.header_lines));
+    buf_u8(&request, '\n');
+    buf_append(&request, buf_bytes(&signing.header_names));
+    buf_str(&request, "\nUNSIGNED-PAYLOAD");
 
     buf_printf(out, "%s%s%.*s?%s&X-Amz-Signature=", bucket->origin, bucket->path, len, object,
                (char *)query.data);
@@ -159,6 +182,8 @@ void bucket_link(const struct bucket *bucket, const struct bucket_link *link, st
     out->len--;
     access_key_free(&signing.key);
     buf_free(&signing.scope);
+    buf_free(&signing.header_names);
+    buf_free(&signing.header_lines);
     buf_free(&query);
     buf_free(&request);
 }

@@ -28,18 +28,19 @@ MUST_CHECK int bucket_set_url(struct bucket *bucket, const char *url);
 MUST_CHECK int bucket_set_login(struct bucket *bucket, const char *path);
 void bucket_free(struct bucket *bucket);
 
-enum { LINK_FIELDS_MAX = 2 };
+enum { LINK_FIELDS_MAX = 3, BUCKET_MD5_BYTES = 25 };
 
 /* A request. All borrowed until return. */
 struct bucket_link {
     const char *method;
     struct slice object; /* Letters, digits, and - . _ ~ / */
-    struct {
+    struct link_field {
         const char *name; /* Begins with a small letter; NULL: no more. In byte order. */
         struct slice value;
     } fields[LINK_FIELDS_MAX];
-    uint64_t body_bytes; /* Not 0: the body must have so many, and see bucket_guards. */
-    int64_t from_ms;     /* Since 1970. */
+    uint64_t body_bytes;        /* Not 0: the body must have so many, and see bucket_guards. */
+    char md5[BUCKET_MD5_BYTES]; /* If not empty, the request must have this Content-MD5. */
+    int64_t from_ms;            /* Since 1970. */
     unsigned life_s;
 };
 /* Whether a request with body_bytes must have the header BUCKET_GUARD, with the value
@@ -49,6 +50,10 @@ struct bucket_link {
 #define BUCKET_GUARD "x-amz-copy-source-if-match"
 #define BUCKET_GUARD_VALUE "never"
 bool bucket_guards(const struct bucket *bucket);
+
+/* Set link->md5 for this body. A bucket with Object Lock rejects objects and parts without it. It
+ * stays empty if OpenSSL is configured to forbid MD5. */
+void bucket_link_checksum(struct bucket_link *link, struct slice body);
 
 /* Append the link, and an end mark behind out->len. */
 void bucket_link(const struct bucket *bucket, const struct bucket_link *link, struct buf *out);

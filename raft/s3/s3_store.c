@@ -64,22 +64,20 @@ static size_t received(char *bytes, size_t one, size_t count, void *arg)
     return taken;
 }
 
-static void transfer_open(struct transfer *transfer, const char *method)
+static void transfer_open(struct transfer *transfer, struct bucket_link link)
 {
     struct s3_store *store = transfer->store;
     char name[COLD_NAME_TEXT_BYTES];
     struct buf url = {0};
     cold_name_text(&transfer->request->object, name);
-    bucket_link(&store->bucket,
-                &(struct bucket_link){.method = method,
-                                      .object = slice_str(name),
-                                      .from_ms = env_wall_ms(store->env),
-                                      .life_s = LINK_S},
-                &url);
+    link.object = slice_str(name);
+    link.from_ms = env_wall_ms(store->env);
+    link.life_s = LINK_S;
+    bucket_link(&store->bucket, &link, &url);
     CURL *curl = transfer->curl = curl_easy_init();
     CHECK(curl != NULL);
     curl_easy_setopt(curl, CURLOPT_URL, (const char *)url.data);
-    curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, method);
+    curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, link.method);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     authorities_use(curl);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
@@ -187,10 +185,15 @@ static int s3_put(struct cold_bucket *bucket, const struct cold_request *request
 {
     struct transfer transfer = {.store = CONTAINER_OF(bucket, struct s3_store, interface),
                                 .request = request};
-    transfer_open(&transfer, "PUT");
+    struct bucket_link link = {.method = "PUT"};
+    char checksum[64];
+    bucket_link_checksum(&link, bytes);
+    snprintf(checksum, sizeof(checksum), "Content-MD5: %s", link.md5);
+    transfer_open(&transfer, link);
     curl_easy_setopt(transfer.curl, CURLOPT_POSTFIELDSIZE, (long)bytes.len);
     curl_easy_setopt(transfer.curl, CURLOPT_POSTFIELDS, bytes.data);
     transfer.headers = curl_slist_append(NULL, "Content-Type: application/octet-stream");
+    if (link.md5[0] != '\0') transfer.headers = curl_slist_append(transfer.headers, checksum);
     return transfer_run(&transfer, false);
 }
 
@@ -204,7 +207,7 @@ static int s3_get(struct cold_bucket *bucket, const struct cold_request *request
     char range[64];
     CHECK(bytes > 0);
     snprintf(range, sizeof(range), "Range: bytes=%" PRIu64 "-%" PRIu64, offset, offset + bytes - 1);
-    transfer_open(&transfer, "GET");
+    transfer_open(&transfer, (struct bucket_link){.method = "GET"});
     transfer.headers = curl_slist_append(NULL, range);
     /* A store may answer 200 if the range covers the whole object. */
     return transfer_run(&transfer, offset > 0);

@@ -145,6 +145,14 @@ Test(s3_store, only_a_missing_key_counts_as_a_missing_object)
     cr_expect_eq(put("307 Temporary Redirect", ""), ERR_IO);
 }
 
+/* The digest is from `printf bytes | openssl md5 -binary | base64`. */
+Test(s3_store, an_object_has_the_signed_checksum_that_object_lock_requires)
+{
+    cr_expect_eq(put("200 OK", ""), 0, "%s", why);
+    cr_expect(strstr(server.head, "\r\nContent-MD5: SzpiGLs+OnMD6KFxpg/Pkg==\r\n") != NULL);
+    cr_expect(strstr(server.head, "SignedHeaders=content-md5%3Bhost&") != NULL);
+}
+
 Test(s3_store, credentials_follow_their_file)
 {
     cr_expect_eq(put("200 OK", ""), 0, "%s", why);

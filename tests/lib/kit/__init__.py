@@ -15,4 +15,5 @@ from .files import as_bytes, lines, overwrite, unpacked, write_settings, zipped
 from .process import Process, listening, paused
 from .sandbox import BUILD, PORT, SEED, SOAK, TESTED, TOP, WORK, at
 from .servers import MINIO, minio, needs_minio, nginx, serve, tinyproxy
+from .strict_s3 import StrictS3
 from .waiting import Repeating, until

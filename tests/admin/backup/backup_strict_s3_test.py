@@ -1,0 +1,84 @@
+"""Backups in a bucket that has Object Lock, short and empty pages, throttling and lost responses."""
+import json
+import random
+import unittest
+
+from kit import HERE, TESTED, WORK, StrictS3, User, cli, main
+
+PLACE = "s3://safe/parley"
+
+
+def completes_an_upload(request):
+    return request.method == "POST" and "uploadId" in request.query
+
+
+class StrictBucket(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        (WORK / "s3.login").write_text("parley:a-secret-word\n")
+        cls.alice, cls.chat = User("alice"), "d/alice/alice"
+        content = random.Random(3).randbytes(20 << 20)  # Three parts.
+        cls.alice.send(cls.chat, "first", media=[{"id": cls.alice.upload(cls.chat, "large", content)}])
+
+    def setUp(self):
+        self.store = StrictS3(self.addCleanup)
+
+    def parley(self, *words):
+        return cli(*words, "--s3-endpoint", self.store.url, "--s3-login", WORK / "s3.login", build=TESTED)
+
+    def back_up(self):
+        return self.parley("backup", PLACE, *HERE)
+
+    def test_every_backup_is_found_and_none_is_overwritten(self):
+        for number in range(1, 4):
+            self.alice.send(self.chat, f"before backup {number}")
+            earlier = {key: data for key, data in self.store.objects.items() if "revocations" not in key}
+            self.back_up().ok()
+            self.assertTrue(earlier.items() <= self.store.objects.items())
+        self.assertEqual(len(json.loads(self.parley("backup", "list", PLACE, "--json").ok().stdout)), 3)
+        self.parley("backup", "verify", PLACE).ok()
+
+    def test_a_list_that_cannot_be_continued_stops_the_backup(self):
+        for token in "", "<NextContinuationToken>always the same</NextContinuationToken>":
+            page = f"<ListBucketResult><IsTruncated>true</IsTruncated>{token}</ListBucketResult>"
+            self.store.intercept = lambda request: None if request.key else (200, page)
+            self.back_up().want("a truncated list", 1, "incomplete list")
+            self.assertEqual([key for key in self.store.objects if key.endswith(".backup")], [])
+
+    def test_timeouts_and_throttling_are_retried(self):
+        faults = [(400, "RequestTimeout"), (408, ""), (400, "BadDigest"), (503, "SlowDown"), (503, "SlowDown")]
+        self.store.intercept = lambda request: request.method == "PUT" and faults and StrictS3.error(*faults.pop())
+        self.back_up().want("five failures in a row", 0, "trying again")
+        self.assertEqual(faults, [])
+        self.parley("backup", "verify", PLACE).ok()
+
+    def test_a_refusal_is_not_retried(self):
+        puts = []
+        self.store.intercept = lambda request: request.method == "PUT" and (
+            puts.append(request.key) or StrictS3.error(403, "AccessDenied"))
+        self.back_up().want("no permission", 1, "AccessDenied")
+        self.assertEqual(len(puts), len(set(puts)))
+
+    def test_an_upload_whose_confirmation_was_lost_counts(self):
+        lost = []
+
+        def lose_the_response(request):
+            if completes_an_upload(request) and request.query["uploadId"] in self.store.uploads:
+                lost.append(self.store.handle(request))
+                return 504, ""
+
+        self.store.intercept = lose_the_response
+        self.back_up().ok()
+        self.assertTrue(lost)
+        self.parley("backup", "verify", PLACE).ok()
+
+    def test_an_upload_that_the_store_dropped_does_not_count(self):
+        def drop_the_upload(request):
+            return completes_an_upload(request) and self.store.uploads.pop(request.query["uploadId"], 0) and (504, "")
+
+        self.store.intercept = drop_the_upload
+        self.back_up().want("the object is missing", 1, "NoSuchUpload")
+        self.parley("backup", "verify", PLACE).want("nothing was completed", 1, "no complete backup")
+
+
+main(on_dev=True)
