@@ -172,15 +172,16 @@ const apart = {
 };
 
 /**
- * Replacements for three imports of markdown-it, which would be a tenth of the first load. Messages keep
+ * Replacements for four imports of markdown-it, which would be a tenth of the first load. Messages keep
  * HTML entities as typed, except for `&amp;` and the like in a link's URL, markdown.js finds links itself,
- * and browsers encode host names.
+ * and browsers encode host names and know the Unicode categories.
  * @type {Record<string, string>}
  */
 const REPLACED = {
     entities: "export { decodeXML as decodeHTMLStrict } from 'entities';",
     'linkify-it': 'export class LinkifyIt {}',
     'punycode.js': "export default { toASCII: (host) => new URL('http://' + host).hostname };",
+    'uc.micro': String.raw`export const P = /\p{P}/u, S = /\p{S}/u;`,
 };
 
 /** The rules of markdown-it that markdown/markdown.js never enables. */
@@ -211,7 +212,7 @@ const replaced = {
     setup({ onResolve, onLoad }) {
         const namespace = 'replaced';
         onResolve(
-            { filter: /^(entities|linkify-it|punycode\.js)$/, namespace: 'file' },
+            { filter: /^(entities|linkify-it|punycode\.js|uc\.micro)$/, namespace: 'file' },
             ({ path }) => ({
                 path,
                 namespace,

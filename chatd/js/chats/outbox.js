@@ -63,7 +63,7 @@ export class Outbox {
         this.afterMs = 0; // The longest pause an answer of this stall asked for.
         this.heard = 0; // The last number this connection's server said has an outcome.
         this.gap = false; // An answer of this stall said that numbers before it are missing.
-        this.unsure = false; // The cluster was restored: which numbers it has is not known yet.
+        this.unsure = Boolean(saved?.unsure); // The cluster was restored, and its last number is unknown.
         this.encrypted = Boolean(saved?.encrypted);
         for (const item of savedItems(saved))
             this.items.push({ ...item, out: false, maybe: true });
@@ -72,7 +72,9 @@ export class Outbox {
     toJSON() {
         const plain = ({ out, maybe, paused, probed, ...item }) => item;
         const name = this.encrypted ? 'encrypted' : 'items';
-        return { used: this.used, [name]: this.items.map(plain), refused: this.refused };
+        const saved = { used: this.used, [name]: this.items.map(plain), refused: this.refused };
+        // The server reports a restore only once, so a reload must not forget it while messages wait.
+        return this.unsure && this.items.length > 0 ? { ...saved, unsure: true } : saved;
     }
 
     /* The number of the last message, or the last number used. */

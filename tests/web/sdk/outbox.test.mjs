@@ -219,6 +219,20 @@ test('a restored cluster gets messages anew, and nothing about one it may not ha
     assert.deepEqual(numbers(outbox.items), [2, 3, 4]);
 });
 
+for (const encrypted of [false, true]) {
+    test(`a reload after a restore deletes no other message (encrypted: ${encrypted})`, () => {
+        const before = new Outbox({ used: 4, [encrypted ? 'encrypted' : 'items']: [] });
+        before.add({ key: 'd', k: 'del', re: 7, at: 1 });
+        before.add({ key: 'm', k: 'msg', b: { text: 'kept' }, at: 2 });
+        before.unsure = true;
+        const outbox = new Outbox(JSON.parse(JSON.stringify(before)));
+        assert.deepEqual([outbox.take(), outbox.next], [[], null]);
+        outbox.restored(3);
+        assert.deepEqual(texts(outbox.items), ['kept']);
+        assert.equal(outbox.toJSON().unsure, undefined);
+    });
+}
+
 test('only a GAP makes numbers change: other errors may know less than we do', () => {
     const outbox = filled(1, { used: 6, items: [] });
     outbox.fail(outbox.take()[0], { code: 429, t: 'RATE', used: false, n: 4, retry: true });
