@@ -29,7 +29,8 @@ static const struct command_option OPTIONS[] = {
      "reapplies nothing (default: the --backup folder)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
     {"salvage", NULL,
-     "Skip damaged replicas and backups; a partition with no readable copy starts empty",
+     "Read a damaged write-ahead log up to the damage, and skip damaged replicas and backups; a "
+     "partition with no readable copy starts empty",
      OPTION_FLAG(recover_options, restore.salvage)},
     {OPTION_GROUP(recover_options, keys, KEY_OPTIONS)},
     {OPTION_GROUP(recover_options, restore.folder, FOLDER_OPTIONS)},
@@ -56,9 +57,13 @@ static int node_open(struct restoring *restoring, const char *name, const struct
         if (is_same_folder(dir, restoring->nodes[i].dir))
             return cli_fail(EXIT_USAGE, "%s is listed twice", name);
     struct offline *node = &restoring->nodes[restoring->nodes_count];
-    if (offline_open(restoring->link.env, dir, keys, node, why, sizeof(why)) != 0)
+    if (offline_salvage(restoring->link.env, dir, keys, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     restoring->nodes_count++;
+    if (!node->salvaged) return 0;
+    if (!restoring->options.salvage)
+        return cli_fail(EXIT_FAILED, "%s; add --salvage to use the log up to the damage", why);
+    fprintf(stderr, "parley: warning: %s; skipping the writes that follow the damage\n", why);
     return 0;
 }
 

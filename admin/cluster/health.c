@@ -164,6 +164,31 @@ static bool any_store(const json_t *tree, const char *flag)
     return false;
 }
 
+/* Describe the first of the node's replicas that has a damaged file. False: none has. */
+static bool damage_words(const struct said *said, char out[HEALTH_TEXT_BYTES])
+{
+    size_t i;
+    json_t *part;
+    json_array_foreach(json_object_get(said->tree, "partitions"), i, part)
+    {
+        if (survey_number(json_object_get(part, "store"), "damaged_runs") == 0) continue;
+        if (json_array_size(json_object_get(part, "voters")) > 1)
+            snprintf(out, HEALTH_TEXT_BYTES,
+                     "has a damaged file in part-%03u, which it repairs from another node: check "
+                     "its disk",
+                     (unsigned)survey_number(part, "part"));
+        else
+            snprintf(out, HEALTH_TEXT_BYTES,
+                     "has a damaged file in part-%03u, and no other copy: stop logd, move its "
+                     "directory aside, start it, then run `parley cluster recover OLD-FOLDER "
+                     "--salvage --backup FOLDER --nodes %s`",
+                     (unsigned)survey_number(part, "part"),
+                     json_string_value(json_object_get(said->tree, "client")));
+        return true;
+    }
+    return false;
+}
+
 /* It answers here as a member, and had the time to connect to the others. */
 static bool is_long_up(const json_t *tree)
 {
@@ -266,6 +291,8 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (stall_us > HUNG_US)
         snprintf(out, HEALTH_TEXT_BYTES, "its disk has not responded for %llu s",
                  (unsigned long long)stall_us / 1000000);
+    else if (damage_words(said, out))
+        return out;
     else if (stall_us > 0 && sync_us >= SLOW_US) /* An idle disk's last sync may be old. */
         snprintf(out, HEALTH_TEXT_BYTES, "its disk takes %.1f s per write", (double)sync_us / 1e6);
     else if (json_is_true(json_object_get(said->tree, "disk_tight")))

@@ -8,7 +8,7 @@
 
 #include "admin/cli/survey.h"
 
-enum { STATUS_WHY_BYTES = 256, HEALTH_TEXT_BYTES = 224 };
+enum { STATUS_WHY_BYTES = 288, HEALTH_TEXT_BYTES = 256 };
 
 /* Whether the cluster is not healthy; then why has the first thing that is wrong. */
 bool status_is_unhealthy(const struct survey *survey, char why[STATUS_WHY_BYTES]);

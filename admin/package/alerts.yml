@@ -36,7 +36,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} stopped its replica of partition {{ $labels.part }}"
-          description: Check its log for the cause, then rebuild the node with `parley cluster replace`.
+          description: Check its log for the cause, then rebuild the node with `parley cluster replace` if the other replicas are healthy.
       - alert: ParleyPossibleLoss
         expr: parley_logd_possible_loss == 1
         labels: { severity: page }
@@ -63,7 +63,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: Damaged files on {{ $labels.instance }} have not been repaired
-          description: Another replica has their data. The disk may be failing.
+          description: The disk may be failing. Run `parley status` for advice.
       - alert: ParleyDiskFull
         expr: parley_logd_disk_tight == 1
         labels: { severity: page }

@@ -85,6 +85,11 @@ MUST_CHECK int wal_look(struct env *env, const struct wal_config *config,
                         const struct wal_handlers *handlers, struct wal_look *out, char *why,
                         size_t why_bytes);
 
+/* Replay a log that wal_look found damaged, up to the first batch that cannot be trusted. Nothing
+ * is written. It fails only with errors other than ERR_CORRUPT. */
+MUST_CHECK int wal_salvage(struct env *env, const struct wal_config *config,
+                           const struct wal_handlers *handlers, char *why, size_t why_bytes);
+
 /* Return ERR_DATA_KEY, with a message in why, if a file of the log in dir needs a key that the ring
  * lacks. Nothing is written. Damage is left to wal_open; errors that may pass are returned. */
 MUST_CHECK int wal_check_keys(struct env *env, const char *dir, const struct data_keys *keys,

@@ -196,12 +196,18 @@ static int chain_check(struct recovery *rec)
     return fail(rec, ERR_CORRUPT, path, "offset 0: no file has a valid header");
 }
 
-static int images_find(struct recovery *rec)
+static int images_list(struct recovery *rec)
 {
     int err = env_dir_list(rec->env, rec->config->dir, found_name, rec);
     if (err != 0) return fail_io(rec, err, rec->config->dir);
     if (rec->images_count > 0)
         qsort(rec->images, rec->images_count, sizeof *rec->images, order_images);
+    return 0;
+}
+
+static int images_find(struct recovery *rec)
+{
+    int err = images_list(rec);
     for (size_t i = 0; i < rec->images_count && err == 0; i++)
         err = image_read(rec, &rec->images[i]);
     if (err == 0) err = chain_check(rec);
@@ -641,4 +647,40 @@ int wal_look(struct env *env, const struct wal_config *config, const struct wal_
     wal_state_close(&state);
     free(rec.images);
     return err;
+}
+
+/* Set used_count to the number of files that form an unbroken chain from the oldest one. */
+static int images_find_intact(struct recovery *rec)
+{
+    int err = images_list(rec);
+    for (; err == 0 && rec->used_count < rec->images_count; rec->used_count++) {
+        struct image *image = &rec->images[rec->used_count];
+        err = image_read(rec, image);
+        if (err != 0 || !image->used) break;
+        if (rec->used_count == 0)
+            rec->salt = image->head.salt;
+        else if (image->head.prev_number != image[-1].number || image->head.salt != rec->salt)
+            break;
+    }
+    return err == ERR_CORRUPT ? 0 : err;
+}
+
+int wal_salvage(struct env *env, const struct wal_config *config,
+                const struct wal_handlers *handlers, char *why, size_t why_bytes)
+{
+    struct wal_state state;
+    struct recovery rec = {.env = env,
+                           .config = config,
+                           .handlers = handlers,
+                           .state = &state,
+                           .why = why,
+                           .why_bytes = why_bytes};
+    wal_state_init(&state, config->parts_count);
+    int err = images_find_intact(&rec);
+    /* The end of the last file is unknown, so replaying it stops with ERR_CORRUPT. */
+    rec.end = rec.used_count > 0 ? rec.images[rec.used_count - 1].size : 0;
+    if (err == 0) err = replay_all(&rec);
+    wal_state_close(&state);
+    free(rec.images);
+    return err == ERR_CORRUPT ? 0 : err;
 }

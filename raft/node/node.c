@@ -128,14 +128,39 @@ static int peer_probe(struct node *node, char *why, size_t why_bytes)
     return err;
 }
 
-/* What is damaged may have been promised to others: this folder must not vote any more. */
+static bool has_only_replica(const struct identity *map)
+{
+    for (unsigned i = 0; i < map->parts_count; i++) {
+        const struct replicas *row = &map->placement.parts[i];
+        if (row->count == 1 && row->at[0].node == map->node) return true;
+    }
+    return false;
+}
+
+/* What is damaged may have been promised to others: this folder must not vote any more. The advice
+ * never deletes what may be the last copy. */
 static void say_way_out(const struct node *node, char *why, size_t why_bytes)
 {
+    char address[IDENTITY_ADDRESS_BYTES];
     size_t len = strlen(why);
-    snprintf(why + len, why_bytes - len,
-             "; the other nodes have its data: empty the directory, restart logd, then run `parley "
-             "cluster replace %u`",
-             (unsigned)node->config.node);
+    identity_address_text(&node->config.client, address);
+    if (node->identity.parts_count == 0)
+        snprintf(
+            why + len, why_bytes - len,
+            "; keep the directory unless other nodes are healthy, and see \"A disk is damaged\" "
+            "in the troubleshooting guide");
+    else if (has_only_replica(&node->identity))
+        snprintf(why + len, why_bytes - len,
+                 "; this is the only copy, so keep it: move the directory aside, restart logd, "
+                 "then run `parley cluster recover OLD-FOLDER --salvage --nodes %s`, with --backup "
+                 "FOLDER if you have a backup",
+                 address);
+    else
+        snprintf(
+            why + len, why_bytes - len,
+            "; the other nodes have its data: if they are healthy, empty the directory, restart "
+            "logd, then run `parley cluster replace %u`",
+            (unsigned)node->config.node);
 }
 
 static int folder_take(struct node *node, char *why, size_t why_bytes)

@@ -11,7 +11,7 @@
 enum { PATH_BYTES = 1200 };
 
 struct offline_log {
-    struct store_facts manifest; /* Its index and wal_from. */
+    struct store_facts manifest; /* Its index, term and wal_from. */
     struct part_boot *boot;
     int err; /* Of its manifest, or its entries. */
 };
@@ -31,9 +31,17 @@ static void logs_open(struct offline *offline)
         struct offline_log *log = &offline->logs[i];
         struct store_look look = {0};
         log->err = offline_part(offline, i, false, &look, why, sizeof(why));
-        log->manifest = (struct store_facts){.index = look.index, .wal_from = look.wal_from};
+        log->manifest =
+            (struct store_facts){.index = look.index, .term = look.term, .wal_from = look.wal_from};
         log->boot = boot_create();
     }
+}
+
+static void logs_close(struct offline *offline)
+{
+    for (unsigned i = 0; offline->logs != NULL && i < offline->identity.parts_count; i++)
+        boot_free(offline->logs[i].boot);
+    free(offline->logs);
 }
 
 static void replayed(void *arg, const struct wal_record *record, batch_t batch)
@@ -61,10 +69,31 @@ static int folder_check(struct env *env, const char *dir, char *why, size_t why_
     return err;
 }
 
-int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
-                 struct offline *out, char *why, size_t why_bytes)
+static int logs_read(struct offline *offline, bool salvage, char *why, size_t why_bytes)
 {
-    char path[PATH_BYTES];
+    char path[PATH_BYTES], cause[2 * PATH_BYTES];
+    const struct identity *identity = &offline->identity;
+    snprintf(path, sizeof(path), "%s/wal", offline->dir);
+    const struct wal_config config = {
+        .dir = path,
+        .owner = identity->cluster ^ identity_raft_id(identity->incarnation, identity->node),
+        .parts_count = identity->parts_count,
+        .keys = &offline->keys};
+    const struct wal_handlers handlers = {.replayed = replayed, .arg = offline};
+    logs_open(offline);
+    int err = wal_look(offline->env, &config, &handlers, &offline->wal, why, why_bytes);
+    if (err != ERR_CORRUPT || !salvage) return err;
+    logs_close(offline); /* Some records may have been replayed already. */
+    logs_open(offline);
+    offline->salvaged = true;
+    err = wal_salvage(offline->env, &config, &handlers, cause, sizeof(cause));
+    if (err != 0) snprintf(why, why_bytes, "%s", cause);
+    return err;
+}
+
+static int folder_open(struct env *env, const char *dir, const struct data_keys *keys, bool salvage,
+                       struct offline *out, char *why, size_t why_bytes)
+{
     *out = (struct offline){.env = env};
     if (keys != NULL) out->keys = *keys;
     int len = snprintf(out->dir, sizeof(out->dir), "%s", dir);
@@ -82,20 +111,21 @@ int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
     /* A read error is reported for its own partition, so that the others can still be salvaged. */
     if (err == 0 && folder_keys_check(env, dir, keys, why, why_bytes) == ERR_DATA_KEY)
         err = ERR_DATA_KEY;
-    if (err == 0) {
-        const struct identity *identity = &out->identity;
-        snprintf(path, sizeof(path), "%s/wal", dir);
-        struct wal_config config = {
-            .dir = path,
-            .owner = identity->cluster ^ identity_raft_id(identity->incarnation, identity->node),
-            .parts_count = identity->parts_count,
-            .keys = &out->keys};
-        const struct wal_handlers handlers = {.replayed = replayed, .arg = out};
-        logs_open(out);
-        err = wal_look(env, &config, &handlers, &out->wal, why, why_bytes);
-    }
+    if (err == 0) err = logs_read(out, salvage, why, why_bytes);
     if (err != 0) offline_close(out);
     return err;
+}
+
+int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
+                 struct offline *out, char *why, size_t why_bytes)
+{
+    return folder_open(env, dir, keys, false, out, why, why_bytes);
+}
+
+int offline_salvage(struct env *env, const char *dir, const struct data_keys *keys,
+                    struct offline *out, char *why, size_t why_bytes)
+{
+    return folder_open(env, dir, keys, true, out, why, why_bytes);
 }
 
 /* A node of a large cluster has no directory for a partition that it never had a replica of. */
@@ -138,8 +168,12 @@ int offline_entries(struct offline *offline, unsigned part,
     const struct offline_log *log = &offline->logs[part];
     struct gate_boot boot = {.snapshot.index = log->manifest.index};
     int err = log->err != 0 ? log->err : boot_result(log->boot, &boot);
+    /* The log may begin with entries whose replacements are behind the damage. */
+    if (err == ERR_CORRUPT && log->err == 0 && offline->salvaged) return 0;
     for (size_t i = 0; i < boot.entries_count && err == 0; i++) {
         const struct gate_boot_entry *entry = &boot.entries[i];
+        /* These entries were replaced, but the record that says so is behind the damage. */
+        if (offline->salvaged && entry->term < log->manifest.term) break;
         err = each(arg, log->manifest.index + 1 + i, entry->term,
                    entry->type == GATE_NORMAL ? entry->data : (struct slice){NULL, 0});
     }
@@ -235,9 +269,7 @@ int offline_retire(struct offline *offline)
 
 void offline_close(struct offline *offline)
 {
-    for (unsigned i = 0; offline->logs != NULL && i < offline->identity.parts_count; i++)
-        boot_free(offline->logs[i].boot);
-    free(offline->logs);
+    logs_close(offline);
     data_keys_wipe(&offline->keys);
     env_file_close(offline->env, offline->lock);
 }

@@ -19,6 +19,7 @@ struct offline {
     struct data_keys keys;
     struct identity identity;
     struct wal_look wal;
+    bool salvaged;            /* See offline_salvage. */
     struct offline_log *logs; /* Private: of each partition, its entries behind the manifest. */
 };
 
@@ -46,6 +47,11 @@ MUST_CHECK int offline_entry_txns(struct slice entry, index_t index,
 void offline_close(struct offline *offline);
 
 /* ---- for disaster recovery ---- */
+
+/* Like offline_open, but a damaged write-ahead log is read up to the damage. In that case
+ * out->salvaged is true, and why describes the damage. */
+MUST_CHECK int offline_salvage(struct env *env, const char *dir, const struct data_keys *keys,
+                               struct offline *out, char *why, size_t why_bytes);
 
 /* Visit those entries whole. data: borrowed until each returns; empty for an entry without
  * transactions. An error from each ends the walk and is returned. */

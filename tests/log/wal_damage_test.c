@@ -58,6 +58,43 @@ Test(wal_damage, a_flipped_bit_before_the_last_batch_is_always_found)
     scene_end(&scene);
 }
 
+static void count_entry(void *arg, const struct wal_record *record, batch_t batch)
+{
+    index_t *last = arg;
+    (void)batch;
+    if (record->kind == WAL_ENTRY) cr_assert_eq(record->index, ++*last);
+}
+
+static void flip_and_expect_salvage(wal_number_t number, uint64_t from, uint64_t to, index_t kept)
+{
+    char why[512];
+    for (uint64_t at = from; at < to; at++) {
+        index_t last = 0;
+        const struct wal_handlers handlers = {.replayed = count_entry, .arg = &last};
+        scene_file_flip(&scene, number, at, 1);
+        cr_assert_eq(wal_salvage(scene.rig->env, &scene.rig->config, &handlers, why, sizeof(why)),
+                     0);
+        cr_assert_eq(last, kept, "file %lu, offset %lu: %lu entries", number, at, last);
+        scene_file_flip(&scene, number, at, 1);
+    }
+}
+
+/* Each batch has one entry. */
+Test(wal_damage, salvage_replays_exactly_what_precedes_a_flipped_bit)
+{
+    uint64_t second[SCENE_BATCHES_MAX + 1], third[SCENE_BATCHES_MAX + 1];
+    small_log(true);
+    CHECK(scene_batches(&scene, 2, second) == 2);
+    CHECK(scene_batches(&scene, 3, third) == 1);
+    scene_boot(&scene); /* This provides an env; it only cuts the files and adds one. */
+    flip_and_expect_salvage(2, 0, second[1], 0);
+    flip_and_expect_salvage(3, 0, third[0], 2); /* File 2 still has the batch that was copied. */
+    flip_and_expect_salvage(3, third[0], third[1], 1);
+    flip_and_expect_salvage(4, 0, offsets[1], 2);
+    flip_and_expect_salvage(4, offsets[1], offsets[2], 3);
+    scene_end(&scene);
+}
+
 /* A file that recovery made is complete, so its batch is never taken for torn. */
 Test(wal_damage, a_flipped_bit_in_a_copied_batch_is_always_found)
 {

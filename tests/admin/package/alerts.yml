@@ -17,7 +17,7 @@ tests:
           - exp_labels: { severity: page, instance: a, part: "3" }
             exp_annotations:
               summary: a stopped its replica of partition 3
-              description: Check its log for the cause, then rebuild the node with `parley cluster replace`.
+              description: Check its log for the cause, then rebuild the node with `parley cluster replace` if the other replicas are healthy.
   - interval: 1h
     input_series: # 100 GB, of which 1 GB goes each hour; and another disk, where nothing changes.
       - series: parley_logd_disk_free_bytes{instance="a"}
@@ -156,7 +156,7 @@ tests:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
               summary: Damaged files on a have not been repaired
-              description: Another replica has their data. The disk may be failing.
+              description: The disk may be failing. Run `parley status` for advice.
   - interval: 1m
     input_series:
       - series: parley_logd_disk_tight{instance="a"}
