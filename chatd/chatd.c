@@ -170,11 +170,11 @@ static int open_front(struct daemon *d)
         return refuse(line);
     data_key_file_warn(&d->diag, config->data_key);
     char why[CERT_WHY_BYTES];
-    if (cert_keeper_open(&d->keeper, env_uv_env(d->uv), &d->diag, config, why) != 0)
-        return refuse(why);
-    if (tls_keys_open(&config->tls, CERT_FRONT_END, 0, env_wall_ms(env_uv_env(d->uv)), &d->keys,
-                      why) != 0)
-        return refuse(why);
+    int loaded = cert_keeper_open(&d->keeper, env_uv_env(d->uv), &d->diag, config, why);
+    if (loaded == 0)
+        loaded = tls_keys_open(&config->tls, CERT_FRONT_END, 0, env_wall_ms(env_uv_env(d->uv)),
+                               &d->keys, why);
+    if (loaded != 0) return start_failed("chatd", cert_start_error(loaded), why);
     cert_watch_init(&d->cluster, env_uv_env(d->uv), &d->diag, "cluster-cert");
     cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
     d->conns_max = limit_files(config->workers_count, config->tls_cert == NULL ? 1 : 3);

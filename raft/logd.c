@@ -183,7 +183,7 @@ static int daemon_read_keys(struct daemon *daemon)
     const struct config *config = &daemon->config;
     int rv = tls_keys_open(&config->tls, CERT_NODE, (unsigned)config->node,
                            env_wall_ms(env_uv_env(daemon->uv)), &daemon->keys, daemon->why);
-    if (rv != 0) return ERR_INVAL;
+    if (rv != 0) return cert_start_error(rv);
     return data_key_file_read(config->data_key, &daemon->data_keys, daemon->why,
                               sizeof(daemon->why));
 }

@@ -40,8 +40,9 @@ int cert_keeper_open(struct cert_keeper *keeper, struct env *env, struct diag *d
         (struct cert_keeper){.https = https_create(), .config = config, .env = env, .diag = diag};
     cert_watch_init(&keeper->watch, env, diag, "tls-cert");
     env_timer_init(&keeper->timer, look);
-    if (load(keeper, why) < 0) {
-        if (config->acme == NULL) return -1;
+    int rv = load(keeper, why);
+    if (rv < 0) {
+        if (config->acme == NULL) return rv;
         diag_error(diag, "tls", "users cannot log in until a certificate is installed: %s", why);
     }
     env_timer_start(env, &keeper->timer, keeper->found ? LOOK_MS : AWAIT_MS);

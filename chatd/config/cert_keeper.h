@@ -22,7 +22,7 @@ struct cert_keeper {
     bool found; /* One is in use. */
 };
 
-/* Read it, if config names one. -1: why says what is wrong. With acme that is only logged: an
+/* Read it, if config names one. Negative: as https_load. With acme that is only logged: an
  * authority may have to see our answer before there is a certificate. */
 MUST_CHECK int cert_keeper_open(struct cert_keeper *keeper, struct env *env, struct diag *diag,
                                 const struct front_config *config, char why[CERT_WHY_BYTES]);

@@ -119,7 +119,7 @@ int https_load(struct https *https, const char *cert_path, const char *key_path,
     }
     if (context == NULL) {
         snprintf(why, CERT_WHY_BYTES, "%.200s: %s%s", cert_path, wrong, date);
-        rv = -1;
+        rv = now_ms < cert_from_ms(sk_X509_value(chain, 0)) ? CERT_TOO_EARLY : -1;
         goto free_files;
     }
     pthread_mutex_lock(&https->mutex);

@@ -18,7 +18,7 @@ struct https *https_create(void);        /* Without a certificate. */
 void https_destroy(struct https *https); /* NULL is fine; open connections outlive it. */
 
 /* Use the certificate in cert_path with the key in key_path, which may be the same file. *until_ms:
- * when it ends. 1: it is in use already; -1: why says what is wrong. */
+ * when it ends. 1: it is in use already; -1 or CERT_TOO_EARLY: why says what is wrong. */
 MUST_CHECK int https_load(struct https *https, const char *cert_path, const char *key_path,
                           int64_t now_ms, int64_t *until_ms, char why[CERT_WHY_BYTES]);
 

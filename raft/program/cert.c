@@ -177,9 +177,10 @@ static int verify(const struct cert *cert, int64_t now_ms, char why[CERT_WHY_BYT
           X509_STORE_CTX_init(context, cert->authorities, cert->x509, NULL) == 1);
     X509_STORE_CTX_set_time(context, 0, (time_t)(now_ms / 1000));
     bool good = X509_verify_cert(context) == 1;
-    if (!good) cert_refusal(X509_STORE_CTX_get_error(context), cert->x509, now_ms, why);
+    int error = X509_STORE_CTX_get_error(context);
+    if (!good) cert_refusal(error, cert->x509, now_ms, why);
     X509_STORE_CTX_free(context);
-    return good ? 0 : -1;
+    return good ? 0 : error == X509_V_ERR_CERT_NOT_YET_VALID ? CERT_TOO_EARLY : -1;
 }
 
 /* ---- files ---- */

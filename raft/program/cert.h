@@ -12,6 +12,7 @@
 #include <openssl/types.h>
 
 #include "log/base/base.h"
+#include "log/base/err.h"
 
 /* This is STACK_OF(X509). Most files include this header, and <openssl/x509.h> is slow to parse. */
 struct stack_st_X509;
@@ -22,6 +23,16 @@ enum {
     CERT_DATE_BYTES = 24, /* "2026-12-24 04:27 UTC". */
     CERT_WHY_BYTES = 512,
 };
+
+/* Loading returns this for a certificate that is not valid yet. */
+enum { CERT_TOO_EARLY = -2 };
+
+/* The error for start_failed. A clock that is behind at boot is usually set soon afterwards, so the
+ * service manager should try again. */
+static inline int cert_start_error(int rv)
+{
+    return rv == CERT_TOO_EARLY ? ERR_BUSY : ERR_INVAL;
+}
 
 /* What its holder may do in the cluster. */
 enum cert_role {
@@ -58,7 +69,8 @@ struct cert {
 
 /* Read both files: path has certificate and key, authorities_path one authority or several. All of
  * it is checked: the key fits, there is a role, one of the authorities signed it and it holds at
- * now_ms. On success the caller ends *out by cert_free. -1: why says what is wrong. */
+ * now_ms. On success the caller ends *out by cert_free. -1 or CERT_TOO_EARLY: why says what
+ * is wrong. */
 MUST_CHECK int cert_load(const char *path, const char *authorities_path, int64_t now_ms,
                          struct cert *out, char why[CERT_WHY_BYTES]);
 void cert_free(struct cert *cert);

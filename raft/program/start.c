@@ -15,7 +15,7 @@ enum { BACKLOG = 64 };
 int start_failed(const char *program, int err, const char *why)
 {
     bool later = err_passes(err) || err == ERR_ADDR_IN_USE || err == ERR_ADDRESS ||
-                 err == ERR_LOCKED || err == ERR_NAME;
+                 err == ERR_LOCKED || err == ERR_NAME || err == ERR_BUSY;
     fprintf(stderr, "%s: %s%s\n", program, later ? "cannot start yet: " : "", why);
     return later ? START_LATER : START_REFUSED;
 }

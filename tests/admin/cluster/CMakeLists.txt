@@ -11,7 +11,7 @@ foreach(name init_test status_test)
 endforeach()
 
 kit_test(replica_groups_test process groups_test)
-kit_tests(advice_test at_rest_test bootstrap_test copy_test inbox_cursor_test move_test
+kit_tests(advice_test at_rest_test bootstrap_test copy_test early_clock_test inbox_cursor_test move_test
   resize_test zones_test)
 kit_test(bootstrap_soak soak bootstrap_test -k random_moments)
 kit_test(inbox_cursor_soak soak inbox_cursor_test)

@@ -72,11 +72,12 @@ class Cluster:
         return self.nodes[number]
 
     def front(self, number: int, *more: object, build: Path | None = None, wait: bool = True,
-              **options: Any) -> Process:
+              env: dict[str, str] | None = None, **options: Any) -> Process:
         """Start chatd, and wait until it is ready. It needs the option `nodes` or `config`."""
         if "config" not in options:
             options = {"listen": at(1000 + number), "ops": at(1100 + number), "key": f"HS256::{self.secret}", **options}
-        self.fronts[number] = self.spawn(f"chatd-{number}", (build or self.build) / "chatd", *flags(options), *more)
+        self.fronts[number] = self.spawn(f"chatd-{number}", (build or self.build) / "chatd", *flags(options), *more,
+                                         env=env)
         if wait:
             address = options.get("ops") or options.get("listen", at(1000 + number))
             self.fronts[number].listens(address)
