@@ -97,10 +97,12 @@ static bool visitor_of(struct worker *worker, const struct asked *asked, struct 
     size_t skip = strlen(BEARER);
     *out =
         (struct visitor){.token = asked->cookie, .address = asked->address, .kind = VISIT_BROWSER};
-    if (text == NULL && asked->cookie.len == 0) return false;
-    if (text != NULL) {
+    /* Other schemes, such as Basic, are meant for a proxy in front of this server. */
+    bool bearer = asked->authorization.len >= skip - 1 && strncasecmp(text, BEARER, skip - 1) == 0;
+    if (!bearer && asked->cookie.len == 0) return false;
+    if (bearer) {
         out->kind = VISIT_TOKEN;
-        if (asked->authorization.len <= skip || strncasecmp(text, BEARER, skip) != 0) return false;
+        if (asked->authorization.len <= skip || text[skip - 1] != ' ') return false;
         while (text[skip] == ' ' && skip + 1 < asked->authorization.len)
             skip++;
         out->token = (struct slice){text + skip, asked->authorization.len - skip};

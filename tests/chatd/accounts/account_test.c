@@ -42,6 +42,26 @@ static void expect_out(const char *cookie)
     cr_expect_eq(ask(cookie, "me.get", "{}"), 401);
 }
 
+static int ask_with(const char *authorization, unsigned origin_port)
+{
+    char fields[512];
+    snprintf(fields, sizeof(fields),
+             "Cookie: parley=%s\r\nOrigin: http://127.0.0.1:%u\r\nAuthorization: %s\r\n", zoe,
+             origin_port, authorization);
+    return post_with(&b, 1, "me.get", fields, "{}");
+}
+
+Test(account, the_cookie_works_behind_a_proxy_that_has_its_own_login)
+{
+    unsigned own = cluster_front(&cluster, 1);
+    cr_expect_eq(ask_with("Basic dTpw", own), 200);
+    cr_expect_eq(ask_with("Negotiate YII=", own), 200);
+    cr_expect_neq(ask_with("Basic dTpw", 1), 200, "the origin is still checked");
+    cr_expect_eq(ask_with("Bearer wrong", own), 401,
+                 "a bad token does not fall back to the cookie");
+    cr_expect_eq(ask_with("Bearer", own), 401);
+}
+
 Test(account, a_password_is_set_and_changed_by_who_knows_the_old_one)
 {
     char *token = cluster_token(&cluster, "alice"), fields[1024], phone[256];
