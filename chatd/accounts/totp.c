@@ -41,13 +41,15 @@ int totp_decode(struct slice value, struct totp *out)
     return 0;
 }
 
-/* Lowercase the input, and remove blanks and dashes. The result is empty if it is too long. */
+/* Lowercase the input, and remove blanks and dashes. Codes are ASCII, so other characters are
+ * dashes or spaces that an editor substituted. The result is empty if the input is too long. */
 static struct slice normalize(struct slice input, char out[TOTP_INPUT_BYTES_MAX])
 {
     const uint8_t *bytes = input.data;
     size_t len = 0;
     for (size_t i = 0; i < input.len && input.len <= TOTP_INPUT_BYTES_MAX; i++)
-        if (!isspace(bytes[i]) && bytes[i] != '-') out[len++] = (char)tolower(bytes[i]);
+        if (isascii(bytes[i]) && !isspace(bytes[i]) && bytes[i] != '-')
+            out[len++] = (char)tolower(bytes[i]);
     return (struct slice){out, len};
 }
 

@@ -4,6 +4,7 @@
 
 #include <criterion/criterion.h>
 #include <ctype.h>
+#include <stdio.h>
 
 #include "tests/chatd/lib/oathtool.h"
 
@@ -102,6 +103,17 @@ Test(totp, each_recovery_code_works_once_until_they_are_replaced)
         cr_expect_eq(try(new[i], NOW_MS), TOTP_UNKNOWN);
     }
     cr_expect_eq(totp.recovery_count, 0);
+}
+
+Test(totp, a_recovery_code_survives_a_word_processor)
+{
+    char codes[RECOVERY_CODES][RECOVERY_TEXT_BYTES + 1], pasted[TOTP_INPUT_BYTES_MAX] = "\u00a0";
+    totp_recovery_create(&totp, codes);
+    for (const char *at = codes[0]; *at != '\0'; at++)
+        snprintf(pasted + strlen(pasted), sizeof(pasted) - strlen(pasted), "%.*s",
+                 *at == '-' ? 3 : 1, *at == '-' ? "\u2013" : at);
+    cr_assert(strstr(pasted, "\u2013") != NULL);
+    cr_expect_eq(try(pasted, NOW_MS), TOTP_RECOVERED);
 }
 
 Test(totp, a_year_allows_fewer_than_400_guesses_and_does_not_lock_the_user_out)
