@@ -9,6 +9,7 @@ x-common: &common
   image: parley:local
   pull_policy: never
   restart: unless-stopped
+  init: true # As process 1, `parley` commands would ignore Ctrl-C.
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]

@@ -59,6 +59,10 @@ spec:
             httpGet: { path: /readyz, port: ops }
             periodSeconds: 5
             timeoutSeconds: 5
+          # An Ingress needs a moment to stop sending requests to a pod that is being deleted.
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, "5"] }
           resources:
             requests: { cpu: 250m, memory: 512Mi }
             limits: { memory: 1Gi }

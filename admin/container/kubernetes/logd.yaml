@@ -21,7 +21,10 @@ spec:
   replicas: 3
   # The first pod cannot become ready without the second.
   podManagementPolicy: Parallel
-  # A restarted node gets time to catch up before an update stops the next one.
+  # A rolling update ignores the disruption budget, and would stop logd-2 while logd-0 is down.
+  # After a change, run admin/container/restart-nodes.
+  updateStrategy: { type: OnDelete }
+  # A restarted node gets time to catch up before that script stops the next one.
   minReadySeconds: 10
   selector:
     matchLabels: { app.kubernetes.io/name: parley, app.kubernetes.io/component: logd }
