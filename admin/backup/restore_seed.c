@@ -61,8 +61,8 @@ static int link_end(struct restoring *restoring, bool complete)
 static int node_fail(const struct restoring *restoring, part_t part, int err)
 {
     const struct env_address *node = &restoring->cli->nodes[restoring->place];
-    return cli_fail(EXIT_FAILED, "cannot send partition %u to the node at %s:%u: %s",
-                    (unsigned)part, node->host, node->port, err_text(err));
+    return cli_fail(EXIT_FAILED, "cannot send partition %u to the node at %s: %s", (unsigned)part,
+                    ADDRESS_TEXT(node), err_text(err));
 }
 
 /* The message about what did not work: a file here, or the node. */
@@ -70,8 +70,8 @@ static int fail(const struct restoring *restoring, const char *path, int here, i
 {
     const struct env_address *node = &restoring->cli->nodes[restoring->place];
     if (here != 0) return folder_fail_salvage(&restoring->folder, path, here);
-    return cli_fail(EXIT_FAILED, "cannot send %s to the node at %s:%u: %s", path, node->host,
-                    node->port, err_text(there));
+    return cli_fail(EXIT_FAILED, "cannot send %s to the node at %s: %s", path, ADDRESS_TEXT(node),
+                    err_text(there));
 }
 
 static int rows_send(struct restoring *restoring, part_t part, const struct backup_link *link)

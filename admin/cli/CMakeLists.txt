@@ -9,6 +9,7 @@ target_sources(parley PRIVATE
   key_option.c
   link.c
   output.c
+  prompt.c
   output_table.c
   survey_ask.c
   sync.c)

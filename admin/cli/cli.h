@@ -10,6 +10,7 @@
 #include "log/env/env_uv.h"
 #include "raft/client/client.h"
 #include "raft/tls/tls.h"
+#include "raft/wire/identity.h"
 
 enum {
     CLI_FRONTS_MAX = 16,
@@ -25,6 +26,15 @@ enum {
 /* In its section [parley], `nodes = HOST:PORT,...` names this machine's cluster. It may also set
  * cluster-cert, cluster-ca and cluster-tls. */
 #define CLI_FILE "/etc/parley/parley.ini"
+
+static inline const char *cli_address_text(const struct env_address *address,
+                                           char out[IDENTITY_ADDRESS_BYTES])
+{
+    identity_address_text(address, out);
+    return out;
+}
+/* HOST:PORT, with an IPv6 address in brackets. The text lasts until the end of the block. */
+#define ADDRESS_TEXT(address) cli_address_text(address, (char[IDENTITY_ADDRESS_BYTES]){0})
 
 struct cli {
     const char *words[COMMAND_WORDS_MAX]; /* The command's arguments; NULL after the last. */

@@ -54,9 +54,9 @@ int cli_acts(struct cli *cli)
     const json_t *nodes = nodes_known(&survey, &cluster);
     if (nodes != NULL && cli->guessed && !all_local(nodes))
         rv = cli_fail(EXIT_USAGE,
-                      "no cluster was specified, and the one at %s:%u was not started by `parley "
+                      "no cluster was specified, and the one at %s was not started by `parley "
                       "dev`; specify it with --nodes, PARLEY_NODES or " CLI_FILE,
-                      cli->nodes[0].host, cli->nodes[0].port);
+                      ADDRESS_TEXT(&cli->nodes[0]));
     else if (nodes != NULL && !output_is_json())
         say(nodes, cluster);
     survey_free(&survey);

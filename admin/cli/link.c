@@ -38,8 +38,8 @@ bool cli_run(struct cli_link *link, const bool *done, uint64_t ms)
 int cli_no_node(const struct cli *cli, int err)
 {
     return cli_fail(
-        EXIT_NO_NODE, "cannot reach a cluster at %s:%u%s: %s%s", cli->nodes[0].host,
-        cli->nodes[0].port, cli->nodes_count > 1 ? " or the other addresses" : "", err_text(err),
+        EXIT_NO_NODE, "cannot reach a cluster at %s%s: %s%s", ADDRESS_TEXT(&cli->nodes[0]),
+        cli->nodes_count > 1 ? " or the other addresses" : "", err_text(err),
         cli->guessed ? "; to use another cluster, set --nodes, PARLEY_NODES or " CLI_FILE : "");
 }
 

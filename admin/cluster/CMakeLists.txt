@@ -13,7 +13,6 @@ target_sources(parley PRIVATE
   node_version.c
   partitions.c
   plan.c
-  prompt.c
   region_report.c
   regions.c
   replace.c

@@ -94,8 +94,8 @@ static int fresh_ask(struct cli *cli, struct cli_link *link, struct fresh *fresh
         int err;
         fresh->survey.nodes[i].tree = survey_ask_node(link, i, ASK_MS, &err);
         if (said_by(fresh, i) == NULL)
-            return cli_fail(EXIT_NO_NODE, "the node at %s:%u is not responding: %s",
-                            cli->nodes[i].host, cli->nodes[i].port, err_text(err));
+            return cli_fail(EXIT_NO_NODE, "the node at %s is not responding: %s",
+                            ADDRESS_TEXT(&cli->nodes[i]), err_text(err));
         if (!is_member(said_by(fresh, i))) continue;
         fresh->formed_count++;
         fresh->member = said_by(fresh, i);
@@ -115,9 +115,9 @@ static int numbers_check(const struct cli *cli, const struct fresh *fresh)
         for (unsigned k = 0; k < i; k++) {
             if (number_of(said_by(fresh, i)) != number_of(said_by(fresh, k))) continue;
             return cli_fail(EXIT_FAILED,
-                            "%s:%u and %s:%u are both node %d: give each node a unique number",
-                            cli->nodes[k].host, cli->nodes[k].port, cli->nodes[i].host,
-                            cli->nodes[i].port, number_of(said_by(fresh, i)));
+                            "%s and %s are both node %d: give each node a unique number",
+                            ADDRESS_TEXT(&cli->nodes[k]), ADDRESS_TEXT(&cli->nodes[i]),
+                            number_of(said_by(fresh, i)));
         }
     }
     return 0;
@@ -154,8 +154,8 @@ static int nodes_list(const struct cli *cli, const struct fresh *fresh, struct i
         const json_t *said = said_by(fresh, i);
         struct identity_node node = {.number = (uint8_t)number_of(said), .incarnation = 1};
         if (!address_read(said, "client", &node.client) || !address_read(said, "peer", &node.peer))
-            return cli_fail(EXIT_FAILED, "the node at %s:%u did not report its addresses",
-                            cli->nodes[i].host, cli->nodes[i].port);
+            return cli_fail(EXIT_FAILED, "the node at %s did not report its addresses",
+                            ADDRESS_TEXT(&cli->nodes[i]));
         unsigned at = map->nodes_count++;
         for (; at > 0 && map->nodes[at - 1].number > node.number; at--)
             map->nodes[at] = map->nodes[at - 1];
@@ -231,9 +231,9 @@ static int form_node(struct cli *cli, struct cli_link *link, unsigned place, con
     const char *answer;
     int err = form_send(link, place, map, FORM_MS, &answer);
     if (err == 0) return 0;
-    return cli_fail(EXIT_FAILED, "the node at %s:%u refused to join the cluster: %s%s%s",
-                    cli->nodes[place].host, cli->nodes[place].port, err_text(err),
-                    answer[0] == '\0' ? "" : ": ", answer);
+    return cli_fail(EXIT_FAILED, "the node at %s refused to join the cluster: %s%s%s",
+                    ADDRESS_TEXT(&cli->nodes[place]), err_text(err), answer[0] == '\0' ? "" : ": ",
+                    answer);
 }
 
 /* Ask the nodes, and fail with the advice if there is any. */

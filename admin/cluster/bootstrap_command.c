@@ -232,8 +232,8 @@ static enum step check_list(struct bootstrap *b)
         /* This also happens briefly while a DNS record is stale. */
         for (unsigned k = 0; k < i && status_of(b, i) != NULL; k++)
             if (number_of(b, k) == number_of(b, i))
-                return WAIT(b, "%s:%u and %s:%u are both node %u: each needs a unique number",
-                            at[k].host, at[k].port, at[i].host, at[i].port, number_of(b, i));
+                return WAIT(b, "%s and %s are both node %u: each needs a unique number",
+                            ADDRESS_TEXT(&at[k]), ADDRESS_TEXT(&at[i]), number_of(b, i));
     }
     return STEP_READY;
 }
@@ -247,7 +247,7 @@ static enum step check_answers(struct bootstrap *b)
         if (said->tree == NULL)
             return conclude(b, STEP_WAIT,
                             b->survey.answers_count == 0 ? EXIT_NO_NODE : EXIT_UNHEALTHY,
-                            "%s:%u is not responding: %s", at->host, at->port, err_text(said->err));
+                            "%s is not responding: %s", ADDRESS_TEXT(at), err_text(said->err));
         if (survey_number(said->tree, "past") != 0)
             return REFUSE(b,
                           "node %u was restored from an older copy; `parley cluster replace %u` "

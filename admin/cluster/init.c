@@ -3,7 +3,7 @@
 
 #include <strings.h>
 
-#include "admin/cluster/prompt.h"
+#include "admin/cli/prompt.h"
 
 static int set_replicas(void *field, const char *value, const char **why)
 {
@@ -47,8 +47,8 @@ static int lone_check(const struct cli *cli)
     const struct env_address *node = &cli->nodes[0];
     if (named_with_others(node))
         return cli_fail(EXIT_USAGE,
-                        "%s:%u is one of several nodes listed in PARLEY_NODES or " CLI_FILE ": %s",
-                        node->host, node->port, HOW);
+                        "%s is one of several nodes listed in PARLEY_NODES or " CLI_FILE ": %s",
+                        ADDRESS_TEXT(node), HOW);
     if (output_is_json()) return 0;
     fprintf(stderr,
             "parley: a single node has no redundancy: if its disk fails, all data is lost. ");
@@ -56,7 +56,7 @@ static int lone_check(const struct cli *cli)
         fprintf(stderr, "You can add nodes later with `parley cluster add`.\n");
         return 0;
     }
-    if (prompt_continue()) return 0;
+    if (prompt_continue(NULL)) return 0;
     return cli_fail(EXIT_USAGE, "no cluster was created: %s", HOW);
 }
 

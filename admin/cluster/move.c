@@ -21,17 +21,17 @@ static int members_check(const struct survey *survey)
         const struct said *said = &survey->nodes[i];
         const json_t *its = json_object_get(said->tree, "cluster");
         if (said->tree == NULL)
-            return cli_fail(EXIT_NO_NODE, "the node at %s:%u is not responding: %s", at->host,
-                            at->port, err_text(said->err));
+            return cli_fail(EXIT_NO_NODE, "the node at %s is not responding: %s", ADDRESS_TEXT(at),
+                            err_text(said->err));
         if (!json_is_string(its) || (cluster != NULL && json_equal(its, cluster) == 0))
-            return cli_fail(EXIT_FAILED, "the node at %s:%u belongs to %s cluster", at->host,
-                            at->port, json_is_string(its) ? "another" : "no");
+            return cli_fail(EXIT_FAILED, "the node at %s belongs to %s cluster", ADDRESS_TEXT(at),
+                            json_is_string(its) ? "another" : "no");
         if (survey_place(said) == PLACE_TWICE)
             return cli_fail(
                 EXIT_FAILED,
-                "two processes run as the same node, at %s:%u and at %s (the address in the "
+                "two processes run as the same node, at %s and at %s (the address in the "
                 "cluster map); stop the one that uses a copy of the other's data directory",
-                at->host, at->port, json_string_value(json_object_get(said->mapped, "client")));
+                ADDRESS_TEXT(at), json_string_value(json_object_get(said->mapped, "client")));
         cluster = its;
     }
     return 0;
@@ -80,8 +80,8 @@ static int nodes_tell(const struct survey *survey, struct cli_link *link)
         /* Where nobody moved, another reason is told below. */
         int err = node_tell(survey, link, i);
         if (err != 0)
-            return cli_fail(EXIT_FAILED, "cannot send the new addresses to the node at %s:%u: %s",
-                            survey->cli->nodes[i].host, survey->cli->nodes[i].port, err_text(err));
+            return cli_fail(EXIT_FAILED, "cannot send the new addresses to the node at %s: %s",
+                            ADDRESS_TEXT(&survey->cli->nodes[i]), err_text(err));
     }
     return form_wait_leaders(link, NULL, NULL);
 }

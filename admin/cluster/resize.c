@@ -9,9 +9,9 @@
 #include <strings.h>
 
 #include "admin/cli/audit.h"
+#include "admin/cli/prompt.h"
 #include "admin/cluster/bootstrap.h"
 #include "admin/cluster/plan.h"
-#include "admin/cluster/prompt.h"
 
 enum {
     STEP_MS = 2000,
@@ -117,7 +117,7 @@ static int old_clients_check(const struct resizing *r, bool dry_run)
         request->partitions_count > LEGACY_PARTITIONS_MAX)
         return 0;
     form_warn_of_old_clients();
-    if (dry_run || !prompt_possible() || prompt_continue()) return 0;
+    if (dry_run || !prompt_possible() || prompt_continue(r->link)) return 0;
     return cli_fail(EXIT_USAGE, "nothing was done: upgrade those programs first");
 }
 

@@ -87,9 +87,10 @@ static int take_machine(struct setup *setup, const char *word)
     char text[80];
     const char *why;
     struct env_address *machine = &setup->machines[setup->count];
+    bool bracketed = word[0] == '[' && word[strlen(word) - 1] == ']';
     bool bare = strchr(word, ':') != strrchr(word, ':') && word[0] != '['; /* fe80::1 */
     int bytes = snprintf(text, sizeof(text), bare ? "[%s]:%u" : "%s:%u", word, CLIENT_PORT);
-    if ((strchr(word, ':') != NULL && !bare) || strpbrk(word, "/, ") != NULL)
+    if ((strchr(word, ':') != NULL && !bare && !bracketed) || strpbrk(word, "/, ") != NULL)
         return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word, ALONE);
     if (bytes >= (int)sizeof(text) || option_address(text, machine, &why) != 0)
         return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word,
@@ -228,12 +229,13 @@ static int write_settings(const struct setup *setup, unsigned i)
     /* The machines are assumed to install Parley as this one did, or else from the packages. */
     if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
     const char *people = setup->host;
+    const char *any = strchr(setup->machines[i - 1].host, ':') != NULL ? "[::]" : "0.0.0.0";
     int rv = write_file(setup, i, "chatd.ini",
-                        "[chatd]\nlisten = 0.0.0.0:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
+                        "[chatd]\nlisten = %s:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
                         "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
                         "web = %s\nindex = /var/cache/parley/search\n"
                         "data-key = " KEY_FILE_DEFAULT "\nrestrict-key = *\n%s%s%s",
-                        CHATD_PORT, CHATD_OPS_PORT, setup->seeds, ETC, i, ETC, web,
+                        any, CHATD_PORT, CHATD_OPS_PORT, setup->seeds, ETC, i, ETC, web,
                         people[0] == '\0' ? "" : "origin = https://", people,
                         people[0] == '\0' ? "" : "\n");
     if (rv == 0)

@@ -58,8 +58,7 @@ static void status_json(const struct survey *survey, const struct part_view *vie
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const struct said *said = &survey->nodes[i];
         char words[HEALTH_TEXT_BYTES], address[HEALTH_TEXT_BYTES];
-        snprintf(address, sizeof(address), "%s:%u", survey->cli->nodes[i].host,
-                 survey->cli->nodes[i].port);
+        snprintf(address, sizeof(address), "%s", ADDRESS_TEXT(&survey->cli->nodes[i]));
         json_t *node = json_pack("{s:s, s:b, s:s}", "address", address, "up", said->tree != NULL,
                                  "problem", health_of_node(said, words));
         json_object_set_new(node, "version", json_pack("s?", node_version(said)));
@@ -252,8 +251,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const struct said *said = &survey->nodes[i];
         char words[HEALTH_TEXT_BYTES], address[HEALTH_TEXT_BYTES], text[HEALTH_TEXT_BYTES];
-        snprintf(address, sizeof(address), "%s:%u", survey->cli->nodes[i].host,
-                 survey->cli->nodes[i].port);
+        snprintf(address, sizeof(address), "%s", ADDRESS_TEXT(&survey->cli->nodes[i]));
         health_of_node(said, words);
         unsigned number = survey_node(survey, i);
         if (said->tree == NULL)

@@ -9,6 +9,7 @@ target_sources(parley PRIVATE
   chat_tail.c
   erase.c
   erase_chat.c
+  expiry.c
   export.c
   export_events.c
   forget.c

@@ -1,6 +1,7 @@
 /* admin/data/chat_archive.c -- parley chat archive, chat unarchive and chat delete. */
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
+#include "admin/cli/prompt.h"
 #include "chatd/db/group_state.h"
 #include "log/base/level.h"
 
@@ -37,6 +38,11 @@ static int run(struct cli *cli, enum group_action action)
     if (rv != 0) return rv;
 
     int err = group_state_read(cli->link->task, slice_str(chat), &state);
+    if (err == 0 && action == GROUP_DELETE && !state.held && prompt_possible())
+        rv = prompt_deletion(cli->link,
+                             "This deletes %s with all its files and up to %" PRIu64 " record%s.",
+                             chat, PLURAL(state.last));
+    if (rv != 0) return rv;
     if (err == 0) {
         const char *title = state.rules.open ? state.title.data : "";
         rv = record_begin(cli, cli->link, ACTIONS[action].audited, chat, title, &audit);

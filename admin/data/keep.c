@@ -2,13 +2,13 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/survey.h"
-#include "chatd/admin/retention.h"
+#include "admin/data/expiry.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
 struct keep_options {
     uint64_t days, bytes;
-    bool forever, as_all;
+    bool forever, as_all, dry_run;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -19,6 +19,8 @@ static const struct command_option OPTIONS[] = {
     {"forever", NULL, "Keep all records from now on", OPTION_FLAG(keep_options, forever)},
     {"default", NULL, "Use the default for this kind of chat, set by `parley org retention`",
      OPTION_FLAG(keep_options, as_all), .alias = "as-all"},
+    {"dry-run", NULL, "Print how much history the policy would delete, and change nothing",
+     OPTION_FLAG(keep_options, dry_run)},
     {0},
 };
 
@@ -87,7 +89,9 @@ static int run(struct cli *cli)
     if (name[0] == '\0' || strlen(name) > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream name must be 1 to %d bytes long",
                         STREAM_NAME_BYTES_MAX);
-    int rv = writes ? cli_acts(cli) : 0;
+    if (options->dry_run && !writes)
+        return cli_fail(EXIT_USAGE, "--dry-run requires --days, --bytes, --forever or --default");
+    int rv = writes && !options->dry_run ? cli_acts(cli) : 0;
     if (rv == 0 && writes) rv = check_level(cli);
     if (rv == 0) rv = cli_connect(cli);
     if (rv == 0) rv = find_chat(cli->link, name, FIND_STREAM, &name);
@@ -101,6 +105,8 @@ static int run(struct cli *cli)
     if (err == 0 && writes) {
         struct audit *audit;
         const struct retention wanted = {options->days, options->bytes, options->forever};
+        rv = expiry_review_policy(cli->link, stream, wanted, options->dry_run);
+        if (rv != 0 || options->dry_run) return rv;
         rv = record_begin(cli, cli->link, "keep", name, retention_text(task, wanted).data, &audit);
         if (rv != 0) return rv;
         struct db_txn *txn = db_txn(task, stream);

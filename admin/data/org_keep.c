@@ -1,12 +1,12 @@
 /* admin/data/org_keep.c -- parley org retention: the default retention of chats. */
 #include "admin/cli/audit.h"
+#include "admin/data/expiry.h"
 #include "admin/data/hot_rule.h"
-#include "chatd/admin/retention.h"
 #include "log/base/level.h"
 
 struct org_keep_options {
     uint64_t days;
-    bool forever;
+    bool forever, dry_run;
     struct hot_rule hot;
 };
 
@@ -17,6 +17,8 @@ static const struct command_option OPTIONS[] = {
     {"hot-days", "N",
      "Move messages older than N days to the nodes' cold-bucket; 0 moves no more of them",
      OPTION_CUSTOM(org_keep_options, hot, hot_rule_parse)},
+    {"dry-run", NULL, "Print how much history the policy would delete, and change nothing",
+     OPTION_FLAG(org_keep_options, dry_run)},
     {0},
 };
 
@@ -79,7 +81,12 @@ static int run(struct cli *cli)
     if (options->days > 0 && options->forever)
         return cli_fail(EXIT_USAGE, "--forever cannot be used with --days");
     bool moves = options->hot.mode != HOT_NONE;
-    int rv = writes || moves ? cli_connect_to_change(cli) : cli_connect(cli);
+    if (options->dry_run && !writes)
+        return cli_fail(EXIT_USAGE, "--dry-run requires --days or --forever");
+    int rv = (writes || moves) && !options->dry_run ? cli_connect_to_change(cli) : cli_connect(cli);
+    if (rv == 0 && writes)
+        rv = expiry_review_default(cli->link, kind, options->days, options->dry_run);
+    if (options->dry_run) return rv;
     if (rv == 0 && moves)
         rv = hot_rules_set(cli, kind == RETENTION_KINDS ? HOT_KINDS : (enum hot_kind)kind,
                            options->hot);

@@ -3,6 +3,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/prompt.h"
 #include "admin/data/erase.h"
 #include "admin/users/people.h"
 #include "log/base/level.h"
@@ -32,6 +33,16 @@ static void print_result(const struct erasure *erasure, const struct person_view
             PLURAL(erasure->pins_left), LEVEL_DELETE_ANY, person->id);
 }
 
+static int confirm(struct cli_link *link, const struct person_view *person)
+{
+    if (!prompt_possible()) return 0;
+    char *who = person_text(person);
+    int rv = prompt_deletion(link, "This erases the account of %s with all its messages and files.",
+                             who);
+    free(who);
+    return rv;
+}
+
 static int erase_person(struct cli *cli, const struct person_view *person)
 {
     struct erasure erasure = {.link = cli->link, .user = slice_str(person->id)};
@@ -40,7 +51,8 @@ static int erase_person(struct cli *cli, const struct person_view *person)
         return cli_fail(EXIT_FAILED, "%s is a bot; run `parley bot remove` first", person->id);
     if (client_level(cli->link->client) < LEVEL_FORGET)
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    int rv = record_begin(cli, cli->link, "user.erase", person->id, "", &audit);
+    int rv = confirm(cli->link, person);
+    if (rv == 0) rv = record_begin(cli, cli->link, "user.erase", person->id, "", &audit);
     if (rv != 0) return rv;
     int err = erase_all(&erasure);
     record_end(cli->link, audit, err == 0 && erasure.lost_count > 0 ? ERR_COLD_LOST : err);

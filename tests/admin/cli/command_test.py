@@ -169,6 +169,14 @@ class Every(unittest.TestCase):
             login = folder / "cold.login"
             self.assertEqual((login.read_text(), login.stat().st_mode & 0o777), ("key:secret\n", 0o600))
 
+    def test_machines_with_ipv6_addresses_listen_on_them(self):
+        run("setup", "fd00:1::1", "[fd00:1::2]", "192.0.2.3", "--dir", "six").ok()
+        for machine, any_address in ("1", "[::]"), ("2", "[::]"), ("3", "0.0.0.0"):
+            settings = (WORK / "six" / machine / "chatd.ini").read_text()
+            self.assertIn(f"listen = {any_address}:8001\n", settings)
+            self.assertIn("nodes = [fd00:1::1]:7001,[fd00:1::2]:7001,192.0.2.3:7001\n", settings)
+        self.assertIn(f" [::1]:{PORT + 8}", run("status", "--nodes", f"[::1]:{PORT + 8}").out)
+
     def test_what_setup_prints_can_be_pasted(self):
         self.assertIn(f"scp '{WORK}/my setup'/1/* ", run("setup", "a", "--dir", WORK / "my setup").stdout)
 
