@@ -84,7 +84,10 @@ async function addAsAdministrator(t, op) {
     const ok = await t.request(user, op, fields, rules, { once: true });
     if (!ok) return;
     const hook = await install(t, chat, ok.u, {});
-    if (await t.request(user, 'bot.remove', { user: ok.u })) remove(t, hook);
+    // The request may happen to use a revoked token.
+    if (!(await t.request(user, 'bot.remove', { user: ok.u })))
+        await t.operator('bot', 'remove', ok.u);
+    remove(t, hook);
 }
 
 export default {
