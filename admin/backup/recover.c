@@ -57,13 +57,16 @@ static int node_open(struct restoring *restoring, const char *name, const struct
         if (is_same_folder(dir, restoring->nodes[i].dir))
             return cli_fail(EXIT_USAGE, "%s is listed twice", name);
     struct offline *node = &restoring->nodes[restoring->nodes_count];
-    if (offline_salvage(restoring->link.env, dir, keys, node, why, sizeof(why)) != 0)
+    if (offline_open(restoring->link.env, dir, keys, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     restoring->nodes_count++;
     if (!node->salvaged) return 0;
     if (!restoring->options.salvage)
         return cli_fail(EXIT_FAILED, "%s; add --salvage to use the log up to the damage", why);
-    fprintf(stderr, "parley: warning: %s; skipping the writes that follow the damage\n", why);
+    fprintf(stderr,
+            "parley: warning: %s; the writes after the damage are lost, unless another source has "
+            "them\n",
+            why);
     return 0;
 }
 

@@ -3,6 +3,7 @@
 #include "admin/cli/find_chat.h"
 #include "admin/cli/prompt.h"
 #include "chatd/db/group_state.h"
+#include "log/base/escape.h"
 #include "log/base/level.h"
 
 enum { ATTEMPTS_MAX = 8 }; /* Each but the last has met another change, or a new leader. */
@@ -25,6 +26,17 @@ static int apply(struct task *task, struct group_state *state, enum group_action
     }
 }
 
+static int confirm_deletion(struct cli_link *link, const struct group_state *state)
+{
+    if (state->held || state->deleted || !prompt_possible()) return 0;
+    struct buf *title = task_buf(link->task);
+    escape_text(state->title, title);
+    buf_u8(title, 0);
+    return prompt_deletion(link,
+                           "This deletes \"%s\" with all its files and up to %" PRIu64 " record%s.",
+                           (const char *)title->data, PLURAL(state->last));
+}
+
 static int run(struct cli *cli, enum group_action action)
 {
     const char *chat = cli->words[0];
@@ -38,10 +50,7 @@ static int run(struct cli *cli, enum group_action action)
     if (rv != 0) return rv;
 
     int err = group_state_read(cli->link->task, slice_str(chat), &state);
-    if (err == 0 && action == GROUP_DELETE && !state.held && prompt_possible())
-        rv = prompt_deletion(cli->link,
-                             "This deletes %s with all its files and up to %" PRIu64 " record%s.",
-                             chat, PLURAL(state.last));
+    if (err == 0 && action == GROUP_DELETE) rv = confirm_deletion(cli->link, &state);
     if (rv != 0) return rv;
     if (err == 0) {
         const char *title = state.rules.open ? state.title.data : "";

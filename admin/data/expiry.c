@@ -10,7 +10,7 @@ enum {
     PAGE_RECORDS = 500,
 };
 
-#define EXPIRY_TEXT "This policy deletes %s%" PRIu64 " record%s in %" PRIu64 " chat%s now."
+#define EXPIRY_TEXT "This policy would delete %s%" PRIu64 " record%s in %" PRIu64 " chat%s now."
 
 struct expiry {
     struct cli_link *link;

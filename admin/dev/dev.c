@@ -110,8 +110,8 @@ static const struct command_option OPTIONS[] = {
 static const struct command_option PLACE[] = {
     {"dir", "DIR", "Keep data, logs and process ids in DIR (default: data)", OPTION_DIR(cli, dir)},
     {"port", "P",
-     "Set the base port (default: 7000). Node i listens on port P+i for clients and P+100+i for "
-     "peers. Front-end j listens on P+1000+j",
+     "Set the base port. Node i listens on port P+i for clients and P+100+i for "
+     "peers. Front-end j listens on P+1000+j (default: 7000)",
      .set = cli_set_port},
     {0},
 };

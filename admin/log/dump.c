@@ -345,6 +345,7 @@ static int folder_dump(struct dump *dump, struct env *env, const char *dir)
     struct offline offline;
     int rv = EXIT_FINE, err = offline_open(env, dir, &dump->keys, &offline, why, sizeof(why));
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", why);
+    if (offline.salvaged) rv = cli_fail(EXIT_FAILED, "%s; later writes are not shown", why);
     unsigned count = offline.identity.parts_count;
     for (unsigned i = 0; i < count && err != ERR_CANCELED; i++) {
         if (dump->only.len > 0 && partition_of(dump->only, count) != i) continue;

@@ -27,9 +27,12 @@ static int stat_node(struct offline *node)
     json_t *parts = json_array();
     output_text("node %u, incarnation %u, of cluster %016" PRIx64 ", cluster level %u\n",
                 (unsigned)id->node, (unsigned)id->incarnation, id->cluster, id->level);
-    output_text("write-ahead log: %" PRIu64
-                " file%s, %.1f MB, intact through its last batch, number %" PRIu64 "\n\n",
-                PLURAL(node->wal.files_count), (double)node->wal.bytes / 1e6, node->wal.last);
+    if (node->salvaged)
+        output_text("write-ahead log: damaged\n\n");
+    else
+        output_text("write-ahead log: %" PRIu64
+                    " file%s, %.1f MB, intact through its last batch, number %" PRIu64 "\n\n",
+                    PLURAL(node->wal.files_count), (double)node->wal.bytes / 1e6, node->wal.last);
     output_text("partition       index  written through          runs          MB\n");
     for (unsigned i = 0; i < id->parts_count; i++) {
         char time[DATE_TEXT_BYTES];
@@ -85,7 +88,7 @@ static int verify_node(struct offline *node)
 {
     struct store_look look, all = {0};
     unsigned count = node->identity.parts_count;
-    bool intact = true, cold = false;
+    bool intact = !node->salvaged, cold = false;
     for (unsigned i = 0; i < count; i++) {
         intact &= read_partition(node, i, true, &look);
         all.runs_count += look.runs_count;
@@ -117,6 +120,7 @@ static int inspect(struct cli *cli, int (*look)(struct offline *node))
     if (offline_open(cli->link->env, dir, &keys, &node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     rv = look(&node);
+    if (node.salvaged) rv = cli_fail(EXIT_FAILED, "%s", why);
     offline_close(&node);
     return rv;
 }

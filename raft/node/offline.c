@@ -69,7 +69,7 @@ static int folder_check(struct env *env, const char *dir, char *why, size_t why_
     return err;
 }
 
-static int logs_read(struct offline *offline, bool salvage, char *why, size_t why_bytes)
+static int logs_read(struct offline *offline, char *why, size_t why_bytes)
 {
     char path[PATH_BYTES], cause[2 * PATH_BYTES];
     const struct identity *identity = &offline->identity;
@@ -82,7 +82,7 @@ static int logs_read(struct offline *offline, bool salvage, char *why, size_t wh
     const struct wal_handlers handlers = {.replayed = replayed, .arg = offline};
     logs_open(offline);
     int err = wal_look(offline->env, &config, &handlers, &offline->wal, why, why_bytes);
-    if (err != ERR_CORRUPT || !salvage) return err;
+    if (err != ERR_CORRUPT) return err;
     logs_close(offline); /* Some records may have been replayed already. */
     logs_open(offline);
     offline->salvaged = true;
@@ -91,8 +91,8 @@ static int logs_read(struct offline *offline, bool salvage, char *why, size_t wh
     return err;
 }
 
-static int folder_open(struct env *env, const char *dir, const struct data_keys *keys, bool salvage,
-                       struct offline *out, char *why, size_t why_bytes)
+int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
+                 struct offline *out, char *why, size_t why_bytes)
 {
     *out = (struct offline){.env = env};
     if (keys != NULL) out->keys = *keys;
@@ -111,21 +111,9 @@ static int folder_open(struct env *env, const char *dir, const struct data_keys 
     /* A read error is reported for its own partition, so that the others can still be salvaged. */
     if (err == 0 && folder_keys_check(env, dir, keys, why, why_bytes) == ERR_DATA_KEY)
         err = ERR_DATA_KEY;
-    if (err == 0) err = logs_read(out, salvage, why, why_bytes);
+    if (err == 0) err = logs_read(out, why, why_bytes);
     if (err != 0) offline_close(out);
     return err;
-}
-
-int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
-                 struct offline *out, char *why, size_t why_bytes)
-{
-    return folder_open(env, dir, keys, false, out, why, why_bytes);
-}
-
-int offline_salvage(struct env *env, const char *dir, const struct data_keys *keys,
-                    struct offline *out, char *why, size_t why_bytes)
-{
-    return folder_open(env, dir, keys, true, out, why, why_bytes);
 }
 
 /* A node of a large cluster has no directory for a partition that it never had a replica of. */

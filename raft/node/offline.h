@@ -19,12 +19,14 @@ struct offline {
     struct data_keys keys;
     struct identity identity;
     struct wal_look wal;
-    bool salvaged;            /* See offline_salvage. */
+    bool salvaged;            /* The log is damaged, and `wal` is empty. */
     struct offline_log *logs; /* Private: of each partition, its entries behind the manifest. */
 };
 
 /* Identity and write-ahead log are read, the log to its end. dir: absolute. On an error there is
- * nothing to close. keys is copied and may be NULL. ERR_DATA_KEY: it lacks the key of some file. */
+ * nothing to close. keys is copied and may be NULL. ERR_DATA_KEY: it lacks the key of some file.
+ * A damaged log is read up to the damage. The call then succeeds and sets out->salvaged, and the
+ * caller must report why. */
 MUST_CHECK int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
                             struct offline *out, char *why, size_t why_bytes);
 /* A partition: one of identity.parts_count. verify: as store_look. */
@@ -47,11 +49,6 @@ MUST_CHECK int offline_entry_txns(struct slice entry, index_t index,
 void offline_close(struct offline *offline);
 
 /* ---- for disaster recovery ---- */
-
-/* Like offline_open, but a damaged write-ahead log is read up to the damage. In that case
- * out->salvaged is true, and why describes the damage. */
-MUST_CHECK int offline_salvage(struct env *env, const char *dir, const struct data_keys *keys,
-                               struct offline *out, char *why, size_t why_bytes);
 
 /* Visit those entries whole. data: borrowed until each returns; empty for an entry without
  * transactions. An error from each ends the walk and is returned. */

@@ -55,6 +55,9 @@ class OneNode(ClusterCase):
         self.assertEqual(kept, self.sent[:10])
         self.assertRegex(printed, r"\.wal: offset \d+")
         self.send(1)
+        for command, shown in ("stat", "written through"), ("dump", self.sent[9]), ("verify", ".wal: offset"):
+            done = cli("log", command, "OLD-FOLDER", build=TESTED).want(command, 1, shown, ".wal: offset")
+            self.assertNotRegex(done.out, "intact|no damage")
 
     def test_a_checkpoint_after_the_damage_is_kept_whole(self):
         self.send(10)

@@ -55,7 +55,7 @@ class Deletion(unittest.TestCase):
         announced = answer(*words, "--dry-run")
         self.assertEqual(announced["chats"], 2)
         self.assertEqual(answer("org", "retention", "direct", "--days", 90, "--dry-run")["records"], 0)
-        sentence = f"deletes {announced['records']} records in 2 chats"
+        sentence = f"would delete {announced['records']} records in 2 chats"
         self.assertIn(sentence, parley(*words, "--dry-run"))
         for refusal in "", "no":
             code, shown = at_terminal(refusal, *words)
@@ -65,7 +65,8 @@ class Deletion(unittest.TestCase):
         until(lambda: first_record("red") > 5 and first_record("blue") > 5)
         self.assertEqual(sum(first_record(chat) - 1 for chat in ("red", "blue", "held")), announced["records"])
         code, shown = at_terminal("", "retention", "held", "--default")
-        self.assertEqual((code, f"deletes {first_record('red') - 1} records in 1 chat " in shown), (2, True), shown)
+        self.assertEqual(code, 2, shown)
+        self.assertIn(f"would delete {first_record('red') - 1} records in 1 chat ", shown)
 
     def test_a_limit_in_bytes_never_deletes_more_than_it_announced(self):
         ana, chat = User("ana"), "d/ana/ana"
