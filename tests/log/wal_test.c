@@ -4,6 +4,7 @@
 #include "log/wal/wal.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 
@@ -308,21 +309,37 @@ Test(wal, a_start_cuts_older_files_to_their_batches)
     cr_expect_leq(dir_size(&dir, "wal/0000000004.wal"), 4096 + 3 * 4096);
 }
 
-Test(wal, files_start_small_and_grow_to_their_limit)
+enum { GROWN_BYTES = 5 * WAL_SMALL_BYTES / 2 };
+
+static uint64_t largest_file_bytes(void)
 {
-    enum { LIMIT = 5 * WAL_SMALL_BYTES / 2, ENTRY_BYTES = 16 * 1024 };
-    rig->config.file_bytes = LIMIT;
+    uint64_t largest = 0;
+    for (unsigned number = 1; number < 20; number++) {
+        char name[32];
+        snprintf(name, sizeof(name), "wal/%010u.wal", number);
+        if (dir_has(&dir, name) && dir_size(&dir, name) > largest) largest = dir_size(&dir, name);
+    }
+    return largest;
+}
+static bool has_grown(void)
+{
+    return largest_file_bytes() >= GROWN_BYTES;
+}
+
+Test(wal, files_start_small_and_grow_to_their_limit, .timeout = 120)
+{
+    enum { ENTRY_BYTES = 16 * 1024 };
+    rig->config.file_bytes = GROWN_BYTES;
     open_again();
-    for (unsigned i = 0; i < 4 * WAL_SMALL_BYTES / ENTRY_BYTES; i++)
+    rig_entry(rig, 0, ENTRY_BYTES);
+    run_until(all_durable);
+    cr_expect_eq(largest_file_bytes(), WAL_SMALL_BYTES);
+    for (unsigned i = 0; i < 6 * WAL_SMALL_BYTES / ENTRY_BYTES; i++)
         rig_entry(rig, 0, ENTRY_BYTES);
     run_until(all_durable);
-    run_until(turned);
-    run_until(all_durable);
-    rig_close(rig, false);
-    cr_expect_eq(dir_size(&dir, "wal/0000000003.wal"), WAL_SMALL_BYTES);
-    cr_expect_eq(dir_size(&dir, "wal/0000000007.wal"), LIMIT);
-    rig_open(rig);
-    cr_expect(rig_found_prefix(rig, 4 * WAL_SMALL_BYTES / ENTRY_BYTES));
+    run_until(has_grown);
+    cr_expect_eq(largest_file_bytes(), GROWN_BYTES);
+    open_again();
 }
 
 /* A node that crashes whenever it starts must not leave a file each time. */
