@@ -62,8 +62,9 @@ export async function newContext(browser, options = {}) {
     return context;
 }
 
-/* Also that a browser is not signed in yet, that an invitation has ended, and what one may type. */
-const EXPECTED = /ERR_CONNECTION|WebSocket|status of 4(01|10|22)/;
+/* Chromium logs these when a test stops a server or goes offline, before a login, for an expired
+ * invitation, and for invalid input. */
+const EXPECTED = /ERR_CONNECTION|ERR_INTERNET_DISCONNECTED|WebSocket|status of 4(01|10|22)/;
 
 export class Pages {
     /** @type {string[]} Errors of all pages. */
