@@ -9,6 +9,7 @@ target_link_libraries(parley PRIVATE
 # What `parley status` concludes. The fault harness and the simulator check that very code.
 add_library(parley_status STATIC)
 target_link_libraries(parley_status PUBLIC
+  parley_conditions
   parley_raft)
 
 foreach(folder cli certs users cluster data cold import backup log dev doctor bench docs)

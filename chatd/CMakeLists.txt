@@ -33,11 +33,12 @@ add_library(parley_chat STATIC
 foreach(folder
     slack task net mail s3 db config limits chat live rpc
     sync users accounts sso files groups messages calls moderation previews search notify bots
-    admin keys doctor)
+    admin health keys doctor)
   add_subdirectory(${folder})
 endforeach()
 target_link_libraries(parley_chat PUBLIC
   parley_chat_client
+  parley_conditions
   parley_emoji
   parley_s3
   PkgConfig::ICU

@@ -4,6 +4,7 @@
 #include "chatd/bots/relay.h"
 #include "chatd/files/job.h"
 #include "chatd/groups/repair.h"
+#include "chatd/health/job.h"
 #include "chatd/limits/ledger.h"
 #include "chatd/notify/push.h"
 #include "chatd/operations.h"
@@ -12,8 +13,8 @@
 
 enum { LOCKSTEP_CONNS_MAX = 1000 };
 
-static const struct job *const JOBS[] = {&REPAIR_JOB, &FILES_JOB, &PUSH_JOB, &RELAY_JOB,
-                                         &DIRECTORY_BACKFILL_JOB};
+static const struct job *const JOBS[] = {
+    &REPAIR_JOB, &FILES_JOB, &PUSH_JOB, &RELAY_JOB, &DIRECTORY_BACKFILL_JOB, &HEALTH_JOB};
 
 int front_worker_create(const struct front *front, bool first, struct worker **out)
 {

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/health/conditions.h"
 #include "chatd/search/lookers.h"
 #include "log/base/bytes.h"
 #include "raft/program/ops.h"
@@ -181,6 +182,20 @@ static void times_write(const struct page *page)
         &notices);
 }
 
+/* Only the first worker checks them. */
+static void conditions_write(const struct page *page)
+{
+    ops_metric(page->text, "chatd_health_condition", "gauge",
+               "1 if the condition held at the last check; `parley status` shows the details.");
+    for (unsigned id = 0; id < CONDITIONS_COUNT; id++) {
+        char labels[128];
+        snprintf(labels, sizeof(labels), "name=\"%s\",alert=\"%s\"", CONDITIONS[id].name,
+                 CONDITIONS[id].alert);
+        ops_value(page->text, "chatd_health_condition", labels,
+                  page->stats[0].conditions >> id & 1);
+    }
+}
+
 static void index_write(struct lookers *index, struct buf *text)
 {
     if (index == NULL) return;
@@ -225,6 +240,7 @@ static void metrics_report(void *arg, struct report_texts *texts)
     quotas_write(&page);
     notices_write(&page);
     times_write(&page);
+    conditions_write(&page);
     const struct front *front = metrics->workers[0]->front;
     if (front != NULL) index_write(front->index, &texts->metrics);
     single_write(&texts->metrics, "chatd_log_store_reachable", "gauge",

@@ -55,6 +55,7 @@
     X(SETTINGS_OPS)      /* admin/ */      \
     X(RETENTION_OPS)     /* admin/ */      \
     X(INTEGRATION_OPS)   /* admin/ */      \
+    X(HEALTH_OPS)        /* health/ */     \
     X(PROFILE_OPS)       /* users/ */      \
     X(PHOTO_OPS)         /* users/ */      \
     X(ORG_OPS)           /* users/ */      \

@@ -72,9 +72,10 @@ struct worker_stats {
     struct histogram events;              /* As struct rooms. */
     struct notices_stats notices;
     struct transport_stats transport;
-    uint64_t tick_ms; /* When they were copied. */
-    bool ready;       /* What /readyz says. */
-    bool reachable;   /* It reaches the leader of every partition. */
+    uint64_t conditions; /* A bit for each health condition that holds. health/job.c writes it. */
+    uint64_t tick_ms;    /* When they were copied. */
+    bool ready;          /* What /readyz says. */
+    bool reachable;      /* It reaches the leader of every partition. */
 };
 
 #define WORKER_UNREADY \

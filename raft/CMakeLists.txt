@@ -94,6 +94,7 @@ add_library(parley_raft STATIC
   cold/mover_commit.c
   cold/mover_peers.c
   cold/mover_scan.c
+  cold/scrub.c
   serve/rights.c
   serve/serve.c
   serve/serve_relay.c
@@ -113,6 +114,7 @@ add_library(parley_raft STATIC
   node/links_queue.c
   node/links_send.c
   node/node.c
+  node/node_clock.c
   node/node_cold.c
   node/node_disk.c
   node/node_form.c

@@ -166,6 +166,13 @@ static int set_format(void *arg, const char *value, const char **why)
     return logging_set_format(&((struct config *)arg)->logging, value, why);
 }
 
+static int set_trust_clock(void *arg, const char *value, const char **why)
+{
+    ((struct config *)arg)->trust_clock = strcasecmp(value, "on") == 0;
+    *why = "expected on or off";
+    return strcasecmp(value, "on") == 0 || strcasecmp(value, "off") == 0 ? 0 : -1;
+}
+
 static int set_check(void *arg, const char *value, const char **why)
 {
     (void)value;
@@ -236,6 +243,10 @@ static const struct option rows[] = {
      "limit the memory for Raft logs, write buffers and caches; at least 32 MiB "
      "(default: 268435456)",
      set_memory},
+    {"trust-clock", "on|off",
+     "let retention catch up at once after a jump of the clock, a long downtime or a restore; "
+     "a wrong clock then deletes messages early (default: off)",
+     set_trust_clock},
     LOGGING_OPTIONS(set_level, set_format),
     {"check", NULL, "check the configuration and exit", set_check},
     {"help", NULL, "show this help and exit", set_help},
@@ -299,6 +310,7 @@ const char *config_fixed(const struct config *old, const struct config *new)
     if (strcmp(old->cold.proxy, new->cold.proxy) != 0) return "outbound-proxy";
     if (strcmp(old->cold.proxy_login, new->cold.proxy_login) != 0) return "outbound-proxy-login";
     if (old->tls.mode != new->tls.mode) return "cluster-tls";
+    if (old->trust_clock != new->trust_clock) return "trust-clock";
     if (old->logging.json != new->logging.json) return "log-format";
     return old->memory_bytes != new->memory_bytes ? "memory" : NULL;
 }

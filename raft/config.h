@@ -23,6 +23,7 @@ struct config {
     struct s3_settings cold;
     uint64_t memory_bytes;
     struct logging logging;
+    bool trust_clock;
     bool check, help, version;
 };
 

@@ -37,6 +37,7 @@ struct daemon {
     struct data_keys data_keys;             /* As last read; the node has its own copy. */
     char data_key_error[OPTIONS_WHY_BYTES]; /* Empty unless a reload rejected the key file. */
     struct cold_bucket *bucket;             /* NULL if none is configured. */
+    char disk_id[DEVICE_ID_BYTES];
     struct node *node;
     struct report *report; /* NULL: none asked for. */
     bool stopping;
@@ -141,6 +142,8 @@ static int daemon_start_node(struct daemon *daemon)
         .data_key_error = daemon->data_key_error,
         .cold_bucket = daemon->bucket,
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
+        .disk_id = daemon->disk_id,
+        .trust_clock = daemon->config.trust_clock,
         .version = parley_version,
         .replaced = daemon_replaced,
         .arg = daemon};
@@ -150,6 +153,7 @@ static int daemon_start_node(struct daemon *daemon)
     for (int waited_ms = 0;; waited_ms += LOCK_POLL_MS) {
         int err = node_create(env, &config, &daemon->diag, &daemon->node, daemon->why,
                               sizeof(daemon->why));
+        if (err == 0) (void)device_id(daemon->config.dir, daemon->disk_id); /* Now it exists. */
         if (err != ERR_LOCKED || waited_ms >= LOCK_WAIT_MS) return err;
         (void)nanosleep(&(struct timespec){.tv_nsec = LOCK_POLL_MS * 1000000L}, NULL);
     }

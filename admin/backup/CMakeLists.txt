@@ -6,7 +6,9 @@ target_sources(parley PRIVATE
   encryption.c
   feeds.c
   folder.c
+  forget.c
   hush.c
+  lineage.c
   list.c
   recover.c
   remote.c
@@ -18,7 +20,11 @@ target_sources(parley PRIVATE
   revocations_note.c
   revocations_redo.c
   rollback.c
+  series.c
+  settings.c
   survivor.c
+  thinning.c
   transfer.c
+  tree.c
   verified.c
   verify.c)

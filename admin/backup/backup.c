@@ -14,14 +14,19 @@
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
+#include "admin/backup/series.h"
+#include "admin/backup/settings.h"
 #include "admin/backup/transfer.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
-#include "admin/cli/survey.h"
+#include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
+#include "admin/cluster/conditions.h"
 #include "admin/data/hot_rule.h"
+#include "chatd/proto/json.h"
+#include "raft/program/device.h"
 
 enum {
     ASK_MS = 10000,
@@ -30,13 +35,16 @@ enum {
     LAG_MS = 20 * 1000,        /* A follower that is further behind is left alone. */
     MAKE_MS = 2 * 3600 * 1000, /* A node merges a partition's runs: some 100 GB in that time. */
     RATE_MIB = 32,             /* A second: leaves disks and network to people. */
-    TURNS_MAX = 3,             /* How often each node is tried. */
+    /* A node rejects uploads when less than this and an eighth of its data is free. */
+    RESERVE_BYTES = 768 << 20,
+    TURNS_MAX = 3, /* How often each node is tried. */
 };
 
 struct backup_options {
     struct folder_options folder;
     uint64_t rate_mib;
-    bool quick;
+    bool quick, monthly, new_folder;
+    const char *settings;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -45,6 +53,15 @@ static const struct command_option OPTIONS[] = {
     {"quick", NULL,
      "Check only the sizes of the files from earlier backups, instead of reading them",
      OPTION_FLAG(backup_options, quick)},
+    {"monthly", NULL,
+     "Write to a subfolder for this month, such as FOLDER/2026-12, and start another one after a "
+     "restore",
+     OPTION_FLAG(backup_options, monthly)},
+    {"new-folder", NULL, "With --monthly, start another subfolder now, as after a rollback",
+     OPTION_FLAG(backup_options, new_folder)},
+    {"settings", "DIR",
+     "Also back up the settings and secrets in DIR, such as /etc/parley (requires --key)",
+     OPTION_NONEMPTY(backup_options, settings)},
     {OPTION_GROUP(backup_options, folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -64,7 +81,9 @@ struct backing {
     uint64_t since_ms, sent_bytes; /* For the rate. */
     uint64_t copied_bytes;
     struct window windows[NODES_MAX]; /* Indexed like cli->nodes. */
-    const char *broken; /* A file here could not be written: then no other node helps. */
+    const char *broken;     /* A file here could not be written: then no other node helps. */
+    bool quick;             /* Earlier files are not read. */
+    uint64_t reserve_bytes; /* What must stay free, because a node has its data on this disk. */
 };
 
 SYNC_FUNCTION(ask_point, client_point)
@@ -125,6 +144,39 @@ static int rows_copy(struct backing *backing, struct client_rows *rows,
                              &(struct copying){backing, writer, rows->part});
     if (err == 0) (void)ask_rows(task, client_rows_read, rows); /* It may delete them now. */
     return err;
+}
+
+static uint64_t reserve_of(const struct backing *backing)
+{
+    char disk[DEVICE_ID_BYTES];
+    uint64_t bytes = 0;
+    if (backing->folder.remote != NULL || device_id(backing->folder.path, disk) == NULL) return 0;
+    for (unsigned i = 0; i < backing->cli->nodes_count; i++) {
+        const json_t *node = backing->survey.nodes[i].tree;
+        const json_t *parts = json_object_get(node, "partitions");
+        if (!json_is_text(json_object_get(node, "disk_id"), disk)) continue;
+        if (bytes == 0) bytes = RESERVE_BYTES;
+        for (size_t p = 0; p < json_array_size(parts); p++)
+            bytes +=
+                survey_number(json_object_get(json_array_get(parts, p), "store"), "runs_bytes") / 8;
+    }
+    return bytes;
+}
+
+static bool has_room(const struct backing *backing, uint64_t bytes)
+{
+    uint64_t free_bytes;
+    return backing->reserve_bytes == 0 ||
+           env_disk_free(backing->folder.env, backing->folder.path, &free_bytes) != 0 ||
+           free_bytes >= backing->reserve_bytes + bytes;
+}
+
+static int fail_no_room(const struct backing *backing)
+{
+    return cli_fail(EXIT_FAILED,
+                    "%s is on the same disk as the cluster's data, and the backup would leave less "
+                    "than %s free: use another disk, or run `parley backup forget`",
+                    backing->folder.path, SIZE_TEXT(backing->reserve_bytes));
 }
 
 static int rows_write(struct backing *backing, struct client_rows *rows, struct backup_link *link)
@@ -208,6 +260,17 @@ static int link_keep(struct backing *backing, part_t number, const struct backup
     return 0;
 }
 
+/* A chain that is full goes on by merging increments: from the oldest file that is no larger than
+ * all later ones together, so that each byte is copied again only a few times. */
+static index_t merge_start(const struct backup_part *part)
+{
+    unsigned first = BACKUP_LINKS_MAX / 2;
+    uint64_t later_bytes = 0;
+    for (unsigned i = part->links_count; i-- > 0; later_bytes += part->links[i].file_bytes)
+        if (i < first && part->links[i].file_bytes <= later_bytes) first = i;
+    return part->links[first].from;
+}
+
 static int part_back(struct backing *backing, part_t number)
 {
     struct backup_part *part = &backing->backup.parts[number];
@@ -219,7 +282,10 @@ static int part_back(struct backing *backing, part_t number)
         return cli_fail(EXIT_FAILED, "cannot back up partition %u: %s", (unsigned)number,
                         err_text(err));
     if (index == from) return 0;
-    if (index < from || part->links_count == BACKUP_LINKS_MAX) from = 0;
+    if (index < from)
+        from = 0;
+    else if (part->links_count == BACKUP_LINKS_MAX)
+        from = merge_start(part);
     for (unsigned try = 0; try < TURNS_MAX * backing->cli->nodes_count; try++) {
         struct client_rows rows = {.node = node_choose(backing, number, try),
                                    .part = number,
@@ -227,8 +293,10 @@ static int part_back(struct backing *backing, part_t number)
                                    .at_least = index,
                                    .deadline_ms = ASK_MS};
         err = rows_open(backing, &rows);
-        if (err == 0) err = rows_write(backing, &rows, &link);
+        bool fits = err != 0 || has_room(backing, rows.run_bytes);
+        if (err == 0 && fits) err = rows_write(backing, &rows, &link);
         buf_free(&rows.answer);
+        if (!fits) return fail_no_room(backing);
         if (err == 0) return link_keep(backing, number, &link);
         if (backing->broken != NULL) return folder_fail(&backing->folder, backing->broken, err);
         if (err == ERR_ROLE) break;
@@ -244,12 +312,9 @@ static int chains_check(struct backing *backing)
 {
     struct backup *backup = &backing->backup;
     backing->reader = (struct chain_reader){
-        .folder = &backing->folder, .backup = backup, .quick = backing->options->quick};
+        .folder = &backing->folder, .backup = backup, .quick = backing->quick};
     int rv = rollback_check(&backing->folder, &backing->rolled_back);
     if (rv == 0 && backing->rolled_back) {
-        fprintf(stderr,
-                "parley: warning: making a full backup, because the cluster has no record of the "
-                "last one: the cluster was rolled back or upgraded, or the folder was moved\n");
         memset(backup->parts, 0, backup->parts_count * sizeof(backup->parts[0]));
         return 0;
     }
@@ -299,6 +364,9 @@ static int folder_take(struct backing *backing)
     if (err == 0) err = backup_numbers(env, path, &numbers);
     if (err != 0) return folder_fail(&backing->folder, path, err);
     backup_tidy(env, path);
+    backing->reserve_bytes = reserve_of(backing);
+    backing->quick =
+        backing->options->quick && !conditions_reported(backing->link, REPORT_BACKUP_DAMAGED, path);
     int rv = last_load(backing);
     if (rv != 0) return rv;
     backing->backup.number = numbers.any + 1;
@@ -307,34 +375,67 @@ static int folder_take(struct backing *backing)
     return 0;
 }
 
-/* The revocations come first, so that no backup is without them; and last, for that may be hours
- * later. */
-static int backup_make(struct backing *backing)
+static int copy_rows(struct backing *backing)
 {
-    char path[BACKUP_PATH_BYTES];
-    int64_t time_ms;
-    struct audit *audit;
-    int rv = folder_take(backing);
-    if (rv != 0) return rv;
-    rv = record_begin(backing->cli, backing->link, "cluster.backup", "", "", &audit);
-    if (rv != 0) return rv;
-    rv = revocations_update(
-        &backing->folder, backing->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT, &time_ms);
+    int rv = 0;
     /* After a rollback, the mark must not vouch for the old files until they are superseded. */
-    if (rv == 0 && !backing->rolled_back)
+    if (backing->rolled_back)
+        fprintf(stderr,
+                "parley: warning: making a full backup, because the cluster has no record of the "
+                "last one: the cluster was rolled back or upgraded, or the folder was moved\n");
+    else
         rv = rollback_mark(&backing->folder, backing->backup.number, false);
     for (unsigned i = 0; i < backing->backup.parts_count && rv == 0; i++)
         rv = part_back(backing, (part_t)i);
-    if (rv == 0) rv = rollback_mark(&backing->folder, backing->backup.number, true);
+    return rv == 0 ? rollback_mark(&backing->folder, backing->backup.number, true) : rv;
+}
+
+/* Whether this run has read every file that the backup needs. */
+static bool is_verified(const struct backing *backing)
+{
+    for (unsigned i = 0; backing->quick && i < backing->backup.parts_count; i++)
+        if (backing->backup.parts[i].links[0].number != backing->backup.number) return false;
+    return true;
+}
+
+static int record_success(struct backing *backing)
+{
+    struct backup_folder named = backing->folder;
+    named.path[named.root_len] = '\0';
+    conditions_clear(backing->link, REPORT_ROLLBACK);
+    conditions_report_operator(backing->cli);
+    if (!is_verified(backing)) return 0;
+    if (conditions_reported(backing->link, REPORT_BACKUP_DAMAGED, named.path))
+        conditions_clear(backing->link, REPORT_BACKUP_DAMAGED);
+    return verified_record(backing->link, &backing->backup);
+}
+
+/* The revocations come first, so that no backup is without them and a rollback is noticed; and
+ * again before the list, because that may be hours later. Settings that cannot be read make the
+ * command fail, but only after the data is safe. */
+static int backup_make(struct backing *backing)
+{
+    char path[BACKUP_PATH_BYTES];
+    const struct backup_folder *folder = &backing->folder;
+    int64_t time_ms;
+    struct audit *audit;
+    int rv = folder_take(backing);
+    if (rv == 0)
+        rv = record_begin_copy(backing->cli, backing->link, "cluster.backup", "", "", &audit);
+    if (rv != 0) return rv;
+    rv = revocations_update(folder, backing->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
+                            &time_ms);
+    if (rv == 0) rv = copy_rows(backing);
+    if (rv == 0) rv = revocations_update(folder, REVOCATIONS_WAIT, &time_ms);
     if (rv == 0) {
-        backup_list_path(path, backing->folder.path, backing->backup.number);
-        int err = backup_save(backing->folder.env, backing->folder.path, &backing->folder.key,
-                              &backing->backup);
-        if (err != 0) rv = folder_fail(&backing->folder, path, err);
+        backup_list_path(path, folder->path, backing->backup.number);
+        int err = backup_save(folder->env, folder->path, &folder->key, &backing->backup);
+        if (err != 0) rv = folder_fail(folder, path, err);
     }
-    if (rv == 0) rv = revocations_update(&backing->folder, REVOCATIONS_WAIT, &time_ms);
     record_end(backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
-    if (rv == 0 && !backing->options->quick) rv = verified_record(backing->link, &backing->backup);
+    if (rv == 0) rv = record_success(backing);
+    if (rv == 0 && backing->options->settings[0] != '\0')
+        rv = settings_save(folder, backing->backup.number, backing->options->settings);
     return rv;
 }
 
@@ -342,8 +443,10 @@ static void backup_print(const struct backing *backing)
 {
     char time[DATE_TEXT_BYTES];
     const struct backup *backup = &backing->backup;
-    output_result(json_pack("{s:I, s:o, s:I, s:i, s:i, s:I}", "backup", (json_int_t)backup->number,
-                            "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
+    output_result(json_pack("{s:o, s:I, s:o, s:I, s:i, s:i, s:I}", "folder",
+                            json_of_text(slice_str(backing->folder.path)), "backup",
+                            (json_int_t)backup->number, "cluster",
+                            json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
                             (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
                             backing->written_count, "bytes", (json_int_t)backing->written_bytes),
                   "backup %" PRIu64
@@ -352,6 +455,7 @@ static void backup_print(const struct backing *backing)
                   backup->number, date_text(backup->time_ms, time),
                   (double)backing->written_bytes / 1e6, backing->written_count,
                   PLURAL(backup->parts_count));
+    if (backing->options->monthly) output_text("it is in %s\n", backing->folder.path);
     struct hot_rule rules[HOT_KINDS];
     if (hot_rules_read(backing->link, rules) == 0 && hot_rules_any(rules))
         output_text("cold history is not copied: a restore needs its bucket too\n");
@@ -374,18 +478,39 @@ static int nodes_check(const struct backing *backing)
                     "none of the reachable nodes supports backups: upgrade them to this version");
 }
 
+/* A node writes what it sends to its own disk first, so the backup would wait for hours. */
+static int disks_check(const struct backing *backing)
+{
+    for (unsigned i = 0; i < backing->cli->nodes_count; i++)
+        if (node_serves(backing, i) &&
+            !json_is_true(json_object_get(backing->survey.nodes[i].tree, "disk_low")))
+            return 0;
+    return cli_fail(
+        EXIT_FAILED,
+        "a backup needs free space on a node's disk, but all are full. To save the data "
+        "first, stop logd and copy its data directory, or run `parley chat export all`");
+}
+
 static int run(struct cli *cli)
 {
-    struct backing backing = {.cli = cli, .options = cli->options};
+    const struct backup_options *options = cli->options;
+    struct backing backing = {.cli = cli, .options = options};
+    if (options->settings[0] != '\0' && options->folder.key[0] == '\0')
+        return cli_fail(EXIT_USAGE, "--settings requires --key, because they include secrets");
+    if (options->new_folder && !options->monthly)
+        return cli_fail(EXIT_USAGE, "--new-folder requires --monthly");
     int rv = survey_make(cli, &backing.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&backing);
+    if (rv == 0) rv = disks_check(&backing);
     if (rv == 0) rv = cli_connect(cli);
     backing.link = cli->link;
     if (rv == 0)
         rv = folder_find(&backing.options->folder, cli->link, cli->words[0], &backing.folder);
+    if (rv == 0 && options->monthly)
+        rv = series_enter_current(&backing.folder, options->new_folder);
     if (rv == 0) rv = backup_make(&backing);
-    if (rv == 0) backup_print(&backing);
+    if (conditions_report_job(cli, REPORT_BACKUP_FAILED, rv) == 0) backup_print(&backing);
     if (backing.lock != NULL) env_file_close(backing.folder.env, backing.lock);
     folder_close(&backing.folder);
     backup_free(&backing.backup);
@@ -400,7 +525,7 @@ const struct command COMMAND_BACKUP = {
     .details =
         "The first backup in a folder is a full copy, and later ones add only what changed. FOLDER "
         "may be s3://BUCKET/NAME.",
-    .example = "parley backup /var/backups/parley --key /etc/parley/backup.key",
+    .example = "parley backup /var/backups/parley --monthly --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(backup_options, OPTIONS),
     .run = run,

@@ -66,7 +66,7 @@ int encryption_restore(struct restoring *restoring)
     for (unsigned part = 0; part < client_partitions(task->client) && err == 0; part++) {
         struct client_changed walk = {.part = (part_t)part};
         output_progress("checking encryption keys: partition %u", part);
-        err = sync_changed(task, &walk, restore_stream, task);
+        err = db_changed(task, &walk, restore_stream, task);
     }
     return err;
 }

@@ -39,6 +39,6 @@ static int feed_rewind(void *arg, struct slice stream, const struct stream_head 
 
 int feeds_rewind(struct restoring *restoring)
 {
-    return sync_changed(restoring->link.task, &(struct client_changed){.part = 0}, feed_rewind,
-                        restoring);
+    return db_changed(restoring->link.task, &(struct client_changed){.part = 0}, feed_rewind,
+                      restoring);
 }

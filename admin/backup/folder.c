@@ -12,7 +12,7 @@
 
 #define SALVAGE_HINT "restore with --salvage to recover whatever is readable"
 
-enum { SECRET_BYTES_MAX = 64 * 1024 };
+enum { SECRET_BYTES_MAX = 64 * 1024, SUBFOLDER_BYTES_MAX = 64 };
 
 const struct command_option FOLDER_OPTIONS[] = {
     {"key", "FILE", "Encrypt and decrypt with the secret in FILE (at least 32 bytes)",
@@ -146,8 +146,19 @@ int folder_find(const struct folder_options *options, struct cli_link *link, con
     rv = strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0
              ? remote_find(options, link, name, out)
              : local_find(options, name, out);
+    out->root_len = strlen(out->path);
+    if (rv == 0 && out->root_len + SUBFOLDER_BYTES_MAX >= sizeof(out->path))
+        rv = cli_fail(EXIT_USAGE, "%.80s: the folder name is too long", name);
     if (rv == 0) key_choose(out);
     return rv;
+}
+
+void folder_enter(struct backup_folder *folder, const char *subfolder)
+{
+    folder->path[folder->root_len] = '\0';
+    if (subfolder != NULL)
+        snprintf(folder->path + folder->root_len, SUBFOLDER_BYTES_MAX, "/%.62s", subfolder);
+    key_choose(folder);
 }
 
 void folder_close(struct backup_folder *folder)
@@ -205,6 +216,53 @@ int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool sal
     if (out->number != 0 || (salvage && until_ms == 0)) return 0;
     return cli_fail(EXIT_FAILED, "%s: no complete backup %s", folder->path,
                     until_ms == 0 ? "found" : "found from the --until time or earlier");
+}
+
+void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,
+                      const char *suffix)
+{
+    int len = snprintf(out, BACKUP_PATH_BYTES, "%s/%08" PRIu64 "%s", dir, number, suffix);
+    CHECK(len > 0 && len < BACKUP_PATH_BYTES);
+}
+
+struct numbered_files {
+    const char *suffix;
+    struct buf numbers; /* A u64 for each. */
+};
+
+static void numbered_file_add(void *arg, const char *name)
+{
+    struct numbered_files *files = arg;
+    size_t digits = strspn(name, "0123456789");
+    if (digits >= 8 && strcmp(name + digits, files->suffix) == 0)
+        buf_u64(&files->numbers, strtoull(name, NULL, 10));
+}
+
+int folder_newest_file(const struct backup_folder *folder, const char *dir, const char *suffix,
+                       uint64_t last, uint64_t *number)
+{
+    struct numbered_files files = {.suffix = suffix};
+    int err = env_dir_list(folder->env, dir, numbered_file_add, &files);
+    *number = 0;
+    for (struct reader r = reader_of(buf_bytes(&files.numbers)); reader_left(&r) > 0;) {
+        uint64_t found = read_u64(&r);
+        if (found > *number && found <= last) *number = found;
+    }
+    buf_free(&files.numbers);
+    return err;
+}
+
+int folder_delete_files(const struct backup_folder *folder, const char *dir, const char *suffix)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct numbered_files files = {.suffix = suffix};
+    int err = env_dir_list(folder->env, dir, numbered_file_add, &files);
+    for (struct reader r = reader_of(buf_bytes(&files.numbers)); err == 0 && reader_left(&r) > 0;) {
+        folder_file_path(path, dir, read_u64(&r), suffix);
+        err = env_unlink(folder->env, path);
+    }
+    buf_free(&files.numbers);
+    return err == 0 || err == ERR_NOT_FOUND ? 0 : folder_fail(folder, dir, err);
 }
 
 void folder_progress(uint64_t *total, uint64_t bytes, unsigned part, unsigned parts)

@@ -17,6 +17,7 @@ extern const struct command_option FOLDER_OPTIONS[];
 
 struct backup_folder {
     char path[CLI_PATH_BYTES]; /* Absolute, or s3://BUCKET/NAME. */
+    size_t root_len;           /* The part of path that was named; folder_enter adds the rest. */
     struct sealed_key key;
     struct cli_link *link; /* Borrowed. */
     struct env *env;       /* By which its files are reached. */
@@ -28,6 +29,18 @@ struct backup_folder {
 MUST_CHECK int folder_find(const struct folder_options *options, struct cli_link *link,
                            const char *name, struct backup_folder *out);
 void folder_close(struct backup_folder *folder);
+/* Go to this subfolder of the folder that was named, or with NULL back to that one. */
+void folder_enter(struct backup_folder *folder, const char *subfolder);
+
+/* Numbered files other than the backups' own, such as dir/00000007.settings. */
+void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,
+                      const char *suffix);
+/* Find the highest number up to `last`, which is 0 if there is none. Returns 0 or an ERR_*. */
+MUST_CHECK int folder_newest_file(const struct backup_folder *folder, const char *dir,
+                                  const char *suffix, uint64_t last, uint64_t *number);
+MUST_CHECK int folder_delete_files(const struct backup_folder *folder, const char *dir,
+                                   const char *suffix);
+
 /* Whether err means that one file is missing or damaged, rather than that the key is wrong or the
  * store is unreachable. */
 bool folder_is_damage(const struct backup_folder *folder, int err);

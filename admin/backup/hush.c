@@ -21,7 +21,7 @@ static int push_hush(struct cli_link *link, part_t part)
 {
     struct client_changed now = {.part = part, .since = INT64_MAX};
     struct sync_write write = {{.done = sync_written}, link->task};
-    int err = sync_changed(link->task, &now, NULL, NULL);
+    int err = db_changed(link->task, &now, NULL, NULL);
     if (err != 0) return err;
     client_feed_skip(link->client, slice_str(PUSH_FEED), &now, &write.request);
     err = task_wait(link->task);

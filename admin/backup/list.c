@@ -1,11 +1,11 @@
 /* admin/backup/list.c -- parley backup list: the complete backups in a folder. */
 #include <stdlib.h>
 
-#include "admin/backup/folder.h"
+#include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 
 /* Its size counts only the files that it wrote; it shares the rest with earlier backups. */
-static void list_one(const struct backup *backup, json_t *rows)
+static void list_one(const char *folder, const struct backup *backup, json_t *rows)
 {
     char time[DATE_TEXT_BYTES];
     uint64_t bytes = 0;
@@ -14,20 +14,20 @@ static void list_one(const struct backup *backup, json_t *rows)
             if (backup->parts[i].links[k].number == backup->number)
                 bytes += backup->parts[i].links[k].file_bytes;
     json_array_append_new(
-        rows, json_pack("{s:I, s:I, s:I}", "backup", (json_int_t)backup->number, "time_ms",
-                        (json_int_t)backup->time_ms, "bytes", (json_int_t)bytes));
+        rows, json_pack("{s:o, s:I, s:I, s:I}", "folder", json_of_text(slice_str(folder)), "backup",
+                        (json_int_t)backup->number, "time_ms", (json_int_t)backup->time_ms, "bytes",
+                        (json_int_t)bytes));
     output_text("%6" PRIu64 "  %s  %10.1f MB\n", backup->number, date_text(backup->time_ms, time),
                 (double)bytes / 1e6);
 }
 
-static int list_all(const struct backup_folder *folder)
+static int list_folder(const struct backup_folder *folder, json_t *rows)
 {
     char path[BACKUP_PATH_BYTES];
     uint64_t *numbers;
     unsigned count;
     int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = EXIT_FINE;
     if (err != 0) return folder_fail(folder, folder->path, err);
-    json_t *rows = json_array();
     if (count == 0) output_text("%s: no complete backup found\n", folder->path);
     for (unsigned i = 0; i < count; i++) {
         struct backup backup;
@@ -38,11 +38,28 @@ static int list_all(const struct backup_folder *folder)
             if (folder_is_damage(folder, err)) continue;
             break;
         }
-        list_one(&backup, rows);
+        list_one(folder->path, &backup, rows);
         backup_free(&backup);
     }
-    output_json(rows);
     free(numbers);
+    return rv;
+}
+
+static int list_all(struct backup_folder *folder)
+{
+    struct series series;
+    json_t *rows = json_array();
+    int rv = series_list(folder, &series);
+    size_t count = rv == 0 ? series.count : 0;
+    if (rv == 0 && count == 0) rv = list_folder(folder, rows);
+    for (size_t i = 0; i < count; i++) {
+        folder_enter(folder, series.names[i]);
+        output_text("%s:\n", folder->path);
+        if (list_folder(folder, rows) != 0) rv = EXIT_FAILED;
+    }
+    if (rv == 0 || json_array_size(rows) > 0) output_json(json_incref(rows));
+    json_decref(rows);
+    free(series.names);
     return rv;
 }
 

@@ -69,14 +69,32 @@ static void name_listed(void *arg, const char *key, uint64_t bytes)
         walk->each(walk->arg, key + walk->prefix.len);
 }
 
-static int dir_list(struct env *env, const char *path, env_name_cb each, void *arg)
+static void folder_listed(void *arg, const char *key, uint64_t bytes)
 {
-    struct folder_walk walk = {.each = each, .arg = arg};
-    buf_keep(&walk.prefix, key_of(remote_of(env), path));
+    char *name = mem_string((struct slice){key, strlen(key) - (key[0] != '\0')});
+    name_listed(arg, name, bytes);
+    free(name);
+}
+
+static int names_list(struct remote *remote, const char *path, bool folders,
+                      struct folder_walk walk)
+{
+    buf_keep(&walk.prefix, key_of(remote, path));
     if (walk.prefix.len > 0) buf_u8(&walk.prefix, '/');
-    int err = s3_list(&remote_of(env)->s3, buf_bytes(&walk.prefix), name_listed, &walk);
+    int err = folders ? s3_list_folders(&remote->s3, buf_bytes(&walk.prefix), folder_listed, &walk)
+                      : s3_list(&remote->s3, buf_bytes(&walk.prefix), name_listed, &walk);
     buf_free(&walk.prefix);
     return err;
+}
+
+static int dir_list(struct env *env, const char *path, env_name_cb each, void *arg)
+{
+    return names_list(remote_of(env), path, false, (struct folder_walk){.each = each, .arg = arg});
+}
+
+int remote_subfolders(struct remote *remote, const char *path, env_name_cb each, void *arg)
+{
+    return names_list(remote, path, true, (struct folder_walk){.each = each, .arg = arg});
 }
 
 struct size_search {
@@ -143,12 +161,36 @@ static struct slice key_whole(struct slice half)
     return (struct slice){half.data, half.len - strlen(HALF)};
 }
 
+bool remote_forgive_refusal(struct remote *remote)
+{
+    if (remote == NULL || !remote->s3.refused) return false;
+    remote->s3.refused = false;
+    remote->s3.why[0] = '\0';
+    return true;
+}
+
+static int object_delete(struct remote *remote, struct slice key)
+{
+    return s3_tell(&remote->s3, (struct bucket_link){.method = "DELETE", .object = key},
+                   (struct slice){NULL, 0});
+}
+
+/* The object that has an upload's id does no harm in a bucket that forbids deleting it. */
+static int marker_delete(struct remote *remote, struct slice key)
+{
+    bool failed_before = remote->s3.why[0] != '\0';
+    int err = object_delete(remote, key);
+    return err == ERR_IO && !failed_before && remote_forgive_refusal(remote) ? 0 : err;
+}
+
 static int file_unlink(struct env *env, const char *path)
 {
     struct remote *remote = remote_of(env);
     struct slice key = key_of(remote, path);
     struct buf upload = {0};
     struct s3_exchange exchange = {.into = &upload};
+    if (key.len <= strlen(HALF) || !slice_is(slice_from(key, key.len - strlen(HALF)), HALF))
+        return object_delete(remote, key);
     if (slice_equal(key, buf_bytes(&remote->writing.key))) writing_end(&remote->writing);
     int err = s3_ask(&remote->s3, &exchange, (struct bucket_link){.method = "GET", .object = key});
     s3_exchange_end(&exchange);
@@ -161,9 +203,7 @@ static int file_unlink(struct env *env, const char *path)
         if (err == ERR_NOT_FOUND) err = 0; /* It was completed. */
     }
     buf_free(&upload);
-    if (err != 0) return err;
-    return s3_tell(&remote->s3, (struct bucket_link){.method = "DELETE", .object = key},
-                   (struct slice){NULL, 0});
+    return err != 0 ? err : marker_delete(remote, key);
 }
 
 static int upload_begin(struct remote *remote)
@@ -274,10 +314,7 @@ static int upload_complete(struct remote *remote)
     buf_str(&body, S3_COMPLETE_END);
     if (err == 0) err = parts_join(remote, buf_bytes(&body));
     buf_free(&body);
-    if (err != 0) return err;
-    return s3_tell(&remote->s3,
-                   (struct bucket_link){.method = "DELETE", .object = buf_bytes(&writing->key)},
-                   (struct slice){NULL, 0});
+    return err != 0 ? err : marker_delete(remote, buf_bytes(&writing->key));
 }
 
 static int file_replace(struct env *env, const char *dir, const char *from, const char *to)

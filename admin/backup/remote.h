@@ -27,6 +27,13 @@ void remote_close(struct remote *remote); /* NULL is fine. */
  * Without this a file can have 80 GB. remote may be NULL. */
 void remote_expect(struct remote *remote, uint64_t bytes);
 
+/* As env_dir_list, which names only files here, for the folders. */
+MUST_CHECK int remote_subfolders(struct remote *remote, const char *path, env_name_cb each,
+                                 void *arg);
+/* If the first ERR_IO was a refusal, as from a bucket that locks its objects, forget it and return
+ * true. remote may be NULL. */
+bool remote_forgive_refusal(struct remote *remote);
+
 struct env *remote_env(struct remote *remote);       /* Lives as long as remote. */
 const char *remote_why(const struct remote *remote); /* Of the first ERR_IO, for the operator. */
 

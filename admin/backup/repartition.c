@@ -76,6 +76,6 @@ int repartition_inherit(struct cli_link *link, unsigned old_count)
         task_free_since(link->task, mark);
         if (err != 0) return err;
     }
-    return sync_changed(link->task, &(struct client_changed){.part = 0}, cursor_inherit,
-                        &(struct inheriting){link->task, old_count});
+    return db_changed(link->task, &(struct client_changed){.part = 0}, cursor_inherit,
+                      &(struct inheriting){link->task, old_count});
 }

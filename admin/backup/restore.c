@@ -16,7 +16,9 @@
 #include "admin/backup/encryption.h"
 #include "admin/backup/feeds.h"
 #include "admin/backup/hush.h"
+#include "admin/backup/lineage.h"
 #include "admin/backup/repartition.h"
+#include "admin/backup/series.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/survey.h"
@@ -265,8 +267,8 @@ static int restore_finish(struct restoring *restoring)
     int rv = record_begin(restoring->cli, link, "cluster.restore", "", how, &audit);
     if (rv != 0) return rv;
     int err = restoring->mixed ? feeds_rewind(restoring) : 0;
-    if (err == 0) err = repartition_inherit(link, restoring->backup.parts_count);
     if (err == 0) err = revocations_apply(restoring);
+    if (err == 0) err = repartition_inherit(link, restoring->backup.parts_count);
     if (err == 0) err = encryption_restore(restoring);
     if (err == 0) err = hush(link);
     record_end(link, audit, err);
@@ -351,10 +353,11 @@ static void result_print(const struct restoring *restoring)
                " user%s erased\n",
                revoked, PLURAL(redone->messages_count), PLURAL(redone->members_count),
                PLURAL(redone->accounts_count), PLURAL(redone->erased_count));
+    printf("retention is paused for a day, so that you can check `parley org retention`\n");
     if (restoring->nodes_count > 0)
         printf(
-            "next: restart the front-ends, and start a new backup folder. If a lost machine "
-            "returns, empty its data directory before logd starts\n");
+            "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "
+            "If a lost machine returns, empty its data directory before logd starts\n");
 }
 
 /* These warnings are printed with --json too. */
@@ -430,7 +433,8 @@ int restore_plan_backup(struct restoring *restoring, const char *folder)
     const struct restore_options *options = &restoring->options;
     struct backup *backup = &restoring->backup;
     struct chain_reader reader = {.folder = &restoring->folder, .backup = backup};
-    int rv = folder_find(&options->folder, &restoring->link, folder, &restoring->folder);
+    int rv = series_find(&options->folder, &restoring->link, folder, options->until_ms,
+                         &restoring->folder);
     if (rv == 0)
         rv = folder_backup(&restoring->folder, options->until_ms, options->salvage, backup);
     if (rv == 0 && backup->number == 0) rv = backup_guess(restoring);
@@ -444,17 +448,39 @@ int restore_plan_backup(struct restoring *restoring, const char *folder)
 
 /* ---- all of it ---- */
 
+/* After a rollback, the same seqs name other messages. */
+static int history_check(const struct restoring *restoring, const char *other)
+{
+    struct revocations own = {0};
+    struct slice theirs = buf_bytes(&restoring->revocations.lineage);
+    bool same = restoring->folder.env == NULL || revocations_read(&restoring->folder, &own) != 0 ||
+                lineage_follows(theirs, buf_bytes(&own.lineage)) ||
+                lineage_follows(buf_bytes(&own.lineage), theirs);
+    revocations_free(&own);
+    if (same) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "the revocations in %s do not apply to this backup, because the cluster was "
+                    "rolled back in between: leave out --revocations",
+                    other);
+}
+
 static int revocations_take(struct restoring *restoring)
 {
     const struct restore_options *options = &restoring->options;
+    const struct backup_folder *own = &restoring->folder;
     struct backup_folder other;
     if (strcmp(options->revocations, "none") == 0) return 0;
-    if (options->revocations[0] == '\0' && restoring->folder.env == NULL) return 0;
-    if (options->revocations[0] == '\0')
-        return revocations_load(&restoring->folder, &restoring->backup, &restoring->revocations);
-    int rv = folder_find(&options->folder, &restoring->link, options->revocations, &other);
-    if (rv == 0) rv = revocations_load(&other, &restoring->backup, &restoring->revocations);
-    folder_close(&other);
+    if (options->revocations[0] == '\0' && own->env == NULL) return 0;
+    bool separate = options->revocations[0] != '\0';
+    int rv = separate
+                 ? series_find(&options->folder, &restoring->link, options->revocations, 0, &other)
+                 : 0;
+    const struct backup_folder *source = separate ? &other : own;
+    if (rv == 0) rv = revocations_load(source, &restoring->backup, &restoring->revocations);
+    if (rv == 0 && source->path[source->root_len] != '\0')
+        rv = series_update_revocations(source, &restoring->revocations);
+    if (rv == 0 && separate) rv = history_check(restoring, other.path);
+    if (separate) folder_close(&other);
     return rv;
 }
 

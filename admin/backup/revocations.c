@@ -4,13 +4,15 @@
 
 #include <stdlib.h>
 
+#include "admin/backup/lineage.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/db/user_codec.h"
 #include "log/base/bytes.h"
+#include "log/base/pack.h"
 
 static const uint8_t magic[8] = "parlrevo";
 
-enum { VERSION = 1 };
+enum { VERSION_FIRST = 1, VERSION_POLICIES = 2 };
 
 /* ---- attributes ---- */
 
@@ -75,6 +77,8 @@ static void key_decode(struct reader *r, struct revocation *out)
                     (out->user.len > 0 && !id_valid(out->user));
     else if (out->kind == REVOKED_MESSAGES)
         r->failed = chat_parse(out->stream, NULL, NULL) == CHAT_INVALID || out->user.len > 0;
+    else if (out->kind == REVOKED_POLICY)
+        r->failed = out->stream.len == 0 || out->user.len > 0;
     else
         r->failed = out->kind != REVOKED_ACCESS || !access_stream_is(out->stream, &owner) ||
                     out->user.len > 0;
@@ -112,7 +116,20 @@ void revocations_free(struct revocations *revocations)
         buf_free(&one->bytes);
         free(one);
     }
+    buf_free(&revocations->lineage);
     *revocations = (struct revocations){0};
+}
+
+uint64_t revocations_digest(const struct revocations *revocations)
+{
+    uint64_t digest = 2 * revocations->parts_count + revocations->has_policies;
+    for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
+        const uint64_t numbers[] = {one->first, one->last, one->role, one->banned};
+        digest = hash64_seed(buf_bytes(&one->key), digest);
+        digest = hash64_seed((struct slice){numbers, sizeof(numbers)}, digest);
+        digest = hash64_seed(buf_bytes(&one->bytes), digest);
+    }
+    return digest;
 }
 
 /* ---- bytes ---- */
@@ -120,7 +137,7 @@ void revocations_free(struct revocations *revocations)
 void revocations_encode(const struct revocations *revocations, struct buf *out)
 {
     buf_put(out, magic, sizeof(magic));
-    buf_u32(out, VERSION);
+    buf_u32(out, revocations->has_policies ? VERSION_POLICIES : VERSION_FIRST);
     buf_u64(out, revocations->cluster);
     buf_u64(out, (uint64_t)revocations->time_ms);
     buf_varint(out, revocations->parts_count);
@@ -128,6 +145,7 @@ void revocations_encode(const struct revocations *revocations, struct buf *out)
         buf_u64(out, revocations->marks[i].index);
         buf_u64(out, (uint64_t)revocations->marks[i].time_ms);
     }
+    if (revocations->has_policies) buf_slice(out, buf_bytes(&revocations->lineage));
     for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
         buf_put(out, one->key.data, one->key.len);
         buf_varint(out, one->index);
@@ -173,7 +191,10 @@ int revocations_decode(struct slice bytes, struct revocations *out)
     struct reader r = reader_of(bytes);
     if (!slice_equal(read_bytes(&r, sizeof(magic)), (struct slice){magic, sizeof(magic)}))
         return ERR_CORRUPT;
-    if (read_u32(&r) != VERSION) return r.failed ? ERR_CORRUPT : ERR_VERSION;
+    uint32_t version = read_u32(&r);
+    if (version != VERSION_FIRST && version != VERSION_POLICIES)
+        return r.failed ? ERR_CORRUPT : ERR_VERSION;
+    out->has_policies = version == VERSION_POLICIES;
     out->cluster = read_u64(&r);
     out->time_ms = (int64_t)read_u64(&r);
     out->parts_count = (unsigned)read_bounded(&r, PARTITIONS_MAX);
@@ -181,6 +202,8 @@ int revocations_decode(struct slice bytes, struct revocations *out)
         out->marks[i].index = read_u64(&r);
         out->marks[i].time_ms = (int64_t)read_u64(&r);
     }
+    if (out->has_policies) buf_keep(&out->lineage, read_slice(&r, reader_left(&r)));
+    if (out->lineage.len % LINEAGE_ENTRY_BYTES != 0) r.failed = true;
     while (reader_left(&r) > 0 && !r.failed)
         entry_decode(&r, out);
     if (!r.failed) return 0;

@@ -18,12 +18,12 @@
 #include "admin/backup/folder.h"
 #include "chatd/db/chat_codec.h"
 
-/* In the order in which they are done again: a trim would take events that were appended before.
- * Numbers are on disk: never change them. */
+/* These numbers are on disk: never change them. */
 enum revocation_kind {
     REVOKED_MESSAGES = 1, /* Of a chat. */
     REVOKED_MEMBER,       /* Of a user in a group; without a user, of all who have no entry. */
     REVOKED_ACCESS,       /* In a user's own stream or keys, or in the invitations. */
+    REVOKED_POLICY,       /* The retention policy and the legal hold of a stream. */
     REVOKED_KINDS_END
 };
 
@@ -37,8 +37,8 @@ struct revocation {
     seq_t last;     /* MESSAGES: the last deletion that is noted. */
     enum role role; /* MEMBER: theirs now; ROLE_NONE: they are out. */
     bool banned;    /* MEMBER. Without a user: the group is deleted. */
-    /* MESSAGES: varint seq of each deleted one. MEMBER: who did it. ACCESS: slice key, slice value
-     * of each attribute that has a rule. */
+    /* MESSAGES: varint seq of each deleted one. MEMBER: who did it. ACCESS, POLICY: slice key,
+     * slice value of each attribute that has a rule, or is part of the policy. */
     struct buf bytes;
 };
 
@@ -50,6 +50,8 @@ struct revocations {
         index_t index;   /* How far a partition was read, */
         int64_t time_ms; /* and the time of that entry. */
     } marks[PARTITIONS_MAX];
+    bool has_policies;  /* They are noted, as is the lineage: the file is of version 2. */
+    struct buf lineage; /* See lineage.h. */
     struct revocation *all;
 };
 
@@ -72,6 +74,9 @@ struct revocation *revocations_find(struct revocations *revocations, enum revoca
                                     struct slice stream, struct slice user, bool make);
 void revocations_free(struct revocations *revocations); /* Leaves all zeroes. */
 
+/* A hash of what is revoked, without the times and indexes at which it was noted. */
+uint64_t revocations_digest(const struct revocations *revocations);
+
 /* Appended, and read again into an out that is all zeroes. ERR_CORRUPT, ERR_VERSION. */
 void revocations_encode(const struct revocations *revocations, struct buf *out);
 MUST_CHECK int revocations_decode(struct slice bytes, struct revocations *out);
@@ -82,12 +87,15 @@ MUST_CHECK int revocations_decode(struct slice bytes, struct revocations *out);
  * zeroes; the caller frees. */
 MUST_CHECK int revocations_load(const struct backup_folder *folder, const struct backup *backup,
                                 struct revocations *out);
+/* The same without a message or a check. Returns 0 or an ERR_*. */
+MUST_CHECK int revocations_read(const struct backup_folder *folder, struct revocations *out);
+MUST_CHECK int revocations_delete(const struct backup_folder *folder);
 enum revocations_mode {
     REVOCATIONS_TRY,     /* Fail if another process is updating them. */
     REVOCATIONS_WAIT,    /* Wait for it. */
-    REVOCATIONS_REBUILD, /* Wait, then discard the entries: they may be of a lost history. */
+    REVOCATIONS_REBUILD, /* Wait, and discard a file of version 1: it may be of a lost history. */
 };
-/* Bring those of the folder up to date, or begin them. */
+/* Bring those of the folder up to date, or begin them. It fails if the cluster was rolled back. */
 MUST_CHECK int revocations_update(const struct backup_folder *folder, enum revocations_mode mode,
                                   int64_t *time_ms);
 
@@ -98,6 +106,8 @@ MUST_CHECK int revocations_update(const struct backup_folder *folder, enum revoc
 MUST_CHECK int revocations_note(struct cli_link *link, struct revocations *revocations);
 /* Append the stream's attributes that have a rule, as `bytes` has them. */
 MUST_CHECK int access_gather(struct cli_link *link, struct slice stream, struct buf *out);
+/* The same for the attributes of its retention policy. */
+MUST_CHECK int policy_gather(struct cli_link *link, struct slice stream, struct buf *out);
 
 /* ---- revocations_redo.c ---- */
 

@@ -1,11 +1,17 @@
 /* admin/backup/revocations_file.c -- the file with the revocations, and parley backup revocations;
  * see revocations.h.
  *
- * It lies in a folder of its own, for the lock: it is brought up to date while a backup is made. */
-
+ * It has a folder of its own, for the lock: it is brought up to date while a backup is made. It is
+ * named `latest`. If a bucket refuses to replace that, numbered files follow it. */
+#include "admin/backup/lineage.h"
+#include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/series.h"
 #include "admin/cli/dates.h"
-#include "admin/cli/survey.h"
+#include "admin/cluster/conditions.h"
+#include "log/base/level.h"
+
+#define SUFFIX ".revocations"
 
 enum {
     FILE_BYTES_MAX = 1 << 30, /* Millions of users. */
@@ -15,22 +21,36 @@ enum {
 
 struct place {
     char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
+    uint64_t number; /* 0 for `latest`. */
+    bool exists;
 };
 
 static void place_of(const struct backup_folder *folder, struct place *out)
 {
+    *out = (struct place){0};
     snprintf(out->dir, sizeof(out->dir), "%s/revocations", folder->path);
     snprintf(out->path, sizeof(out->path), "%s/revocations/latest", folder->path);
 }
 
-static int file_read(const struct backup_folder *folder, const struct place *place,
+static int file_read(const struct backup_folder *folder, struct place *place,
                      struct revocations *out)
 {
     struct buf bytes = {0};
-    int err = backup_file_load(folder->env, place->path, &folder->key, FILE_BYTES_MAX, &bytes);
+    int err = folder_newest_file(folder, place->dir, SUFFIX, UINT64_MAX, &place->number);
+    if (place->number != 0) folder_file_path(place->path, place->dir, place->number, SUFFIX);
+    if (err == 0)
+        err = backup_file_load(folder->env, place->path, &folder->key, FILE_BYTES_MAX, &bytes);
+    place->exists = err != ERR_NOT_FOUND;
     if (err == 0) err = revocations_decode(buf_bytes(&bytes), out);
     buf_free(&bytes);
     return err;
+}
+
+int revocations_read(const struct backup_folder *folder, struct revocations *out)
+{
+    struct place place;
+    place_of(folder, &place);
+    return file_read(folder, &place, out);
 }
 
 int revocations_load(const struct backup_folder *folder, const struct backup *backup,
@@ -49,6 +69,33 @@ int revocations_load(const struct backup_folder *folder, const struct backup *ba
     if (backup == NULL) return 0;
     if (out->cluster == backup->cluster && out->parts_count == backup->parts_count) return 0;
     return cli_fail(EXIT_FAILED, "%s belongs to a different cluster than the backup", place.path);
+}
+
+int revocations_delete(const struct backup_folder *folder)
+{
+    struct place place;
+    place_of(folder, &place);
+    int err = env_unlink(folder->env, place.path);
+    if (err != 0 && err != ERR_NOT_FOUND) return folder_fail(folder, place.path, err);
+    int rv = folder_delete_files(folder, place.dir, SUFFIX);
+    if (rv == 0 && folder->remote == NULL) (void)cli_remove_tree(place.dir);
+    return rv;
+}
+
+static int file_write(const struct backup_folder *folder, struct place *place, struct slice bytes)
+{
+    int err = 0;
+    if (place->number == 0) {
+        err = backup_file_save(folder->env, place->dir, place->path, &folder->key, bytes);
+        if (err == 0 || !place->exists || !remote_forgive_refusal(folder->remote)) return err;
+    }
+    folder_file_path(place->path, place->dir, ++place->number, SUFFIX);
+    err = backup_file_save(folder->env, place->dir, place->path, &folder->key, bytes);
+    if (err != 0 || place->number <= 2) return err;
+    char old[BACKUP_PATH_BYTES]; /* A restore may be reading the previous one. */
+    folder_file_path(old, place->dir, place->number - 2, SUFFIX);
+    if (env_unlink(folder->env, old) != 0) (void)remote_forgive_refusal(folder->remote);
+    return 0;
 }
 
 /* ---- up to date ---- */
@@ -82,7 +129,7 @@ static int owner_read(const struct backup_folder *folder, uint64_t *cluster)
 }
 
 /* The cluster knows all that a missing or damaged file did. */
-static int known_read(const struct backup_folder *folder, const struct place *place,
+static int known_read(const struct backup_folder *folder, struct place *place,
                       struct revocations *out)
 {
     int err = file_read(folder, place, out), rv = 0;
@@ -95,15 +142,55 @@ static int known_read(const struct backup_folder *folder, const struct place *pl
     return folder_foreign(folder, out->cluster);
 }
 
-static int changes_note(struct cli_link *link, struct revocations *known)
+static int fail_rolled_back(const struct backup_folder *folder)
 {
-    int64_t time_ms = env_wall_ms(link->env);
-    int err = revocations_note(link, known);
-    if (err == ERR_RESET) {
-        revocations_free(known);
-        err = revocations_note(link, known);
-    }
+    int rv = cli_fail(
+        EXIT_UNHEALTHY,
+        "the cluster was rolled back to an older copy of its data, so %s was left alone: it has "
+        "later changes. To get them back, restore from it. To continue without them, back up to a "
+        "new "
+        "folder (with --monthly, add --new-folder once)",
+        folder->path);
+    return conditions_report_failure(folder->link, REPORT_ROLLBACK, folder->path, rv);
+}
+
+/* ERR_RESET: the cluster lacks some of the history that the file was made from. */
+static int changes_note(struct cli_link *link, enum revocations_mode mode,
+                        struct revocations *known)
+{
+    struct buf *lineage = task_buf(link->task);
+    int err = lineage_read(link, lineage);
+    if (err != 0) return err;
+    if (!lineage_follows(buf_bytes(lineage), buf_bytes(&known->lineage))) return ERR_RESET;
+    bool older = !known->has_policies && known->parts_count > 0;
+    known->has_policies = client_level(link->client) >= LEVEL_HOLDS;
+    err = revocations_note(link, known);
+    if (err != 0 || !older || (mode != REVOCATIONS_REBUILD && !known->has_policies)) return err;
+    /* An older file lacks the policies, and cannot prove that it is from this history. */
+    if (mode == REVOCATIONS_REBUILD) revocations_free(known);
+    memset(known->marks, 0, sizeof(known->marks));
+    known->has_policies = client_level(link->client) >= LEVEL_HOLDS;
+    return revocations_note(link, known);
+}
+
+/* The marks move only together with the lineage, which costs a write to the cluster. So between
+ * backups, they stay where they are until something is revoked. */
+static int refresh(const struct backup_folder *folder, enum revocations_mode mode,
+                   struct revocations *known, bool *changed)
+{
+    struct revocations_mark *marks = task_alloc(folder->link->task, sizeof(known->marks));
+    uint64_t digest = revocations_digest(known);
+    int64_t time_ms = env_wall_ms(folder->link->env);
+    memcpy(marks, known->marks, sizeof(known->marks));
+    int err = changes_note(folder->link, mode, known);
     known->time_ms = time_ms;
+    *changed = mode != REVOCATIONS_TRY || revocations_digest(known) != digest;
+    if (!*changed) memcpy(known->marks, marks, sizeof(known->marks));
+    if (err == 0 && *changed && known->has_policies) {
+        err = lineage_advance(folder);
+        if (err == 0) err = lineage_read(folder->link, &known->lineage);
+    }
+    if (err == ERR_RESET) return fail_rolled_back(folder);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED, "cannot read the revocations from the cluster: %s", err_text(err));
 }
@@ -115,16 +202,16 @@ int revocations_update(const struct backup_folder *folder, enum revocations_mode
     struct buf bytes = {0};
     struct env_file *lock = NULL;
     struct place place;
+    bool changed = false;
     place_of(folder, &place);
     int rv = lock_take(folder, place.dir, mode != REVOCATIONS_TRY, &lock);
     if (rv != 0) return rv;
     rv = known_read(folder, &place, &known);
-    if (mode == REVOCATIONS_REBUILD) revocations_free(&known);
-    if (rv == 0) rv = changes_note(folder->link, &known);
-    if (rv == 0) {
+    if (rv == 0) rv = refresh(folder, mode, &known, &changed);
+    /* A bucket may keep every version, so it does not get one that has only a newer time. */
+    if (rv == 0 && (changed || (folder->remote == NULL && place.number == 0))) {
         revocations_encode(&known, &bytes);
-        int err =
-            backup_file_save(folder->env, place.dir, place.path, &folder->key, buf_bytes(&bytes));
+        int err = file_write(folder, &place, buf_bytes(&bytes));
         if (err != 0) rv = folder_fail(folder, place.path, err);
     }
     *time_ms = known.time_ms;
@@ -134,8 +221,23 @@ int revocations_update(const struct backup_folder *folder, enum revocations_mode
     return rv;
 }
 
+/* ---- parley backup revocations ---- */
+
+struct revocations_options {
+    struct folder_options folder;
+    bool monthly;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"monthly", NULL, "Use the subfolder that `parley backup --monthly` uses",
+     OPTION_FLAG(revocations_options, monthly)},
+    {OPTION_GROUP(revocations_options, folder, FOLDER_OPTIONS)},
+    {0},
+};
+
 static int run(struct cli *cli)
 {
+    const struct revocations_options *options = cli->options;
     char time[DATE_TEXT_BYTES];
     struct backup_folder folder = {0};
     int64_t time_ms = 0;
@@ -144,10 +246,11 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     survey_free(&survey);
     rv = cli_connect(cli);
-    if (rv == 0) rv = folder_find(cli->options, cli->link, cli->words[0], &folder);
+    if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &folder);
+    if (rv == 0 && options->monthly) rv = series_enter_current(&folder, false);
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
     folder_close(&folder);
-    if (rv != 0) return rv;
+    if (conditions_report_job(cli, REPORT_REVOCATIONS_FAILED, rv) != 0) return rv;
     return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),
                          "a restore will preserve deletions and revocations made before %s\n",
                          date_text(time_ms, time));
@@ -160,8 +263,8 @@ const struct command COMMAND_BACKUP_REVOCATIONS = {
     .details =
         "Each backup also records deletions and revoked access, but this command is much cheaper. "
         "Run it every minute between backups, as the packaged systemd timer does.",
-    .example = "parley backup revocations /var/backups/parley",
+    .example = "parley backup revocations /var/backups/parley --monthly",
     .shared = CLI_CLUSTER,
-    COMMAND_OPTIONS(folder_options, FOLDER_OPTIONS),
+    COMMAND_OPTIONS(revocations_options, OPTIONS),
     .run = run,
 };

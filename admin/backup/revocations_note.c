@@ -14,6 +14,7 @@
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
+#include "raft/part/keep.h"
 
 struct noting {
     struct cli_link *link;
@@ -66,6 +67,37 @@ static int access_note(struct noting *noting)
     struct revocation *one = entry_touch(noting, REVOKED_ACCESS, slice_str(""));
     one->bytes.len = 0;
     return access_gather(noting->link, noting->stream, &one->bytes);
+}
+
+/* ---- retention ---- */
+
+int policy_gather(struct cli_link *link, struct slice stream, struct buf *out)
+{
+    struct db_scan *scan = scan_attributes(link->task, stream, KEEP_PREFIX);
+    for (struct item_view item; db_next_item(scan, &item);) {
+        if (!slice_is(item.key, KEEP_MS) && !slice_is(item.key, KEEP_BYTES) &&
+            !slice_is(item.key, KEEP_HOLD) && !slice_starts(item.key, KEEP_RULE))
+            continue;
+        buf_slice(out, item.key);
+        buf_slice(out, item.value);
+    }
+    return scan->err;
+}
+
+/* Most chats have no policy, and get no entry unless they had one. */
+static int policy_note(struct noting *noting)
+{
+    struct slice stream = noting->stream, nobody = slice_str("");
+    bool rules = slice_starts(stream, RULE_STREAMS);
+    if (!rules && chat_parse(stream, NULL, NULL) == CHAT_INVALID &&
+        !slice_is(stream, AUDIT_STREAM) && !slice_is(stream, REPORTS_STREAM))
+        return 0;
+    struct buf *policy = task_buf(noting->link->task);
+    int err = policy_gather(noting->link, stream, policy);
+    if (rules || policy->len > 0 ||
+        revocations_find(noting->revocations, REVOKED_POLICY, stream, nobody, false) != NULL)
+        buf_keep(&entry_touch(noting, REVOKED_POLICY, nobody)->bytes, buf_bytes(policy));
+    return err;
 }
 
 /* ---- members ---- */
@@ -271,12 +303,13 @@ static int stream_note(void *arg, struct slice stream, const struct stream_head 
     output_progress("revocations: %" PRIu64 " stream%s read", PLURAL(noting->streams_count));
     noting->streams_count++;
     if (access_stream_is(stream, &user)) return access_note(noting);
-    if (chat_parse(stream, NULL, NULL) == CHAT_INVALID) return 0;
+    int err = noting->revocations->has_policies ? policy_note(noting) : 0;
+    if (err != 0 || chat_parse(stream, NULL, NULL) == CHAT_INVALID) return err;
     if (head->first > 1) entry_touch(noting, REVOKED_MESSAGES, slice_str(""))->first = head->first;
     /* Messages are counted, and these events are not. */
     if (head->last == head->ordinal || head->time_ms < noting->since_ms) return 0;
     bool deleted = false;
-    int err = head->first > 1 ? group_deletion_note(noting, &deleted) : 0;
+    err = head->first > 1 ? group_deletion_note(noting, &deleted) : 0;
     return err != 0 || deleted ? err : events_note(noting, head->last);
 }
 
@@ -289,7 +322,7 @@ int revocations_note(struct cli_link *link, struct revocations *revocations)
         struct revocations_mark *mark = &revocations->marks[i];
         struct client_changed walk = {.part = (part_t)i, .since = mark->index};
         noting.since_ms = mark->time_ms;
-        int err = sync_changed(link->task, &walk, stream_note, &noting);
+        int err = db_changed(link->task, &walk, stream_note, &noting);
         if (err != 0) return err;
         if (walk.index < mark->index) return ERR_RESET;
         *mark = (struct revocations_mark){walk.index, walk.time_ms};

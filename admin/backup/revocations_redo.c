@@ -12,11 +12,13 @@
 #include "admin/data/erase.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
+#include "chatd/db/hold.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
+#include "raft/part/keep.h"
 
 enum {
     PAGE_ROWS = 1000,
@@ -47,6 +49,8 @@ static int message_delete(struct redoing *redoing, struct slice chat,
                           const struct record_view *record)
 {
     if (!event_posted(record) || (record->flags & RECORD_ERASED)) return 0;
+    int err = hold_preserve(redoing->task, chat, record->seq);
+    if (err != 0) return err;
     struct buf *notice = task_buf(redoing->task), *body = task_buf(redoing->task);
     struct db_txn *txn = db_txn(redoing->task, chat);
     deletion_body_write(body, record);
@@ -314,6 +318,28 @@ static int access_redo(struct redoing *redoing, const struct revocation *one)
     return profile_tell(redoing, one->stream);
 }
 
+/* ---- retention ---- */
+
+static int policy_redo(struct redoing *redoing, const struct revocation *one)
+{
+    struct buf *restored = task_buf(redoing->task);
+    struct db_txn *txn = db_txn(redoing->task, one->stream);
+    struct stream_head head;
+    struct txn_set set, other;
+    int err = db_head(redoing->task, one->stream, &head);
+    if (err != 0 || (head.version == 0 && !slice_starts(one->stream, RULE_STREAMS))) return err;
+    err = policy_gather(redoing->link, one->stream, restored);
+    if (err != 0 || slice_equal(buf_bytes(restored), buf_bytes(&one->bytes))) return err;
+    for (struct reader r = reader_of(buf_bytes(&one->bytes)); pair_next(&r, &set);)
+        db_put(txn, set);
+    for (struct reader r = reader_of(buf_bytes(restored)); pair_next(&r, &set);)
+        if (!pair_find(&one->bytes, set.key, &other)) db_drop(txn, set.key);
+    if (pair_find(restored, slice_str(KEEP_HOLD), &other) &&
+        !pair_find(&one->bytes, slice_str(KEEP_HOLD), &other))
+        err = hold_purge(redoing->task, one->stream);
+    return err != 0 ? err : sync_commit(txn);
+}
+
 /* ---- all of them ---- */
 
 static bool is_later(const struct redoing *redoing, const struct revocation *one)
@@ -330,7 +356,11 @@ int revocations_redo(struct cli_link *link, struct revocations *revocations,
     static int (*const REDO[REVOKED_KINDS_END])(struct redoing *, const struct revocation *) = {
         [REVOKED_MESSAGES] = messages_redo,
         [REVOKED_MEMBER] = member_redo,
-        [REVOKED_ACCESS] = access_redo};
+        [REVOKED_ACCESS] = access_redo,
+        [REVOKED_POLICY] = policy_redo};
+    /* A hold must be in place before deletions, and a trim would take events appended before it. */
+    static const enum revocation_kind ORDER[] = {REVOKED_POLICY, REVOKED_MESSAGES, REVOKED_MEMBER,
+                                                 REVOKED_ACCESS};
     struct redoing redoing = {.link = link,
                               .revocations = revocations,
                               .backup = backup,
@@ -338,11 +368,11 @@ int revocations_redo(struct cli_link *link, struct revocations *revocations,
                               .redone = out};
     const struct task_block *mark = task_mark(link->task);
     uint64_t count = 0;
-    for (unsigned kind = REVOKED_MESSAGES; kind < REVOKED_KINDS_END; kind++)
+    for (size_t i = 0; i < ARRAY_COUNT(ORDER); i++)
         for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
-            if (one->kind != kind || !is_later(&redoing, one)) continue;
+            if (one->kind != ORDER[i] || !is_later(&redoing, one)) continue;
             output_progress("reapplying revocations: %" PRIu64 " so far", count++);
-            int err = REDO[kind](&redoing, one);
+            int err = REDO[one->kind](&redoing, one);
             task_free_since(link->task, mark);
             if (err != 0) return err;
         }

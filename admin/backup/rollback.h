@@ -2,7 +2,9 @@
  * last backup.
  *
  * Such a cluster reuses commit indexes for other writes, so an increment would mix two histories.
- * Each backup therefore stores its number in the cluster, where a rollback undoes it.
+ * Each backup therefore stores its number in the cluster, where a rollback undoes it. This gives
+ * only a suspicion. From LEVEL_HOLDS on, lineage.h gives proof, as long as the revocations are
+ * intact.
  *
  * Thread: runs the folder's loop. Errors: 0, or an exit code after its message.
  * Format: log/FORMAT.md, chapter "A backup". Tests: backup_damage_test. */

@@ -21,7 +21,7 @@ int verified_record(struct cli_link *link, const struct backup *backup)
     struct db_txn *txn = db_txn(link->task, slice_str(CLUSTER_STREAM));
     db_set(txn, slice_str(CLUSTER_BACKUP), (struct slice){time, sizeof(time)});
     if (err == 0) err = sync_commit(txn);
-    if (err == 0) return 0;
+    if (err == 0 || err == ERR_NO_SPACE) return 0;
     return cli_fail(EXIT_FAILED,
                     "backup %" PRIu64 " is intact, but the cluster did not record the check: %s",
                     backup->number, err_text(err));

@@ -5,8 +5,11 @@
 #include "admin/backup/chain.h"
 #include "admin/backup/chain_pieces.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/series.h"
+#include "admin/backup/settings.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/dates.h"
+#include "admin/cluster/conditions.h"
 #include "admin/cold/check.h"
 
 struct verify_options {
@@ -21,7 +24,8 @@ static const struct command_option OPTIONS[] = {
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(verify_options, until_ms)},
     {"record", NULL,
-     "Record a successful check in the cluster, to update the backup metric and its alert",
+     "Record the result in the cluster, for `parley status` and the alerts; after damage, the next "
+     "backup repairs it",
      OPTION_FLAG(verify_options, record)},
     {OPTION_GROUP(verify_options, folder, FOLDER_OPTIONS)},
     {OPTION_GROUP(verify_options, cold, COLD_OPTIONS)},
@@ -61,7 +65,7 @@ static int cold_finish(struct cold *cold, const struct backup *backup, int rv)
 
 /* Read every byte that a restore would read, and name each damaged file. */
 static int files_verify(struct chain_reader *reader, struct chain_pieces *pieces,
-                        unsigned *files_count, uint64_t *bytes)
+                        unsigned *files_count, uint64_t *bytes, bool *damaged)
 {
     char path[BACKUP_PATH_BYTES];
     const struct backup_folder *folder = reader->folder;
@@ -78,19 +82,21 @@ static int files_verify(struct chain_reader *reader, struct chain_pieces *pieces
             *bytes += part->links[k].file_bytes;
         }
     }
+    *damaged = rv != 0;
     if (rv != 0 && !output_is_json())
         return cli_fail(
             rv,
             "backup %" PRIu64
-            " cannot be restored completely. If the cluster is still running, run `parley backup` "
-            "without --quick to copy the damaged data again. Otherwise, restore an older "
+            " in %s cannot be restored completely. If the cluster is still running, run "
+            "`parley backup` without --quick to copy the damaged data again. Otherwise, restore an "
+            "older "
             "backup with --until, or add --salvage",
-            reader->backup->number);
+            reader->backup->number, folder->path);
     return rv;
 }
 
 static int verify(const struct backup_folder *folder, const struct backup *backup,
-                  int64_t revocations_ms, bool record, struct cold *cold)
+                  int64_t revocations_ms, bool record, struct cold *cold, bool *damaged)
 {
     /* The list's level is no guide, because it may have been raised during the backup. */
     struct chain_reader reader = {
@@ -100,8 +106,10 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     uint64_t bytes = 0;
     cold->pieces = (struct chain_pieces){.each = piece_found, .arg = cold};
     cold_check_init(&cold->check, &cold->objects);
-    int rv = cold_finish(cold, backup, files_verify(&reader, &cold->pieces, &files_count, &bytes));
+    int rv = cold_finish(cold, backup,
+                         files_verify(&reader, &cold->pieces, &files_count, &bytes, damaged));
     chain_pieces_reset(&cold->pieces);
+    if (rv == 0) rv = settings_verify(folder, backup->number);
     if (rv == 0 && record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
     output_result(json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b}", "backup",
@@ -124,18 +132,31 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     return EXIT_FINE;
 }
 
+/* Only the newest backup says whether the next one must repair something. */
+static int record_result(struct cli *cli, const struct backup_folder *folder, bool damaged, int rv)
+{
+    if (damaged)
+        return conditions_report_failure(cli->link, REPORT_BACKUP_DAMAGED, folder->path, rv);
+    if (rv == 0 && conditions_reported(cli->link, REPORT_BACKUP_DAMAGED, folder->path))
+        conditions_clear(cli->link, REPORT_BACKUP_DAMAGED);
+    return conditions_report_job(cli, REPORT_VERIFY_FAILED, rv);
+}
+
 static int verify_folder(struct cli *cli, const struct verify_options *options, const char *name,
                          struct backup *backup)
 {
     struct backup_folder folder = {0};
     struct revocations revocations = {0};
+    bool damaged = false;
     int rv = options->record ? cli_connect(cli) : cli_start_loop(cli);
     struct cold cold = {.checked = options->cold.url[0] != '\0'};
     if (rv == 0 && cold.checked) rv = objects_open(&cold.objects, cli->link, &options->cold, NULL);
-    if (rv == 0) rv = folder_find(&options->folder, cli->link, name, &folder);
+    if (rv == 0) rv = series_find(&options->folder, cli->link, name, options->until_ms, &folder);
     if (rv == 0) rv = folder_backup(&folder, options->until_ms, false, backup);
     if (rv == 0) rv = revocations_load(&folder, backup, &revocations);
-    if (rv == 0) rv = verify(&folder, backup, revocations.time_ms, options->record, &cold);
+    if (rv == 0)
+        rv = verify(&folder, backup, revocations.time_ms, options->record, &cold, &damaged);
+    if (options->record && options->until_ms == 0) rv = record_result(cli, &folder, damaged, rv);
     objects_close(&cold.objects);
     revocations_free(&revocations);
     folder_close(&folder);

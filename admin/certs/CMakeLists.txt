@@ -2,4 +2,5 @@
 target_sources(parley PRIVATE
   authority.c
   cert.c
-  key_file.c)
+  key_file.c
+  renew.c)

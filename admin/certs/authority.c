@@ -260,6 +260,12 @@ int authority_hosts(const char *hosts, char alt[ALT_BYTES])
                : cli_fail(EXIT_USAGE, "--host needs at least one name, such as chat.example.org");
 }
 
+void authority_role(enum cert_role role, unsigned node, char alt[ALT_BYTES])
+{
+    int bytes = snprintf(alt, ALT_BYTES, "URI:parley:%s", cert_role_name(role));
+    if (role == CERT_NODE) snprintf(alt + bytes, ALT_BYTES - (size_t)bytes, "/%u", node);
+}
+
 int authority_sign(const struct authority *authority, const char *dir,
                    const struct certificate *wanted, int64_t now_ms)
 {

@@ -39,6 +39,9 @@ struct certificate {
  * between. 0 or an exit code after its message. */
 MUST_CHECK int authority_hosts(const char *hosts, char alt[ALT_BYTES]);
 
+/* The alternative name that gives a certificate its role. node: for CERT_NODE. */
+void authority_role(enum cert_role role, unsigned node, char alt[ALT_BYTES]);
+
 /* Make a key and a certificate for it, and write both into dir/NAME.pem. */
 MUST_CHECK int authority_sign(const struct authority *authority, const char *dir,
                               const struct certificate *wanted, int64_t now_ms);

@@ -147,9 +147,7 @@ static int alt_name(const struct cert_options *options, char out[ALT_BYTES])
             "--node NUMBER is required, and must match the `node` setting of that logd");
     if (options->role != CERT_NODE && options->node != 0)
         return cli_fail(EXIT_USAGE, "--node can only be used with --role node");
-    int bytes = snprintf(out, ALT_BYTES, "URI:parley:%s", cert_role_name(options->role));
-    if (options->role == CERT_NODE)
-        snprintf(out + bytes, ALT_BYTES - (size_t)bytes, "/%u", (unsigned)options->node);
+    authority_role(options->role, (unsigned)options->node, out);
     return 0;
 }
 

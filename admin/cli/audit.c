@@ -40,8 +40,9 @@ static void ended(void *task)
     task_wake(task, 0);
 }
 
-int record_begin(const struct cli *cli, struct cli_link *link, const char *what, const char *on,
-                 const char *how, struct audit **out)
+/* Returns 0 or an ERR_*. */
+static int write_record(const struct cli *cli, struct cli_link *link, const char *what,
+                        const char *on, const char *how, struct audit **out)
 {
     char by[CERT_TEXT_BYTES], from[FROM_BYTES];
     find_name(cli, by);
@@ -55,14 +56,32 @@ int record_begin(const struct cli *cli, struct cli_link *link, const char *what,
     struct audit *audit = audit_make(&act);
     audit_begin(audit, link->client, task_wake, link->task);
     int err = task_wait(link->task);
-    if (err == 0) {
-        *out = audit;
-        return 0;
-    }
-    audit_end(audit, err, NULL, NULL);
+    if (err != 0) audit_end(audit, err, NULL, NULL);
+    *out = err == 0 ? audit : NULL;
+    return err;
+}
+
+static int fail_unrecorded(int err)
+{
     return cli_fail(EXIT_FAILED,
                     "nothing was changed, because the audit log cannot be written: %s%s",
                     err_text(err), err == ERR_NO_LEADER ? "; run `parley status` for advice" : "");
+}
+
+int record_begin(const struct cli *cli, struct cli_link *link, const char *what, const char *on,
+                 const char *how, struct audit **out)
+{
+    int err = write_record(cli, link, what, on, how, out);
+    return err == 0 ? 0 : fail_unrecorded(err);
+}
+
+int record_begin_copy(const struct cli *cli, struct cli_link *link, const char *what,
+                      const char *on, const char *how, struct audit **out)
+{
+    int err = write_record(cli, link, what, on, how, out);
+    if (err == ERR_NO_SPACE)
+        fprintf(stderr, "parley: warning: the cluster's disk is full, so this is not audited\n");
+    return err == 0 || err == ERR_NO_SPACE ? 0 : fail_unrecorded(err);
 }
 
 void record_end(struct cli_link *link, struct audit *audit, int err)

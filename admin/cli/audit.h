@@ -13,6 +13,10 @@
  */
 MUST_CHECK int record_begin(const struct cli *cli, struct cli_link *link, const char *what,
                             const char *on, const char *how, struct audit **out);
+/* The same for a command that only copies data out. That must be possible when the disk is full, so
+ * it then goes ahead with a warning, and *out is NULL. */
+MUST_CHECK int record_begin_copy(const struct cli *cli, struct cli_link *link, const char *what,
+                                 const char *on, const char *how, struct audit **out);
 /* How it ended: 0 or an ERR_*. */
 void record_end(struct cli_link *link, struct audit *audit, int err);
 

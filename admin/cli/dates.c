@@ -60,20 +60,6 @@ int duration_parse(void *field, const char *value, const char **why)
     return 0;
 }
 
-const char *duration_text(uint64_t ms, char out[DATE_TEXT_BYTES])
-{
-    uint64_t s = ms / 1000;
-    if (s < 120)
-        snprintf(out, DATE_TEXT_BYTES, "%llu s", (unsigned long long)s);
-    else if (s < 7200)
-        snprintf(out, DATE_TEXT_BYTES, "%llu minutes", (unsigned long long)s / 60);
-    else if (s < 172800)
-        snprintf(out, DATE_TEXT_BYTES, "%llu hours", (unsigned long long)s / 3600);
-    else
-        snprintf(out, DATE_TEXT_BYTES, "%llu days", (unsigned long long)s / 86400);
-    return out;
-}
-
 /* What may follow a date: nothing, " UTC" or "Z", or after a time of day an offset such as +02:00.
  */
 static bool zone_parse(const char *text, bool has_time, long *offset_s)

@@ -2,6 +2,7 @@
 #ifndef ADMIN_CLI_DATES_H_
 #define ADMIN_CLI_DATES_H_
 
+#include "chatd/proto/duration.h"
 #include "raft/program/command_options.h"
 
 /* Parse a date as it is printed or in ISO 8601, or a duration before now such as "12h", into an
@@ -16,7 +17,5 @@ const char *date_text(int64_t time_ms, char out[DATE_TEXT_BYTES]);
 /* Parse a duration such as "60d" into an int64_t of milliseconds, which is never 0. */
 int duration_parse(void *field, const char *value, const char **why);
 #define OPTION_DURATION(tag, field) .set = duration_parse, OPTION_AT(tag, field, int64_t)
-/* "45 s" or "3 days", rounded down. Returns out. */
-const char *duration_text(uint64_t ms, char out[DATE_TEXT_BYTES]);
 
 #endif /* ADMIN_CLI_DATES_H_ */

@@ -83,7 +83,7 @@ static int search_titles(struct cli_link *link, struct title_search *search)
     int err = 0;
     for (unsigned part = 0; part < client_partitions(link->client) && err == 0; part++) {
         struct client_changed walk = {.part = (part_t)part, .after = slice_str("")};
-        err = sync_changed(link->task, &walk, visit_stream, search);
+        err = db_changed(link->task, &walk, visit_stream, search);
     }
     return err != 0 ? err : read_pending(search);
 }

@@ -22,13 +22,21 @@ bool output_is_json(void)
     return json_mode;
 }
 
+static char last_failure[4096];
+
+const char *cli_last_failure(void)
+{
+    return last_failure;
+}
+
 int cli_fail(int exit_code, const char *format, ...)
 {
-    char text[4096];
+    char text[sizeof(last_failure)];
     va_list args;
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
+    memcpy(last_failure, text, strlen(text) + 1);
     commands_fail("parley", json_mode, exit_code, text);
     return exit_code;
 }

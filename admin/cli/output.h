@@ -24,6 +24,7 @@ bool output_is_json(void);
 
 /* Print one line to stderr, with --json as {"error": "...", "exit": 1}. Returns exit_code. */
 PRINTF_LIKE(2, 3) int cli_fail(int exit_code, const char *format, ...);
+const char *cli_last_failure(void); /* The latest such line. */
 
 /* Print json as one line with --json, and otherwise the text. Returns EXIT_FINE. */
 PRINTF_LIKE(2, 3) int output_result(json_t *json, const char *format, ...);

@@ -5,7 +5,7 @@
 #include "chatd/proto/ids.h"
 #include "log/base/pack.h"
 
-enum { TRIES_MAX = 4, PAGE_STREAMS = 200 };
+enum { TRIES_MAX = 4 };
 
 /* ---- writing ---- */
 
@@ -35,43 +35,6 @@ int sync_commit_removal(struct db_txn *txn, struct slice user)
 
 /* ---- all streams ---- */
 
-SYNC_FUNCTION(ask_changed, client_changed)
-
-int sync_changed(struct task *task, struct client_changed *walk,
-                 int (*each)(void *arg, struct slice stream, const struct stream_head *head),
-                 void *arg)
-{
-    const struct task_block *mark = task_mark(task);
-    struct buf after = {0};
-    int err = 0;
-    buf_keep(&after, walk->after);
-    for (bool more = true; more;) {
-        struct client_changed page = {.part = walk->part,
-                                      .since = walk->since,
-                                      .after = buf_bytes(&after),
-                                      .limit_count = PAGE_STREAMS};
-        err = ask_changed(task, client_changed, &page);
-        if (after.len == 0) {
-            walk->index = page.index;
-            walk->time_ms = page.time_ms;
-        }
-        struct reader r = reader_of(buf_bytes(&page.streams));
-        while (err == 0 && reader_left(&r) > 0) {
-            struct stream_head head;
-            struct slice stream = read_slice(&r, STREAM_NAME_BYTES_MAX);
-            stream_head_decode(&r, &head);
-            buf_keep(&after, stream);
-            if (r.failed) err = ERR_CORRUPT;
-            if (err == 0 && each != NULL) err = each(arg, stream, &head);
-            task_free_since(task, mark);
-        }
-        more = err == 0 && page.more;
-        buf_free(&page.streams);
-    }
-    buf_free(&after);
-    return err;
-}
-
 struct chats_walk {
     int (*each)(void *arg, struct slice chat);
     void *arg;
@@ -93,7 +56,7 @@ int sync_chats_after(struct cli_link *link, struct slice after,
     for (unsigned part = first; part < client_partitions(link->client) && err == 0; part++) {
         struct client_changed walk = {.part = (part_t)part,
                                       .after = part == first ? after : slice_str("")};
-        err = sync_changed(link->task, &walk, chat_take, &(struct chats_walk){each, arg});
+        err = db_changed(link->task, &walk, chat_take, &(struct chats_walk){each, arg});
     }
     return err;
 }

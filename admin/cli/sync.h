@@ -7,6 +7,7 @@
 #define ADMIN_CLI_SYNC_H_
 
 #include "admin/cli/cli.h"
+#include "chatd/db/cluster.h"
 #include "chatd/db/partition_stream.h"
 
 /* For transactions that the client library builds itself: set request.done to sync_written, submit
@@ -46,13 +47,6 @@ MUST_CHECK int sync_commit(struct db_txn *txn);
 /* The same for one that removes user from a chat, which may be encrypted (chatd/db/roster.h). */
 MUST_CHECK int sync_commit_removal(struct db_txn *txn, struct slice user);
 
-/* Call each, unless it is NULL, for the streams of walk->part that changed after walk->since and
- * sort after walk->after. walk->index and time_ms then say up to where the list was complete. What
- * each allocates from the task is freed when it returns. */
-MUST_CHECK int sync_changed(struct task *task, struct client_changed *walk,
-                            int (*each)(void *arg, struct slice stream,
-                                        const struct stream_head *head),
-                            void *arg);
 /* All groups and direct chats, partition by partition. */
 MUST_CHECK int sync_chats(struct cli_link *link, int (*each)(void *arg, struct slice chat),
                           void *arg);

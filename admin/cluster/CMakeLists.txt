@@ -2,8 +2,10 @@
 target_sources(parley PRIVATE
   bootstrap.c
   bootstrap_command.c
+  cert_list.c
   cold_nodes.c
   cold_options.c
+  conditions.c
   data_key.c
   group_report.c
   init.c

@@ -1,14 +1,9 @@
 /* admin/cluster/cold_nodes.c -- see cold_nodes.h. */
 #include "admin/cluster/cold_nodes.h"
 
-#include "admin/cli/dates.h"
 #include "chatd/proto/json.h"
 
-enum {
-    SETTLE_MS = 30 * 1000,
-    POLL_MS = 100,
-    OVERDUE_MS = 10 * 3600 * 1000, /* Erasing the old key takes the rest of the 24 hours. */
-};
+enum { SETTLE_MS = 30 * 1000, POLL_MS = 100 };
 
 static const json_t *cold_of(const struct survey *survey, unsigned place)
 {
@@ -29,51 +24,28 @@ const char *cold_nodes_setting(const struct survey *survey, const char *key)
 
 /* ---- problems ---- */
 
-/* What is wrong with the node's bucket setting, compared with the others', or NULL. */
-static json_t *setting_problem(const struct survey *survey, unsigned place)
+const char *cold_nodes_cause(enum condition_id id)
 {
-    const char *common = cold_nodes_setting(survey, "bucket");
-    const char *own = text_of(survey, place, "bucket");
-    if (common == NULL || cold_of(survey, place) == NULL) return NULL;
-    if (own == NULL)
-        return json_sprintf("has no bucket: set cold-bucket = %s in its logd.ini and restart it",
-                            common);
-    if (strcmp(own, common) == 0) return NULL;
-    return json_sprintf(
-        "has cold-bucket = %s, but another node has %s: all nodes need the same one", own, common);
+    static const char *const CAUSES[CONDITIONS_COUNT] = {[CONDITION_BUCKET_DIFFERS] = "settings",
+                                                         [CONDITION_BUCKET_DOWN] = "bucket",
+                                                         [CONDITION_BUCKET_LOST] = "lost",
+                                                         [CONDITION_BUCKET_OVERDUE] = "overdue"};
+    return CAUSES[id];
 }
 
-static void problem_add(json_t *problems, unsigned node, const char *cause, json_t *text)
+static void problem_add(void *problems, enum condition_id id, unsigned node, const char *text)
 {
-    if (text == NULL) return;
-    json_array_append_new(problems,
-                          json_pack("{s:i, s:s, s:o}", "node", node, "cause", cause, "text", text));
+    if (cold_nodes_cause(id) != NULL)
+        json_array_append_new(problems, json_pack("{s:i, s:s, s:s}", "node", node, "cause",
+                                                  cold_nodes_cause(id), "text", text));
 }
 
 json_t *cold_nodes_problems(const struct survey *survey)
 {
-    char time[DATE_TEXT_BYTES];
+    struct health_facts facts;
     json_t *problems = json_array();
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *cold = cold_of(survey, i);
-        const char *error = text_of(survey, i, "error");
-        unsigned node = survey_node(survey, i);
-        json_t *setting = setting_problem(survey, i);
-        bool unset = setting != NULL && text_of(survey, i, "bucket") == NULL;
-        problem_add(problems, node, "settings", setting);
-        if (error != NULL && !unset)
-            problem_add(
-                problems, node, "bucket",
-                json_sprintf("has been unable to use the bucket for %s: %s",
-                             duration_text(survey_number(cold, "failing_ms"), time), error));
-        if (survey_number(cold, "lost") > 0)
-            problem_add(problems, node, "lost",
-                        json_string("found a missing or damaged object: run `parley cold verify`"));
-        if (survey_number(cold, "overdue_ms") > OVERDUE_MS)
-            problem_add(problems, node, "overdue",
-                        json_sprintf("is overdue in erasing deleted messages from the bucket (%s)",
-                                     duration_text(survey_number(cold, "overdue_ms"), time)));
-    }
+    conditions_of_survey(survey, &facts);
+    conditions_check(&facts, problem_add, problems);
     return problems;
 }
 
@@ -127,13 +99,14 @@ int cold_nodes_require(const struct survey *survey)
                             "cannot check the bucket of node %u, which is down or has no data: see "
                             "`parley status`",
                             node);
-        json_t *problem = setting_problem(survey, i);
-        if (problem == NULL) continue;
-        int rv = cli_fail(EXIT_FAILED, "node %u %s", node, json_string_value(problem));
-        json_decref(problem);
-        return rv;
     }
-    return 0;
+    json_t *problems = cold_nodes_problems(survey), *first = json_array_get(problems, 0);
+    int rv = !json_is_text(json_object_get(first, "cause"), "settings")
+                 ? 0
+                 : cli_fail(EXIT_FAILED, "node %" PRIu64 " %s", survey_number(first, "node"),
+                            json_member_text(first, "text"));
+    json_decref(problems);
+    return rv;
 }
 
 /* A node reports `sweeping` from before an upload until its transactions are decided. So it is

@@ -4,7 +4,7 @@
 #ifndef ADMIN_CLUSTER_COLD_NODES_H_
 #define ADMIN_CLUSTER_COLD_NODES_H_
 
-#include "admin/cli/survey.h"
+#include "admin/cluster/conditions.h"
 
 /* A setting of the first node that has a bucket, borrowed from the survey, or NULL. key: "bucket"
  * or "region". */
@@ -13,6 +13,7 @@ const char *cold_nodes_setting(const struct survey *survey, const char *key);
 /* The problems as an array of {node, cause, text}, which the caller frees. cause: "settings",
  * "bucket", "lost" or "overdue". */
 json_t *cold_nodes_problems(const struct survey *survey);
+const char *cold_nodes_cause(enum condition_id id); /* NULL: it is none of those. */
 bool cold_nodes_healthy(const struct survey *survey);
 /* Print the bucket and the problems, unless the cluster has neither. */
 void cold_nodes_print(const struct survey *survey);

@@ -3,6 +3,7 @@
 
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
+#include "chatd/health/conditions.h"
 
 enum {
     STALLED_MS = 5000,  /* A commit can wait for two of the slowest syncs. */
@@ -164,29 +165,16 @@ static bool any_store(const json_t *tree, const char *flag)
     return false;
 }
 
-/* Describe the first of the node's replicas that has a damaged file. False: none has. */
-static bool damage_words(const struct said *said, char out[HEALTH_TEXT_BYTES])
+/* Describe a condition that depends only on this node. False: it does not hold. */
+static bool condition_words(const struct said *said, enum condition_id id,
+                            char out[HEALTH_TEXT_BYTES])
 {
-    size_t i;
-    json_t *part;
-    json_array_foreach(json_object_get(said->tree, "partitions"), i, part)
-    {
-        if (survey_number(json_object_get(part, "store"), "damaged_runs") == 0) continue;
-        if (json_array_size(json_object_get(part, "voters")) > 1)
-            snprintf(out, HEALTH_TEXT_BYTES,
-                     "has a damaged file in part-%03u, which it repairs from another node: check "
-                     "its disk",
-                     (unsigned)survey_number(part, "part"));
-        else
-            snprintf(out, HEALTH_TEXT_BYTES,
-                     "has a damaged file in part-%03u, and no other copy: stop logd, move its "
-                     "directory aside, start it, then run `parley cluster recover OLD-FOLDER "
-                     "--salvage --backup FOLDER --nodes %s`",
-                     (unsigned)survey_number(part, "part"),
-                     json_string_value(json_object_get(said->tree, "client")));
-        return true;
-    }
-    return false;
+    struct buf text = {0};
+    CONDITIONS[id].of_node(NULL, &(struct health_node){.status = said->tree}, &text);
+    bool holds = text.len > 0;
+    if (holds) snprintf(out, HEALTH_TEXT_BYTES, "%.*s", (int)text.len, (const char *)text.data);
+    buf_free(&text);
+    return holds;
 }
 
 /* It answers here as a member, and had the time to connect to the others. */
@@ -280,18 +268,14 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (survey_place(said) == PLACE_TWICE)
         snprintf(out, HEALTH_TEXT_BYTES, "is also running at %s: stop the one that is a copy",
                  json_string_value(json_object_get(said->mapped, "client")));
-    else if (json_is_true(json_object_get(said->tree, "possible_loss")))
-        snprintf(out, HEALTH_TEXT_BYTES,
-                 "possible loss of acknowledged writes: inspect the file `overwritten` in its data "
-                 "directory (%llu %s) with `parley log dump`, then delete the file",
-                 (unsigned long long)survey_number(said->tree, "overwritten"),
-                 survey_number(said->tree, "overwritten") == 1 ? "entry" : "entries");
+    else if (condition_words(said, CONDITION_POSSIBLE_LOSS, out))
+        return out;
     else if (json_is_true(json_object_get(said->tree, "disk_low"))) /* Its log waits too. */
         snprintf(out, HEALTH_TEXT_BYTES, "disk full");
     else if (stall_us > HUNG_US)
         snprintf(out, HEALTH_TEXT_BYTES, "its disk has not responded for %llu s",
                  (unsigned long long)stall_us / 1000000);
-    else if (damage_words(said, out))
+    else if (condition_words(said, CONDITION_DAMAGE, out))
         return out;
     else if (stall_us > 0 && sync_us >= SLOW_US) /* An idle disk's last sync may be old. */
         snprintf(out, HEALTH_TEXT_BYTES, "its disk takes %.1f s per write", (double)sync_us / 1e6);
@@ -326,9 +310,8 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
                  "is rejecting subscriptions or presence updates (limit: %llu subscriptions), so "
                  "logins fail: raise `memory`, or add nodes",
                  (unsigned long long)survey_number(clients, "tails_limit"));
-    else if (json_object_get(json_object_get(said->tree, "data_keys"), "reload_error") != NULL)
-        snprintf(out, HEALTH_TEXT_BYTES,
-                 "rejected its data-key file, so it cannot restart: fix the file, and reload logd");
+    else if (condition_words(said, CONDITION_KEY_REJECTED, out))
+        return out;
     else if (any_store(said->tree, "no_room"))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "not enough disk space for compaction, so erased messages may remain on disk");

@@ -3,6 +3,7 @@
 
 #include "admin/cli/size_text.h"
 #include "admin/cluster/health.h"
+#include "chatd/db/cluster.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -10,68 +11,13 @@
 
 /* ---- the front-ends ---- */
 
-struct listing {
-    json_t *sessions; /* The reports, by the key of their session. */
-    bool answered, refused;
-};
-
-static void on_started(void *arg, const struct stream_head *head)
-{
-    (void)head;
-    ((struct listing *)arg)->answered = true;
-}
-
-static void on_ended(void *arg, int err)
-{
-    struct listing *listing = arg;
-    (void)err;
-    listing->answered = listing->refused = true;
-}
-
-static void on_session(void *arg, struct slice key, struct slice payload, bool present)
-{
-    struct listing *listing = arg;
-    json_t *tree = present ? json_loadb(payload.data, payload.len, 0, NULL) : NULL;
-    if (tree != NULL)
-        json_object_setn_new_nocheck(listing->sessions, key.data, key.len, tree);
-    else
-        json_object_deln(listing->sessions, key.data, key.len);
-}
-
-static json_t *sorted_by_name(json_t *sessions)
-{
-    json_t *all = json_array();
-    for (void *at = json_object_iter(sessions); at != NULL;
-         at = json_object_iter_next(sessions, at)) {
-        json_t *one = json_object_iter_value(at);
-        size_t i = json_array_size(all);
-        while (i > 0 && strcmp(json_member_text(json_array_get(all, i - 1), "name"),
-                               json_member_text(one, "name")) > 0)
-            i--;
-        json_array_insert(all, i, one);
-    }
-    return all;
-}
-
 static json_t *list_front_ends(struct cli *cli)
 {
-    static const struct tail_handlers HANDLERS = {
-        .started = on_started, .session = on_session, .ended = on_ended};
     struct cli_link link;
-    struct stream_head head;
     if (cli_open(cli, &link, false) != 0) return NULL;
-    struct listing listing = {.sessions = json_object()};
-    struct client_tail *tail =
-        client_tail_open(link.client, slice_str(INDEX_STREAM), TAIL_HEADS,
-                         (struct tail_position){0, 0}, true, &HANDLERS, &listing);
     link.task->deadline_ms = SURVEY_ASK_MS;
-    /* The sessions follow the start without an end marker, so they precede the next answer. */
-    bool listed = cli_run(&link, &listing.answered, SURVEY_ASK_MS) && !listing.refused &&
-                  db_head(link.task, slice_str(INDEX_STREAM), &head) == 0;
-    client_tail_close(tail);
+    json_t *all = json_incref(db_sessions(link.task, slice_str(INDEX_STREAM)));
     cli_close(&link);
-    json_t *all = listed ? sorted_by_name(listing.sessions) : NULL;
-    json_decref(listing.sessions);
     return all;
 }
 

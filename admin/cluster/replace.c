@@ -6,6 +6,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cluster/advice.h"
+#include "admin/cluster/conditions.h"
 
 enum {
     STEP_MS = 3000,
@@ -108,6 +109,18 @@ static int await_majority(const struct cli *cli, struct cli_link *link)
     }
 }
 
+static int check_settings(const struct cli *cli, uint8_t number, struct env_address at)
+{
+    struct cli all = *cli;
+    struct survey survey;
+    int rv = survey_make(&all, &survey);
+    if (rv != 0) return rv;
+    const struct identity_node *node = identity_find(&survey.map, number);
+    if (at.port == 0 && node != NULL) at = node->client;
+    survey_free(&survey);
+    return at.port == 0 ? 0 : conditions_check_newcomer(cli, &at);
+}
+
 int replace_node(struct cli *cli, uint8_t node, const struct env_address *at, json_t **result)
 {
     struct audit *audit;
@@ -115,6 +128,7 @@ int replace_node(struct cli *cli, uint8_t node, const struct env_address *at, js
     snprintf(on, sizeof(on), "node %u", (unsigned)node);
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = await_majority(cli, cli->link);
+    if (rv == 0) rv = check_settings(cli, node, *at);
     if (rv == 0) rv = record_begin(cli, cli->link, "cluster.replace", on, "", &audit);
     if (rv != 0) return rv;
     struct replacing r = {

@@ -11,6 +11,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/prompt.h"
 #include "admin/cluster/bootstrap.h"
+#include "admin/cluster/conditions.h"
 #include "admin/cluster/plan.h"
 
 enum {
@@ -207,6 +208,8 @@ static int resize_connected(struct cli *cli, struct resizing *r, bool dry_run)
     r->request.done = step_done;
     int rv = plan_make(r);
     if (rv == 0 && !output_is_json()) plan_tell(r);
+    for (unsigned i = 0; rv == 0 && r->request.kind == RESIZE_ADD && i < r->request.count; i++)
+        rv = conditions_check_newcomer(cli, &r->request.at[i]);
     if (rv == 0) rv = old_clients_check(r, dry_run);
     if (rv == 0 && !dry_run && !r->request.over) rv = plan_run(cli, r);
     if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_words[r->request.kind]);

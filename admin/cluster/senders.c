@@ -251,7 +251,7 @@ static int count_chat(void *arg, struct slice stream, const struct stream_head *
 
 static int count_period(struct scan *scan)
 {
-    return sync_changed(scan->task, &(struct client_changed){.part = scan->part}, count_chat, scan);
+    return db_changed(scan->task, &(struct client_changed){.part = scan->part}, count_chat, scan);
 }
 
 int senders_since(struct cli *cli, int64_t since_ms, int64_t until_ms, struct senders *out)

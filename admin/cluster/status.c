@@ -11,7 +11,7 @@
 #include "admin/cluster/key_report.h"
 #include "admin/cluster/node_version.h"
 #include "admin/cluster/region_report.h"
-#include "raft/client/layout.h"
+#include "log/base/pack.h"
 #include "raft/program/cert_watch.h"
 
 enum { LIST_BYTES = 1400, HANDOVER_POLLS = 3, HANDOVER_PAUSE_MS = 100 };
@@ -52,7 +52,8 @@ static unsigned node_leads(const json_t *tree)
 }
 
 static void status_json(const struct survey *survey, const struct part_view *views, unsigned count,
-                        const struct key_report *keys, bool healthy)
+                        const struct key_report *keys, const struct health_facts *facts,
+                        bool healthy)
 {
     json_t *nodes = json_array();
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
@@ -67,10 +68,11 @@ static void status_json(const struct survey *survey, const struct part_view *vie
         json_array_append_new(nodes, node);
     }
     char advice[ADVICE_BYTES];
-    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o}", "healthy", (int)healthy, "advice",
-                          advice_text(survey, advice), "level", (int)survey_level(survey), "nodes",
-                          nodes, "partitions", health_json(views, count), "encryption_at_rest",
-                          key_report_json(keys), "cold_problems", cold_nodes_problems(survey)));
+    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o}", "healthy", (int)healthy,
+                          "advice", advice_text(survey, advice), "level", (int)survey_level(survey),
+                          "nodes", nodes, "partitions", health_json(views, count),
+                          "encryption_at_rest", key_report_json(keys), "cold_problems",
+                          cold_nodes_problems(survey), "conditions", conditions_json(facts)));
 }
 
 static bool cert_expires_soon(const json_t *tree)
@@ -86,31 +88,6 @@ static void cert_words(const json_t *tree, char out[HEALTH_TEXT_BYTES])
     if (cert_expires_soon(tree))
         snprintf(out, HEALTH_TEXT_BYTES, "; its certificate expires in %" PRIu64 " day%s",
                  PLURAL(json_integer_value(json_object_get(tree, "cert_days"))));
-}
-
-/* A machine with several nodes runs them as instances of logd@.service. */
-static bool shares_machine(const struct identity *map, unsigned number)
-{
-    const struct identity_node *node = identity_find(map, (uint8_t)number);
-    for (unsigned i = 0; node != NULL && i < map->nodes_count; i++)
-        if (&map->nodes[i] != node && layout_same_machine(map->nodes[i].peer.host, node->peer.host))
-            return true;
-    return false;
-}
-
-static void renewal_print(const struct said *said)
-{
-    const json_t *tree = said->tree;
-    unsigned node = (unsigned)survey_number(tree, "node");
-    char unit[16];
-    snprintf(unit, sizeof(unit), shares_machine(&said->survey->map, node) ? "logd@%u" : "logd",
-             node);
-    if (!cert_expires_soon(tree)) return;
-    printf(
-        "to renew the certificate of node %u: in the folder with ca.key, delete any node%u.pem and "
-        "run `parley cert new node%u --role node --node %u`; copy the new file over the node's "
-        "cluster-cert, and run `systemctl reload %s` there\n",
-        node, node, node, node, unit);
 }
 
 /* Its zone, and what it has unless that is all. */
@@ -241,8 +218,32 @@ static void command_print(const struct survey *survey)
             "recover (from a data directory)\n");
 }
 
+/* The errors of a node are already in its row, or under the bucket. */
+static bool is_shown_above(enum condition_id id)
+{
+    return CONDITIONS[id].of_node != NULL && (CONDITIONS[id].flags & CONDITION_FAULT);
+}
+
+static void print_finding(void *arg, enum condition_id id, unsigned node, const char *text)
+{
+    (void)arg;
+    if (is_shown_above(id)) return;
+    printf("%s: ", condition_severity(&CONDITIONS[id]));
+    if (node != 0) printf("node %u ", node);
+    output_escaped(slice_str(text));
+    putchar('\n');
+}
+
+static void note_fault(void *healthy, enum condition_id id, unsigned node, const char *text)
+{
+    (void)node;
+    (void)text;
+    if (CONDITIONS[id].flags & CONDITION_FAULT) *(bool *)healthy = false;
+}
+
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,
-                         const struct key_report *keys, bool healthy)
+                         const struct key_report *keys, const struct health_facts *facts,
+                         bool healthy)
 {
     char list[LIST_BYTES];
     unsigned led = 0;
@@ -285,10 +286,9 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     cold_nodes_print(survey);
     command_print(survey);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        renewal_print(&survey->nodes[i]);
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], list)) printf("%s\n", list);
     if (change_moves(survey, list)) printf("%s\n", list);
+    conditions_check(facts, print_finding, NULL);
     if (large) problems_print(survey);
     char advice[ADVICE_BYTES];
     if (advice_text(survey, advice)[0] != '\0') printf("%s\n", advice);
@@ -330,12 +330,20 @@ static int run(struct cli *cli)
     char why[STATUS_WHY_BYTES];
     struct key_report keys;
     key_report_make(&survey, &keys);
-    bool healthy = !status_is_unhealthy(&survey, why) && cold_nodes_healthy(&survey) &&
-                   key_report_front_ends_healthy(&keys);
+    struct health_facts facts;
+    struct cli_link link;
+    conditions_of_survey(&survey, &facts);
+    /* Without a leader, the requests would only time out. */
+    bool linked = count > 0 && views[partition_of(slice_str(HEALTH_STREAM), count)].leader != 0 &&
+                  cli_open(cli, &link, false) == 0;
+    if (linked) conditions_read_stored(cli, &link, &facts);
+    bool healthy = !status_is_unhealthy(&survey, why) && key_report_front_ends_healthy(&keys);
+    conditions_check(&facts, note_fault, &healthy);
     if (output_is_json())
-        status_json(&survey, views, count, &keys, healthy);
+        status_json(&survey, views, count, &keys, &facts, healthy);
     else
-        status_table(&survey, views, count, &keys, healthy);
+        status_table(&survey, views, count, &keys, &facts, healthy);
+    if (linked) cli_close(&link);
     key_report_free(&keys);
     survey_free(&survey);
     return healthy ? EXIT_FINE : EXIT_UNHEALTHY;
@@ -346,7 +354,7 @@ const struct command COMMAND_STATUS = {
     .summary = "Show the health of the cluster and of each node",
     .details =
         "Each problem is shown with advice on fixing it. Scripts and monitoring can check the exit "
-        "code, which is 10 if the cluster is unhealthy.",
+        "code, which is 10 if the cluster is unhealthy. Warnings do not change it.",
     .example = "parley status --nodes 10.0.0.1:7001",
     .shared = CLI_CLUSTER,
     .run = run,

@@ -75,8 +75,8 @@ int pieces_of_cluster(struct cli_link *link, pieces_cb *each, void *arg)
 {
     int err = 0;
     for (unsigned part = 0; part < client_partitions(link->client) && err == 0; part++)
-        err = sync_changed(link->task, &(struct client_changed){.part = (part_t)part}, visit_stream,
-                           &(struct walk){link->task, each, arg});
+        err = db_changed(link->task, &(struct client_changed){.part = (part_t)part}, visit_stream,
+                         &(struct walk){link->task, each, arg});
     return err;
 }
 

@@ -117,15 +117,17 @@ static int read_notes(struct sweep *sweep, const char *last)
 }
 
 /* One wrong clock must not cause an early deletion. So an age is measured from the later of this
- * machine's and the cluster's time when the note was written, to the earlier of the two now. */
+ * machine's and the cluster's time when the note was written, to the trusted time now. */
 static int read_clocks(struct sweep *sweep, int64_t *earlier_ms, int64_t *later_ms)
 {
-    *earlier_ms = *later_ms = env_wall_ms(sweep->task->env);
+    *earlier_ms = db_expiry_ms(sweep->task);
+    *later_ms = env_wall_ms(sweep->task->env);
     if (sweep->options->dry_run) return 0;
     struct db_txn *txn = db_txn(sweep->task, slice_str(COLD_STREAM));
     db_set(txn, slice_str(COLD_SWEPT), db_time(sweep->task, *later_ms));
     int err = sync_commit(txn);
-    *(txn->outcome.time_ms < *earlier_ms ? earlier_ms : later_ms) = txn->outcome.time_ms;
+    if (txn->outcome.time_ms < *earlier_ms) *earlier_ms = txn->outcome.time_ms;
+    if (txn->outcome.time_ms > *later_ms) *later_ms = txn->outcome.time_ms;
     return err;
 }
 

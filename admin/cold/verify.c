@@ -1,9 +1,11 @@
 /* admin/cold/verify.c -- parley cold verify: read every piece from the bucket. The nodes only list
  * the pieces, so that their caches cannot hide a loss. */
 #include "admin/cli/size_text.h"
+#include "admin/cluster/cold_nodes.h"
 #include "admin/cold/check.h"
 
-static int verify(struct cli_link *link, struct objects *objects)
+/* own: it is the nodes' bucket, not a replica, so the result goes into the cluster's health. */
+static int verify(struct cli_link *link, struct objects *objects, bool own)
 {
     struct cold_check check;
     cold_check_init(&check, objects);
@@ -18,14 +20,16 @@ static int verify(struct cli_link *link, struct objects *objects)
     if (check.lost_records == 0) {
         output_text("cold history is intact: %" PRIu64 " record%s, %s\n", PLURAL(check.records),
                     SIZE_TEXT(check.bytes));
+        if (own) conditions_clear(link, REPORT_COLD_LOST);
         return EXIT_FINE;
     }
     fflush(stdout);
-    return cli_fail(
-        EXIT_FAILED,
-        "%" PRIu64 " of %" PRIu64 " cold records are lost, in %" PRIu64
-        " chat%s: restore the objects from the bucket's earlier versions or its replica",
-        check.lost_records, check.records, PLURAL(check.lost_streams));
+    int rv = cli_fail(EXIT_FAILED,
+                      "%" PRIu64 " of %" PRIu64 " cold records are lost, in %" PRIu64
+                      " chat%s: restore the objects from the bucket's earlier versions or its "
+                      "replica, then run `parley cold verify` again",
+                      check.lost_records, check.records, PLURAL(check.lost_streams));
+    return own ? conditions_report_failure(link, REPORT_COLD_LOST, "", rv) : rv;
 }
 
 static int run(struct cli *cli)
@@ -36,8 +40,11 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     rv = cli_connect(cli);
     if (rv == 0) rv = objects_open(&objects, cli->link, cli->options, &survey);
+    const char *named = ((const struct cold_options *)cli->options)->url;
+    const char *common = cold_nodes_setting(&survey, "bucket");
+    bool own = named[0] == '\0' || (common != NULL && strcmp(named, common) == 0);
     survey_free(&survey);
-    if (rv == 0) rv = verify(cli->link, &objects);
+    if (rv == 0) rv = verify(cli->link, &objects, own);
     objects_close(&objects);
     return rv;
 }

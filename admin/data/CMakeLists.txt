@@ -13,6 +13,7 @@ target_sources(parley PRIVATE
   export.c
   export_events.c
   forget.c
+  hold.c
   hot_rule.c
   in_bucket.c
   keep.c

@@ -60,6 +60,8 @@ static int run(struct cli *cli, enum group_action action)
         record_end(cli->link, audit, err);
     }
     if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such group", chat);
+    if (err == ERR_PERM && state.hold_version != 0)
+        return cli_fail(EXIT_FAILED, "%s was not deleted, because it is under a legal hold", chat);
     if (err == ERR_PERM)
         return cli_fail(EXIT_FAILED,
                         "%s was not deleted, because its retention policy is --forever; change "

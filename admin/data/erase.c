@@ -191,7 +191,7 @@ static int erase_in_streams(struct erasure *erasure)
     int err = 0;
     for (unsigned part = 0; part < client_partitions(erasure->link->client) && err == 0; part++) {
         struct client_changed walk = {.part = (part_t)part};
-        err = sync_changed(erasure->link->task, &walk, erase_in_stream, erasure);
+        err = db_changed(erasure->link->task, &walk, erase_in_stream, erasure);
     }
     return err;
 }

@@ -6,6 +6,7 @@
 #include "admin/data/batch.h"
 #include "admin/data/erase.h"
 #include "chatd/db/deletion.h"
+#include "chatd/db/hold.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -69,10 +70,11 @@ static bool needs_deletion(const struct erasure *erasure, const struct record_vi
 
 static int delete_events(struct erasure *erasure, struct slice chat)
 {
+    bool held;
+    int err = hold_read(erasure->link->task, chat, &held);
     struct db_scan *scan = scan_records(erasure->link->task, chat);
     struct batch batch = batch_begin(erasure->link->task, chat);
     seq_t first = 0, next = 0;
-    int err = 0;
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &erasure->lost_count);) {
         output_progress("erasing: %" PRIu64 " chat%s read, %" PRIu64 " message%s so far",
@@ -85,6 +87,9 @@ static int delete_events(struct erasure *erasure, struct slice chat)
             erasure->pins_left++;
             continue;
         }
+        if (held) err = hold_preserve(erasure->link->task, chat, record.seq);
+        if (err != 0) break;
+        erasure->held_count += held;
         erasure->messages_count += record.kind == EVENT_MSG;
         erasure->reactions_count += record.kind == EVENT_REACT;
         deletion_add(batch.txn, erasure->user, &record);

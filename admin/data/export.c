@@ -33,7 +33,7 @@ static int write_folder(struct export *export, const char *path, const char *wha
     struct audit *audit = NULL;
     int rv = outdir_begin(&export->outdir, path);
     if (rv != 0) return rv;
-    rv = record_begin(cli, cli->link, what, on, export->range, &audit);
+    rv = record_begin_copy(cli, cli->link, what, on, export->range, &audit);
     int err = rv == 0 ? fill_folder(export) : ERR_CANCELED;
     if (outdir_end(&export->outdir, err == 0) != 0) {
         err = ERR_IO;

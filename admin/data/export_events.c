@@ -3,6 +3,7 @@
 #include "admin/data/bytes.h"
 #include "admin/data/export.h"
 #include "admin/data/page.h"
+#include "chatd/db/hold.h"
 #include "chatd/db/imported.h"
 #include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
@@ -158,20 +159,24 @@ static int write_event(struct chat_out *chat, const struct record_view *record)
 static int write_events(struct chat_out *chat)
 {
     struct export *export = chat->export;
+    bool held = false; /* What a hold keeps is for the operator, not for a user's own export. */
+    int err = export->user.len == 0 ? hold_read(export->task, chat->id, &held) : 0;
     struct db_scan *scan = scan_records(export->task, chat->id);
     const struct task_block *mark = task_mark(export->task);
-    int err = 0;
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &export->lost_count);) {
         output_progress("exporting: %" PRIu64 " chat%s, %" PRIu64 " event%s so far",
                         PLURAL(export->chats_count), PLURAL(export->events_count));
+        task_free_since(export->task, mark);
+        if (held && (record.flags & RECORD_ERASED))
+            err = hold_recover(export->task, chat->id, &record);
+        if (err != 0) break;
         chat->time_ms = written_ms(&record, chat->time_ms);
         /* An import may have appended older events after this one. */
         if (export->until_ms != 0 && chat->time_ms >= export->until_ms) continue;
         if (chat->time_ms < export->since_ms) continue;
         if (export->user.len > 0 && !slice_equal(event_user(&record), export->user)) continue;
         err = write_event(chat, &record);
-        task_free_since(export->task, mark);
     }
     return err != 0 ? err : scan->err;
 }

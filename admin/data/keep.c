@@ -46,9 +46,11 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
     uint64_t bytes = keep_number(find_item(buf_bytes(&policy->rows), slice_str(KEEP_BYTES)).value);
     int err = own.version == 0 ? retention_default_of(link->task, policy->stream, &ms) : 0;
     if (err != 0) return err;
-    output_json(json_pack("{s:o, s:o, s:o*, s:o*}", "first", json_of_uint(head->first), "last",
-                          json_of_uint(head->last), "keep_ms", ms > 0 ? json_of_uint(ms) : NULL,
-                          "keep_bytes", bytes > 0 ? json_of_uint(bytes) : NULL));
+    bool held = find_item(buf_bytes(&policy->rows), slice_str(KEEP_HOLD)).version != 0;
+    output_json(json_pack(
+        "{s:o, s:o, s:o*, s:o*, s:o*}", "first", json_of_uint(head->first), "last",
+        json_of_uint(head->last), "keep_ms", ms > 0 ? json_of_uint(ms) : NULL, "keep_bytes",
+        bytes > 0 ? json_of_uint(bytes) : NULL, "held", held ? json_true() : NULL));
     if (head->first > head->last)
         output_text("no records; retention:");
     else
@@ -58,6 +60,7 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
                     own.version != 0 ? "" : " (the organization's default)");
     if (bytes > 0) output_text("%s the last %" PRIu64 " byte%s", ms > 0 ? "," : "", PLURAL(bytes));
     output_text(ms + bytes > 0 ? "\n" : " forever\n");
+    if (held) output_text("a legal hold suspends this policy\n");
     return 0;
 }
 

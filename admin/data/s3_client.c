@@ -47,6 +47,8 @@ int s3_fail(struct s3_client *client, const struct s3_request *request)
 {
     const char *code = s3_text(request, "Code"), *message = s3_text(request, "Message");
     if (client->why[0] != '\0') return ERR_IO;
+    int status = request->http.status;
+    client->refused = status == 403 || status == 405 || status == 409 || status == 412;
     if (message[0] == '\0') code = "", message = "check that this is an S3 endpoint";
     if (request->http.status < 0)
         snprintf(client->why, sizeof(client->why), "%.200s is not responding: %s",
@@ -107,52 +109,83 @@ int s3_page_more(struct s3_client *client, const struct s3_request *page, bool *
     return truncated[0] != '\0' ? 0 : s3_fail(client, page);
 }
 
+struct list_position {
+    struct buf after;
+    bool by_marker; /* The store ignores ListObjectsV2, and answers as its predecessor does. */
+};
+
 /* Amazon rejects an empty token, so the request for the first page has none. */
-static struct bucket_link page_link(struct slice prefix, struct slice token)
+static struct bucket_link page_link(struct slice prefix, bool folders,
+                                    const struct list_position *position)
 {
     struct bucket_link link = {.method = "GET", .object = slice_str("")};
-    size_t count = 0;
-    if (token.len > 0) link.fields[count++] = (struct link_field){"continuation-token", token};
-    link.fields[count++] = (struct link_field){"list-type", slice_str("2")};
-    link.fields[count] = (struct link_field){"prefix", prefix};
+    struct link_field *field = link.fields;
+    struct slice after = buf_bytes(&position->after);
+    if (!position->by_marker && after.len > 0)
+        *field++ = (struct link_field){"continuation-token", after};
+    if (folders) *field++ = (struct link_field){"delimiter", slice_str("/")};
+    *field++ = position->by_marker ? (struct link_field){"marker", after}
+                                   : (struct link_field){"list-type", slice_str("2")};
+    *field = (struct link_field){"prefix", prefix};
     return link;
+}
+
+/* last: the page's last key, or "". False: the page does not say how to go on. */
+static bool page_follow(const struct s3_request *page, const char *last,
+                        struct list_position *position)
+{
+    const char *next = s3_text(page, "NextContinuationToken");
+    if (next[0] == '\0' && (position->by_marker || position->after.len == 0)) {
+        position->by_marker = true;
+        next = s3_text(page, "NextMarker")[0] != '\0' ? s3_text(page, "NextMarker") : last;
+    }
+    if (next[0] == '\0' || slice_is(buf_bytes(&position->after), next)) return false;
+    buf_keep(&position->after, slice_str(next));
+    return true;
 }
 
 /* An incomplete list would make an old backup look like the newest, so it is an error. */
 static int fail_truncated(struct s3_client *client)
 {
     if (client->why[0] == '\0')
-        snprintf(
-            client->why, sizeof(client->why),
-            "%.200s returned an incomplete list of objects that cannot be continued; the store "
-            "must support ListObjectsV2",
-            client->bucket.origin);
+        snprintf(client->why, sizeof(client->why),
+                 "%.200s returned an incomplete list of objects that cannot be continued",
+                 client->bucket.origin);
     return ERR_IO;
 }
 
-int s3_list(struct s3_client *client, struct slice prefix,
-            void (*each)(void *arg, const char *key, uint64_t bytes), void *arg)
+static int list(struct s3_client *client, struct slice prefix, bool folders, s3_list_cb *each,
+                void *arg)
 {
     struct s3_exchange page = {0};
-    struct buf token = {0};
+    struct list_position position = {0};
     unsigned empty_pages = 0;
     int err = 0;
     for (bool more = true; more && err == 0;) {
-        err = s3_ask(client, &page, page_link(prefix, buf_bytes(&token)));
+        const char *last = "";
+        err = s3_ask(client, &page, page_link(prefix, folders, &position));
         if (err == 0) err = s3_page_more(client, &page.request, &more);
         if (err != 0) break;
-        empty_pages++;
-        for (struct s3_entry object = {0}; s3_next_object(&page.request, &object);) {
-            empty_pages = 0;
-            each(arg, object.key, object.bytes);
-        }
-        const char *next = s3_text(&page.request, "NextContinuationToken");
-        if (more &&
-            (next[0] == '\0' || slice_is(buf_bytes(&token), next) || empty_pages > EMPTY_PAGES_MAX))
+        for (struct s3_entry object = {0}; s3_next_object(&page.request, &object);
+             last = object.key)
+            if (!folders) each(arg, object.key, object.bytes);
+        for (struct s3_entry folder = {0}; folders && s3_next_folder(&page.request, &folder);)
+            each(arg, folder.key, 0);
+        empty_pages = last[0] == '\0' ? empty_pages + 1 : 0;
+        if (more && (!page_follow(&page.request, last, &position) || empty_pages > EMPTY_PAGES_MAX))
             err = fail_truncated(client);
-        buf_keep(&token, slice_str(next));
     }
     s3_exchange_end(&page);
-    buf_free(&token);
+    buf_free(&position.after);
     return err;
+}
+
+int s3_list(struct s3_client *client, struct slice prefix, s3_list_cb *each, void *arg)
+{
+    return list(client, prefix, false, each, arg);
+}
+
+int s3_list_folders(struct s3_client *client, struct slice prefix, s3_list_cb *each, void *arg)
+{
+    return list(client, prefix, true, each, arg);
 }

@@ -18,6 +18,7 @@ struct s3_client {
     struct s3 s3;
     bool reached;  /* The store has responded to some request. */
     char why[512]; /* The first failure, for the operator. */
+    bool refused;  /* Its status was one that a locked object can cause. */
 };
 void s3_client_start(struct s3_client *client, struct cli_link *link);
 void s3_client_close(struct s3_client *client); /* It need not have been started. */
@@ -41,9 +42,12 @@ int s3_fail(struct s3_client *client, const struct s3_request *request);
 
 /* Find out whether a list has another page. */
 MUST_CHECK int s3_page_more(struct s3_client *client, const struct s3_request *page, bool *more);
+typedef void s3_list_cb(void *arg, const char *key, uint64_t bytes);
 /* Call each for the objects whose keys start with prefix. The bucket's path must be its root.
  * Success means that the list was complete. */
-MUST_CHECK int s3_list(struct s3_client *client, struct slice prefix,
-                       void (*each)(void *arg, const char *key, uint64_t bytes), void *arg);
+MUST_CHECK int s3_list(struct s3_client *client, struct slice prefix, s3_list_cb *each, void *arg);
+/* The same for the folders directly below prefix. Their keys end in a slash. */
+MUST_CHECK int s3_list_folders(struct s3_client *client, struct slice prefix, s3_list_cb *each,
+                               void *arg);
 
 #endif /* ADMIN_DATA_S3_CLIENT_H_ */

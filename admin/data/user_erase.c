@@ -24,8 +24,13 @@ static void print_result(const struct erasure *erasure, const struct person_view
                   who, PLURAL(erasure->messages_count), PLURAL(erasure->reactions_count),
                   PLURAL(erasure->files_count), date_text(until_ms, until));
     free(who);
+    /* These warnings are printed with --json too. */
+    if (erasure->held_count > 0)
+        fprintf(stderr,
+                "parley: legal holds keep copies of %" PRIu64
+                " event%s, with their files, until they are lifted: see `parley hold list`\n",
+                PLURAL(erasure->held_count));
     if (erasure->pins_left == 0) return;
-    /* This warning is printed with --json too. */
     fprintf(stderr,
             "parley: %" PRIu64
             " pin%s cannot be erased below cluster level %d: run `parley cluster upgrade`, then "

@@ -15,6 +15,7 @@
 #include "admin/import/chat.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
+#include "chatd/db/hold.h"
 #include "log/base/bytes.h"
 #include "raft/part/keep.h"
 
@@ -196,6 +197,9 @@ int replace_begin(struct imported_chat *chat)
 {
     uint64_t version = chat->replaced_version, generation = chat->generation;
     if (!slice_is(chat->id, chat->import->replace_id)) return ERR_DIVERGED;
+    bool held;
+    int err = hold_read(chat->task, chat->id, &held);
+    if (err != 0 || held) return err != 0 ? err : ERR_PERM;
     stage_remark(chat->stage, "replaced", "chats whose earlier import is erased", chat->id.data);
     chat->emptied = chat->kind == STAGED_DIRECT;
     if (chat->import->dry_run) {
@@ -203,7 +207,7 @@ int replace_begin(struct imported_chat *chat)
         return 0;
     }
     /* A transaction that was sent twice is rejected the second time, so the result decides. */
-    int err = retire(chat);
+    err = retire(chat);
     if (err == 0 || err == ERR_REJECTED) err = chat_locate(chat);
     if (err != 0) return err;
     return chat->replaced_version != version || chat->generation > generation ? 0 : ERR_EXISTS;

@@ -195,3 +195,39 @@ groups:
         annotations:
           summary: No backup from the last 36 hours has been verified
           description: See `journalctl -u 'parley-backup*'`, or "Schedule backups" in admin/docs/backup-and-recovery.md (in /usr/share/doc/parley).
+      # These follow the health conditions that the front-ends check every minute.
+      - alert: ParleySettings
+        expr: max by (name) (chatd_health_condition{alert="ParleySettings"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: A node has an invalid setting, or one that differs from the other nodes
+          description: Run `parley status` for details and advice.
+      - alert: ParleyCheckFailed
+        expr: max by (name) (chatd_health_condition{alert="ParleyCheckFailed"}) == 1
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: A check found a damaged backup, lost cold history or a rollback
+          description: Run `parley status` for details and advice.
+      - alert: ParleyBackupFails
+        expr: max by (name) (chatd_health_condition{alert="ParleyBackupFails"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: A backup job has failed
+          description: Run `parley status` for details and advice.
+      - alert: ParleyDiskLow
+        expr: max by (name) (chatd_health_condition{alert="ParleyDiskLow"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: A node is low on disk space and rejects file uploads
+          description: Run `parley status` for details and advice.
+      - alert: ParleyClock
+        expr: max by (name) (chatd_health_condition{alert="ParleyClock"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: A clock is wrong, or was wrong earlier
+          description: Run `parley status` for details and advice.

@@ -1,4 +1,5 @@
 target_sources(parley_chat PRIVATE
+  expiry.c
   op_integrations.c
   op_retention.c
   op_settings.c

@@ -1,11 +1,14 @@
-/* chatd/admin/op_retention.c -- retention and retention.set: how long messages are kept.
+/* chatd/admin/op_retention.c -- retention, retention.count and retention.set: how long messages are
+ * kept.
  *
  * The audit log has these changes under the same actions as those of `parley retention` and
  * `parley org retention`. */
+#include "chatd/admin/expiry.h"
 #include "chatd/admin/group_view.h"
-#include "chatd/admin/retention.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
+
+enum { COUNT_MS_MAX = 3000 };
 
 static const char *const KINDS[RETENTION_KINDS] = {"groups", "direct"};
 
@@ -50,18 +53,42 @@ static int set_default(struct rpc *rpc, uint64_t days)
     return retention_set_default(rpc->task, kind, days) == 0 ? 0 : ERR_UNKNOWN;
 }
 
+static int read_policy(struct rpc *rpc, struct retention *out)
+{
+    *out = (struct retention){.days = (uint64_t)arg_number(rpc->args, "days")};
+    out->forever = out->days == 0 && arg_given(rpc->args, "days");
+    if ((arg_text(rpc->args, "c").len > 0) != arg_given(rpc->args, "kind")) return 0;
+    return rpc_bad_field(rpc, "kind", "or c is required, but not both");
+}
+
+static int op_retention_count(struct rpc *rpc)
+{
+    struct slice chat = arg_text(rpc->args, "c");
+    struct expiry_count count = {0};
+    struct retention policy;
+    int err = read_policy(rpc, &policy);
+    if (err == 0 && chat.len > 0) err = require_visible(rpc, chat);
+    if (err != 0) return err;
+    err = chat.len > 0
+              ? expiry_of_policy(rpc->task, chat, policy, &count)
+              : expiry_of_default(rpc->task, (enum retention_kind)arg_choice(rpc->args, "kind"),
+                                  policy.days, COUNT_MS_MAX, &count);
+    out_key_uint(rpc->reply, "events", count.records);
+    out_key_bool(rpc->reply, "partial", count.partial || err == ERR_COLD || err == ERR_COLD_LOST);
+    return err == ERR_COLD || err == ERR_COLD_LOST ? 0 : err;
+}
+
 static int op_retention_set(struct rpc *rpc)
 {
     struct slice chat = arg_text(rpc->args, "c");
-    struct retention policy = {.days = (uint64_t)arg_number(rpc->args, "days")};
-    policy.forever = policy.days == 0 && arg_given(rpc->args, "days");
-    if ((chat.len > 0) == arg_given(rpc->args, "kind"))
-        return rpc_bad_field(rpc, "kind", "or c is required, but not both");
+    struct retention policy;
+    int err = read_policy(rpc, &policy);
+    if (err != 0) return err;
     if (client_level(rpc->task->client) < LEVEL_TOLD)
         return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
     if (chat.len == 0) return set_default(rpc, policy.days);
 
-    int err = rpc_audit_as(rpc, "keep", chat, retention_text(rpc->task, policy));
+    err = rpc_audit_as(rpc, "keep", chat, retention_text(rpc->task, policy));
     if (err == 0) err = require_visible(rpc, chat);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(rpc->task, chat);
@@ -87,6 +114,21 @@ const struct op_row RETENTION_OPS[] = {
                        "interrupted. Set it again")),
      .example = "{}",
      .answer = "{\"groups\":0,\"direct\":365,\"partial\":false}"},
+
+    {.name = "retention.count",
+     .run = op_retention_count,
+     .flags = OP_ORG_ADMIN,
+     .pool = POOL_SCAN,
+     .does = "Counts what `retention.set` with the same fields would delete at once, and changes "
+             "nothing. For administrators of the organization.",
+     .fields = FIELDS(OPTIONAL("kind", CHOICE, "as in `retention.set`", CHOICES(KINDS)),
+                      OPTIONAL("c", CHAT, "as in `retention.set`"),
+                      OPTIONAL("days", INT, "as in `retention.set`", .max = KEEP_DAYS_MAX)),
+     .answers = FIELDS(ALWAYS("events", "int", "the number of messages and other events"),
+                       ALWAYS("partial", "bool",
+                              "`true` if there may be more, because counting stops after 3 s")),
+     .example = "{\"kind\":\"direct\",\"days\":365}",
+     .answer = "{\"events\":0,\"partial\":false}"},
 
     {.name = "retention.set",
      .run = op_retention_set,

@@ -34,7 +34,9 @@ static void said_put(struct room *room, struct slice user, int64_t ms, uint64_t 
 {
     struct said *said = said_find(room, user), *oldest;
     int64_t pace_ms = (int64_t)room->about.rules.pace_s * 1000;
+    int64_t now_ms = env_wall_ms(room->rooms->env);
     if (user.len > ID_BYTES_MAX) return;
+    if (ms > now_ms) ms = now_ms; /* After a wrong clock, events can be dated days ahead. */
     for (int i = 0; i < FORGET_LOOK && said == NULL; i++) {
         oldest = room->pace.said;
         if (oldest == NULL || oldest->ms + pace_ms > ms) break;
@@ -86,7 +88,7 @@ uint32_t pace_ask(struct room *room, struct slice user, struct slice producer, u
     const struct said *said = said_find(room, user);
     if (said != NULL && said->what == what) return 0;
     int64_t left_ms = said == NULL ? 0 : said->ms + pace_ms - now_ms;
-    if (left_ms > 0) return (uint32_t)(left_ms < pace_ms ? left_ms : pace_ms);
+    if (left_ms > 0 && left_ms <= pace_ms) return (uint32_t)left_ms; /* Else the clock went back. */
     said_put(room, user, now_ms, what);
     return 0;
 }

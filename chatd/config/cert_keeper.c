@@ -19,6 +19,7 @@ static int load(struct cert_keeper *keeper, char why[CERT_WHY_BYTES])
     cert_date(until_ms, date);
     diag_info(keeper->diag, "tls", "certificate loaded until=\"%s\" file=%s", date,
               config->tls_cert);
+    (void)https_validity(keeper->https, &keeper->watch.from_ms, &until_ms);
     cert_watch_set(&keeper->watch, until_ms);
     return 0;
 }

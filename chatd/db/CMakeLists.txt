@@ -2,10 +2,12 @@ target_sources(parley_chat PRIVATE
   access_rows.c
   audit.c
   chat_codec.c
+  cluster.c
   db.c
   directory.c
   followed.c
   group_state.c
+  hold.c
   keys.c
   lists.c
   lock.c

@@ -42,22 +42,24 @@ int group_state_read(struct task *task, struct slice chat, struct group_state *o
     if (chat_parse(chat, NULL, NULL) != CHAT_GROUP) return ERR_NO_STREAM;
     int err = db_query(task, &query);
     struct item_view kind = find_item(buf_bytes(&query.rows), slice_str(CHAT_KIND));
-    struct item_view settings, title, deleted, retention;
+    struct item_view settings, title, deleted, retention, hold;
     if (err == 0 && kind.version == 0) err = ERR_NO_STREAM; /* Its import is not complete. */
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_SETTINGS), &settings);
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_TITLE), &title);
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_DELETED), &deleted);
     if (err == 0) err = db_get(task, chat, slice_str(KEEP_MS), &retention);
+    if (err == 0) err = db_get(task, chat, slice_str(KEEP_HOLD), &hold);
     if (err != 0) return err;
     *out = (struct group_state){.chat = chat,
                                 .title = task_copy(task, title.value),
                                 .rules = chat_rules_of(task_copy(task, settings.value).data),
                                 .archived = slice_is(kind.value, KIND_ARCHIVED),
                                 .deleted = deleted.version != 0,
-                                .held = slice_is(retention.value, "0"),
+                                .held = slice_is(retention.value, "0") || hold.version != 0,
                                 .last = query.head.last,
                                 .version = kind.version,
-                                .retention_version = retention.version};
+                                .retention_version = retention.version,
+                                .hold_version = hold.version};
     return 0;
 }
 
@@ -145,6 +147,7 @@ static void write_deletion(struct db_txn *txn, const struct group_state *state)
     static const char *const DROPPED[] = {CHAT_TITLE, CHAT_TOPIC, CHAT_SETTINGS, CHAT_PREVIEW,
                                           KEEP_TIMES};
     db_if_version(txn, slice_str(KEEP_MS), state->retention_version);
+    db_if_version(txn, slice_str(KEEP_HOLD), state->hold_version);
     for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)
         db_drop(txn, slice_str(DROPPED[i]));
     db_put(txn, (struct txn_set){.key = slice_str(CHAT_DELETED), .flags = TXN_SET_STAMP});

@@ -28,10 +28,11 @@ struct group_state {
     struct slice chat, title;
     struct chat_rules rules;
     bool archived, deleted;
-    bool held;        /* Its retention policy is to keep everything, which forbids deleting it. */
+    bool held;        /* A legal hold or the policy to keep everything forbids deleting it. */
     seq_t last;       /* Its last event. */
     uint64_t version; /* The version of the CHAT_KIND attribute. */
     uint64_t retention_version;
+    uint64_t hold_version; /* 0 unless it is under a legal hold. */
 };
 /* ERR_NO_STREAM: there is no such group. */
 MUST_CHECK int group_state_read(struct task *task, struct slice chat, struct group_state *out);

@@ -153,6 +153,13 @@ enum event_kind {
 #undef X
 };
 
+/* ---- What was deleted from a chat under a legal hold (chatd/db/hold.h, LEVEL_HOLDS) ----
+ * Each record is the payload of one event. */
+
+#define HELD_STREAM "held/" /* <chat> */
+#define HELD_EVENT "e/"     /* <seq in the chat>: empty, and stamped with its record. */
+enum { HELD_PAYLOAD = 1 };
+
 /* ---- The followers of a chat's threads (chatd/messages/followers.h) ----
  * Keys are <seq of the thread's message>/<user>; the value is "1" (follows) or "0". */
 
@@ -473,6 +480,15 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
 /* The key identifies a backup folder, and the value its latest backup (admin/backup/rollback.h). */
 #define BACKUPS_STREAM "sys/backups"
+
+/* <u64 that identifies a folder>: its u64 generation (admin/backup/lineage.h, LEVEL_HOLDS). */
+#define BACKUPS_GENERATION "generation/"
+
+/* Health (chatd/health/facts.h). Each front-end claims a session here. All values are JSON. */
+#define HEALTH_STREAM "sys/health"
+#define HEALTH_REPORT "r/"    /* <kind>: what a command has found. */
+#define HEALTH_ANNOUNCED "a/" /* <condition>: the administrators were told that it has started. */
+#define HEALTH_BOT "bot"      /* The id of the bot that tells them, as plain text. */
 
 /* Written by `parley cold sweep`. */
 #define COLD_STREAM "sys/cold"

@@ -1,6 +1,7 @@
 /* chatd/files/gc.c -- see gc.h. */
 #include "chatd/files/gc.h"
 
+#include "chatd/db/hold.h"
 #include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
 
@@ -23,7 +24,10 @@ static int find_use(struct task *task, struct slice id, int64_t *keep_ms)
         CHECK(key_strip(item.key, FILE_CHAT, &chat));
         int err = reference_find(task, chat, id, 0, NULL, &found);
         if (err != 0 && err != ERR_NO_STREAM) return err;
-        if (found.seq > 0 || found.uncertain) {
+        bool needed = found.seq > 0 || found.uncertain;
+        err = needed ? 0 : hold_read(task, chat, &needed);
+        if (err != 0) return err;
+        if (needed) {
             *keep_ms = found.seq > 0 && found.head.first > 1 ? DAY_MS : WEEK_MS;
             return 0;
         }

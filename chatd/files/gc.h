@@ -1,8 +1,10 @@
 /* chatd/files/gc.h -- garbage collection: a file is removed when no message attaches it.
  *
  * A file is checked when one of its messages is deleted, and when its entry in DUE_STREAM is due
- * (chatd/files/job.c). It stays while some chat has a message with its tag that is not deleted. It
- * also stays for GC_GRACE_MS after a message tried to attach it, as that may still be committed.
+ * (chatd/files/job.c). It stays while some chat has a message with its tag that is not deleted, or
+ * had one and is under a legal hold. It also stays for GC_GRACE_MS after a message tried to attach
+ * it, as that may still be committed.
+ *
  * Thread: the loop's. Tests: files_test. */
 #ifndef CHATD_FILES_GC_H_
 #define CHATD_FILES_GC_H_

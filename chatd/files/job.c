@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/cluster.h"
 #include "chatd/files/gc.h"
 #include "chatd/files/s3_move.h"
 #include "chatd/files/s3_upload.h"
@@ -40,10 +41,10 @@ static int reschedule(struct task *task, struct due_entry *entry, int64_t time_m
 
 /* *again_ms is the entry's next time, or 0 to drop it. */
 static int check_entry(struct task *task, struct worker *worker, const struct due_entry *entry,
-                       int64_t *again_ms)
+                       int64_t now_ms, int64_t *again_ms)
 {
-    int err = gc_check_file(task, env_wall_ms(task->env), entry->id, again_ms);
-    if (entry->once && *again_ms > env_wall_ms(task->env) + GC_GRACE_MS) *again_ms = 0;
+    int err = gc_check_file(task, now_ms, entry->id, again_ms);
+    if (entry->once && *again_ms > now_ms + GC_GRACE_MS) *again_ms = 0;
     if (err != 0 || *again_ms == 0 || entry->once || !worker->front->config->files.in_s3)
         return err;
     int64_t move_ms;
@@ -52,8 +53,9 @@ static int check_entry(struct task *task, struct worker *worker, const struct du
     return err;
 }
 
-/* Handle the first entry of the queue if it is due. Returns whether to go on with the next. */
-static bool collect_next(struct task *task, struct worker *worker)
+/* Handle the first entry of the queue if it is due. Returns whether to go on with the next.
+ * *lag_ms: how far the trusted time is behind the clock, or -1 until an entry makes that matter. */
+static bool collect_next(struct task *task, struct worker *worker, int64_t *lag_ms)
 {
     struct slice rows;
     struct item_view item;
@@ -62,13 +64,18 @@ static bool collect_next(struct task *task, struct worker *worker)
     struct due_entry entry = {.id = slice_from(item.key, DUE_KEY_BYTES - FILE_ID_BYTES),
                               .time_ms = strtoll(task_copy(task, item.key).data, NULL, 16),
                               .once = slice_is(item.value, DUE_ONCE)};
-    int64_t now_ms = env_wall_ms(task->env), again_ms;
+    if (entry.time_ms > env_wall_ms(task->env)) return false;
+    if (*lag_ms < 0) {
+        int64_t expiry_ms = db_expiry_ms(task);
+        *lag_ms = env_wall_ms(task->env) - expiry_ms;
+    }
+    int64_t now_ms = env_wall_ms(task->env) - *lag_ms, again_ms;
     if (entry.time_ms > now_ms) return false;
 
     /* Claim the entry by postponing it, so that the other front-ends leave it alone. */
     int err = reschedule(task, &entry, now_ms + CLAIM_MS);
     if (err != 0) return err == ERR_REJECTED;
-    err = check_entry(task, worker, &entry, &again_ms);
+    err = check_entry(task, worker, &entry, now_ms, &again_ms);
     if (err != 0) return err != ERR_CANCELED;
     if (again_ms != entry.time_ms) err = reschedule(task, &entry, again_ms);
     return err == 0 || err == ERR_REJECTED;
@@ -77,7 +84,8 @@ static bool collect_next(struct task *task, struct worker *worker)
 static void collect_due_files(struct task *task, struct worker *worker)
 {
     const struct task_block *mark = task_mark(task);
-    while (collect_next(task, worker))
+    int64_t lag_ms = -1;
+    while (collect_next(task, worker, &lag_ms))
         task_free_since(task, mark);
 }
 

@@ -60,6 +60,10 @@ static int act(struct rpc *rpc, enum group_action action)
         }
         if (err != 0) return err;
         err = group_act(rpc->task, &state, action, rpc->user, role);
+        if (err == ERR_PERM && state.hold_version != 0)
+            return rpc_fail(rpc, FAULT_DENIED,
+                            "an operator has protected this group from deletion: archive it "
+                            "instead");
         if (err == ERR_PERM)
             return rpc_fail(rpc, FAULT_DENIED,
                             "this group's retention policy is to keep all messages: archive it "

@@ -8,6 +8,7 @@
 #include "chatd/messages/send_prepare.h"
 
 #include "chatd/db/audit.h"
+#include "chatd/db/hold.h"
 #include "chatd/db/rank.h"
 #include "chatd/messages/attach.h"
 #include "chatd/messages/followers.h"
@@ -50,11 +51,14 @@ static void note_target(struct send *send, uint16_t kind, bool threaded, struct 
 
 /* ---- the target, and the followers of a thread ---- */
 
-/* A user who may not reply makes nobody a follower. */
-static void join_thread(struct task *task, struct send *send)
+/* Write what must precede the commit: the copies that a legal hold keeps of a deleted event, or the
+ * followers of a thread. A user who may not reply makes nobody a follower. */
+static void write_ahead(struct task *task, struct send *send)
 {
+    bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE;
+    int err = deletes ? hold_preserve(task, send_chat(send), send->re) : 0;
     struct seat *seat = send_seat(send);
-    int err = seat == NULL ? ERR_CANCELED : 0;
+    if (err == 0 && seat == NULL) err = ERR_CANCELED;
     if (err == 0 && send->thread != 0 && send->target.kind == EVENT_MSG && !send->target.threaded &&
         has_permission(send, seat->room))
         err = reply_prepare(task, send, seat->room);
@@ -174,7 +178,7 @@ static void look_up(struct task *task, struct send *send)
     }
     err = audit_deletion(task, send);
     if (err == 0)
-        join_thread(task, send);
+        write_ahead(task, send);
     else
         fail_unsent(send, err);
 }
@@ -249,8 +253,8 @@ static void room_loaded(struct room_waiter *waiter, int err)
     bool target_known = send_target(send) == 0 || find_target(send, seat->room);
     if (!target_known || (send->sender.announcements && !has_permission(send, seat->room)))
         send_run(send, look_up);
-    else if (send->thread != 0)
-        send_run(send, join_thread);
+    else if (send->thread != 0 || send->kind == EVENT_DEL)
+        send_run(send, write_ahead);
     else if (send->mentions.online && send->sender.role != ROLE_NONE)
         send_run(send, find_online);
     else

@@ -5,6 +5,7 @@
  * listed by who closed it, and a finished action by its result. */
 #include "chatd/db/audit.h"
 #include "chatd/db/deletion.h"
+#include "chatd/db/hold.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
@@ -157,6 +158,8 @@ static int delete_reported(struct rpc *rpc, const struct record_view *report)
         !slice_equal(event_user(&message), plain_member(report->payload, "u")))
         return 0;
 
+    err = hold_preserve(rpc->task, chat, seq);
+    if (err != 0) return err;
     struct db_txn *txn = db_txn(rpc->task, chat);
     db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = seq});
     deletion_add(txn, rpc->user, &message);

@@ -134,6 +134,19 @@ free_files:
     return rv;
 }
 
+bool https_validity(struct https *https, int64_t *from_ms, int64_t *until_ms)
+{
+    if (https == NULL) return false;
+    pthread_mutex_lock(&https->mutex);
+    const X509 *x509 = https->context == NULL ? NULL : SSL_CTX_get0_certificate(https->context);
+    if (x509 != NULL) {
+        *from_ms = cert_from_ms(x509);
+        *until_ms = cert_until_ms(x509);
+    }
+    pthread_mutex_unlock(&https->mutex);
+    return x509 != NULL;
+}
+
 struct ssl_st *https_accept(struct https *https, int fd)
 {
     pthread_mutex_lock(&https->mutex);

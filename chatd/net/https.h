@@ -22,6 +22,9 @@ void https_destroy(struct https *https); /* NULL is fine; open connections outli
 MUST_CHECK int https_load(struct https *https, const char *cert_path, const char *key_path,
                           int64_t now_ms, int64_t *until_ms, char why[CERT_WHY_BYTES]);
 
+/* When the certificate in use begins and ends. False: there is none. https may be NULL. */
+bool https_validity(struct https *https, int64_t *from_ms, int64_t *until_ms);
+
 /* Our end of a connection over fd, which is borrowed; the caller frees it (SSL_free). NULL: there
  * is no certificate. */
 struct ssl_st *https_accept(struct https *https, int fd);

@@ -73,6 +73,13 @@ bool s3_next_object(const struct s3_request *request, struct s3_entry *object)
     return next_entry(request, "Contents", object);
 }
 
+bool s3_next_folder(const struct s3_request *request, struct s3_entry *folder)
+{
+    if (!next_entry(request, "CommonPrefixes", folder)) return false;
+    folder->key = child_text(folder->node, "Prefix");
+    return true;
+}
+
 static void free_response(void *response)
 {
     xmlFreeDoc(response);

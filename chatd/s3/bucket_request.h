@@ -55,6 +55,8 @@ struct s3_entry {
 };
 bool s3_next_part(const struct s3_request *request, struct s3_entry *part);
 bool s3_next_object(const struct s3_request *request, struct s3_entry *object);
+/* In a list with a delimiter: the key is a common prefix, which ends in the delimiter. */
+bool s3_next_folder(const struct s3_request *request, struct s3_entry *folder);
 
 /* The body that completes an upload is S3_COMPLETE_BEGIN, each part, and S3_COMPLETE_END. */
 #define S3_COMPLETE_BEGIN "<CompleteMultipartUpload>"

@@ -152,7 +152,7 @@ static void map_give(struct grid *grid, uint64_t cluster, bool filled)
 
 static void grid_form(struct grid *grid)
 {
-    map_give(grid, 0xaa, false);
+    map_give(grid, 0xab, false); /* An even id would be that of a restored cluster. */
     /* Looking at every replica after every event would take a large grid minutes. */
     for (unsigned ms = 0; grid->parts_count > GRID_PARTS && !grid_settled(grid); ms += 50) {
         CHECK(ms < 20000);

@@ -40,7 +40,9 @@ enum {
     LEVEL_COLD = 8,          /* Old records may be stored in a bucket. */
     LEVEL_SCALE = 9,         /* More than 7 nodes or 256 partitions, and maps above 16 KiB. */
     LEVEL_WORKPLACE = 9,     /* Channel settings, second factors and more (chatd/db/schema.h). */
-    LEVEL_MAX = 9,           /* Of this build. */
+    LEVEL_HOLDS = 10,        /* Legal holds, and revocations of version 2 (admin/backup/). */
+    LEVEL_TRUSTED_TIME = 10, /* Nodes send each other that time (raft/node/node_clock.c). */
+    LEVEL_MAX = 10,          /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

@@ -49,6 +49,7 @@
     X(timeouts_fixed, "timeouts ignore the measured sync and round-trip times")             \
     X(slow_disk_stalled, "a disk that is only slow counts as one that hangs")               \
     X(handover_unapplied, "leadership goes to a replica that has not applied its log")      \
+    X(clock_forgotten, "after a start, retention believes whatever the clocks say")         \
     X(map_saved_on_loop, "a new cluster map is synced on the event loop")                   \
     X(folder_unchecked, "a node starts with another node's data directory")                 \
     X(salt_reused, "two encrypted files get the same salt")                                 \

@@ -1,7 +1,9 @@
 /* log/cold/object.c -- see object.h.
  *
  * Every key encrypts exactly one message, so the nonce is constant. A key is the SHA-256 of the
- * object's seed and the piece's offset: it reveals neither the seed nor any other key. */
+ * object's seed and the piece's offset and content: it reveals neither the seed nor any other key.
+ * A machine that resumes twice from one memory snapshot draws the same random numbers twice, so the
+ * content goes into each key, and the first key into the object's name. */
 #include "log/cold/object.h"
 
 #include <inttypes.h>
@@ -80,7 +82,8 @@ static bool piece_crypt(struct slice stream, const struct cold_piece *piece, uin
     return authentic;
 }
 
-static void key_derive(const struct cold_object *object, struct cold_piece *piece)
+static void key_derive(const struct cold_object *object, struct slice stream, struct slice plain,
+                       struct cold_piece *piece)
 {
     uint8_t offset[8];
     struct sha sha;
@@ -89,8 +92,23 @@ static void key_derive(const struct cold_object *object, struct cold_piece *piec
     sha_begin(&sha);
     sha_add(&sha, (struct slice){object->seed, sizeof(object->seed)});
     sha_add(&sha, (struct slice){offset, sizeof(offset)});
+    sha_add(&sha, stream);
+    sha_add(&sha, plain);
     sha_end(&sha, piece->key);
     sha_close(&sha);
+}
+
+static void name_derive(struct cold_name *name, const struct cold_piece *first)
+{
+    uint8_t digest[SHA_BYTES];
+    struct sha sha;
+    sha_init(&sha);
+    sha_begin(&sha);
+    sha_add(&sha, (struct slice){name->random, sizeof(name->random)});
+    sha_add(&sha, (struct slice){first->key, sizeof(first->key)});
+    sha_end(&sha, digest);
+    sha_close(&sha);
+    memcpy(name->random, digest, sizeof(name->random));
 }
 
 /* ---- writing ---- */
@@ -152,10 +170,11 @@ int cold_object_add(struct cold_object *object, struct slice stream, struct read
     int err = records_scan(&scan, &piece);
     if (err != 0) return err;
     struct slice plain = read_bytes(records, reader_left(records) - reader_left(&scan));
-    piece.object = object->name;
     piece.offset = (uint32_t)bytes->len;
     piece.plain_bytes = (uint32_t)plain.len;
-    key_derive(object, &piece);
+    key_derive(object, stream, plain, &piece);
+    if (piece.offset == 0) name_derive(&object->name, &piece);
+    piece.object = object->name;
     buf_u8(bytes, PIECE_VERSION);
     size_t packed = lz4_pack(plain, bytes);
     buf_put(bytes, no_tag, sizeof(no_tag));

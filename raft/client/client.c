@@ -125,6 +125,19 @@ void client_status(struct client *client, struct client_status *req)
                req->deadline_ms, req, &req->impl);
 }
 
+void client_member_status(struct client *client, struct client_status *req)
+{
+    client_ask(client, WIRE_STATUS, client_node_by_number(client, (uint8_t)req->node),
+               (struct slice){NULL, 0}, req->deadline_ms, req, &req->impl);
+}
+
+unsigned client_members(const struct client *client, uint8_t numbers[NODES_MAX])
+{
+    for (unsigned i = 0; i < client->map.nodes_count; i++)
+        numbers[i] = client->map.nodes[i].number;
+    return client->map.nodes_count;
+}
+
 void client_form(struct client *client, struct client_form *req)
 {
     client_ask(client, WIRE_FORM, client_node_listed(client, req->node), req->map, req->deadline_ms,

@@ -210,6 +210,10 @@ struct client_status {
 };
 void client_status(struct client *client, struct client_status *req);
 
+/* The same for the node whose number is req->node. client_members lists those numbers. */
+void client_member_status(struct client *client, struct client_status *req);
+unsigned client_members(const struct client *client, uint8_t numbers[NODES_MAX]);
+
 /* The address at this place in the config's list. */
 struct env_address client_address(const struct client *client, unsigned place);
 

@@ -167,7 +167,8 @@ struct probe {
     struct cold_monitor *monitor;
     struct lost_piece target; /* With an empty stream, only the first byte of an object is read. */
     struct buf sealed, records;
-    bool recovered;
+    bool scrubbing; /* It is from monitor_check. */
+    bool recovered, lost;
 };
 
 static void probe_run(struct job *job)
@@ -185,15 +186,21 @@ static void probe_run(struct job *job)
     probe->recovered =
         err == 0 && stream.len > 0 &&
         cold_piece_open(stream, piece, buf_bytes(&probe->sealed), &probe->records) == 0;
+    probe->lost = stream.len > 0 && !probe->recovered && (err == 0 || err == ERR_NOT_FOUND);
 }
 
 static void probe_done(struct job *job)
 {
     struct probe *probe = CONTAINER_OF(job, struct probe, job);
     struct cold_monitor *monitor = probe->monitor;
-    monitor->probed_ms = env_now_ms(monitor->env);
-    if (!probe->recovered) return;
-    lost_remove(monitor, lost_find(monitor, &probe->target.piece));
+    const struct lost_piece *target = &probe->target;
+    unsigned place = lost_find(monitor, &target->piece);
+    if (!probe->scrubbing) monitor->probed_ms = env_now_ms(monitor->env);
+    if (probe->lost && probe->scrubbing)
+        wrapper_lost(&monitor->wrapper, (struct slice){target->stream, target->stream_len},
+                     &target->piece);
+    if (!probe->recovered || place == monitor->health.lost_count) return;
+    lost_remove(monitor, place);
     monitor->probe_due = monitor->health.lost_count > 0;
 }
 
@@ -204,9 +211,27 @@ static void probe_release(struct job *job)
     buf_free(&probe->records);
 }
 
+static const struct job_kind PROBE = {probe_run, probe_done, probe_release, ENV_CLASS_REMOTE};
+
+bool monitor_can_check(const struct cold_monitor *monitor)
+{
+    return monitor->probe.first == NULL && !monitor->stopped && monitor->health.error[0] == '\0';
+}
+
+void monitor_check(struct cold_monitor *monitor, struct slice stream,
+                   const struct cold_piece *piece)
+{
+    CHECK(monitor_can_check(monitor));
+    struct probe *probe = mem_zero(sizeof(*probe));
+    probe->monitor = monitor;
+    probe->scrubbing = true;
+    probe->target = (struct lost_piece){.stream_len = stream.len, .piece = *piece};
+    memcpy(probe->target.stream, stream.data, stream.len);
+    job_start(monitor->env, &monitor->probe, &PROBE, &probe->job);
+}
+
 static void probe_tick(struct cold_monitor *monitor, const struct outcomes *seen)
 {
-    static const struct job_kind kind = {probe_run, probe_done, probe_release, ENV_CLASS_REMOTE};
     unsigned lost_count = monitor->health.lost_count;
     bool failing = seen->error[0] != '\0';
     uint64_t pause_ms = failing || seen->wants_probe ? PROBE_FAILING_MS
@@ -226,7 +251,7 @@ static void probe_tick(struct cold_monitor *monitor, const struct outcomes *seen
         probe->target.piece.object = seen->failed_object;
     else if (lost_count > 0)
         probe->target = monitor->lost[monitor->lost_next++ % lost_count];
-    job_start(monitor->env, &monitor->probe, &kind, &probe->job);
+    job_start(monitor->env, &monitor->probe, &PROBE, &probe->job);
 }
 
 /* ---- the tick ---- */

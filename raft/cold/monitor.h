@@ -27,6 +27,12 @@ void monitor_tick(struct cold_monitor *monitor);
 struct cold_bucket *monitor_bucket(struct cold_monitor *monitor);
 bool monitor_has_bucket(const struct cold_monitor *monitor);
 
+/* Read a piece in the background, and report it if it is lost. Both arguments are copied. The
+ * monitor can check one at a time, and none while the bucket is failing. */
+bool monitor_can_check(const struct cold_monitor *monitor);
+void monitor_check(struct cold_monitor *monitor, struct slice stream,
+                   const struct cold_piece *piece);
+
 /* As of the last tick. */
 struct cold_health {
     char error[COLD_WHY_BYTES];   /* Why reads fail; empty if they work. */

@@ -70,6 +70,8 @@ struct node_config {
     uint64_t wal_file_bytes;       /* WAL_FILE_BYTES in the product. */
     const struct cert_watch *cert; /* Borrowed; told to operators. NULL: no certificate. */
     const char *encrypted;         /* device_encrypted of dir; told to operators. NULL: unknown. */
+    const char *disk_id;           /* Borrowed: device_id of dir, for operators. May be NULL. */
+    bool trust_clock;              /* The trusted time (trusted_time.h) jumps with the clocks. */
     const struct data_keys *data_keys; /* Copied; may be NULL. Encrypts the node's files. */
     /* Borrowed; why the last reload rejected the key file. NULL or empty if it did not. */
     const char *data_key_error;
@@ -123,7 +125,10 @@ struct node_view {
     uint64_t overwritten_count; /* and this many entries were saved. */
     uint64_t started_ms;        /* env's clock. */
     const struct store_budget *budget;
-    bool low; /* The disk is nearly full. */
+    bool low;          /* The disk is nearly full. */
+    bool scarce;       /* What is left of it is kept for messages, so files are refused. */
+    int64_t expiry_ms; /* Records expire by this time (trusted_time.h); 0: none do. */
+    uint64_t held_ms;  /* How far that is behind the clocks. */
     struct env *env;
     bool restoring;          /* It has part of a restore's data, and no cluster yet. */
     const struct node *node; /* For node_key_usage. */

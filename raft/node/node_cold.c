@@ -22,6 +22,8 @@ void node_cold_open(struct node *node)
                                             .arg = node});
     for (unsigned i = 0; i < node->local.parts_count; i++)
         mover_add_part(node->member.mover, node->local.parts[i]);
+    if (monitor_has_bucket(node->member.monitor))
+        node->member.scrub = cold_scrub_create(node->env, node->member.monitor);
 }
 
 void node_cold_tick(struct node *node)
@@ -32,6 +34,8 @@ void node_cold_tick(struct node *node)
     }
     monitor_tick(node->member.monitor);
     mover_tick(node->member.mover);
+    if (node->member.scrub != NULL && node->state == NODE_RUNNING)
+        cold_scrub_tick(node->member.scrub, node->member.parts, node->identity.parts_count);
 }
 
 struct cold_status node_cold_status(const struct node *node)

@@ -7,6 +7,7 @@
 
 #include "log/env/job.h"
 #include "log/store/repartition.h"
+#include "raft/cold/scrub.h"
 #include "raft/node/balance.h"
 #include "raft/node/folder_keys.h"
 #include "raft/node/node.h"
@@ -29,6 +30,7 @@ enum node_item {
     NODE_ITEM_COLD,  /* For mover_receive. From LEVEL_COLD on. */
     NODE_ITEM_MAP_VERSION, /* u64 version of the sender's map. This and the next: LEVEL_SCALE. */
     NODE_ITEM_MAP_REQUEST, /* Empty; the response is NODE_ITEM_MAP. */
+    NODE_ITEM_TIME,        /* u64 trusted time of the sender. From LEVEL_TRUSTED_TIME on. */
 };
 
 enum node_state {
@@ -54,11 +56,12 @@ struct member {
     struct install *install;
     struct cold_monitor *monitor;
     struct mover *mover;
-    struct links *links;    /* From RUNNING on. */
-    int replay_err;         /* What part_replayed said first, */
-    part_t replay_part;     /* and of which partition. */
-    batch_t formed_with;    /* FORMING ends when the WAL is durable up to here. */
-    unsigned closing_count; /* CLOSING: links and install. */
+    struct cold_scrub *scrub; /* NULL without a bucket. */
+    struct links *links;      /* From RUNNING on. */
+    int replay_err;           /* What part_replayed said first, */
+    part_t replay_part;       /* and of which partition. */
+    batch_t formed_with;      /* FORMING ends when the WAL is durable up to here. */
+    unsigned closing_count;   /* CLOSING: links and install. */
 };
 
 /* Open all that a member has; the node is FORMING or RUNNING then. On an error the caller shuts
@@ -97,6 +100,21 @@ struct part *local_part(const struct node *node, part_t part); /* NULL unless it
 void local_tick(struct node *node);
 void local_close(struct node *node);   /* Waits for the worker. The partitions are closed next. */
 void local_abandon(struct node *node); /* env is gone; local_close follows. */
+
+/* ---- node_clock.c: the time by which records expire ---- */
+
+struct node_clock {
+    struct trusted_time trusted;
+    int64_t expiry_ms;             /* The earlier of that and the clocks; 0: nothing may expire. */
+    uint64_t held_ms;              /* How far that is behind the clocks. */
+    uint64_t passed_ms, shared_ms; /* When it was last advanced, and last saved and sent. */
+    bool guessed;                  /* It rests on nothing but this node's clock. */
+};
+
+void node_clock_open(struct node *node);
+void node_clock_tick(struct node *node);
+void node_clock_tell(struct node *node, uint64_t to); /* Send NODE_ITEM_TIME to this raft id. */
+MUST_CHECK int node_clock_receive(struct node *node, struct slice bytes);
 
 /* ---- node_cold.c: cold history ---- */
 
@@ -294,6 +312,7 @@ struct node {
     struct node_past past;
     struct seeding seeding;
     struct node_disk disk;
+    struct node_clock clock;
     struct balance balance;
     struct timing timing;
     struct election_log election_log;

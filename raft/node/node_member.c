@@ -149,6 +149,7 @@ int member_open(struct node *node, char *why, size_t why_bytes)
     node->member.monitor = monitor_create(node->env, node->diag, node->config.cold_bucket);
     int err = 0;
     if (node->past.seen == NULL) err = past_load(node, why, why_bytes);
+    if (err == 0) node_clock_open(node);
     if (err == 0) err = local_open_parts(node, why, why_bytes);
     if (err == 0) err = log_open(node, why, why_bytes);
     if (err == 0) err = parts_start(node, why, why_bytes);
@@ -173,6 +174,7 @@ void member_shut(struct node *node)
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++)
         if (member->parts[i] != NULL) part_close(member->parts[i]);
     if (mover != NULL) mover_destroy(mover);
+    cold_scrub_destroy(member->scrub);
     if (member->monitor != NULL) monitor_destroy(member->monitor);
     if (member->wal != NULL) wal_close(member->wal);
     if (member->confirm != NULL) confirm_destroy(member->confirm);

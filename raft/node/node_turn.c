@@ -276,6 +276,8 @@ static int item_receive(struct node *node, uint64_t from, uint8_t kind, struct s
             return place_receive(node, bytes);
         case NODE_ITEM_VOTED:
             return past_receive(node, bytes);
+        case NODE_ITEM_TIME:
+            return node_clock_receive(node, bytes);
         case NODE_ITEM_COLD:
             return mover_receive(node->member.mover, identity_node_of(from), bytes);
         case NODE_ITEM_PING:
@@ -304,7 +306,9 @@ static void links_up(void *arg, uint64_t to, enum link_class class, bool up)
 {
     struct node *node = arg;
     /* libraft, confirm and install repeat what was lost. */
-    if (up && class == LINK_MESSAGES) map_say(node, to);
+    if (!up || class != LINK_MESSAGES) return;
+    map_say(node, to);
+    node_clock_tell(node, to);
 }
 
 static void links_replaced(void *arg, uint64_t by)
@@ -404,6 +408,7 @@ void node_tick(struct env_timer *timer)
         local_tick(node);
         share_tick(node);
         timing_tick(node);
+        node_clock_tick(node);
         election_log_tick(&node->election_log);
         /* All partitions in one turn: their messages share frames. */
         for (unsigned i = 0; i < node->local.parts_count; i++)

@@ -26,6 +26,8 @@ struct seen {
     batch_t condemned;
     uint64_t identity; /* The file's current identity; 0: unknown. */
     uint64_t stamp;    /* Its identity when this node last took part; 0: none was recorded. */
+    struct trusted_time time;
+    bool has_time, time_unsaved;
     uint64_t saved_ms;
     int err; /* Of the last write. */
 
@@ -56,8 +58,13 @@ static uint64_t slot_encode(struct seen *seen, uint8_t out[SLOT_BYTES])
         buf_u64(&text, seen->places[i].batch);
     }
     buf_u64(&text, hash64(buf_bytes(&text)));
-    if (seen->stamp != 0) {
+    if (seen->stamp != 0 || seen->has_time) {
         buf_u64(&text, seen->stamp);
+        buf_u64(&text, hash64(buf_bytes(&text)));
+    }
+    if (seen->has_time) {
+        buf_u64(&text, (uint64_t)seen->time.ms);
+        buf_u64(&text, seen->time.behind_ms);
         buf_u64(&text, hash64(buf_bytes(&text)));
     }
     CHECK(text.len <= SLOT_BYTES);
@@ -89,6 +96,10 @@ static void slot_decode(struct seen *seen, const uint8_t *slot)
     uint64_t stamp = read_u64(&r);
     sum = hash64((struct slice){slot, (size_t)(r.at - slot)});
     seen->stamp = read_u64(&r) == sum ? stamp : 0;
+    seen->time.ms = (int64_t)read_u64(&r);
+    seen->time.behind_ms = read_u64(&r);
+    sum = hash64((struct slice){slot, (size_t)(r.at - slot)});
+    seen->has_time = read_u64(&r) == sum;
     seen->number = number;
     seen->condemned = condemned;
     seen->count = count;
@@ -172,9 +183,10 @@ static void save_done(struct env_work *work)
 void seen_tick(struct seen *seen)
 {
     uint64_t now_ms = env_now_ms(seen->env);
-    if (seen->saved_version == seen->version || seen->saving) return;
+    if ((seen->saved_version == seen->version && !seen->time_unsaved) || seen->saving) return;
     if (seen->saved_ms != 0 && now_ms - seen->saved_ms < SEEN_SAVE_MS) return;
     seen->saving = true;
+    seen->time_unsaved = false;
     seen->offset = slot_encode(seen, seen->slot);
     seen->saved_version = seen->version;
     seen->saved_ms = now_ms;
@@ -210,6 +222,18 @@ int seen_pardon(struct seen *seen)
 batch_t seen_condemned(const struct seen *seen)
 {
     return seen->condemned;
+}
+
+bool seen_time(const struct seen *seen, struct trusted_time *out)
+{
+    if (seen->has_time) *out = seen->time;
+    return seen->has_time;
+}
+
+void seen_save_time(struct seen *seen, struct trusted_time time)
+{
+    seen->time = time;
+    seen->has_time = seen->time_unsaved = true;
 }
 
 bool seen_is_copy(const struct seen *seen)

@@ -48,6 +48,7 @@
 #include "log/base/limits.h"
 #include "log/env/diag.h"
 #include "log/env/env.h"
+#include "raft/node/trusted_time.h"
 
 struct seen; /* Opaque. Made by seen_open, ended by seen_close. */
 
@@ -79,6 +80,10 @@ MUST_CHECK bool seen_beyond(const struct seen *seen, uint64_t id, uint64_t start
 unsigned seen_places(const struct seen *seen, struct seen_place out[NODES_MAX]);
 /* Grows whenever a place changes. */
 uint64_t seen_version(const struct seen *seen);
+
+/* The file also keeps the node's trusted time. False: it has none. */
+MUST_CHECK bool seen_time(const struct seen *seen, struct trusted_time *out);
+void seen_save_time(struct seen *seen, struct trusted_time time); /* A later tick writes it. */
 
 /* Whether this folder was copied since its node last took part. */
 bool seen_is_copy(const struct seen *seen);

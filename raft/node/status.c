@@ -337,6 +337,19 @@ static json_t *cold_json(const struct node_view *view)
     return object;
 }
 
+static json_t *clock_json(const struct node_view *view)
+{
+    int64_t now_ms = env_wall_ms(view->env), latest_ms = now_ms;
+    for (unsigned i = 0; i < view->identity->parts_count; i++) {
+        if (!node_part_active(view->node, (part_t)i)) continue;
+        int64_t entry_ms = store_facts(part_store(view->parts[i]))->time_ms;
+        if (entry_ms > latest_ms) latest_ms = entry_ms;
+    }
+    return json_pack("{s:I, s:I, s:I, s:o}", "wall_ms", (json_int_t)now_ms, "entries_ms",
+                     (json_int_t)latest_ms, "expiry_ms", (json_int_t)view->expiry_ms, "held_ms",
+                     number(view->held_ms));
+}
+
 static void member_json(const struct node_view *view, json_t *object)
 {
     set(object, "cluster", hex(view->identity->cluster));
@@ -359,6 +372,7 @@ static void member_json(const struct node_view *view, json_t *object)
     set(object, "times", times_json(view));
     set(object, "links", links_json(view->links));
     set(object, "cold", cold_json(view));
+    set(object, "clock", clock_json(view));
     set(object, "clients", clients_json(view->serve));
 }
 
@@ -391,13 +405,19 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "disk_low", json_boolean(view->low));
     set(object, "disk_tight", json_boolean(status_disk_tight(view)));
     set(object, "disk_free_bytes", err == 0 ? number(disk_free_bytes) : json_null());
+    set(object, "disk_scarce", json_boolean(view->scarce));
+    set(object, "disk_id", text_or_null(view->config->disk_id));
+    const struct cold_bucket *bucket = view->config->cold_bucket;
+    set(object, "cold_bucket", text_or_null(bucket == NULL ? NULL : bucket->url));
     const char *encrypted = view->config->encrypted;
     set(object, "encrypted", json_string(encrypted == NULL ? "unknown" : encrypted));
     set(object, "data_keys", data_keys_json(view));
     set(object, "memory", memory);
     uint64_t cert_s;
-    if (view->config->cert != NULL && cert_watch_left(view->config->cert, &cert_s))
+    if (view->config->cert != NULL && cert_watch_left(view->config->cert, &cert_s)) {
         set(object, "cert_days", number(cert_s / 86400));
+        set(object, "cert_until_ms", number((uint64_t)view->config->cert->until_ms));
+    }
     if (view->identity != NULL)
         member_json(view, object);
     else

@@ -19,6 +19,9 @@
 #define KEEP_BYTES "keep_bytes"
 #define KEEP_SIZES "keep_sizes" /* The leader's own notes (raft/part/part_keep.c). */
 
+/* While a stream has this attribute, no policy applies to it. From LEVEL_HOLDS on. */
+#define KEEP_HOLD "keep_hold"
+
 #define KEEP_RULE "keep_rule/"
 
 /* A rule for cold history, stored like KEEP_RULE. Its value is the age in ms at which records move

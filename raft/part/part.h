@@ -102,6 +102,8 @@ uint8_t part_leader_node(const struct part *part); /* Node number, or 0 when unk
 term_t part_term(const struct part *part);
 index_t part_applied(const struct part *part);
 int64_t part_time_ms(const struct part *part); /* The time that an entry would carry now. */
+/* The median of the voters' clocks, or this node's clock if none was heard of. */
+int64_t part_clocks_ms(const struct part *part);
 
 /* The stream in which this replica last saw a KEEP_HOT rule (raft/part/keep.h). */
 struct part_cold_rules {
@@ -145,7 +147,9 @@ struct part_config {
     unsigned heartbeat_ms;  /* part_tick is called this often. */
     size_t log_bytes;       /* The gate's budget for its log in memory, until part_share. */
     size_t unwritten_bytes; /* What may wait for the node's disk, of all partitions. */
-    struct diag *diag;      /* Borrowed. */
+    /* Borrowed. An upper limit on the time that retention uses. 0: nothing expires. */
+    const int64_t *expiry_ms;
+    struct diag *diag;                 /* Borrowed. */
     struct election_log *election_log; /* Borrowed. */
     struct window *bulk_window;        /* Borrowed. For the files of all partitions. */
     struct part_host host;

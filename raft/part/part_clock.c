@@ -18,11 +18,6 @@ void clock_begin(struct part *part, index_t last_found)
     part->clock.last_found = last_found;
 }
 
-bool clock_known(const struct part *part)
-{
-    return part->clock.known;
-}
-
 static int compare_times(const void *a, const void *b)
 {
     int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
@@ -44,6 +39,12 @@ static bool clocks_median(const struct part *part, int64_t *median)
     qsort(times, count, sizeof times[0], compare_times);
     *median = times[(count - 1) / 2];
     return true;
+}
+
+int64_t part_clocks_ms(const struct part *part)
+{
+    int64_t clocks_ms;
+    return clocks_median(part, &clocks_ms) ? clocks_ms : env_wall_ms(part->env);
 }
 
 static void clock_note(struct part *part, int64_t time_ms)

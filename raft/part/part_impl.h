@@ -304,7 +304,6 @@ struct clock {
 };
 
 void clock_begin(struct part *part, index_t last_found);
-bool clock_known(const struct part *part);
 void clock_applied(struct part *part, index_t index); /* The store's last entry is `index` now. */
 int64_t clock_next(struct part *part); /* For the entry that is proposed now; it counts as seen. */
 /* What time it is for streams: as an entry of now would say, or a little less. */

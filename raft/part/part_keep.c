@@ -87,8 +87,6 @@ struct part_keep {
     struct reader found; /* Of walk.streams: those not looked at yet. */
     uint64_t walk_ms, pass_ms;
     bool walking, looking;
-    int64_t now_ms;        /* For retention, */
-    uint64_t passed_ms;    /* when this was env_passed_ms. */
     struct buf cold_rules; /* The stream that has the KEEP_HOT rules. */
     uint64_t cold_rules_version;
     uint64_t hot_only_until_ms; /* The bucket failed, so looks do not wait for it until then. */
@@ -157,7 +155,8 @@ void keep_applied(struct part_keep *keep, const struct applied_txn *applied)
         if (rule) sweep_end(keep);
         if (slice_starts(txn->sets[i].key, KEEP_HOT)) cold_rules_note(keep, txn->stream);
         if (rule || slice_equal(txn->sets[i].key, slice_str(KEEP_MS)) ||
-            slice_equal(txn->sets[i].key, slice_str(KEEP_BYTES)))
+            slice_equal(txn->sets[i].key, slice_str(KEEP_BYTES)) ||
+            slice_is(txn->sets[i].key, KEEP_HOLD))
             slot_take(keep, txn->stream)->changed = true;
     }
 }
@@ -222,7 +221,8 @@ static void look_write(struct part_keep *keep)
     struct buf sizes = {0}, bytes = {0};
     struct txn_check checks[] = {
         {.kind = TXN_IF_VERSION, .key = slice_str(KEEP_MS), .number = look->ms_version},
-        {.kind = TXN_IF_VERSION, .key = slice_str(KEEP_BYTES), .number = look->bytes_version}};
+        {.kind = TXN_IF_VERSION, .key = slice_str(KEEP_BYTES), .number = look->bytes_version},
+        {.kind = TXN_IF_ABSENT, .key = slice_str(KEEP_HOLD)}};
     for (unsigned i = 0; i < look->pieces_count; i++) {
         buf_varint(&sizes, look->pieces[i].last);
         buf_varint(&sizes, look->pieces[i].bytes);
@@ -376,17 +376,11 @@ static void age_ask(struct part_keep *keep, uint64_t cutoff_ms)
         look_ask(keep, STORE_RECORDS_AT, cutoff_ms, 1, age_done);
 }
 
-/* Clocks that are wrong for some seconds may move the time of entries by years, and shall not take
- * everybody's records along: for retention time passes at most twice as fast as it does. */
-static int64_t age_now(struct part_keep *keep)
+/* Wrong clocks may have moved the time of entries by years. */
+static int64_t age_now(const struct part_keep *keep)
 {
-    uint64_t passed_ms = env_passed_ms(keep->part->env);
-    int64_t now_ms = clock_now(keep->part);
-    int64_t most_ms = keep->now_ms + 2 * (int64_t)(passed_ms - keep->passed_ms);
-    if (keep->now_ms != 0 && now_ms > most_ms) now_ms = most_ms;
-    keep->now_ms = now_ms;
-    keep->passed_ms = passed_ms;
-    return now_ms;
+    int64_t now_ms = clock_now(keep->part), limit_ms = *keep->part->config.expiry_ms;
+    return now_ms < limit_ms ? now_ms : limit_ms;
 }
 
 /* ---- rules ---- */
@@ -451,6 +445,7 @@ static void policy_done(struct store_query *query, int err)
     struct look *look = &keep->look;
     struct reader r = reader_of(buf_bytes(&query->rows));
     struct slice times = {NULL, 0};
+    bool held = false;
     if (look_over(keep, err)) return;
     while (reader_left(&r) > 0 && !r.failed) {
         struct item_view item;
@@ -461,6 +456,8 @@ static void policy_done(struct store_query *query, int err)
         } else if (slice_equal(item.key, slice_str(KEEP_BYTES))) {
             look->bytes = keep_number(item.value);
             look->bytes_version = item.version;
+        } else if (slice_is(item.key, KEEP_HOLD)) {
+            held = true;
         } else if (slice_equal(item.key, slice_str(KEEP_SIZES))) {
             pieces_read(look, item.value);
         } else if (slice_equal(item.key, slice_str(KEEP_TIMES))) {
@@ -472,6 +469,7 @@ static void policy_done(struct store_query *query, int err)
     if (look->ms_version == 0) look->ms = look->rule_ms;
     rules_read(keep, buf_bytes(&query->rows));
     int64_t now_ms = age_now(keep);
+    if (held || now_ms == 0) look->ms = look->bytes = 0;
     bool ages = look->ms != 0 && look->ms < (uint64_t)now_ms;
     if (ages) look->trim = keep_time_first(times, (uint64_t)now_ms - look->ms);
     if (ages)
@@ -550,7 +548,6 @@ static void walk_tick(struct part_keep *keep, uint64_t now_ms)
 void keep_tick(struct part_keep *keep)
 {
     uint64_t now_ms = env_now_ms(keep->part->env);
-    if (clock_known(keep->part)) (void)age_now(keep);
     if (keep->looking || keep->sweep.listing) return;
     if (level_of(keep->part->config.store.level) < LEVEL_TRIM) return;
     if (!keep->walking && reader_left(&keep->found) > 0) {

@@ -15,7 +15,7 @@ static void look(struct env_timer *timer)
             watch->diag, "cert",
             "the certificate has expired and will be rejected: replace it and reload setting=%s",
             watch->setting);
-    else if (left_s < (uint64_t)CERT_WARN_DAYS * DAY_S)
+    else if (env_wall_ms(watch->env) > cert_warn_from_ms(watch->from_ms, watch->until_ms))
         diag_warn(watch->diag, "cert",
                   "the certificate expires soon: replace it and reload setting=%s days=%u",
                   watch->setting, (unsigned)(left_s / DAY_S));

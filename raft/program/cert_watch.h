@@ -10,11 +10,20 @@
 
 enum { CERT_WARN_DAYS = 30 };
 
-/* Embedded by a daemon; all of it is private. All zeroes: no certificate. */
+/* When the warnings about a certificate start. ACME clients renew a short-lived one when a third of
+ * its life is left, so it is reported only in the last quarter. from_ms: 0 if it is not known. */
+static inline int64_t cert_warn_from_ms(int64_t from_ms, int64_t until_ms)
+{
+    int64_t month_ms = (int64_t)CERT_WARN_DAYS * 86400000, quarter_ms = (until_ms - from_ms) / 4;
+    return until_ms - (quarter_ms < month_ms ? quarter_ms : month_ms);
+}
+
+/* Embedded by a daemon; only the times are public. All zeroes: no certificate. */
 struct cert_watch {
     struct env *env;
     struct diag *diag;
     const char *setting; /* "cluster-cert": where it is named. */
+    int64_t from_ms;     /* Optional: the owner may set it before cert_watch_set. */
     int64_t until_ms;    /* 0: there is none. */
     struct env_timer timer;
 };

@@ -84,3 +84,15 @@ const char *device_encrypted(const char *devices, const char *dir)
     snprintf(path, sizeof(path), "%s/%u:%u", devices, major(about.st_dev), minor(about.st_dev));
     return words[device_verdict(AT_FDCWD, path, 0)];
 }
+
+const char *device_id(const char *dir, char out[DEVICE_ID_BYTES])
+{
+    char boot[40] = "";
+    struct stat facts;
+    FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
+    bool known = file != NULL && fgets(boot, sizeof(boot), file) != NULL && stat(dir, &facts) == 0;
+    if (file != NULL) fclose(file);
+    if (!known) return NULL;
+    snprintf(out, DEVICE_ID_BYTES, "%.8s-%llx", boot, (unsigned long long)facts.st_dev);
+    return out;
+}

@@ -11,4 +11,9 @@
  * devices: /sys/dev/block. dir: absolute; one that is yet to be made lies where its parent does. */
 const char *device_encrypted(const char *devices, const char *dir);
 
+/* A text that is the same for two existing folders if they share a file system on one machine.
+ * Returns out, or NULL if that is not known. */
+enum { DEVICE_ID_BYTES = 64 };
+const char *device_id(const char *dir, char out[DEVICE_ID_BYTES]);
+
 #endif /* RAFT_PROGRAM_DEVICE_H_ */

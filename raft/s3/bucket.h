@@ -28,7 +28,7 @@ MUST_CHECK int bucket_set_url(struct bucket *bucket, const char *url);
 MUST_CHECK int bucket_set_login(struct bucket *bucket, const char *path);
 void bucket_free(struct bucket *bucket);
 
-enum { LINK_FIELDS_MAX = 3, BUCKET_MD5_BYTES = 25 };
+enum { LINK_FIELDS_MAX = 5, BUCKET_MD5_BYTES = 25 };
 
 /* A request. All borrowed until return. */
 struct bucket_link {

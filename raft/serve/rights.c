@@ -10,7 +10,7 @@ enum {
 };
 
 /* Who may ask about any stream, or about none; and who about the cluster map and the state of a
- * restore, which `parley status` reads. */
+ * restore, which `parley status` reads, as it does the health reports. */
 static const struct right {
     uint8_t any, map;
 } RIGHTS[WIRE_KINDS_END] = {
@@ -34,6 +34,8 @@ bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
     const struct right *right = &RIGHTS[kind];
     bool map = slice_equal(stream, slice_str("sys/cluster")) ||
                slice_equal(stream, slice_str(RESTORE_STREAM));
+    bool reads = kind == WIRE_QUERY || kind == WIRE_TAIL_OPEN;
+    map |= reads && slice_equal(stream, slice_str("sys/health"));
     return ((map ? right->map : right->any) >> role & 1) != 0;
 }
 

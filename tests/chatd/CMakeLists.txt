@@ -368,6 +368,11 @@ virtual_test(expiry_test parley_chat
   lib/people.c
   timing/expiry_test.c
   timing/scene.c)
+virtual_test(health_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/health_test.c
+  timing/scene.c)
 virtual_test(interleaving_test parley_chat
   lib/browser.c
   lib/people.c

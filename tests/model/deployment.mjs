@@ -31,6 +31,7 @@ export class Deployment {
             FAKETIME_TIMESTAMP_FILE: path.join(folder, 'clock'),
             FAKETIME_NO_CACHE: '1',
             FAKETIME_DONT_FAKE_MONOTONIC: '1',
+            LOGD_TRUST_CLOCK: 'on', // The days that the model skips count as having passed.
         });
         await this.#advanceClock(0);
         this.cluster = await Cluster.start({ nodes, encryption: true });

@@ -137,6 +137,8 @@ parley_test(grid_health_test simulation parley_sim_grid
 target_link_libraries(grid_health_test PRIVATE parley_status)
 parley_test(grid_form_test simulation parley_sim_grid
   grid_form_test.c)
+parley_test(trusted_time_test unit parley_sim_grid
+  trusted_time_test.c)
 parley_test(window_test unit parley_sim_grid
   window_test.c)
 parley_test(grid_assignment_test simulation parley_sim_grid

@@ -7,6 +7,7 @@
 #include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/cold/object.h"
+#include "raft/cold/scrub.h"
 #include "raft/node/status.h"
 #include "raft/part/keep.h"
 #include "tests/raft/grid_rig.h"
@@ -732,6 +733,17 @@ Test(grid_cold, a_missing_object_ends_tails_and_is_reported_until_it_is_restored
     object->deleted = false;
     EVENTUALLY(6, is_zero(leader(), "lost"));
     client_tail_close(tail);
+    tear_down();
+}
+
+Test(grid_cold, a_missing_object_is_found_although_nobody_reads_it)
+{
+    set_up_cold();
+    EVENTUALLY(60, grid_balanced(&grid));
+    struct cold_piece piece = piece_of(1);
+    sim_bucket_find(&grid.bucket, &piece.object)->deleted = true;
+    world_run_for(grid.world, (uint64_t)SCRUB_FIRST_MS * 1000);
+    EVENTUALLY(60, !is_zero(leader(), "lost"));
     tear_down();
 }
 

@@ -398,3 +398,71 @@ Test(grid_keep, nothing_goes_because_clocks_were_wrong)
     cr_expect_geq(kept.last_ms - kept.first_ms, year_ms, "the time of entries followed");
     grid_tear_down(&grid);
 }
+
+/* ---- wrong clocks at the start ---- */
+
+enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS };
+
+/* All nodes are off while their clocks move by this much. Returns after the leader's next walk. */
+static void restart_later(int64_t shift_ms)
+{
+    for (unsigned i = 0; i < grid.nodes_count; i++) {
+        grid_crash(&grid, i, SIM_POWER);
+        sim_node_wall_shift(grid.nodes[i].sim, shift_ms);
+    }
+    for (unsigned i = 0; i < grid.nodes_count; i++)
+        grid_start(&grid, i);
+    world_run_for(grid.world, 5 * SECOND_US);
+    append("s", 100);
+    world_run_for(grid.world, 100 * SECOND_US);
+}
+
+static void set_up_with_a_week_of_retention(unsigned nodes_count)
+{
+    grid_set_up(&grid, 8, nodes_count, MEMORY);
+    append("s", 100);
+    set_policy("s", KEEP_MS, "604800000");
+    world_run_for(grid.world, 5 * SECOND_US);
+}
+
+Test(grid_keep, boots_with_a_wrong_year_delete_nothing)
+{
+    for (unsigned nodes_count = 1; nodes_count <= 3; nodes_count += 2) {
+        set_up_with_a_week_of_retention(nodes_count);
+        restart_later((int64_t)365 * DAY_MS);
+        restart_later(0);
+        restart_later((int64_t)-365 * DAY_MS);
+        cr_expect_eq(kept_of("s").first, 1, "expired early on %u nodes", nodes_count);
+        grid_tear_down(&grid);
+    }
+}
+
+Test(grid_keep, a_node_that_was_off_for_a_month_catches_up)
+{
+    set_up_with_a_week_of_retention(1);
+    restart_later((int64_t)30 * DAY_MS);
+    cr_expect_eq(kept_of("s").first, 1);
+    for (unsigned hour = 0; hour < 5 * 24; hour++) {
+        sim_node_slept(grid.nodes[0].sim, HOUR_MS);
+        world_run_for(grid.world, 2 * SECOND_US);
+    }
+    world_run_for(grid.world, 100 * SECOND_US);
+    cr_expect_eq(kept_of("s").first, 2, "the old record has expired, and the new one has not");
+    grid_tear_down(&grid);
+}
+
+Test(grid_keep, a_hold_suspends_every_policy_until_it_is_lifted)
+{
+    grid_set_up(&grid, 9, 3, MEMORY);
+    for (unsigned i = 0; i < 10; i++)
+        append("s", 100);
+    set_policy("s", KEEP_HOLD, "1");
+    set_policy("s", KEEP_MS, "1000");
+    set_policy("s", KEEP_BYTES, "1");
+    world_run_for(grid.world, 100 * SECOND_US);
+    cr_expect_eq(kept_of("s").first, 1);
+    set_policy("s", KEEP_HOLD, "");
+    world_run_for(grid.world, 5 * SECOND_US);
+    cr_expect_eq(kept_of("s").first, 11);
+    grid_tear_down(&grid);
+}

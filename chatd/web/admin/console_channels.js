@@ -2,7 +2,7 @@
 
 import { confirmDialog, emptyState, exportChat, glyph, html, t, tn } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, rowMenu, select } from './console_parts.js';
-import { retentionChoices, retentionText, retentionWarning } from './console_parts.js';
+import { retentionChoices, retentionLoss, retentionText, retentionWarning } from './console_parts.js';
 
 /** @import { OpenGroup } from '../../js/chats/groups.js' */
 /** @import { Client } from '../../js/client.js' */
@@ -31,9 +31,13 @@ async function retentionDialog(client, { c, title }) {
             </label>
             <p class="quiet-text" role="status">${limit > 0 ? retentionWarning(limit) : ''}</p>`;
     };
-    formDialog(t('Message retention in {name}', { name: `#${title}` }), fields, t('Save'), () =>
-        client.admin.setRetention({ c }, chosen === '' ? undefined : Number(chosen)),
-    );
+    const save = async () => {
+        const period = chosen === '' ? undefined : Number(chosen);
+        const loss = await retentionLoss(client, { c }, period);
+        if (!loss || (await confirmDialog(loss, t('Delete'))))
+            await client.admin.setRetention({ c }, period);
+    };
+    formDialog(t('Message retention in {name}', { name: `#${title}` }), fields, t('Save'), save);
 }
 
 /** @param {App} app @returns {import('./console_parts.js').Screen} */

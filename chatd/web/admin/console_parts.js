@@ -136,6 +136,19 @@ export const retentionWarning = (days) =>
         days,
     );
 
+/**
+ * Says how much a new policy would delete at once. Empty if that is nothing, or the server cannot tell.
+ * @param {Client} client
+ * @param {{kind: string} | {c: string}} target
+ * @param {number} [days]
+ */
+export async function retentionLoss({ feat, session }, target, days) {
+    if (!feat.has('retention.count')) return '';
+    const { events, partial } = await session.request('retention.count', { ...target, days });
+    const n = `${events.toLocaleString()}${partial ? '+' : ''}`;
+    return events > 0 || partial ? t('Messages and events to delete now: {n}', { n }) : '';
+}
+
 /** @param {Client} client @param {string} c @param {string} [title] - if the server told it */
 export function placeName(client, c, title) {
     if (isDirect(c)) return t('Direct message');

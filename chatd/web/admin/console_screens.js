@@ -2,6 +2,7 @@
 
 import { auditScreen } from './console_audit.js';
 import { channelsScreen } from './console_channels.js';
+import { healthScreen } from './console_health.js';
 import { integrationsScreen } from './console_integrations.js';
 import { invitationsScreen } from './console_invitations.js';
 import { html, t, tabs } from './console_kit.js';
@@ -23,6 +24,7 @@ const SCREENS = {
     reports: reportsScreen,
     settings: settingsScreen,
     audit: auditScreen,
+    health: healthScreen,
 };
 
 export class Console {
@@ -56,6 +58,7 @@ export class Console {
             reports: open > 0 ? `${t('Reports')} (${open})` : t('Reports'),
             settings: t('Settings'),
             audit: t('Audit log'),
+            ...(this.app.client.feat.has('admin.health') && { health: t('Health') }),
         };
         return html`<div class="console-tabs">
                 ${tabs(t('Admin console'), labels, this.tab, (tab) => this.choose(tab))}

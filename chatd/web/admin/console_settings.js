@@ -1,7 +1,7 @@
 /* console_settings.js -- the settings of the organization, and its default retention. */
 
 import { busy, html, nothing, t, toast, confirmDialog } from './console_kit.js';
-import { List, retentionChoices, retentionWarning, select } from './console_parts.js';
+import { List, retentionChoices, retentionLoss, retentionWarning, select } from './console_parts.js';
 
 /** @import { App } from '../app/app.js' */
 
@@ -81,7 +81,9 @@ async function save({ client }, setting) {
     const { key, chosen } = setting;
     if (key === 'groups' || key === 'direct') {
         const days = Number(chosen);
-        if (days > 0 && !(await confirmDialog(retentionWarning(days), t('Save')))) return;
+        const loss = days > 0 ? await retentionLoss(client, { kind: key }, days) : '';
+        const question = `${retentionWarning(days)} ${loss}`.trim();
+        if (days > 0 && !(await confirmDialog(question, t('Save')))) return;
         await client.admin.setRetention({ kind: key }, days);
     } else {
         await client.admin.set(key, chosen);

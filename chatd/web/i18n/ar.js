@@ -312,6 +312,7 @@ export default {
     'Enter your recovery key to confirm that you have saved it.':
         'أدخل مفتاح الاسترداد لتأكيد أنك حفظته.',
     'Erased {on}': 'محا بيانات {on} نهائيًا',
+    'Error': 'خطأ',
     'Everyone': 'الجميع',
     'Exclude a word, phrase or filter': 'استبعاد كلمة أو عبارة أو عامل تصفية',
     'Expand': 'تكبير',
@@ -371,6 +372,7 @@ export default {
     'Has a file': 'يحتوي على ملف',
     'Has a link': 'يحتوي على رابط',
     'Has an image': 'يحتوي على صورة',
+    'Health': 'الحالة',
     'Hide until the next message': 'إخفاء حتى الرسالة التالية',
     'Home': 'الرئيسية',
     'How long messages are kept before they are deleted.': 'مدة الاحتفاظ بالرسائل قبل حذفها.',
@@ -535,6 +537,7 @@ export default {
     'Message retention': 'مدة الاحتفاظ بالرسائل',
     'Message retention in {name}': 'مدة الاحتفاظ بالرسائل في {name}',
     'Messages': 'الرسائل',
+    'Messages and events to delete now: {n}': 'الرسائل والأحداث التي ستُحذف الآن: {n}',
     'Messages from a person': 'رسائل من شخص معيّن',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'الرسائل السابقة لانضمامك مشفّرة ولم تُشارَك معك.',
@@ -716,6 +719,7 @@ export default {
     'New messages': 'رسائل جديدة',
     'New password (at least {n} characters)': 'كلمة المرور الجديدة (الحد الأدنى لعدد الأحرف: {n})',
     'Newest': 'الأحدث',
+    'Newest verified backup: {time}': 'أحدث نسخة احتياطية تم التحقق منها: {time}',
     'Next photo': 'الصورة التالية',
     'No': 'لا',
     'No active invitations': 'لا توجد دعوات نشطة',
@@ -737,6 +741,7 @@ export default {
     'No passkey was used. Try again.': 'لم يُستخدم أي مفتاح مرور. حاول مرة أخرى.',
     'No people found.': 'لم يُعثر على أشخاص.',
     'No pinned messages.': 'لا توجد رسائل مثبتة.',
+    'No problems found.': 'لم يتم العثور على مشاكل.',
     'No public channels found.': 'لم يُعثر على قنوات عامة.',
     'No public channels yet': 'لا توجد قنوات عامة بعد',
     'No results': 'لا توجد نتائج',
@@ -1340,6 +1345,7 @@ export default {
     'Waiting for microphone access…': 'في انتظار إذن الوصول إلى الميكروفون…',
     'Waiting for the other device…': 'في انتظار الجهاز الآخر…',
     'Waiting…': 'في الانتظار…',
+    'Warning': 'تحذير',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'أرسلنا رابط تأكيد إلى {to}. تنتهي صلاحيته بعد 24 ساعة.',
     'We will email you a link to choose a new password.':

@@ -320,6 +320,7 @@ export default {
     'Enter your recovery key to confirm that you have saved it.':
         'Gib deinen Wiederherstellungsschlüssel ein, um zu bestätigen, dass du ihn gespeichert hast.',
     'Erased {on}': 'Hat {on} endgültig gelöscht',
+    'Error': 'Fehler',
     'Everyone': 'Alle',
     'Exclude a word, phrase or filter': 'Ein Wort, eine Wortfolge oder einen Filter ausschließen',
     'Expand': 'Vergrößern',
@@ -375,6 +376,7 @@ export default {
     'Has a file': 'Enthält eine Datei',
     'Has a link': 'Enthält einen Link',
     'Has an image': 'Enthält ein Bild',
+    'Health': 'Zustand',
     'Hide until the next message': 'Bis zur nächsten Nachricht ausblenden',
     'Home': 'Start',
     'How long messages are kept before they are deleted.':
@@ -542,6 +544,7 @@ export default {
     'Message retention': 'Nachrichtenaufbewahrung',
     'Message retention in {name}': 'Nachrichtenaufbewahrung in {name}',
     'Messages': 'Nachrichten',
+    'Messages and events to delete now: {n}': 'Nachrichten und Ereignisse, die sofort gelöscht werden: {n}',
     'Messages from a person': 'Nachrichten von einer Person',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Nachrichten aus der Zeit vor deinem Beitritt sind verschlüsselt und wurden nicht mit dir geteilt.',
@@ -633,6 +636,7 @@ export default {
     'New messages': 'Neue Nachrichten',
     'New password (at least {n} characters)': 'Neues Passwort (mindestens {n} Zeichen)',
     'Newest': 'Neueste',
+    'Newest verified backup: {time}': 'Neuestes geprüftes Backup: {time}',
     'Next photo': 'Nächstes Foto',
     'No': 'Nein',
     'No active invitations': 'Keine aktiven Einladungen',
@@ -654,6 +658,7 @@ export default {
     'No passkey was used. Try again.': 'Es wurde kein Passkey verwendet. Versuche es erneut.',
     'No people found.': 'Keine Personen gefunden.',
     'No pinned messages.': 'Keine angepinnten Nachrichten.',
+    'No problems found.': 'Keine Probleme gefunden.',
     'No public channels found.': 'Keine öffentlichen Channels gefunden.',
     'No public channels yet': 'Noch keine öffentlichen Channels',
     'No results': 'Keine Ergebnisse',
@@ -1260,6 +1265,7 @@ export default {
     'Waiting for microphone access…': 'Warten auf Mikrofonzugriff…',
     'Waiting for the other device…': 'Warten auf das andere Gerät…',
     'Waiting…': 'Warten…',
+    'Warning': 'Warnung',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Wir haben einen Bestätigungslink an {to} gesendet. Er ist 24 Stunden gültig.',
     'We will email you a link to choose a new password.':

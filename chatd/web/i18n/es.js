@@ -320,6 +320,7 @@ export default {
     'Enter your recovery key to confirm that you have saved it.':
         'Introduce tu clave de recuperación para confirmar que la has guardado.',
     'Erased {on}': 'Eliminó definitivamente a {on}',
+    'Error': 'Error',
     'Everyone': 'Todos',
     'Exclude a word, phrase or filter': 'Excluir una palabra, una frase o un filtro',
     'Expand': 'Ampliar',
@@ -375,6 +376,7 @@ export default {
     'Has a file': 'Tiene un archivo',
     'Has a link': 'Tiene un enlace',
     'Has an image': 'Tiene una imagen',
+    'Health': 'Estado',
     'Hide until the next message': 'Ocultar hasta el próximo mensaje',
     'Home': 'Inicio',
     'How long messages are kept before they are deleted.':
@@ -541,6 +543,7 @@ export default {
     'Message retention': 'Retención de mensajes',
     'Message retention in {name}': 'Retención de mensajes en {name}',
     'Messages': 'Mensajes',
+    'Messages and events to delete now: {n}': 'Mensajes y eventos que se eliminarán ahora: {n}',
     'Messages from a person': 'Mensajes de una persona',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Los mensajes anteriores a tu llegada están cifrados y no se han compartido contigo.',
@@ -633,6 +636,7 @@ export default {
     'New messages': 'Mensajes nuevos',
     'New password (at least {n} characters)': 'Contraseña nueva (al menos {n} caracteres)',
     'Newest': 'Más recientes',
+    'Newest verified backup: {time}': 'Última copia de seguridad verificada: {time}',
     'Next photo': 'Foto siguiente',
     'No': 'No',
     'No active invitations': 'No hay invitaciones activas',
@@ -654,6 +658,7 @@ export default {
     'No passkey was used. Try again.': 'No se usó ninguna llave de acceso. Inténtalo de nuevo.',
     'No people found.': 'No se encontraron personas.',
     'No pinned messages.': 'No hay mensajes fijados.',
+    'No problems found.': 'No se encontraron problemas.',
     'No public channels found.': 'No se encontraron canales públicos.',
     'No public channels yet': 'Aún no hay canales públicos',
     'No results': 'No hay resultados',
@@ -1247,6 +1252,7 @@ export default {
     'Waiting for microphone access…': 'Esperando el acceso al micrófono…',
     'Waiting for the other device…': 'Esperando al otro dispositivo…',
     'Waiting…': 'Esperando…',
+    'Warning': 'Advertencia',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Enviamos un enlace de confirmación a {to}. Caduca en 24 horas.',
     'We will email you a link to choose a new password.':

@@ -325,6 +325,7 @@ export default {
     'Enter your recovery key to confirm that you have saved it.':
         'Saisissez votre clé de récupération pour confirmer que vous l’avez enregistrée.',
     'Erased {on}': 'A supprimé définitivement {on}',
+    'Error': 'Erreur',
     'Everyone': 'Tout le monde',
     'Exclude a word, phrase or filter': 'Exclure un mot, une expression ou un filtre',
     'Expand': 'Agrandir',
@@ -381,6 +382,7 @@ export default {
     'Has a file': 'Contient un fichier',
     'Has a link': 'Contient un lien',
     'Has an image': 'Contient une image',
+    'Health': 'État',
     'Hide until the next message': 'Masquer jusqu’au prochain message',
     'Home': 'Accueil',
     'How long messages are kept before they are deleted.':
@@ -549,6 +551,7 @@ export default {
     'Message retention': 'Conservation des messages',
     'Message retention in {name}': 'Conservation des messages dans {name}',
     'Messages': 'Messages',
+    'Messages and events to delete now: {n}': 'Messages et événements supprimés immédiatement : {n}',
     'Messages from a person': 'Messages d’une personne',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Les messages antérieurs à votre arrivée sont chiffrés et n’ont pas été partagés avec vous.',
@@ -642,6 +645,7 @@ export default {
     'New messages': 'Nouveaux messages',
     'New password (at least {n} characters)': 'Nouveau mot de passe (au moins {n} caractères)',
     'Newest': 'Plus récents',
+    'Newest verified backup: {time}': 'Dernière sauvegarde vérifiée : {time}',
     'Next photo': 'Photo suivante',
     'No': 'Non',
     'No active invitations': 'Aucune invitation active',
@@ -664,6 +668,7 @@ export default {
     'No passkey was used. Try again.': 'Aucune clé d’accès n’a été utilisée. Réessayez.',
     'No people found.': 'Aucune personne trouvée.',
     'No pinned messages.': 'Aucun message épinglé.',
+    'No problems found.': 'Aucun problème détecté.',
     'No public channels found.': 'Aucun canal public trouvé.',
     'No public channels yet': 'Aucun canal public pour le moment',
     'No results': 'Aucun résultat',
@@ -1276,6 +1281,7 @@ export default {
     'Waiting for microphone access…': 'En attente de l’accès au micro…',
     'Waiting for the other device…': 'En attente de l’autre appareil…',
     'Waiting…': 'En attente…',
+    'Warning': 'Avertissement',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Nous avons envoyé un lien de confirmation à {to}. Il expire dans 24 heures.',
     'We will email you a link to choose a new password.':

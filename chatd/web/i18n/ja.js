@@ -318,6 +318,7 @@ export default {
     'Enter your recovery key to confirm that you have saved it.':
         '保存できたことを確認するため、復元キーを入力してください。',
     'Erased {on}': '{on}を完全に消去しました',
+    'Error': 'エラー',
     'Everyone': '全員',
     'Exclude a word, phrase or filter': '単語、フレーズ、フィルターを除外',
     'Expand': '拡大',
@@ -370,6 +371,7 @@ export default {
     'Has a file': 'ファイルを含む',
     'Has a link': 'リンクを含む',
     'Has an image': '画像を含む',
+    'Health': '稼働状況',
     'Hide until the next message': '次のメッセージまで非表示',
     'Home': 'ホーム',
     'How long messages are kept before they are deleted.': 'メッセージが削除されるまでの期間です。',
@@ -534,6 +536,7 @@ export default {
     'Message retention': 'メッセージの保存期間',
     'Message retention in {name}': '{name}のメッセージの保存期間',
     'Messages': 'メッセージ',
+    'Messages and events to delete now: {n}': '今すぐ削除されるメッセージとイベント: {n}',
     'Messages from a person': '特定の人からのメッセージ',
     'Messages from before you joined are encrypted, and were not shared with you.':
         '参加前のメッセージは暗号化されており、あなたには共有されていません。',
@@ -618,6 +621,7 @@ export default {
     'New messages': '新しいメッセージ',
     'New password (at least {n} characters)': '新しいパスワード（{n}文字以上）',
     'Newest': '新しい順',
+    'Newest verified backup: {time}': '検証済みの最新バックアップ: {time}',
     'Next photo': '次の写真',
     'No': 'いいえ',
     'No active invitations': '有効な招待はありません',
@@ -639,6 +643,7 @@ export default {
     'No passkey was used. Try again.': 'パスキーは使われませんでした。もう一度お試しください。',
     'No people found.': 'メンバーが見つかりません。',
     'No pinned messages.': 'ピン留めしたメッセージはありません。',
+    'No problems found.': '問題は見つかりませんでした。',
     'No public channels found.': 'パブリックチャンネルが見つかりません。',
     'No public channels yet': 'パブリックチャンネルはまだありません',
     'No results': '該当する結果はありません',
@@ -1228,6 +1233,7 @@ export default {
     'Waiting for microphone access…': 'マイクへのアクセス許可を待っています…',
     'Waiting for the other device…': 'もう一方のデバイスを待っています…',
     'Waiting…': '待機中…',
+    'Warning': '警告',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         '{to}に確認用のリンクを送信しました。有効期限は24時間です。',
     'We will email you a link to choose a new password.':

@@ -223,6 +223,7 @@ class Damage(unittest.TestCase):
         self.assertEqual(value_of(cursor)[:8], bytes(8), "the feed starts over with its partition")
 
     def test_a_backup_after_a_rollback_has_only_the_new_history(self):
+        """Without the revocations, nothing proves the rollback. rollback_test has the usual case."""
         place, chat = Folder("rollback"), CHATS[0]
 
         def post(count):
@@ -239,6 +240,7 @@ class Damage(unittest.TestCase):
             run("user", "silence", "alice", "--hours", 1, *NEW)
             post(2)
         self.assertIn(b"a/silen", place.read("revocations/latest"))
+        place.delete("revocations/latest")
         shutil.rmtree(WORK / "new")
         (WORK / "snapshot").rename(WORK / "new")
         with new_node(0):

@@ -1,6 +1,7 @@
 """Backups in a bucket that has Object Lock, short and empty pages, throttling and lost responses."""
 import json
 import random
+import re
 import unittest
 
 from kit import HERE, TESTED, WORK, StrictS3, User, cli, main
@@ -44,6 +45,34 @@ class StrictBucket(unittest.TestCase):
             self.store.intercept = lambda request: None if request.key else (200, page)
             self.back_up().want("a truncated list", 1, "incomplete list")
             self.assertEqual([key for key in self.store.objects if key.endswith(".backup")], [])
+
+    def test_a_store_without_the_newer_list_request_is_read_to_the_end(self):
+        def list_by_marker(request):
+            if request.key:
+                return None
+            query = {name: value for name, value in request.query.items() if name != "marker"}
+            after = {"continuation-token": request.query["marker"]} if "marker" in request.query else {}
+            status, page = self.store.list_objects({**query, "list-type": "2", **after})
+            return status, re.sub("<NextContinuationToken>.*</NextContinuationToken>", "", page)
+
+        self.store.intercept = list_by_marker
+        for _ in range(2):
+            self.back_up().ok()
+        self.assertEqual(len(self.parley("backup", "list", PLACE, "--json").ok().json), 2)
+
+    def test_a_bucket_that_forbids_overwriting_gets_new_revocations_only_after_a_change(self):
+        self.store.intercept = lambda request: (
+            request.method in ("PUT", "DELETE") and request.key in self.store.objects
+            and "uploadId" not in request.query and StrictS3.error(409, "ObjectLockedByBucketPolicy"))
+        for _ in range(2):
+            self.back_up().ok()
+        before = set(self.store.objects)
+        self.parley("backup", "revocations", PLACE, *HERE).ok()
+        self.assertEqual(set(self.store.objects), before)
+        self.alice.send(self.chat, k="del", re=self.alice.send(self.chat, "regretted"))
+        self.parley("backup", "revocations", PLACE, *HERE).ok()
+        self.assertEqual(len(self.store.objects), len(before) + 1)
+        self.parley("backup", "verify", PLACE).ok()
 
     def test_timeouts_and_throttling_are_retried(self):
         faults = [(400, "RequestTimeout"), (408, ""), (400, "BadDigest"), (503, "SlowDown"), (503, "SlowDown")]

@@ -5,19 +5,15 @@ import random
 import re
 from pathlib import Path
 
-from kit import TESTED, ClusterCase, at, cli, main, overwrite, watch
+from kit import TESTED, OneNodeCase, at, cli, main, overwrite, watch
 
 CHAT = "d/alice/alice"
 
 
-class OneNode(ClusterCase):
+class OneNode(OneNodeCase):
     def setUp(self):
         super().setUp()
-        os.environ["PARLEY_NODES"] = at(1)
-        self.cluster.start(1)
-        self.cluster.init(at(1), "--partitions", 1)
-        self.cluster.front(1, nodes=at(1))
-        self.alice, self.sent, self.random = self.cluster.user("alice"), [], random.Random(1)
+        self.sent, self.random = [], random.Random(1)
 
     def send(self, count):
         for _ in range(count):

@@ -1,14 +1,11 @@
 """A machine boots with its clock behind its certificates. Exit code 2 would keep systemd from
 starting the daemons again once NTP has set the clock."""
-from pathlib import Path
-
-from kit import ClusterCase, at, cli, main
+from kit import ClusterCase, at, cli, clock_at, main
 
 
 class EarlyClock(ClusterCase):
     def test_the_daemons_ask_to_be_started_again(self):
-        (library,) = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-        behind = {"LD_PRELOAD": str(library), "FAKETIME": "-3d", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        behind = clock_at("-3d")
         self.cluster.certificates(self.cluster.dir, 1)
         cli("cert", "new", "web", "--host", "localhost").ok()
         front = {"nodes": at(1), "env": behind, "wait": False}

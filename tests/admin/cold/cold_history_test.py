@@ -322,6 +322,7 @@ class Losses(Scenario):
             s3("PUT", f"{FOLDER}/{name}", bytes([whole[0] ^ 1]) + whole[1:])
         *losses, total, _ = self.verify(code=1)
         self.assertEqual(total["lost_records"], 64 * len(saved))
+        self.assertIn(f"error: {total['lost_records']} of {total['records']} cold", parley("status", code=10))
         self.assertIn(f"lost {total['lost_records']} cold", run("backup", "verify", WORK / "backup", *BUCKET, code=1))
 
         self.restart()
@@ -337,6 +338,7 @@ class Losses(Scenario):
 
         for name, whole in saved.items():
             s3("PUT", f"{FOLDER}/{name}", whole)
+        self.verify()
         parley("user", "erase", self.bob.id)
         for said in self.said.values():
             said[1:self.MESSAGES:2] = [None] * (self.MESSAGES // 2)

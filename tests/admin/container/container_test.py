@@ -227,9 +227,9 @@ class Compose(Case):
 
         for spec in [self.lose_volume(name) for name in nodes]:
             runtime.start(spec)
-        page = (FOLDER.parent / "docs/containers.md").read_text().replace("2026-12", month.name).replace("\\\n", "")
+        page = (FOLDER.parent / "docs/containers.md").read_text().replace("\\\n", "")
         commands = re.findall(r"^ *docker compose run --rm backup (.*)", page, re.MULTILINE)
-        self.assertEqual(len(commands), 3)
+        self.assertEqual(len(commands), 2)
         for command in commands:
             self.assertEqual(self.job(replace(self.spec("backup"), args=command.split())), 0, command)
         for name in "admin", "chatd-1", "chatd-2":

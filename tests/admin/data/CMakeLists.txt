@@ -1,1 +1,1 @@
-kit_tests(channels_test deletion_test erase_test export_test traces_test)
+kit_tests(channels_test deletion_test erase_test export_test hold_test traces_test)

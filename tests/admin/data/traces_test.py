@@ -35,7 +35,7 @@ def faked_clock():
     (library,) = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
     return {
         **os.environ, "LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(CLOCK),
-        "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1", "LOGD_TRUST_CLOCK": "on"}
 
 
 def index_rows(which):

@@ -447,3 +447,71 @@ tests:
             exp_annotations:
               summary: a is overdue in erasing deleted messages from cold history
               description: It must rewrite their objects in the bucket. `parley status` shows what prevents that.
+  - interval: 1m
+    input_series: # Both front-ends see each condition from the tenth minute on.
+      - series: chatd_health_condition{instance="a", name="encryption_differs", alert="ParleySettings"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="b", name="encryption_differs", alert="ParleySettings"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="backup_damaged", alert="ParleyCheckFailed"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="b", name="backup_damaged", alert="ParleyCheckFailed"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="backup_failed", alert="ParleyBackupFails"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="b", name="backup_failed", alert="ParleyBackupFails"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="disk_low", alert="ParleyDiskLow"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="b", name="disk_low", alert="ParleyDiskLow"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="clocks_differ", alert="ParleyClock"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="b", name="clocks_differ", alert="ParleyClock"}
+        values: 0x9 1x20
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ParleySettings
+      - eval_time: 20m
+        alertname: ParleySettings
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: encryption_differs }
+            exp_annotations:
+              summary: A node has an invalid setting, or one that differs from the other nodes
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyCheckFailed
+      - eval_time: 20m
+        alertname: ParleyCheckFailed
+        exp_alerts:
+          - exp_labels: { severity: page, name: backup_damaged }
+            exp_annotations:
+              summary: A check found a damaged backup, lost cold history or a rollback
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyBackupFails
+      - eval_time: 20m
+        alertname: ParleyBackupFails
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: backup_failed }
+            exp_annotations:
+              summary: A backup job has failed
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyDiskLow
+      - eval_time: 20m
+        alertname: ParleyDiskLow
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: disk_low }
+            exp_annotations:
+              summary: A node is low on disk space and rejects file uploads
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyClock
+      - eval_time: 20m
+        alertname: ParleyClock
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: clocks_differ }
+            exp_annotations:
+              summary: A clock is wrong, or was wrong earlier
+              description: Run `parley status` for details and advice.

@@ -98,6 +98,12 @@ class Alerts(ClusterCase):
         used = set(re.findall(rf"\b{name}", RULES + (PACKAGE / "dashboard.json").read_text()))
         self.assertEqual(used - set(re.findall(f"(?m)^{name}", metrics(201) + metrics(1103))), set(),
                          "every metric that is asked for is there")
+        conditions = dict(re.findall('chatd_health_condition{name="(.*)",alert="(.*)"}', metrics(1103)))
+        self.assertIn("damage", conditions)
+        manual = (TOP / "admin/docs/monitoring.md").read_text()
+        for condition, alert in conditions.items():
+            self.assertIn(f"- alert: {alert}\n", RULES)
+            self.assertIn(f"| `{condition}` |", manual)
 
     def fill_the_disk_of_an_index(self):
         self.mount("index", "8M")

@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from kit import BUILD, WORK, helper, main
+from kit import BUILD, WORK, StrictS3, helper, main
 
 SCRIPT = Path(__file__).resolve().parents[3] / "admin/package/server/parley-server"
 os.environ["PATH"] = f"{BUILD}:{os.environ['PATH']}"
@@ -35,7 +35,7 @@ class Server(unittest.TestCase):
         (self.work / "other.key").write_text("b" * 64)
         helper("backup", backups / "2001-01", "--key", self.work / "other.key")
         helper("backup", backups / "2001-03", "--key", server.BACKUP_KEY)
-        for month in "2001-04", "2001-05", "2001-07":
+        for month in "2001-03.kept", "2001-04", "2001-05", "2001-07":
             shutil.copytree(backups / "2001-03", backups / month)
         for month in "2001-02", "2001-04", "2001-06":
             (backups / month).mkdir(exist_ok=True)
@@ -43,29 +43,65 @@ class Server(unittest.TestCase):
         server.BACKUP_SETTINGS.write_text(f"PARLEY_BACKUP_DIR={backups}\nPARLEY_BACKUP_MONTHS=2\n"
                                           f"PARLEY_BACKUP_OPTIONS=--key {server.BACKUP_KEY}\n")
         server.prune(None)
-        self.assertEqual({file.parent.name for file in backups.glob("*/*.backup")}, {"2001-01", "2001-05", "2001-07"})
+        self.assertEqual({file.parent.name for file in backups.glob("*/*.backup")},
+                         {"2001-01", "2001-03.kept", "2001-05", "2001-07"})
         self.assertEqual(len(list(backups.glob("*/photo.jpg"))), 3)
         self.assertEqual(os.listdir(backups / "2001-04"), ["photo.jpg"])
         self.assertFalse((backups / "2001-03").exists())
 
     def test_a_failed_restore_does_not_clear_the_way_for_an_empty_cluster(self):
         server = self.server
-        server.run = mock.Mock(side_effect=server.Failure("no backup found"))
+        server.show = mock.Mock(side_effect=server.Failure("no backup found"))
         server.CLUSTER_ID.write_text("0123456789abcdef\n")
-        self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, "/mistyped")
-        self.assertRaisesRegex(server.Failure, "has no data", server.start_node, None)
+        self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, ["/mistyped"])
+        self.assertRaisesRegex(server.Failure, "has no data", server.start_node, [])
         # A restore that got as far as creating the cluster is resumed.
         server.DATA.mkdir(parents=True)
         (server.DATA / "identity").touch()
-        self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, "/mistyped")
+        self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, ["/mistyped"])
 
     def test_one_node_of_three_is_not_restored_as_a_second_cluster(self):
         server = self.server
-        server.run = mock.Mock(side_effect=AssertionError)
+        server.run = server.show = mock.Mock(side_effect=AssertionError)
         server.CLUSTER_ID.write_text("0123456789abcdef\n")
         (server.ETC / "logd.ini").write_text("[logd]\nclient = 192.0.2.1:7001\n")
-        for restore in None, "/backup":
+        for restore in [], ["/backup"]:
             self.assertRaisesRegex(server.Failure, "parley cluster replace 1", server.start_node, restore)
+
+    def test_a_burnt_node_of_three_gets_its_settings_back_from_a_bucket(self):
+        server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
+        login.write_text("parley:a-secret-word\n")
+        options = argparse.Namespace(backup_dir="s3://safe/chat", restore="s3://safe/chat", s3_endpoint=store.url,
+                                     s3_region=None, s3_login=str(login))
+        server.STATE.mkdir(parents=True)
+        self.enterContext(mock.patch("shutil.chown"))
+        server.configure_backups(argparse.Namespace(**vars(options)))
+        for name, text in {"server.ini": "host = chat.example.org", "logd.ini": "client = 192.0.2.1:7001",
+                           "chatd.ini": "nodes = 192.0.2.1:7001\nmail = smtp://mail", "parley.ini": "",
+                           "cluster-id": "0123456789abcdef", "data.key": "a secret"}.items():
+            (server.ETC / name).write_text(text + "\n")
+        helper("backup", server.backup_setting("DIR"), "--monthly", *server.backup_setting("OPTIONS").split(),
+               "--settings", server.backup_setting("SETTINGS"))
+        before = set(os.listdir(server.ETC))
+        for name in before - {"backup.key"}:
+            (server.ETC / name).unlink()
+        server.restore_settings(server.restore_source(options))
+        self.assertEqual(set(os.listdir(server.ETC)), before - {"cluster-id"})
+        self.assertFalse(server.has_grown())
+        self.assertEqual((server.ETC / "chatd.ini").read_text(), f"nodes = {server.LOCAL_NODE}\nmail = smtp://mail\n")
+        self.assertEqual(server.backup_setting("DIR"), server.DEFAULT_BACKUPS, "the old server may still use the bucket")
+        options.backup_dir = str(self.work / "local")
+        server.configure_backups(options)
+        helper("backup", server.backup_setting("DIR"), *server.backup_setting("OPTIONS").split())
+
+    def test_a_rate_limit_is_named_although_certbot_crashes(self):
+        server = self.server
+        server.CERTBOT_LOG.parent.mkdir(parents=True)
+        server.CERTBOT_LOG.write_text("acme.messages.Error: urn:ietf:params:acme:error:rateLimited :: retry after 9\n")
+        server.attempt = mock.Mock(return_value=mock.Mock(returncode=1, stdout="",
+                                                          stderr="AttributeError: can't set attribute\n"))
+        self.assertRaisesRegex(server.Failure, "(?s)rate limit is reached.*retry after 9",
+                               server.renew_web_certificate, "chat.example.org", "https://localhost", "")
 
     def test_a_replaced_authority_issues_no_certificate(self):
         server = self.server
@@ -86,9 +122,9 @@ class Server(unittest.TestCase):
             self.assertRaises(argparse.ArgumentTypeError, self.server.host_name, typed)
 
     def test_arguments_that_would_lose_backups_or_stop_the_node(self):
-        self.assertEqual(self.server.absolute_folder("/var/chat backups"), "/var/chat backups")
+        self.assertEqual(self.server.backup_folder("/var/chat backups"), "/var/chat backups")
         for folder in "backups", "/var/lib/parley-server/backups", "//var/lib/parley", "/var/../tmp/backups":
-            self.assertRaises(argparse.ArgumentTypeError, self.server.absolute_folder, folder)
+            self.assertRaises(argparse.ArgumentTypeError, self.server.backup_folder, folder)
         self.assertEqual(self.server.machine_address("[2001:DB8::1]"), "2001:db8::1")
         for address in "0.0.0.0", "::", "127.0.0.1", "node1.example.org":
             self.assertRaises(argparse.ArgumentTypeError, self.server.machine_address, address)

@@ -355,14 +355,13 @@ def check_restore(old, trust, chat, sent):
     machine.run(f"{INSTALL} /debs/new/*.deb")
     installed = time.monotonic()
     trust_pebble(machine)
-    month = max(path.name for path in (old.root / "var/backups/parley").iterdir())
     sh(f"cp -a {old.root}/var/backups/parley {machine.root}/var/backups/")
-    restore = f"{HOST} --email admin@example.org --restore /var/backups/parley/{month}"
+    restore = f"{HOST} --email admin@example.org --restore /var/backups/parley"
     expect(setup(machine, restore, 1), "copy the key")
     sh(f"cp -a {old.root}/etc/parley/backup.key {machine.root}/etc/parley/")
-    expect(setup(machine, f"{HOST} --restore /var/backups/parley", 1), f"pass --restore /var/backups/parley/{month}")
     started = time.monotonic()
     assert "#join=" not in setup(machine, restore)
+    sh(f"cmp {old.root}/etc/parley/ca/ca.key {machine.root}/etc/parley/ca/ca.key")
     step(f"installing took {installed - start:.0f} s, and setup {time.monotonic() - started:.0f} s")
     assert Browser(trust, log_in(trust, "login")).texts(chat) == sent
     expect(setup(machine, restore), "nothing is restored")

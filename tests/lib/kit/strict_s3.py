@@ -120,8 +120,13 @@ class StrictS3:
             return self.error(400, "InvalidArgument")
         if after.endswith(" "):
             return 200, xml("ListBucketResult", IsTruncated="true", NextContinuationToken=after + "+")
-        rest = sorted(key for key in list(self.objects) if key.startswith(query.get("prefix", "")) and key > after)
-        page = [xml("Contents", Key=key, Size=len(self.objects[key])) for key in rest[:1]]
+        prefix = query.get("prefix", "")
+        names = {key for key in list(self.objects) if key.startswith(prefix)}
+        if query.get("delimiter") == "/":
+            names = {prefix + "".join(name.removeprefix(prefix).partition("/")[:2]) for name in names}
+        rest = sorted(name for name in names if name > after)
+        page = [xml("Contents", Key=name, Size=len(self.objects[name])) if name in self.objects else
+                xml("CommonPrefixes", Prefix=name) for name in rest[:1]]
         if len(rest) <= 1:
             return 200, xml("ListBucketResult", *page, IsTruncated="false")
         return 200, xml("ListBucketResult", *page, IsTruncated="true", NextContinuationToken=rest[0] + " ")

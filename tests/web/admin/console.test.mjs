@@ -241,6 +241,12 @@ test('a channel gets its own retention, is archived, and is deleted', async () =
     await row('general').waitFor({ state: 'detached' });
 });
 
+test('the health page names what is wrong', async () => {
+    await openTab('Health');
+    await row('There is no recent backup').getByText('Warning').waitFor();
+    await check('health');
+});
+
 test('the audit log is filtered by action and by user', async () => {
     await openTab('Audit log');
     await row('Deactivated Colleague 102').waitFor();

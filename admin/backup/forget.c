@@ -1,0 +1,281 @@
+/* admin/backup/forget.c -- parley backup forget: delete the backups that no rule keeps.
+ *
+ * In a folder that stays, the lists go first, and then the files that no remaining list needs. When
+ * a whole subfolder goes, its lists go last. Either way, another run finishes an interrupted one.
+ * Files that are not ours are left alone. */
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "admin/backup/chain.h"
+#include "admin/backup/revocations.h"
+#include "admin/backup/settings.h"
+#include "admin/backup/thinning.h"
+#include "admin/cli/dates.h"
+#include "admin/cli/prompt.h"
+
+enum { PERIODS_MAX = 1000000 };
+
+struct forget_options {
+    struct thinning_rules rules;
+    bool dry_run;
+    struct folder_options folder;
+};
+
+#define KEEP(field, units) OPTION_NUMBER(forget_options, rules.field, 1, PERIODS_MAX, units, 0)
+static const struct command_option OPTIONS[] = {
+    {"keep-last", "N", "Keep the last N backups", KEEP(last, "backups")},
+    {"keep-hourly", "N", "Keep the newest backup of each of the last N hours that have one",
+     KEEP(hourly, "hours")},
+    {"keep-daily", "N", "Do the same for days", KEEP(daily, "days")},
+    {"keep-weekly", "N", "Do the same for weeks", KEEP(weekly, "weeks")},
+    {"keep-monthly", "N", "Do the same for months", KEEP(monthly, "months")},
+    {"keep-months", "N", "Keep all backups in the subfolders of the last N months that have any",
+     KEEP(whole_months, "months")},
+    {"dry-run", NULL, "List the backups that would be deleted, and change nothing",
+     OPTION_FLAG(forget_options, dry_run)},
+    {OPTION_GROUP(forget_options, folder, FOLDER_OPTIONS)},
+    {0},
+};
+
+struct forgetting {
+    struct backup_folder folder;
+    struct series series;
+    struct thinning_backup *backups; /* Oldest first. Owned. */
+    size_t count;
+};
+
+/* ---- what there is ---- */
+
+/* In a series, a subfolder under another key may belong to another server. */
+static int list_backups(struct forgetting *all, const char *subfolder)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct backup_folder *folder = &all->folder;
+    uint64_t *numbers = NULL;
+    unsigned count = 0, readable = 0;
+    folder_enter(folder, subfolder);
+    int err = backup_lists(folder->env, folder->path, &numbers, &count);
+    snprintf(path, sizeof(path), "%s", folder->path);
+    all->backups = mem_resize(all->backups, (all->count + count + 1) * sizeof(*all->backups));
+    for (unsigned i = 0; i < count && err == 0; i++) {
+        struct backup backup = {0};
+        backup_list_path(path, folder->path, numbers[i]);
+        err = backup_load(folder->env, folder->path, &folder->key, numbers[i], &backup);
+        all->backups[all->count + i] = (struct thinning_backup){
+            subfolder, numbers[i], backup.cluster, backup.time_ms, .damaged = err != 0};
+        readable += err == 0;
+        if (err != ERR_IO && folder_is_damage(folder, err)) err = 0;
+        backup_free(&backup);
+    }
+    free(numbers);
+    if (err == 0 && readable > 0) all->count += count;
+    if (subfolder == NULL || (err != ERR_PERM && (err != 0 || readable > 0 || count == 0)))
+        return err == 0 ? 0 : folder_fail(folder, path, err);
+    output_note("parley: keeping %s, because its backups cannot be read with this key\n",
+                folder->path);
+    return 0;
+}
+
+/* Older backups may be all that is left if the newest one has lost a file. */
+static int check_newest(struct forgetting *all)
+{
+    struct backup backup = {0};
+    struct chain_reader reader = {.folder = &all->folder, .backup = &backup, .quick = true};
+    folder_enter(&all->folder, all->backups[all->count - 1].subfolder);
+    int rv = folder_backup(&all->folder, 0, false, &backup);
+    for (unsigned i = 0; i < backup.parts_count && rv == 0; i++) {
+        unsigned count = backup.parts[i].links_count;
+        rv = chain_trim(&reader, (part_t)i, &backup.parts[i], "the newest backup needs it");
+        if (rv == 0 && backup.parts[i].links_count < count)
+            rv = cli_fail(EXIT_FAILED, "nothing was deleted: make a new backup first");
+    }
+    backup_free(&backup);
+    return rv;
+}
+
+/* ---- deleting ---- */
+
+static int delete_file(const struct backup_folder *folder, const char *path)
+{
+    int err = env_unlink(folder->env, path);
+    return err == 0 || err == ERR_NOT_FOUND ? 0 : folder_fail(folder, path, err);
+}
+
+static int delete_lists(const struct backup_folder *folder, const struct thinning_backup backups[],
+                        size_t count)
+{
+    char path[BACKUP_PATH_BYTES];
+    int rv = 0;
+    for (size_t i = 0; i < count && rv == 0; i++) {
+        backup_list_path(path, folder->path, backups[i].number);
+        if (!backups[i].kept) rv = delete_file(folder, path);
+    }
+    return rv;
+}
+
+static int file_order(const void *a, const void *b)
+{
+    const struct backup_file *x = a, *y = b;
+    if (x->part != y->part) return x->part - y->part;
+    return x->number < y->number ? -1 : x->number > y->number;
+}
+
+static int mark_needed(const struct backup_folder *folder, uint64_t number,
+                       const struct backup_file files[], size_t count, bool needed[])
+{
+    char path[BACKUP_PATH_BYTES];
+    struct backup backup;
+    backup_list_path(path, folder->path, number);
+    int err = backup_load(folder->env, folder->path, &folder->key, number, &backup);
+    if (err != 0) return folder_fail(folder, path, err);
+    for (unsigned p = 0; p < backup.parts_count; p++)
+        for (unsigned k = 0; k < backup.parts[p].links_count; k++) {
+            const struct backup_file wanted = {backup.parts[p].links[k].number, (part_t)p};
+            const struct backup_file *file =
+                bsearch(&wanted, files, count, sizeof(wanted), file_order);
+            if (file != NULL) needed[file - files] = true;
+        }
+    backup_free(&backup);
+    return 0;
+}
+
+/* Files above `last` belong to a backup that was interrupted, or made since the lists were read. */
+static int delete_rows(const struct backup_folder *folder, const struct thinning_backup backups[],
+                       size_t count, uint64_t last)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct backup_file *files;
+    size_t files_count;
+    int err = backup_rows_files(folder->env, folder->path, &files, &files_count), rv = 0;
+    if (err != 0) return folder_fail(folder, folder->path, err);
+    bool *needed = mem_zero(files_count + 1);
+    for (size_t i = 0; i < count && rv == 0; i++)
+        if (backups[i].kept)
+            rv = mark_needed(folder, backups[i].number, files, files_count, needed);
+    for (size_t i = 0; i < files_count && rv == 0; i++) {
+        backup_rows_path(path, folder->path, files[i].number, files[i].part);
+        output_progress("deleting files in %s", folder->path);
+        if (!needed[i] && files[i].number <= last) rv = delete_file(folder, path);
+    }
+    free(needed);
+    free(files);
+    return rv;
+}
+
+static int empty_folder(const struct backup_folder *folder, const struct thinning_backup backups[],
+                        size_t count)
+{
+    char lock[BACKUP_PATH_BYTES];
+    backup_tidy(folder->env, folder->path);
+    int rv = delete_rows(folder, backups, count, UINT64_MAX);
+    if (rv == 0) rv = settings_delete(folder);
+    if (rv == 0) rv = revocations_delete(folder);
+    if (rv == 0) rv = delete_lists(folder, backups, count);
+    snprintf(lock, sizeof(lock), "%s/LOCK", folder->path);
+    if (rv == 0 && folder->remote == NULL && unlink(lock) == 0) (void)rmdir(folder->path);
+    return rv;
+}
+
+/* backups: those of one folder. A damaged list that is kept may need any of the files. */
+static int thin_folder(struct backup_folder *folder, const struct thinning_backup backups[],
+                       size_t count)
+{
+    struct backup_numbers now = {0};
+    struct env_file *lock;
+    bool any_kept = false, needs_all = false;
+    for (size_t i = 0; i < count; i++) {
+        any_kept |= backups[i].kept;
+        needs_all |= backups[i].kept && backups[i].damaged;
+    }
+    folder_enter(folder, backups[0].subfolder);
+    int err = env_dir_lock(folder->env, folder->path, &lock), rv = 0;
+    if (err == 0 && (err = backup_numbers(folder->env, folder->path, &now)) != 0)
+        env_file_close(folder->env, lock);
+    if (err != 0 && err != ERR_LOCKED) return folder_fail(folder, folder->path, err);
+    if (err == ERR_LOCKED || now.list != backups[count - 1].number)
+        output_note("parley: skipping %s, because a backup is writing to it\n", folder->path);
+    else if (!any_kept)
+        rv = empty_folder(folder, backups, count);
+    else if ((rv = delete_lists(folder, backups, count)) == 0 && !needs_all)
+        rv = delete_rows(folder, backups, count, now.list);
+    if (err == 0) env_file_close(folder->env, lock);
+    return rv;
+}
+
+static int thin_all(struct forgetting *all)
+{
+    int rv = 0;
+    for (size_t first = 0, end = 0; first < all->count && rv == 0; first = end) {
+        while (end < all->count && all->backups[end].subfolder == all->backups[first].subfolder)
+            end++;
+        rv = thin_folder(&all->folder, all->backups + first, end - first);
+    }
+    return rv;
+}
+
+/* ---- the command ---- */
+
+static size_t count_dropped(const struct forgetting *all, bool print)
+{
+    char time[DATE_TEXT_BYTES];
+    size_t count = 0;
+    for (const struct thinning_backup *one = all->backups; one < all->backups + all->count; one++) {
+        count += !one->kept;
+        if (print && !one->kept)
+            output_text("%s%6" PRIu64 "  %s\n", one->subfolder != NULL ? one->subfolder : "",
+                        one->number, one->damaged ? "(damaged)" : date_text(one->time_ms, time));
+    }
+    return count;
+}
+
+static int forget(struct forgetting *all, const struct forget_options *options)
+{
+    int rv = series_list(&all->folder, &all->series);
+    if (rv == 0 && all->series.count == 0) rv = list_backups(all, NULL);
+    for (size_t i = 0; i < all->series.count && rv == 0; i++)
+        if (!series_is_set_aside(all->series.names[i]))
+            rv = list_backups(all, all->series.names[i]);
+    if (rv != 0) return rv;
+    thinning_choose(&options->rules, all->backups, all->count);
+    size_t dropped = count_dropped(all, options->dry_run), kept = all->count - dropped;
+    if (dropped > 0) rv = check_newest(all);
+    if (rv == 0 && dropped > 0 && !options->dry_run && prompt_possible())
+        rv = prompt_deletion(NULL, "This deletes %" PRIu64 " backup%s, and keeps %zu.",
+                             PLURAL(dropped), kept);
+    if (rv == 0 && !options->dry_run) rv = thin_all(all);
+    if (rv != 0) return rv;
+    return output_result(json_pack("{s:b, s:o, s:o}", "dry_run", options->dry_run, "deleted",
+                                   json_of_uint(dropped), "kept", json_of_uint(kept)),
+                         "%s %" PRIu64 " backup%s, and %s %zu\n",
+                         options->dry_run ? "would delete" : "deleted", PLURAL(dropped),
+                         options->dry_run ? "keep" : "kept", kept);
+}
+
+static int run(struct cli *cli)
+{
+    const struct forget_options *options = cli->options;
+    struct forgetting all = {0};
+    if (memcmp(&options->rules, &(struct thinning_rules){0}, sizeof(options->rules)) == 0)
+        return cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
+    int rv = cli_start_loop(cli);
+    if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &all.folder);
+    if (rv == 0) rv = forget(&all, options);
+    folder_close(&all.folder);
+    free(all.series.names);
+    free(all.backups);
+    return rv;
+}
+
+const struct command COMMAND_BACKUP_FORGET = {
+    .name = "backup forget",
+    .arguments = "FOLDER",
+    .summary = "Delete old backups, and the files that only they need",
+    .details =
+        "A backup stays if any rule keeps it, and the newest one always stays. The rules apply "
+        "across all monthly subfolders of FOLDER.",
+    .example =
+        "parley backup forget /var/backups/parley --keep-hourly 48 --keep-daily 30 --dry-run",
+    .shared = CLI_JSON,
+    COMMAND_OPTIONS(forget_options, OPTIONS),
+    .run = run,
+};

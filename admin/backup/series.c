@@ -1,0 +1,257 @@
+/* admin/backup/series.c -- see series.h. */
+#include "admin/backup/series.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+
+#include "admin/backup/lineage.h"
+#include "admin/backup/remote.h"
+#include "admin/backup/revocations.h"
+#include "admin/cli/dates.h"
+#include "chatd/db/cluster.h"
+
+#define MONTH_PATTERN "[0-9][0-9][0-9][0-9]-[01][0-9]"
+
+/* ---- names ---- */
+
+/* 1 for the month itself, and 0 for a folder that was set aside, such as 2026-12.before-restore. */
+static unsigned long position_in_month(const char *name)
+{
+    char *end;
+    if (name[MONTH_BYTES] == '\0') return 1;
+    unsigned long position = strtoul(name + MONTH_BYTES + 1, &end, 10);
+    return *end == '\0' ? position : 0;
+}
+
+bool series_is_set_aside(const char *name)
+{
+    return position_in_month(name) == 0;
+}
+
+static int name_order(const void *a, const void *b)
+{
+    int months = memcmp(a, b, MONTH_BYTES);
+    unsigned long x = position_in_month(a), y = position_in_month(b);
+    return months != 0 ? months : x != y ? (x < y ? -1 : 1) : strcmp(a, b);
+}
+
+static void add_name(void *arg, const char *name)
+{
+    struct series *series = arg;
+    if (strlen(name) >= SERIES_NAME_BYTES ||
+        (fnmatch(MONTH_PATTERN, name, 0) != 0 && fnmatch(MONTH_PATTERN ".?*", name, 0) != 0))
+        return;
+    series->names = mem_resize(series->names, (series->count + 1) * SERIES_NAME_BYTES);
+    memcpy(series->names[series->count++], name, strlen(name) + 1);
+}
+
+static size_t count_until(const struct series *series, int64_t time_ms)
+{
+    char date[DATE_TEXT_BYTES];
+    size_t count = series->count;
+    date_text(time_ms, date);
+    while (count > 0 && memcmp(series->names[count - 1], date, MONTH_BYTES) > 0)
+        count--;
+    return count;
+}
+
+static int list_all(const struct backup_folder *folder, struct series *out)
+{
+    *out = (struct series){0};
+    int err = folder->remote != NULL
+                  ? remote_subfolders(folder->remote, folder->path, add_name, out)
+                  : env_dir_list(folder->env, folder->path, add_name, out);
+    if (out->count > 0) qsort(out->names, out->count, SERIES_NAME_BYTES, name_order);
+    return err == 0 || err == ERR_NOT_FOUND ? 0 : folder_fail(folder, folder->path, err);
+}
+
+/* A folder may have both subfolders and backups of its own. The newer of the two count. */
+static int choose_own_or_series(const struct backup_folder *folder, struct series *series)
+{
+    struct backup_folder subfolder = *folder;
+    struct backup own, other = {0};
+    uint64_t damaged;
+    int rv = folder_readable(folder, 0, &own, &damaged);
+    if (rv != 0 || own.number == 0) return rv;
+    for (size_t i = series->count; rv == 0 && other.number == 0 && i-- > 0;) {
+        folder_enter(&subfolder, series->names[i]);
+        rv = folder_readable(&subfolder, 0, &other, &damaged);
+    }
+    bool own_is_newer = own.time_ms > other.time_ms;
+    if (rv == 0 && other.number != 0)
+        fprintf(stderr,
+                "parley: warning: ignoring the backups %s %s, because those %s it are newer\n",
+                own_is_newer ? "in the subfolders of" : "directly in", folder->path,
+                own_is_newer ? "directly in" : "in subfolders of");
+    if (own_is_newer) series->count = 0;
+    backup_free(&own);
+    if (rv == 0) backup_free(&other);
+    return rv;
+}
+
+int series_list(const struct backup_folder *folder, struct series *out)
+{
+    int rv = list_all(folder, out);
+    if (rv != 0 || out->count == 0) return rv;
+    size_t past = count_until(out, env_wall_ms(folder->link->env));
+    if (past > 0 && past < out->count)
+        output_note("parley: warning: ignoring %s/%s, because that month has not begun\n",
+                    folder->path, out->names[out->count - 1]);
+    if (past > 0) out->count = past;
+    return choose_own_or_series(folder, out);
+}
+
+/* ---- reading ---- */
+
+/* A damaged list counts, so that it is reported instead of silently skipped. */
+static int has_backup(const struct backup_folder *folder, int64_t until_ms, bool *found)
+{
+    struct backup backup;
+    uint64_t damaged;
+    int rv = folder_readable(folder, until_ms, &backup, &damaged);
+    *found = rv == 0 && (backup.number != 0 || damaged != 0);
+    if (rv == 0) backup_free(&backup);
+    return rv;
+}
+
+int series_find(const struct folder_options *options, struct cli_link *link, const char *name,
+                int64_t until_ms, struct backup_folder *out)
+{
+    struct series series = {0};
+    bool found = false;
+    int rv = folder_find(options, link, name, out);
+    if (rv == 0) rv = series_list(out, &series);
+    for (size_t i = series.count; rv == 0 && !found && i-- > 0;) {
+        folder_enter(out, series.names[i]);
+        rv = has_backup(out, until_ms, &found);
+    }
+    if (found) output_note("parley: using %s\n", out->path);
+    if (rv == 0 && !found && series.count > 0) folder_enter(out, NULL);
+    free(series.names);
+    return rv;
+}
+
+/* A month's file has no entry for a policy that was removed before that month. */
+static void note_removed_policies(const struct revocations *earlier, struct revocations *later)
+{
+    for (const struct revocation *one = earlier->all; one != NULL; one = one->hh.next)
+        if (one->kind == REVOKED_POLICY &&
+            revocations_find(later, REVOKED_POLICY, one->stream, one->user, false) == NULL)
+            revocations_find(later, REVOKED_POLICY, one->stream, one->user, true)->index =
+                UINT64_MAX;
+}
+
+/* A subfolder without readable revocations is skipped: it may be empty, or another server's. */
+static int adopt_revocations(const struct backup_folder *folder, struct revocations *revocations)
+{
+    struct revocations later = {0};
+    int err = revocations_read(folder, &later);
+    if (err == 0 && later.cluster == revocations->cluster &&
+        lineage_follows(buf_bytes(&later.lineage), buf_bytes(&revocations->lineage))) {
+        if (later.has_policies) note_removed_policies(revocations, &later);
+        revocations_free(revocations);
+        *revocations = later;
+        return 0;
+    }
+    revocations_free(&later);
+    if (err == 0 || err == ERR_NOT_FOUND) return 0;
+    if (err != ERR_PERM && !folder_is_damage(folder, err))
+        return folder_fail(folder, folder->path, err);
+    fprintf(stderr,
+            "parley: warning: the revocations in %s are damaged or use another key, so they are "
+            "not applied\n",
+            folder->path);
+    return 0;
+}
+
+int series_update_revocations(const struct backup_folder *folder, struct revocations *revocations)
+{
+    struct backup_folder other = *folder;
+    const char *own = folder->path + folder->root_len + 1;
+    struct series series;
+    folder_enter(&other, NULL);
+    int rv = series_list(&other, &series);
+    for (size_t i = 0; rv == 0 && i < series.count; i++) {
+        if (name_order(series.names[i], own) <= 0) continue;
+        /* Without a lineage, only a month's second folder shows that another history begins. */
+        if (revocations->lineage.len == 0 && position_in_month(series.names[i]) > 1) break;
+        folder_enter(&other, series.names[i]);
+        rv = adopt_revocations(&other, revocations);
+    }
+    free(series.names);
+    return rv;
+}
+
+/* ---- writing ---- */
+
+enum owner { OWNER_UNKNOWN, OWNER_OTHER, OWNER_THIS, OWNER_THIS_LATER };
+
+/* OWNER_THIS_LATER: this cluster wrote it, and has been rolled back since. */
+static enum owner owner_of(const struct backup_folder *folder, struct slice lineage)
+{
+    struct revocations known = {0};
+    enum owner owner = OWNER_THIS;
+    if (revocations_read(folder, &known) != 0)
+        owner = OWNER_UNKNOWN;
+    else if (known.cluster != client_cluster(folder->link->client))
+        owner = OWNER_OTHER;
+    else if (!lineage_follows(lineage, buf_bytes(&known.lineage)))
+        owner = OWNER_THIS_LATER;
+    revocations_free(&known);
+    return owner;
+}
+
+/* A clock that has jumped ahead must not start a month, because that would push out an old one. */
+static void current_month(const struct backup_folder *folder, const struct series *series,
+                          char month[DATE_TEXT_BYTES])
+{
+    int64_t trusted_ms = db_expiry_ms(folder->link->task);
+    date_text(trusted_ms != 0 ? trusted_ms : env_wall_ms(folder->link->env), month);
+    if (series->count > 0 && memcmp(series->names[series->count - 1], month, MONTH_BYTES) > 0)
+        memcpy(month, series->names[series->count - 1], MONTH_BYTES);
+    month[MONTH_BYTES] = '\0';
+}
+
+/* Enter the existing subfolder to go on with, or return false. It may be one that the backup then
+ * refuses with an explanation: another cluster's, or one that shows a rollback. */
+static bool enter_existing(struct backup_folder *folder, const struct series *series,
+                           const char *month, struct slice lineage)
+{
+    bool restored = identity_is_restored(client_cluster(folder->link->client));
+    for (size_t i = series->count; i-- > 0;) {
+        if (series_is_set_aside(series->names[i])) continue;
+        folder_enter(folder, series->names[i]);
+        enum owner owner = owner_of(folder, lineage);
+        if (memcmp(series->names[i], month, MONTH_BYTES) != 0) return owner == OWNER_THIS_LATER;
+        if (owner != OWNER_OTHER || !restored) return true;
+    }
+    return false;
+}
+
+static void enter_new(struct backup_folder *folder, const struct series *series, const char *month)
+{
+    char name[SERIES_NAME_BYTES + DATE_TEXT_BYTES];
+    const char *last = series->count == 0 ? "" : series->names[series->count - 1];
+    unsigned long position = strncmp(last, month, MONTH_BYTES) == 0 ? position_in_month(last) : 0;
+    snprintf(name, sizeof(name), "%s.%lu", month, position + 1);
+    folder_enter(folder, position == 0 ? month : name);
+}
+
+int series_enter_current(struct backup_folder *folder, bool fresh)
+{
+    char month[DATE_TEXT_BYTES];
+    struct buf *lineage = task_buf(folder->link->task);
+    struct series series = {0};
+    int err = lineage_read(folder->link, lineage);
+    if (err != 0) return cli_fail(EXIT_FAILED, "cannot read from the cluster: %s", err_text(err));
+    err = env_dir_make(folder->env, folder->path);
+    int rv = err != 0 ? folder_fail(folder, folder->path, err) : list_all(folder, &series);
+    if (rv == 0) {
+        series.count = count_until(&series, env_wall_ms(folder->link->env));
+        current_month(folder, &series, month);
+        if (fresh || !enter_existing(folder, &series, month, buf_bytes(lineage)))
+            enter_new(folder, &series, month);
+    }
+    free(series.names);
+    return rv;
+}

@@ -1,0 +1,42 @@
+/* admin/backup/series.h -- a folder whose subfolders hold the backups of one month each.
+ *
+ * They are named 2026-12. A month gets further ones, 2026-12.2 and so on, after a restore or a
+ * rollback. They are ordered by these names, not by the times inside, which a wrong clock affects.
+ *
+ * Thread: runs the link's loop. Errors: 0, or an exit code after its message. Tests: series_test.
+ */
+#ifndef ADMIN_BACKUP_SERIES_H_
+#define ADMIN_BACKUP_SERIES_H_
+
+#include "admin/backup/folder.h"
+
+enum { SERIES_NAME_BYTES = 48, MONTH_BYTES = 7 };
+
+/* The caller frees names. */
+struct series {
+    char (*names)[SERIES_NAME_BYTES]; /* Oldest first. */
+    size_t count;
+};
+
+/* List the subfolders. There are none if the folder has newer backups of its own. Those of future
+ * months come from a wrong clock, and are left out unless there are no others. */
+MUST_CHECK int series_list(const struct backup_folder *folder, struct series *out);
+
+/* Whether somebody has renamed this subfolder, as to 2026-12.keep. It is then only read. */
+bool series_is_set_aside(const char *name);
+
+/* Like folder_find, but if the folder is a series, enter the newest subfolder that has a backup
+ * from until_ms or earlier (0: any). */
+MUST_CHECK int series_find(const struct folder_options *options, struct cli_link *link,
+                           const char *name, int64_t until_ms, struct backup_folder *out);
+
+/* Enter the subfolder that the connected cluster writes to now. fresh: it must be a new one. */
+MUST_CHECK int series_enter_current(struct backup_folder *folder, bool fresh);
+
+struct revocations;
+/* The folder is a subfolder, and these are its revocations. Replace them with the newest ones of
+ * the series that continue the same history. */
+MUST_CHECK int series_update_revocations(const struct backup_folder *folder,
+                                         struct revocations *revocations);
+
+#endif /* ADMIN_BACKUP_SERIES_H_ */

@@ -1,0 +1,105 @@
+/* admin/backup/settings.c -- see settings.h. It also has the command parley backup settings. */
+#include "admin/backup/settings.h"
+
+#include "admin/backup/series.h"
+#include "admin/backup/tree.h"
+#include "admin/cli/dates.h"
+
+#define SUFFIX ".settings"
+
+/* *number: that of the newest copy up to `last`, or 0 if there is none. */
+static int load(const struct backup_folder *folder, uint64_t last, uint64_t *number,
+                char path[BACKUP_PATH_BYTES], struct buf *out)
+{
+    int err = folder_newest_file(folder, folder->path, SUFFIX, last, number);
+    folder_file_path(path, folder->path, *number, SUFFIX);
+    if (err != 0 || *number == 0) return err;
+    return backup_file_load(folder->env, path, &folder->key, TREE_BYTES_MAX, out);
+}
+
+int settings_save(const struct backup_folder *folder, uint64_t number, const char *dir)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct buf *tree = task_secret_buf(folder->link->task),
+               *old = task_secret_buf(folder->link->task);
+    uint64_t previous;
+    CHECK(folder->key.given);
+    int rv = tree_pack(dir, tree);
+    if (rv != 0) return rv;
+    if (load(folder, number, &previous, path, old) == 0 &&
+        slice_equal(buf_bytes(old), buf_bytes(tree)))
+        return 0;
+    folder_file_path(path, folder->path, number, SUFFIX);
+    int err = backup_file_save(folder->env, folder->path, path, &folder->key, buf_bytes(tree));
+    return err == 0 ? 0 : folder_fail(folder, path, err);
+}
+
+int settings_verify(const struct backup_folder *folder, uint64_t number)
+{
+    char path[BACKUP_PATH_BYTES];
+    int err = load(folder, number, &number, path, task_secret_buf(folder->link->task));
+    return err == 0 ? 0 : folder_fail(folder, path, err);
+}
+
+int settings_delete(const struct backup_folder *folder)
+{
+    return folder_delete_files(folder, folder->path, SUFFIX);
+}
+
+/* ---- parley backup settings ---- */
+
+struct settings_options {
+    struct folder_options folder;
+    int64_t until_ms;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"until", "DATE",
+     "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
+     OPTION_DATE(settings_options, until_ms)},
+    {OPTION_GROUP(settings_options, folder, FOLDER_OPTIONS)},
+    {0},
+};
+
+static int extract(const struct backup_folder *folder, uint64_t last, const char *dir)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct buf *tree = task_secret_buf(folder->link->task);
+    struct tree_counts counts = {0};
+    uint64_t number;
+    int err = load(folder, last, &number, path, tree);
+    if (err != 0) return folder_fail(folder, path, err);
+    int rv = number == 0 ? 0 : tree_unpack(buf_bytes(tree), dir, &counts);
+    if (rv != 0) return rv;
+    json_t *result = json_pack("{s:b, s:i, s:i}", "found", number != 0, "written", counts.written,
+                               "existing", counts.existing);
+    if (number == 0) return output_result(result, "this backup was made without --settings\n");
+    return output_result(result, "wrote %" PRIu64 " file%s to %s, and kept %u that existed\n",
+                         PLURAL(counts.written), dir, counts.existing);
+}
+
+static int run(struct cli *cli)
+{
+    const struct settings_options *options = cli->options;
+    struct backup_folder folder = {0};
+    struct backup backup = {0};
+    int rv = cli_start_loop(cli);
+    if (rv == 0)
+        rv = series_find(&options->folder, cli->link, cli->words[0], options->until_ms, &folder);
+    if (rv == 0) rv = folder_backup(&folder, options->until_ms, false, &backup);
+    if (rv == 0) rv = extract(&folder, backup.number, cli->words[1]);
+    backup_free(&backup);
+    folder_close(&folder);
+    return rv;
+}
+
+const struct command COMMAND_BACKUP_SETTINGS = {
+    .name = "backup settings",
+    .arguments = "FOLDER DIR",
+    .summary = "Write the settings and secrets that a backup contains to DIR",
+    .details = "The backup must have been made with --settings. Existing files are never replaced.",
+    .example = "parley backup settings /backup /etc/parley --key /etc/parley/backup.key",
+    .shared = CLI_JSON,
+    COMMAND_OPTIONS(settings_options, OPTIONS),
+    .run = run,
+};

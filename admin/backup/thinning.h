@@ -1,0 +1,29 @@
+/* admin/backup/thinning.h -- chooses the backups to keep.
+ *
+ * Each rule keeps the newest backup of each of the last N periods that have one. No rule looks at
+ * the clock, so neither a wrong one nor a long pause in the backups deletes more of them.
+ * Thread: any; no state. Tests: series_test. */
+#ifndef ADMIN_BACKUP_THINNING_H_
+#define ADMIN_BACKUP_THINNING_H_
+
+#include "admin/backup/series.h"
+
+/* 0: the rule keeps nothing. */
+struct thinning_rules {
+    uint64_t last, hourly, daily, weekly, monthly;
+    uint64_t whole_months; /* This one keeps all backups in the folders of the last N months. */
+};
+
+struct thinning_backup {
+    const char *subfolder; /* Borrowed. NULL if it is not in a series. */
+    uint64_t number, cluster;
+    int64_t time_ms;
+    bool damaged; /* Its list is, so its time is not known. */
+    bool kept;
+};
+
+/* Set `kept`. backups: oldest first. The newest one is always kept. */
+void thinning_choose(const struct thinning_rules *rules, struct thinning_backup backups[],
+                     size_t count);
+
+#endif /* ADMIN_BACKUP_THINNING_H_ */

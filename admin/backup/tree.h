@@ -1,0 +1,21 @@
+/* admin/backup/tree.h -- a small folder as one string of bytes: its files, subfolders and symbolic
+ * links, with their permissions and the names of their owners.
+ *
+ * Thread: blocks. Errors: 0, or an exit code after its message.
+ * Format: log/FORMAT.md, chapter "A backup". Tests: series_test. */
+#ifndef ADMIN_BACKUP_TREE_H_
+#define ADMIN_BACKUP_TREE_H_
+
+#include "log/base/codec.h"
+
+enum { TREE_BYTES_MAX = 16 << 20 };
+
+MUST_CHECK int tree_pack(const char *dir, struct buf *out);
+
+struct tree_counts {
+    unsigned written, existing; /* Without folders. */
+};
+/* Create what dir lacks, and change nothing that exists. Only root can restore the owners. */
+MUST_CHECK int tree_unpack(struct slice tree, const char *dir, struct tree_counts *counts);
+
+#endif /* ADMIN_BACKUP_TREE_H_ */

@@ -1,0 +1,149 @@
+/* admin/certs/renew.c -- parley cert renew: replace the cluster certificates in a folder.
+ *
+ * Each new file is written beside the old one and then renamed, so a daemon never reads half of
+ * it. */
+#include <dirent.h>
+#include <errno.h>
+#include <fnmatch.h>
+#include <openssl/x509.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "admin/certs/authority.h"
+#include "admin/cli/cli.h"
+
+enum { DEFAULT_WITHIN_DAYS = 60, PATH_BYTES = 2 * CLI_PATH_BYTES };
+
+struct renew_options {
+    char dir[CLI_PATH_BYTES];
+    uint64_t days, within_days;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"dir", "DIR", "Read ca.pem and ca.key from DIR (default: the current folder)",
+     OPTION_DIR(renew_options, dir)},
+    {"within", "DAYS", "Renew the certificates that expire within DAYS days",
+     OPTION_NUMBER(renew_options, within_days, 1, 36500, "days", DEFAULT_WITHIN_DAYS)},
+    {"days", "N", "Make the new certificates valid for N days",
+     OPTION_NUMBER(renew_options, days, 1, 36500, "days", CERTIFICATE_DAYS)},
+    {0},
+};
+
+struct renewal {
+    const struct renew_options *options;
+    const char *folder;
+    struct authority authority;
+    int64_t now_ms;
+    unsigned found_count, renewed_count;
+};
+
+/* The daemons must still be able to read it. */
+static int install_like(const char *draft, const char *path)
+{
+    struct stat old;
+    if (stat(path, &old) == 0 && chown(draft, old.st_uid, old.st_gid) == 0 &&
+        chmod(draft, old.st_mode & 0777) == 0 && rename(draft, path) == 0)
+        return 0;
+    return cli_fail(EXIT_FAILED, "cannot replace %s: %s", path, strerror(errno));
+}
+
+static int reissue(struct renewal *renewal, const char *path, const X509 *old)
+{
+    char name[CERT_TEXT_BYTES] = "", alt[ALT_BYTES], drafts[PATH_BYTES];
+    char draft[PATH_BYTES + 2 * CERT_TEXT_BYTES];
+    unsigned node;
+    enum cert_role role = cert_role(old, &node);
+    authority_role(role, node, alt);
+    (void)X509_NAME_get_text_by_NID(X509_get_subject_name(old), NID_commonName, name, sizeof(name));
+    snprintf(drafts, sizeof(drafts), "%s/.renew-XXXXXX", renewal->folder);
+    if (mkdtemp(drafts) == NULL)
+        return cli_fail(EXIT_FAILED, "cannot write to %s: %s", renewal->folder, strerror(errno));
+    snprintf(draft, sizeof(draft), "%s/%s.pem", drafts, name);
+    int rv =
+        authority_sign(&renewal->authority, drafts,
+                       &(struct certificate){name, alt, renewal->options->days}, renewal->now_ms);
+    if (rv == 0) rv = install_like(draft, path);
+    (void)cli_remove_tree(drafts);
+    if (rv != 0) return rv;
+    renewal->renewed_count++;
+    printf("renewed %s\n", path);
+    return 0;
+}
+
+/* Other files, such as the authority's or an HTTPS certificate, are left alone. */
+static int renew_file(struct renewal *renewal, const char *name)
+{
+    char path[PATH_BYTES], why[CERT_WHY_BYTES];
+    STACK_OF(X509) *chain;
+    unsigned node;
+    snprintf(path, sizeof(path), "%s/%s", renewal->folder, name);
+    if (access(path, R_OK) != 0)
+        return cli_fail(EXIT_FAILED, "cannot read %s: %s", path, strerror(errno));
+    if (cert_read(path, &chain, why) != 0) return 0;
+    X509 *old = sk_X509_value(chain, 0);
+    int64_t due_ms = renewal->now_ms + (int64_t)renewal->options->within_days * 86400000;
+    int rv = 0;
+    if (cert_role(old, &node) != CERT_NONE) {
+        renewal->found_count++;
+        if (X509_verify(old, renewal->authority.key) != 1)
+            rv = cli_fail(EXIT_FAILED, "%s was signed by another authority, so it was not renewed",
+                          path);
+        else if (cert_until_ms(old) < due_ms)
+            rv = reissue(renewal, path, old);
+    }
+    sk_X509_pop_free(chain, X509_free);
+    return rv;
+}
+
+static int is_pem(const struct dirent *entry)
+{
+    return fnmatch("*.pem", entry->d_name, FNM_PERIOD) == 0;
+}
+
+static int renew_folder(struct renewal *renewal)
+{
+    struct dirent **names;
+    int count = scandir(renewal->folder, &names, is_pem, alphasort), rv = 0;
+    if (count < 0) return cli_fail(EXIT_FAILED, "%s: %s", renewal->folder, strerror(errno));
+    for (int i = 0; i < count; i++) {
+        if (renew_file(renewal, names[i]->d_name) != 0) rv = EXIT_FAILED;
+        free(names[i]);
+    }
+    free(names);
+    if (renewal->found_count == 0 && rv == 0)
+        return cli_fail(EXIT_FAILED, "%s has no cluster certificates", renewal->folder);
+    if (renewal->renewed_count > 0)
+        printf("to use the new certificates, run: systemctl reload logd chatd\n");
+    else if (rv == 0)
+        printf("no certificate in %s expires within %" PRIu64 " day%s\n", renewal->folder,
+               PLURAL(renewal->options->within_days));
+    return rv;
+}
+
+static int run(struct cli *cli)
+{
+    struct renewal renewal = {.options = cli->options,
+                              .folder = cli->words[0] != NULL ? cli->words[0] : "/etc/parley",
+                              .now_ms = (int64_t)time(NULL) * 1000};
+    if (strlen(renewal.folder) >= CLI_PATH_BYTES)
+        return cli_fail(EXIT_USAGE, "the folder name is too long");
+    int rv = authority_open(renewal.options->dir, renewal.now_ms, &renewal.authority);
+    if (rv != 0) return rv;
+    rv = renew_folder(&renewal);
+    authority_close(&renewal.authority);
+    return rv;
+}
+
+const struct command COMMAND_CERT_RENEW = {
+    .name = "cert renew",
+    .arguments = "[FOLDER]",
+    .summary = "Renew all cluster certificates in a folder that expire soon",
+    .details =
+        "Each file keeps its name, role, owner and permissions, and gets a new key. FOLDER is "
+        "/etc/parley by default.",
+    .example = "parley cert renew /etc/parley --dir /root/parley-ca",
+    COMMAND_OPTIONS(renew_options, OPTIONS),
+    .run = run,
+};

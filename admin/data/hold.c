@@ -1,0 +1,166 @@
+/* admin/data/hold.c -- parley hold add, hold lift and hold list: legal holds (chatd/db/hold.h). */
+#include "chatd/db/hold.h"
+
+#include "admin/cli/audit.h"
+#include "admin/cli/find_chat.h"
+#include "admin/cli/prompt.h"
+#include "admin/cli/sync.h"
+#include "chatd/admin/expiry.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+struct lift_options {
+    bool dry_run;
+};
+
+static const struct command_option LIFT_OPTIONS[] = {
+    {"dry-run", NULL, "Print how much history would be deleted, and change nothing",
+     OPTION_FLAG(lift_options, dry_run)},
+    {0},
+};
+
+static int find_existing(struct cli *cli, bool changes, const char **chat)
+{
+    struct item_view kind;
+    int rv = find_chat_check(cli->words[0], FIND_CHAT);
+    if (rv == 0) rv = changes ? cli_connect_to_change(cli) : cli_connect(cli);
+    if (rv == 0) rv = find_chat(cli->link, cli->words[0], FIND_CHAT, chat);
+    if (rv != 0) return rv;
+    int err = db_get(cli->link->task, slice_str(*chat), slice_str(CHAT_KIND), &kind);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", *chat, err_text(err));
+    return kind.version != 0 ? 0 : cli_fail(EXIT_FAILED, "%s: no such chat", *chat);
+}
+
+static int change(struct cli *cli, const char *chat, bool held)
+{
+    struct audit *audit;
+    int rv = record_begin(cli, cli->link, held ? "hold.add" : "hold.lift", chat, "", &audit);
+    if (rv != 0) return rv;
+    struct db_txn *txn = db_txn(cli->link->task, slice_str(chat));
+    db_set_or_drop(txn, slice_str(KEEP_HOLD), slice_str(held ? VALUE_SET : ""));
+    int err = sync_commit(txn);
+    if (err == 0 && !held) err = hold_purge(cli->link->task, slice_str(chat));
+    record_end(cli->link, audit, err);
+    if (err != 0)
+        return cli_fail(EXIT_FAILED, "%s: %s; run the command again", chat, err_text(err));
+    return output_result(json_pack("{s:s, s:b}", "c", chat, "held", held), "%s is %s\n", chat,
+                         held ? "under a legal hold" : "no longer under a legal hold");
+}
+
+static int run_add(struct cli *cli)
+{
+    const char *chat;
+    int rv = find_existing(cli, true, &chat);
+    if (rv == 0 && client_level(cli->link->client) < LEVEL_HOLDS)
+        rv = cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
+    return rv != 0 ? rv : change(cli, chat, true);
+}
+
+static int count_copies(struct task *task, struct slice chat, uint64_t *count)
+{
+    struct stream_head head = {0};
+    int err = db_head(task, db_name(task, HELD_STREAM, chat), &head);
+    *count = head.version == 0 ? 0 : head.last + 1 - head.first;
+    return err;
+}
+
+static int count_expired(struct task *task, struct slice chat, struct expiry_count *out)
+{
+    struct item_view age, bytes;
+    int err = db_get(task, chat, slice_str(KEEP_MS), &age);
+    if (err == 0) err = db_get(task, chat, slice_str(KEEP_BYTES), &bytes);
+    if (err != 0) return err;
+    const struct retention policy = {.days = keep_number(age.value) / DAY_MS,
+                                     .bytes = keep_number(bytes.value),
+                                     .forever = slice_is(age.value, "0")};
+    return expiry_of_policy(task, chat, policy, out);
+}
+
+#define LIFT_TEXT \
+    "Lifting the hold deletes %" PRIu64 " expired record%s, and %" PRIu64 " deleted by users."
+
+static int run_lift(struct cli *cli)
+{
+    bool dry_run = ((const struct lift_options *)cli->options)->dry_run;
+    struct expiry_count expired = {0};
+    uint64_t copies = 0;
+    const char *chat;
+    int rv = find_existing(cli, !dry_run, &chat);
+    if (rv != 0) return rv;
+    if (!dry_run && !prompt_possible()) return change(cli, chat, false);
+    int err = count_expired(cli->link->task, slice_str(chat), &expired);
+    if (err == 0) err = count_copies(cli->link->task, slice_str(chat), &copies);
+    if (err != 0) return cli_fail(EXIT_FAILED, "cannot count the records: %s", err_text(err));
+    if (dry_run)
+        return output_result(json_pack("{s:o, s:o}", "records", json_of_uint(expired.records),
+                                       "deleted", json_of_uint(copies)),
+                             LIFT_TEXT " Nothing was changed.\n", PLURAL(expired.records), copies);
+    rv = prompt_deletion(cli->link, LIFT_TEXT, PLURAL(expired.records), copies);
+    return rv != 0 ? rv : change(cli, chat, false);
+}
+
+struct hold_list {
+    struct task *task;
+    struct output_table table;
+};
+
+static int list_chat(void *arg, struct slice chat)
+{
+    struct hold_list *list = arg;
+    struct item_view title;
+    uint64_t copies;
+    bool held;
+    int err = hold_read(list->task, chat, &held);
+    if (err != 0 || !held) return err;
+    err = count_copies(list->task, chat, &copies);
+    if (err == 0) err = db_get(list->task, chat, slice_str(CHAT_TITLE), &title);
+    if (err != 0) return err;
+    output_row(&list->table,
+               json_pack("{s:o, s:o, s:o}", "c", json_of_text(chat), "title",
+                         json_of_text(title.value), "deleted", json_of_uint(copies)),
+               "%s\t%" PRIu64 "\t%s", (const char *)task_copy(list->task, chat).data, copies,
+               (const char *)task_copy(list->task, title.value).data);
+    return 0;
+}
+
+static int run_list(struct cli *cli)
+{
+    int rv = cli_connect(cli);
+    if (rv != 0) return rv;
+    struct hold_list list = {.task = cli->link->task};
+    output_row(&list.table, NULL, "CHAT\tDELETED EVENTS KEPT\tTITLE");
+    int err = sync_chats(cli->link, list_chat, &list);
+    output_table_print(&list.table);
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "the list is incomplete: %s", err_text(err));
+}
+
+const struct command COMMAND_HOLD_ADD = {
+    .name = "hold add",
+    .arguments = "CHAT",
+    .summary = "Put a chat under a legal hold, which keeps all its messages and files",
+    .details =
+        "Retention no longer applies, and the group cannot be deleted. Members can still delete "
+        "messages, but `parley chat export` includes them. " CHAT_ARGUMENT_HELP,
+    .example = "parley hold add 'Project Falcon'",
+    .shared = CLI_CLUSTER,
+    .run = run_add,
+};
+
+const struct command COMMAND_HOLD_LIFT = {
+    .name = "hold lift",
+    .arguments = "CHAT",
+    .summary = "Lift a legal hold, and delete what only the hold has kept",
+    .details = CHAT_ARGUMENT_HELP,
+    .example = "parley hold lift 'Project Falcon' --dry-run",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(lift_options, LIFT_OPTIONS),
+    .run = run_lift,
+};
+
+const struct command COMMAND_HOLD_LIST = {
+    .name = "hold list",
+    .summary = "List the chats that are under a legal hold",
+    .example = "parley hold list",
+    .shared = CLI_CLUSTER,
+    .run = run_list,
+};

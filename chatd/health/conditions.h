@@ -1,0 +1,69 @@
+/* chatd/health/conditions.h -- the table of what can put the data at risk.
+ *
+ * It feeds `parley status`, the metric chatd_health_condition and through that the alert rules, the
+ * admin console, and the messages to administrators. To add a condition, add a row, and list it in
+ * admin/docs/monitoring.md; alerts_test checks that its alert exists.
+ *
+ * Thread: any; no state. Tests: conditions_test, health_test. */
+#ifndef CHATD_HEALTH_CONDITIONS_H_
+#define CHATD_HEALTH_CONDITIONS_H_
+
+#include "chatd/health/facts.h"
+
+enum condition_id {
+    CONDITION_NODE_DOWN,
+    CONDITION_REPLICA_STOPPED,
+    CONDITION_POSSIBLE_LOSS,
+    CONDITION_DISK_FULL,
+    CONDITION_DAMAGE,
+    CONDITION_KEY_REJECTED,
+    CONDITION_BUCKET_DIFFERS,
+    CONDITION_BUCKET_DOWN,
+    CONDITION_BUCKET_LOST,
+    CONDITION_BUCKET_OVERDUE,
+    CONDITION_COLD_VERIFY,
+    CONDITION_BACKUP_DAMAGED,
+    CONDITION_ROLLBACK,
+    CONDITION_BACKUP_FAILED,
+    CONDITION_BACKUP_OLD,
+    CONDITION_DISK_LOW,
+    CONDITION_ENCRYPTION_DIFFERS,
+    CONDITION_CERTIFICATE,
+    CONDITION_CLOCKS_DIFFER,
+    CONDITION_TIMESTAMPS_AHEAD,
+    CONDITION_RETENTION_HELD,
+    CONDITIONS_COUNT
+};
+
+enum condition_flags {
+    CONDITION_FAULT = 1, /* The cluster is unhealthy. Without this flag, it is only a warning. */
+    CONDITION_QUIET = 2, /* Administrators are told only after a day. */
+};
+
+struct condition {
+    const char *name;  /* Public: in metrics, JSON and the store. */
+    const char *alert; /* The rule of admin/package/alerts.yml that covers it. */
+    const char *title;
+    unsigned flags;
+    /* It has one of these. They append what is wrong and what to do, or nothing. The first is
+     * called for each node, and its text continues "node 1 ". The second appends whole lines. */
+    void (*of_node)(const struct health_facts *facts, const struct health_node *node,
+                    struct buf *text);
+    void (*of_cluster)(const struct health_facts *facts, struct buf *lines);
+};
+extern const struct condition CONDITIONS[CONDITIONS_COUNT];
+
+static inline const char *condition_severity(const struct condition *condition)
+{
+    return condition->flags & CONDITION_FAULT ? "error" : "warning";
+}
+
+/* Call each for every instance of a condition that holds, in the table's order. node is 0 unless it
+ * concerns one node. text is valid until each returns. */
+typedef void finding_cb(void *arg, enum condition_id id, unsigned node, const char *text);
+void conditions_check(const struct health_facts *facts, finding_cb *each, void *arg);
+
+/* The same as an array of {name, severity, title, text}, which the caller frees. */
+json_t *conditions_json(const struct health_facts *facts);
+
+#endif /* CHATD_HEALTH_CONDITIONS_H_ */

@@ -1,0 +1,61 @@
+/* chatd/health/facts.h -- what the health conditions (conditions.h) are computed from.
+ *
+ * There are three sources: the status of each node, the session that each front-end claims in
+ * HEALTH_STREAM, and the reports that commands such as `parley backup` store there.
+ *
+ * Borrows: all JSON, usually from a task. Thread: the task's. Errors: those of chatd/db/db.h.
+ * Format: log/FORMAT.md, "Health". */
+#ifndef CHATD_HEALTH_FACTS_H_
+#define CHATD_HEALTH_FACTS_H_
+
+#include "chatd/db/cluster.h"
+
+struct health_node {
+    unsigned number;
+    const json_t *status; /* raft/node/status.h. NULL: it did not answer. */
+};
+
+struct health_facts {
+    int64_t now_ms;
+    unsigned nodes_count;
+    struct health_node nodes[NODES_MAX];
+    const json_t *front_ends; /* An array. NULL: they cannot be listed. */
+    json_t *reports;          /* An object, by kind. NULL: they cannot be read. */
+    int64_t verified_ms;      /* The time of the newest verified backup; 0: there is none. */
+};
+
+/* Read the facts other than the nodes'. What cannot be read is left out. */
+void health_read_stored(struct task *task, struct health_facts *facts);
+/* Read all of them, into the task's memory. */
+struct health_facts *health_read(struct task *task);
+
+/* A field that is a number; 0 if it is missing. */
+static inline int64_t health_number(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+/* All certificates, as an array of {holder, setting, until_ms, warn_ms}. The caller frees it. */
+json_t *health_certificates(const struct health_facts *facts);
+
+/* ---- reports ---- */
+
+/* These names are on disk: never change them. */
+#define REPORT_BACKUP_FAILED "backup"
+#define REPORT_REVOCATIONS_FAILED "revocations"
+#define REPORT_VERIFY_FAILED "verify"
+#define REPORT_BACKUP_DAMAGED "damage"
+#define REPORT_ROLLBACK "rollback"
+#define REPORT_COLD_LOST "cold"
+#define REPORT_OPERATOR "operator" /* No problem: the certificate that the backups use. */
+
+/* Unless it is repeated, a report lapses, because its folder may have been abandoned. */
+enum { REPORT_LIFE_MS = 7 * 24 * 3600 * 1000 };
+
+/* Store a report, which replaces the last one of its kind. report: an object, which is taken. */
+MUST_CHECK int health_report(struct task *task, const char *kind, json_t *report);
+/* *report is in the task's memory, or NULL if there is none. */
+MUST_CHECK int health_report_read(struct task *task, const char *kind, json_t **report);
+MUST_CHECK int health_report_clear(struct task *task, const char *kind);
+
+#endif /* CHATD_HEALTH_FACTS_H_ */

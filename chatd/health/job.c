@@ -1,0 +1,150 @@
+/* chatd/health/job.c -- see job.h. */
+#include "chatd/health/job.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "chatd/health/announce.h"
+#include "chatd/net/https.h"
+#include "chatd/proto/json.h"
+#include "raft/tls/tls_keys.h"
+
+enum {
+    PUBLISH_MS = 5000,
+    FIRST_CHECK_MS = 30 * 1000,
+    CHECK_MS = 60 * 1000,
+    SETTLE_MS = 110 * 1000, /* Three checks must agree, so a restart is not announced. */
+    QUIET_MS = 24 * 3600 * 1000,
+};
+_Static_assert(CONDITIONS_COUNT <= 8 * sizeof(condition_set), "each condition has a bit");
+
+struct health_job {
+    struct worker *worker;
+    struct env_timer timer;
+    uint64_t check_ms; /* When the next check is due. */
+    bool checking;
+    int64_t id;      /* The key of this front-end's session. */
+    char *published; /* Its payload. Owned. */
+    bool speaks;     /* This front-end makes the announcements. */
+    condition_set settled;
+    uint64_t differs_ms[CONDITIONS_COUNT]; /* Since when it differs from `settled`, or 0. */
+    struct announcer announcer;
+};
+
+static void publish(struct health_job *job)
+{
+    const struct front *front = job->worker->front;
+    char host[HOST_NAME_MAX + 1] = "";
+    int64_t from_ms = 0, until_ms = 0;
+    (void)gethostname(host, HOST_NAME_MAX);
+    (void)https_validity(front->https, &from_ms, &until_ms);
+    json_t *facts =
+        json_pack("{s:o*, s:I, s:b, s:I, s:I, s:I}", "name",
+                  json_sprintf("%s:%u", host, (unsigned)front->config->listen.port), "id",
+                  (json_int_t)job->id, "mail", front->config->mail.server != NULL,
+                  "cluster_until_ms", (json_int_t)tls_keys_until_ms(front->keys), "tls_from_ms",
+                  (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms);
+    char *text = json_dumps(facts, JSON_COMPACT);
+    json_decref(facts);
+    CHECK(text != NULL);
+    if (job->published == NULL || strcmp(text, job->published) != 0)
+        client_claim(job->worker->client, slice_str(HEALTH_STREAM),
+                     (struct slice){&job->id, sizeof(job->id)}, slice_str(text));
+    free(job->published);
+    job->published = text;
+}
+
+/* The speaker is the front-end with the lowest id among those that can send email, if any can. */
+static bool is_speaker(const struct health_job *job, const json_t *front_ends)
+{
+    bool mails = job->worker->front->config->mail.server != NULL;
+    for (size_t i = 0; i < json_array_size(front_ends); i++) {
+        const json_t *other = json_array_get(front_ends, i);
+        bool other_mails = json_is_true(json_object_get(other, "mail"));
+        if (other_mails == mails ? health_number(other, "id") < job->id : other_mails) return false;
+    }
+    return true;
+}
+
+static void add_finding(void *set, enum condition_id id, unsigned node, const char *text)
+{
+    (void)node;
+    (void)text;
+    *(condition_set *)set |= (condition_set)1 << id;
+}
+
+/* While some facts are missing, a condition may only seem to have ended. */
+static void settle(struct health_job *job, condition_set found, bool complete)
+{
+    uint64_t now_ms = env_now_ms(job->worker->env);
+    condition_set differing = found ^ job->settled;
+    if (!complete) differing &= found;
+    for (unsigned id = 0; id < CONDITIONS_COUNT; id++) {
+        condition_set bit = (condition_set)1 << id;
+        bool quiet = (found & bit) && (CONDITIONS[id].flags & CONDITION_QUIET);
+        if (!(differing & bit) || job->differs_ms[id] == 0)
+            job->differs_ms[id] = differing & bit ? now_ms : 0;
+        else if (now_ms - job->differs_ms[id] >= (quiet ? QUIET_MS : SETTLE_MS)) {
+            job->settled ^= bit;
+            job->differs_ms[id] = 0;
+        }
+    }
+}
+
+static void check(struct task *task, void *arg)
+{
+    struct health_job *job = arg;
+    struct announcer *announcer = &job->announcer;
+    const struct health_facts *facts = health_read(task);
+    condition_set found = 0;
+    conditions_check(facts, add_finding, &found);
+    job->worker->stats.conditions = found;
+
+    bool first = !announcer->loaded;
+    bool loaded = facts->reports != NULL && announcer_load(task, announcer) == 0;
+    if (facts->front_ends != NULL) job->speaks = is_speaker(job, facts->front_ends);
+    if (loaded && (first || !job->speaks)) job->settled = announcer->posted;
+    if (job->speaks && announcer->loaded) {
+        settle(job, found, loaded && !(found >> CONDITION_NODE_DOWN & 1));
+        announcer_update(task, announcer, facts, job->settled);
+    }
+    job->checking = false;
+}
+
+static void tick(struct env_timer *timer)
+{
+    struct health_job *job = CONTAINER_OF(timer, struct health_job, timer);
+    uint64_t now_ms = env_now_ms(job->worker->env);
+    env_timer_start(job->worker->env, timer, PUBLISH_MS);
+    publish(job);
+    if (job->checking || now_ms < job->check_ms) return;
+    job->check_ms = now_ms + CHECK_MS - PUBLISH_MS / 2;
+    job->checking = true;
+    task_start(task_create(&job->worker->scheduler), check, job);
+}
+
+static void *job_begin(struct worker *worker)
+{
+    struct health_job *job = mem_zero(sizeof(*job));
+    job->worker = job->announcer.worker = worker;
+    job->id = (int64_t)(env_random(worker->env) >> 1);
+    job->check_ms = env_now_ms(worker->env) + FIRST_CHECK_MS;
+    env_timer_init(&job->timer, tick);
+    env_timer_start(worker->env, &job->timer, 0);
+    return job;
+}
+
+static void job_stop(void *state)
+{
+    struct health_job *job = state;
+    env_timer_stop(job->worker->env, &job->timer);
+}
+
+static void job_end(void *state)
+{
+    free(((struct health_job *)state)->published);
+    free(state);
+}
+
+const struct job HEALTH_JOB = {job_begin, job_stop, job_end};

@@ -1,0 +1,12 @@
+/* chatd/health/job.h -- the background job that checks the health conditions once a minute.
+ *
+ * Every front-end runs it for its metrics, and publishes its own certificates. Only one of them
+ * announces changes (announce.h). Tests: health_test. */
+#ifndef CHATD_HEALTH_JOB_H_
+#define CHATD_HEALTH_JOB_H_
+
+#include "chatd/worker.h"
+
+extern const struct job HEALTH_JOB;
+
+#endif /* CHATD_HEALTH_JOB_H_ */

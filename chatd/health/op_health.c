@@ -1,0 +1,54 @@
+/* chatd/health/op_health.c -- admin.health: the conditions that hold now, for the admin console. */
+#include "chatd/health/conditions.h"
+#include "chatd/rpc/rpc.h"
+
+enum { FINDINGS_MAX = 100 };
+
+struct finding_list {
+    struct rpc *rpc;
+    unsigned count;
+};
+
+static void write_finding(void *arg, enum condition_id id, unsigned node, const char *text)
+{
+    struct finding_list *list = arg;
+    struct buf *out = list->rpc->reply;
+    if (list->count++ >= FINDINGS_MAX) return;
+    out_object(out);
+    out_key_string(out, "name", slice_str(CONDITIONS[id].name));
+    out_key_string(out, "severity", slice_str(condition_severity(&CONDITIONS[id])));
+    out_key_string(out, "title", slice_str(CONDITIONS[id].title));
+    out_key_string(
+        out, "text",
+        node == 0 ? slice_str(text) : task_format(list->rpc->task, "node %u %s", node, text));
+    out_object_end(out);
+}
+
+static int op_admin_health(struct rpc *rpc)
+{
+    const struct health_facts *facts = health_read(rpc->task);
+    if (facts->reports == NULL) return ERR_NO_LEADER;
+    if (facts->verified_ms > 0) out_key_uint(rpc->reply, "backup", (uint64_t)facts->verified_ms);
+    out_key(rpc->reply, "conditions");
+    out_array(rpc->reply);
+    conditions_check(facts, write_finding, &(struct finding_list){.rpc = rpc});
+    out_array_end(rpc->reply);
+    return 0;
+}
+
+const struct op_row HEALTH_OPS[] = {
+    {.name = "admin.health",
+     .run = op_admin_health,
+     .flags = OP_ORG_ADMIN,
+     .pool = POOL_SCAN,
+     .does = "Checks the disks, backups, certificates and clocks of the cluster. For "
+             "administrators of the organization.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(MAYBE("backup", "time", "when the newest verified backup was started"),
+                       ALWAYS("conditions", "condition[]", "up to 100 problems, errors first")),
+     .example = "{}",
+     .answer = "{\"conditions\":[{\"name\":\"backup_old\",\"severity\":\"warning\","
+               "\"title\":\"There is no recent backup\",\n           \"text\":\"there is no "
+               "verified backup yet: see `parley backup --help`\"}]}"},
+    {0},
+};

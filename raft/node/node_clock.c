@@ -1,0 +1,71 @@
+/* raft/node/node_clock.c -- keeps the node's trusted time (trusted_time.h).
+ *
+ * The time is saved in the file `peers`, so it survives a restart. Nodes also send it to each
+ * other, so a node that was down learns from the others that this time has really passed.
+ *
+ * A node without a saved time accepts its own clock until it hears from a peer. In a restored
+ * cluster, it pauses instead, because the backup's retention policies may be out of date. */
+#include "log/base/level.h"
+#include "log/base/mutant.h"
+#include "log/base/pack.h"
+#include "raft/node/node_impl.h"
+
+enum { STEP_MS = 1000, SHARE_MS = 10 * 1000 };
+
+static int64_t read_clocks(const struct node *node)
+{
+    return node->local.parts_count > 0 ? part_clocks_ms(node->local.parts[0])
+                                       : env_wall_ms(node->env);
+}
+
+void node_clock_tell(struct node *node, uint64_t to)
+{
+    uint8_t time[8];
+    if (node->member.links == NULL || node->identity.level < LEVEL_TRUSTED_TIME || to == 0) return;
+    put_u64(time, (uint64_t)node->clock.trusted.ms);
+    (void)links_send(node->member.links, to, LINK_MESSAGES, NODE_ITEM_TIME,
+                     (struct slice){time, sizeof(time)});
+}
+
+int node_clock_receive(struct node *node, struct slice bytes)
+{
+    if (bytes.len < 8) return ERR_CORRUPT;
+    int64_t peer_ms = (int64_t)get_u64(bytes.data), clocks_ms = read_clocks(node);
+    if (peer_ms > clocks_ms) peer_ms = clocks_ms;
+    if (peer_ms == 0) return 0;
+    if (peer_ms > node->clock.trusted.ms || node->clock.guessed) node->clock.trusted.ms = peer_ms;
+    node->clock.guessed = false;
+    return 0;
+}
+
+static void share(struct node *node)
+{
+    seen_save_time(node->past.seen, node->clock.trusted);
+    for (unsigned i = 0; node->member.links != NULL && i < node->local.partners_count; i++)
+        node_clock_tell(node, links_peer_id(node->member.links, node->local.partners[i]));
+}
+
+void node_clock_open(struct node *node)
+{
+    struct node_clock *clock = &node->clock;
+    *clock = (struct node_clock){.passed_ms = env_passed_ms(node->env)};
+    bool saved = seen_time(node->past.seen, &clock->trusted) && !MUTANT(clock_forgotten);
+    clock->guessed = !saved && !identity_is_restored(node->identity.cluster);
+    if (clock->guessed) clock->trusted = (struct trusted_time){.ms = read_clocks(node)};
+}
+
+void node_clock_tick(struct node *node)
+{
+    struct node_clock *clock = &node->clock;
+    uint64_t now_ms = env_passed_ms(node->env);
+    if (clock->shared_ms != 0 && now_ms - clock->passed_ms < STEP_MS) return;
+    int64_t clocks_ms = read_clocks(node);
+    if (node->config.trust_clock) clock->trusted = (struct trusted_time){.ms = clocks_ms};
+    trusted_time_advance(&clock->trusted, clocks_ms, now_ms - clock->passed_ms);
+    clock->passed_ms = now_ms;
+    clock->expiry_ms = clock->trusted.ms < clocks_ms ? clock->trusted.ms : clocks_ms;
+    clock->held_ms = clock->trusted.ms == 0 ? 0 : (uint64_t)(clocks_ms - clock->expiry_ms);
+    if (clock->shared_ms != 0 && now_ms - clock->shared_ms < SHARE_MS) return;
+    clock->shared_ms = now_ms;
+    share(node);
+}

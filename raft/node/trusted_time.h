@@ -1,0 +1,38 @@
+/* raft/node/trusted_time.h -- a time that follows the clocks, but cannot jump ahead with them.
+ *
+ * Whatever is deleted because of its age goes by this time. After a start, a wrong clock looks just
+ * like a long downtime, so both are made up for slowly: at twice the speed of real time for
+ * TRUSTED_PATIENCE_MS, which lets somebody notice the warning, and then at a day per hour.
+ *
+ * Thread: any; the caller owns the state. Tests: trusted_time_test, grid_keep_test. */
+#ifndef RAFT_NODE_TRUSTED_TIME_H_
+#define RAFT_NODE_TRUSTED_TIME_H_
+
+#include <stdint.h>
+
+enum {
+    TRUSTED_PATIENCE_MS = 3 * 24 * 3600 * 1000, /* A long weekend. */
+    TRUSTED_PAUSE_MS = 24 * 3600 * 1000,
+};
+
+/* All zeroes: nothing expires for TRUSTED_PAUSE_MS, and the clocks are accepted after that. */
+struct trusted_time {
+    int64_t ms;         /* Since 1970. It never goes back. */
+    uint64_t behind_ms; /* For how much running time it has been behind the clocks. */
+};
+
+/* The clocks show clocks_ms, and passed_ms were measured without them since the last call. */
+static inline void trusted_time_advance(struct trusted_time *time, int64_t clocks_ms,
+                                        uint64_t passed_ms)
+{
+    int64_t pace = time->behind_ms < TRUSTED_PATIENCE_MS ? 2 : 24;
+    int64_t limit_ms = time->ms + pace * (int64_t)passed_ms;
+    time->behind_ms += passed_ms;
+    if (time->ms == 0 && time->behind_ms < TRUSTED_PAUSE_MS) return;
+    if (time->ms != 0 && clocks_ms > limit_ms)
+        time->ms = limit_ms;
+    else
+        *time = (struct trusted_time){.ms = clocks_ms > time->ms ? clocks_ms : time->ms};
+}
+
+#endif /* RAFT_NODE_TRUSTED_TIME_H_ */

@@ -1,0 +1,63 @@
+"""A machine is rolled back to a disk snapshot while the backup timers keep running."""
+import shutil
+from pathlib import Path
+
+from kit import OneNodeCase, at, main, watch
+
+CHAT = "d/alice/alice"
+
+
+def backup_files():
+    return {path: path.read_bytes() for path in Path("backups").rglob("*") if path.is_file()}
+
+
+class Rollback(OneNodeCase):
+    def setUp(self):
+        """The snapshot has two messages. The backups also have a third one, and the deletion of the second."""
+        super().setUp()
+        self.alice.send(CHAT, "early")
+        regretted = self.alice.send(CHAT, "regretted")
+        self.parley("backup", "backups", "--monthly").ok()
+        self.stop()
+        shutil.copytree("logd-1", "snapshot")
+        self.start()
+        self.late = self.alice.send(CHAT, "late")
+        self.parley("backup", "backups", "--monthly").ok()
+        self.alice.send(CHAT, k="del", re=regretted)
+        self.parley("backup", "revocations", "backups", "--monthly").ok()
+        self.stop()
+        shutil.rmtree("logd-1")
+        Path("snapshot").rename("logd-1")
+        self.start()
+
+    def test_the_timers_leave_the_backups_alone_and_a_restore_loses_nothing(self):
+        before = backup_files()
+        for writes in 0, 30:  # The second time, the cluster is past the indexes that the backups have.
+            for _ in range(writes):
+                self.alice.send(CHAT, "after the rollback")
+            for job in ["backup", "revocations"], ["backup"]:
+                self.parley(*job, "backups", "--monthly").want("a timer", 10, "rolled back")
+        self.assertEqual(backup_files(), before)
+        self.assertIn("rolled_back", self.conditions())
+        self.restore("backups")
+        self.assertEqual(self.texts(CHAT), ["early", "late"])
+        self.assertNotIn("rolled_back", self.conditions())
+
+    def test_each_history_keeps_its_own_deletions_when_the_operator_goes_on(self):
+        (first,) = Path("backups").iterdir()
+        self.parley("backup", "backups", "--monthly").want("a timer", 10, "--new-folder")
+        reused = self.alice.send(CHAT, "with the number of a lost message")
+        self.assertEqual(reused, self.late)
+        self.parley("backup", "backups", "--monthly", "--new-folder").ok()
+        watch("status").ok()
+        self.alice.send(CHAT, k="del", re=reused)
+        second = self.parley("backup", "backups", "--monthly", "--json").ok().json["folder"]
+        self.restore("backups")
+        self.assertEqual(self.texts(CHAT), ["early", "regretted"])
+        self.parley("restore", first, "--revocations", second, "--nodes", at(1)).want(
+            "another history", 1, "rolled back in between")
+        self.restore(first)
+        self.assertEqual(self.texts(CHAT), ["early", "late"])
+
+
+main()

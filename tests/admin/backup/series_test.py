@@ -1,0 +1,191 @@
+"""The life cycle of backups: monthly folders, thinning, repair, settings, and disks that fill up."""
+import contextlib
+import json
+import os
+import random
+import shutil
+import sys
+import time
+from pathlib import Path
+
+if "IN_MOUNT_NAMESPACE" not in os.environ:  # The small disks are mounts.
+    os.execvp("unshare", ["unshare", "--map-root-user", "--mount", "env", "IN_MOUNT_NAMESPACE=1", *sys.orig_argv])
+
+from kit import OneNodeCase, StrictS3, cli, clock_at, main, overwrite, request, run, until
+
+CHAT = "d/alice/alice"
+
+
+def folders():
+    return sorted(os.listdir("backups"))
+
+
+class Series(OneNodeCase):
+    def back_up(self, *more):
+        return self.parley("backup", "backups", "--monthly", *more).ok()
+
+    def numbers(self):
+        return [one["backup"] for one in cli("backup", "list", "backups", "--json").ok().json]
+
+    def test_the_timers_go_on_after_a_restore_also_in_a_bucket(self):
+        store = StrictS3(self.addCleanup)
+        Path("login").write_text("parley:a-secret-word\n")
+        bucket = ["s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login"]
+        for number, place in enumerate([["backups"], bucket]):
+            self.parley("backup", *place, "--monthly").ok()
+            self.restore(*place)
+            self.alice.send(CHAT, f"after restore {number}")
+            self.parley("backup", "revocations", *place, "--monthly").ok()
+            self.parley("backup", *place, "--monthly").ok()
+            self.parley("backup", "verify", *place, "--record").ok()
+            self.restore(*place)
+            self.assertEqual(self.texts(CHAT)[-1], f"after restore {number}")
+
+    def test_an_older_month_is_restored_with_the_changes_of_a_later_one(self):
+        self.alice.send(CHAT, "kept")
+        deleted = self.alice.send(CHAT, "deleted")
+        cli("retention", CHAT, "--days", 7).ok()
+        self.back_up()
+        Path("backups", *folders()).rename("backups/2001-01")
+        os.mkdir("backups/2001-02")
+        self.alice.send(CHAT, k="del", re=deleted)
+        cli("retention", CHAT, "--default").ok()
+        self.parley("backup", "revocations", "backups", "--monthly").ok()
+        self.restore("backups").want("the newest backup", 0, "2001-01")
+        self.assertEqual(self.texts(CHAT), ["kept"])
+        self.assertNotIn("keep_ms", cli("retention", CHAT, "--json").json)
+
+    def test_a_stray_backup_beside_the_months_does_not_hide_them(self):
+        cli("backup", "backups").ok()
+        self.alice.send(CHAT, "later")
+        self.back_up()
+        self.restore("backups").want("both kinds", 0, "ignoring the backups directly in")
+        self.assertEqual(self.texts(CHAT), ["later"])
+
+    def test_thinning_keeps_the_last_revocations_of_a_cluster_that_was_replaced(self):
+        deleted = self.alice.send(CHAT, "deleted")
+        os.mkdir("backups")
+        cli("backup", "backups/2001-01", env=clock_at("-40d")).ok()
+        self.alice.send(CHAT, k="del", re=deleted)
+        self.back_up()
+        self.restore("backups")
+        self.back_up()
+        self.parley("backup", "forget", "backups", "--keep-monthly", 2).ok()
+        self.restore("backups", "--until", "30d").want("the old month", 0, "2001-01")
+        self.assertEqual(self.texts(CHAT), [])
+
+    def test_a_wrong_year_starts_no_month_and_pushes_none_out(self):
+        self.back_up()
+        months, wrong = folders(), clock_at("+400d")
+        self.stop()
+        self.start(wrong)
+        cli("backup", "backups", "--monthly", env=wrong).ok()
+        cli("backup", "forget", "backups", "--keep-months", 1, env=wrong).ok()
+        self.assertEqual((folders(), self.numbers()), (months, [1, 2]))
+
+    def test_thinning_keeps_what_its_rules_name_and_those_backups_restore(self):
+        times = []
+        for hours in -73, -49, -49, -25, 0:
+            self.alice.send(CHAT, str(len(times)))
+            times.append(cli("backup", "backups", "--json", env=clock_at(f"{hours:+}h")).ok().json["time_ms"])
+        self.parley("backup", "forget", "backups").want("no rule", 2, "--keep-daily")
+        self.parley("backup", "forget", "backups", "--keep-daily", 3, "--dry-run").want("a dry run", 0, "delete 2")
+        self.assertEqual(self.numbers(), [1, 2, 3, 4, 5])
+        self.parley("backup", "forget", "backups", "--keep-daily", 3).ok()
+        self.assertEqual(self.numbers(), [3, 4, 5])
+        self.restore("backups", "--until", time.strftime("%F %T", time.gmtime(times[2] // 1000 + 1)))
+        self.assertEqual(self.texts(CHAT), ["0", "1", "2"])
+
+    def test_nothing_is_forgotten_while_the_newest_backup_lacks_a_file(self):
+        for text in "one", "two":
+            self.alice.send(CHAT, text)
+            self.back_up()
+        next(Path("backups").glob("*/00000002-*.rows")).unlink()
+        self.parley("backup", "forget", "backups", "--keep-last", 1).want("forget", 1, "nothing was deleted")
+        self.assertEqual(self.numbers(), [1, 2])
+
+    def test_the_next_quick_backup_repairs_what_the_verification_found(self):
+        self.alice.send(CHAT, "precious")
+        self.back_up("--quick")
+        overwrite(next(Path("backups").glob("*/*.rows")), 200, b"rust")
+        self.parley("backup", "verify", "backups", "--record").want("the nightly check", 1, "damaged")
+        self.assertIn("backup_damaged", self.conditions())
+        self.back_up("--quick")
+        self.assertEqual(self.conditions(), set())
+        self.restore("backups")
+        self.assertEqual(self.texts(CHAT), ["precious"])
+
+    def test_a_long_chain_goes_on_without_another_full_copy(self):
+        content = random.Random(1).randbytes(1 << 20)
+        self.alice.send(CHAT, "0", media=[{"id": self.alice.upload(CHAT, "large", content)}])
+        sizes = []
+        for number in range(1, 132):
+            self.alice.send(CHAT, str(number))
+            sizes.append(cli("backup", "backups", "--quick", "--json").ok().json["bytes"])
+        self.assertLess(max(sizes[1:]), sizes[0] / 4)
+        self.parley("backup", "forget", "backups", "--keep-last", 1).ok()
+        self.assertLess(len(list(Path("backups").glob("*.rows"))), 20)
+        self.restore("backups")
+        self.assertEqual(self.texts(CHAT), [str(number) for number in range(132)])
+
+    def test_settings_are_saved_only_encrypted_and_replace_no_file(self):
+        Path("etc/ca").mkdir(parents=True)
+        Path("etc/ca/ca.key").write_text("a secret of the authority")
+        Path("etc/ca/ca.key").chmod(0o600)
+        Path("etc/logd.ini").write_text("old")
+        Path("etc/link").symlink_to("ca/ca.key")
+        Path("key").write_text("k" * 32)
+        self.parley("backup", "backups", "--settings", "etc").want("no key", 2, "--key")
+        for settings in "old", "old", "new":
+            Path("etc/logd.ini").write_text(settings)
+            self.back_up("--settings", "etc", "--key", "key")
+        copies = list(Path("backups").glob("*/*.settings"))
+        self.assertEqual([b"secret" in copy.read_bytes() for copy in copies], [False, False])
+        self.parley("backup", "settings", "backups", "out", "--key", "key").ok()
+        run("diff", "--recursive", "--no-dereference", "etc", "out").ok()
+        self.assertEqual(Path("out/ca/ca.key").stat().st_mode & 0o777, 0o600)
+        Path("out/logd.ini").write_text("edited")
+        self.parley("backup", "settings", "backups", "out", "--key", "key").ok()
+        self.assertEqual(Path("out/logd.ini").read_text(), "edited")
+        overwrite(max(copies), 60, b"rust")
+        self.parley("backup", "verify", "backups", "--key", "key").want("damaged settings", 1, ".settings")
+
+    def move_to_a_small_disk(self):
+        self.stop()
+        os.rename("logd-1", "moving")
+        os.mkdir("logd-1")
+        run("mount", "-t", "tmpfs", "-o", "size=400M", "none", "logd-1").ok()
+        self.addCleanup(run, "umount", "--lazy", "logd-1")
+        run("cp", "-a", "moving/.", "logd-1").ok()
+        self.start()
+
+    def test_a_backup_does_not_fill_the_disk_of_the_data(self):
+        self.move_to_a_small_disk()
+        self.parley("backup", "logd-1/backups").want("too little space", 1, "same disk")
+        self.back_up()
+        self.assertNotIn("backup_failed", self.conditions())
+
+    def test_data_gets_out_of_a_full_disk(self):
+        self.alice.send(CHAT, "precious")
+        self.move_to_a_small_disk()
+        with contextlib.suppress(OSError), open("logd-1/other", "wb") as file:
+            file.write(bytes(400 << 20))
+
+        def is_refused():
+            message = {"c": CHAT, "key": os.urandom(8).hex(), "k": "msg", "b": {"text": os.urandom(5000).hex()}}
+            headers = {**self.alice.auth, "Content-Type": "application/json"}
+            return request("/v1/send", json.dumps(message).encode(), headers)[0] == 507
+
+        until(is_refused, longest_pause=0.01)
+        self.parley("chat", "export", "all", "export").want("an export", 0, "not audited")
+        self.assertIn("precious", next(Path("export").rglob("events.jsonl")).read_text())
+        self.parley("backup", "backups").want("a backup", 1, "copy its data directory")
+        self.stop()
+        shutil.copytree("logd-1", "copy", ignore=shutil.ignore_patterns("other"))
+        run("umount", "logd-1").ok()
+        os.rename("copy", "logd-1")
+        self.start()
+        self.assertEqual(self.texts(CHAT)[0], "precious")
+
+
+main()

@@ -1,0 +1,78 @@
+"""`parley status` reports wrong clocks, certificates and settings, and its advice ends them."""
+import os
+from pathlib import Path
+
+from kit import ClusterCase, OneNodeCase, at, cli, clock_at, main, until, watch
+
+CHAT = "d/alice/alice"
+
+
+class Clocks(OneNodeCase):
+    def test_a_boot_in_the_wrong_year_is_reported_and_deletes_nothing(self):
+        self.assertEqual(self.conditions(), {"backup_old"})
+        cli("org", "retention", "--days", 30).ok()
+        self.alice.send(CHAT, "today")
+        unsent = self.alice.upload(CHAT, "draft", b"attached a moment later")
+        self.stop()
+        wrong = clock_at("+400d")
+        self.start(wrong)
+        cli("chat", "post", CHAT, "next year", env=wrong).ok()
+        until(lambda: "retention_held" in self.conditions(wrong))
+        self.assertIn("clocks_differ", self.conditions())
+        self.stop()
+        self.start()
+        until(lambda: self.conditions() == {"backup_old", "timestamps_ahead"})
+        self.alice.send(CHAT, "today again", media=[{"id": unsent}])
+        self.assertEqual(self.texts(CHAT), ["today", "next year", "today again"])
+
+    def test_the_console_counts_what_a_policy_would_delete(self):
+        cli("user", "role", "u/alice", "admin").ok()
+        chat = self.alice.ask("chat.new", key="g", title="Old", settings={"join": "open"})["c"]
+        old = self.alice.send(chat, "ten days old")
+        self.stop()
+        later = clock_at("+10d")
+        self.start(later)
+        self.alice.auth["Authorization"] = "Bearer " + cli("token", "alice", "--secret", "secret", env=later).out.strip()
+        self.alice.send(chat, "new")
+        for target in {"c": chat}, {"kind": "groups"}:
+            counts = [self.alice.ask("retention.count", **target, days=days)["events"] for days in (5, 30, 0)]
+            self.assertEqual(counts, [old, 0, 0])
+
+
+class Settings(ClusterCase):
+    def test_one_command_lists_all_certificates_and_one_renews_them(self):
+        cli("ca", "init").ok()
+        for name, *role in ("node1", "node", "--node", 1), ("front", "front-end"), ("anna", "operator"):
+            cli("cert", "new", name, "--days", 10, "--role", *role).ok()
+        self.configure(nodes=at(1), **self.cluster.tls("anna"))
+        self.cluster.node(1, **self.cluster.tls("node1"))
+        self.cluster.init(at(1), "--partitions", 1)
+        self.cluster.front(1, nodes=at(1), **self.cluster.tls("front"))
+        watch("cert", "list").until("all three are due", lambda listed: listed.out.count("RENEW") == 3)
+        self.assertEqual(cli("status").ok().out.count("parley cert renew"), 3)
+        os.chmod("front.pem", 0o640)
+        self.assertEqual(cli("cert", "renew", ".").ok().out.count("renewed"), 3)
+        self.assertEqual(os.stat("front.pem").st_mode & 0o777, 0o640)
+        for daemon in self.cluster.nodes[1], self.cluster.fronts[1]:
+            daemon.reload()
+        watch("cert", "list").until("all three are new", lambda listed: listed.out.count("valid for") == 3)
+        self.assertNotIn("certificate", cli("status").ok().out)
+        cli("cert", "renew", ".").want("nothing is due", 0, "no certificate")
+
+    def test_a_new_node_gets_no_data_until_its_settings_match(self):
+        os.environ["PARLEY_NODES"] = at(1)
+        cli("data-key", "add", "data.key").ok()
+        Path("login").write_text("key:secret\n")
+        key = {"data_key": self.cluster.dir / "data.key"}
+        bucket = {"cold_bucket": f"http://{at(9)}/history", "cold_bucket_login": self.cluster.dir / "login"}
+        self.cluster.node(1, **key, **bucket)
+        cli("cluster", "init", "--nodes", at(1), "--alone", "--partitions", 1).ok()
+        self.cluster.node(2, **key, **bucket)
+        for settings, missing in (bucket, "data-key"), (key, "cold-bucket"):
+            self.cluster.node(3, **settings)
+            cli("cluster", "add", at(2), at(3)).want("a node that differs", 1, at(3), missing)
+            self.cluster.stop(3)
+            self.assertEqual(list(Path().glob("logd-[23]/part-*")), [])
+
+
+main()

@@ -1,0 +1,67 @@
+"""A legal hold keeps everything that was said in a chat, until an operator lifts it."""
+from pathlib import Path
+
+from kit import OneNodeCase, cli, main, until
+
+
+class Hold(OneNodeCase):
+    def setUp(self):
+        super().setUp()
+        self.bob, self.exports = self.cluster.user("bob"), 0
+        self.chat = self.alice.ask("chat.new", key="g", title="Falcon", users=["bob"], settings={"join": "open"})["c"]
+        cli("user", "role", "u/alice", "admin").ok()
+
+    def export(self, *words):
+        """Return the content of all exported files."""
+        self.exports += 1
+        self.parley(*words or ("chat", "export", self.chat), f"export-{self.exports}").ok()
+        return "".join(path.read_text() for path in Path(f"export-{self.exports}").rglob("*") if path.is_file())
+
+    def test_only_the_operator_sees_what_was_deleted_and_only_until_the_hold_is_lifted(self):
+        self.parley("hold", "add", "Falcon").ok()
+        file = self.bob.upload(self.chat, "note.txt", b"an attachment")
+        message = self.bob.send(self.chat, "first wording", media=[{"id": file}])
+        self.bob.send(self.chat, "second wording", k="edit", re=message)
+        reply = self.bob.send(self.chat, "in a thread", re=message, thread=message)
+        self.bob.send(self.chat, k="del", re=reply)
+        self.alice.send(self.chat, k="del", re=message)
+        evidence = "first wording", "second wording", "in a thread", "an attachment"
+        seen, own, exported = str(self.alice.events(self.chat)), self.export("user", "export", "u/bob"), self.export()
+        for text in evidence:
+            self.assertEqual((text in seen, text in own, text in exported), (False, False, True), text)
+        self.assertEqual(self.alice.download(self.chat, file), 404)
+        self.assertEqual(self.parley("hold", "list", "--json").ok().json,
+                         [{"c": self.chat, "title": "Falcon", "deleted": 3}])
+        self.assertEqual(self.parley("hold", "lift", "Falcon", "--dry-run", "--json").ok().json["deleted"], 3)
+        self.parley("hold", "lift", "Falcon").ok()
+        self.parley("hold", "add", "Falcon").ok()
+        exported = self.export()
+        self.assertEqual([text for text in evidence if text in exported], [])
+
+    def test_neither_an_administrator_nor_an_erasure_gets_past_it(self):
+        self.bob.do("me.set", name="Bob")
+        self.bob.send(self.chat, "said by Bob")
+        self.parley("hold", "add", "Falcon").ok()
+        self.alice.do("retention.set", c=self.chat, days=1)
+        self.assertEqual(self.alice.ask("chat.delete", c=self.chat)["t"], "DENIED")
+        self.parley("chat", "delete", self.chat).want("an operator's typo", 1, "legal hold")
+        self.parley("user", "erase", "u/bob").want("an erasure", 0, "legal holds keep")
+        self.assertEqual(self.texts(self.chat), [])
+        self.assertIn("said by Bob", self.export())
+
+    def test_a_restore_keeps_a_hold_and_a_policy_that_are_newer_than_the_backup(self):
+        message = self.alice.send(self.chat, "evidence")
+        cli("org", "retention", "--days", 30).ok()
+        cli("backup", "backups").ok()
+        self.parley("hold", "add", "Falcon").ok()
+        cli("org", "retention", "--forever").ok()
+        self.alice.send(self.chat, k="del", re=message)
+        cli("backup", "revocations", "backups").ok()
+        self.restore("backups")
+        self.assertEqual(cli("org", "retention", "--json").json["groups_ms"], 0)
+        self.assertTrue(cli("retention", self.chat, "--json").json["held"])
+        until(lambda: self.texts(self.chat) == [])
+        self.assertIn("evidence", self.export())
+
+
+main()

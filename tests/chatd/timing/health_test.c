@@ -1,0 +1,56 @@
+/* tests/chatd/timing/health_test.c -- administrators are told once when a health condition starts,
+ * and once when it ends. */
+#include <criterion/criterion.h>
+#include <signal.h>
+
+#include "tests/chatd/timing/scene.h"
+
+enum { MINUTE = 60 * 1000 };
+
+TestSuite(health, .init = scene_set_up, .fini = scene_tear_down);
+
+static void back_up(const char *options, int code)
+{
+    cr_assert_eq(cluster_parley(&cluster, NULL, "backup %s/backups %s", cluster.dir.path, options),
+                 code);
+}
+
+/* Read the chat of Ann and the bot into the response. */
+static void read_announcements(void)
+{
+    char fields[128];
+    must("ann#", "inbox", "");
+    char *inbox = json_dumps(response.body, JSON_COMPACT), *chat = strstr(inbox, "\"d/");
+    cr_assert_not_null(chat, "%s", inbox);
+    snprintf(fields, sizeof(fields), "'c':'%.*s','from':1", (int)strcspn(chat + 1, "\""), chat + 1);
+    free(inbox);
+    must("ann#", "hist", fields);
+}
+
+Test(health, a_failing_backup_is_announced_once_and_so_is_its_end)
+{
+    scene_make_admin("ann#");
+    back_up("--key /no/such/key", 2);
+    must("ann#", "admin.health", "");
+    cr_expect_eq(occurrences("'backup_failed'"), 1);
+    cr_expect_eq(attempt("bob#", "admin.health", ""), 403);
+    cluster_advance(4 * MINUTE);
+    for (unsigned front = 1; front <= 2; front++) {
+        cluster_kill(&cluster, "chatd", front, SIGTERM);
+        cluster_restart_chatd(&cluster, front);
+    }
+    cluster_advance(4 * MINUTE);
+    read_announcements();
+    cr_expect_eq(occurrences("Warning: A backup job has failed"), 1);
+    cr_expect_eq(occurrences("/no/such/key"), 1);
+    cr_expect_eq(occurrences("Resolved"), 0);
+    cr_expect_eq(occurrences("no recent backup"), 0, "a new server gets a day for that");
+    must("bob#", "inbox", "");
+    cr_expect_eq(occurrences("'d/"), 0, "only administrators are told");
+
+    back_up("", 0);
+    cluster_advance(4 * MINUTE);
+    read_announcements();
+    cr_expect_eq(occurrences("Resolved: A backup job has failed"), 1);
+    cr_expect_eq(occurrences("Warning"), 1);
+}

@@ -1,0 +1,58 @@
+"""Cases about a server on one machine, whose node is damaged, rolled back or restored."""
+import os
+import shutil
+from pathlib import Path
+
+from .case import ClusterCase
+from .commands import Result, cli, watch
+from .sandbox import TESTED, at
+
+
+def clock_at(offset: str) -> dict[str, str]:
+    """Return an environment whose wall clock is off by an offset such as +3d. It needs a release build."""
+    (library,) = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+    return {**os.environ, "LD_PRELOAD": str(library), "FAKETIME": offset, "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+
+
+class OneNodeCase(ClusterCase):
+    """Each case starts with a node, a front-end and the user `self.alice`."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        os.environ["PARLEY_NODES"] = at(1)
+        self.cluster.start(1)
+        self.cluster.init(at(1), "--partitions", 1)
+        self.cluster.front(1, nodes=at(1))
+        self.alice = self.cluster.user("alice")
+
+    def parley(self, *words: object) -> Result:
+        return cli(*words, build=TESTED)
+
+    def stop(self) -> None:
+        self.cluster.fronts[1].kill()
+        self.cluster.stop(1)
+
+    def start(self, env: dict[str, str] | None = None) -> None:
+        self.cluster.node(1, env=env)
+        self.cluster.front(1, nodes=at(1), env=env)
+
+    def restore(self, *words: object) -> Result:
+        """Replace the node's data with a backup."""
+        self.stop()
+        shutil.rmtree(self.cluster.folder(1))
+        self.cluster.start(1)
+        result = self.parley("restore", *words, "--nodes", at(1)).ok()
+        watch("status").ok()
+        self.cluster.front(1, nodes=at(1))
+        return result
+
+    def texts(self, chat: str) -> list[str]:
+        """Return the messages that Alice can read."""
+        return [event["b"]["text"] for event in self.alice.events(chat) if event["k"] == "msg" and "b" in event]
+
+    def conditions(self, env: dict[str, str] | None = None) -> set[str]:
+        """Return the names of the health conditions, after checking that only errors make `status` fail."""
+        status = cli("status", "--json", env=env)
+        errors = [one for one in status.json["conditions"] if one["severity"] == "error"]
+        status.want("status", 10 if errors else 0)
+        return {one["name"] for one in status.json["conditions"]}
