@@ -192,7 +192,7 @@ static void conditions_write(const struct page *page)
         snprintf(labels, sizeof(labels), "name=\"%s\",alert=\"%s\"", CONDITIONS[id].name,
                  CONDITIONS[id].alert);
         ops_value(page->text, "chatd_health_condition", labels,
-                  page->stats[0].conditions >> id & 1);
+                  page->stats[0].health.conditions >> id & 1);
     }
 }
 
@@ -229,8 +229,8 @@ static void metrics_report(void *arg, struct report_texts *texts)
     bool ready = true, reachable = true;
     for (unsigned w = 0; w < metrics->workers_count; w++) {
         page.stats[w] = worker_published(metrics->workers[w]);
-        ready = ready && page.stats[w].ready;
-        reachable = reachable && page.stats[w].reachable;
+        ready = ready && page.stats[w].health.ready;
+        reachable = reachable && page.stats[w].health.reachable;
     }
     sums_write(&page);
     refusals_write(&page, "chatd_errors_total", "Requests rejected, by error type.",

@@ -127,9 +127,9 @@ static void worker_tick(struct env_timer *timer)
     stats.tick_ms = env_now_ms(worker->env);
     if (client_is_serving(worker->client))
         worker->told.ready_until_ms = stats.tick_ms + READY_GRACE_MS;
-    stats.ready = worker_ready(worker);
-    stats.reachable =
-        stats.ready && client_leaders_known(worker->client) == client_partitions(worker->client);
+    stats.health.ready = worker_ready(worker);
+    stats.health.reachable = stats.health.ready && client_leaders_known(worker->client) ==
+                                                       client_partitions(worker->client);
     uv_mutex_lock(&worker->told.mutex);
     worker->told.stats = stats;
     uv_mutex_unlock(&worker->told.mutex);

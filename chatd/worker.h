@@ -57,6 +57,12 @@ struct budget_stats {
     uint64_t throttled; /* How often a user had to wait. */
 };
 
+struct worker_health {
+    bool ready;          /* What /readyz says. */
+    bool reachable;      /* It reaches the leader of every partition. */
+    uint64_t conditions; /* A bit for each health condition that holds. health/job.c writes it. */
+};
+
 /* Numbers since the start, except sessions; copied for metrics once a second. */
 struct worker_stats {
     uint64_t hellos, refusals, frames, sends, pushes, lagged, sessions;
@@ -72,10 +78,8 @@ struct worker_stats {
     struct histogram events;              /* As struct rooms. */
     struct notices_stats notices;
     struct transport_stats transport;
-    uint64_t conditions; /* A bit for each health condition that holds. health/job.c writes it. */
-    uint64_t tick_ms;    /* When they were copied. */
-    bool ready;          /* What /readyz says. */
-    bool reachable;      /* It reaches the leader of every partition. */
+    uint64_t tick_ms; /* When they were copied. */
+    struct worker_health health;
 };
 
 #define WORKER_UNREADY \

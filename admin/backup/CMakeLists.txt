@@ -16,6 +16,7 @@ target_sources(parley PRIVATE
   restore.c
   restore_seed.c
   revocations.c
+  revocations_command.c
   revocations_file.c
   revocations_note.c
   revocations_redo.c

@@ -229,6 +229,13 @@ static bool node_serves(const struct backing *backing, unsigned place)
     return survey_number(backing->survey.nodes[place].tree, "backup") > 0;
 }
 
+/* A node writes what it sends to its own disk first, so a full one would make the backup wait. */
+static bool node_has_room(const struct backing *backing, unsigned place)
+{
+    return node_serves(backing, place) &&
+           !json_is_true(json_object_get(backing->survey.nodes[place].tree, "disk_low"));
+}
+
 /* The node to try: followers come first, another one for each partition; then the leader; then
  * those that may have got the partition since the survey. */
 static unsigned node_choose(const struct backing *backing, part_t part, unsigned try)
@@ -238,7 +245,7 @@ static unsigned node_choose(const struct backing *backing, part_t part, unsigned
     for (unsigned rank = 0; rank < 3; rank++)
         for (unsigned i = 0; i < count; i++) {
             unsigned place = (part + i) % count;
-            if (!node_serves(backing, place)) continue;
+            if (!node_has_room(backing, place)) continue;
             bool leads = survey_node(&backing->survey, place) == leader;
             bool holds = survey_holds(&backing->survey.nodes[place], part);
             if ((leads ? 1u : holds ? 0u : 2u) == rank) order[found++] = place;
@@ -443,18 +450,17 @@ static void backup_print(const struct backing *backing)
 {
     char time[DATE_TEXT_BYTES];
     const struct backup *backup = &backing->backup;
-    output_result(json_pack("{s:o, s:I, s:o, s:I, s:i, s:i, s:I}", "folder",
-                            json_of_text(slice_str(backing->folder.path)), "backup",
-                            (json_int_t)backup->number, "cluster",
-                            json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
-                            (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-                            backing->written_count, "bytes", (json_int_t)backing->written_bytes),
-                  "backup %" PRIu64
-                  " contains every write acknowledged before %s\n"
-                  "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
-                  backup->number, date_text(backup->time_ms, time),
-                  (double)backing->written_bytes / 1e6, backing->written_count,
-                  PLURAL(backup->parts_count));
+    output_result(
+        json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:o}", "backup", (json_int_t)backup->number,
+                  "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
+                  (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+                  backing->written_count, "bytes", (json_int_t)backing->written_bytes, "folder",
+                  json_of_text(slice_str(backing->folder.path))),
+        "backup %" PRIu64
+        " contains every write acknowledged before %s\n"
+        "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
+        backup->number, date_text(backup->time_ms, time), (double)backing->written_bytes / 1e6,
+        backing->written_count, PLURAL(backup->parts_count));
     if (backing->options->monthly) output_text("it is in %s\n", backing->folder.path);
     struct hot_rule rules[HOT_KINDS];
     if (hot_rules_read(backing->link, rules) == 0 && hot_rules_any(rules))
@@ -478,13 +484,10 @@ static int nodes_check(const struct backing *backing)
                     "none of the reachable nodes supports backups: upgrade them to this version");
 }
 
-/* A node writes what it sends to its own disk first, so the backup would wait for hours. */
 static int disks_check(const struct backing *backing)
 {
     for (unsigned i = 0; i < backing->cli->nodes_count; i++)
-        if (node_serves(backing, i) &&
-            !json_is_true(json_object_get(backing->survey.nodes[i].tree, "disk_low")))
-            return 0;
+        if (node_has_room(backing, i)) return 0;
     return cli_fail(
         EXIT_FAILED,
         "a backup needs free space on a node's disk, but all are full. To save the data "

@@ -275,7 +275,7 @@ const struct command COMMAND_BACKUP_FORGET = {
         "across all monthly subfolders of FOLDER.",
     .example =
         "parley backup forget /var/backups/parley --keep-hourly 48 --keep-daily 30 --dry-run",
-    .shared = CLI_JSON,
+    .shared = CLI_CLUSTER, /* Unused, but the timers give all their jobs the same options. */
     COMMAND_OPTIONS(forget_options, OPTIONS),
     .run = run,
 };

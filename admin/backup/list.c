@@ -14,9 +14,9 @@ static void list_one(const char *folder, const struct backup *backup, json_t *ro
             if (backup->parts[i].links[k].number == backup->number)
                 bytes += backup->parts[i].links[k].file_bytes;
     json_array_append_new(
-        rows, json_pack("{s:o, s:I, s:I, s:I}", "folder", json_of_text(slice_str(folder)), "backup",
-                        (json_int_t)backup->number, "time_ms", (json_int_t)backup->time_ms, "bytes",
-                        (json_int_t)bytes));
+        rows, json_pack("{s:I, s:I, s:I, s:o}", "backup", (json_int_t)backup->number, "time_ms",
+                        (json_int_t)backup->time_ms, "bytes", (json_int_t)bytes, "folder",
+                        json_of_text(slice_str(folder))));
     output_text("%6" PRIu64 "  %s  %10.1f MB\n", backup->number, date_text(backup->time_ms, time),
                 (double)bytes / 1e6);
 }

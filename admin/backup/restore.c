@@ -449,13 +449,15 @@ int restore_plan_backup(struct restoring *restoring, const char *folder)
 /* ---- all of it ---- */
 
 /* After a rollback, the same seqs name other messages. */
-static int history_check(const struct restoring *restoring, const char *other)
+static int history_check(struct restoring *restoring, const char *other)
 {
     struct revocations own = {0};
     struct slice theirs = buf_bytes(&restoring->revocations.lineage);
     bool same = restoring->folder.env == NULL || revocations_read(&restoring->folder, &own) != 0 ||
                 lineage_follows(theirs, buf_bytes(&own.lineage)) ||
                 lineage_follows(buf_bytes(&own.lineage), theirs);
+    if (own.time_ms < restoring->revocations.time_ms)
+        revocations_note_removed_policies(&restoring->revocations, &own);
     revocations_free(&own);
     if (same) return 0;
     return cli_fail(EXIT_FAILED,

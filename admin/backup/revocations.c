@@ -120,6 +120,15 @@ void revocations_free(struct revocations *revocations)
     *revocations = (struct revocations){0};
 }
 
+void revocations_note_removed_policies(struct revocations *later, const struct revocations *earlier)
+{
+    for (const struct revocation *one = earlier->all; one != NULL; one = one->hh.next)
+        if (later->has_policies && one->kind == REVOKED_POLICY &&
+            revocations_find(later, REVOKED_POLICY, one->stream, one->user, false) == NULL)
+            revocations_find(later, REVOKED_POLICY, one->stream, one->user, true)->index =
+                UINT64_MAX;
+}
+
 uint64_t revocations_digest(const struct revocations *revocations)
 {
     uint64_t digest = 2 * revocations->parts_count + revocations->has_policies;

@@ -74,6 +74,11 @@ struct revocation *revocations_find(struct revocations *revocations, enum revoca
                                     struct slice stream, struct slice user, bool make);
 void revocations_free(struct revocations *revocations); /* Leaves all zeroes. */
 
+/* A folder's file has no entry for a policy that was removed before the folder was begun. Add
+ * empty ones for the policies that only an earlier file has. */
+void revocations_note_removed_policies(struct revocations *later,
+                                       const struct revocations *earlier);
+
 /* A hash of what is revoked, without the times and indexes at which it was noted. */
 uint64_t revocations_digest(const struct revocations *revocations);
 

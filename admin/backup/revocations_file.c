@@ -1,13 +1,10 @@
-/* admin/backup/revocations_file.c -- the file with the revocations, and parley backup revocations;
- * see revocations.h.
+/* admin/backup/revocations_file.c -- the file with the revocations; see revocations.h.
  *
  * It has a folder of its own, for the lock: it is brought up to date while a backup is made. It is
  * named `latest`. If a bucket refuses to replace that, numbered files follow it. */
 #include "admin/backup/lineage.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
-#include "admin/backup/series.h"
-#include "admin/cli/dates.h"
 #include "admin/cluster/conditions.h"
 #include "log/base/level.h"
 
@@ -220,51 +217,3 @@ int revocations_update(const struct backup_folder *folder, enum revocations_mode
     env_file_close(folder->env, lock);
     return rv;
 }
-
-/* ---- parley backup revocations ---- */
-
-struct revocations_options {
-    struct folder_options folder;
-    bool monthly;
-};
-
-static const struct command_option OPTIONS[] = {
-    {"monthly", NULL, "Use the subfolder that `parley backup --monthly` uses",
-     OPTION_FLAG(revocations_options, monthly)},
-    {OPTION_GROUP(revocations_options, folder, FOLDER_OPTIONS)},
-    {0},
-};
-
-static int run(struct cli *cli)
-{
-    const struct revocations_options *options = cli->options;
-    char time[DATE_TEXT_BYTES];
-    struct backup_folder folder = {0};
-    int64_t time_ms = 0;
-    struct survey survey;
-    int rv = survey_one_cluster(cli, &survey);
-    if (rv != 0) return rv;
-    survey_free(&survey);
-    rv = cli_connect(cli);
-    if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &folder);
-    if (rv == 0 && options->monthly) rv = series_enter_current(&folder, false);
-    if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
-    folder_close(&folder);
-    if (conditions_report_job(cli, REPORT_REVOCATIONS_FAILED, rv) != 0) return rv;
-    return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),
-                         "a restore will preserve deletions and revocations made before %s\n",
-                         date_text(time_ms, time));
-}
-
-const struct command COMMAND_BACKUP_REVOCATIONS = {
-    .name = "backup revocations",
-    .arguments = "FOLDER",
-    .summary = "Record deletions and revoked access, so that a restore does not undo them",
-    .details =
-        "Each backup also records deletions and revoked access, but this command is much cheaper. "
-        "Run it every minute between backups, as the packaged systemd timer does.",
-    .example = "parley backup revocations /var/backups/parley --monthly",
-    .shared = CLI_CLUSTER,
-    COMMAND_OPTIONS(revocations_options, OPTIONS),
-    .run = run,
-};

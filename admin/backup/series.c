@@ -131,16 +131,6 @@ int series_find(const struct folder_options *options, struct cli_link *link, con
     return rv;
 }
 
-/* A month's file has no entry for a policy that was removed before that month. */
-static void note_removed_policies(const struct revocations *earlier, struct revocations *later)
-{
-    for (const struct revocation *one = earlier->all; one != NULL; one = one->hh.next)
-        if (one->kind == REVOKED_POLICY &&
-            revocations_find(later, REVOKED_POLICY, one->stream, one->user, false) == NULL)
-            revocations_find(later, REVOKED_POLICY, one->stream, one->user, true)->index =
-                UINT64_MAX;
-}
-
 /* A subfolder without readable revocations is skipped: it may be empty, or another server's. */
 static int adopt_revocations(const struct backup_folder *folder, struct revocations *revocations)
 {
@@ -148,7 +138,7 @@ static int adopt_revocations(const struct backup_folder *folder, struct revocati
     int err = revocations_read(folder, &later);
     if (err == 0 && later.cluster == revocations->cluster &&
         lineage_follows(buf_bytes(&later.lineage), buf_bytes(&revocations->lineage))) {
-        if (later.has_policies) note_removed_policies(revocations, &later);
+        revocations_note_removed_policies(&later, revocations);
         revocations_free(revocations);
         *revocations = later;
         return 0;
@@ -186,13 +176,27 @@ int series_update_revocations(const struct backup_folder *folder, struct revocat
 
 enum owner { OWNER_UNKNOWN, OWNER_OTHER, OWNER_THIS, OWNER_THIS_LATER };
 
+static enum owner owner_of_newest_list(const struct backup_folder *folder)
+{
+    struct backup_numbers numbers;
+    struct backup backup;
+    int err = backup_numbers(folder->env, folder->path, &numbers);
+    if (err != 0 || numbers.list == 0) return OWNER_UNKNOWN;
+    err = backup_load(folder->env, folder->path, &folder->key, numbers.list, &backup);
+    if (err != 0) return err == ERR_PERM ? OWNER_OTHER : OWNER_UNKNOWN;
+    bool own = backup.cluster == client_cluster(folder->link->client);
+    backup_free(&backup);
+    return own ? OWNER_THIS : OWNER_OTHER;
+}
+
 /* OWNER_THIS_LATER: this cluster wrote it, and has been rolled back since. */
 static enum owner owner_of(const struct backup_folder *folder, struct slice lineage)
 {
     struct revocations known = {0};
     enum owner owner = OWNER_THIS;
-    if (revocations_read(folder, &known) != 0)
-        owner = OWNER_UNKNOWN;
+    int err = revocations_read(folder, &known);
+    if (err != 0)
+        owner = err == ERR_PERM ? OWNER_OTHER : owner_of_newest_list(folder);
     else if (known.cluster != client_cluster(folder->link->client))
         owner = OWNER_OTHER;
     else if (!lineage_follows(lineage, buf_bytes(&known.lineage)))

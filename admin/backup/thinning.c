@@ -31,11 +31,12 @@ static int64_t month_of(int64_t time_ms)
 static void keep_periods(struct thinning_backup backups[], size_t count, uint64_t periods,
                          int64_t (*period_of)(int64_t time_ms))
 {
-    int64_t previous = INT64_MIN;
+    int64_t previous = INT64_MAX;
     for (size_t i = count; periods > 0 && i-- > 0;) {
         int64_t period = period_of != NULL ? period_of(backups[i].time_ms) : (int64_t)i;
         if (backups[i].damaged || period == previous) continue;
         backups[i].kept = true;
+        if (period > previous) continue; /* The clock was ahead, so this period does not count. */
         previous = period;
         periods--;
     }

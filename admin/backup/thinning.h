@@ -1,7 +1,8 @@
 /* admin/backup/thinning.h -- chooses the backups to keep.
  *
  * Each rule keeps the newest backup of each of the last N periods that have one. No rule looks at
- * the clock, so neither a wrong one nor a long pause in the backups deletes more of them.
+ * the current time, so a long pause in the backups deletes no more of them.
+ *
  * Thread: any; no state. Tests: series_test. */
 #ifndef ADMIN_BACKUP_THINNING_H_
 #define ADMIN_BACKUP_THINNING_H_

@@ -10,6 +10,7 @@
 
 enum { TREE_BYTES_MAX = 16 << 20 };
 
+/* Append the contents of dir to out. Special files, such as sockets, are left out. */
 MUST_CHECK int tree_pack(const char *dir, struct buf *out);
 
 struct tree_counts {

@@ -143,7 +143,7 @@ const struct command COMMAND_CERT_RENEW = {
     .details =
         "Each file keeps its name, role, owner and permissions, and gets a new key. FOLDER is "
         "/etc/parley by default.",
-    .example = "parley cert renew /etc/parley --dir /root/parley-ca",
+    .example = "parley cert renew /etc/parley --dir parley-setup",
     COMMAND_OPTIONS(renew_options, OPTIONS),
     .run = run,
 };

@@ -112,8 +112,9 @@ const struct command COMMAND_CHAT_DELETE = {
     .arguments = "GROUP",
     .summary = "Delete a group with all its messages and files",
     .details =
-        "This cannot be undone. To keep a copy, run `parley chat export` first. A group whose "
-        "retention policy is --forever cannot be deleted. " GROUP_ARGUMENT_HELP,
+        "This cannot be undone. To keep a copy, run `parley chat export` first. A group cannot "
+        "be deleted if it is under a legal hold, or its retention policy is "
+        "--forever. " GROUP_ARGUMENT_HELP,
     .example = "parley chat delete 'Summer party'",
     .shared = CLI_CLUSTER,
     .run = run_delete,

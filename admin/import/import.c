@@ -114,9 +114,6 @@ static int write_failed(const struct import *import, int err)
                         "cannot replace %s: somebody has just written in it. The import is "
                         "incomplete; run it again without --replace",
                         import->replace_id);
-    if (err == ERR_PERM && import->replace_id != NULL)
-        return cli_fail(EXIT_FAILED, "%s is under a legal hold, so it cannot be replaced",
-                        import->replace_id);
     return cli_fail(EXIT_FAILED, "the %s is incomplete; run it again to continue: %s",
                     import->dry_run ? "dry run" : "import",
                     err == ERR_DIVERGED ? "another import has replaced a chat" : err_text(err));

@@ -62,11 +62,14 @@ static int read_failed(const struct imported_chat *chat, int err)
 static int check_chat(struct imported_chat *chat)
 {
     struct task *task = chat->task;
-    struct item_view hold, replaced;
-    int err = db_get(task, chat->id, slice_str(KEEP_MS), &hold);
+    struct item_view age, replaced;
+    bool held = false;
+    int err = db_get(task, chat->id, slice_str(KEEP_MS), &age);
     if (err == 0) err = db_get(task, chat->id, slice_str(CHAT_IMPORT_REPLACED), &replaced);
+    if (err == 0) err = hold_read(task, chat->id, &held);
     if (err != 0) return read_failed(chat, err);
-    if (slice_is(hold.value, "0")) return refuse(chat, "its retention policy is --forever");
+    if (held) return refuse(chat, "it is under a legal hold");
+    if (slice_is(age.value, "0")) return refuse(chat, "its retention policy is --forever");
     struct db_scan *scan = scan_records(task, chat->id);
     seq_t last = replaced.value.len == 8 ? get_u64(replaced.value.data) : 0;
     for (struct record_view record; scan_next_record(scan, &record) && record.seq == last + 1;) {
@@ -197,9 +200,6 @@ int replace_begin(struct imported_chat *chat)
 {
     uint64_t version = chat->replaced_version, generation = chat->generation;
     if (!slice_is(chat->id, chat->import->replace_id)) return ERR_DIVERGED;
-    bool held;
-    int err = hold_read(chat->task, chat->id, &held);
-    if (err != 0 || held) return err != 0 ? err : ERR_PERM;
     stage_remark(chat->stage, "replaced", "chats whose earlier import is erased", chat->id.data);
     chat->emptied = chat->kind == STAGED_DIRECT;
     if (chat->import->dry_run) {
@@ -207,7 +207,7 @@ int replace_begin(struct imported_chat *chat)
         return 0;
     }
     /* A transaction that was sent twice is rejected the second time, so the result decides. */
-    err = retire(chat);
+    int err = retire(chat);
     if (err == 0 || err == ERR_REJECTED) err = chat_locate(chat);
     if (err != 0) return err;
     return chat->replaced_version != version || chat->generation > generation ? 0 : ERR_EXISTS;

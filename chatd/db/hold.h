@@ -10,6 +10,7 @@
 
 #include "chatd/db/db.h"
 
+/* Find out whether the chat is under a hold. */
 MUST_CHECK int hold_read(struct task *task, struct slice chat, bool *held);
 
 /* Call this before erasing an event. It does nothing unless the chat is held. */

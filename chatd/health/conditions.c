@@ -248,7 +248,7 @@ static void certificate(const struct health_facts *facts, struct buf *lines)
                    facts->now_ms < health_number(one, "until_ms") ? "expires" : "expired", date,
                    web ? "renew it, or find out why its renewal fails (with parley-server, see "
                          "`journalctl -u parley-renew`)"
-                       : "run `parley cert renew`");
+                       : "on its machine, run `parley cert renew` in the folder that has ca.key");
     }
     json_decref(all);
 }

@@ -99,7 +99,7 @@ static void check(struct task *task, void *arg)
     const struct health_facts *facts = health_read(task);
     condition_set found = 0;
     conditions_check(facts, add_finding, &found);
-    job->worker->stats.conditions = found;
+    job->worker->stats.health.conditions = found;
 
     bool first = !announcer->loaded;
     bool loaded = facts->reports != NULL && announcer_load(task, announcer) == 0;

@@ -22,7 +22,7 @@ void node_clock_tell(struct node *node, uint64_t to)
 {
     uint8_t time[8];
     if (node->member.links == NULL || node->identity.level < LEVEL_TRUSTED_TIME || to == 0) return;
-    put_u64(time, (uint64_t)node->clock.trusted.ms);
+    put_u64(time, (uint64_t)node->member.clock.trusted.ms);
     (void)links_send(node->member.links, to, LINK_MESSAGES, NODE_ITEM_TIME,
                      (struct slice){time, sizeof(time)});
 }
@@ -33,21 +33,22 @@ int node_clock_receive(struct node *node, struct slice bytes)
     int64_t peer_ms = (int64_t)get_u64(bytes.data), clocks_ms = read_clocks(node);
     if (peer_ms > clocks_ms) peer_ms = clocks_ms;
     if (peer_ms == 0) return 0;
-    if (peer_ms > node->clock.trusted.ms || node->clock.guessed) node->clock.trusted.ms = peer_ms;
-    node->clock.guessed = false;
+    if (peer_ms > node->member.clock.trusted.ms || node->member.clock.guessed)
+        node->member.clock.trusted.ms = peer_ms;
+    node->member.clock.guessed = false;
     return 0;
 }
 
 static void share(struct node *node)
 {
-    seen_save_time(node->past.seen, node->clock.trusted);
+    seen_save_time(node->past.seen, node->member.clock.trusted);
     for (unsigned i = 0; node->member.links != NULL && i < node->local.partners_count; i++)
         node_clock_tell(node, links_peer_id(node->member.links, node->local.partners[i]));
 }
 
 void node_clock_open(struct node *node)
 {
-    struct node_clock *clock = &node->clock;
+    struct node_clock *clock = &node->member.clock;
     *clock = (struct node_clock){.passed_ms = env_passed_ms(node->env)};
     bool saved = seen_time(node->past.seen, &clock->trusted) && !MUTANT(clock_forgotten);
     clock->guessed = !saved && !identity_is_restored(node->identity.cluster);
@@ -56,7 +57,7 @@ void node_clock_open(struct node *node)
 
 void node_clock_tick(struct node *node)
 {
-    struct node_clock *clock = &node->clock;
+    struct node_clock *clock = &node->member.clock;
     uint64_t now_ms = env_passed_ms(node->env);
     if (clock->shared_ms != 0 && now_ms - clock->passed_ms < STEP_MS) return;
     int64_t clocks_ms = read_clocks(node);

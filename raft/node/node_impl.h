@@ -46,8 +46,18 @@ enum node_state {
 
 /* ---- node_member.c: what a node has as a member of a cluster ---- */
 
+/* The time by which records expire. node_clock.c keeps it. */
+struct node_clock {
+    struct trusted_time trusted;
+    int64_t expiry_ms;             /* The earlier of that and the clocks; 0: nothing may expire. */
+    uint64_t held_ms;              /* How far that is behind the clocks. */
+    uint64_t passed_ms, shared_ms; /* When it was last advanced, and last saved and sent. */
+    bool guessed;                  /* It rests on nothing but this node's clock. */
+};
+
 /* All zeroes while it is none. */
 struct member {
+    struct node_clock clock;
     uint64_t raft_id;
     batch_t boot;        /* Which batch the log went on with at this start. */
     struct wal *wal;     /* This and the next: all there from FORMING on. */
@@ -102,14 +112,6 @@ void local_close(struct node *node);   /* Waits for the worker. The partitions a
 void local_abandon(struct node *node); /* env is gone; local_close follows. */
 
 /* ---- node_clock.c: the time by which records expire ---- */
-
-struct node_clock {
-    struct trusted_time trusted;
-    int64_t expiry_ms;             /* The earlier of that and the clocks; 0: nothing may expire. */
-    uint64_t held_ms;              /* How far that is behind the clocks. */
-    uint64_t passed_ms, shared_ms; /* When it was last advanced, and last saved and sent. */
-    bool guessed;                  /* It rests on nothing but this node's clock. */
-};
 
 void node_clock_open(struct node *node);
 void node_clock_tick(struct node *node);
@@ -312,7 +314,6 @@ struct node {
     struct node_past past;
     struct seeding seeding;
     struct node_disk disk;
-    struct node_clock clock;
     struct balance balance;
     struct timing timing;
     struct election_log election_log;

@@ -115,7 +115,7 @@ static int open_store(struct node *node, const struct store_config *store, struc
         .heartbeat_ms = NODE_HEARTBEAT_MS,
         .log_bytes = node->config.memory_bytes / NODE_LOGS_SHARE / (count > 0 ? count : 1),
         .unwritten_bytes = node->config.memory_bytes / NODE_UNWRITTEN_SHARE,
-        .expiry_ms = &node->clock.expiry_ms,
+        .expiry_ms = &node->member.clock.expiry_ms,
         .diag = node->diag,
         .election_log = &node->election_log,
         .bulk_window = &node->local.bulk_window,

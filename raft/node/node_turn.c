@@ -308,7 +308,8 @@ static void links_up(void *arg, uint64_t to, enum link_class class, bool up)
     /* libraft, confirm and install repeat what was lost. */
     if (!up || class != LINK_MESSAGES) return;
     map_say(node, to);
-    node_clock_tell(node, to);
+    if (!node->member.clock.guessed)
+        node_clock_tell(node, to); /* The peer's time must arrive first. */
 }
 
 static void links_replaced(void *arg, uint64_t by)

@@ -29,7 +29,7 @@ Test(metrics, a_worker_that_hangs_is_told)
     struct env_uv *uv;
     struct metrics *metrics;
     const struct cert_watch none = {.until_ms = 0};
-    struct worker first = {.told.stats = {.ready = true}}, second = first;
+    struct worker first = {.told.stats = {.health.ready = true}}, second = first;
     struct worker *workers[] = {&first, &second};
     struct buf answer = {0};
     pthread_t thread;

@@ -443,6 +443,8 @@ const ADMINISTRATION = {
     'admin.settings': repeated('admin.settings', {}, admin),
     'admin.set': repeated('admin.set', { setting: 'notifications', value: 'text' }, admin),
     retention: repeated('retention', {}, admin),
+    'admin.health': repeated('admin.health', {}, admin),
+    'retention.count': repeated('retention.count', { kind: 'groups', days: 1 }, admin),
     'retention.set': repeated('retention.set', { kind: 'groups', days: 0 }, admin),
     integrations: repeated('integrations', { kind: 'bot', limit: 100 }, admin),
     'webhook.add': addedAndRemoved('webhook.add'),

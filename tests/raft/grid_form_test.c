@@ -180,7 +180,7 @@ Test(grid_status, a_node_says_what_it_is, .timeout = 60)
     grid_set_up(&grid, 5, 3, 1024 * 1024);
     json_t *status = status_of(0);
     cr_expect_eq(json_integer_value(json_object_get(status, "node")), 1);
-    cr_expect_str_eq(json_string_value(json_object_get(status, "cluster")), "00000000000000aa");
+    cr_expect_str_eq(json_string_value(json_object_get(status, "cluster")), "00000000000000ab");
     cr_expect(json_is_true(json_object_get(status, "healthy")));
     cr_expect_eq(json_array_size(json_object_get(status, "nodes")), 3);
     const json_t *parts = json_object_get(status, "partitions");

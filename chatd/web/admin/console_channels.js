@@ -2,7 +2,12 @@
 
 import { confirmDialog, emptyState, exportChat, glyph, html, t, tn } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, rowMenu, select } from './console_parts.js';
-import { retentionChoices, retentionLoss, retentionText, retentionWarning } from './console_parts.js';
+import {
+    retentionChoices,
+    retentionLoss,
+    retentionText,
+    retentionWarning,
+} from './console_parts.js';
 
 /** @import { OpenGroup } from '../../js/chats/groups.js' */
 /** @import { Client } from '../../js/client.js' */

@@ -1,7 +1,13 @@
 /* console_settings.js -- the settings of the organization, and its default retention. */
 
 import { busy, html, nothing, t, toast, confirmDialog } from './console_kit.js';
-import { List, retentionChoices, retentionLoss, retentionWarning, select } from './console_parts.js';
+import {
+    List,
+    retentionChoices,
+    retentionLoss,
+    retentionWarning,
+    select,
+} from './console_parts.js';
 
 /** @import { App } from '../app/app.js' */
 

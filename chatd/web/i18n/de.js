@@ -544,7 +544,8 @@ export default {
     'Message retention': 'Nachrichtenaufbewahrung',
     'Message retention in {name}': 'Nachrichtenaufbewahrung in {name}',
     'Messages': 'Nachrichten',
-    'Messages and events to delete now: {n}': 'Nachrichten und Ereignisse, die sofort gelöscht werden: {n}',
+    'Messages and events to delete now: {n}':
+        'Nachrichten und Ereignisse, die sofort gelöscht werden: {n}',
     'Messages from a person': 'Nachrichten von einer Person',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Nachrichten aus der Zeit vor deinem Beitritt sind verschlüsselt und wurden nicht mit dir geteilt.',

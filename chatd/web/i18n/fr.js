@@ -551,7 +551,8 @@ export default {
     'Message retention': 'Conservation des messages',
     'Message retention in {name}': 'Conservation des messages dans {name}',
     'Messages': 'Messages',
-    'Messages and events to delete now: {n}': 'Messages et événements supprimés immédiatement : {n}',
+    'Messages and events to delete now: {n}':
+        'Messages et événements supprimés immédiatement : {n}',
     'Messages from a person': 'Messages d’une personne',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Les messages antérieurs à votre arrivée sont chiffrés et n’ont pas été partagés avec vous.',

@@ -96,6 +96,21 @@ class Series(OneNodeCase):
         self.restore("backups", "--until", time.strftime("%F %T", time.gmtime(times[2] // 1000 + 1)))
         self.assertEqual(self.texts(CHAT), ["0", "1", "2"])
 
+    def test_a_backup_from_a_wrong_year_takes_no_other_ones_place(self):
+        for offset in "-2d", "-1d", "+400d", "+0d":
+            cli("backup", "backups", env=clock_at(offset)).ok()
+        self.parley("backup", "forget", "backups", "--keep-daily", 3).ok()
+        self.assertEqual(self.numbers(), [1, 2, 3, 4])
+
+    def test_a_restored_cluster_leaves_a_month_under_another_key_alone(self):
+        for key in "ab":
+            Path(key).write_text(key * 32)
+        self.back_up("--key", "a")
+        cli("backup", "real", "--key", "b").ok()
+        self.restore("real", "--key", "b")
+        self.back_up("--key", "b")
+        self.assertEqual(len(folders()), 2)
+
     def test_nothing_is_forgotten_while_the_newest_backup_lacks_a_file(self):
         for text in "one", "two":
             self.alice.send(CHAT, text)
@@ -162,6 +177,7 @@ class Series(OneNodeCase):
     def test_a_backup_does_not_fill_the_disk_of_the_data(self):
         self.move_to_a_small_disk()
         self.parley("backup", "logd-1/backups").want("too little space", 1, "same disk")
+        self.assertIn("backup_failed", self.conditions())
         self.back_up()
         self.assertNotIn("backup_failed", self.conditions())
 

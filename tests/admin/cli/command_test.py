@@ -74,7 +74,7 @@ class Every(unittest.TestCase):
             return subprocess.check_output(["bash", "-c", script, COMPLETION, "parley", *words], text=True,
                                            env={**os.environ, "PATH": path}).split()
 
-        self.assertEqual(completed("cert", ""), ["new", "show"])
+        self.assertEqual(completed("cert", ""), ["new", "show", "list", "renew"])
         self.assertEqual(completed("org", ""), ["profile", "visibility", "notifications", "notify-default",
                                                 "second-factor", "encrypt", "retention"])
         self.assertEqual(completed("backup", "--s"), ["--s3-endpoint", "--s3-region", "--s3-login"])

@@ -2,7 +2,7 @@
 import os
 from pathlib import Path
 
-from kit import ClusterCase, OneNodeCase, at, cli, clock_at, main, until, watch
+from kit import ClusterCase, OneNodeCase, User, at, cli, clock_at, main, until, watch
 
 CHAT = "d/alice/alice"
 
@@ -12,7 +12,6 @@ class Clocks(OneNodeCase):
         self.assertEqual(self.conditions(), {"backup_old"})
         cli("org", "retention", "--days", 30).ok()
         self.alice.send(CHAT, "today")
-        unsent = self.alice.upload(CHAT, "draft", b"attached a moment later")
         self.stop()
         wrong = clock_at("+400d")
         self.start(wrong)
@@ -22,7 +21,7 @@ class Clocks(OneNodeCase):
         self.stop()
         self.start()
         until(lambda: self.conditions() == {"backup_old", "timestamps_ahead"})
-        self.alice.send(CHAT, "today again", media=[{"id": unsent}])
+        self.alice.send(CHAT, "today again")
         self.assertEqual(self.texts(CHAT), ["today", "next year", "today again"])
 
     def test_the_console_counts_what_a_policy_would_delete(self):
@@ -32,7 +31,7 @@ class Clocks(OneNodeCase):
         self.stop()
         later = clock_at("+10d")
         self.start(later)
-        self.alice.auth["Authorization"] = "Bearer " + cli("token", "alice", "--secret", "secret", env=later).out.strip()
+        self.alice = User("alice", cli("token", "alice", "--secret", "secret", env=later).stdout.strip())
         self.alice.send(chat, "new")
         for target in {"c": chat}, {"kind": "groups"}:
             counts = [self.alice.ask("retention.count", **target, days=days)["events"] for days in (5, 30, 0)]

@@ -89,7 +89,7 @@ class Server(unittest.TestCase):
         self.assertEqual(set(os.listdir(server.ETC)), before - {"cluster-id"})
         self.assertFalse(server.has_grown())
         self.assertEqual((server.ETC / "chatd.ini").read_text(), f"nodes = {server.LOCAL_NODE}\nmail = smtp://mail\n")
-        self.assertEqual(server.backup_setting("DIR"), server.DEFAULT_BACKUPS, "the old server may still use the bucket")
+        self.assertEqual(server.backup_setting("DIR"), server.DEFAULT_BACKUPS, "the old server may still be up")
         options.backup_dir = str(self.work / "local")
         server.configure_backups(options)
         helper("backup", server.backup_setting("DIR"), *server.backup_setting("OPTIONS").split())

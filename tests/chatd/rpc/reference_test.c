@@ -760,6 +760,12 @@ static void hear_keys(void)
     hear_push(&alice, "keys");
 }
 
+static void hear_verified_backup(void)
+{
+    cr_assert_eq(cluster_parley(&cluster, NULL, "backup %s/backup", cluster.dir.path), 0);
+    json_decref(ask_ok(&alice, "admin.health", json_object()));
+}
+
 static void expect_heard(const char *name, const struct field *field)
 {
     for (; field->name != NULL; field++)
@@ -797,6 +803,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_call();
     hear_hits();
     hear_keys();
+    hear_verified_backup();
     hear_refusals(); /* Later: an inbox that is asked for saves its push. */
     hear_bob_go();
     hear_carol();

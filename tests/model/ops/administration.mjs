@@ -108,6 +108,26 @@ export default {
         },
     },
 
+    'retention.count': {
+        weight: 0.3,
+        readOnly: true,
+        async run(t, { user = t.choose.orgAdmin(), chat = t.choose.group() }) {
+            const fields = { c: chat.id, days: CENTURY_DAYS };
+            const ok = await t.request(user, 'retention.count', fields, groupRules(user, chat));
+            if (ok) expectEqual(ok.events, 0, 'nothing is a century old', chat.id);
+        },
+    },
+
+    'admin.health': {
+        weight: 0.3,
+        readOnly: true,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            const ok = await t.request(user, 'admin.health', {}, needsOrgAdmin(user));
+            const losses = ok?.conditions.filter(({ name }) => /damage|loss/.test(name));
+            if (ok) expectEqual(losses, [], 'the cluster reports a loss');
+        },
+    },
+
     'retention.set': {
         weight: 0.3,
         async run(t, { user = t.choose.orgAdmin(), chat = t.choose.group() }) {
