@@ -77,7 +77,7 @@ class Every(unittest.TestCase):
         self.assertEqual(completed("cert", ""), ["new", "show", "list", "renew"])
         self.assertEqual(completed("org", ""), ["profile", "visibility", "notifications", "notify-default",
                                                 "second-factor", "encrypt", "retention"])
-        self.assertEqual(completed("backup", "--s"), ["--s3-endpoint", "--s3-region", "--s3-login"])
+        self.assertEqual(completed("backup", "--s3"), ["--s3-endpoint", "--s3-region", "--s3-login"])
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):
         options = {left: words for words, done in HELP for left in entries(done.stdout)
