@@ -1,20 +1,13 @@
-# admin/backup/: the commands of `parley` that make backups, look at them, and restore them.
+# admin/backup/: the commands of `parley` that make backups and look after them.
 target_sources(parley PRIVATE
   backup.c
   chain.c
   chain_pieces.c
-  encryption.c
-  feeds.c
   folder.c
   forget.c
-  hush.c
   lineage.c
   list.c
-  recover.c
   remote.c
-  repartition.c
-  restore.c
-  restore_seed.c
   revocations.c
   revocations_command.c
   revocations_file.c
@@ -23,7 +16,6 @@ target_sources(parley PRIVATE
   rollback.c
   series.c
   settings.c
-  survivor.c
   thinning.c
   transfer.c
   tree.c

@@ -23,8 +23,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "admin/backup/repartition.h"
-#include "admin/backup/restore.h"
 #include "admin/backup/verify.h"
 #include "admin/certs/key_file.h"
 #include "admin/cli/cli.h"
@@ -37,6 +35,8 @@
 #include "admin/dev/demo_archive.h"
 #include "admin/dev/https.h"
 #include "admin/dev/process.h"
+#include "admin/restore/repartition.h"
+#include "admin/restore/restore.h"
 #include "admin/users/invite.h"
 #include "chatd/client/auth.h"
 #include "chatd/db/roster.h"

@@ -1,9 +1,9 @@
-/* admin/backup/repartition.c -- see repartition.h. */
-#include "admin/backup/repartition.h"
+/* admin/restore/repartition.c -- see repartition.h. */
+#include "admin/restore/repartition.h"
 
-#include "admin/backup/feeds.h"
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
+#include "admin/restore/feeds.h"
 #include "chatd/db/schema.h"
 #include "raft/part/keep.h"
 

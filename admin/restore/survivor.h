@@ -1,4 +1,4 @@
-/* admin/backup/survivor.h -- one partition of a stopped node, with its write-ahead log applied, as
+/* admin/restore/survivor.h -- one partition of a stopped node, with its write-ahead log applied, as
  * a single run that another node can install.
  *
  * The work is done in a scratch store, DIR/recover.tmp, which links to the node's files. So the
@@ -6,8 +6,8 @@
  *
  * Owns:   the scratch folder, which needs room for one partition. Thread: runs the link's loop.
  * Tests:  recover_test. */
-#ifndef ADMIN_BACKUP_SURVIVOR_H_
-#define ADMIN_BACKUP_SURVIVOR_H_
+#ifndef ADMIN_RESTORE_SURVIVOR_H_
+#define ADMIN_RESTORE_SURVIVOR_H_
 
 #include "admin/cli/cli.h"
 #include "raft/node/offline.h"
@@ -26,4 +26,4 @@ MUST_CHECK int survivor_copy_open(struct cli_link *link, struct offline *node, p
                                   struct survivor_copy *out);
 void survivor_copy_close(struct survivor_copy *copy);
 
-#endif /* ADMIN_BACKUP_SURVIVOR_H_ */
+#endif /* ADMIN_RESTORE_SURVIVOR_H_ */

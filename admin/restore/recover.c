@@ -1,4 +1,4 @@
-/* admin/backup/recover.c -- parley cluster recover: a new cluster from the data directories of the
+/* admin/restore/recover.c -- parley cluster recover: a new cluster from the data directories of the
  * nodes that survived the loss of a majority.
  *
  * Each partition comes from the source whose log is the most up to date, as Raft defines that in
@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
-#include "admin/backup/restore.h"
 #include "admin/cli/key_option.h"
+#include "admin/restore/restore.h"
 
 enum { WHY_BYTES = 1600 };
 

@@ -1,8 +1,8 @@
-/* admin/backup/survivor.c -- see survivor.h.
+/* admin/restore/survivor.c -- see survivor.h.
  *
  * Every entry of the log is applied, whether or not it was committed: one node cannot tell which of
  * its last entries the lost majority acknowledged, and no client was told that they failed. */
-#include "admin/backup/survivor.h"
+#include "admin/restore/survivor.h"
 
 #include <errno.h>
 #include <unistd.h>

@@ -1,11 +1,11 @@
-/* admin/backup/restore.h -- building a new cluster from old data: what `parley restore` and
+/* admin/restore/restore.h -- building a new cluster from old data: what `parley restore` and
  * `parley cluster recover` share.
  *
  * A command opens a struct restoring, decides where each partition comes from, and calls
  * restore_run. Thread: runs the link's loop. Errors: 0, or an exit code after its message, unless
  * noted. Tests: backup_test, backup_damage_test, recover_test, web_restore_test. */
-#ifndef ADMIN_BACKUP_RESTORE_H_
-#define ADMIN_BACKUP_RESTORE_H_
+#ifndef ADMIN_RESTORE_RESTORE_H_
+#define ADMIN_RESTORE_RESTORE_H_
 
 #include "admin/backup/revocations.h"
 #include "admin/backup/transfer.h"
@@ -58,4 +58,4 @@ MUST_CHECK int restore_run(struct restoring *restoring);
 /* Send every partition to its node: the callback of form_filled. arg: a struct restoring. */
 MUST_CHECK int restore_seed(void *arg, uint64_t cluster, unsigned level, const uint8_t *places);
 
-#endif /* ADMIN_BACKUP_RESTORE_H_ */
+#endif /* ADMIN_RESTORE_RESTORE_H_ */

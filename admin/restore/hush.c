@@ -1,5 +1,5 @@
-/* admin/backup/hush.c -- see hush.h. */
-#include "admin/backup/hush.h"
+/* admin/restore/hush.c -- see hush.h. */
+#include "admin/restore/hush.h"
 
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"

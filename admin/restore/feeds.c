@@ -1,5 +1,5 @@
-/* admin/backup/feeds.c -- see feeds.h. The streams are those of raft/client/client_feed.c. */
-#include "admin/backup/feeds.h"
+/* admin/restore/feeds.c -- see feeds.h. The streams are those of raft/client/client_feed.c. */
+#include "admin/restore/feeds.h"
 
 #include "admin/cli/sync.h"
 #include "chatd/db/schema.h"

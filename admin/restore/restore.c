@@ -1,4 +1,4 @@
-/* admin/backup/restore.c -- parley restore: a new cluster with everything that a backup has; see
+/* admin/restore/restore.c -- parley restore: a new cluster with everything that a backup has; see
  * restore.h.
  *
  * Happy path: the first node (of each node group, if there are any) gets the rows, partition by
@@ -8,16 +8,12 @@
  * notifications are moved behind it all -> RESTORE_DONE lets front-ends in. Failure modes: run it
  * again. Until the first node is formed nothing counts; afterwards it goes on with that cluster,
  * and brings in the nodes that were missed. */
-#include "admin/backup/restore.h"
+#include "admin/restore/restore.h"
 
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
-#include "admin/backup/encryption.h"
-#include "admin/backup/feeds.h"
-#include "admin/backup/hush.h"
 #include "admin/backup/lineage.h"
-#include "admin/backup/repartition.h"
 #include "admin/backup/series.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
@@ -26,6 +22,10 @@
 #include "admin/cluster/bootstrap.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/data/hot_rule.h"
+#include "admin/restore/encryption.h"
+#include "admin/restore/feeds.h"
+#include "admin/restore/hush.h"
+#include "admin/restore/repartition.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/client/restored.h"

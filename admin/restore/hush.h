@@ -1,9 +1,9 @@
-/* admin/backup/hush.h -- nothing that a restored cluster begins with notifies anybody.
+/* admin/restore/hush.h -- nothing that a restored cluster begins with notifies anybody.
  *
  * A backup knows how far push, mail and webhooks had come when it was made; the old cluster has
  * gone on from there. Thread: runs the link's loop. Tests: web_restore_test. */
-#ifndef ADMIN_BACKUP_HUSH_H_
-#define ADMIN_BACKUP_HUSH_H_
+#ifndef ADMIN_RESTORE_HUSH_H_
+#define ADMIN_RESTORE_HUSH_H_
 
 #include "admin/cli/cli.h"
 
@@ -11,4 +11,4 @@
  */
 MUST_CHECK int hush(struct cli_link *link);
 
-#endif /* ADMIN_BACKUP_HUSH_H_ */
+#endif /* ADMIN_RESTORE_HUSH_H_ */

@@ -1,11 +1,11 @@
-/* admin/backup/repartition.h -- what `parley restore --partitions` does besides moving streams.
+/* admin/restore/repartition.h -- what `parley restore --partitions` does besides moving streams.
  *
  * With P partitions in the backup and a multiple of P in the new cluster, the streams of partition
  * q all come from partition q mod P, its parent, and q continues at the parent's commit index.
  *
  * Thread: runs the link's loop. Tests: repartition_test.py. */
-#ifndef ADMIN_BACKUP_REPARTITION_H_
-#define ADMIN_BACKUP_REPARTITION_H_
+#ifndef ADMIN_RESTORE_REPARTITION_H_
+#define ADMIN_RESTORE_REPARTITION_H_
 
 #include "admin/cli/cli.h"
 
@@ -16,4 +16,4 @@ MUST_CHECK int repartition_check(unsigned old_count, uint64_t new_count);
  * runs; it can be repeated. Returns 0 or an ERR_*. */
 MUST_CHECK int repartition_inherit(struct cli_link *link, unsigned old_count);
 
-#endif /* ADMIN_BACKUP_REPARTITION_H_ */
+#endif /* ADMIN_RESTORE_REPARTITION_H_ */

@@ -1,10 +1,10 @@
-/* admin/backup/restore_seed.c -- sends the partitions to the nodes of a new cluster, in the
+/* admin/restore/restore_seed.c -- sends the partitions to the nodes of a new cluster, in the
  * steps of raft/wire/seed.h; see restore.h. */
 #include <stdlib.h>
 
-#include "admin/backup/restore.h"
-#include "admin/backup/survivor.h"
 #include "admin/cli/sync.h"
+#include "admin/restore/restore.h"
+#include "admin/restore/survivor.h"
 #include "log/base/level.h"
 #include "log/store/repartition.h"
 

@@ -1,4 +1,4 @@
-/* admin/backup/encryption.h -- what a restore does for end-to-end encrypted chats.
+/* admin/restore/encryption.h -- what a restore does for end-to-end encrypted chats.
  *
  * - It deletes all one-time keys, because they may have been handed out since the backup.
  * - It drops the devices and identities that the revocations list as removed or replaced.
@@ -6,13 +6,13 @@
  * - It turns encryption off if the backup is from before that feature, as an upgrade does.
  *
  * Thread: runs the link's loop. Tests: encryption_test. */
-#ifndef ADMIN_BACKUP_ENCRYPTION_H_
-#define ADMIN_BACKUP_ENCRYPTION_H_
+#ifndef ADMIN_RESTORE_ENCRYPTION_H_
+#define ADMIN_RESTORE_ENCRYPTION_H_
 
-#include "admin/backup/restore.h"
+#include "admin/restore/restore.h"
 
 /* Call it after the revocations were applied, and before front-ends are let in. It may be repeated.
  * Returns 0 or an ERR_*. */
 MUST_CHECK int encryption_restore(struct restoring *restoring);
 
-#endif /* ADMIN_BACKUP_ENCRYPTION_H_ */
+#endif /* ADMIN_RESTORE_ENCRYPTION_H_ */

@@ -1,5 +1,5 @@
-/* admin/backup/encryption.c -- see encryption.h. */
-#include "admin/backup/encryption.h"
+/* admin/restore/encryption.c -- see encryption.h. */
+#include "admin/restore/encryption.h"
 
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
