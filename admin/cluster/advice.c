@@ -108,11 +108,11 @@ static const char *numbers_text(const struct survey *survey, bool with_data,
     return out;
 }
 
-/* A new cluster without node groups has an odd number of nodes. */
+/* A recovered cluster can have as many nodes as the old one, unless that had two. */
 static const char *addresses_text(const struct cli *cli, char *out, size_t bytes)
 {
     char address[IDENTITY_ADDRESS_BYTES];
-    bool drops = cli->nodes_count % 2 == 0 && cli->nodes_count <= REPLICAS_MAX;
+    bool drops = cli->nodes_count == 2;
     out[0] = '\0';
     for (unsigned i = 0; i < cli->nodes_count - drops; i++) {
         identity_address_text(&cli->nodes[i], address);

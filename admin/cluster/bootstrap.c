@@ -43,7 +43,7 @@ int form_send(struct cli_link *link, unsigned place, const json_t *map, uint32_t
     return err;
 }
 
-static unsigned machines_count(const struct cli *cli)
+unsigned form_machines_count(const struct cli *cli)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < cli->nodes_count; i++) {
@@ -63,7 +63,7 @@ int form_check_nodes(const struct cli *cli)
             EXIT_USAGE,
             "--nodes HOST:PORT,... is required, and must list every node of the new cluster");
     if (cli->nodes_count % 2 == 1 || cli->nodes_count > REPLICAS_MAX) return 0;
-    if (machines_count(cli) >= 3 && machines_count(cli) % 2 == 1) return 0;
+    if (form_machines_count(cli) >= 3 && form_machines_count(cli) % 2 == 1) return 0;
     return cli_fail(EXIT_USAGE,
                     "--nodes lists %u nodes, but a cluster needs an odd number at first; "
                     "`parley cluster add` can add one more later",
@@ -355,29 +355,25 @@ struct seeding {
     bool seeded[NODES_MAX];
 };
 
-/* The first node of each node group gets that group's data. Without groups, the first node gets all
- * of it. The other nodes join as if they had lost their disks. */
-static int seeds_choose(const struct fresh *fresh, struct identity *map, struct seeding *out)
+/* Only the replica that gets the data may start a partition's Raft group. Nodes without any data
+ * join as if they had lost their disks, and the other replicas as if they had been moved there. */
+static void joiners_mark(const struct fresh *fresh, struct identity *map, struct seeding *out)
 {
-    *out = (struct seeding){0};
+    for (unsigned p = 0; p < map->parts_count; p++)
+        out->seeded[out->places[p]] = true;
     for (unsigned p = 0; p < map->parts_count; p++) {
-        const struct replicas *row = &map->placement.parts[p];
-        unsigned first = map->nodes_count > REPLICAS_MAX ? NODES_MAX : 0;
-        for (unsigned i = 0; i < row->count && first > 0; i++)
-            if (place_of(fresh, row->at[i].node) < first) first = place_of(fresh, row->at[i].node);
-        out->places[p] = (uint8_t)first;
-        out->seeded[first] = true;
+        struct replicas *row = &map->placement.parts[p];
+        for (unsigned i = 0; i < row->count; i++) {
+            unsigned place = place_of(fresh, row->at[i].node);
+            if (out->seeded[place] && place != out->places[p]) row->at[i].generation = 1;
+        }
     }
-    if (!out->seeded[0])
-        return cli_fail(EXIT_USAGE, "node %d would be a spare: list another node first in --nodes",
-                        number_of(said_by(fresh, 0)));
     for (unsigned i = 0; i < map->nodes_count; i++) {
         unsigned place = place_of(fresh, map->nodes[i].number);
         if (out->seeded[place]) continue;
         map->nodes[i].incarnation = 2;
         map->nodes[i].folder = roll_hex(said_by(fresh, place), "folder");
     }
-    return 0;
 }
 
 /* The first node joins after the others with data, so a rerun needs to check only that one. */
@@ -394,25 +390,29 @@ static int seeded_form(struct cli *cli, struct cli_link *link, const struct iden
     return rv;
 }
 
-int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned partitions,
-                int (*fill)(void *arg, uint64_t cluster, unsigned level, const uint8_t *places),
-                void *arg)
+int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *data)
 {
     struct fresh fresh;
-    struct seeding seeding;
-    struct identity *map = mem_zero(sizeof(*map));
+    struct seeding seeding = {0};
+    struct identity *map = &fresh.survey.map;
+    int rv = fresh_ask(cli, link, &fresh);
     /* Even: clients learn from it that it is another one (raft/client/client.h, client_epoch). */
     map->cluster = (env_random(link->env) | 1ull << 63) & ~1ull;
-    map->parts_count = partitions;
-    int rv = fresh_ask(cli, link, &fresh);
-    uint8_t holder = cli->nodes_count > REPLICAS_MAX ? 0 : (uint8_t)number_of(said_by(&fresh, 0));
+    map->parts_count = data->shape.partitions;
+    map->replicas_count = data->shape.replicas;
+    map->round_trip_ms = data->regions.round_trip_ms;
+    map->lead_zones_count = data->regions.lead_zones_count;
+    memcpy(map->lead_zones, data->regions.lead_zones, sizeof(map->lead_zones));
+    /* Nodes of 0.3 and earlier cannot both start some partitions and join others. */
+    bool has_holder = cli->nodes_count <= REPLICAS_MAX && level_common(&fresh) <= LEVEL_SCALE;
+    uint8_t holder = has_holder ? (uint8_t)number_of(said_by(&fresh, 0)) : 0;
     if (rv == 0) rv = numbers_check(cli, &fresh);
-    if (rv == 0) rv = filled_check(&fresh, level);
+    if (rv == 0) rv = filled_check(&fresh, data->level);
     if (rv == 0) rv = map_make(cli, &fresh, holder, map);
-    if (rv == 0) rv = seeds_choose(&fresh, map, &seeding);
-    if (rv == 0) rv = fill(arg, map->cluster, map->level, seeding.places);
+    if (rv == 0 && !has_holder) rv = data->choose(data->arg, &fresh.survey, seeding.places);
+    if (rv == 0) joiners_mark(&fresh, map, &seeding);
+    if (rv == 0) rv = data->fill(data->arg, map->cluster, map->level, seeding.places);
     if (rv == 0) rv = seeded_form(cli, link, map, &seeding);
-    free(map);
     survey_free(&fresh.survey);
     return rv;
 }

@@ -9,7 +9,10 @@
 #define ADMIN_CLUSTER_BOOTSTRAP_H_
 
 #include "admin/cli/survey.h"
+#include "raft/client/resize.h"
 
+/* Count the machines that the nodes of --nodes are on. */
+unsigned form_machines_count(const struct cli *cli);
 /* Check that --nodes names a number of nodes that can form a cluster. 0, or an exit code after its
  * message. */
 MUST_CHECK int form_check_nodes(const struct cli *cli);
@@ -35,13 +38,22 @@ MUST_CHECK int form_first_map(const struct cli_link *link, const struct survey *
  * later process refuses the map, because it may have joined, voted and lost its disk since. */
 void form_bind(json_t *map, const struct survey *survey);
 
-/* Like form_cluster, but with data, and none of the nodes may belong to a cluster. fill sends each
- * partition p to cli->nodes[places[p]], for the given cluster and level, and returns 0 or an exit
- * code after its message. The other replicas copy it from there. level: the lowest that all nodes
- * must support. */
-MUST_CHECK int form_filled(
-    struct cli *cli, struct cli_link *link, unsigned level, unsigned partitions,
-    int (*fill)(void *arg, uint64_t cluster, unsigned level, const uint8_t *places), void *arg);
+/* The data that a new cluster starts with. The callbacks return 0 or an exit code after its
+ * message. */
+struct form_data {
+    unsigned level; /* The lowest that all nodes must support. */
+    struct form_shape shape;
+    struct resize_regions regions;
+    /* Choose the replica of each partition p that receives its data, cli->nodes[places[p]]. The
+     * others copy it from there. survey->map is the planned map. */
+    int (*choose)(void *arg, const struct survey *survey, uint8_t *places);
+    /* Send the partitions there, for the given cluster and level. */
+    int (*fill)(void *arg, uint64_t cluster, unsigned level, const uint8_t *places);
+    void *arg;
+};
+
+/* Like form_cluster, but with data, and none of the nodes may belong to a cluster. */
+MUST_CHECK int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *data);
 
 /* Send a cluster map to the node at this place in the link's list. Returns 0 or an ERR_*, and the
  * node's explanation in *answer, which lives as long as the link. */

@@ -3,8 +3,11 @@ target_sources(parley PRIVATE
   encryption.c
   feeds.c
   hush.c
+  layout.c
   recover.c
   repartition.c
+  replication.c
   restore.c
   restore_seed.c
+  space.c
   survivor.c)

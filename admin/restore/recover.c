@@ -28,6 +28,7 @@ static const struct command_option OPTIONS[] = {
      "Reapply the deletions and access revocations that the backup folder FOLDER records; 'none' "
      "reapplies nothing (default: the --backup folder)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
+    RESTORE_REPLICAS_OPTION(recover_options, restore.replicas),
     {"salvage", NULL,
      "Read a damaged write-ahead log up to the damage, and skip damaged replicas and backups; a "
      "partition with no readable copy starts empty",

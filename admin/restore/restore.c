@@ -1,10 +1,9 @@
 /* admin/restore/restore.c -- parley restore: a new cluster with everything that a backup has; see
  * restore.h.
  *
- * Happy path: the first node (of each node group, if there are any) gets the rows, partition by
- * partition, in the steps of raft/wire/seed.h -> it becomes the only member of a new cluster -> the
- * other nodes join, as those do that lost their disk, and have all from the first -> what was
- * revoked since the backup is revoked again -> encryption keys are made safe to use ->
+ * Happy path: one replica of each partition gets its rows, in the steps of raft/wire/seed.h -> it
+ * becomes the only member of a new Raft group -> the other replicas join, and copy the rows -> what
+ * was revoked since the backup is revoked again -> encryption keys are made safe to use ->
  * notifications are moved behind it all -> RESTORE_DONE lets front-ends in. Failure modes: run it
  * again. Until the first node is formed nothing counts; afterwards it goes on with that cluster,
  * and brings in the nodes that were missed. */
@@ -32,100 +31,6 @@
 
 /* Beside RESTORE_DONE: u64 this cluster, the old one, and plan_id. */
 #define RESTORE_OF "of"
-
-enum {
-    LOOK_MS = 250,
-
-    SILENT_MS = 60 * 1000, /* Nobody tells how far the others are. */
-    ADMIT_STEP_MS = 3000,
-    ADMIT_TRIES = 40, /* LOOK_MS apart. */
-};
-
-/* ---- the other nodes ---- */
-
-/* Count the partitions whose voters are exactly the replicas that the cluster map lists. */
-static unsigned parts_whole(const struct survey *survey)
-{
-    bool whole[PARTITIONS_MAX] = {false};
-    unsigned count = 0;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *parts = json_object_get(survey->nodes[i].tree, "partitions");
-        for (unsigned p = 0; p < survey->map.parts_count; p++) {
-            const struct replicas *row = &survey->map.placement.parts[p];
-            const json_t *part = json_array_get(parts, p);
-            if (whole[p] || replicas_move(row)) continue;
-            whole[p] = json_array_size(json_object_get(part, "voters")) == row->count &&
-                       json_is_false(json_object_get(part, "changing"));
-            count += whole[p];
-        }
-    }
-    return count;
-}
-
-/* One that belongs to no cluster; 0: there is none. */
-static uint64_t node_missed(const struct survey *survey)
-{
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        if (json_is_null(json_object_get(survey->nodes[i].tree, "cluster")))
-            return survey_number(survey->nodes[i].tree, "node");
-    return 0;
-}
-
-struct admitting {
-    struct client_replace request;
-    struct task *task;
-    char why[256];
-};
-
-static void admitted(struct client_replace *request, int err, const char *why)
-{
-    struct admitting *admitting = CONTAINER_OF(request, struct admitting, request);
-    snprintf(admitting->why, sizeof(admitting->why), "%s", why);
-    task_wake(admitting->task, err);
-}
-
-/* An interrupted run formed the first node but not this one. */
-static int node_admit(struct restoring *restoring, uint64_t node)
-{
-    struct admitting admitting = {
-        .request = {.node = (uint8_t)node, .deadline_ms = ADMIT_STEP_MS, .done = admitted},
-        .task = restoring->link.task};
-    int err = ERR_BUSY;
-    for (unsigned i = 0; i < ADMIT_TRIES && (err == ERR_BUSY || err == ERR_NO_LEADER); i++) {
-        if (i > 0) cli_sleep(&restoring->link, LOOK_MS);
-        client_replace(restoring->link.client, &admitting.request);
-        err = task_wait(admitting.task);
-    }
-    if (err == 0) return 0;
-    return cli_fail(EXIT_UNHEALTHY,
-                    "node %" PRIu64 " has no data (%s): run `parley cluster replace %" PRIu64
-                    "`, then run this command again",
-                    node, admitting.why, node);
-}
-
-static int members_wait(struct restoring *restoring)
-{
-    struct env *env = restoring->link.env;
-    uint64_t heard_ms = env_now_ms(env);
-    for (;;) {
-        struct survey survey;
-        int rv = survey_ask(restoring->cli, &survey);
-        if (rv != 0) return rv;
-        unsigned count = parts_whole(&survey);
-        uint64_t now_ms = env_now_ms(env);
-        uint64_t missed = node_missed(&survey);
-        if (survey.nodes[0].tree != NULL) heard_ms = now_ms;
-        survey_free(&survey);
-        if (count == restoring->parts_count) return 0;
-        if (missed != 0 && restoring->cluster == 0) rv = node_admit(restoring, missed);
-        if (rv != 0) return rv;
-        if (now_ms - heard_ms > SILENT_MS)
-            return cli_fail(EXIT_UNHEALTHY, "the first node stopped responding: check its log");
-        output_progress("%u of %" PRIu64 " partition%s fully replicated", count,
-                        PLURAL(restoring->parts_count));
-        cli_sleep(&restoring->link, LOOK_MS);
-    }
-}
 
 /* ---- before anything is served ---- */
 
@@ -510,20 +415,29 @@ static int parts_choose(struct restoring *restoring)
     return repartition_check(old_count, new_count);
 }
 
+static int cluster_form(struct restoring *restoring)
+{
+    struct form_data data = {.level = restoring->backup.level,
+                             .shape.partitions = restoring->parts_count,
+                             .choose = restore_choose_nodes,
+                             .fill = restore_seed,
+                             .arg = restoring};
+    int rv = restore_layout_plan(restoring, &data);
+    return rv == 0 ? form_filled(restoring->cli, &restoring->link, &data) : rv;
+}
+
 int restore_run(struct restoring *restoring)
 {
-    const struct backup *backup = &restoring->backup;
     bool unfinished = false;
     int rv = plan_close(restoring);
     if (rv == 0) rv = parts_choose(restoring);
     if (rv == 0) rv = revocations_take(restoring);
     if (rv == 0) rv = unfinished_find(restoring, &unfinished);
-    if (rv == 0 && !unfinished)
-        rv = form_filled(restoring->cli, &restoring->link, backup->level, restoring->parts_count,
-                         restore_seed, restoring);
+    if (rv == 0 && !unfinished) rv = cluster_form(restoring);
     if (rv == 0) rv = form_wait_leaders(&restoring->link, NULL, NULL);
     if (rv == 0) rv = origin_keep(restoring);
-    if (rv == 0) rv = members_wait(restoring);
+    if (rv == 0) rv = restore_await_replicas(restoring);
+    if (rv == 0) rv = restore_layout_save(restoring);
     if (rv == 0) rv = nodes_retire(restoring);
     if (rv == 0) rv = restore_finish(restoring);
     if (rv != 0) return rv;
@@ -537,7 +451,7 @@ int restore_open(struct cli *cli, const struct restore_options *options, struct 
 {
     *out = (struct restoring){.cli = cli, .options = *options};
     out->options.folder.has_second = options->revocations[0] != '\0';
-    int rv = form_check_nodes(cli);
+    int rv = cli->nodes_count < 3 ? form_check_nodes(cli) : 0; /* The layout decides about more. */
     return rv == 0 ? cli_open(cli, &out->link, false) : rv;
 }
 
@@ -559,6 +473,7 @@ static const struct command_option OPTIONS[] = {
     {"partitions", "N",
      "Give the new cluster N partitions, a multiple of the backup's (default: as in the backup)",
      OPTION_NUMBER(restore_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
+    RESTORE_REPLICAS_OPTION(restore_options, replicas),
     {"revocations", "FOLDER",
      "Reapply the deletions and access revocations that a newer backup folder records; with "
      "'none', data deleted after the backup comes back",

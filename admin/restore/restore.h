@@ -9,6 +9,7 @@
 
 #include "admin/backup/revocations.h"
 #include "admin/backup/transfer.h"
+#include "admin/cluster/bootstrap.h"
 #include "raft/node/offline.h"
 
 struct restore_options {
@@ -17,6 +18,7 @@ struct restore_options {
     bool salvage;
     int64_t until_ms;    /* Only `parley restore` sets it. */
     uint64_t partitions; /* In the new cluster; 0: as many as the old one had. */
+    uint64_t replicas;   /* Per partition; 0: as in the old cluster. */
 };
 
 struct restoring {
@@ -36,8 +38,9 @@ struct restoring {
     unsigned nodes_count;
     struct revocations revocations; /* time_ms 0: none are wanted. */
     struct redone redone;
-    unsigned parts_count; /* In the new cluster. */
-    unsigned place;       /* In cli->nodes: the node that is being filled. */
+    unsigned parts_count;      /* In the new cluster. */
+    unsigned place;            /* In cli->nodes: the node that is being filled. */
+    bool too_small[NODES_MAX]; /* Indexed like cli->nodes: its disk cannot hold its share. */
     uint64_t sent_bytes;
     struct transfer_sender senders[NODES_MAX]; /* Indexed like cli->nodes. */
     uint64_t cluster;                          /* The new one; 0: an earlier run has formed it. */
@@ -52,6 +55,33 @@ void restore_close(struct restoring *restoring);
 MUST_CHECK int restore_plan_backup(struct restoring *restoring, const char *folder);
 /* Form the cluster, or continue an interrupted run, and print the result. */
 MUST_CHECK int restore_run(struct restoring *restoring);
+
+/* ---- layout.c ---- */
+
+/* The option --replicas, and its parser. */
+#define RESTORE_REPLICAS_OPTION(type, field)                                            \
+    {                                                                                   \
+        "replicas", "3|5|all",                                                          \
+            "Store each partition on this many nodes (default: as in the old cluster)", \
+            OPTION_CUSTOM(type, field, restore_parse_replicas)                          \
+    }
+MUST_CHECK int restore_parse_replicas(void *field, const char *value, const char **why);
+
+/* Set the replicas and regions of the new cluster, from the options and the old cluster. */
+MUST_CHECK int restore_layout_plan(struct restoring *restoring, struct form_data *out);
+/* Store the regions in the running cluster, so that its own backups have them. */
+MUST_CHECK int restore_layout_save(struct restoring *restoring);
+
+/* ---- space.c ---- */
+
+/* Check the nodes' free space, and choose among those that have enough: a callback of form_filled.
+ * arg: a struct restoring. */
+MUST_CHECK int restore_choose_nodes(void *arg, const struct survey *survey, uint8_t *places);
+
+/* ---- replication.c ---- */
+
+/* Wait until all replicas have their data, or a majority if the others are down or out of space. */
+MUST_CHECK int restore_await_replicas(struct restoring *restoring);
 
 /* ---- restore_seed.c ---- */
 

@@ -188,7 +188,7 @@ int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t 
     } *plan = mem_zero(sizeof(*plan));
     bool differs;
     layout_read(map, zones, &plan->spread);
-    bool needs_rows = plan->spread.replicas_count < map->nodes_count;
+    bool needs_rows = plan->spread.replicas_count < map->nodes_count || map->lead_zones_count > 0;
     int err = level_check(map, needs_rows, why);
     if (err == 0 && map->replicas_count > map->nodes_count)
         err = refuse(why, ERR_INVAL, "%u replicas need that many nodes, but there are only %u",

@@ -30,9 +30,9 @@ MUST_CHECK int layout_plan(const struct identity *map, struct spread *spread, ui
 void layout_write(struct identity *map, const struct spread *spread, const struct placement *rows);
 
 /* Complete the first map of a cluster, which has everything but groups and rows. A cluster in which
- * every node can hold every partition needs neither, and its map stays as it is. holder is the
- * number of the node that starts with all the data, as after a restore, or 0. ERR_INVAL; ERR_LEVEL:
- * the map's level is too low. */
+ * every node can hold every partition, and no zone is preferred, needs neither, and its map stays
+ * as it is. holder is the number of the node that starts with all the data, as after a restore, or
+ * 0. ERR_INVAL; ERR_LEVEL: the map's level is too low. */
 MUST_CHECK int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t holder,
                                   char why[ROLL_WHY_BYTES]);
 

@@ -45,14 +45,15 @@ static int log_open(struct node *node, char *why, size_t why_bytes)
 }
 
 /* The members of a group that is created now, in the same order on every node. There are none if
- * this node joins an existing cluster, or has no replica of the partition. */
+ * this node joins an existing cluster or group, or has no replica of the partition. */
 static size_t first_members(const struct node *node, unsigned part,
                             struct gate_member out[GATE_MEMBERS_MAX])
 {
     const struct identity *map = &node->identity;
     const struct replicas *row = &map->placement.parts[part];
     size_t count = 0;
-    if (map->incarnation > 1 || replicas_find(row, map->node) == NULL) return 0;
+    const struct placed *own = replicas_find(row, map->node);
+    if (map->incarnation > 1 || own == NULL || own->generation > 0) return 0;
     for (unsigned i = 0; i < map->nodes_count; i++) {
         const struct placed *replica = replicas_find(row, map->nodes[i].number);
         if (replica == NULL) continue;

@@ -261,3 +261,13 @@ void offline_close(struct offline *offline)
     data_keys_wipe(&offline->keys);
     env_file_close(offline->env, offline->lock);
 }
+
+unsigned offline_members(struct slice configuration, bool members[IDENTITY_NODE_MAX + 1])
+{
+    struct gate_member list[GATE_MEMBERS_MAX];
+    size_t count;
+    if (gate_members_decode(configuration, list, &count) != 0) return 0;
+    for (size_t i = 0; i < count; i++)
+        members[identity_node_of(list[i].id)] = true;
+    return (unsigned)count;
+}

@@ -67,6 +67,10 @@ struct offline_end {
 MUST_CHECK int offline_end(struct offline *offline, unsigned part, struct offline_end *out,
                            char *why, size_t why_bytes);
 
+/* Set members[N] for each node N in the Raft configuration of a stored partition, and return how
+ * many there are. 0: the configuration is empty or invalid. */
+unsigned offline_members(struct slice configuration, bool members[IDENTITY_NODE_MAX + 1]);
+
 /* Mark the folder as replaced, so that no logd starts on it again. It can still be read. */
 MUST_CHECK int offline_retire(struct offline *offline);
 

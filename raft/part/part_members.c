@@ -98,13 +98,17 @@ static bool swaps_several(const struct group *group)
 
 /* A sole voter takes a second one only when the third can follow at once. In a move, three
  * voters take a fourth only when the fifth can follow: a new replica often shares a machine or a
- * zone with an old one, and four voters do not survive the loss of two. */
+ * zone with an old one, and four voters do not survive the loss of two.
+ *
+ * Under the first map, a sole voter is being restored. It serves nobody until a majority votes, so
+ * it does not wait for the third. */
 static bool may_promote(const struct group *group)
 {
     unsigned voters_count = 0;
     for (size_t i = 0; i < group->count; i++)
         if (group->members[i].role == GATE_VOTER) voters_count++;
-    bool needs_pair = (voters_count <= 1 && group->map->staying_count >= 3) || swaps_several(group);
+    bool grows = voters_count <= 1 && group->map->staying_count >= 3 && group->map->version > 1;
+    bool needs_pair = grows || swaps_several(group);
     return !needs_pair || staying_well(group, GATE_STANDBY) >= 2;
 }
 

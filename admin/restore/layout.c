@@ -1,0 +1,190 @@
+/* admin/restore/layout.c -- gives a restored cluster the replica count and the preferred regions of
+ * the old one; see restore.h.
+ *
+ * They are in the cluster map, which partition 0 stores from its first change on. A map that never
+ * changed has no regions, and its replica count follows from the members of the Raft groups. */
+#include <stdlib.h>
+#include <strings.h>
+
+#include "admin/backup/chain.h"
+#include "admin/cluster/map.h"
+#include "admin/restore/restore.h"
+#include "chatd/db/schema.h"
+#include "log/stream/row.h"
+#include "raft/wire/map_txn.h"
+
+enum { REPLICAS_ALL = NODES_MAX };
+
+int restore_parse_replicas(void *field, const char *value, const char **why)
+{
+    uint64_t *count = field;
+    *count = REPLICAS_ALL;
+    int rv = strcasecmp(value, "all") == 0 ? 0 : option_number(value, 3, 5, count, why);
+    *why = "expected 3, 5 or all";
+    return rv == 0 && *count != 4 ? 0 : -1;
+}
+
+/* ---- the old cluster ---- */
+
+struct map_piece {
+    index_t index;
+    struct buf text;
+};
+
+static void map_row(void *arg, const struct row *row)
+{
+    struct map_piece *pieces = arg;
+    struct slice stream, key;
+    enum row_class class;
+    struct attribute_row attribute;
+    if (!row_key_split(row->key, &stream, &class, &key) || class != ROW_ATTRIBUTE) return;
+    if (!slice_equal(stream, slice_str(CLUSTER_STREAM))) return;
+    for (unsigned i = 0; i < MAP_PIECES_MAX; i++) {
+        if (!slice_equal(key, map_piece_key(i)) || row->index < pieces[i].index) continue;
+        pieces[i].index = row->index;
+        pieces[i].text.len = 0;
+        if (!(row->flags & ROW_DELETED) && attribute_row_get(row->value, &attribute))
+            buf_put(&pieces[i].text, attribute.value.data, attribute.value.len);
+    }
+}
+
+static int file_fail(const struct restoring *restoring, part_t part, uint64_t number, int err)
+{
+    char path[BACKUP_PATH_BYTES];
+    backup_rows_path(path, restoring->folder.path, number, part);
+    return folder_fail_salvage(&restoring->folder, path, err);
+}
+
+/* Leaves out->version 0 if partition 0 has no map. */
+static int stored_map_read(const struct restoring *restoring, struct identity *out)
+{
+    char why[256];
+    struct map_piece pieces[MAP_PIECES_MAX] = {{0}};
+    struct buf text = {0};
+    const struct backup_part *chain = &restoring->backup.parts[0];
+    struct chain_reader reader = {.folder = &restoring->folder,
+                                  .backup = &restoring->backup,
+                                  .each_row = map_row,
+                                  .arg = pieces};
+    int rv = 0;
+    for (unsigned i = 0; i < chain->links_count && rv == 0; i++) {
+        int err = chain_verify(&reader, 0, &chain->links[i]);
+        if (err != 0) rv = file_fail(restoring, 0, chain->links[i].number, err);
+    }
+    for (size_t i = 0; i < MAP_PIECES_MAX; i++) {
+        if (text.len == i * VALUE_BYTES_MAX)
+            buf_put(&text, pieces[i].text.data, pieces[i].text.len);
+        buf_free(&pieces[i].text);
+    }
+    if (text.len > 0 && identity_parse_map(buf_bytes(&text), out, why, sizeof(why)) != 0)
+        memset(out, 0, sizeof(*out));
+    buf_free(&text);
+    return rv;
+}
+
+/* Sets only the numbers of nodes and replicas. */
+static int first_map_infer(const struct restoring *restoring, struct identity *out)
+{
+    const struct backup_folder *folder = &restoring->folder;
+    bool members[IDENTITY_NODE_MAX + 1] = {false};
+    unsigned most = 0;
+    for (unsigned p = 0; p < restoring->backup.parts_count; p++) {
+        const struct backup_part *chain = &restoring->backup.parts[p];
+        struct backup_reader *file;
+        const struct backup_rows *rows;
+        if (chain->links_count == 0) continue;
+        const struct backup_link *last = &chain->links[chain->links_count - 1];
+        int err = backup_rows_open(folder->env, folder->path, &folder->key, last->number, (part_t)p,
+                                   last, &file, &rows);
+        if (err != 0) return file_fail(restoring, (part_t)p, last->number, err);
+        unsigned count = offline_members(rows->facts.configuration, members);
+        if (count > most) most = count;
+        backup_rows_close(file);
+    }
+    for (unsigned node = 1; node <= IDENTITY_NODE_MAX; node++)
+        out->nodes_count += members[node];
+    if (most < out->nodes_count && (most == 3 || most == 5)) out->replicas_count = most;
+    return 0;
+}
+
+static int old_map_read(const struct restoring *restoring, struct identity *out)
+{
+    for (unsigned i = 0; i < restoring->nodes_count; i++)
+        if (restoring->nodes[i].identity.version > out->version)
+            *out = restoring->nodes[i].identity;
+    int rv = out->version == 0 ? stored_map_read(restoring, out) : 0;
+    return rv == 0 && out->version == 0 ? first_map_infer(restoring, out) : rv;
+}
+
+/* ---- the new cluster ---- */
+
+static bool has_zone(const struct survey *survey, const char *zone)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const char *own = json_string_value(json_object_get(survey->nodes[i].tree, "zone"));
+        if (own != NULL && strcmp(own, zone) == 0) return true;
+    }
+    return false;
+}
+
+static int regions_inherit(struct cli *cli, const struct identity *old, struct resize_regions *out)
+{
+    struct survey survey;
+    int rv = survey_ask(cli, &survey);
+    if (rv != 0) return rv;
+    for (unsigned i = 0; i < old->lead_zones_count; i++) {
+        if (has_zone(&survey, old->lead_zones[i]))
+            memcpy(out->lead_zones[out->lead_zones_count++], old->lead_zones[i], ZONE_BYTES);
+        else
+            output_note(
+                "parley: warning: the old cluster preferred leaders in zone \"%s\", but no "
+                "node is in it; see `parley cluster regions`\n",
+                old->lead_zones[i]);
+    }
+    if (out->lead_zones_count > 0 || old->lead_zones_count == 0)
+        out->round_trip_ms = old->round_trip_ms;
+    survey_free(&survey);
+    return 0;
+}
+
+static int replicas_choose(const struct restoring *restoring, const struct identity *old,
+                           unsigned *out)
+{
+    const struct cli *cli = restoring->cli;
+    unsigned wanted = (unsigned)restoring->options.replicas;
+    if (wanted == REPLICAS_ALL && cli->nodes_count > REPLICAS_MAX)
+        return cli_fail(EXIT_USAGE, "with more than %d nodes, --replicas must be 3 or 5",
+                        REPLICAS_MAX);
+    if (wanted == 0 && old->replicas_count <= form_machines_count(cli))
+        wanted = old->replicas_count;
+    *out = wanted == REPLICAS_ALL ? 0 : wanted;
+    return *out != 0 || cli->nodes_count == old->nodes_count ? 0 : form_check_nodes(cli);
+}
+
+int restore_layout_plan(struct restoring *restoring, struct form_data *out)
+{
+    struct identity *old = mem_zero(sizeof(*old));
+    int rv = restoring->cli->nodes_count > 1 ? old_map_read(restoring, old) : 0;
+    if (rv == 0) rv = replicas_choose(restoring, old, &out->shape.replicas);
+    if (rv == 0) rv = regions_inherit(restoring->cli, old, &out->regions);
+    free(old);
+    return rv;
+}
+
+int restore_layout_save(struct restoring *restoring)
+{
+    struct survey survey;
+    json_t *map = NULL;
+    int rv = survey_ask(restoring->cli, &survey);
+    if (rv != 0) return rv;
+    bool has_regions = survey.map.lead_zones_count > 0 || survey.map.round_trip_ms > 0;
+    int err = has_regions ? map_read(&restoring->link, &survey, &map) : 0;
+    if (err != 0)
+        rv = cli_fail(EXIT_FAILED, "cannot read the cluster map: %s; run the same command again",
+                      err_text(err));
+    else if (survey_version(map) == 1)
+        rv = map_write(restoring->cli, &restoring->link, map, "cluster.regions");
+    json_decref(map);
+    survey_free(&survey);
+    return rv;
+}

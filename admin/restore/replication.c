@@ -1,0 +1,140 @@
+/* admin/restore/replication.c -- waits until the nodes of a restored cluster have copied the data
+ * from each other; see restore.h. */
+#include "admin/restore/restore.h"
+
+enum {
+    LOOK_MS = 250,
+    SILENT_MS = 15 * 1000,  /* A node counts as down after this long without an answer. */
+    BLOCKED_MS = 60 * 1000, /* The restore fails after this long without a possible majority. */
+    ADMIT_STEP_MS = 3000,
+    ADMIT_TRIES = 40, /* LOOK_MS apart. */
+};
+
+/* Return the number of a node that belongs to no cluster, or 0. */
+static uint64_t node_missed(const struct survey *survey)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        if (json_is_null(json_object_get(survey->nodes[i].tree, "cluster")))
+            return survey_number(survey->nodes[i].tree, "node");
+    return 0;
+}
+
+struct admitting {
+    struct client_replace request;
+    struct task *task;
+    char why[256];
+};
+
+static void admitted(struct client_replace *request, int err, const char *why)
+{
+    struct admitting *admitting = CONTAINER_OF(request, struct admitting, request);
+    snprintf(admitting->why, sizeof(admitting->why), "%s", why);
+    task_wake(admitting->task, err);
+}
+
+/* An interrupted run formed the first node but not this one. */
+static int node_admit(struct restoring *restoring, uint64_t node)
+{
+    struct admitting admitting = {
+        .request = {.node = (uint8_t)node, .deadline_ms = ADMIT_STEP_MS, .done = admitted},
+        .task = restoring->link.task};
+    int err = ERR_BUSY;
+    for (unsigned i = 0; i < ADMIT_TRIES && (err == ERR_BUSY || err == ERR_NO_LEADER); i++) {
+        if (i > 0) cli_sleep(&restoring->link, LOOK_MS);
+        client_replace(restoring->link.client, &admitting.request);
+        err = task_wait(admitting.task);
+    }
+    if (err == 0) return 0;
+    return cli_fail(EXIT_UNHEALTHY,
+                    "node %" PRIu64 " has no data (%s): run `parley cluster replace %" PRIu64
+                    "`, then run this command again",
+                    node, admitting.why, node);
+}
+
+struct progress {
+    uint64_t heard_ms[NODES_MAX];                /* Indexed like cli->nodes. */
+    const char *problems[IDENTITY_NODE_MAX + 1]; /* By node number: why it cannot copy data. */
+    /* Partitions whose replicas all vote; of which a majority and all working replicas vote; and
+     * that have a leader and a working majority. */
+    unsigned whole_count, ready_count, viable_count;
+};
+
+static void problems_update(const struct restoring *restoring, const struct survey *survey,
+                            struct progress *progress)
+{
+    uint64_t now_ms = env_now_ms(restoring->link.env);
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *status = survey->nodes[i].tree;
+        const char **problem = &progress->problems[survey_node(survey, i)];
+        if (status != NULL || progress->heard_ms[i] == 0) progress->heard_ms[i] = now_ms;
+        *problem = now_ms - progress->heard_ms[i] > SILENT_MS ? "is not responding" : NULL;
+        if (restoring->too_small[i] || json_is_true(json_object_get(status, "disk_tight")))
+            *problem = "has too little disk space";
+    }
+}
+
+static void problems_print(const struct progress *progress)
+{
+    for (unsigned node = 1; node <= IDENTITY_NODE_MAX; node++)
+        if (progress->problems[node] != NULL)
+            fprintf(stderr,
+                    "parley: warning: node %u %s; it will copy its data once that is fixed\n", node,
+                    progress->problems[node]);
+}
+
+static bool is_voter(const json_t *part, uint8_t node)
+{
+    const json_t *voters = json_object_get(part, "voters");
+    for (size_t i = 0; i < json_array_size(voters); i++)
+        if (survey_number(json_array_get(voters, i), "node") == node) return true;
+    return false;
+}
+
+static void part_count(const struct survey *survey, unsigned number, struct progress *progress)
+{
+    const struct replicas *row = &survey->map.placement.parts[number];
+    const json_t *part = survey_leader(survey, number);
+    unsigned voting = 0, working = 0, copying = 0;
+    for (unsigned i = 0; i < row->count; i++) {
+        bool votes = is_voter(part, row->at[i].node);
+        bool works = progress->problems[row->at[i].node] == NULL;
+        voting += votes;
+        working += works;
+        copying += works && !votes;
+    }
+    bool viable = part != NULL && 2 * working > row->count;
+    bool settled = !replicas_move(row) && json_is_false(json_object_get(part, "changing"));
+    bool whole = settled && voting == row->count;
+    progress->whole_count += whole;
+    progress->ready_count += whole || (settled && viable && copying == 0);
+    progress->viable_count += viable;
+}
+
+int restore_await_replicas(struct restoring *restoring)
+{
+    struct env *env = restoring->link.env;
+    struct progress progress = {0};
+    for (uint64_t viable_ms = env_now_ms(env); env_now_ms(env) - viable_ms < BLOCKED_MS;) {
+        struct survey survey;
+        int rv = survey_ask(restoring->cli, &survey);
+        if (rv != 0) return rv;
+        uint64_t missed = node_missed(&survey);
+        problems_update(restoring, &survey, &progress);
+        progress.whole_count = progress.ready_count = progress.viable_count = 0;
+        for (unsigned p = 0; p < survey.map.parts_count; p++)
+            part_count(&survey, p, &progress);
+        survey_free(&survey);
+        if (progress.ready_count == restoring->parts_count) break;
+        if (missed != 0 && restoring->cluster == 0) rv = node_admit(restoring, missed);
+        if (rv != 0) return rv;
+        if (progress.viable_count == restoring->parts_count) viable_ms = env_now_ms(env);
+        output_progress("%u of %" PRIu64 " partition%s fully replicated", progress.whole_count,
+                        PLURAL(restoring->parts_count));
+        cli_sleep(&restoring->link, LOOK_MS);
+    }
+    if (progress.whole_count < restoring->parts_count) problems_print(&progress);
+    if (progress.ready_count == restoring->parts_count) return 0;
+    return cli_fail(EXIT_UNHEALTHY,
+                    "the restore did not finish, because too few nodes are working: check `parley "
+                    "status`, and run the same command again");
+}
