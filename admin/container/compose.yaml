@@ -32,12 +32,12 @@ x-logd: &logd
 
 x-logd-environment: &logd-environment
   LOGD_CLUSTER_CA: /run/secrets/ca.pem
-  LOGD_DATA_KEY: /run/secrets/data.key
+  LOGD_DATA_KEY: /run/keys/data.key
 
 x-chatd: &chatd
   <<: *common
   command: [chatd]
-  secrets: [ca.pem, data.key, front-end.pem]
+  secrets: [ca.pem, front-end.pem]
   healthcheck:
     <<: *healthcheck
     test: [CMD, parley-entrypoint, ready, "8101"]
@@ -46,7 +46,7 @@ x-chatd-environment: &chatd-environment
   CHATD_NODES: *nodes
   CHATD_CLUSTER_CA: /run/secrets/ca.pem
   CHATD_CLUSTER_CERT: /run/secrets/front-end.pem
-  CHATD_DATA_KEY: /run/secrets/data.key
+  CHATD_DATA_KEY: /run/keys/data.key
   CHATD_ORIGIN: http://localhost:8001 http://localhost:8002
 
 services:
@@ -58,8 +58,8 @@ services:
       LOGD_CLIENT: logd-1:7001
       LOGD_PEER: logd-1:7101
       LOGD_CLUSTER_CERT: /run/secrets/node1.pem
-    secrets: [ca.pem, data.key, node1.pem]
-    volumes: ["logd-1:/var/lib/parley"]
+    secrets: [ca.pem, node1.pem]
+    volumes: ["logd-1:/var/lib/parley", "./secrets/keys:/run/keys:ro"]
 
   logd-2:
     <<: *logd
@@ -69,8 +69,8 @@ services:
       LOGD_CLIENT: logd-2:7001
       LOGD_PEER: logd-2:7101
       LOGD_CLUSTER_CERT: /run/secrets/node2.pem
-    secrets: [ca.pem, data.key, node2.pem]
-    volumes: ["logd-2:/var/lib/parley"]
+    secrets: [ca.pem, node2.pem]
+    volumes: ["logd-2:/var/lib/parley", "./secrets/keys:/run/keys:ro"]
 
   logd-3:
     <<: *logd
@@ -80,8 +80,8 @@ services:
       LOGD_CLIENT: logd-3:7001
       LOGD_PEER: logd-3:7101
       LOGD_CLUSTER_CERT: /run/secrets/node3.pem
-    secrets: [ca.pem, data.key, node3.pem]
-    volumes: ["logd-3:/var/lib/parley"]
+    secrets: [ca.pem, node3.pem]
+    volumes: ["logd-3:/var/lib/parley", "./secrets/keys:/run/keys:ro"]
 
   chatd-1:
     <<: *chatd
@@ -89,7 +89,7 @@ services:
       <<: *chatd-environment
       CHATD_OTHER_FRONTEND: ws://localhost:8002/ws
     ports: ["127.0.0.1:8001:8001"]
-    volumes: ["chatd-1:/var/cache/parley"]
+    volumes: ["chatd-1:/var/cache/parley", "./secrets/keys:/run/keys:ro"]
 
   chatd-2:
     <<: *chatd
@@ -97,7 +97,7 @@ services:
       <<: *chatd-environment
       CHATD_OTHER_FRONTEND: ws://localhost:8001/ws
     ports: ["127.0.0.1:8002:8001"]
-    volumes: ["chatd-2:/var/cache/parley"]
+    volumes: ["chatd-2:/var/cache/parley", "./secrets/keys:/run/keys:ro"]
 
   # Creates the cluster once, and rebuilds a node that lost its volume. Run `parley` commands here.
   admin:
@@ -108,7 +108,7 @@ services:
       PARLEY_CLUSTER_CA: /run/secrets/ca.pem
       PARLEY_CLUSTER_CERT: /run/secrets/operator.pem
     secrets: [ca.pem, operator.pem]
-    volumes: ["admin:/var/lib/parley"]
+    volumes: ["admin:/var/lib/parley", "./secrets/keys:/run/keys"]
 
   # Backs up every hour. Copy its volume to another machine, or replace the folder with s3://BUCKET/NAME.
   backup:
@@ -132,7 +132,6 @@ services:
 
 secrets:
   ca.pem: { file: secrets/ca.pem }
-  data.key: { file: secrets/data.key }
   backup.key: { file: secrets/backup.key }
   node1.pem: { file: secrets/node1.pem }
   node2.pem: { file: secrets/node2.pem }

@@ -130,7 +130,7 @@ class Compose(Case):
         service = self.file["services"][name]
         mounts = {f"/run/secrets/{secret}": self.work / self.file["secrets"][secret]["file"]
                   for secret in service.get("secrets", [])}
-        for source, target in (volume.split(":") for volume in service["volumes"]):
+        for source, target, *_ in (volume.split(":") for volume in service["volumes"]):
             if source in self.file["volumes"]:
                 # A new named volume gets the owner of the image's directory.
                 status = (IMAGE.root / target[1:]).stat()
@@ -166,12 +166,31 @@ class Compose(Case):
 
     def test_secrets_are_created_once(self):
         secrets = self.work / "secrets"
-        before = {path.name: path.read_bytes() for path in secrets.iterdir()}
+        before = {path.name: path.read_bytes() for path in secrets.iterdir() if path.is_file()}
         (secrets / "node2.pem").unlink()
         self.assertEqual(self.job(self.spec("secrets")), 0)
         self.assertEqual([name for name in before if (secrets / name).read_bytes() != before[name]], ["node2.pem"])
         (secrets / "data.key").unlink()
         self.assertEqual(self.job(self.spec("secrets")), 1)
+
+    def test_the_data_key_rotates_without_a_restart(self):
+        admin = self.up()
+        self.wait_up()
+        person = Person(admin)
+        person.send_and_read_all()
+
+        def parley(*words):
+            return json.loads(admin.execute("parley", *words, "--json").stdout)
+
+        (old,) = parley("data-key", "list", "/run/keys/data.key")
+        new = parley("data-key", "add", "/run/keys/data.key")
+        for name, container in self.runtime.running.items():
+            if name != "admin":
+                self.assertEqual(container.execute("bash", "-c", "kill -HUP 1").returncode, 0)
+        until(lambda: old["key"] in parley("status")["encryption_at_rest"]["deletable_keys"], "the old key is unused")
+        parley("data-key", "remove", "/run/keys/data.key", old["key"])
+        self.assertIn(new["key"], (self.work / "secrets/data.key").read_text())
+        person.send_and_read_all()
 
     def test_late_names_new_addresses_and_lost_volumes(self):
         runtime, running, nodes = self.runtime, self.runtime.running, ["logd-1", "logd-2", "logd-3"]
