@@ -25,6 +25,14 @@ groups:
         annotations:
           summary: Partition {{ $labels.part }} has no leader
           description: Its chats cannot be read or written. Run `parley status` to see which nodes are down.
+      # A partition has no metrics while its whole node group is down.
+      - alert: ParleyNoLeader
+        expr: max(parley_logd_partitions) - (count(count by (part) (parley_logd_part_leads)) or vector(0)) > 0
+        for: 30s
+        labels: { severity: page, part: several }
+        annotations:
+          summary: "{{ $value }} partitions have no running replica"
+          description: Their chats cannot be read or written. Run `parley status` to see which nodes are down.
       - alert: ParleyUnreachable
         expr: chatd_log_store_reachable == 0
         for: 30s

@@ -328,6 +328,8 @@ void status_metrics(const struct node_view *view, struct buf *out)
            "Unix time of the last verified backup. The value is 0 if no backup was verified, or if "
            "this node has no replica of partition 0.",
            view->backup_ms / 1000);
+    metric(out, "parley_logd_partitions", "gauge", "Partitions in the whole cluster.",
+           view->identity->parts_count);
     regions_metrics(view, out);
     struct cold_status cold = node_cold_status(view->node);
     cold_metrics(&cold, out);

@@ -128,6 +128,26 @@ tests:
               description: Its chats cannot be read or written. Run `parley status` to see which nodes are down.
   - interval: 1m
     input_series:
+      - series: parley_logd_partitions{instance="a"}
+        values: 3x30
+      - series: parley_logd_part_leads{instance="a", part="0"}
+        values: 1x30
+      - series: parley_logd_part_leads{instance="b", part="1"}
+        values: 1x10 stale
+      - series: parley_logd_part_leads{instance="b", part="2"}
+        values: 1x10 stale
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ParleyNoLeader
+      - eval_time: 30m
+        alertname: ParleyNoLeader
+        exp_alerts:
+          - exp_labels: { severity: page, part: several }
+            exp_annotations:
+              summary: 2 partitions have no running replica
+              description: Their chats cannot be read or written. Run `parley status` to see which nodes are down.
+  - interval: 1m
+    input_series:
       - series: chatd_log_store_reachable{instance="a"}
         values: 0x20
       - series: chatd_log_store_reachable{instance="b"}
