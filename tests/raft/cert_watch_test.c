@@ -65,6 +65,17 @@ Test(cert_watch, a_month_of_warnings_then_errors)
     cr_expect_eq(lines_count, 31, "a new one says nothing");
 }
 
+/* certbot renews a 64-day certificate when 21 days are left. */
+Test(cert_watch, a_short_lived_certificate_is_reported_only_after_its_renewal_was_due)
+{
+    watch.from_ms = env_wall_ms(env);
+    cert_watch_set(&watch, watch.from_ms + 64 * DAY_MS);
+    days_pass(64 - 20);
+    cr_expect_eq(lines_count, 0);
+    days_pass(10);
+    cr_expect_gt(lines_count, 0);
+}
+
 Test(cert_watch, the_metric_is_in_seconds)
 {
     struct buf text = {0};

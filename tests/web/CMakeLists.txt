@@ -135,3 +135,6 @@ set(isolated unshare --map-root-user --net sh -c "ip link set lo up &&
   ip address add 192.0.2.1 dev lo && ip route add default dev lo && exec \"$@\"" sh)
 web_test(web_firefox_soak soak-system encryption/firefox release ${isolated})
 web_test(web_day_firefox_soak soak-system e2e/day release ${isolated} env BROWSER_NAME=firefox)
+
+web_tests(process release server/health_mail)
+set_property(TEST web_health_mail_test PROPERTY COST 150) # It waits for minutes, so it starts early.
