@@ -56,6 +56,8 @@ struct daemon {
     unsigned workers_count;
     struct plain *plain;     /* NULL: no --http. */
     struct metrics *metrics; /* NULL: no --ops. */
+    struct env_timer stop_timer;
+    bool stopping;
 };
 
 static int refuse(const char *why)
@@ -266,9 +268,22 @@ static int open_ports(struct daemon *d)
     return err == 0 ? 0 : port_failed("ops", &config->ops, err);
 }
 
+static void stop_now(struct env_timer *timer)
+{
+    env_uv_stop(CONTAINER_OF(timer, struct daemon, stop_timer)->uv);
+}
+
+/* A second signal cuts the delay short. */
 static void asked_to_stop(void *arg)
 {
-    env_uv_stop(((struct daemon *)arg)->uv);
+    struct daemon *d = arg;
+    uint32_t delay_s = d->stopping ? 0 : (uint32_t)d->settings->config.stop_delay_s;
+    d->stopping = true;
+    for (unsigned i = 0; i < d->workers_count; i++)
+        d->workers[i]->stop.announced = true;
+    if (delay_s > 0)
+        diag_info(&d->diag, "chatd", "no longer ready, stopping soon delay_s=%u", delay_s);
+    env_timer_start(env_uv_env(d->uv), &d->stop_timer, (uint64_t)delay_s * 1000);
 }
 
 static void run(struct daemon *d)
@@ -279,7 +294,9 @@ static void run(struct daemon *d)
     diag_info(&d->diag, "chatd", "serving address=%s:%u workers=%u version=%s", listen.host,
               listen.port, d->workers_count, parley_version);
     start_notify("READY=1");
+    env_timer_init(&d->stop_timer, stop_now);
     env_uv_run(d->uv);
+    env_timer_stop(env_uv_env(d->uv), &d->stop_timer);
     start_notify("STOPPING=1");
     diag_info(&d->diag, "chatd", "stopping");
 }

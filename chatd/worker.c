@@ -41,8 +41,9 @@ enum {
  * do better. */
 static bool worker_ready(const struct worker *worker)
 {
-    return !worker->stop.under_way && (client_is_serving(worker->client) ||
-                                       env_now_ms(worker->env) < worker->told.ready_until_ms);
+    if (worker->stop.announced || worker->stop.under_way) return false;
+    return client_is_serving(worker->client) ||
+           env_now_ms(worker->env) < worker->told.ready_until_ms;
 }
 
 static void worker_request(void *arg, struct request *request, const struct asked *asked)
@@ -63,6 +64,18 @@ static void worker_request(void *arg, struct request *request, const struct aske
         request_reply(request, 503, "text/plain", slice_str(WORKER_UNREADY));
 }
 
+static void origin_refused(void *arg, struct slice origin)
+{
+    enum { ORIGIN_BYTES_MAX = 200 };
+    struct worker *worker = arg;
+    if (env_now_ms(worker->env) < worker->told.origin_quiet_until_ms) return;
+    worker->told.origin_quiet_until_ms = env_now_ms(worker->env) + SAY_AGAIN_MS;
+    diag_warn(&worker->diag, "chatd",
+              "refused a page whose address is not in the `origin` setting origin=\"%.*s\"",
+              origin.len < ORIGIN_BYTES_MAX ? (int)origin.len : ORIGIN_BYTES_MAX,
+              (const char *)origin.data);
+}
+
 static const struct transport_handlers HANDLERS = {
     .opened = session_opened,
     .frame = session_frame,
@@ -70,6 +83,7 @@ static const struct transport_handlers HANDLERS = {
     .closed = session_closed,
     .request = worker_request,
     .position = stream_position,
+    .origin_refused = origin_refused,
 };
 
 /* ---- numbers ---- */
@@ -128,8 +142,9 @@ static void worker_tick(struct env_timer *timer)
     if (client_is_serving(worker->client))
         worker->told.ready_until_ms = stats.tick_ms + READY_GRACE_MS;
     stats.health.ready = worker_ready(worker);
-    stats.health.reachable = stats.health.ready && client_leaders_known(worker->client) ==
-                                                       client_partitions(worker->client);
+    stats.health.reachable =
+        (stats.health.ready || worker->stop.announced) &&
+        client_leaders_known(worker->client) == client_partitions(worker->client);
     uv_mutex_lock(&worker->told.mutex);
     worker->told.stats = stats;
     uv_mutex_unlock(&worker->told.mutex);
@@ -317,6 +332,8 @@ int worker_create(const struct front *front,
         .https = front->https,
         .limits = transport_limits_default(),
     };
+    if (config->idle_timeout_s != 0)
+        transport.limits.idle_ms = (unsigned)config->idle_timeout_s * 1000;
     transport.limits.conns_max = front->conns_max > 2 * TRANSPORT_FILES_MORE
                                      ? front->conns_max - TRANSPORT_FILES_MORE
                                      : front->conns_max / 2;

@@ -94,16 +94,18 @@ typedef void (*worker_request_cb)(struct worker *worker, struct request *request
 struct worker_told {
     struct env_timer tick; /* Once a second. */
     struct journal journal;
-    uint64_t unled_ms;       /* When to say next that partitions have no leader. */
-    uint64_t ready_until_ms; /* It counts as ready until then, even without leaders. */
-    uv_mutex_t mutex;        /* Guards stats: of the last tick. */
+    uint64_t unled_ms;              /* When to say next that partitions have no leader. */
+    uint64_t ready_until_ms;        /* It counts as ready until then, even without leaders. */
+    uint64_t origin_quiet_until_ms; /* No refused origin is logged until then. */
+    uv_mutex_t mutex;               /* Guards stats: of the last tick. */
     struct worker_stats stats;
 };
 
 struct worker_stop {
     uv_async_t asked;
     bool under_way;
-    atomic_bool late; /* Any thread: what has yet to ask another server does not. */
+    atomic_bool announced; /* Any thread: it still serves, but is not ready. */
+    atomic_bool late;      /* Any thread: what has yet to ask another server does not. */
     uint64_t at_ms;
     uint64_t handover_ms; /* Until then it waits for its feeds to be released. */
     struct env_timer timer;

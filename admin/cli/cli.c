@@ -265,6 +265,7 @@ int cli_read_secret(const char *path, const char *dir, char **secret)
         return cli_fail(
             EXIT_FAILED, "cannot read %s%s", path,
             path == of_dev ? "; use --secret FILE to read the secret from another file" : "");
+    secret_warn_of_spaces(path, content);
     *secret = mem_string(content);
     return 0;
 }

@@ -132,6 +132,8 @@ SETTER(web, config_path, &config->web)
 SETTER(cluster_cert, tls_set_path, config->tls.cert)
 SETTER(cluster_ca, tls_set_path, config->tls.ca)
 SETTER(cluster_tls, tls_set_mode, &config->tls.mode)
+SETTER(idle_timeout, config_number, &config->idle_timeout_s, 1, 7200, "1 to 7200 seconds")
+SETTER(stop_delay, config_number, &config->stop_delay_s, 0, 300, "0 to 300 seconds")
 SETTER(workers, config_number, &config->workers_count, 1, CONFIG_WORKERS_MAX, "1 to 64 workers")
 SETTER(origin, config_origins, config->origins, &config->origins_count, judge_origin)
 SETTER(frame, config_origins, config->frames, &config->frames_count, judge_frame)
@@ -252,6 +254,7 @@ static int set_key(void *arg, const char *value, const char **why)
     struct slice clean = secret_clean(memcpy(copy, raw.data, raw.len), raw.len);
     bool shared = slice_is(alg, "HS256");
     raw = secret_trim(raw);
+    if (shared) secret_warn_of_spaces(path.data, clean);
     /* An application may sign with the file's exact bytes, byte order mark included. */
     *why = add_key(config, alg, kid, shared ? raw : clean);
     if (*why == NULL && shared && clean.len != raw.len && clean.len >= AUTH_SECRET_BYTES_MIN)
@@ -356,6 +359,14 @@ static const struct option OPTIONS[] = {
      "trust X-Forwarded-For and X-Forwarded-Proto from reverse proxies at this IP address or "
      "in this network; repeatable",
      set_proxy},
+    {"idle-timeout", "SECONDS",
+     "close an idle HTTP connection after this time, which must exceed the load balancer's "
+     "(default: 75)",
+     set_idle_timeout},
+    {"stop-delay", "SECONDS",
+     "after SIGTERM, fail /readyz but keep serving for this time, so that a load balancer can "
+     "notice (default: 0)",
+     set_stop_delay},
     {"web", "FOLDER", "serve the web client from FOLDER", set_web},
     {"compression", "on|off",
      "compress large WebSocket messages and API responses for clients that support it (default: "
@@ -678,6 +689,7 @@ const char *front_config_fixed(const struct front_config *old, const struct fron
     if ((old->tls_cert == NULL) != (new->tls_cert == NULL)) return "tls-cert";
     if (old->tls.mode != new->tls.mode) return "cluster-tls";
     if (old->workers_count != new->workers_count) return "workers";
+    if (old->idle_timeout_s != new->idle_timeout_s) return "idle-timeout";
     if (old->limits.memory_bytes != new->limits.memory_bytes) return "memory";
     if (old->logging.json != new->logging.json) return "log-format";
     if (!same_text(old->web, new->web)) return "web";

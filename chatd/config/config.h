@@ -58,6 +58,8 @@ struct front_config {
     unsigned nodes_count;
     struct tls_settings tls; /* To the nodes. */
     uint64_t workers_count;
+    uint64_t idle_timeout_s; /* 0: the default of the transport. */
+    uint64_t stop_delay_s;
     struct auth_key keys[AUTH_KEYS_MAX]; /* Owned. */
     size_t keys_count;
     char *restricted[CONFIG_LIST_MAX]; /* Ids of keys that are restricted, or "*". */

@@ -141,6 +141,7 @@ int config_secret(char **secret, const char *value, const char **why, const char
     char *content = config_file(value, &bytes);
     free(*secret);
     *secret = bytes == 0 ? NULL : mem_string((struct slice){content, bytes});
+    secret_warn_of_spaces(value, (struct slice){content, bytes});
     free(content);
     *why = allowed;
     return bytes == 0 ? -1 : 0;

@@ -84,6 +84,8 @@ struct transport_handlers {
     /* Append where an event stream is to go on that heard all it was sent: what Last-Event-ID
      * brings back. NULL: nowhere. */
     void (*position)(void *user, struct buf *out);
+    /* A request was refused because of this Origin header. May be NULL. */
+    void (*origin_refused)(void *arg, struct slice origin);
 };
 
 enum {

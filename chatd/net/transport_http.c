@@ -364,6 +364,8 @@ static void head_received(struct conn *conn)
     if (status == 0)
         status =
             websocket ? judge_websocket(conn->t, &head, &why) : judge_request(conn->t, &head, &why);
+    if (status == 403 && why == WHY_ORIGIN && conn->t->handlers.origin_refused != NULL)
+        conn->t->handlers.origin_refused(conn->t->arg, http_head_field(&head, HTTP_ORIGIN));
     if (status == 0) cookie_take(conn, &head);
     if (status != 0)
         http_refuse(conn, status, why);

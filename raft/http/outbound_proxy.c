@@ -66,6 +66,7 @@ int outbound_proxy_read_login(struct outbound_proxy *proxy, const char *path)
     char memory[LOGIN_BYTES_MAX];
     struct slice password;
     if (!small_file_secret(path, memory, sizeof(memory), &password)) return -1;
+    secret_warn_of_spaces(path, password);
     if (memchr(password.data, ':', password.len) == NULL ||
         memchr(password.data, '\n', password.len) != NULL ||
         memchr(password.data, '\0', password.len) != NULL)

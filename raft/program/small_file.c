@@ -1,6 +1,7 @@
 /* raft/program/small_file.c -- see small_file.h. */
 #include "raft/program/small_file.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -49,6 +50,17 @@ struct slice secret_clean(void *memory, size_t len)
         memmove(memory, (char *)memory + 3, len);
     }
     return secret_trim((struct slice){memory, len});
+}
+
+void secret_warn_of_spaces(const char *path, struct slice secret)
+{
+    const uint8_t *text = secret.data;
+    for (size_t i = 0; i < secret.len; i++)
+        if (iscntrl(text[i]) && !isspace(text[i])) return; /* It is a key of random bytes. */
+    if (secret.len == 0 || (!isblank(text[0]) && !isblank(text[secret.len - 1]))) return;
+    fprintf(stderr,
+            "warning: the secret in %s %s with a space or tab, which counts as part of it\n", path,
+            isblank(text[0]) ? "starts" : "ends");
 }
 
 bool small_file_secret(const char *path, void *memory, size_t size, struct slice *out)

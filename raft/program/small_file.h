@@ -17,6 +17,9 @@ struct slice secret_clean(void *memory, size_t len);
 /* Remove only the final line breaks, as Parley 0.2 did. Backups and tokens that depend on a key in
  * that form must keep working. */
 struct slice secret_trim(struct slice secret);
+/* Warn on stderr if a line of text starts or ends with a space, which is usually a mistake. The
+ * space stays, because passwords and existing keys may depend on it. */
+void secret_warn_of_spaces(const char *path, struct slice secret);
 
 /* A number that changes whenever the file or folder at path does. 0: it is missing, or path is
  * NULL. */

@@ -12,6 +12,9 @@ import { t } from '../i18n/i18n.js';
 export async function post(path, fields) {
     const request = { method: 'POST', body: JSON.stringify(fields) };
     const reply = await fetch(`/v1/${path}`, request).catch(() => null);
+    // chatd refuses an unknown origin in plain text.
+    if (reply?.status === 403 && reply.headers.get('Content-Type')?.startsWith('text/plain'))
+        throw { msg: `${location.origin}: ${await reply.text()}` };
     const body = await reply?.json().catch(() => null);
     if (!reply?.ok)
         throw body ?? { msg: t('The server is not responding. Try again in a moment.') };

@@ -44,7 +44,7 @@ class Layout(ClusterCase):
         return cli("restore", "backup", "--nodes", self.nodes, *more, build=TESTED)
 
     def status(self):
-        return watch("status", "--json").ok().json["nodes"]
+        return [node["status"] for node in watch("status", "--json").ok().json["nodes"]]
 
     def replica_counts(self):
         return {len(part["voters"]) for node in self.status() for part in node["partitions"] if part.get("leads")}
@@ -100,7 +100,7 @@ class Layout(ClusterCase):
         self.enlarge(3)
         self.restore().want("one small disk", 0, "node 1 has too little disk space")
         status = cli("status", "--json").want("a replica is missing", 10).json
-        voters = {len(part["voters"]) for node in status["nodes"][1:] for part in node["partitions"]}
+        voters = {len(part["voters"]) for node in status["nodes"][1:] for part in node["status"]["partitions"]}
         self.assertEqual(voters, {2}, "an acknowledged message is on two disks")
         self.check_chats()
         self.enlarge(1)

@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 
 import { until } from '../../lib/until.mjs';
 import { Mailbox } from '../lib/mailbox.mjs';
-import { comeIn, makeGroup, Pages, writeTo } from '../lib/pages.mjs';
+import { comeIn, makeGroup, newContext, Pages, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let zoe;
@@ -269,6 +269,16 @@ test('who confirmed their mail address has a link for a new password sent there'
     await phone.locator('input[name=password]').fill('battery staple');
     await phone.getByRole('button', { name: 'Save and log in' }).click();
     await phone.locator('.dot.online').waitFor();
+});
+
+test('a login under an address that the server does not know names the cause', async () => {
+    const page = await (await newContext(pages.browser)).newPage(); // Its 403s are expected.
+    await page.goto(pages.cluster.url(1).replace('127.0.0.1', 'other.localhost'));
+    await page.locator('.cover input[name=login]').fill('zoe');
+    await page.locator('.cover input[name=password]').fill('battery staple');
+    await page.getByRole('button', { name: 'Log in' }).click();
+    await page.getByText(/other\.localhost:\d+: this origin is not allowed/).waitFor();
+    await page.context().close();
 });
 
 test('the pages had nothing to complain about', () => {
