@@ -37,7 +37,8 @@ enum {
     RATE_MIB = 32,             /* A second: leaves disks and network to people. */
     /* A node rejects uploads when less than this and an eighth of its data is free. */
     RESERVE_BYTES = 768 << 20,
-    TURNS_MAX = 3, /* How often each node is tried. */
+    TURNS_MAX = 3,      /* How often each node is tried. */
+    BACKUP_STREAMS = 2, /* From this `backup` in its status on, a node needs no free space. */
 };
 
 struct backup_options {
@@ -229,11 +230,12 @@ static bool node_serves(const struct backing *backing, unsigned place)
     return survey_number(backing->survey.nodes[place].tree, "backup") > 0;
 }
 
-/* A node writes what it sends to its own disk first, so a full one would make the backup wait. */
-static bool node_has_room(const struct backing *backing, unsigned place)
+/* Before 0.4, a node wrote what it sent to its own disk first, so a full one never answers. */
+static bool node_can_send(const struct backing *backing, unsigned place)
 {
-    return node_serves(backing, place) &&
-           !json_is_true(json_object_get(backing->survey.nodes[place].tree, "disk_low"));
+    const json_t *node = backing->survey.nodes[place].tree;
+    return node_serves(backing, place) && (survey_number(node, "backup") >= BACKUP_STREAMS ||
+                                           !json_is_true(json_object_get(node, "disk_low")));
 }
 
 /* The node to try: followers come first, another one for each partition; then the leader; then
@@ -245,7 +247,7 @@ static unsigned node_choose(const struct backing *backing, part_t part, unsigned
     for (unsigned rank = 0; rank < 3; rank++)
         for (unsigned i = 0; i < count; i++) {
             unsigned place = (part + i) % count;
-            if (!node_has_room(backing, place)) continue;
+            if (!node_can_send(backing, place)) continue;
             bool leads = survey_node(&backing->survey, place) == leader;
             bool holds = survey_holds(&backing->survey.nodes[place], part);
             if ((leads ? 1u : holds ? 0u : 2u) == rank) order[found++] = place;
@@ -487,11 +489,10 @@ static int nodes_check(const struct backing *backing)
 static int disks_check(const struct backing *backing)
 {
     for (unsigned i = 0; i < backing->cli->nodes_count; i++)
-        if (node_has_room(backing, i)) return 0;
-    return cli_fail(
-        EXIT_FAILED,
-        "a backup needs free space on a node's disk, but all are full. To save the data "
-        "first, stop logd and copy its data directory, or run `parley chat export all`");
+        if (node_can_send(backing, i)) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "all nodes have full disks, and need Parley 0.4 or later to be backed up like "
+                    "that. Upgrade one, or stop logd and copy its data directory");
 }
 
 static int run(struct cli *cli)

@@ -25,6 +25,9 @@ struct run_writer; /* Opaque. */
  * for data_writer_open. */
 MUST_CHECK int run_writer_open(struct env *env, const char *path, const struct file_key *key,
                                uint64_t id, struct run_writer **out);
+/* A writer that appends to `sink` instead of a file, unencrypted. The caller may remove bytes from
+ * it between calls. The same id and rows always give the same bytes. */
+struct run_writer *run_writer_to_memory(struct buf *sink, uint64_t id);
 /* row: copied; its key is larger than the one before. */
 MUST_CHECK int run_writer_add(struct run_writer *writer, const struct row *row);
 /* Write index, filter and footer, and sync the file; it holds commit indexes (from, to]. time_ms:

@@ -21,6 +21,7 @@ enum {
 
 struct run_writer {
     struct data_writer *file;
+    struct buf *sink; /* If there is no file. */
     uint64_t id;
     uint64_t offset; /* Where `out` begins in the file. */
     uint64_t synced; /* Up to here. */
@@ -42,34 +43,42 @@ static uint64_t writer_at(const struct run_writer *writer)
 static int file_sync(struct run_writer *writer)
 {
     writer->synced = writer->offset;
-    return data_writer_sync(writer->file);
+    return writer->file == NULL ? 0 : data_writer_sync(writer->file);
 }
 
 static int writer_flush(struct run_writer *writer, size_t leave_below)
 {
     if (writer->out.len < leave_below || writer->out.len == 0) return 0;
-    int err = data_writer_put(writer->file, buf_bytes(&writer->out));
+    int err = 0;
+    if (writer->file == NULL)
+        buf_put(writer->sink, writer->out.data, writer->out.len);
+    else
+        err = data_writer_put(writer->file, buf_bytes(&writer->out));
     if (err != 0) return err;
     writer->offset += writer->out.len;
     writer->out.len = 0;
     return writer->offset - writer->synced < SYNC_BYTES ? 0 : file_sync(writer);
 }
 
+struct run_writer *run_writer_to_memory(struct buf *sink, uint64_t id)
+{
+    struct run_writer *writer = mem_zero(sizeof(*writer));
+    writer->backoff = PLAIN_BLOCKS_MAX;
+    writer->sink = sink;
+    writer->id = id;
+    writer->erased_ms = INT64_MAX;
+    run_head_put(buf_grow(&writer->out, RUN_HEAD_BYTES), id);
+    return writer;
+}
+
 int run_writer_open(struct env *env, const char *path, const struct file_key *key, uint64_t id,
                     struct run_writer **out)
 {
     struct data_writer *file;
-    uint8_t head[RUN_HEAD_BYTES];
     int err = data_writer_open(env, path, key, &file);
     if (err != 0) return err;
-    struct run_writer *writer = mem_zero(sizeof(*writer));
-    writer->backoff = PLAIN_BLOCKS_MAX;
-    writer->file = file;
-    writer->id = id;
-    writer->erased_ms = INT64_MAX;
-    run_head_put(head, id);
-    buf_put(&writer->out, head, sizeof(head));
-    *out = writer;
+    *out = run_writer_to_memory(NULL, id);
+    (*out)->file = file;
     return 0;
 }
 
@@ -207,7 +216,7 @@ int run_writer_finish(struct run_writer *writer, index_t from, index_t to, int64
     if (footer.top.len > RUN_FOOTER_BYTES_MAX / 2) return ERR_TOO_BIG;
     footer_write(writer, &footer);
     err = writer_flush(writer, 0);
-    if (err == 0) err = data_writer_finish(writer->file);
+    if (err == 0 && writer->file != NULL) err = data_writer_finish(writer->file);
     if (err == 0) *file_bytes = writer->offset;
     return err;
 }

@@ -52,6 +52,7 @@ struct install_host {
     void (*checkpoint)(void *arg, part_t part);
     void *arg;
     const unsigned *level; /* The cluster's, as for level_of. Borrowed. */
+    const bool *disk_low;  /* Writes fail for lack of space. Borrowed; may be NULL. */
 };
 
 struct install *install_create(struct env *env, unsigned parts_count, struct diag *diag,

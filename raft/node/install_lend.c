@@ -5,10 +5,16 @@
  * order; a READ at the end gives the delta back.
  *
  * Failure modes: no room, too many deltas, rows that are in no run yet (a checkpoint is begun) or
- * that are damaged: REFUSED. A delta that nobody asks for any more is deleted. */
+ * that are damaged: REFUSED. A delta that nobody asks for any more is deleted. A backup is served
+ * even without room, by a delta that has no file. */
+#include <assert.h>
 #include <stdlib.h>
 
+#include "log/store/delta.h"
 #include "raft/node/install_impl.h"
+
+static_assert(INSTALL_READS_MAX * INSTALL_CHUNK_BYTES <= DELTA_WINDOW_BYTES,
+              "every open read can be repeated");
 
 /* A delta that this node lends. */
 struct lend {
@@ -22,6 +28,7 @@ struct lend {
     struct buf facts;
     uint64_t used_ms;
     unsigned busy_count; /* Making, or reads under way. */
+    bool streamed;       /* The delta has no file. */
     bool over;           /* Free it when nothing is under way. */
     /* The offsets of the READs that are not answered yet. A worker is reading the first. */
     uint64_t reads[INSTALL_READS_MAX];
@@ -126,12 +133,23 @@ static unsigned lends_count(const struct install *install)
     return count;
 }
 
-static int lend_make(struct install *install, uint64_t to, part_t part, index_t base,
-                     struct store *store)
+/* Whether a backup's delta, and the checkpoint before it, might not fit on the disk. */
+static bool must_stream(const struct install *install, uint64_t to, part_t part, index_t base)
 {
-    uint64_t expected_bytes = store_delta_estimate(store, base), room = lend_room(install);
+    const struct install_host *host = &install->host;
+    struct store *store = install_is_program(to) ? host->store(host->arg, part) : NULL;
+    if (store == NULL) return false;
+    if (host->disk_low != NULL && *host->disk_low) return true;
+    return lend_room(install) / 2 <= store_delta_estimate(store, base) + store_dirty_bytes(store);
+}
+
+static int lend_make(struct install *install, uint64_t to, part_t part, index_t base, bool streamed)
+{
+    struct store *store = install->host.store(install->host.arg, part);
+    uint64_t expected_bytes = streamed ? 0 : store_delta_estimate(store, base);
+    uint64_t room = lend_room(install);
     /* A whole copy is about as large as that. What changed lately is known once it is made. */
-    if (room == 0 || (base == 0 && expected_bytes > room)) return ERR_NO_SPACE;
+    if (!streamed && (room == 0 || (base == 0 && expected_bytes > room))) return ERR_NO_SPACE;
     struct lend *lend = mem_zero(sizeof(*lend));
     *lend = (struct lend){.install = install,
                           .to = to,
@@ -141,10 +159,12 @@ static int lend_make(struct install *install, uint64_t to, part_t part, index_t 
                           .id = env_random(install->env) | 1, /* 0 is none. */
                           .used_ms = env_now_ms(install->env),
                           .busy_count = 1,
+                          .streamed = streamed,
                           .next = install->lends.first};
     install->lends.first = lend;
-    facts_encode(store_manifest(store), &lend->facts);
-    int err = store_delta_make(store, base, room, &lend->over, delta_made, lend);
+    facts_encode(streamed ? store_facts(store) : store_manifest(store), &lend->facts);
+    int err = streamed ? store_delta_stream(store, base, &lend->over, delta_made, lend)
+                       : store_delta_make(store, base, room, &lend->over, delta_made, lend);
     if (err == 0) return 0;
     lend->busy_count = 0;
     lend_free(lend);
@@ -158,12 +178,12 @@ static bool lend_serves(const struct lend *lend, index_t base, index_t at_least)
            (lend->delta == NULL || store_delta_facts(lend->delta)->index >= at_least);
 }
 
-/* Whether our runs have all rows up to entry `index`. ERR_BUSY: not yet, a checkpoint is begun. */
-static int runs_reach(struct install *install, part_t part, index_t index)
+/* Whether a delta would reach entry `index`. ERR_BUSY: not yet, a checkpoint is begun. */
+static int rows_reach(struct install *install, part_t part, index_t index, bool streamed)
 {
     struct store *store = install->host.store(install->host.arg, part);
     if (store == NULL || store_facts(store)->index < index) return ERR_NOT_FOUND;
-    if (store_manifest(store)->index >= index) return 0;
+    if (streamed || store_manifest(store)->index >= index) return 0;
     install->host.checkpoint(install->host.arg, part);
     return ERR_BUSY;
 }
@@ -180,13 +200,15 @@ static int open_receive(struct install *install, uint64_t from, part_t part, str
         lend_end(lend);
         lend = NULL;
     }
-    int err = install->closing ? ERR_NOT_FOUND : runs_reach(install, part, at_least);
+    bool streamed =
+        lend != NULL ? lend->streamed : !install->closing && must_stream(install, from, part, base);
+    int err = install->closing ? ERR_NOT_FOUND : rows_reach(install, part, at_least, streamed);
     if (err == 0 && lend != NULL && lend->delta != NULL)
         opened_send(lend); /* The first answer was lost, or crossed the question. */
     else if (err == 0 && (lend != NULL || lends_count(install) >= INSTALL_LENDS_MAX))
         err = ERR_BUSY;
     else if (err == 0)
-        err = lend_make(install, from, part, base, install->host.store(install->host.arg, part));
+        err = lend_make(install, from, part, base, streamed);
     if (err != 0) refuse(install, from, part, 0, err);
     return 0;
 }

@@ -387,7 +387,7 @@ void status_json(const struct node_view *view, struct buf *out)
     const char *version = view->config->version;
     set(object, "version", json_string(version == NULL ? "0.0.0" : version));
     set(object, "level_max", number(LEVEL_MAX));
-    set(object, "backup", number(1));
+    set(object, "backup", number(2));
     set(object, "restoring", json_boolean(view->restoring));
     set(object, "node", number(view->config->node));
     set(object, "client", address(&view->config->client));

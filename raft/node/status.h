@@ -3,7 +3,7 @@
  * Thread: the loop's. Format of the JSON:
  *   {"version": see admin/version, "node": 1, "client": "HOST:PORT", "peer": "HOST:PORT",
  *    "cluster": "16 hex digits" or null while it belongs to none, "incarnation": 1, "raft_id": 257,
- *    "backup": 1 (absent from builds that `parley backup` and `parley restore` cannot ask),
+ *    "backup": 2 (1: a backup needs free space on the node; absent: it has no backups),
  *    "restoring": false (true: it has part of a restore's data, and no cluster yet),
  *    "copy_awaits": 0 (see status_copy_awaits), "possible_loss": false, "overwritten": 0 (entries),
  *    "uptime_ms": 1, "healthy": true, "disk_low": false, "disk_tight": false,

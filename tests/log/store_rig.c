@@ -6,6 +6,7 @@
 
 #include "jepsen/sim/splitmix.h"
 #include "log/store/contents.h"
+#include "log/store/delta.h"
 
 enum { WAIT_US = 60 * 1000 * 1000 };
 
@@ -331,7 +332,10 @@ static int delta_take(struct rig *to, struct rig *from_rig, index_t from, bool r
     struct making making = {0};
     struct asking asking = {0};
     struct store_install *install;
-    CHECK(store_delta_make(from_rig->store, from, UINT64_MAX, NULL, delta_made, &making) == 0);
+    if (from_rig->streams_deltas)
+        CHECK(store_delta_stream(from_rig->store, from, NULL, delta_made, &making) == 0);
+    else
+        CHECK(store_delta_make(from_rig->store, from, UINT64_MAX, NULL, delta_made, &making) == 0);
     rig_wait(from_rig, &making.asking.done);
     CHECK(making.asking.err == 0);
     CHECK(store_install_begin(to->store, store_delta_facts(making.delta), from, &install) == 0);

@@ -27,6 +27,7 @@ struct rig {
     const unsigned *level;      /* Given to store_open, from the next start on; NULL: the newest. */
     struct data_keys keys;      /* The store borrows it, so a change takes effect at once. */
     bool unsalted;              /* rig_txn writes entries as below LEVEL_SALTS. */
+    bool streams_deltas;        /* Other rigs get its deltas from store_delta_stream. */
     struct cold_bucket *bucket; /* Given to store_open, from the next start on; may be NULL. */
     unsigned pace;              /* Given to store_open, from the next start on. */
     uint64_t longest_steps;     /* The most that one call for applying took of the loop (cost.h). */

@@ -154,6 +154,29 @@ Test(store_steps, a_delta_reads_only_the_blocks_that_changed)
     rig_close(&other);
 }
 
+/* Each round freezes a memtable, until the view is full and the last one has to be copied. */
+Test(store_steps, a_streamed_delta_has_the_rows_that_no_checkpoint_wrote)
+{
+    static struct rig other; /* Its node outlives this function. */
+    rig_open(&other, world, "n2", 64 * 1024 * 1024);
+    grow(1);
+    rig.streams_deltas = true;
+    for (unsigned i = 1; i <= STORE_TABLES_MAX + 2; i++) {
+        struct store_query query = {.kind = STORE_RECORDS,
+                                    .stream = slice_str("c/new"),
+                                    .from = 1,
+                                    .limit_count = 100,
+                                    .limit_bytes = 1 << 20};
+        append("c/new", slice_str("new"));
+        cr_assert_eq(rig_seed(&other, &rig, store_manifest(other.store)->index), 0);
+        cr_assert_eq(rig_query(&other, &query), 0);
+        cr_expect_eq(query.rows_count, i);
+        buf_free(&query.rows);
+    }
+    cr_expect_eq(rig_checkpoint(&rig), 0);
+    rig_close(&other);
+}
+
 Test(store_steps, a_copy_is_made_and_checked_in_steps)
 {
     static struct rig other; /* Its node outlives this function. */

@@ -3,7 +3,6 @@ import contextlib
 import json
 import os
 import random
-import shutil
 import sys
 import time
 from pathlib import Path
@@ -182,10 +181,14 @@ class Series(OneNodeCase):
         self.assertNotIn("backup_failed", self.conditions())
 
     def test_data_gets_out_of_a_full_disk(self):
-        self.alice.send(CHAT, "precious")
+        content = random.Random(1).randbytes(20 << 20)  # More than the node keeps in memory while it sends.
+        file = self.alice.upload(CHAT, "large", content)
+        self.alice.send(CHAT, "precious", media=[{"id": file}])
+        self.back_up()
         self.move_to_a_small_disk()
-        with contextlib.suppress(OSError), open("logd-1/other", "wb") as file:
-            file.write(bytes(400 << 20))
+        self.alice.send(CHAT, "only in the write-ahead log")
+        with contextlib.suppress(OSError), open("logd-1/other", "wb") as other:
+            other.write(bytes(400 << 20))
 
         def is_refused():
             message = {"c": CHAT, "key": os.urandom(8).hex(), "k": "msg", "b": {"text": os.urandom(5000).hex()}}
@@ -195,13 +198,15 @@ class Series(OneNodeCase):
         until(is_refused, longest_pause=0.01)
         self.parley("chat", "export", "all", "export").want("an export", 0, "not audited")
         self.assertIn("precious", next(Path("export").rglob("events.jsonl")).read_text())
-        self.parley("backup", "backups").want("a backup", 1, "copy its data directory")
+        texts = self.texts(CHAT)
+        self.assertLess(self.back_up("--json").json["bytes"], len(content), "an increment")
+        for _ in range(2):  # The cluster cannot record the first one.
+            self.parley("backup", "full").ok()
         self.stop()
-        shutil.copytree("logd-1", "copy", ignore=shutil.ignore_patterns("other"))
         run("umount", "logd-1").ok()
-        os.rename("copy", "logd-1")
-        self.start()
-        self.assertEqual(self.texts(CHAT)[0], "precious")
+        for folder in "backups", "full":
+            self.restore(folder)
+            self.assertTrue(self.texts(CHAT) == texts and self.alice.download(CHAT, file) == content, folder)
 
 
 main()
