@@ -2,7 +2,7 @@
 import shutil
 from pathlib import Path
 
-from kit import OneNodeCase, at, main, watch
+from kit import MonthlyCase, at, main, watch
 
 CHAT = "d/alice/alice"
 
@@ -11,7 +11,7 @@ def backup_files():
     return {path: path.read_bytes() for path in Path("backups").rglob("*") if path.is_file()}
 
 
-class Rollback(OneNodeCase):
+class Rollback(MonthlyCase):
     def setUp(self):
         """The snapshot has two messages. The backups also have a third one, and the deletion of the second."""
         super().setUp()

@@ -10,7 +10,7 @@ from pathlib import Path
 if "IN_MOUNT_NAMESPACE" not in os.environ:  # The small disks are mounts.
     os.execvp("unshare", ["unshare", "--map-root-user", "--mount", "env", "IN_MOUNT_NAMESPACE=1", *sys.orig_argv])
 
-from kit import OneNodeCase, StrictS3, cli, clock_at, main, overwrite, request, run, until
+from kit import MonthlyCase, StrictS3, cli, clock_at, main, overwrite, request, run, until
 
 CHAT = "d/alice/alice"
 
@@ -19,7 +19,7 @@ def folders():
     return sorted(os.listdir("backups"))
 
 
-class Series(OneNodeCase):
+class Series(MonthlyCase):
     def back_up(self, *more):
         return self.parley("backup", "backups", "--monthly", *more).ok()
 
@@ -83,10 +83,11 @@ class Series(OneNodeCase):
         self.assertEqual((folders(), self.numbers()), (months, [1, 2]))
 
     def test_thinning_keeps_what_its_rules_name_and_those_backups_restore(self):
-        times = []
-        for hours in -73, -49, -49, -25, 0:
+        times, noon = [], int(43200 - time.time() % 86400)  # So that no day ends between two backups.
+        for days in -4, -3, -3, -2, -1:
             self.alice.send(CHAT, str(len(times)))
-            times.append(cli("backup", "backups", "--json", env=clock_at(f"{hours:+}h")).ok().json["time_ms"])
+            clock = clock_at(f"{noon + days * 86400:+}")
+            times.append(cli("backup", "backups", "--json", env=clock).ok().json["time_ms"])
         self.parley("backup", "forget", "backups").want("no rule", 2, "--keep-daily")
         self.parley("backup", "forget", "backups", "--keep-daily", 3, "--dry-run").want("a dry run", 0, "delete 2")
         self.assertEqual(self.numbers(), [1, 2, 3, 4, 5])

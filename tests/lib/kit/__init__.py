@@ -12,7 +12,7 @@ from .cluster import Cluster, extra_front, lone_node
 from .commands import Result, cli, run, watch
 from .dev import DATA, HERE, command, dev, dev_pid, helper, parley, resume_dev, stop_dev
 from .files import as_bytes, lines, overwrite, unpacked, write_settings, zipped
-from .one_node import OneNodeCase, clock_at
+from .one_node import MonthlyCase, OneNodeCase, clock_at
 from .process import Process, listening, paused
 from .sandbox import BUILD, PORT, SEED, SOAK, TESTED, TOP, WORK, at
 from .servers import MINIO, minio, needs_minio, nginx, serve, tinyproxy

@@ -1,11 +1,13 @@
 """Cases about a server on one machine, whose node is damaged, rolled back or restored."""
 import os
 import shutil
+import time
 from pathlib import Path
+from unittest import mock
 
 from .case import ClusterCase
 from .commands import Result, cli, watch
-from .sandbox import TESTED, at
+from .sandbox import BUILD, TESTED, at
 
 
 def clock_at(offset: str) -> dict[str, str]:
@@ -17,6 +19,8 @@ def clock_at(offset: str) -> dict[str, str]:
 class OneNodeCase(ClusterCase):
     """Each case starts with a node, a front-end and the user `self.alice`."""
 
+    tested = TESTED
+
     def setUp(self) -> None:
         super().setUp()
         os.environ["PARLEY_NODES"] = at(1)
@@ -26,7 +30,7 @@ class OneNodeCase(ClusterCase):
         self.alice = self.cluster.user("alice")
 
     def parley(self, *words: object) -> Result:
-        return cli(*words, build=TESTED)
+        return cli(*words, build=self.tested)
 
     def stop(self) -> None:
         self.cluster.fronts[1].kill()
@@ -56,3 +60,14 @@ class OneNodeCase(ClusterCase):
         errors = [one for one in status.json["conditions"] if one["severity"] == "error"]
         status.want("status", 10 if errors else 0)
         return {one["name"] for one in status.json["conditions"]}
+
+
+class MonthlyCase(OneNodeCase):
+    """No month ends during a case: in a month's last hour, all its processes run two hours ahead."""
+
+    def setUp(self) -> None:
+        now = time.time()
+        if time.gmtime(now).tm_mon != time.gmtime(now + 3600).tm_mon:
+            self.enterContext(mock.patch.dict(os.environ, clock_at("+2h")))
+            self.tested = BUILD
+        super().setUp()
