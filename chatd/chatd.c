@@ -14,6 +14,7 @@
 #include "chatd/metrics.h"
 #include "chatd/net/plain.h"
 #include "chatd/operations.h"
+#include "chatd/previews/page.h"
 #include "chatd/proto/out.h"
 #include "chatd/search/index.h"
 #include "chatd/sso/oidc.h"
@@ -180,7 +181,7 @@ static int open_front(struct daemon *d)
     cert_watch_init(&d->cluster, env_uv_env(d->uv), &d->diag, "cluster-cert");
     cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
     d->conns_max = limit_files(config->workers_count, config->tls_cert == NULL ? 1 : 3);
-    s3_prepare();
+    page_prepare();
     CHECK(uv_sem_init(&d->hashing, memory_plan(config).hashes) == 0);
     d->ledger = ledger_create();
     front_make(d, d->settings);

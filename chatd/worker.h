@@ -23,7 +23,7 @@
 #include "chatd/live/org.h"
 #include "chatd/live/session.h"
 #include "chatd/notify/notices_stats.h"
-#include "chatd/s3/bucket_request.h"
+#include "chatd/s3/transport.h"
 #include "chatd/task/task.h"
 #include "log/base/histogram.h"
 #include "log/base/sha.h"

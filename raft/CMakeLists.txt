@@ -159,7 +159,10 @@ add_library(parley_s3 STATIC
   http/url.c
   s3/bucket.c
   s3/credentials.c
-  s3/s3_store.c)
+  s3/operations.c
+  s3/request.c
+  s3/s3_store.c
+  s3/xml.c)
 target_link_libraries(parley_s3 PUBLIC
   parley_raft
   PkgConfig::CURL)

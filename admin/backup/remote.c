@@ -16,11 +16,13 @@
 
 #define HALF ".new"
 
+enum { NUMBER_DIGITS = 8, UPLOAD_ID_BYTES_MAX = 4096 };
+
 /* The file that is being written. */
 struct writing {
     struct buf key;          /* With HALF. Empty: there is none. */
     struct buf part, upload; /* upload: its id; empty: it has not begun. */
-    uint64_t bytes;
+    uint64_t bytes, hash;    /* The hash covers the parts that were sent. */
     size_t part_bytes;
     unsigned parts_count;
 };
@@ -169,17 +171,11 @@ bool remote_forgive_refusal(struct remote *remote)
     return true;
 }
 
-static int object_delete(struct remote *remote, struct slice key)
-{
-    return s3_tell(&remote->s3, (struct bucket_link){.method = "DELETE", .object = key},
-                   (struct slice){NULL, 0});
-}
-
 /* The object that has an upload's id does no harm in a bucket that forbids deleting it. */
 static int marker_delete(struct remote *remote, struct slice key)
 {
     bool failed_before = remote->s3.why[0] != '\0';
-    int err = object_delete(remote, key);
+    int err = s3_delete(&remote->s3.session, key);
     return err == ERR_IO && !failed_before && remote_forgive_refusal(remote) ? 0 : err;
 }
 
@@ -188,54 +184,46 @@ static int file_unlink(struct env *env, const char *path)
     struct remote *remote = remote_of(env);
     struct slice key = key_of(remote, path);
     struct buf upload = {0};
-    struct s3_exchange exchange = {.into = &upload};
     if (key.len <= strlen(HALF) || !slice_is(slice_from(key, key.len - strlen(HALF)), HALF))
-        return object_delete(remote, key);
+        return s3_delete(&remote->s3.session, key);
     if (slice_equal(key, buf_bytes(&remote->writing.key))) writing_end(&remote->writing);
-    int err = s3_ask(&remote->s3, &exchange, (struct bucket_link){.method = "GET", .object = key});
-    s3_exchange_end(&exchange);
-    if (err == 0 && upload.len > 0) {
-        err = s3_tell(&remote->s3,
-                      (struct bucket_link){.method = "DELETE",
-                                           .object = key_whole(key),
-                                           .fields = {{"uploadId", buf_bytes(&upload)}}},
-                      (struct slice){NULL, 0});
-        if (err == ERR_NOT_FOUND) err = 0; /* It was completed. */
-    }
+    int err = s3_get(&remote->s3.session, key, 0, UPLOAD_ID_BYTES_MAX, &upload);
+    if (err == 0 && upload.len > 0)
+        err = s3_multipart_abort(&remote->s3.session, key_whole(key), buf_bytes(&upload));
     buf_free(&upload);
     return err != 0 ? err : marker_delete(remote, key);
 }
 
-static int upload_begin(struct remote *remote)
+static bool is_numbered(struct slice key)
 {
-    struct writing *writing = &remote->writing;
-    struct slice key = buf_bytes(&writing->key);
-    struct s3_exchange exchange = {.request.http.body = slice_str("")};
-    int err = s3_ask(
-        &remote->s3, &exchange,
-        (struct bucket_link){
-            .method = "POST", .object = key_whole(key), .fields = {{"uploads", slice_str("")}}});
-    if (err == 0) buf_str(&writing->upload, s3_text(&exchange.request, "UploadId"));
-    if (err == 0 && writing->upload.len == 0) err = s3_fail(&remote->s3, &exchange.request);
-    s3_exchange_end(&exchange);
-    if (err != 0) return err;
-    return s3_tell(&remote->s3, (struct bucket_link){.method = "PUT", .object = key},
-                   buf_bytes(&writing->upload));
+    struct slice name = key;
+    uint64_t number;
+    while (key.len > 0)
+        name = slice_split(&key, '/');
+    name = slice_split(&name, '.');
+    name = slice_split(&name, '-');
+    return name.len == NUMBER_DIGITS && slice_number(name, &number);
+}
+
+static struct s3_multipart upload_of(const struct writing *writing)
+{
+    struct slice key = key_whole(buf_bytes(&writing->key));
+    return (struct s3_multipart){key, buf_bytes(&writing->upload), writing->bytes,
+                                 writing->part_bytes, is_numbered(key)};
 }
 
 static int part_send(struct remote *remote)
 {
-    char number[16];
+    struct s3_session *session = &remote->s3.session;
     struct writing *writing = &remote->writing;
-    int err = writing->upload.len == 0 ? upload_begin(remote) : 0;
-    if (err != 0) return err;
-    snprintf(number, sizeof(number), "%u", ++writing->parts_count);
-    err = s3_tell(&remote->s3,
-                  (struct bucket_link){.method = "PUT",
-                                       .object = key_whole(buf_bytes(&writing->key)),
-                                       .fields = {{"partNumber", slice_str(number)},
-                                                  {"uploadId", buf_bytes(&writing->upload)}}},
-                  buf_bytes(&writing->part));
+    struct slice key = buf_bytes(&writing->key), part = buf_bytes(&writing->part);
+    int err = 0;
+    if (writing->upload.len == 0) {
+        err = s3_multipart_begin(session, key_whole(key), &writing->upload);
+        if (err == 0) err = s3_put(session, key, buf_bytes(&writing->upload), false);
+    }
+    if (err == 0) err = s3_multipart_put(session, upload_of(writing), ++writing->parts_count, part);
+    writing->hash = hash64_seed(part, writing->hash);
     writing->part.len = 0;
     return err;
 }
@@ -259,62 +247,57 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
     return 0;
 }
 
-/* Append all parts to the body of the request that completes the upload. */
-static int parts_list(struct remote *remote, struct buf *body)
+/* Turn the file into an object. Some stores ignore create_only, so this looks for the object first.
+ * It does not use a list for that, because a wrong list is one way to get here. */
+static int object_create(struct s3_session *session, const struct writing *writing)
 {
-    const struct writing *writing = &remote->writing;
-    struct s3_exchange page = {0};
-    char marker[24] = "0";
-    uint64_t bytes = 0;
-    bool more = true;
-    int err = 0;
-    for (unsigned i = 0; more && i < writing->parts_count && err == 0; i++) {
-        err = s3_ask(&remote->s3, &page,
-                     (struct bucket_link){.method = "GET",
-                                          .object = key_whole(buf_bytes(&writing->key)),
-                                          .fields = {{"part-number-marker", slice_str(marker)},
-                                                     {"uploadId", buf_bytes(&writing->upload)}}});
-        if (err == 0) err = s3_page_more(&remote->s3, &page.request, &more);
-        for (struct s3_entry part = {0}; err == 0 && s3_next_part(&page.request, &part);) {
-            snprintf(marker, sizeof(marker), "%" PRIu64, part.number);
-            bytes += part.bytes;
-            s3_put_part(body, &part);
-        }
+    struct s3_multipart upload = upload_of(writing);
+    struct buf byte = {0};
+    int err = upload.create_only ? s3_get(session, upload.key, 0, 1, &byte) : ERR_NOT_FOUND;
+    buf_free(&byte);
+    if (err != ERR_NOT_FOUND) return err == 0 ? ERR_EXISTS : err;
+    return upload.id.len > 0
+               ? s3_multipart_complete(session, upload, NULL, NULL)
+               : s3_put(session, upload.key, buf_bytes(&writing->part), upload.create_only);
+}
+
+/* Whether the object has exactly the file's content. */
+static bool object_matches(struct s3_session *session, struct writing *writing)
+{
+    struct buf *part = &writing->part;
+    uint64_t wanted = writing->upload.len > 0 ? writing->hash : hash64_seed(buf_bytes(part), 0);
+    uint64_t hash = 0;
+    for (uint64_t at = 0; at < writing->bytes; at += writing->part_bytes) {
+        bool last = writing->bytes - at <= writing->part_bytes; /* Then nothing may follow. */
+        part->len = 0;
+        if (s3_get(session, upload_of(writing).key, at, writing->part_bytes + last, part) != 0)
+            return false;
+        hash = hash64_seed(buf_bytes(part), hash);
     }
-    s3_exchange_end(&page);
-    return err == 0 && bytes != writing->bytes ? ERR_CORRUPT : err;
+    return hash == wanted;
 }
 
-/* If the response to a successful attempt was lost, the retry no longer finds the upload. */
-static int parts_join(struct remote *remote, struct slice body)
+/* If the response to a successful attempt was lost, the store rejects the retry: the object exists
+ * or is locked, or the upload is gone. The object's content shows whether that has happened. */
+static int writing_commit(struct remote *remote)
 {
-    const struct writing *writing = &remote->writing;
-    struct slice key = key_whole(buf_bytes(&writing->key));
-    struct s3_exchange exchange = {.request.http.body = body};
-    uint64_t bytes;
-    int err = s3_ask(&remote->s3, &exchange,
-                     (struct bucket_link){.method = "POST",
-                                          .object = key,
-                                          .fields = {{"uploadId", buf_bytes(&writing->upload)}}});
-    if (err == ERR_NOT_FOUND && exchange.retried && object_size(remote, key, &bytes) == 0 &&
-        bytes == writing->bytes)
-        err = 0;
-    if (err == ERR_NOT_FOUND) err = s3_fail(&remote->s3, &exchange.request);
-    s3_exchange_end(&exchange);
-    return err;
-}
-
-static int upload_complete(struct remote *remote)
-{
-    const struct writing *writing = &remote->writing;
-    struct buf body = {0};
-    buf_keep(&body, slice_str(S3_COMPLETE_BEGIN));
-    int err = part_send(remote);
-    if (err == 0) err = parts_list(remote, &body);
-    buf_str(&body, S3_COMPLETE_END);
-    if (err == 0) err = parts_join(remote, buf_bytes(&body));
-    buf_free(&body);
-    return err != 0 ? err : marker_delete(remote, buf_bytes(&writing->key));
+    struct s3_client *s3 = &remote->s3;
+    int err = object_create(&s3->session, &remote->writing);
+    if (err == 0 || s3->session.status < 0 || s3->session.status >= 500) return err;
+    if (object_matches(&s3->session, &remote->writing)) {
+        s3->why[0] = '\0';
+        s3->refused = false;
+        return 0;
+    }
+    if (err != ERR_EXISTS && err != ERR_NOT_FOUND) return err;
+    struct slice key = upload_of(&remote->writing).key;
+    s3->refused = false;
+    snprintf(s3->why, sizeof(s3->why),
+             "%.*s %s. Check that only one machine writes to this folder, and try again",
+             (int)key.len, (const char *)key.data,
+             err == ERR_EXISTS ? "already exists, and was not overwritten"
+                               : "was not stored, because its upload was aborted (NoSuchUpload)");
+    return ERR_IO;
 }
 
 static int file_replace(struct env *env, const char *dir, const char *from, const char *to)
@@ -325,10 +308,9 @@ static int file_replace(struct env *env, const char *dir, const char *from, cons
     (void)dir;
     CHECK(slice_equal(key_of(remote, from), buf_bytes(&writing->key)));
     CHECK(slice_equal(key, key_whole(buf_bytes(&writing->key))));
-    int err = writing->upload.len > 0
-                  ? upload_complete(remote)
-                  : s3_tell(&remote->s3, (struct bucket_link){.method = "PUT", .object = key},
-                            buf_bytes(&writing->part));
+    int err = writing->upload.len > 0 ? part_send(remote) : 0;
+    if (err == 0) err = writing_commit(remote);
+    if (err == 0 && writing->upload.len > 0) err = marker_delete(remote, buf_bytes(&writing->key));
     writing_end(writing);
     return err;
 }
@@ -395,11 +377,8 @@ static int file_size(struct env *env, struct env_file *file, uint64_t *bytes)
 static int range_read(struct remote *remote, struct object *object, uint64_t from)
 {
     uint64_t bytes = object->bytes - from < S3_RANGE_BYTES ? object->bytes - from : S3_RANGE_BYTES;
-    struct s3_exchange exchange = {.request = {.from = from, .to = from + bytes},
-                                   .into = &object->range};
-    int err = s3_ask(&remote->s3, &exchange,
-                     (struct bucket_link){.method = "GET", .object = buf_bytes(&object->key)});
-    s3_exchange_end(&exchange);
+    object->range.len = 0;
+    int err = s3_get(&remote->s3.session, buf_bytes(&object->key), from, bytes, &object->range);
     if (err == 0 && object->range.len != bytes) err = ERR_CORRUPT;
     if (err != 0) object->range.len = 0;
     object->range_from = from;

@@ -4,7 +4,8 @@
  * read in ranges. It is written from its first byte to its last under a name that ends in ".new",
  * one file at a time, and becomes an object when it is renamed. A large one goes in parts: the
  * object ".new" then has the id of that upload, and unlinking it gives the upload up. A lock keeps
- * out the processes of this machine alone.
+ * out the processes of this machine only, so a numbered file, such as 00000002.backup, is never
+ * replaced: renaming fails instead.
  *
  * Owns:   its connections. Borrows: the link, whose loop it runs. Bounds: one part (8 MiB, or
  * 1/9,000 of a larger file) and one range in memory. Errors: as env's. Tests: backup_s3_test. */

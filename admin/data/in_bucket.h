@@ -14,8 +14,8 @@ struct in_bucket {
     struct cli_link *link;
     struct bucket bucket; /* origin NULL: none was named. */
     struct outbound_proxy proxy;
-    struct outgoing *outgoing;
-    char why[320]; /* After ERR_IO: for the operator. */
+    struct s3_client *client;
+    char why[600]; /* After ERR_IO: for the operator. */
 };
 
 struct in_bucket_options {

@@ -1,14 +1,16 @@
 /* chatd/doctor/check_s3.c -- store, read and delete a small object with the requests that a real
  * upload makes, and test whether browsers may use the bucket. */
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "chatd/doctor/probe.h"
 #include "chatd/doctor/report.h"
-#include "chatd/s3/bucket_request.h"
+#include "chatd/s3/transport.h"
 #include "log/base/bytes.h"
 #include "raft/http/url.h"
+#include "raft/s3/operations.h"
 
 enum { SKEW_S_MAX = 5 * 60 }; /* Requests fail at 15 minutes; a clock this far off is drifting. */
 
@@ -34,6 +36,8 @@ static const struct problem REFUSALS[] = {
     {"bucket", "The bucket does not exist.",
      "Create the bucket, or correct its name in s3: https://HOST/BUCKET or https://BUCKET.HOST.",
      .match = "NoSuchBucket|InvalidBucketName"},
+    {"object-lock", "The bucket has Object Lock, so it rejects the uploads of browsers.",
+     "Set s3 to a bucket without Object Lock.", .match = "Object Lock"},
     {"permission", "The access key lacks a permission.",
      "Give the key in s3-login the permission that the error names, for this bucket.",
      .match = "AccessDenied"},
@@ -44,99 +48,98 @@ static const struct problem REFUSALS[] = {
 };
 
 struct trial {
+    struct s3_session session;
     struct doctor *doctor;
-    struct s3 s3;
     struct slice object;
-    struct s3_request request; /* The latest one. */
+    const char *method; /* That of the latest request. */
+    bool versioned;     /* A deletion has only hidden the object. */
 };
 
-static int send_request(struct trial *trial, struct bucket_link link, struct slice body)
+/* A deletion is sent as a probe, because that keeps the response's headers. */
+static int send_request(struct s3_session *session, struct s3_request *request)
 {
-    link.object = trial->object;
-    trial->request = (struct s3_request){.http.body = body};
-    return s3_fetch(trial->doctor->task, &trial->s3, link, &trial->request);
-}
-
-/* permission: what the latest request needs, as bucket policies name it. Returns false. */
-static bool report_failure(struct trial *trial, const char *permission)
-{
+    struct trial *trial = CONTAINER_OF(session, struct trial, session);
     struct doctor *doctor = trial->doctor;
-    const struct s3_request *request = &trial->request;
-    if (request->http.status < 0)
-        report_unreachable(doctor, request->http.why);
-    else
-        (void)report_matching(doctor, REFUSALS,
-                              TEXT(doctor, "%s: status %d %s: %s", permission, request->http.status,
-                                   s3_text(request, "Code"), s3_text(request, "Message")));
-    return false;
+    trial->method = request->http.method;
+    if (strcmp(trial->method, "DELETE") != 0)
+        return s3_transfer(doctor->task, doctor->outgoing, session, request);
+    struct probe probe = {request->http.url, trial->method, .proxy = session->bucket->proxy};
+    if (!probe_request(doctor->task, &probe)) {
+        snprintf(session->message, sizeof(session->message), "%s", probe.error);
+        return 0;
+    }
+    request->http.status = probe.status;
+    (void)s3_receive(request, false, slice_str(probe.body));
+    /* While versioning is suspended, a marker with the version "null" replaces the object. */
+    trial->versioned = strcmp(probe_header(&probe, "x-amz-delete-marker"), "true") == 0 &&
+                       strcmp(probe_header(&probe, "x-amz-version-id"), "null") != 0;
+    return 0;
 }
 
-static bool step(struct trial *trial, const char *permission, struct bucket_link link,
-                 struct slice body)
+/* Report the latest request unless err is 0. permission: what it needs, as policies name it. */
+static bool step(struct trial *trial, const char *permission, int err)
 {
-    return send_request(trial, link, body) == 0 || report_failure(trial, permission);
+    const struct s3_session *session = &trial->session;
+    if (err != 0 && session->status < 0)
+        report_unreachable(trial->doctor, session->message);
+    else if (err != 0)
+        (void)report_matching(trial->doctor, REFUSALS,
+                              TEXT(trial->doctor, "%s: status %d %s: %s", permission,
+                                   session->status, session->code, session->message));
+    return err == 0;
 }
 
 /* ---- uploads ---- */
 
-static const struct slice NO_BODY = {NULL, 0};
-
-static bool begin_upload(struct trial *trial, struct slice *id)
-{
-    struct bucket_link link = {"POST", .fields = {{"uploads", slice_str("")}}};
-    if (!step(trial, "PutObject", link, slice_str(""))) return false;
-    *id = slice_str(s3_text(&trial->request, "UploadId"));
-    return id->len > 0 || report_failure(trial, "PutObject");
-}
-
-static struct bucket_link upload_link(const char *method, struct slice id)
-{
-    return (struct bucket_link){method, .fields = {{"uploadId", id}}};
-}
-
 static bool finish_upload(struct trial *trial, struct slice id)
 {
     struct slice content = slice_str(CONTENT);
-    struct bucket_link part = {"PUT", .fields = {{"partNumber", slice_str("1")}, {"uploadId", id}},
+    struct s3_multipart upload = {trial->object, id, content.len, .part_bytes = content.len};
+    struct bucket_link part = {"PUT", trial->object,
+                               .fields = {{"partNumber", slice_str("1")}, {"uploadId", id}},
                                .body_bytes = content.len};
-    if (!step(trial, "PutObject", part, content) ||
-        !step(trial, "ListMultipartUploadParts", upload_link("GET", id), NO_BODY))
-        return false;
-    struct buf *parts = task_buf(trial->doctor->task);
-    struct s3_entry entry = {0};
-    buf_str(parts, S3_COMPLETE_BEGIN);
-    if (s3_next_part(&trial->request, &entry)) s3_put_part(parts, &entry);
-    buf_str(parts, S3_COMPLETE_END);
-    return step(trial, "PutObject", upload_link("POST", id), buf_bytes(parts));
+    if (!step(trial, "PutObject", s3_call(&trial->session, part, content))) return false;
+    int err = s3_multipart_complete(&trial->session, upload, NULL, NULL);
+    return step(trial, strcmp(trial->method, "GET") == 0 ? "ListMultipartUploadParts" : "PutObject",
+                err);
 }
 
 /* The first upload is only for testing that uploads can be canceled. */
 static bool store_object(struct trial *trial)
 {
-    struct slice id;
-    if (!begin_upload(trial, &id) ||
-        !step(trial, "AbortMultipartUpload", upload_link("DELETE", id), NO_BODY) ||
-        !begin_upload(trial, &id))
+    struct s3_session *session = &trial->session;
+    struct buf *id = task_buf(trial->doctor->task);
+    if (!step(trial, "PutObject", s3_multipart_begin(session, trial->object, id)) ||
+        !step(trial, "AbortMultipartUpload",
+              s3_multipart_abort(session, trial->object, buf_bytes(id))) ||
+        !step(trial, "PutObject", s3_multipart_begin(session, trial->object, id)))
         return false;
-    if (finish_upload(trial, id)) return true;
-    (void)!send_request(trial, upload_link("DELETE", id), NO_BODY);
+    if (finish_upload(trial, buf_bytes(id))) return true;
+    (void)!s3_multipart_abort(session, trial->object, buf_bytes(id));
     return false;
 }
 
 static void read_and_delete(struct trial *trial)
 {
-    const struct bucket_link get = {.method = "GET"}, delete = {.method = "DELETE"};
-    if (step(trial, "GetObject", get, NO_BODY) &&
-        !slice_is(buf_bytes(&trial->request.http.answer), CONTENT))
-        (void)report_failure(trial, "GetObject returned different content");
-    if (!step(trial, "DeleteObject", delete, NO_BODY)) {
+    struct s3_session *session = &trial->session;
+    struct buf *content = task_buf(trial->doctor->task);
+    if (step(trial, "GetObject", s3_get(session, trial->object, 0, sizeof(CONTENT), content)) &&
+        !slice_is(buf_bytes(content), CONTENT))
+        (void)step(trial, "GetObject returned different content", ERR_IO);
+    if (!step(trial, "DeleteObject", s3_delete(session, trial->object))) {
         report_note(trial->doctor, "Delete the object %s from the bucket.",
                     (const char *)trial->object.data);
         return;
     }
+    if (trial->versioned)
+        REPORT(trial->doctor, NULL, "versioning",
+               "The bucket keeps old versions, so files that users delete are only hidden.",
+               "Turn versioning off, or make sure that a lifecycle rule deletes old versions: "
+               "NoncurrentVersionExpiration, or daysFromHidingToDeleting on Backblaze B2.",
+               .warning = true);
     /* Without ListBucket, Amazon reports a missing object as AccessDenied. */
-    if (send_request(trial, get, NO_BODY) != ERR_NOT_FOUND)
-        (void)report_failure(trial, "ListBucket");
+    if (s3_get(session, trial->object, 0, 1, content) != ERR_NOT_FOUND)
+        (void)step(trial, "ListBucket", ERR_IO);
 }
 
 /* ---- browsers ---- */
@@ -165,7 +168,7 @@ static bool allows_uploads(const struct probe *preflight, const char *origin)
 static void check_browsers(struct trial *trial)
 {
     struct doctor *doctor = trial->doctor;
-    const struct bucket *bucket = trial->s3.bucket;
+    const struct bucket *bucket = trial->session.bucket;
     const char *origin = doctor->options->origin;
     bool local = url_place(bucket->origin, "http") == URL_HERE;
     if (origin != NULL &&
@@ -201,12 +204,8 @@ void check_s3(struct doctor *doctor)
     struct task *task = doctor->task;
     struct trial trial = {
         .doctor = doctor,
-        .s3 = {.env = task->env,
-               .outgoing = doctor->outgoing,
-               .bucket = &doctor->config->files.bucket,
-               .quiet_ms = UINT64_MAX},
+        .session = {task->env, &doctor->config->files.bucket, .send = send_request},
         .object = task_format(task, "parley-doctor-%016" PRIx64, env_random(task->env))};
-    s3_prepare();
     if (!store_object(&trial)) return;
     read_and_delete(&trial);
     check_browsers(&trial);

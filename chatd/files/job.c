@@ -92,16 +92,13 @@ static void collect_due_files(struct task *task, struct worker *worker)
 /* ---- the bucket's trash ---- */
 
 /* An unfinished upload is aborted first, so that nobody can complete it after the deletion. */
-static int delete_object(struct task *task, struct s3 *s3, const struct item_view *item,
-                         struct s3_request *request)
+static int delete_object(struct task *task, struct s3_session *session,
+                         const struct item_view *item)
 {
-    struct bucket_link object = {.method = "DELETE", .object = item->key}, upload = object;
-    upload.fields[0].name = "uploadId";
-    upload.fields[0].value = s3_stage_detail(item->value);
     bool unfinished = *(const uint8_t *)item->value.data == FILE_IN_PARTS;
-    int err = unfinished ? s3_fetch(task, s3, upload, request) : 0;
-    if (err == 0 || err == ERR_NOT_FOUND) err = s3_fetch(task, s3, object, request);
-    if (err != 0 && err != ERR_NOT_FOUND) return err;
+    int err = unfinished ? s3_multipart_abort(session, item->key, s3_stage_detail(item->value)) : 0;
+    if (err == 0) err = s3_delete(session, item->key);
+    if (err != 0) return err;
     struct db_txn *txn = db_txn(task, slice_str(FILE_TRASH_STREAM));
     db_drop(txn, item->key);
     return db_commit(txn);
@@ -115,10 +112,10 @@ static void empty_trash(struct task *task, struct worker *worker)
         db_scan(task, query_attributes(slice_str(FILE_TRASH_STREAM), slice_str(""), 1));
     const struct task_block *mark = task_mark(task);
     for (struct item_view item; db_next_item(trash, &item) && item.value.len > 0;) {
-        struct s3_request request = {0};
-        int err = delete_object(task, &worker->jobs.s3, &item, &request);
+        struct s3_session *session = s3_session(task, &worker->jobs.s3);
+        int err = delete_object(task, session, &item);
         /* A refusal may concern only this object, so the others are still tried. */
-        if (err != 0 && !(err == ERR_IO && request.http.status / 100 == 4)) return;
+        if (err != 0 && !(err == ERR_IO && session->status / 100 == 4)) return;
         task_free_since(task, mark);
     }
 }

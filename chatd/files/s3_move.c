@@ -20,8 +20,8 @@ static int copy_part(struct task *task, struct s3 *s3, const struct file *file, 
     struct buf *bytes = task_buf(task);
     int err = download_each(task, file, part.from, part.to, append_bytes, bytes);
     if (err == 0)
-        err = s3_fetch(task, s3, s3_part_link(task, file, part),
-                       &(struct s3_request){.http.body = buf_bytes(bytes)});
+        err = s3_multipart_put(s3_session(task, s3), s3_multipart_of(file), part.number,
+                               buf_bytes(bytes));
     task_free_since(task, mark);
     return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* The multipart upload has ended. */
 }

@@ -8,7 +8,7 @@
 #define CHATD_FILES_S3_MOVE_H_
 
 #include "chatd/files/file.h"
-#include "chatd/s3/bucket_request.h"
+#include "chatd/s3/transport.h"
 
 /* *again_ms is when to call again, or 0 if there is no need. */
 MUST_CHECK int s3_move(struct task *task, struct s3 *s3, struct slice id, int64_t *again_ms);

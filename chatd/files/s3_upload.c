@@ -8,7 +8,6 @@ enum {
     STAGES_MAX = 8,                  /* In one step: all of them twice. */
     VERIFY_BYTES = 64 * 1024 * 1024, /* This takes less than a second. */
     PART_LINK_S = 15 * 60,           /* Until the request begins. */
-    ETAG_BYTES_MAX = 128,
 };
 
 struct slice s3_stage_detail(struct slice value)
@@ -33,12 +32,9 @@ int s3_stage_set(struct task *task, const struct file *file, enum file_stage sta
 /* If another front-end wins the race, this multipart upload stays empty: nobody learns its id. */
 static int begin_upload(struct task *task, struct s3 *s3, const struct file *file)
 {
-    struct s3_request request = {.http.body = slice_str("")};
-    struct bucket_link link = {"POST", file->data, .fields = {{"uploads", slice_str("")}}};
-    int err = s3_fetch(task, s3, link, &request);
-    if (err != 0) return err == ERR_NOT_FOUND ? ERR_IO : err;
-    struct slice upload_id = slice_str(s3_text(&request, "UploadId"));
-    return upload_id.len == 0 ? ERR_IO : s3_stage_set(task, file, FILE_IN_PARTS, upload_id, NULL);
+    struct buf *id = task_buf(task);
+    int err = s3_multipart_begin(s3_session(task, s3), file->data, id);
+    return err != 0 ? err : s3_stage_set(task, file, FILE_IN_PARTS, buf_bytes(id), NULL);
 }
 
 /* ---- verifying the object ---- */
@@ -55,27 +51,27 @@ struct read_back {
     struct digest digest;
 };
 
-/* This runs on another thread. A store that ignores ranges is detected by how much it sends. */
-static bool hash_bytes(struct outgoing_request *http, struct slice bytes)
+/* This runs on another thread. */
+static void hash_bytes(struct s3_request *request, struct slice bytes)
 {
-    struct read_back *read = CONTAINER_OF(http, struct read_back, request.http);
-    digest_add(&read->digest, bytes);
-    return read->digest.bytes <= read->request.to;
+    digest_add(&CONTAINER_OF(request, struct read_back, request)->digest, bytes);
 }
 
 /* Hash the next range of the object, and compare the SHA-256 after the last one. */
 static int verify_range(struct task *task, struct s3 *s3, const struct file *file)
 {
-    struct read_back read = {.request.http.took = hash_bytes};
+    struct read_back read = {.request.took = hash_bytes};
     struct reader r = reader_of(s3_stage_detail(file->s3));
     digest_decode(&r, &read.digest);
     uint64_t from = read.digest.bytes, left = file->size - from;
     read.request.from = from;
     read.request.to = from + (left < VERIFY_BYTES ? left : VERIFY_BYTES);
     struct bucket_link link = {.method = "GET", .object = file->data};
-    int err = s3_fetch(task, s3, link, &read.request);
+    struct s3_session *session = s3_session(task, s3);
+    int err = s3_send(session, link, &read.request);
+    buf_free(&read.request.response);
     if (err != 0) return err == ERR_NOT_FOUND ? begin_upload(task, s3, file) : err;
-    if (read.digest.bytes != read.request.to) return ERR_IO;
+    if (read.digest.bytes != read.request.to) return s3_reject(session, "an object is too short");
     if (read.digest.bytes < file->size) return save_digest(task, file, &read.digest);
 
     uint8_t sha[SHA_BYTES], now[8];
@@ -90,13 +86,12 @@ static int verify_range(struct task *task, struct s3 *s3, const struct file *fil
 
 /* ---- collecting the parts ---- */
 
-/* Beyond the end of the file, from >= to. */
-static struct s3_part part_of(const struct file *file, unsigned number)
+struct s3_multipart s3_multipart_of(const struct file *file)
 {
     uint64_t bytes = (file->size + S3_PARTS_MAX - 1) / S3_PARTS_MAX;
-    if (bytes < S3_PART_BYTES_MIN) bytes = S3_PART_BYTES_MIN;
-    uint64_t from = (number - 1) * bytes, to = from + bytes;
-    return (struct s3_part){number, from, to < file->size ? to : file->size};
+    return (struct s3_multipart){
+        file->data, s3_stage_detail(file->s3), file->size,
+        .part_bytes = bytes > S3_PART_BYTES_MIN ? bytes : S3_PART_BYTES_MIN};
 }
 
 struct bucket_link s3_part_link(struct task *task, const struct file *file, struct s3_part part)
@@ -110,51 +105,22 @@ struct bucket_link s3_part_link(struct task *task, const struct file *file, stru
                                 .life_s = PART_LINK_S};
 }
 
-/* Record the parts with numbers between `after` and `before` as missing. */
-static void add_missing(struct s3_upload *upload, unsigned after, unsigned before)
+static void add_missing(void *arg, unsigned number)
 {
-    for (unsigned i = after + 1; i < before && upload->missing_count < S3_MISSING_MAX; i++) {
-        struct s3_part part = part_of(&upload->file, i);
-        if (part.from < part.to) upload->missing[upload->missing_count++] = part;
-    }
-}
-
-/* Find the missing parts, and return the body of the request that completes the upload. */
-static struct slice read_part_list(struct task *task, const struct s3_request *list,
-                                   struct s3_upload *upload)
-{
-    struct buf *body = task_buf(task);
-    unsigned last = 0;
-    upload->stored_bytes = 0;
-    buf_str(body, S3_COMPLETE_BEGIN);
-    for (struct s3_entry entry = {0}; s3_next_part(list, &entry);) {
-        if (entry.number <= last || entry.number > S3_PARTS_MAX) continue;
-        struct s3_part part = part_of(&upload->file, (unsigned)entry.number);
-        bool whole = part.from < part.to && entry.bytes == part.to - part.from;
-        if (!whole || strlen(entry.etag) > ETAG_BYTES_MAX) continue;
-        add_missing(upload, last, part.number);
-        last = part.number;
-        upload->stored_bytes += entry.bytes;
-        s3_put_part(body, &entry);
-    }
-    add_missing(upload, last, S3_PARTS_MAX + 1);
-    buf_str(body, S3_COMPLETE_END);
-    return buf_bytes(body);
+    struct s3_upload *upload = arg;
+    uint64_t bytes = s3_multipart_of(&upload->file).part_bytes, from = (number - 1) * bytes;
+    if (bytes > upload->file.size - from) bytes = upload->file.size - from;
+    upload->stored_bytes -= bytes;
+    if (upload->missing_count < S3_MISSING_MAX)
+        upload->missing[upload->missing_count++] = (struct s3_part){number, from, from + bytes};
 }
 
 static int complete_upload(struct task *task, struct s3 *s3, struct s3_upload *upload)
 {
     const struct file *file = &upload->file;
-    struct bucket_link link = {"GET", file->data,
-                               .fields = {{"uploadId", s3_stage_detail(file->s3)}}};
-    struct s3_request list = {0};
-    int err = s3_fetch(task, s3, link, &list);
-    if (err == 0) {
-        struct s3_request complete = {.http.body = read_part_list(task, &list, upload)};
-        if (upload->missing_count > 0) return 0;
-        link.method = "POST";
-        err = s3_fetch(task, s3, link, &complete);
-    }
+    int err =
+        s3_multipart_complete(s3_session(task, s3), s3_multipart_of(file), add_missing, upload);
+    if (upload->missing_count > 0) return 0;
     /* If the upload is gone, another front-end completed it or the store dropped it. Reading the
      * object back shows which. */
     if (err != 0 && err != ERR_NOT_FOUND) return err;

@@ -11,11 +11,12 @@
 #define CHATD_FILES_S3_UPLOAD_H_
 
 #include "chatd/files/file.h"
-#include "chatd/s3/bucket_request.h"
+#include "chatd/s3/transport.h"
+#include "raft/s3/operations.h"
 
 enum {
     S3_PART_BYTES_MIN = 5 * 1024 * 1024, /* S3 accepts no smaller parts, except the last. */
-    S3_PARTS_MAX = 1000,                 /* One response lists them all. */
+    S3_PARTS_MAX = 1000,                 /* One response usually lists them all. */
     S3_MISSING_MAX = 8,
 };
 
@@ -37,7 +38,9 @@ struct s3_upload {
  * ERR_REJECTED: its SHA-256 is not the declared one. ERR_NOT_FOUND: it was removed. */
 MUST_CHECK int s3_upload_step(struct task *task, struct s3 *s3, struct slice id,
                               struct s3_upload *out);
-/* The request that uploads a missing part. */
+/* The upload of a file whose stage is FILE_IN_PARTS. */
+struct s3_multipart s3_multipart_of(const struct file *file);
+/* The request with which a client uploads a missing part. */
 struct bucket_link s3_part_link(struct task *task, const struct file *file, struct s3_part part);
 
 /* Set the stage and its detail, unless the file has changed since it was read; that is not an

@@ -16,6 +16,8 @@ struct page {
     struct buf fields[PAGE_FIELDS];
 };
 
+void page_prepare(void); /* Call it once, before any other thread reads a page. */
+
 /* html: its beginning. type: its Content-Type. */
 void page_read(struct slice html, const char *type, struct page *out);
 void page_free(struct page *page);

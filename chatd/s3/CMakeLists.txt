@@ -1,2 +1,2 @@
 target_sources(parley_chat PRIVATE
-  bucket_request.c)
+  transport.c)

@@ -129,6 +129,7 @@ static void sign_headers(const struct bucket *bucket, const struct bucket_link *
     if (link->body_bytes > 0) sign_header(signing, "content-length", length);
     if (link->md5[0] != '\0') sign_header(signing, "content-md5", link->md5);
     sign_header(signing, "host", strstr(bucket->origin, "://") + 3);
+    if (link->create_only) sign_header(signing, "if-none-match", "*");
     if (link->body_bytes > 0 && bucket_guards(bucket))
         sign_header(signing, BUCKET_GUARD, BUCKET_GUARD_VALUE);
 }
@@ -167,16 +168,17 @@ void bucket_link(const struct bucket *bucket, const struct bucket_link *link, st
     buf_u8(&query, 0);
 
     int len = (int)link->object.len;
+    int path_len = (int)(link->path_len > 0 ? link->path_len : strlen(bucket->path));
     const char *object = link->object.data;
-    buf_printf(&request, "%s\n%s%.*s\n%s\n", link->method, bucket->path, len, object,
+    buf_printf(&request, "%s\n%.*s%.*s\n%s\n", link->method, path_len, bucket->path, len, object,
                (char *)query.data);
     buf_append(&request, buf_bytes(&signing.header_lines));
     buf_u8(&request, '\n');
     buf_append(&request, buf_bytes(&signing.header_names));
     buf_str(&request, "\nUNSIGNED-PAYLOAD");
 
-    buf_printf(out, "%s%s%.*s?%s&X-Amz-Signature=", bucket->origin, bucket->path, len, object,
-               (char *)query.data);
+    buf_printf(out, "%s%.*s%.*s?%s&X-Amz-Signature=", bucket->origin, path_len, bucket->path, len,
+               object, (char *)query.data);
     put_signature(&signing, buf_bytes(&request), out);
     buf_u8(out, 0);
     out->len--;

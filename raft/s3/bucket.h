@@ -42,6 +42,10 @@ struct bucket_link {
     char md5[BUCKET_MD5_BYTES]; /* If not empty, the request must have this Content-MD5. */
     int64_t from_ms;            /* Since 1970. */
     unsigned life_s;
+    size_t path_len; /* Not 0: use only this much of the bucket's path. */
+    /* The request must have If-None-Match: *, so that it fails if the object exists. Stores without
+     * conditional writes replace the object anyway. */
+    bool create_only;
 };
 /* Whether a request with body_bytes must have the header BUCKET_GUARD, with the value
  * BUCKET_GUARD_VALUE. Amazon refuses headers of its own that are not signed. MinIO does not: with

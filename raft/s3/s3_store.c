@@ -5,7 +5,6 @@
 #include "raft/s3/s3_store.h"
 
 #include <curl/curl.h>
-#include <inttypes.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,14 +14,9 @@
 #include "raft/http/authorities.h"
 #include "raft/http/outbound_proxy.h"
 #include "raft/http/url.h"
-#include "raft/s3/bucket.h"
+#include "raft/s3/operations.h"
 
-enum {
-    IDLE_MAX = 16,
-    POLL_MS = 50,
-    LINK_S = 15 * 60, /* The clock skew that stores allow. */
-    ERROR_BYTES_MAX = 4096,
-};
+enum { IDLE_MAX = 16, POLL_MS = 50 };
 
 struct s3_store {
     struct cold_bucket interface;
@@ -37,16 +31,14 @@ struct s3_store {
 };
 
 struct transfer {
+    struct s3_session session;
     struct s3_store *store;
     const struct cold_request *request;
+    char name[COLD_NAME_TEXT_BYTES];
+    struct s3_request *sent;
     CURL *curl;
-    struct curl_slist *headers;
-    struct buf *out; /* For the body of a successful response; may be NULL. */
-    size_t room;     /* How much more of it is wanted. */
-    struct buf error_body;
-    long status;
-    char reason[CURL_ERROR_SIZE];
 };
+_Static_assert(sizeof((struct s3_session){0}.message) >= CURL_ERROR_SIZE, "libcurl writes to it");
 
 /* ---- requests ---- */
 
@@ -54,30 +46,19 @@ struct transfer {
 static size_t received(char *bytes, size_t one, size_t count, void *arg)
 {
     struct transfer *transfer = arg;
+    long status = 0;
     (void)one;
-    curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &transfer->status);
-    bool wanted = transfer->out != NULL && transfer->status / 100 == 2;
-    size_t room = wanted ? transfer->room : ERROR_BYTES_MAX - transfer->error_body.len;
-    size_t taken = count < room ? count : room;
-    buf_put(wanted ? transfer->out : &transfer->error_body, bytes, taken);
-    if (wanted) transfer->room -= taken;
-    return taken;
+    curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
+    return s3_receive(transfer->sent, status / 100 == 2, (struct slice){bytes, count}) ? count : 0;
 }
 
-static void transfer_open(struct transfer *transfer, struct bucket_link link)
+static void transfer_open(struct transfer *transfer, const struct s3_http *http)
 {
     struct s3_store *store = transfer->store;
-    char name[COLD_NAME_TEXT_BYTES];
-    struct buf url = {0};
-    cold_name_text(&transfer->request->object, name);
-    link.object = slice_str(name);
-    link.from_ms = env_wall_ms(store->env);
-    link.life_s = LINK_S;
-    bucket_link(&store->bucket, &link, &url);
     CURL *curl = transfer->curl = curl_easy_init();
     CHECK(curl != NULL);
-    curl_easy_setopt(curl, CURLOPT_URL, (const char *)url.data);
-    curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, link.method);
+    curl_easy_setopt(curl, CURLOPT_URL, http->url);
+    curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, http->method);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     authorities_use(curl);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
@@ -85,14 +66,16 @@ static void transfer_open(struct transfer *transfer, struct bucket_link link)
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)transfer->request->timeout_ms);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(curl, CURLOPT_USERAGENT, "parley");
-    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, transfer->reason);
+    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, transfer->session.message);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, received);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, transfer);
     if (store->proxied)
         outbound_proxy_use(&store->proxy, curl);
     else
         curl_easy_setopt(curl, CURLOPT_PROXY, ""); /* Ignore the environment, as chatd does. */
-    buf_free(&url);
+    if (http->body.data == NULL) return;
+    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)http->body.len);
+    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, http->body.data);
 }
 
 static CURLM *multi_take(struct s3_store *store)
@@ -126,91 +109,75 @@ static CURLcode perform(struct transfer *transfer)
     CURLcode code = message != NULL ? message->data.result : CURLE_ABORTED_BY_CALLBACK;
     curl_multi_remove_handle(multi, transfer->curl);
     multi_return(transfer->store, multi);
-    curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &transfer->status);
     return code == CURLE_WRITE_ERROR ? CURLE_OK : code; /* It has as much as it wanted. */
 }
 
-/* The printable text that follows a tag in an error response. Errors are flat and are only
- * displayed, so logd does without an XML parser. */
-static struct slice error_field(const struct transfer *transfer, const char *tag)
+static int transfer_send(struct s3_session *session, struct s3_request *request)
 {
-    struct slice body = buf_bytes(&transfer->error_body);
-    const char *at = body.len == 0 ? NULL : memmem(body.data, body.len, tag, strlen(tag));
-    if (at == NULL) return slice_str("");
-    const char *start = at + strlen(tag), *end = (const char *)body.data + body.len;
-    for (at = start; at < end && *at >= ' ' && *at <= '~' && *at != '<';)
-        at++;
-    return (struct slice){start, (size_t)(at - start)};
-}
-
-static int outcome(struct transfer *transfer, CURLcode code, char why[COLD_WHY_BYTES])
-{
+    struct transfer *transfer = CONTAINER_OF(session, struct transfer, session);
     const struct s3_store *store = transfer->store;
-    struct slice error = error_field(transfer, "<Code>"), text = error_field(transfer, "<Message>");
-    if (store->proxied &&
-        outbound_proxy_failed(&store->proxy, transfer->curl, (int)code, why, COLD_WHY_BYTES))
-        return ERR_IO;
-    if (code != CURLE_OK) {
-        snprintf(why, COLD_WHY_BYTES, "cannot reach the bucket: %s",
-                 transfer->reason[0] != '\0' ? transfer->reason : curl_easy_strerror(code));
-        return code == CURLE_OPERATION_TIMEDOUT ? ERR_TIMEOUT : ERR_IO;
-    }
-    /* 416 means that the object ends before the range. */
-    if (transfer->status / 100 == 2 || (transfer->status == 416 && transfer->out != NULL)) return 0;
-    snprintf(why, COLD_WHY_BYTES, "the bucket answered with HTTP status %ld%s%.*s%s%.*s",
-             transfer->status, error.len > 0 ? ", " : "", (int)error.len, (const char *)error.data,
-             text.len > 0 ? ": " : "", (int)text.len, (const char *)text.data);
-    /* Any other 404 is about the bucket or the URL, and must not look like lost data. */
-    return slice_is(error, "NoSuchKey") ? ERR_NOT_FOUND : ERR_IO;
+    struct curl_slist *headers = NULL;
+    long status = -1;
+    transfer->sent = request;
+    transfer_open(transfer, &request->http);
+    for (const char *const *header = request->http.headers; *header != NULL; header++)
+        headers = curl_slist_append(headers, *header);
+    curl_easy_setopt(transfer->curl, CURLOPT_HTTPHEADER, headers);
+    CURLcode code = perform(transfer);
+    bool proxy_failed =
+        store->proxied && outbound_proxy_failed(&store->proxy, transfer->curl, (int)code,
+                                                session->message, sizeof(session->message));
+    if (code == CURLE_OK && !proxy_failed)
+        curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
+    else if (session->message[0] == '\0')
+        snprintf(session->message, sizeof(session->message), "%s", curl_easy_strerror(code));
+    request->http.status = (int)status;
+    curl_easy_cleanup(transfer->curl);
+    curl_slist_free_all(headers);
+    return code == CURLE_OPERATION_TIMEDOUT ? ERR_TIMEOUT : 0;
 }
 
-static int transfer_run(struct transfer *transfer, bool needs_range)
+static struct transfer transfer_of(struct cold_bucket *bucket, const struct cold_request *request)
 {
-    char why[COLD_WHY_BYTES] = "";
-    curl_easy_setopt(transfer->curl, CURLOPT_HTTPHEADER, transfer->headers);
-    int err = outcome(transfer, perform(transfer), why);
-    if (err == 0 && needs_range && transfer->status / 100 == 2 && transfer->status != 206) {
-        snprintf(why, sizeof(why), "the server ignores the Range header, so it is not an S3 store");
-        err = ERR_IO;
-    }
-    if (transfer->request->why != NULL) memcpy(transfer->request->why, why, sizeof(why));
-    curl_easy_cleanup(transfer->curl);
-    curl_slist_free_all(transfer->headers);
-    buf_free(&transfer->error_body);
+    struct s3_store *store = CONTAINER_OF(bucket, struct s3_store, interface);
+    struct transfer transfer = {.session = {store->env, &store->bucket, .send = transfer_send},
+                                .store = store,
+                                .request = request};
+    cold_name_text(&request->object, transfer.name);
+    return transfer;
+}
+
+static int explain(const struct s3_session *session, int err, char *why)
+{
+    if (why == NULL) return err;
+    if (err == 0)
+        why[0] = '\0';
+    else if (session->status < 0)
+        snprintf(why, COLD_WHY_BYTES, "cannot reach the bucket: %s", session->message);
+    else
+        snprintf(why, COLD_WHY_BYTES, "the bucket answered with HTTP status %d%s%s: %.216s",
+                 session->status, session->code[0] != '\0' ? ", " : "", session->code,
+                 session->message);
     return err;
 }
 
-static int s3_put(struct cold_bucket *bucket, const struct cold_request *request,
-                  struct slice bytes)
+static int object_put(struct cold_bucket *bucket, const struct cold_request *request,
+                      struct slice bytes)
 {
-    struct transfer transfer = {.store = CONTAINER_OF(bucket, struct s3_store, interface),
-                                .request = request};
-    struct bucket_link link = {.method = "PUT"};
-    char checksum[64];
-    bucket_link_checksum(&link, bytes);
-    snprintf(checksum, sizeof(checksum), "Content-MD5: %s", link.md5);
-    transfer_open(&transfer, link);
-    curl_easy_setopt(transfer.curl, CURLOPT_POSTFIELDSIZE, (long)bytes.len);
-    curl_easy_setopt(transfer.curl, CURLOPT_POSTFIELDS, bytes.data);
-    transfer.headers = curl_slist_append(NULL, "Content-Type: application/octet-stream");
-    if (link.md5[0] != '\0') transfer.headers = curl_slist_append(transfer.headers, checksum);
-    return transfer_run(&transfer, false);
+    struct transfer transfer = transfer_of(bucket, request);
+    int err = s3_put(&transfer.session, slice_str(transfer.name), bytes, false);
+    return explain(&transfer.session, err, request->why);
 }
 
-static int s3_get(struct cold_bucket *bucket, const struct cold_request *request, uint64_t offset,
-                  size_t bytes, struct buf *out)
+static int object_get(struct cold_bucket *bucket, const struct cold_request *request,
+                      uint64_t offset, size_t bytes, struct buf *out)
 {
-    struct transfer transfer = {.store = CONTAINER_OF(bucket, struct s3_store, interface),
-                                .request = request,
-                                .out = out,
-                                .room = bytes};
-    char range[64];
-    CHECK(bytes > 0);
-    snprintf(range, sizeof(range), "Range: bytes=%" PRIu64 "-%" PRIu64, offset, offset + bytes - 1);
-    transfer_open(&transfer, (struct bucket_link){.method = "GET"});
-    transfer.headers = curl_slist_append(NULL, range);
-    /* A store may answer 200 if the range covers the whole object. */
-    return transfer_run(&transfer, offset > 0);
+    struct transfer transfer = transfer_of(bucket, request);
+    int err = s3_get(&transfer.session, slice_str(transfer.name), offset, bytes, out);
+    /* An empty page from some other server must not look like a truncated object. */
+    if (err == 0 && offset > 0 && transfer.session.status < 206)
+        err = s3_reject(&transfer.session, S3_UNEXPECTED);
+    return explain(&transfer.session, err, request->why);
 }
 
 /* ---- settings ---- */
@@ -250,8 +217,10 @@ int s3_store_open(struct env *env, const struct s3_settings *settings, struct co
     CHECK(pthread_mutex_init(&store->mutex, NULL) == 0);
     CHECK(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
     const char *wrong = configure(store);
-    store->interface = (struct cold_bucket){
-        .put = s3_put, .get = s3_get, .url = store->settings.url, .region = store->bucket.region};
+    store->interface = (struct cold_bucket){.put = object_put,
+                                            .get = object_get,
+                                            .url = store->settings.url,
+                                            .region = store->bucket.region};
     if (wrong != NULL) {
         snprintf(why, OPTIONS_WHY_BYTES, "%s", wrong);
         s3_store_close(&store->interface);

@@ -13,6 +13,11 @@ def completes_an_upload(request):
     return request.method == "POST" and "uploadId" in request.query
 
 
+def creates(request, suffix):
+    return request.key.endswith(suffix) and (
+        completes_an_upload(request) or request.method == "PUT" and "uploadId" not in request.query)
+
+
 class StrictBucket(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -22,7 +27,7 @@ class StrictBucket(unittest.TestCase):
         cls.alice.send(cls.chat, "first", media=[{"id": cls.alice.upload(cls.chat, "large", content)}])
 
     def setUp(self):
-        self.store = StrictS3(self.addCleanup)
+        self.store = StrictS3(self.addCleanup, secret="a-secret-word")
 
     def parley(self, *words):
         return cli(*words, "--s3-endpoint", self.store.url, "--s3-login", WORK / "s3.login", build=TESTED)
@@ -38,6 +43,42 @@ class StrictBucket(unittest.TestCase):
             self.assertTrue(earlier.items() <= self.store.objects.items())
         self.assertEqual(len(json.loads(self.parley("backup", "list", PLACE, "--json").ok().stdout)), 3)
         self.parley("backup", "verify", PLACE).ok()
+
+    def test_a_stale_list_overwrites_nothing_even_without_conditional_writes(self):
+        def reject_the_condition(request):
+            return "If-None-Match" in request.headers and StrictS3.error(501, "NotImplemented")
+
+        def list_nothing_and_ignore_the_condition(request):
+            del request.headers["If-None-Match"]
+            return not request.key and self.store.list_objects({**request.query, "prefix": "nothing"})
+
+        self.store.intercept = reject_the_condition
+        self.back_up().ok()
+        earlier = {key: data for key, data in self.store.objects.items() if "revocations" not in key}
+        self.store.intercept = list_nothing_and_ignore_the_condition
+        result = self.back_up()
+        self.assertTrue(earlier.items() <= self.store.objects.items())
+        result.want("backup 1 exists", 1, "was not overwritten")
+
+    def test_a_file_that_another_machine_has_just_written_is_kept_and_the_next_run_succeeds(self):
+        def write_first(request):
+            if contested(request):
+                size = sum(map(len, self.store.uploads.get(request.query.get("uploadId"), {0: request.body}).values()))
+                theirs[request.key] = self.store.objects[request.key] = bytes(size)
+
+        theirs, self.store.intercept = {}, write_first
+        for contested in completes_an_upload, lambda request: creates(request, ".backup"):
+            self.back_up().want("the other machine was first", 1, "was not overwritten")
+        self.store.intercept = lambda request: None
+        self.back_up().ok()
+        self.assertTrue(theirs.items() <= self.store.objects.items())
+        self.assertEqual(self.store.uploads, {})
+        self.parley("backup", "verify", PLACE).ok()
+
+    def test_a_list_that_is_cut_off_stops_the_backup(self):
+        page = "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>parley/0000"
+        self.store.intercept = lambda request: None if request.key else (200, page)
+        self.back_up().want("half a list", 1, "S3 endpoint")
 
     def test_a_list_that_cannot_be_continued_stops_the_backup(self):
         for token in "", "<NextContinuationToken>always the same</NextContinuationToken>":
@@ -81,6 +122,11 @@ class StrictBucket(unittest.TestCase):
         self.assertEqual(faults, [])
         self.parley("backup", "verify", PLACE).ok()
 
+    def test_status_200_does_not_prove_that_an_upload_is_complete(self):
+        faults = [(200, "  "), StrictS3.error(200, "InternalError")]
+        self.store.intercept = lambda request: completes_an_upload(request) and faults.pop()
+        self.back_up().want("an error, and then only the keepalive", 1, "incomplete")
+
     def test_a_refusal_is_not_retried(self):
         puts = []
         self.store.intercept = lambda request: request.method == "PUT" and (
@@ -92,13 +138,13 @@ class StrictBucket(unittest.TestCase):
         lost = []
 
         def lose_the_response(request):
-            if completes_an_upload(request) and request.query["uploadId"] in self.store.uploads:
+            if (completes_an_upload(request) or creates(request, ".backup")) and request.key not in self.store.objects:
                 lost.append(self.store.handle(request))
                 return 504, ""
 
         self.store.intercept = lose_the_response
         self.back_up().ok()
-        self.assertTrue(lost)
+        self.assertEqual(len(lost), 2)
         self.parley("backup", "verify", PLACE).ok()
 
     def test_an_upload_that_the_store_dropped_does_not_count(self):

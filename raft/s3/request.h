@@ -1,0 +1,62 @@
+/* raft/s3/request.h -- one request to an S3 bucket: its headers, checksum, errors and retries.
+ *
+ * Each program supplies only a way to send HTTP. Most callers want raft/s3/operations.h.
+ * Thread: any. A session owns no memory, and makes one request at a time.
+ * Errors: ERR_NOT_FOUND: there is no such object or upload. ERR_EXISTS: see create_only. ERR_IO:
+ * the store refused or did not respond. Any other error is the transport's. Tests:  s3_store_test,
+ * strict_s3_test, backup_strict_s3_test. */
+#ifndef RAFT_S3_REQUEST_H_
+#define RAFT_S3_REQUEST_H_
+
+#include "log/env/env.h"
+#include "raft/s3/bucket.h"
+
+/* The most that is read without a range. A list of 1,000 of the longest keys fits. */
+enum { S3_RESPONSE_BYTES_MAX = 8 * 1024 * 1024 };
+
+/* All zeroes, except for what the caller needs of http.body and the first group of fields. */
+struct s3_request {
+    uint64_t from, to; /* The range to get, unless `to` is 0. The object may end before. */
+    struct buf *into;  /* An object's bytes are appended here, */
+    /* or passed to this, on any thread. It cannot be used with retries. */
+    void (*took)(struct s3_request *request, struct slice bytes);
+
+    struct s3_http {
+        const char *method, *url, *const *headers; /* The headers end with NULL. */
+        struct slice body;                         /* Its data is NULL if there is none. */
+        int status;                                /* -1: there was no response. */
+    } http;
+    uint64_t received_bytes; /* Through `into` or `took`. */
+    struct buf response;     /* Any other body. The caller frees it. */
+};
+
+struct s3_session {
+    struct env *env;
+    const struct bucket *bucket;
+    /* Send request->http, pass the response's body to s3_receive, and set its status. Without a
+     * response, write the cause to the session's message. */
+    int (*send)(struct s3_session *session, struct s3_request *request);
+    /* Wait before a retry; `slow` means that the user deserves a note. Requests are retried for 90
+     * s, or for a few seconds if the store has never responded. The daemons leave this NULL and
+     * make one attempt, because their clients and jobs repeat the whole operation. */
+    void (*pause)(struct s3_session *session, uint64_t ms, bool slow);
+    void (*failed)(struct s3_session *session); /* Called before each ERR_IO. May be NULL. */
+
+    int status;                  /* That of the latest request, */
+    char code[48], message[256]; /* and its error, which is printable. */
+    bool reached, unconditional; /* Private: the store has responded; it rejects If-None-Match. */
+};
+
+/* Sign the link with the current time, send the request, and wait for the response. A PUT gets a
+ * checksum, unless link.body_bytes marks it as one that a browser would make. */
+MUST_CHECK int s3_send(struct s3_session *session, struct bucket_link link,
+                       struct s3_request *request);
+/* Report that the latest response cannot be used. Returns ERR_IO. */
+int s3_reject(struct s3_session *session, const char *message);
+#define S3_UNEXPECTED "check that this is an S3 endpoint"
+#define S3_NO_BUCKET "files are stored in a bucket, but s3 = URL is not set on this front-end"
+
+/* For transports, on any thread. success: the status is 2xx. False: stop the transfer. */
+bool s3_receive(struct s3_request *request, bool success, struct slice bytes);
+
+#endif /* RAFT_S3_REQUEST_H_ */
