@@ -6,7 +6,7 @@ import sys
 if "IN_MOUNT_NAMESPACE" not in os.environ:  # The small disks are mounts.
     os.execvp("unshare", ["unshare", "--map-root-user", "--mount", "env", "IN_MOUNT_NAMESPACE=1", *sys.orig_argv])
 
-from kit import TESTED, ClusterCase, at, cli, main, run, watch
+from kit import TESTED, ClusterCase, at, cli, main, run, until, watch
 
 USERS = [f"user{i}" for i in range(12)]  # Their chats are spread over the partitions.
 ZONES = ["asia", "eu", "us"]
@@ -47,7 +47,8 @@ class Layout(ClusterCase):
         return [node["status"] for node in watch("status", "--json").ok().json["nodes"]]
 
     def replica_counts(self):
-        return {len(part["voters"]) for node in self.status() for part in node["partitions"] if part.get("leads")}
+        parts = [part for node in self.status() for part in node.get("partitions", [])]
+        return {len(part["voters"]) for part in parts if part.get("leads")}
 
     def small_disk(self, number):
         self.cluster.folder(number).mkdir()
@@ -104,7 +105,7 @@ class Layout(ClusterCase):
         self.assertEqual(voters, {2}, "an acknowledged message is on two disks")
         self.check_chats()
         self.enlarge(1)
-        self.assertEqual(self.replica_counts(), {3})
+        until(lambda: self.replica_counts() == {3}, "node 1 catches up")
         self.cluster.kill(2)
         self.check_chats()
 
