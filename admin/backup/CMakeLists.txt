@@ -7,6 +7,13 @@ target_sources(parley PRIVATE
   forget.c
   lineage.c
   list.c
+  objects/buckets.c
+  objects/copy.c
+  objects/inventory.c
+  objects/pool.c
+  objects/prune.c
+  objects/refill.c
+  objects/uploads.c
   remote.c
   revocations.c
   revocations_command.c

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
@@ -45,7 +46,7 @@ struct backup_options {
     struct folder_options folder;
     uint64_t rate_mib;
     bool quick, monthly, new_folder;
-    const char *settings;
+    const char *settings, *objects;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -63,6 +64,10 @@ static const struct command_option OPTIONS[] = {
     {"settings", "DIR",
      "Also back up the settings and secrets in DIR, such as /etc/parley (requires --key)",
      OPTION_NONEMPTY(backup_options, settings)},
+    {"objects", "DIR",
+     "Also back up cold history and uploads from the S3 buckets that logd.ini and chatd.ini in DIR "
+     "name",
+     OPTION_NONEMPTY(backup_options, objects)},
     {OPTION_GROUP(backup_options, folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -76,6 +81,7 @@ struct backing {
     struct env_file *lock; /* Of the folder; NULL: not taken. */
     struct backup backup;  /* What was there, and becomes the new one. */
     struct chain_reader reader;
+    struct object_copy objects;
     bool rolled_back; /* Nothing in the folder can be built on. */
     unsigned written_count;
     uint64_t written_bytes;
@@ -378,6 +384,7 @@ static int folder_take(struct backing *backing)
         backing->options->quick && !conditions_reported(backing->link, REPORT_BACKUP_DAMAGED, path);
     int rv = last_load(backing);
     if (rv != 0) return rv;
+    backing->objects.previous = backing->rolled_back ? 0 : backing->backup.number;
     backing->backup.number = numbers.any + 1;
     backing->backup.level = survey_level(&backing->survey);
     backing->backup.time_ms = env_wall_ms(env);
@@ -391,7 +398,8 @@ static int copy_rows(struct backing *backing)
     if (backing->rolled_back)
         fprintf(stderr,
                 "parley: warning: making a full backup, because the cluster has no record of the "
-                "last one: the cluster was rolled back or upgraded, or the folder was moved\n");
+                "last one: the cluster was rolled back or upgraded, its disk was full, or the "
+                "folder was moved\n");
     else
         rv = rollback_mark(&backing->folder, backing->backup.number, false);
     for (unsigned i = 0; i < backing->backup.parts_count && rv == 0; i++)
@@ -399,12 +407,32 @@ static int copy_rows(struct backing *backing)
     return rv == 0 ? rollback_mark(&backing->folder, backing->backup.number, true) : rv;
 }
 
+static int admit_object_bytes(void *backing, uint64_t bytes)
+{
+    rate_keep(backing, bytes);
+    return has_room(backing, bytes) ? 0 : fail_no_room(backing);
+}
+
+static int copy_objects(struct backing *backing)
+{
+    if (backing->options->objects[0] == '\0') return 0;
+    backing->since_ms = backing->sent_bytes = 0;
+    backing->objects = (struct object_copy){.folder = &backing->folder,
+                                            .backup = &backing->backup,
+                                            .previous = backing->objects.previous,
+                                            .settings = backing->options->objects,
+                                            .quick = backing->quick,
+                                            .admit = admit_object_bytes,
+                                            .arg = backing};
+    return object_copy_run(&backing->objects);
+}
+
 /* Whether this run has read every file that the backup needs. */
 static bool is_verified(const struct backing *backing)
 {
     for (unsigned i = 0; backing->quick && i < backing->backup.parts_count; i++)
         if (backing->backup.parts[i].links[0].number != backing->backup.number) return false;
-    return true;
+    return !backing->quick || backing->objects.copied_count == backing->objects.count;
 }
 
 static int record_success(struct backing *backing)
@@ -420,8 +448,8 @@ static int record_success(struct backing *backing)
 }
 
 /* The revocations come first, so that no backup is without them and a rollback is noticed; and
- * again before the list, because that may be hours later. Settings that cannot be read make the
- * command fail, but only after the data is safe. */
+ * again before the list, because that may be hours later. Settings or objects that cannot be read
+ * make the command fail, but only after the data is safe. */
 static int backup_make(struct backing *backing)
 {
     char path[BACKUP_PATH_BYTES];
@@ -435,6 +463,7 @@ static int backup_make(struct backing *backing)
     rv = revocations_update(folder, backing->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
                             &time_ms);
     if (rv == 0) rv = copy_rows(backing);
+    int objects_rv = rv == 0 ? copy_objects(backing) : 0;
     if (rv == 0) rv = revocations_update(folder, REVOCATIONS_WAIT, &time_ms);
     if (rv == 0) {
         backup_list_path(path, folder->path, backing->backup.number);
@@ -442,22 +471,28 @@ static int backup_make(struct backing *backing)
         if (err != 0) rv = folder_fail(folder, path, err);
     }
     record_end(backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
-    if (rv == 0) rv = record_success(backing);
+    if (rv == 0 && objects_rv == 0) rv = record_success(backing);
     if (rv == 0 && backing->options->settings[0] != '\0')
         rv = settings_save(folder, backing->backup.number, backing->options->settings);
-    return rv;
+    if (rv == 0 && objects_rv != 0)
+        output_note("parley: backup %" PRIu64 " was saved, but without all its S3 objects\n",
+                    backing->backup.number);
+    return rv != 0 ? rv : objects_rv;
 }
 
 static void backup_print(const struct backing *backing)
 {
     char time[DATE_TEXT_BYTES];
     const struct backup *backup = &backing->backup;
+    const struct object_copy *objects = &backing->objects;
     output_result(
-        json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:o}", "backup", (json_int_t)backup->number,
-                  "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
-                  (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-                  backing->written_count, "bytes", (json_int_t)backing->written_bytes, "folder",
-                  json_of_text(slice_str(backing->folder.path))),
+        json_pack(
+            "{s:I, s:o, s:I, s:i, s:i, s:I, s:o, s:o, s:o}", "backup", (json_int_t)backup->number,
+            "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
+            (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+            backing->written_count, "bytes", (json_int_t)backing->written_bytes, "folder",
+            json_of_text(slice_str(backing->folder.path)), "objects", json_of_uint(objects->count),
+            "objects_copied", json_of_uint(objects->copied_count)),
         "backup %" PRIu64
         " contains every write acknowledged before %s\n"
         "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
@@ -465,8 +500,13 @@ static void backup_print(const struct backing *backing)
         backing->written_count, PLURAL(backup->parts_count));
     if (backing->options->monthly) output_text("it is in %s\n", backing->folder.path);
     struct hot_rule rules[HOT_KINDS];
-    if (hot_rules_read(backing->link, rules) == 0 && hot_rules_any(rules))
-        output_text("cold history is not copied: a restore needs its bucket too\n");
+    if (backing->options->objects[0] != '\0')
+        output_text("it includes %" PRIu64 " S3 object%s; copied %" PRIu64 ", %s\n",
+                    PLURAL(objects->count), objects->copied_count,
+                    SIZE_TEXT(objects->copied_bytes));
+    else if (hot_rules_read(backing->link, rules) == 0 && hot_rules_any(rules))
+        output_text(
+            "cold history is not copied without --objects: a restore needs its bucket too\n");
 }
 
 static int nodes_check(const struct backing *backing)

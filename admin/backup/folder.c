@@ -45,11 +45,16 @@ static bool is_readable(const char *path)
     return stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && access(path, R_OK) == 0;
 }
 
+bool folder_is_other_key(const struct backup_folder *folder, const char *path, int err)
+{
+    return err == ERR_PERM && (folder->remote != NULL || is_readable(path));
+}
+
 int folder_fail(const struct backup_folder *folder, const char *path, int err)
 {
     if (err == ERR_IO && folder->remote != NULL && remote_why(folder->remote)[0] != '\0')
         return cli_fail(EXIT_FAILED, "%s: %s", folder->path, remote_why(folder->remote));
-    if (err == ERR_PERM && (folder->remote != NULL || is_readable(path)))
+    if (folder_is_other_key(folder, path, err))
         return cli_fail(EXIT_FAILED, "%s: %s", path,
                         folder->key.given ? "--key does not match: the file was encrypted with a "
                                             "different key, or is not encrypted"
@@ -143,6 +148,7 @@ int folder_find(const struct folder_options *options, struct cli_link *link, con
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the folder name is empty");
     int rv = options->key[0] == '\0' ? 0 : key_read(options->key, &out->key);
     if (rv != 0) return rv;
+    out->named_key = out->key;
     rv = strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0
              ? remote_find(options, link, name, out)
              : local_find(options, name, out);
@@ -227,7 +233,7 @@ void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t num
 
 struct numbered_files {
     const char *suffix;
-    struct buf numbers; /* A u64 for each. */
+    struct buf numbers; /* An array of uint64_t. */
 };
 
 static void numbered_file_add(void *arg, const char *name)
@@ -235,33 +241,48 @@ static void numbered_file_add(void *arg, const char *name)
     struct numbered_files *files = arg;
     size_t digits = strspn(name, "0123456789");
     if (digits >= 8 && strcmp(name + digits, files->suffix) == 0)
-        buf_u64(&files->numbers, strtoull(name, NULL, 10));
+        buf_put(&files->numbers, &(uint64_t){strtoull(name, NULL, 10)}, sizeof(uint64_t));
+}
+
+static int number_order(const void *a, const void *b)
+{
+    uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
+    return x < y ? -1 : x > y;
+}
+
+int folder_list_files(const struct backup_folder *folder, const char *dir, const char *suffix,
+                      struct folder_numbers *out)
+{
+    struct numbered_files files = {.suffix = suffix};
+    int err = env_dir_list(folder->env, dir, numbered_file_add, &files);
+    *out =
+        (struct folder_numbers){(void *)files.numbers.data, files.numbers.len / sizeof(uint64_t)};
+    if (out->count > 0) qsort(out->numbers, out->count, sizeof(uint64_t), number_order);
+    return err;
 }
 
 int folder_newest_file(const struct backup_folder *folder, const char *dir, const char *suffix,
                        uint64_t last, uint64_t *number)
 {
-    struct numbered_files files = {.suffix = suffix};
-    int err = env_dir_list(folder->env, dir, numbered_file_add, &files);
+    struct folder_numbers found;
+    int err = folder_list_files(folder, dir, suffix, &found);
     *number = 0;
-    for (struct reader r = reader_of(buf_bytes(&files.numbers)); reader_left(&r) > 0;) {
-        uint64_t found = read_u64(&r);
-        if (found > *number && found <= last) *number = found;
-    }
-    buf_free(&files.numbers);
+    for (size_t i = 0; i < found.count && found.numbers[i] <= last; i++)
+        *number = found.numbers[i];
+    free(found.numbers);
     return err;
 }
 
 int folder_delete_files(const struct backup_folder *folder, const char *dir, const char *suffix)
 {
     char path[BACKUP_PATH_BYTES];
-    struct numbered_files files = {.suffix = suffix};
-    int err = env_dir_list(folder->env, dir, numbered_file_add, &files);
-    for (struct reader r = reader_of(buf_bytes(&files.numbers)); err == 0 && reader_left(&r) > 0;) {
-        folder_file_path(path, dir, read_u64(&r), suffix);
+    struct folder_numbers found;
+    int err = folder_list_files(folder, dir, suffix, &found);
+    for (size_t i = 0; i < found.count && err == 0; i++) {
+        folder_file_path(path, dir, found.numbers[i], suffix);
         err = env_unlink(folder->env, path);
     }
-    buf_free(&files.numbers);
+    free(found.numbers);
     return err == 0 || err == ERR_NOT_FOUND ? 0 : folder_fail(folder, dir, err);
 }
 

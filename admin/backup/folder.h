@@ -19,9 +19,10 @@ struct backup_folder {
     char path[CLI_PATH_BYTES]; /* Absolute, or s3://BUCKET/NAME. */
     size_t root_len;           /* The part of path that was named; folder_enter adds the rest. */
     struct sealed_key key;
-    struct cli_link *link; /* Borrowed. */
-    struct env *env;       /* By which its files are reached. */
-    struct remote *remote; /* NULL: they are on this machine. */
+    struct sealed_key named_key; /* As --key gave it; `key` differs in a folder that 0.2 began. */
+    struct cli_link *link;       /* Borrowed. */
+    struct env *env;             /* By which its files are reached. */
+    struct remote *remote;       /* NULL: they are on this machine. */
 };
 
 /* The folder of this name. link: its loop alone is used, until folder_close,
@@ -35,6 +36,13 @@ void folder_enter(struct backup_folder *folder, const char *subfolder);
 /* Numbered files other than the backups' own, such as dir/00000007.settings. */
 void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,
                       const char *suffix);
+/* List their numbers in ascending order; the caller frees them in any case. 0 or an ERR_*. */
+struct folder_numbers {
+    uint64_t *numbers;
+    size_t count;
+};
+MUST_CHECK int folder_list_files(const struct backup_folder *folder, const char *dir,
+                                 const char *suffix, struct folder_numbers *out);
 /* Find the highest number up to `last`, which is 0 if there is none. Returns 0 or an ERR_*. */
 MUST_CHECK int folder_newest_file(const struct backup_folder *folder, const char *dir,
                                   const char *suffix, uint64_t last, uint64_t *number);
@@ -44,7 +52,9 @@ MUST_CHECK int folder_delete_files(const struct backup_folder *folder, const cha
 /* Whether err means that one file is missing or damaged, rather than that the key is wrong or the
  * store is unreachable. */
 bool folder_is_damage(const struct backup_folder *folder, int err);
-/* Report such a file on stderr, and what the command does about it. */
+/* Whether err means that the file at path needs another key, or none. */
+bool folder_is_other_key(const struct backup_folder *folder, const char *path, int err);
+/* Report a damaged file on stderr, and what the command does about it. */
 void folder_warn(const char *path, int err, const char *consequence);
 
 /* Load the newest readable list that is no later than until_ms (0: any time); the caller frees it.

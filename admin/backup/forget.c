@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/objects/prune.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/settings.h"
 #include "admin/backup/thinning.h"
@@ -42,6 +43,7 @@ struct forgetting {
     struct series series;
     struct thinning_backup *backups; /* Oldest first. Owned. */
     size_t count;
+    uint64_t objects_count; /* Copies of S3 objects that were deleted. */
 };
 
 /* ---- what there is ---- */
@@ -169,6 +171,7 @@ static int empty_folder(const struct backup_folder *folder, const struct thinnin
     backup_tidy(folder->env, folder->path);
     int rv = delete_rows(folder, backups, count, UINT64_MAX);
     if (rv == 0) rv = settings_delete(folder);
+    if (rv == 0) rv = prune_inventories(folder, backups, count);
     if (rv == 0) rv = revocations_delete(folder);
     if (rv == 0) rv = delete_lists(folder, backups, count);
     snprintf(lock, sizeof(lock), "%s/LOCK", folder->path);
@@ -176,17 +179,26 @@ static int empty_folder(const struct backup_folder *folder, const struct thinnin
     return rv;
 }
 
-/* backups: those of one folder. A damaged list that is kept may need any of the files. */
+/* A damaged list that is kept may need any of the files. */
+static int delete_dropped(const struct backup_folder *folder,
+                          const struct thinning_backup backups[], size_t count)
+{
+    int rv = delete_lists(folder, backups, count);
+    if (rv == 0) rv = prune_inventories(folder, backups, count);
+    for (size_t i = 0; i < count; i++)
+        if (backups[i].kept && backups[i].damaged) return rv;
+    return rv != 0 ? rv : delete_rows(folder, backups, count, backups[count - 1].number);
+}
+
+/* backups: those of one folder. */
 static int thin_folder(struct backup_folder *folder, const struct thinning_backup backups[],
                        size_t count)
 {
     struct backup_numbers now = {0};
     struct env_file *lock;
-    bool any_kept = false, needs_all = false;
-    for (size_t i = 0; i < count; i++) {
+    bool any_kept = false;
+    for (size_t i = 0; i < count; i++)
         any_kept |= backups[i].kept;
-        needs_all |= backups[i].kept && backups[i].damaged;
-    }
     folder_enter(folder, backups[0].subfolder);
     int err = env_dir_lock(folder->env, folder->path, &lock), rv = 0;
     if (err == 0 && (err = backup_numbers(folder->env, folder->path, &now)) != 0)
@@ -196,8 +208,8 @@ static int thin_folder(struct backup_folder *folder, const struct thinning_backu
         output_note("parley: skipping %s, because a backup is writing to it\n", folder->path);
     else if (!any_kept)
         rv = empty_folder(folder, backups, count);
-    else if ((rv = delete_lists(folder, backups, count)) == 0 && !needs_all)
-        rv = delete_rows(folder, backups, count, now.list);
+    else
+        rv = delete_dropped(folder, backups, count);
     if (err == 0) env_file_close(folder->env, lock);
     return rv;
 }
@@ -210,7 +222,7 @@ static int thin_all(struct forgetting *all)
             end++;
         rv = thin_folder(&all->folder, all->backups + first, end - first);
     }
-    return rv;
+    return rv != 0 || all->count == 0 ? rv : prune_pool(&all->folder, &all->objects_count);
 }
 
 /* ---- the command ---- */
@@ -244,8 +256,11 @@ static int forget(struct forgetting *all, const struct forget_options *options)
                              PLURAL(dropped), kept);
     if (rv == 0 && !options->dry_run) rv = thin_all(all);
     if (rv != 0) return rv;
-    return output_result(json_pack("{s:b, s:o, s:o}", "dry_run", options->dry_run, "deleted",
-                                   json_of_uint(dropped), "kept", json_of_uint(kept)),
+    if (all->objects_count > 0)
+        output_text("deleted the copies of %" PRIu64 " S3 object%s\n", PLURAL(all->objects_count));
+    return output_result(json_pack("{s:b, s:o, s:o, s:o}", "dry_run", options->dry_run, "deleted",
+                                   json_of_uint(dropped), "kept", json_of_uint(kept),
+                                   "objects_deleted", json_of_uint(all->objects_count)),
                          "%s %" PRIu64 " backup%s, and %s %zu\n",
                          options->dry_run ? "would delete" : "deleted", PLURAL(dropped),
                          options->dry_run ? "keep" : "kept", kept);

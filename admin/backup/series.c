@@ -35,12 +35,32 @@ static int name_order(const void *a, const void *b)
     return months != 0 ? months : x != y ? (x < y ? -1 : 1) : strcmp(a, b);
 }
 
+static bool is_month(const char *name)
+{
+    return strlen(name) < SERIES_NAME_BYTES &&
+           (fnmatch(MONTH_PATTERN, name, 0) == 0 || fnmatch(MONTH_PATTERN ".?*", name, 0) == 0);
+}
+
+void series_leave_month(struct backup_folder *folder)
+{
+    char *path = folder->path, *real = folder->remote == NULL ? realpath(path, NULL) : NULL;
+    if (path[folder->root_len] != '\0') {
+        path[folder->root_len] = '\0';
+    } else {
+        /* The month may have been named as "." or through a link. */
+        if (real != NULL && strlen(real) + SERIES_NAME_BYTES < sizeof(folder->path))
+            memcpy(path, real, strlen(real) + 1);
+        char *slash = strrchr(path, '/');
+        if (slash > path && slash[-1] != '/' && is_month(slash + 1)) *slash = '\0';
+        folder->root_len = strlen(path);
+    }
+    free(real);
+}
+
 static void add_name(void *arg, const char *name)
 {
     struct series *series = arg;
-    if (strlen(name) >= SERIES_NAME_BYTES ||
-        (fnmatch(MONTH_PATTERN, name, 0) != 0 && fnmatch(MONTH_PATTERN ".?*", name, 0) != 0))
-        return;
+    if (!is_month(name)) return;
     series->names = mem_resize(series->names, (series->count + 1) * SERIES_NAME_BYTES);
     memcpy(series->names[series->count++], name, strlen(name) + 1);
 }
@@ -55,7 +75,7 @@ static size_t count_until(const struct series *series, int64_t time_ms)
     return count;
 }
 
-static int list_all(const struct backup_folder *folder, struct series *out)
+int series_list_all(const struct backup_folder *folder, struct series *out)
 {
     *out = (struct series){0};
     int err = folder->remote != NULL
@@ -91,7 +111,7 @@ static int choose_own_or_series(const struct backup_folder *folder, struct serie
 
 int series_list(const struct backup_folder *folder, struct series *out)
 {
-    int rv = list_all(folder, out);
+    int rv = series_list_all(folder, out);
     if (rv != 0 || out->count == 0) return rv;
     size_t past = count_until(out, env_wall_ms(folder->link->env));
     if (past > 0 && past < out->count)
@@ -249,7 +269,7 @@ int series_enter_current(struct backup_folder *folder, bool fresh)
     int err = lineage_read(folder->link, lineage);
     if (err != 0) return cli_fail(EXIT_FAILED, "cannot read from the cluster: %s", err_text(err));
     err = env_dir_make(folder->env, folder->path);
-    int rv = err != 0 ? folder_fail(folder, folder->path, err) : list_all(folder, &series);
+    int rv = err != 0 ? folder_fail(folder, folder->path, err) : series_list_all(folder, &series);
     if (rv == 0) {
         series.count = count_until(&series, env_wall_ms(folder->link->env));
         current_month(folder, &series, month);

@@ -21,6 +21,10 @@ struct series {
 /* List the subfolders. There are none if the folder has newer backups of its own. Those of future
  * months come from a wrong clock, and are left out unless there are no others. */
 MUST_CHECK int series_list(const struct backup_folder *folder, struct series *out);
+/* The same without leaving any out. */
+MUST_CHECK int series_list_all(const struct backup_folder *folder, struct series *out);
+/* If the folder is a month, go up to its series, even if the month itself was named. */
+void series_leave_month(struct backup_folder *folder);
 
 /* Whether somebody has renamed this subfolder, as to 2026-12.keep. It is then only read. */
 bool series_is_set_aside(const char *name);

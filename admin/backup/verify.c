@@ -2,13 +2,17 @@
  * contacts the cluster only with --record. */
 #include "admin/backup/verify.h"
 
+#include <stdlib.h>
+
 #include "admin/backup/chain.h"
 #include "admin/backup/chain_pieces.h"
+#include "admin/backup/objects/pool.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/series.h"
 #include "admin/backup/settings.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/size_text.h"
 #include "admin/cluster/conditions.h"
 #include "admin/cold/check.h"
 
@@ -95,6 +99,37 @@ static int files_verify(struct chain_reader *reader, struct chain_pieces *pieces
     return rv;
 }
 
+/* The copies of S3 objects in a backup. */
+struct copies {
+    bool included;
+    uint64_t count, bytes;
+};
+
+static int copies_verify(const struct backup_folder *folder, uint64_t number, struct copies *out,
+                         bool *damaged)
+{
+    struct inventory inventory = {0};
+    struct pool pool;
+    pool_init(&pool, folder);
+    int err = pool_load_inventory(&pool, folder->path, number, &inventory);
+    if (err == ERR_NOT_FOUND) return 0;
+    int rv = err == 0 ? 0 : pool_fail(&pool, err);
+    *out = (struct copies){.included = true, .count = inventory.count};
+    for (size_t i = 0; i < inventory.count && (err == 0 || folder_is_damage(folder, err)); i++) {
+        output_progress("checking objects: %s so far", SIZE_TEXT(out->bytes));
+        err = pool_check(&pool, &inventory.entries[i].id, &out->bytes);
+        if (err != 0) rv = pool_fail(&pool, err);
+    }
+    free(inventory.entries);
+    *damaged = rv != 0 && (err == 0 || folder_is_damage(folder, err));
+    if (!*damaged || output_is_json()) return rv;
+    return cli_fail(rv,
+                    "backup %" PRIu64
+                    " in %s cannot restore all its S3 objects. To copy them again, run `parley "
+                    "backup` with --objects and without --quick",
+                    number, folder->path);
+}
+
 static int verify(const struct backup_folder *folder, const struct backup *backup,
                   int64_t revocations_ms, bool record, struct cold *cold, bool *damaged)
 {
@@ -102,6 +137,7 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     struct chain_reader reader = {
         .folder = folder, .backup = backup, .each_row = chain_pieces_row, .arg = &cold->pieces};
     char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];
+    struct copies copies = {0};
     unsigned files_count = 0;
     uint64_t bytes = 0;
     cold->pieces = (struct chain_pieces){.each = piece_found, .arg = cold};
@@ -110,21 +146,26 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
                          files_verify(&reader, &cold->pieces, &files_count, &bytes, damaged));
     chain_pieces_reset(&cold->pieces);
     if (rv == 0) rv = settings_verify(folder, backup->number);
+    if (rv == 0) rv = copies_verify(folder, backup->number, &copies, damaged);
     if (rv == 0 && record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
-    output_result(json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b}", "backup",
-                            (json_int_t)backup->number, "cluster",
-                            json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
-                            (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-                            files_count, "bytes", (json_int_t)bytes, "revocations_ms",
-                            (json_int_t)revocations_ms, "cold_records",
-                            json_of_uint(cold->check.records), "cold_checked", cold->checked),
-                  "backup %" PRIu64 " is intact: %" PRIu64
-                  " file%s, %.1f MB, with every write acknowledged before %s\n"
-                  "a restore will preserve deletions and revocations made before %s\n",
-                  backup->number, PLURAL(files_count), (double)bytes / 1e6,
-                  date_text(backup->time_ms, time), date_text(revocations_ms, revoked));
-    if (cold->check.records > 0)
+    output_result(
+        json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b, s:o}", "backup",
+                  (json_int_t)backup->number, "cluster",
+                  json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
+                  (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+                  files_count, "bytes", (json_int_t)bytes, "revocations_ms",
+                  (json_int_t)revocations_ms, "cold_records", json_of_uint(cold->check.records),
+                  "cold_checked", cold->checked, "objects", json_of_uint(copies.count)),
+        "backup %" PRIu64 " is intact: %" PRIu64
+        " file%s, %.1f MB, with every write acknowledged before %s\n"
+        "a restore will preserve deletions and revocations made before %s\n",
+        backup->number, PLURAL(files_count), (double)bytes / 1e6, date_text(backup->time_ms, time),
+        date_text(revocations_ms, revoked));
+    if (copies.included)
+        output_text("it includes %" PRIu64 " S3 object%s, %s\n", PLURAL(copies.count),
+                    SIZE_TEXT(copies.bytes));
+    if (cold->check.records > 0 && (cold->checked || !copies.included))
         output_text("it needs %" PRIu64 " cold record%s from the bucket: %s\n",
                     PLURAL(cold->check.records),
                     cold->checked ? "all are intact"
@@ -186,7 +227,8 @@ const struct command COMMAND_BACKUP_VERIFY = {
     .summary = "Check that the latest backup can be restored",
     .details =
         "The command reads every byte that a restore would read, and lists each damaged file. It "
-        "contacts the cluster only with --record, and checks cold history only with --cold-bucket.",
+        "contacts the cluster only with --record, and the cold history bucket only with "
+        "--cold-bucket.",
     .example = "parley backup verify /var/backups/parley --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(verify_options, OPTIONS),

@@ -3,9 +3,9 @@
 
 #include "admin/cluster/cold_nodes.h"
 #include "log/base/bytes.h"
-#include "log/stream/row.h"
 
-enum { HTTP_PARTIAL = 206, HTTP_BAD_RANGE = 416 };
+/* The nodes' credentials need not allow multipart uploads, so a cold object goes in one request. */
+enum { SINGLE_PUT_BYTES = 2 * COLD_OBJECT_BYTES };
 
 static int set_bucket(struct objects *objects, struct cold_options options,
                       const struct survey *survey)
@@ -18,13 +18,7 @@ static int set_bucket(struct objects *objects, struct cold_options options,
     }
     if (options.url == NULL)
         return cli_fail(EXIT_FAILED, "no node has a bucket: pass --cold-bucket URL");
-    int rv = cold_options_parse(&options, bucket, &objects->s3.proxy);
-    if (rv != 0) return rv;
-    /* Only the root of a bucket can be listed, so a folder becomes part of each key. */
-    char *slash = strchr(bucket->path + 1, '/');
-    buf_str(&objects->folder, slash != NULL ? slash + 1 : "");
-    if (slash != NULL) slash[1] = '\0';
-    return 0;
+    return cold_options_parse(&options, bucket, &objects->s3.proxy);
 }
 
 int objects_open(struct objects *objects, struct cli_link *link, const struct cold_options *options,
@@ -40,7 +34,6 @@ int objects_open(struct objects *objects, struct cli_link *link, const struct co
 void objects_close(struct objects *objects)
 {
     s3_client_close(&objects->s3);
-    buf_free(&objects->folder);
     *objects = (struct objects){0};
 }
 
@@ -49,40 +42,66 @@ const char *objects_why(const struct objects *objects, int err)
     return err == ERR_IO && objects->s3.why[0] != '\0' ? objects->s3.why : err_text(err);
 }
 
-/* The caller frees the result. */
-static struct buf key_of(const struct objects *objects, const struct cold_name *name)
+int objects_read(struct objects *objects, const char *key, uint64_t offset, uint64_t bytes,
+                 struct buf *out)
 {
-    char text[COLD_NAME_TEXT_BYTES];
-    struct buf key = {0};
-    cold_name_text(name, text);
-    buf_append(&key, buf_bytes(&objects->folder));
-    buf_str(&key, text);
-    return key;
+    CHECK(bytes <= S3_RANGE_BYTES);
+    out->len = 0;
+    return s3_get(&objects->s3.session, slice_str(key), offset, bytes, out);
 }
 
-int objects_read(struct objects *objects, const struct cold_name *name, uint64_t offset,
-                 uint64_t bytes, struct buf *out)
+struct part_source {
+    int (*next)(void *arg, struct slice *out);
+    void *arg;
+    struct buf part;
+    struct slice rest; /* What follows the part; empty at the end. */
+};
+
+static int next_part(struct part_source *source, size_t bytes)
 {
-    struct buf key = key_of(objects, name);
-    struct s3_exchange exchange = {.request = {.from = offset, .to = offset + bytes}, .into = out};
-    CHECK(bytes <= S3_RANGE_BYTES);
-    int err = s3_ask(&objects->s3, &exchange,
-                     (struct bucket_link){.method = "GET", .object = buf_bytes(&key)});
-    int status = exchange.request.http.status;
-    if (err == ERR_IO && status == HTTP_BAD_RANGE) { /* The object was truncated. */
-        objects->s3.why[0] = '\0';
-        out->len = 0;
-        err = 0;
-    } else if (err == 0 && status != HTTP_PARTIAL && offset > 0 && out->len > 0) {
-        err = s3_fail(&objects->s3, &exchange.request); /* It ignored the range. */
+    for (source->part.len = 0;;) {
+        int err = source->rest.len == 0 ? source->next(source->arg, &source->rest) : 0;
+        size_t room = bytes - source->part.len;
+        if (err != 0 || source->rest.len == 0 || room == 0) return err;
+        size_t taken = source->rest.len < room ? source->rest.len : room;
+        buf_put(&source->part, source->rest.data, taken);
+        source->rest = slice_from(source->rest, taken);
     }
-    s3_exchange_end(&exchange);
-    buf_free(&key);
+}
+
+/* source has the first part. */
+static int write_parts(struct s3_session *session, struct slice key, struct part_source *source)
+{
+    struct buf id = {0};
+    int err = s3_multipart_begin(session, key, &id);
+    struct s3_multipart upload = {.key = key, .id = buf_bytes(&id), .part_bytes = source->part.len};
+    for (unsigned number = 1; err == 0; number++) {
+        upload.bytes += source->part.len;
+        err = s3_multipart_put(session, upload, number, buf_bytes(&source->part));
+        if (err != 0 || source->rest.len == 0) break;
+        err = next_part(source, upload.part_bytes);
+    }
+    if (err == 0) err = s3_multipart_complete(session, upload, NULL, NULL);
+    if (err != 0 && id.len > 0) (void)!s3_multipart_abort(session, key, upload.id);
+    buf_free(&id);
+    return err;
+}
+
+int objects_write(struct objects *objects, const char *key, uint64_t bytes,
+                  int (*next)(void *arg, struct slice *out), void *arg)
+{
+    struct s3_session *session = &objects->s3.session;
+    struct part_source source = {.next = next, .arg = arg};
+    int err =
+        next_part(&source, bytes <= SINGLE_PUT_BYTES ? SINGLE_PUT_BYTES : s3_part_bytes(bytes));
+    if (err == 0)
+        err = source.rest.len == 0 ? s3_put(session, slice_str(key), buf_bytes(&source.part), false)
+                                   : write_parts(session, slice_str(key), &source);
+    buf_free(&source.part);
     return err;
 }
 
 struct key_filter {
-    const struct objects *objects;
     uint64_t cluster;
     void (*each)(void *arg, const struct cold_name *name, uint64_t bytes);
     void *arg;
@@ -91,10 +110,8 @@ struct key_filter {
 static void key_listed(void *arg, const char *key, uint64_t bytes)
 {
     const struct key_filter *filter = arg;
-    struct slice folder = buf_bytes(&filter->objects->folder);
     struct cold_name name;
-    if (slice_begins(slice_str(key), folder) &&
-        cold_name_parse(slice_str(key + folder.len), &name) && name.cluster == filter->cluster)
+    if (cold_name_parse(slice_str(key), &name) && name.cluster == filter->cluster)
         filter->each(filter->arg, &name, bytes);
 }
 
@@ -102,20 +119,14 @@ int objects_list(struct objects *objects, uint64_t cluster,
                  void (*each)(void *arg, const struct cold_name *name, uint64_t bytes), void *arg)
 {
     struct buf prefix = {0};
-    buf_append(&prefix, buf_bytes(&objects->folder));
     buf_printf(&prefix, "%016" PRIx64 "/", cluster);
     int err = s3_list(&objects->s3, buf_bytes(&prefix), key_listed,
-                      &(struct key_filter){objects, cluster, each, arg});
+                      &(struct key_filter){cluster, each, arg});
     buf_free(&prefix);
     return err;
 }
 
-int objects_delete(struct objects *objects, const struct cold_name *name)
+int objects_delete(struct objects *objects, const char *key)
 {
-    struct buf key = key_of(objects, name);
-    int err =
-        s3_tell(&objects->s3, (struct bucket_link){.method = "DELETE", .object = buf_bytes(&key)},
-                (struct slice){NULL, 0});
-    buf_free(&key);
-    return err == ERR_NOT_FOUND ? 0 : err;
+    return s3_delete(&objects->s3.session, slice_str(key));
 }

@@ -1,4 +1,5 @@
-/* admin/cold/objects.h -- direct access to the bucket that holds cold history.
+/* admin/cold/objects.h -- direct access to the bucket that holds cold history, or to that of
+ * uploads.
  *
  * Owns:   its connections. Borrows: the link, whose loop it runs.
  * Errors: ERR_IO: the bucket is unusable, and objects_why has the cause. */
@@ -11,8 +12,7 @@
 #include "log/cold/object.h"
 
 struct objects {
-    struct s3_client s3; /* Private, as is the rest. */
-    struct buf folder;   /* What all keys start with. */
+    struct s3_client s3; /* Private. */
 };
 
 /* survey supplies the URL and the region unless the options do. It may be NULL if they have a URL.
@@ -25,13 +25,17 @@ const char *objects_why(const struct objects *objects, int err);
 
 /* Replace out with a range of at most S3_RANGE_BYTES. It is shorter if the object ends before.
  * ERR_NOT_FOUND: the object is missing. */
-MUST_CHECK int objects_read(struct objects *objects, const struct cold_name *name, uint64_t offset,
+MUST_CHECK int objects_read(struct objects *objects, const char *key, uint64_t offset,
                             uint64_t bytes, struct buf *out);
+/* Store an object of about this many bytes. `next` supplies them, and then an empty slice. If it
+ * fails, nothing is stored, and its error is returned. */
+MUST_CHECK int objects_write(struct objects *objects, const char *key, uint64_t bytes,
+                             int (*next)(void *arg, struct slice *out), void *arg);
 /* Call each for the objects that this cluster wrote. Any other key in the bucket is ignored. */
 MUST_CHECK int objects_list(struct objects *objects, uint64_t cluster,
                             void (*each)(void *arg, const struct cold_name *name, uint64_t bytes),
                             void *arg);
 /* Deleting a missing object succeeds. */
-MUST_CHECK int objects_delete(struct objects *objects, const struct cold_name *name);
+MUST_CHECK int objects_delete(struct objects *objects, const char *key);
 
 #endif /* ADMIN_COLD_OBJECTS_H_ */

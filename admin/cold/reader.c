@@ -69,8 +69,10 @@ static int read_sorted(struct piece_reader *reader, struct entry *const sorted[]
         const struct cold_piece *first = &sorted[at]->view.piece;
         uint64_t end;
         size_t next = at + neighbors_count(sorted + at, count - at, &end);
-        int err = objects_read(reader->objects, &first->object, first->offset, end - first->offset,
-                               &reader->range);
+        char key[COLD_NAME_TEXT_BYTES];
+        cold_name_text(&first->object, key);
+        int err =
+            objects_read(reader->objects, key, first->offset, end - first->offset, &reader->range);
         if (err != 0 && err != ERR_NOT_FOUND) return err;
         for (; at < next; at++)
             sorted[at]->state =

@@ -146,13 +146,13 @@ static int delete_or_note(struct sweep *sweep)
             object->noted_ms != 0 && object->noted_ms < earlier_ms - sweep->options->after_ms;
         struct tally *tally = object->used ? &sweep->used : due ? &sweep->deleted : &sweep->waiting;
         bool changes = !sweep->options->dry_run && !object->used && (due || object->noted_ms == 0);
-        if (changes && due) err = objects_delete(&sweep->objects, &object->name);
+        cold_name_text(&object->name, name);
+        if (changes && due) err = objects_delete(&sweep->objects, name);
         if (err != 0) break;
         tally->objects++;
         tally->bytes += object->bytes;
         if (!changes) continue;
         output_progress("sweeping: %" PRIu64 " object%s deleted", PLURAL(sweep->deleted.objects));
-        cold_name_text(&object->name, name);
         db_set_or_drop(batch.txn, db_name(sweep->task, COLD_UNUSED, slice_str(name)),
                        due ? slice_str("") : db_time(sweep->task, later_ms));
         if (batch.txn->txn.sets_count == NOTES_MAX) err = batch_flush(&batch);

@@ -24,11 +24,12 @@ static int verify(struct cli_link *link, struct objects *objects, bool own)
         return EXIT_FINE;
     }
     fflush(stdout);
-    int rv = cli_fail(EXIT_FAILED,
-                      "%" PRIu64 " of %" PRIu64 " cold records are lost, in %" PRIu64
-                      " chat%s: restore the objects from the bucket's earlier versions or its "
-                      "replica, then run `parley cold verify` again",
-                      check.lost_records, check.records, PLURAL(check.lost_streams));
+    int rv = cli_fail(
+        EXIT_FAILED,
+        "%" PRIu64 " of %" PRIu64 " cold records are lost, in %" PRIu64
+        " chat%s: restore the objects from the bucket's earlier versions or its "
+        "replica, or with `parley backup restore-objects`, then run `parley cold verify` again",
+        check.lost_records, check.records, PLURAL(check.lost_streams));
     return own ? conditions_report_failure(link, REPORT_COLD_LOST, "", rv) : rv;
 }
 

@@ -178,6 +178,8 @@ static int restore_finish(struct restoring *restoring)
     if (err == 0) err = hush(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);
+    rv = refill_uploads(&restoring->refill);
+    if (rv != 0) return rv;
     put_u64(cluster, client_cluster(link->client));
     return mark_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
 }
@@ -283,7 +285,7 @@ static void cold_warn(struct restoring *restoring)
             stderr,
             "parley: warning: cold history is unreadable until every node has the old cluster's "
             "cold-bucket setting\n");
-    else
+    else if (!restoring->refill.active)
         output_text("cold history is still in the bucket: check it with `parley cold verify`\n");
     survey_free(&survey);
 }
@@ -432,6 +434,8 @@ int restore_run(struct restoring *restoring)
     int rv = plan_close(restoring);
     if (rv == 0) rv = parts_choose(restoring);
     if (rv == 0) rv = revocations_take(restoring);
+    if (rv == 0)
+        rv = refill_open(&restoring->refill, &restoring->folder, restoring->options.objects);
     if (rv == 0) rv = unfinished_find(restoring, &unfinished);
     if (rv == 0 && !unfinished) rv = cluster_form(restoring);
     if (rv == 0) rv = form_wait_leaders(&restoring->link, NULL, NULL);
@@ -439,10 +443,12 @@ int restore_run(struct restoring *restoring)
     if (rv == 0) rv = restore_await_replicas(restoring);
     if (rv == 0) rv = restore_layout_save(restoring);
     if (rv == 0) rv = nodes_retire(restoring);
+    if (rv == 0) rv = refill_cold(&restoring->refill);
     if (rv == 0) rv = restore_finish(restoring);
     if (rv != 0) return rv;
-    output_json(result_json(restoring));
+    output_json(refill_json(&restoring->refill, result_json(restoring)));
     if (!output_is_json()) result_print(restoring);
+    refill_print(&restoring->refill);
     cold_warn(restoring);
     return 0;
 }
@@ -460,6 +466,7 @@ void restore_close(struct restoring *restoring)
     for (unsigned i = 0; i < restoring->nodes_count; i++)
         offline_close(&restoring->nodes[i]);
     free(restoring->nodes);
+    refill_close(&restoring->refill);
     folder_close(&restoring->folder);
     cli_close(&restoring->link);
     revocations_free(&restoring->revocations);
@@ -478,6 +485,10 @@ static const struct command_option OPTIONS[] = {
      "Reapply the deletions and access revocations that a newer backup folder records; with "
      "'none', data deleted after the backup comes back",
      OPTION_NONEMPTY(restore_options, revocations)},
+    {"objects", "DIR",
+     "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
+     "DIR name",
+     OPTION_NONEMPTY(restore_options, objects)},
     {"salvage", NULL,
      "Restore whatever is readable; damaged partitions may be out of date or empty",
      OPTION_FLAG(restore_options, salvage)},

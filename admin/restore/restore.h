@@ -7,6 +7,7 @@
 #ifndef ADMIN_RESTORE_RESTORE_H_
 #define ADMIN_RESTORE_RESTORE_H_
 
+#include "admin/backup/objects/refill.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/transfer.h"
 #include "admin/cluster/bootstrap.h"
@@ -15,6 +16,7 @@
 struct restore_options {
     struct folder_options folder;
     const char *revocations; /* Their folder, or "none"; empty: the backup's. */
+    const char *objects;     /* The folder with the buckets' settings; may be NULL or empty. */
     bool salvage;
     int64_t until_ms;    /* Only `parley restore` sets it. */
     uint64_t partitions; /* In the new cluster; 0: as many as the old one had. */
@@ -38,6 +40,7 @@ struct restoring {
     unsigned nodes_count;
     struct revocations revocations; /* time_ms 0: none are wanted. */
     struct redone redone;
+    struct refill refill;
     unsigned parts_count;      /* In the new cluster. */
     unsigned place;            /* In cli->nodes: the node that is being filled. */
     bool too_small[NODES_MAX]; /* Indexed like cli->nodes: its disk cannot hold its share. */

@@ -76,6 +76,7 @@ class Server(unittest.TestCase):
         server.STATE.mkdir(parents=True)
         self.enterContext(mock.patch("shutil.chown"))
         server.configure_backups(argparse.Namespace(**vars(options)))
+        server.change(server.BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [str(server.ETC)]})
         for name, text in {"server.ini": "host = chat.example.org", "logd.ini": "client = 192.0.2.1:7001",
                            "chatd.ini": "nodes = 192.0.2.1:7001\nmail = smtp://mail", "parley.ini": "",
                            "cluster-id": "0123456789abcdef", "data.key": "a secret"}.items():
@@ -91,6 +92,7 @@ class Server(unittest.TestCase):
         self.assertTrue(server.manages_https(), "a load balancer did that for the three")
         self.assertIn(f"nodes = {server.LOCAL_NODE}\nmail = smtp://mail\n", (server.ETC / "chatd.ini").read_text())
         self.assertEqual(server.backup_setting("DIR"), server.DEFAULT_BACKUPS, "the old server may still be up")
+        self.assertEqual(server.backup_setting("OBJECTS"), "", "they could fill the local disk")
         options.backup_dir = str(self.work / "local")
         server.configure_backups(options)
         helper("backup", server.backup_setting("DIR"), *server.backup_setting("OPTIONS").split())

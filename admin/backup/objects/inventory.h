@@ -1,0 +1,50 @@
+/* admin/backup/objects/inventory.h -- the set of S3 objects that one backup needs.
+ *
+ * Owns: about 50 bytes for each object. Thread: any.
+ * Format: log/FORMAT.md, chapter "A backup". Tests: inventory_fuzz, backup_objects_test. */
+#ifndef ADMIN_BACKUP_OBJECTS_INVENTORY_H_
+#define ADMIN_BACKUP_OBJECTS_INVENTORY_H_
+
+#include "log/cold/object.h"
+
+/* These numbers are on disk: never change them. */
+enum object_kind { OBJECT_COLD, OBJECT_UPLOAD, OBJECT_KINDS };
+
+/* It has only bytes, so it is stored and compared as it is. */
+struct object_id {
+    uint8_t kind;
+    uint8_t cluster[8]; /* Big endian; zero for an upload. */
+    uint8_t random[16]; /* For an upload, its data id. */
+};
+struct object_id object_id_of_cold(const struct cold_name *name);
+/* Write its name in its bucket to out, and return that. */
+const char *object_key(const struct object_id *id, char out[COLD_NAME_TEXT_BYTES]);
+
+/* The name of its copy in the pool. Parsing ignores a further suffix, and returns it in *rest. */
+enum { OBJECT_FILE_NAME_BYTES = 64 };
+const char *object_file_name(const struct object_id *id, char out[OBJECT_FILE_NAME_BYTES]);
+bool object_file_name_parse(struct slice name, struct object_id *out, struct slice *rest);
+
+struct inventory_entry {
+    struct object_id id;
+    uint8_t file[16];              /* For an upload, its file id. */
+    bool stored, damaged, dropped; /* For the caller; not saved. */
+};
+
+/* All zeroes is empty. The caller frees entries. */
+struct inventory {
+    struct inventory_entry *entries;
+    size_t count, capacity;
+};
+/* Duplicates take no lasting memory. This may move and sort the entries. */
+void inventory_add(struct inventory *inventory, struct inventory_entry entry);
+/* Sort the entries, and remove duplicates and those that are marked as dropped. */
+void inventory_sort(struct inventory *inventory);
+/* The inventory must be sorted. NULL: there is no such entry. */
+struct inventory_entry *inventory_find(const struct inventory *inventory, struct object_id id);
+
+/* Append to out. Decoding may fail halfway, with ERR_CORRUPT or ERR_VERSION. */
+void inventory_encode(const struct inventory *inventory, struct buf *out);
+MUST_CHECK int inventory_decode(struct slice bytes, struct inventory *out);
+
+#endif /* ADMIN_BACKUP_OBJECTS_INVENTORY_H_ */

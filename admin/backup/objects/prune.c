@@ -1,0 +1,102 @@
+/* admin/backup/objects/prune.c -- see prune.h. */
+#include "admin/backup/objects/prune.h"
+
+#include <stdlib.h>
+
+#include "admin/backup/objects/pool.h"
+#include "admin/backup/series.h"
+
+int prune_inventories(const struct backup_folder *folder, const struct thinning_backup backups[],
+                      size_t count)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct folder_numbers found;
+    int err = folder_list_files(folder, folder->path, INVENTORY_SUFFIX, &found);
+    for (size_t i = found.count; err == 0 && i-- > 0;) {
+        bool used = false;
+        for (; count > 0 && backups[count - 1].number >= found.numbers[i]; count--)
+            used |= backups[count - 1].kept;
+        folder_file_path(path, folder->path, found.numbers[i], INVENTORY_SUFFIX);
+        if (!used) err = env_unlink(folder->env, path);
+    }
+    free(found.numbers);
+    return err == 0 ? 0 : folder_fail(folder, folder->path, err);
+}
+
+struct pruning {
+    struct pool pool;
+    struct inventory unused; /* Those that an inventory names are marked as dropped. */
+    bool uncertain;          /* The others may be needed too. */
+};
+
+/* An inventory under another key is about another pool. */
+static int keep_named(struct pruning *pruning, const struct backup_folder *folder, uint64_t number)
+{
+    struct pool *pool = &pruning->pool;
+    struct inventory named = {0};
+    int err = pool_load_inventory(pool, folder->path, number, &named);
+    for (size_t i = 0; i < named.count; i++) {
+        struct inventory_entry *entry = inventory_find(&pruning->unused, named.entries[i].id);
+        if (entry != NULL) entry->dropped = true;
+    }
+    free(named.entries);
+    inventory_sort(&pruning->unused);
+    if (err == 0 || folder_is_other_key(folder, pool->path, err)) return 0;
+    if (!folder_is_damage(folder, err)) return pool_fail(pool, err);
+    folder_warn(pool->path, err, "no objects are deleted while this backup is kept");
+    pruning->uncertain = true;
+    return 0;
+}
+
+/* If the newest backup was interrupted, the next one continues with its copies. */
+static int keep_for_folder(struct pruning *pruning, const char *subfolder, bool newest)
+{
+    struct backup_folder folder = pruning->pool.root;
+    struct backup_numbers numbers = {0};
+    struct folder_numbers found;
+    folder_enter(&folder, subfolder);
+    int err = folder_list_files(&folder, folder.path, INVENTORY_SUFFIX, &found);
+    if (err == 0 && newest) err = backup_numbers(folder.env, folder.path, &numbers);
+    pruning->uncertain |= numbers.any > numbers.list;
+    int rv = err == 0 || err == ERR_NOT_DIR ? 0 : folder_fail(&folder, folder.path, err);
+    for (size_t i = found.count; rv == 0 && pruning->unused.count > 0 && i-- > 0;)
+        rv = keep_named(pruning, &folder, found.numbers[i]);
+    free(found.numbers);
+    return rv;
+}
+
+static int find_unused(struct pruning *pruning)
+{
+    struct series series;
+    int err = pool_list(&pruning->pool, &pruning->unused);
+    if (err != 0) return pool_fail(&pruning->pool, err);
+    if (pruning->unused.count == 0) return 0;
+    int rv = series_list_all(&pruning->pool.root, &series);
+    for (size_t i = series.count; rv == 0 && i-- > 0;)
+        rv = keep_for_folder(pruning, series.names[i], i + 1 == series.count);
+    if (rv == 0) rv = keep_for_folder(pruning, NULL, series.count == 0);
+    free(series.names);
+    return rv;
+}
+
+int prune_pool(const struct backup_folder *folder, uint64_t *deleted_count)
+{
+    struct pruning pruning = {0};
+    struct pool *pool = &pruning.pool;
+    struct env_file *lock;
+    pool_init(pool, folder);
+    int err = pool_lock(pool, false, &lock);
+    if (err == ERR_LOCKED)
+        output_note("parley: skipping %s, because a backup is writing to it\n", pool->dir);
+    if (err != 0) return err == ERR_LOCKED || err == ERR_NOT_FOUND ? 0 : pool_fail(pool, err);
+    int rv = find_unused(&pruning);
+    for (size_t i = 0; i < pruning.unused.count && rv == 0 && !pruning.uncertain; i++) {
+        output_progress("deleting objects in %s", pool->dir);
+        err = pool_delete(pool, &pruning.unused.entries[i].id);
+        if (err != 0) rv = pool_fail(pool, err);
+        *deleted_count += err == 0;
+    }
+    env_file_close(folder->env, lock);
+    free(pruning.unused.entries);
+    return rv;
+}

@@ -1,0 +1,194 @@
+"""Backups that include the S3 objects of cold history and of uploads."""
+import os
+import random
+import shutil
+from pathlib import Path
+
+from kit import MonthlyCase, StrictS3, at, cli, main, overwrite, request, until, watch, write_settings, zipped
+
+CHAT = "d/alice/alice"
+KEY, OBJECTS = ["--key", "secret"], ["--objects", "."]
+OLD = 1500000000  # Seconds.
+
+
+def copies():
+    return sorted(Path("backups").glob("objects-*/*.*"))
+
+
+class Objects(MonthlyCase):
+    def setUp(self):
+        super().setUp()
+        Path("login").write_text("parley:a-secret-word\n")
+        self.stop()
+        self.new_buckets()
+        self.start()
+
+    def new_buckets(self):
+        """The daemons get these settings from the environment, and `parley` from their files."""
+        self.cold, self.files = StrictS3(self.addCleanup), StrictS3(self.addCleanup, locked=False)
+        for daemon, settings in (("logd", {"cold_bucket": f"{self.cold.url}/cold/a", "cold_bucket_login": "login"}),
+                                 ("chatd", {"files": "s3", "s3": f"{self.files.url}/files", "s3_login": "login"})):
+            write_settings(Path(f"{daemon}.ini"), **settings)
+            os.environ.update({f"{daemon}_{name}".upper(): value for name, value in settings.items()})
+
+    def upload(self, content, user=None, chat=CHAT):
+        user = user or self.alice
+        file = user.ask("file.new", c=chat, size=len(content), name="file")["id"]
+
+        def is_done():
+            step = user.ask("file.put", id=file)
+            for part in step["parts"]:
+                self.assertEqual(request(part["url"], content[part["from"]:part["to"]], part["headers"], "PUT")[0], 200)
+            return step["done"]
+
+        until(is_done)
+        return file
+
+    def attach(self, content, user=None, chat=CHAT):
+        return (user or self.alice).send(chat, "a file", media=[{"id": self.upload(content, user, chat)}])
+
+    def make_cold_history(self):
+        """Return its author, its chat and its messages."""
+        cli("import", zipped("slack.zip", {
+            "users.json": [{"id": "ana", "name": "ana", "profile": {"real_name": "ana", "email": "ana@x.example"}}],
+            "channels.json": [{"id": "old", "name": "old", "created": OLD, "creator": "ana", "members": ["ana"]}],
+            "old/2017-07-14.json": [{"type": "message", "user": "ana", "ts": f"{OLD + 1 + i}.000100", "text": f"{i}"}
+                                    for i in range(100)]})).ok()
+        ana = self.cluster.user(cli("user", "show", "ana", "--json").ok().json["user"])
+        chat = until(ana.chats)["old"]["c"]
+        cli("org", "retention", "--hot-days", 90).ok()
+        watch("cold", "status", "--json").until("it has moved", lambda status: status.json["records"] == 64)
+        return ana, chat, [event for event in ana.events(chat) if event["k"] == "msg"]
+
+    def back_up(self, *more):
+        return self.parley("backup", "backups", "--monthly", *KEY, *OBJECTS, *more)
+
+    def counts(self, *more):
+        """Back up, and return how many objects the backup has, and how many it copied."""
+        result = self.back_up("--json", *more).ok().json
+        return result["objects"], result["objects_copied"]
+
+    def verify(self, *more):
+        return self.parley("backup", "verify", "backups", *KEY, *more)
+
+    def forget(self, folder="backups"):
+        return self.parley("backup", "forget", folder, *KEY, "--keep-last", 1, "--json").ok().json["objects_deleted"]
+
+    def test_a_restore_fills_new_buckets_without_what_was_deleted_since(self):
+        ana, chat, messages = self.make_cold_history()
+        large = random.Random(1).randbytes(33 << 20)  # It takes a multipart upload.
+        file, draft = self.upload(large), self.upload(b"sent and deleted later")
+        self.alice.send(CHAT, "kept", media=[{"id": file}])
+        deleted = self.attach(b"deleted")
+        self.attach(b"erased", self.cluster.user("bob"), "d/bob/bob")
+        place = ["s3://safe/a", "--s3-endpoint", StrictS3(self.addCleanup).url, "--s3-login", "login", *KEY]
+        self.assertEqual(self.parley("backup", *place, "--monthly", *OBJECTS, "--json").ok().json["objects"], 5)
+        for seq in deleted, self.alice.send(CHAT, "later", media=[{"id": draft}]):
+            self.alice.send(CHAT, k="del", re=seq)
+        ana.send(chat, k="del", re=messages[0]["s"])
+        cli("user", "erase", "bob").ok()
+        cli("backup", "revocations", *place, "--monthly").ok()
+
+        self.stop()
+        self.cluster.wipe(1)
+        self.new_buckets()
+        self.cluster.start(1)
+        restore = ["restore", *place, *OBJECTS, "--nodes", at(1), "--json"]
+        self.files.intercept = lambda request: StrictS3.error(403, "AccessDenied") if request.method == "PUT" else None
+        self.parley(*restore).want("a read-only login", 1, "bucket for uploads", "AccessDenied")
+        self.files.intercept = lambda request: None
+        result = self.parley(*restore).ok().json
+        self.assertEqual((result["objects_restored"], result["objects_lost"], self.files.uploads), (1, 0, {}))
+        self.assertTrue(list(self.files.objects.values()) == [large])
+        self.cluster.front(1, nodes=at(1))
+        self.assertTrue(self.alice.download(CHAT, file) == large)
+        events = ana.events(chat)
+        self.assertEqual([event for event in events if event["k"] == "msg" and "b" in event], messages[1:])
+        self.assertEqual(events[-1]["k"], "del", "the restore could read the message that it deleted")
+        self.parley("backup", *place, "--monthly", *OBJECTS).ok()
+
+    def test_lost_and_damaged_objects_of_a_running_cluster_are_put_back(self):
+        self.make_cold_history()
+        self.attach(b"kept")
+        self.upload(b"a draft")
+        before = dict(self.cold.objects), dict(self.files.objects)
+        deleted = self.attach(b"deleted")
+        self.back_up().ok()
+        self.alice.send(CHAT, k="del", re=deleted)
+        repair = ["backup", "restore-objects", "backups", *OBJECTS]
+        self.parley(*repair).want("no key", 1, "--key")
+        self.cold.objects, self.files.objects = {}, {}
+        self.parley(*repair, *KEY, "--quick").want("emptied buckets", 0, "restored 3 ")
+        for store in self.cold, self.files:
+            store.objects = {key: content[::-1] for key, content in store.objects.items()}
+        self.parley(*repair, *KEY).want("damaged objects", 0, "restored 3 ")
+        self.assertEqual((self.cold.objects, self.files.objects), before)
+        self.files.objects = {}
+        overwrite(next(copy for copy in copies() if copy.stem in before[1]), 70, b"rust")
+        self.parley(*repair, *KEY).want("a damaged copy", 1, "restored 1 ", CHAT)
+
+    def test_each_object_is_copied_once_and_repaired_after_damage(self):
+        self.attach(b"a secret")
+        late = self.upload(b"late")
+        self.assertEqual(self.counts(), (2, 2))
+        self.make_cold_history()
+        self.alice.send(CHAT, "a file", media=[{"id": late}])
+        self.assertEqual([self.counts("--quick"), self.counts("--quick"), self.counts("--new-folder")],
+                         [(3, 1), (3, 0), (3, 0)])
+        self.assertEqual([b"secret" in copy.read_bytes() for copy in copies()], [False] * 3)
+        swapped, damaged, missing = copies()
+        shutil.copy(damaged, swapped)
+        overwrite(damaged, 70, b"rust")
+        missing.unlink()
+        self.verify("--record").want("the nightly check", 1, swapped, damaged, missing)
+        self.assertEqual(self.counts("--quick"), (3, 3))
+        self.verify().want("after the repair", 0, "3 S3 objects")
+        self.assertEqual(self.conditions(), set())
+
+    def test_a_backup_that_lacks_objects_fails_but_saves_the_messages(self):
+        self.make_cold_history()
+        seq = self.attach(b"precious")
+        intact = dict(self.cold.objects)
+        for store in self.cold, self.files:
+            store.objects = {key: content[::-1] for key, content in store.objects.items()}
+        self.back_up("--quick").want("damaged objects", 1, "lacks 2 objects", "backup 1 was saved", CHAT)
+        self.assertEqual(copies(), [])
+        self.verify().want("an incomplete backup", 1, "S3 objects")
+        self.cold.objects = intact
+        os.rename("chatd.ini", "elsewhere")
+        self.back_up("--quick").want("no settings", 1, "chatd.ini has no `s3`")
+        os.rename("elsewhere", "chatd.ini")
+        self.alice.send(CHAT, k="del", re=seq)
+        self.assertEqual(self.counts("--quick"), (1, 0))
+        self.verify().ok()
+
+    def test_forget_frees_only_what_no_month_needs(self):
+        self.attach(b"kept")
+        self.attach(b"erased", self.cluster.user("bob"), "d/bob/bob")
+        month = self.back_up("--json").ok().json["folder"]
+        shutil.copytree(month, "backups/2001-01.keep")
+        Path("backups/2001-02.tar").touch()
+        cli("user", "erase", "bob").ok()
+        self.assertEqual(self.counts("--quick"), (1, 0))
+        cli("backup", month, *KEY).ok()  # One backup without --objects does not free them all.
+        self.assertEqual([self.forget(), self.forget(month + "/")], [0, 0])
+        overwrite("backups/2001-01.keep/00000001.objects", 70, b"rust")
+        self.assertEqual(self.forget(), 0)
+        shutil.rmtree("backups/2001-01.keep")
+        self.assertEqual((self.forget(), self.counts()), (1, (1, 0)))
+
+    def test_an_interrupted_backup_keeps_its_copies(self):
+        self.back_up().ok()
+        for content in b"one", b"two":
+            self.attach(content)
+        self.files.intercept = lambda request: StrictS3.error(503, "SlowDown") \
+            if request.key == max(self.files.objects) else None
+        backup = self.cluster.spawn("backup", self.tested / "parley", "backup", "backups", "--monthly", *KEY, *OBJECTS)
+        until(lambda: [copy.suffix for copy in copies()] == [".upload", ".new"])
+        self.assertEqual(self.forget(), 0)
+        backup.kill()
+        self.files.intercept = lambda request: None
+        self.assertEqual((self.forget(), self.counts(), len(copies())), (0, (2, 1), 2))
+
+
+main()
