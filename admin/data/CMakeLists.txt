@@ -7,6 +7,7 @@ target_sources(parley PRIVATE
   chat_list.c
   chat_post.c
   chat_tail.c
+  deletion_preview.c
   erase.c
   erase_chat.c
   expiry.c

@@ -1,7 +1,7 @@
 /* admin/data/chat_archive.c -- parley chat archive, chat unarchive and chat delete. */
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
-#include "admin/cli/prompt.h"
+#include "admin/data/deletion_preview.h"
 #include "chatd/db/group_state.h"
 #include "log/base/escape.h"
 #include "log/base/level.h"
@@ -26,32 +26,32 @@ static int apply(struct task *task, struct group_state *state, enum group_action
     }
 }
 
-static int confirm_deletion(struct cli_link *link, const struct group_state *state)
+static int preview_deletion(struct cli_link *link, const struct group_state *state, bool dry_run)
 {
-    if (state->held || state->deleted || !prompt_possible()) return 0;
-    struct buf *title = task_buf(link->task);
-    escape_text(state->title, title);
-    buf_u8(title, 0);
-    return prompt_deletion(link,
-                           "This deletes \"%s\" with all its files and up to %" PRIu64 " record%s.",
-                           (const char *)title->data, PLURAL(state->last));
+    if (state->held || (state->deleted && !dry_run)) return 0;
+    struct buf *name = task_buf(link->task);
+    buf_u8(name, '"');
+    escape_text(state->title.len > 0 ? state->title : state->chat, name);
+    buf_put(name, "\"", sizeof("\""));
+    return deletion_preview_group(link, state->chat, (const char *)name->data, dry_run);
 }
 
-static int run(struct cli *cli, enum group_action action)
+static int run(struct cli *cli, enum group_action action, bool dry_run)
 {
     const char *chat = cli->words[0];
     struct group_state state;
     struct audit *audit;
     int rv = find_chat_check(chat, FIND_GROUP);
-    if (rv == 0) rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
     if (rv == 0 && client_level(cli->link->client) < LEVEL_WORKPLACE)
         rv = cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     if (rv == 0) rv = find_chat(cli->link, chat, FIND_GROUP, &chat);
     if (rv != 0) return rv;
 
     int err = group_state_read(cli->link->task, slice_str(chat), &state);
-    if (err == 0 && action == GROUP_DELETE) rv = confirm_deletion(cli->link, &state);
-    if (rv != 0) return rv;
+    if (err == 0 && action == GROUP_DELETE) rv = preview_deletion(cli->link, &state, dry_run);
+    if (err == 0 && dry_run && state.held) err = ERR_PERM;
+    if (rv != 0 || (err == 0 && dry_run)) return rv;
     if (err == 0) {
         const char *title = state.rules.open ? state.title.data : "";
         rv = record_begin(cli, cli->link, ACTIONS[action].audited, chat, title, &audit);
@@ -74,17 +74,18 @@ static int run(struct cli *cli, enum group_action action)
 
 static int run_archive(struct cli *cli)
 {
-    return run(cli, GROUP_ARCHIVE);
+    return run(cli, GROUP_ARCHIVE, false);
 }
 
 static int run_unarchive(struct cli *cli)
 {
-    return run(cli, GROUP_UNARCHIVE);
+    return run(cli, GROUP_UNARCHIVE, false);
 }
 
 static int run_delete(struct cli *cli)
 {
-    return run(cli, GROUP_DELETE);
+    const struct deletion_options *options = cli->options;
+    return run(cli, GROUP_DELETE, options->dry_run);
 }
 
 const struct command COMMAND_CHAT_ARCHIVE = {
@@ -112,10 +113,11 @@ const struct command COMMAND_CHAT_DELETE = {
     .arguments = "GROUP",
     .summary = "Delete a group with all its messages and files",
     .details =
-        "This cannot be undone. To keep a copy, run `parley chat export` first. A group cannot "
+        "Only `parley chat restore` can bring it back, from a backup. A group cannot "
         "be deleted if it is under a legal hold, or its retention policy is "
         "--forever. " GROUP_ARGUMENT_HELP,
     .example = "parley chat delete 'Summer party'",
     .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(deletion_options, DELETION_OPTIONS),
     .run = run_delete,
 };

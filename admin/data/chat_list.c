@@ -51,7 +51,9 @@ static int list_chat(void *arg, struct slice chat)
     err = db_head(list->task, chat, &head);
     if (err != 0 || head.version == 0) return err;
     struct roster roster;
+    struct item_view deleted = {0};
     err = roster_read(list->task, chat, &roster);
+    if (err == 0) err = db_get(list->task, chat, slice_str(CHAT_DELETED), &deleted);
     if (err != 0) return err;
 
     uint64_t events = head.last + 1 - head.first;
@@ -61,6 +63,7 @@ static int list_chat(void *arg, struct slice chat)
         json_pack("{s:s, s:o, s:o, s:I}", "c", list->last, "title", json_of_text(buf_bytes(title)),
                   "events", json_of_uint(events), "ts", (json_int_t)head.time_ms);
     if (roster.since != 0) json_object_set_new(json, "encrypted", json_of_uint(roster.since));
+    if (deleted.version != 0) json_object_set_new(json, "deleted", json_true());
     output_row(&list->table, json, "%s\t%" PRIu64 "\t%s\t%.*s%s", list->last, events,
                date_text(head.time_ms, time), (int)title->len, (const char *)title->data,
                roster.since != 0 ? " (end-to-end encrypted)" : "");
@@ -118,7 +121,9 @@ const struct command COMMAND_CHAT_LIST = {
     .name = "chat list",
     .arguments = "[WORDS]",
     .summary = "List chats, or search their titles",
-    .details = "A chat matches if each word that you give is the beginning of a word in its title.",
+    .details =
+        "A chat matches if each word that you give is the beginning of a word in its title. "
+        "Deleted groups have the title \"(deleted)\".",
     .example = "parley chat list 'release plan' --user ana",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_list_options, OPTIONS),

@@ -28,6 +28,8 @@ MUST_CHECK int erase_all(struct erasure *erasure);
  * and the copies of their messages that others forwarded there. arg: the erasure. */
 MUST_CHECK int erase_chat(void *arg, struct slice chat);
 
+/* Whether the event is the user's, or a forwarded copy of their message, and is not erased yet. */
+bool erase_covers(const struct erasure *erasure, const struct record_view *record);
 /* Whether the member `key` of a JSON object is the user's id. */
 bool erase_names(const struct erasure *erasure, struct slice object, const char *key);
 

@@ -55,17 +55,21 @@ static int drop_thread_reads(struct task *task, struct slice chat, struct slice 
     return sync_commit(txn);
 }
 
+bool erase_covers(const struct erasure *erasure, const struct record_view *record)
+{
+    struct slice origin;
+    if ((record->flags & RECORD_ERASED) || !event_posted(record)) return false;
+    return slice_equal(producer_user(record->producer), erasure->user) ||
+           (record->kind == EVENT_MSG && event_beside(record, "fwd", &origin) &&
+            erase_names(erasure, origin, "u"));
+}
+
 /* All records from `first` on have been read. An edit is erased together with its message, so it
  * needs a `del` of its own only if that has expired or is lost. */
 static bool needs_deletion(const struct erasure *erasure, const struct record_view *record,
                            seq_t first)
 {
-    struct slice origin;
-    if ((record->flags & RECORD_ERASED) || !event_posted(record)) return false;
-    if (record->kind == EVENT_EDIT && record->ref >= first) return false;
-    return slice_equal(producer_user(record->producer), erasure->user) ||
-           (record->kind == EVENT_MSG && event_beside(record, "fwd", &origin) &&
-            erase_names(erasure, origin, "u"));
+    return (record->kind != EVENT_EDIT || record->ref < first) && erase_covers(erasure, record);
 }
 
 static int delete_events(struct erasure *erasure, struct slice chat)

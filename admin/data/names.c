@@ -45,6 +45,8 @@ int names_of_chat(struct names *names, struct slice chat, struct buf *title)
         err = db_get(names->link->task, chat, slice_str(CHAT_IMPORT_REPLACED), &item);
         if (err == 0 && item.version != 0)
             buf_keep(title, slice_str("(replaced by a later import)"));
+        if (err == 0) err = db_get(names->link->task, chat, slice_str(CHAT_DELETED), &item);
+        if (err == 0 && item.version != 0) buf_keep(title, slice_str("(deleted)"));
     }
     return err != 0 ? err : names->err;
 }

@@ -3,7 +3,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
-#include "admin/cli/prompt.h"
+#include "admin/data/deletion_preview.h"
 #include "admin/data/erase.h"
 #include "admin/users/people.h"
 #include "log/base/level.h"
@@ -38,26 +38,20 @@ static void print_result(const struct erasure *erasure, const struct person_view
             PLURAL(erasure->pins_left), LEVEL_DELETE_ANY, person->id);
 }
 
-static int confirm(struct cli_link *link, const struct person_view *person)
-{
-    if (!prompt_possible()) return 0;
-    char *who = person_text(person);
-    int rv = prompt_deletion(link, "This erases the account of %s with all its messages and files.",
-                             who);
-    free(who);
-    return rv;
-}
-
 static int erase_person(struct cli *cli, const struct person_view *person)
 {
+    const struct deletion_options *options = cli->options;
     struct erasure erasure = {.link = cli->link, .user = slice_str(person->id)};
     struct audit *audit;
     if (id_is_bot(erasure.user) && !person->off)
         return cli_fail(EXIT_FAILED, "%s is a bot; run `parley bot remove` first", person->id);
     if (client_level(cli->link->client) < LEVEL_FORGET)
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    int rv = confirm(cli->link, person);
-    if (rv == 0) rv = record_begin(cli, cli->link, "user.erase", person->id, "", &audit);
+    char *who = person_text(person);
+    int rv = deletion_preview_user(cli->link, erasure.user, who, options->dry_run);
+    free(who);
+    if (rv != 0 || options->dry_run) return rv;
+    rv = record_begin(cli, cli->link, "user.erase", person->id, "", &audit);
     if (rv != 0) return rv;
     int err = erase_all(&erasure);
     record_end(cli->link, audit, err == 0 && erasure.lost_count > 0 ? ERR_COLD_LOST : err);
@@ -79,7 +73,8 @@ static int erase_person(struct cli *cli, const struct person_view *person)
 static int run(struct cli *cli)
 {
     struct person_view person = {.id = ""};
-    int rv = cli_connect_to_change(cli);
+    const struct deletion_options *options = cli->options;
+    int rv = options->dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
     if (rv == 0) rv = people_find(cli->link, cli->words[0], false, &person);
     if (rv == 0) rv = erase_person(cli, &person);
     people_free(&person, 1);
@@ -95,5 +90,6 @@ const struct command COMMAND_USER_ERASE = {
         "exports keep it. If the command is interrupted, run it again.",
     .example = "parley user erase ana@example.org",
     .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(deletion_options, DELETION_OPTIONS),
     .run = run,
 };

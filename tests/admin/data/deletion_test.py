@@ -94,14 +94,22 @@ class Deletion(unittest.TestCase):
     def test_deleting_a_group_and_erasing_a_user_need_a_yes(self):
         eve = User("eve")
         eve.do("me.set", name="Eve")
-        group = eve.ask("chat.new", key="g", title="Party")["c"]
-        eve.send(group, "still here")
-        for words in ("chat", "delete", group), ("user", "erase", "eve"):
+        group = eve.ask("chat.new", key="g", title="Party", users=["fay"])["c"]
+        message = eve.send(group, "still here", media=[{"id": eve.upload(group, "plan.txt", b"plan")}])
+        eve.send(group, k="del", re=eve.send(group, "already deleted"))
+        User("fay").send(group, k="react", re=message, b={"e": "👍", "on": True})
+        User("fay").send(group, "a reply", th=message)
+        for _ in range(2):
+            eve.send("d/eve/eve", "a note")
+        for words, amount in [(("chat", "delete", group), "2 messages, 1 reaction and 1 attachment."),
+                              (("user", "erase", "eve"), "3 messages, 0 reactions and 1 attachment in 2 chats.")]:
             code, shown = at_terminal("", *words)
-            self.assertEqual((code, QUESTION in shown), (2, True), shown)
+            self.assertEqual((code, amount in shown, QUESTION in shown), (2, True, True), shown)
+            self.assertIn(amount, parley(*words, "--dry-run"))
         self.assertIn("still here", helper("chat", "tail", group))
         for words in ("chat", "delete", group), ("user", "erase", "eve"):
             self.assertEqual(at_terminal("yes", *words)[0], 0)
+        self.assertIn(group, [chat["c"] for chat in answer("chat", "list", "deleted") if chat["deleted"]])
 
 
 main(on_dev=True)

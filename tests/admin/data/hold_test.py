@@ -22,7 +22,7 @@ class Hold(OneNodeCase):
         file = self.bob.upload(self.chat, "note.txt", b"an attachment")
         message = self.bob.send(self.chat, "first wording", media=[{"id": file}])
         self.bob.send(self.chat, "second wording", k="edit", re=message)
-        reply = self.bob.send(self.chat, "in a thread", re=message, thread=message)
+        reply = self.bob.send(self.chat, "in a thread", th=message)
         self.bob.send(self.chat, k="del", re=reply)
         self.alice.send(self.chat, k="del", re=message)
         evidence = "first wording", "second wording", "in a thread", "an attachment"
