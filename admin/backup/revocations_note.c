@@ -198,13 +198,25 @@ static int membership_note(struct noting *noting)
     return err;
 }
 
+/* No piece covers expired messages, but `parley chat restore` can bring those back. */
+static void keep_expired_deletions(struct revocation *one, seq_t first)
+{
+    struct buf kept = {0};
+    for (struct reader r = reader_of(buf_bytes(&one->bytes)); reader_left(&r) > 0;) {
+        seq_t seq = read_varint(&r);
+        if (seq < first) buf_varint(&kept, seq);
+    }
+    buf_free(&one->bytes);
+    one->bytes = kept;
+}
+
 /* A deletion comes after its message, so the pieces cover all deletions among their records. The
  * entry starts over, because the later ones are read again. */
 static int piece_note(void *arg, const struct piece_view *view)
 {
     struct noting *noting = arg;
     struct revocation *one = entry_touch(noting, REVOKED_MESSAGES, slice_str(""));
-    if (noting->cold == 0) one->bytes.len = 0;
+    if (noting->cold == 0) keep_expired_deletions(one, view->first);
     one->last = noting->cold = view->last;
     for (seq_t seq = view->first; seq <= view->last; seq++)
         if (view->piece.erased & cold_bit(seq)) buf_varint(&one->bytes, seq);

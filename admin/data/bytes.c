@@ -75,24 +75,31 @@ static int send_bytes(struct task *task, const struct file *file, bytes_source s
     return err;
 }
 
-int bytes_put(struct cli_link *link, const struct file *file, bytes_source source, void *arg,
-              char id[FILE_ID_BYTES + 1])
+int bytes_restore(struct cli_link *link, const struct file *file, struct slice chat,
+                  bytes_source source, void *arg)
 {
     struct task *task = task_create(link->task->scheduler);
-    struct file wanted = *file, stored;
-    file_id_known(file, slice_str(""), id);
-    wanted.id = slice_str(id);
-    int err = find_or_create(task, wanted, &stored);
+    struct file stored;
+    int err = find_or_create(task, *file, &stored);
     /* It counts for its sender, but no quota refuses it. */
     if (err == 0 && !stored.done) err = quota_take(task, &stored, UINT64_MAX);
     if (err == 0 && !stored.done && stored.size > 0) err = send_bytes(task, &stored, source, arg);
     if (err == 0) {
-        struct db_txn *txn = file_attach_txn(task, &stored, stored.chat);
+        struct db_txn *txn = file_attach_txn(task, &stored, chat);
         db_set(txn, slice_str(FILE_DONE), (struct slice){stored.sha, SHA_BYTES});
         err = sync_commit(txn);
     }
     task_destroy(task);
     return err;
+}
+
+int bytes_put(struct cli_link *link, const struct file *file, bytes_source source, void *arg,
+              char id[FILE_ID_BYTES + 1])
+{
+    struct file wanted = *file;
+    file_id_known(file, slice_str(""), id);
+    wanted.id = slice_str(id);
+    return bytes_restore(link, &wanted, file->chat, source, arg);
 }
 
 /* ---- out ---- */

@@ -13,6 +13,9 @@ typedef int64_t (*bytes_source)(void *arg, uint8_t *out, size_t bytes_max);
  * sha are set. What is there already is not sent again. ERR_CORRUPT: source gave other bytes. */
 MUST_CHECK int bytes_put(struct cli_link *link, const struct file *file, bytes_source source,
                          void *arg, char id[FILE_ID_BYTES + 1]);
+/* The same for a file that keeps its id, and whose message is in `chat`. */
+MUST_CHECK int bytes_restore(struct cli_link *link, const struct file *file, struct slice chat,
+                             bytes_source source, void *arg);
 
 /* Where a file's bytes go. Both return 0, or an ERR_* that ends it and is returned. */
 struct bytes_sink {

@@ -60,11 +60,11 @@ MUST_CHECK int members_add(struct imported_chat *chat, struct plan *plan);
 bool members_tally(struct imported_chat *chat, bool chat_skipped);
 /* Move both receipts of the user in txn, if the user is a member. */
 void members_advance(struct db_txn *txn, struct slice user, struct txn_advance to);
-/* Mark all events of an incomplete chat as read by its members. */
+/* Mark all events of an incomplete chat as read by its members. This needs only task and id. */
 MUST_CHECK int members_mark_read(struct imported_chat *chat);
 /* Mark imported events as read where they directly follow what a member has read. */
 MUST_CHECK int members_mark_late_read(struct imported_chat *chat);
-/* Put the chat in its members' chat lists. */
+/* Put the chat in its members' chat lists. This needs only task and id. */
 MUST_CHECK int members_list(struct imported_chat *chat);
 /* Append an event by the operator about these users to txn. */
 void members_event(struct db_txn *txn, enum event_kind kind, const struct list_entry users[],

@@ -245,15 +245,6 @@ static void await_answers(struct import_attempt *attempt, unsigned count)
     attempt->pending_count -= count;
 }
 
-/* The next producer number of this user's device. */
-static uint64_t next_number(struct stage *stage, const char *user)
-{
-    stage_do(stage, "INSERT INTO numbers VALUES(?, 1) ON CONFLICT DO UPDATE SET n = n + 1", "s",
-             user);
-    sqlite3_stmt *row = stage_ask(stage, "SELECT n FROM numbers WHERE id = ?", "s", user);
-    return stage_row(stage, row) ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
-}
-
 /* The last seq alone does not show whose record it is, so each transaction also leaves its device
  * and seq in an attribute. */
 static void require_succession(struct import_attempt *attempt, struct db_txn *txn)
@@ -286,7 +277,7 @@ static void send_record(struct import_attempt *attempt, sqlite3_stmt *event,
     if (record.kind == EVENT_MSG) record.flags = step->threaded ? RECORD_LISTED : RECORD_COUNTED;
     txn->txn.producer =
         task_format(draft->task, "%s/%s", stage_text(event, PLAN_USER), attempt->device);
-    txn->txn.n = next_number(stage, stage_text(event, PLAN_USER));
+    txn->txn.n = stage_next_number(stage, sql_text(event, PLAN_USER));
     if (stage->err != 0) return;
     require_succession(attempt, txn);
     if (draft->mentions_all) db_set(txn, slice_str(CHAT_MENTIONS_ALL), slice_str(""));

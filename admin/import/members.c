@@ -302,7 +302,10 @@ static int each_batch(struct imported_chat *chat,
     int err = 0;
     for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
         struct slice user = task_copy(chat->task, slice_from(item.key, strlen(CHAT_MEMBER)));
-        batch.entries[batch.count++] = (struct list_entry){.user = user, .listing.member = true};
+        struct member_value member;
+        if (member_decode(item.value, &member) != 0) return ERR_CORRUPT;
+        /* Search shows a member the messages from the listing's seq on. */
+        batch.entries[batch.count++] = (struct list_entry){user, {true, member.joined}};
         if (batch.count < BATCH_MAX) continue;
         err = write(chat, &batch);
         batch.count = 0;

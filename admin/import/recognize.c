@@ -107,9 +107,23 @@ static void find_mattermost(struct archive *archive)
     (void)sqlite3_reset(row);
 }
 
+static bool has_file(struct stage *stage, const char *pattern)
+{
+    return stage_row(
+        stage, stage_ask(stage, "SELECT 1 FROM entries WHERE '/' || path GLOB ?", "s", pattern));
+}
+
 static int fail_unknown(struct archive *archive)
 {
     struct head head;
+    if (has_file(archive->stage, "*/chats.jsonl") && has_file(archive->stage, "*/people.jsonl"))
+        return archive_fail(archive, "",
+                            "this is an export from Parley, which cannot be imported; to bring a "
+                            "chat back from a backup, use `parley chat restore`");
+    if (has_file(archive->stage, "*/[0-9]*.backup") && has_file(archive->stage, "*/[0-9]*.rows"))
+        return archive_fail(archive, "",
+                            "this is a Parley backup; use `parley chat restore` for one chat, or "
+                            "`parley restore` for the whole cluster");
     sqlite3_stmt *row = stage_ask(
         archive->stage,
         "SELECT path, (SELECT count(*) FROM entries), disk IS ? FROM entries ORDER BY " DEPTH

@@ -184,6 +184,14 @@ const char *stage_text(sqlite3_stmt *statement, int column)
     return text == NULL ? "" : text;
 }
 
+uint64_t stage_next_number(struct stage *stage, struct slice user)
+{
+    stage_do(stage, "INSERT INTO numbers VALUES(?, 1) ON CONFLICT DO UPDATE SET n = n + 1", "b",
+             user);
+    return (uint64_t)stage_number(
+        stage, stage_ask(stage, "SELECT n FROM numbers WHERE id = ?", "b", user));
+}
+
 /* ---- people and chats ---- */
 
 static struct slice cut(const char *text, size_t bytes_max)

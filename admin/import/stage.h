@@ -48,6 +48,8 @@ int64_t stage_number(struct stage *stage, sqlite3_stmt *statement);
 #define stage_do(stage, ...) (void)stage_row(stage, stage_ask(stage, __VA_ARGS__))
 /* A column of the row, borrowed until the next step; "" for NULL. */
 const char *stage_text(sqlite3_stmt *statement, int column);
+/* The next producer number of this user's device, from the table `numbers`. */
+uint64_t stage_next_number(struct stage *stage, struct slice user);
 
 /* ---- what a source tells; keys are the source's own ---- */
 

@@ -10,6 +10,7 @@
  * - Every record that is written out of that order has its time in a tag, and tags are not erased.
  * A pending message that could be a deleted one is never written. */
 #include "admin/data/batch.h"
+#include "admin/import/original_times.h"
 #include "admin/import/plan.h"
 #include "chatd/files/file.h"
 #include "chatd/proto/json.h"
@@ -17,7 +18,6 @@
 #include "log/stream/times.h"
 
 enum {
-    HOUR_MS = 3600 * 1000,
     /* Version 0.2 stored a time in the future as the time of the import, without a tag. Its devices
      * have this length, and its clock is assumed to have been this close to the cluster's. */
     DEVICE_0_2_BYTES = sizeof(IMPORTED_DEVICE) - 1 + 12,
@@ -51,37 +51,13 @@ seq_t stored_times_last(const struct plan *plan)
     return pieces.at.last;
 }
 
-/* all: an array of struct keep_time. A piece replaces the one before it within the same hour,
- * unless that is among the first old_bytes. */
-static void pieces_add(struct buf *all, size_t old_bytes, struct keep_time piece)
-{
-    struct keep_time before = {0};
-    if (all->len > 0) memcpy(&before, all->data + all->len - sizeof(before), sizeof(before));
-    if (piece.time_ms < before.time_ms) piece.time_ms = before.time_ms;
-    if (all->len > old_bytes && piece.time_ms / HOUR_MS == before.time_ms / HOUR_MS)
-        all->len -= sizeof(before);
-    buf_put(all, &piece, sizeof(piece));
-}
-
-/* Keep the last piece of every width_ms. */
-static void pieces_encode(const struct buf *all, uint64_t width_ms, struct buf *out)
-{
-    const struct keep_time *pieces = (const void *)all->data;
-    size_t count = all->len / sizeof(*pieces);
-    struct keep_time before = {0};
-    out->len = 0;
-    for (size_t i = 0; i < count; i++)
-        if (i + 1 == count || pieces[i].time_ms / width_ms != pieces[i + 1].time_ms / width_ms)
-            keep_time_put(out, &before, pieces[i]);
-}
-
 static void pieces_add_rows(struct stage *stage, sqlite3_stmt *row, struct buf *all,
                             size_t old_bytes)
 {
     while (stage_row(stage, row))
-        pieces_add(all, old_bytes,
-                   (struct keep_time){.last = (seq_t)sqlite3_column_int64(row, 0),
-                                      .time_ms = (uint64_t)sqlite3_column_int64(row, 1)});
+        original_times_add(all, old_bytes,
+                           (struct keep_time){.last = (seq_t)sqlite3_column_int64(row, 0),
+                                              .time_ms = (uint64_t)sqlite3_column_int64(row, 1)});
 }
 
 struct slice stored_times_extend(struct plan *plan)
@@ -101,9 +77,7 @@ struct slice stored_times_extend(struct plan *plan)
         stage_ask(stage, "SELECT seq, max(?, min(at, ?)) FROM plan WHERE seq > ? ORDER BY n", "iii",
                   plan->newest_ms, env_wall_ms(plan->task->env), (int64_t)plan->scanned),
         &all, old_bytes);
-    pieces_encode(&all, 1, out);
-    for (uint64_t width_ms = HOUR_MS; out->len > VALUE_BYTES_MAX; width_ms *= 2)
-        pieces_encode(&all, width_ms, out);
+    original_times_encode(&all, out);
     buf_free(&all);
     return buf_bytes(out);
 }

@@ -48,6 +48,7 @@ static const struct line {
     {"chat.archive", NULL, "archived {on} {how}"},
     {"chat.unarchive", NULL, "unarchived {on} {how}"},
     {"chat.delete", NULL, "deleted the group {on} {how}"},
+    {"chat.restore", NULL, "restored {on} {how}"},
     {"chat.tail", NULL, "read {on}"},
     {"chat.post", NULL, "posted in {on}"},
     {"chat.export", NULL, "exported {on} {how}"},

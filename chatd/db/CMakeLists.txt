@@ -19,5 +19,6 @@ target_sources(parley_chat PRIVATE
   rank.c
   roster.c
   rows.c
+  tombstone.c
   user_codec.c
   watch.c)

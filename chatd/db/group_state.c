@@ -4,6 +4,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
+#include "chatd/db/tombstone.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -82,8 +83,9 @@ static int trim_events(struct task *task, struct slice chat)
     if (err == 0 && stamp.len < TXN_STAMP_BYTES) err = ERR_NOT_FOUND;
     if (err != 0 || query.head.first >= get_u64(stamp.data)) return err;
     struct db_txn *txn = db_txn(task, chat);
-    txn->txn.trim = get_u64(stamp.data);
-    return db_commit(txn);
+    err = tombstone_trim(txn, get_u64(stamp.data) - 1);
+    if (err == 0) err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
 }
 
 /* Remove up to KICKS_MAX members. ERR_NOT_FOUND: there are none. ERR_REJECTED: somebody else has
@@ -108,6 +110,7 @@ static int kick_members(struct task *task, struct slice chat, struct slice by, b
         CHECK(count < KICKS_MAX && key_strip(item.key, CHAT_MEMBER, &user));
         db_if_present(txn, item.key);
         db_drop(txn, item.key);
+        db_set(txn, db_name(task, TOMBSTONE_MEMBER, user), item.value);
         if (roster.since != 0) db_drop(txn, db_name(task, CHAT_PROOF, user));
         out_string(body, user);
         entries[count].user = user;
@@ -142,7 +145,7 @@ int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
 
 /* ---- the actions ---- */
 
-static void write_deletion(struct db_txn *txn, const struct group_state *state)
+static int write_deletion(struct db_txn *txn, const struct group_state *state)
 {
     static const char *const DROPPED[] = {CHAT_TITLE, CHAT_TOPIC, CHAT_SETTINGS, CHAT_PREVIEW,
                                           KEEP_TIMES};
@@ -151,7 +154,8 @@ static void write_deletion(struct db_txn *txn, const struct group_state *state)
     for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)
         db_drop(txn, slice_str(DROPPED[i]));
     db_put(txn, (struct txn_set){.key = slice_str(CHAT_DELETED), .flags = TXN_SET_STAMP});
-    txn->txn.trim = state->last + 1;
+    if (!state->rules.history_all) db_set(txn, slice_str(TOMBSTONE_NO_HISTORY), slice_str(""));
+    return tombstone_trim(txn, state->last);
 }
 
 int group_act(struct task *task, struct group_state *state, enum group_action action,
@@ -171,9 +175,9 @@ int group_act(struct task *task, struct group_state *state, enum group_action ac
     if (role != ROLE_NONE)
         db_if_equals(txn, db_name(task, CHAT_MEMBER, by), slice_str(role_name(role)));
     db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(state->rules, archived)));
-    if (deletion) write_deletion(txn, state);
+    int err = deletion ? write_deletion(txn, state) : 0;
     append_event(txn, EVENTS[action], by, slice_str("{}"));
-    int err = db_commit(txn);
+    if (err == 0) err = db_commit(txn);
     if (err != 0) return err;
     state->last = txn->outcome.last;
     /* The group is deleted by now, so a failure must not claim that nothing was changed. */

@@ -193,12 +193,15 @@ class WithAChat(unittest.TestCase):
         chat, url = self.chat, ["--url", "https://chat.example"]
         hook = ["--chat", chat, *url]
         archive = zipped(f"{new}.zip", {"users.json": [], "channels.json": []})
+        doomed = self.alice.ask("chat.new", key=f"doomed {new}")["c"]
         looking = [["status"], ["partitions"], ["retention", chat], ["user", "list"],
                    ["user", "show", "alice"], ["bot", "list"], ["org", "profile"],
                    ["org", "people"], ["org", "notices"],
                    ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
-                   ["backup", f"{new}-backup"], ["cold", "status"], ["cluster", "regions"]]
+                   ["backup", f"{new}-backup"], ["cold", "status"], ["cluster", "regions"],
+                   ["chat", "restore", f"{new}-backup", chat, "--dry-run"], ["chat", "delete", doomed, "--dry-run"],
+                   ["user", "erase", "alice", "--dry-run"]]
         changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url],
                     ["user", "add", new, *url], ["user", "reset", new, *url],
                     ["user", "role", new, "member"],
@@ -211,7 +214,7 @@ class WithAChat(unittest.TestCase):
                     ["org", "people", "all"], ["org", "notices", "text"], ["org", "keep", "--forever"],
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
                     ["chat", "archive", chat], ["chat", "unarchive", chat],
-                    ["chat", "delete", self.alice.ask("chat.new", key=f"doomed {new}")["c"]],
+                    ["chat", "delete", doomed], ["chat", "restore", f"{new}-backup", doomed],
                     ["cluster", "regions", "--round-trip", 0]]
         return [(words, False) for words in looking] + [(words, True) for words in changing]
 

@@ -182,6 +182,29 @@ class Short(Scenario):
         self.assertEqual(poll("cold", "status")["pieces"], 0)
 
 
+class OneChat(Scenario):
+    MESSAGES = 200
+
+    def test_a_deleted_group_is_restored_from_the_bucket_or_from_an_older_file(self):
+        helper("backup", WORK / "hot")
+        self.move()
+        self.delete(0)
+        for folder in "hot", "cold":
+            helper("backup", WORK / folder)
+        self.delete(2)
+        parley("chat", "delete", self.red)
+        for folder, options in ("hot", []), ("cold", CREDENTIALS):
+            result = json.loads(parley("chat", "restore", WORK / folder, self.red, *options, "--json"))
+            self.chats["copy"] = result["c"]
+            self.assertEqual(self.texts("copy")[:-1], [text for text in self.said["red"] if text])
+        for name in objects():
+            s3("DELETE", f"{FOLDER}/{name}")
+        words = "chat", "restore", WORK / "cold", "blue", *CREDENTIALS
+        self.assertIn("--salvage", parley(*words, code=1))
+        result = json.loads(parley(*words, "--salvage", "--json"))
+        self.assertEqual((result["missing_events"], result["messages"]), (128, 72))
+
+
 class Nodes(Scenario):
     NODES, MESSAGES, TEXT_BYTES = 3, 2000, 1500
 

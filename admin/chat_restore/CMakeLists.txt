@@ -1,0 +1,9 @@
+# admin/chat_restore/: `parley chat restore`. Begin with chat_restore.h.
+target_sources(parley PRIVATE
+  attachments.c
+  chat_restore.c
+  copy.c
+  extract.c
+  filter.c
+  replay.c
+  search.c)

@@ -1,0 +1,173 @@
+/* admin/chat_restore/copy.c -- the life of the new group.
+ *
+ *     create -> events and members -> read receipts -> retention, COPY_SOURCE -> chat lists
+ *
+ * Until it is complete, the group is archived, so nobody can write in it, and is in no chat list.
+ * The ids of a chat's copies form a sequence, in which another run finds them. It deletes an
+ * incomplete copy instead of continuing it, because more may have been deleted in the meantime. */
+#include "admin/chat_restore/chat_restore.h"
+#include "admin/cli/sync.h"
+#include "admin/data/batch.h"
+#include "admin/import/chat.h"
+#include "chatd/admin/retention.h"
+#include "chatd/db/group_state.h"
+#include "chatd/db/roster.h"
+#include "chatd/proto/out.h"
+#include "log/base/bytes.h"
+
+#include <stdlib.h>
+
+#define COPY_SOURCE "restored" /* In a complete copy: text that identifies its backup. */
+#define TITLE_SUFFIX " (restored)"
+
+static struct slice source_of(const struct chat_restore *restore)
+{
+    const struct backup *backup = &restore->backup;
+    return task_format(restore->task, "%016" PRIx64 " %" PRIu64 " %" PRId64, backup->cluster,
+                       backup->number, backup->time_ms);
+}
+
+/* This ends, because each turn finds another group that an operator has created. No user id starts
+ * with ~, so no user can create one. */
+static int find_copy(struct chat_restore *restore, bool clean, bool *written)
+{
+    struct task *task = restore->task;
+    *written = false;
+    for (unsigned number = 0; !*written; number++) {
+        char id[GROUP_BYTES];
+        struct group_state state;
+        struct item_view source;
+        struct slice key = task_format(task, "%s %u", (const char *)restore->chat.data, number);
+        restore->copy = task_copy(task, chat_group(slice_str("~restore"), key, id));
+        int err = group_state_read(task, restore->copy, &state);
+        if (err == 0) err = db_get(task, restore->copy, slice_str(COPY_SOURCE), &source);
+        if (err == 0 && clean && source.version == 0) {
+            state.held = state.hold_version != 0;
+            err = group_act(task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
+        }
+        if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+        *written = !state.deleted && slice_equal(source.value, source_of(restore));
+    }
+    return 0;
+}
+
+int copy_locate(struct chat_restore *restore, bool *written)
+{
+    return chat_restore_check(restore, find_copy(restore, false, written));
+}
+
+/* ---- planning ---- */
+
+static struct slice saved_value(struct chat_restore *restore, const char *key)
+{
+    return extract_attribute(restore, restore->chat, slice_str(key)).value;
+}
+
+static struct slice choose_title(struct chat_restore *restore)
+{
+    if (restore->options->title[0] != '\0') return slice_str(restore->options->title);
+    struct slice title = task_copy(restore->task, saved_value(restore, CHAT_TITLE));
+    size_t room = COPY_TITLE_BYTES_MAX - strlen(TITLE_SUFFIX);
+    if (restore->deleted || title.len == 0) return title;
+    if (title.len > room) title.len = utf8_valid_bytes(slice_range(title, 0, room));
+    return task_format(restore->task, "%.*s" TITLE_SUFFIX, (int)title.len,
+                       (const char *)title.data);
+}
+
+/* A copy of a chat that still exists is archived, so that the conversation does not split, and
+ * nobody gets around a block. Neither may people go on in plaintext after turning on encryption. */
+int copy_plan(struct chat_restore *restore)
+{
+    struct task *task = restore->task;
+    struct roster roster = {0};
+    struct item_view days = {0}, bytes = {0};
+    uint64_t original_ms = 0, copy_ms = 0;
+    int err = roster_read(task, restore->chat, &roster);
+    if (err == 0) err = db_get(task, restore->chat, slice_str(KEEP_MS), &days);
+    if (err == 0) err = db_get(task, restore->chat, slice_str(KEEP_BYTES), &bytes);
+    if (err == 0) err = retention_default_of(task, restore->chat, &original_ms);
+    if (err == 0) err = retention_default_of(task, restore->copy, &copy_ms);
+    restore->title = choose_title(restore);
+    restore->archived = !restore->deleted || roster.since != 0 ||
+                        slice_is(saved_value(restore, CHAT_KIND), KIND_ARCHIVED);
+    restore->forever = days.version != 0 || bytes.version != 0 || original_ms != 0 || copy_ms != 0;
+    return chat_restore_check(restore, err);
+}
+
+/* ---- writing ---- */
+
+/* A deleted group keeps its bans. */
+static int copy_bans(struct chat_restore *restore)
+{
+    struct db_scan *scan = scan_attributes(restore->task, restore->chat, CHAT_BAN);
+    struct batch batch = batch_begin(restore->task, restore->copy);
+    int err = 0;
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
+        db_set(batch.txn, task_copy(restore->task, item.key), slice_str(""));
+        if (batch.txn->txn.sets_count == SCAN_PAGE_ROWS) err = batch_flush(&batch);
+    }
+    if (err == 0) err = scan->err;
+    return err != 0 ? err : batch_flush(&batch);
+}
+
+/* The original may have been closed after the backup, so only admins can let others in. */
+static const char *choose_settings(struct chat_restore *restore)
+{
+    static const char *const DROPPED[] = {"join", "preview", "add"};
+    struct slice saved = saved_value(restore, CHAT_SETTINGS);
+    json_t *tree = json_loadb(saved.data, saved.len, JSON_REJECT_DUPLICATES, NULL);
+    for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)
+        json_object_del(tree, DROPPED[i]);
+    if (!restore->history_all) json_object_del(tree, "history");
+    char *text = json_dumps(tree, JSON_COMPACT);
+    struct slice settings = task_copy(restore->task, slice_str(text != NULL ? text : "{}"));
+    free(text);
+    json_decref(tree);
+    return settings.data;
+}
+
+/* A search index reads the description only once, when it sees the first event. */
+static int create_group(struct chat_restore *restore)
+{
+    struct db_txn *txn = db_txn(restore->task, restore->copy);
+    db_check(txn, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
+    group_describe(txn, choose_settings(restore), true);
+    db_set_or_drop(txn, slice_str(CHAT_TITLE), restore->title);
+    db_set_or_drop(txn, slice_str(CHAT_TOPIC), saved_value(restore, CHAT_TOPIC));
+    return sync_commit(txn);
+}
+
+static int complete_group(struct chat_restore *restore, struct slice times)
+{
+    struct db_txn *txn = db_txn(restore->task, restore->copy);
+    db_if_absent(txn, slice_str(CHAT_DELETED));
+    group_describe(txn, choose_settings(restore), restore->archived);
+    db_set(txn, slice_str(KEEP_TIMES), times);
+    retention_put(txn, (struct retention){.forever = restore->forever});
+    db_set(txn, slice_str(COPY_SOURCE), source_of(restore));
+    return sync_commit(txn);
+}
+
+int copy_write(struct chat_restore *restore)
+{
+    struct buf *times = task_buf(restore->task);
+    bool written;
+    int rv = chat_restore_check(restore, find_copy(restore, true, &written));
+    if (rv != 0 || written) return rv;
+    rv = chat_restore_check(restore, create_group(restore));
+    if (rv == 0) rv = replay_events(restore, times);
+    if (rv != 0) return rv;
+    int err = copy_bans(restore);
+    if (err == 0) err = filter_late_erasures(restore);
+    if (err == 0)
+        err =
+            members_mark_read(&(struct imported_chat){.task = restore->task, .id = restore->copy});
+    if (err == 0 && restore->stage.err == 0) err = complete_group(restore, buf_bytes(times));
+    return chat_restore_check(restore, err);
+}
+
+int copy_publish(struct chat_restore *restore)
+{
+    return chat_restore_check(
+        restore, members_list(&(struct imported_chat){.task = restore->task, .id = restore->copy}));
+}

@@ -1,0 +1,331 @@
+/* admin/chat_restore/filter.c -- decide which of the backup's events and members the copy gets.
+ *
+ * A deletion after the backup is known from the original's events, from its tombstone, or from the
+ * revocations of any folder since. A folder that was begun after the loss does not know the earlier
+ * deletions, so unlike in a full restore, the newest revocations are not enough. */
+#include <stdlib.h>
+
+#include "admin/backup/lineage.h"
+#include "admin/backup/revocations.h"
+#include "admin/backup/series.h"
+#include "admin/chat_restore/chat_restore.h"
+#include "admin/data/batch.h"
+#include "admin/data/erase.h"
+#include "chatd/db/tombstone.h"
+#include "chatd/files/file.h"
+#include "chatd/proto/json.h"
+#include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
+#include "log/stream/row.h"
+
+/* ---- erased users ---- */
+
+static int read_erased(struct task *task, struct slice user, bool *erased)
+{
+    struct item_view item;
+    int err = db_get(task, db_name(task, USER_STREAM, user), slice_str(USER_ERASED), &item);
+    *erased = err == 0 && item.version != 0;
+    return err;
+}
+
+static int check_user(struct chat_restore *restore, struct slice user, bool *erased)
+{
+    struct stage *stage = &restore->stage;
+    sqlite3_stmt *row = stage_ask(stage, "SELECT erased FROM users WHERE id = ?", "b", user);
+    if (stage_row(stage, row)) {
+        *erased = sqlite3_column_int(row, 0);
+        return 0;
+    }
+    int err = read_erased(restore->task, user, erased);
+    stage_do(stage, "INSERT INTO users VALUES(?, ?)", "bi", user, (int64_t)*erased);
+    return err;
+}
+
+int filter_late_erasures(struct chat_restore *restore)
+{
+    const struct task_block *mark = task_mark(restore->task);
+    sqlite3_stmt *row = stage_ask(&restore->stage, "SELECT id FROM users WHERE NOT erased", "");
+    int err = 0;
+    for (; err == 0 && stage_row(&restore->stage, row); task_free_since(restore->task, mark)) {
+        struct erasure erasure = {.link = restore->cli->link, .user = sql_text(row, 0)};
+        bool erased;
+        err = read_erased(restore->task, erasure.user, &erased);
+        if (erased) err = erase_chat(&erasure, restore->copy);
+    }
+    return err;
+}
+
+/* ---- deletions ---- */
+
+static void mark_deleted(struct chat_restore *restore, seq_t seq)
+{
+    stage_do(&restore->stage, "INSERT OR IGNORE INTO deleted VALUES(?)", "i", (int64_t)seq);
+}
+
+static void mark_all_deleted(struct chat_restore *restore, struct reader seqs)
+{
+    while (reader_left(&seqs) > 0 && !seqs.failed)
+        mark_deleted(restore, read_varint(&seqs));
+}
+
+static void apply_revocations(struct chat_restore *restore, const struct revocations *revocations)
+{
+    for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
+        if (!slice_equal(one->stream, restore->chat)) continue;
+        if (one->kind == REVOKED_MESSAGES)
+            mark_all_deleted(restore, reader_of(buf_bytes(&one->bytes)));
+        if (one->kind == REVOKED_MEMBER)
+            stage_do(&restore->stage, "INSERT OR REPLACE INTO noted_roles VALUES(?, ?)", "bi",
+                     one->user, (int64_t)one->role);
+    }
+}
+
+/* lineage: the cluster's. */
+static int read_revocations(struct chat_restore *restore, const struct backup_folder *folder,
+                            struct slice lineage)
+{
+    struct revocations revocations = {0};
+    int err = revocations_read(folder, &revocations);
+    if (err == 0) {
+        apply_revocations(restore, &revocations);
+        restore->diverged |= revocations.cluster != client_cluster(restore->task->client) ||
+                             !lineage_follows(lineage, buf_bytes(&revocations.lineage));
+    }
+    revocations_free(&revocations);
+    if (err == 0) return 0;
+    const char *path = task_format(restore->task, "%s/revocations", folder->path).data;
+    if (err != ERR_PERM && !folder_is_damage(folder, err)) return folder_fail(folder, path, err);
+    if (restore->count.unchecked == 0) return 0; /* The cluster knows all deletions. */
+    if (!restore->options->salvage)
+        return cli_fail(
+            EXIT_FAILED,
+            "%s: %s, so deleted messages could come back; to accept that, add --salvage", path,
+            err_text(err));
+    folder_warn(path, err, "deleted messages may come back");
+    return 0;
+}
+
+static int read_all_revocations(struct chat_restore *restore)
+{
+    struct backup_folder folder = restore->folder;
+    struct buf *lineage = task_buf(restore->task);
+    struct series series = {0};
+    int rv = chat_restore_check(restore, lineage_read(folder.link, lineage));
+    if (rv == 0) rv = read_revocations(restore, &folder, buf_bytes(lineage));
+    if (rv != 0 || folder.path[folder.root_len] == '\0') return rv;
+    folder_enter(&folder, NULL);
+    rv = series_list(&folder, &series);
+    bool later = false;
+    for (size_t i = 0; rv == 0 && i < series.count; i++) {
+        folder_enter(&folder, series.names[i]);
+        if (later) rv = read_revocations(restore, &folder, buf_bytes(lineage));
+        later |= strcmp(folder.path, restore->folder.path) == 0;
+    }
+    free(series.names);
+    return rv;
+}
+
+/* *first: the oldest event that members can read, or could when the group was deleted. */
+static int read_tombstone(struct chat_restore *restore, seq_t *first)
+{
+    int err = db_head(restore->task, restore->chat, &restore->original);
+    if (err != 0) return err;
+    struct db_scan *scan = scan_attributes(restore->task, restore->chat, TOMBSTONE_EVENTS);
+    seq_t covered = *first = restore->original.first;
+    for (struct item_view item; db_next_item(scan, &item);) {
+        struct reader r = reader_of(item.value);
+        seq_t its_first = read_varint(&r), its_covered = read_varint(&r);
+        if (r.failed) return ERR_CORRUPT;
+        if (its_first < *first) *first = its_first;
+        if (its_covered < covered) covered = its_covered;
+        mark_all_deleted(restore, r);
+    }
+    if (covered > restore->saved.last) restore->count.unchecked = covered - restore->saved.last - 1;
+    return scan->err;
+}
+
+/* ---- members ---- */
+
+static struct member_value saved_member(struct chat_restore *restore, struct slice user)
+{
+    struct member_value member;
+    struct slice value = extract_attribute(restore, restore->chat, KEY(CHAT_MEMBER, user)).value;
+    return member_decode(value, &member) == 0 ? member : (struct member_value){0};
+}
+
+/* A bot's webhooks and commands belong to the original, so bots are left out. */
+static int add_member(struct chat_restore *restore, struct slice user, struct member_value member)
+{
+    bool erased;
+    if (id_is_bot(user)) return 0;
+    int err = check_user(restore, user, &erased);
+    if (err == 0 && !erased)
+        stage_do(&restore->stage, "INSERT OR REPLACE INTO joining VALUES(?, ?, ?)", "bii", user,
+                 (int64_t)member.role, (int64_t)member.joined);
+    return err;
+}
+
+/* expired: the backup has events that a member who joined after it may never have had access to. */
+static int read_members(struct chat_restore *restore, const char *prefix, bool expired)
+{
+    struct db_scan *scan = scan_attributes(restore->task, restore->chat, prefix);
+    const struct task_block *mark = task_mark(restore->task);
+    int err = 0;
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
+        struct slice user = slice_from(item.key, strlen(prefix));
+        struct member_value now, then = saved_member(restore, user);
+        if (member_decode(item.value, &now) != 0) return ERR_CORRUPT;
+        if (then.joined > now.joined) now.joined = then.joined;
+        if (then.role == ROLE_NONE && ((expired && restore->history_all) || restore->diverged))
+            now.role = ROLE_NONE;
+        err = add_member(restore, user, now);
+        task_free_since(restore->task, mark);
+    }
+    return err != 0 ? err : scan->err;
+}
+
+/* Version 0.3 left no tombstone, only these events. read_members replaces what this adds. */
+static int read_final_kick(struct chat_restore *restore, const struct record_view *record)
+{
+    struct slice body = event_body(record);
+    json_t *tree = json_loadb(body.data, body.len, 0, NULL);
+    const json_t *users = json_object_get(tree, "users");
+    int err = 0;
+    for (size_t i = 0; err == 0 && i < json_array_size(users); i++) {
+        struct slice user = json_slice(json_array_get(users, i));
+        if (!id_valid(user)) continue;
+        struct member_value member = saved_member(restore, user);
+        sqlite3_stmt *row =
+            stage_ask(&restore->stage, "SELECT role FROM noted_roles WHERE user = ? AND role < ?",
+                      "bi", user, (int64_t)member.role);
+        if (stage_row(&restore->stage, row)) member.role = (enum role)sqlite3_column_int(row, 0);
+        err = add_member(restore, user, member);
+    }
+    json_decref(tree);
+    return err;
+}
+
+static int read_later_events(struct chat_restore *restore)
+{
+    struct db_scan *scan = scan_records(restore->task, restore->chat);
+    const struct task_block *mark = task_mark(restore->task);
+    bool deleted = false;
+    int err = 0;
+    scan->query.from = restore->diverged ? 0 : restore->saved.last + 1;
+    scan->query.to = restore->original.last;
+    for (struct record_view record;
+         err == 0 && scan_next_readable(scan, &record, &restore->count.unchecked);) {
+        if (record.kind == EVENT_DEL) mark_deleted(restore, record.ref);
+        if (record.kind == EVENT_KICK && deleted) err = read_final_kick(restore, &record);
+        deleted |= record.kind == EVENT_GROUP_DELETED;
+        task_free_since(restore->task, mark);
+    }
+    return err != 0 ? err : scan->err;
+}
+
+/* The stricter of the setting in the backup and the latest one applies. */
+static int read_history_rule(struct chat_restore *restore)
+{
+    struct item_view then = extract_attribute(restore, restore->chat, slice_str(CHAT_SETTINGS)),
+                     now;
+    int err = db_get(restore->task, restore->chat,
+                     slice_str(restore->deleted ? TOMBSTONE_NO_HISTORY : CHAT_SETTINGS), &now);
+    if (err != 0 || !chat_rules_of(then.value.data).history_all) return err;
+    restore->history_all =
+        restore->deleted ? now.version == 0
+                         : chat_rules_of(task_copy(restore->task, now.value).data).history_all;
+    return 0;
+}
+
+static void count_members(struct chat_restore *restore)
+{
+    struct stage *stage = &restore->stage;
+    restore->count.removed = (uint64_t)stage_number(
+        stage, stage_ask(stage,
+                         "SELECT count(*) FROM saved_rows WHERE stream = ?1 AND class = ?2"
+                         " AND NOT dropped AND instr(key, ?3) = 1 AND instr(key, ?3 || ?4) != 1"
+                         " AND substr(key, length(?3) + 1) NOT IN (SELECT user FROM joining)",
+                         "biss", restore->chat, (int64_t)ROW_ATTRIBUTE, CHAT_MEMBER, BOT_ID));
+    stage_do(stage, "DELETE FROM joining WHERE role = ?", "i", (int64_t)ROLE_NONE);
+    restore->count.newcomers = (uint64_t)sqlite3_changes(stage->db);
+    restore->count.members =
+        (uint64_t)stage_number(stage, stage_ask(stage, "SELECT count(*) FROM joining", ""));
+}
+
+/* ---- events ---- */
+
+static int check_authors(struct chat_restore *restore, const struct record_view *record,
+                         bool *erased)
+{
+    struct slice origin, user;
+    int err = check_user(restore, event_user(record), erased);
+    if (err != 0 || *erased || !event_beside(record, "fwd", &origin) ||
+        !scan_member(origin, "u", &user) || user.len < 2)
+        return err;
+    return check_user(restore, slice_range(user, 1, user.len - 1), erased);
+}
+
+static void keep_event(struct chat_restore *restore, const struct record_view *record)
+{
+    struct stage *stage = &restore->stage;
+    if (record->kind != EVENT_MSG) {
+        stage_do(stage, "INSERT INTO kept SELECT ?, 0 FROM kept WHERE seq = ? AND NOT placeholder",
+                 "ii", (int64_t)record->seq, (int64_t)record->ref);
+        return;
+    }
+    stage_do(stage, "INSERT INTO kept VALUES(?, 0)", "i", (int64_t)record->seq);
+    if (record->flags & RECORD_LISTED)
+        stage_do(stage, "INSERT OR IGNORE INTO kept VALUES(?, 1)", "i", (int64_t)record->ref);
+    int64_t time_ms = event_written_ms(record);
+    if (restore->count.messages++ == 0 || time_ms < restore->first_ms) restore->first_ms = time_ms;
+    if (time_ms > restore->last_ms) restore->last_ms = time_ms;
+
+    struct reader tags = reader_of(record->tags);
+    struct slice id;
+    for (uint64_t left = read_bounded(&tags, RECORD_TAGS_MAX); left > 0; left--)
+        if (key_strip(read_slice(&tags, TAG_BYTES_MAX), FILE_TAG, &id) && file_id_valid(id))
+            stage_do(stage, "INSERT OR IGNORE INTO attached(id) VALUES(?)", "b", id);
+}
+
+/* Other kinds of events would make front-ends and clients act: ring, or change chat lists. */
+static int filter_event(struct chat_restore *restore, seq_t seq)
+{
+    struct stage *stage = &restore->stage;
+    struct slice bytes = extract_record(restore, restore->chat, seq);
+    struct record_view record;
+    bool gone = stage_row(
+        stage, stage_ask(stage, "SELECT 1 FROM deleted WHERE seq = ?", "i", (int64_t)seq));
+    if (!next_record(&bytes, &record)) {
+        restore->count.lost_events += !gone;
+        return 0;
+    }
+    bool copied = record.kind == EVENT_MSG || record.kind == EVENT_EDIT ||
+                  record.kind == EVENT_REACT || record.kind == EVENT_PIN;
+    if (!copied || (record.flags & RECORD_ERASED)) return 0;
+    int err = gone ? 0 : check_authors(restore, &record, &gone);
+    if (!gone) keep_event(restore, &record);
+    restore->count.deleted += gone && record.kind == EVENT_MSG;
+    return err;
+}
+
+int filter_chat(struct chat_restore *restore)
+{
+    const struct task_block *mark = task_mark(restore->task);
+    seq_t first = 0;
+    restore->diverged = restore->backup.cluster != client_cluster(restore->task->client);
+    int rv = chat_restore_check(restore, read_tombstone(restore, &first));
+    if (rv == 0) rv = read_all_revocations(restore);
+    if (rv != 0) return rv;
+    int err = read_later_events(restore);
+    if (err == 0) err = read_history_rule(restore);
+    /* A deletion that is still under way moves members from the first list to the second. */
+    if (err == 0) err = read_members(restore, CHAT_MEMBER, first > restore->saved.first);
+    if (err == 0) err = read_members(restore, TOMBSTONE_MEMBER, first > restore->saved.first);
+    count_members(restore);
+    for (seq_t seq = restore->saved.first; err == 0 && seq <= restore->saved.last; seq++) {
+        output_progress("checking event %" PRIu64 " of %" PRIu64, seq, restore->saved.last);
+        err = restore->stage.err != 0 ? restore->stage.err : filter_event(restore, seq);
+        task_free_since(restore->task, mark);
+    }
+    return chat_restore_check(restore, err);
+}

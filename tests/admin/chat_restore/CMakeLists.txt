@@ -1,0 +1,1 @@
+kit_tests(chat_restore_test)
