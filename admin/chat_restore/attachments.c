@@ -9,7 +9,7 @@
 #include "log/base/bytes.h"
 
 /* The column `state` of `attached`. */
-enum { IN_CLUSTER, NEEDED, IN_BACKUP, LOST };
+enum { IN_CLUSTER, NEEDED, IN_BACKUP, IN_POOL, LOST };
 
 /* Reads a file's bytes from the backup. */
 struct saved_file {
@@ -66,6 +66,23 @@ static int64_t read_saved(void *arg, uint8_t *out, size_t bytes_max)
     return got;
 }
 
+/* The file's object in S3. False: it cannot have one. */
+static bool object_of(const struct file *file, struct object_id *out)
+{
+    *out = (struct object_id){.kind = OBJECT_UPLOAD};
+    return hex_decode(file->data, out->random, sizeof(out->random));
+}
+
+/* A bytes_source. */
+static int64_t read_pooled(void *reader, uint8_t *out, size_t bytes_max)
+{
+    struct slice bytes;
+    int err = sealed_next(reader, bytes_max, &bytes);
+    if (err != 0 || bytes.len == 0) return err;
+    memcpy(out, bytes.data, bytes.len);
+    return (int64_t)bytes.len;
+}
+
 /* ---- finding ---- */
 
 static int each_file(struct chat_restore *restore, int state,
@@ -107,11 +124,19 @@ static int check_bytes(struct chat_restore *restore, struct slice id)
 {
     uint8_t *chunk = task_alloc(restore->task, FILE_CHUNK_BYTES);
     struct saved_file saved;
-    bool complete = open_saved(restore, id, &saved);
+    struct object_id object;
+    bool known = open_saved(restore, id, &saved), complete = known;
     while (complete && saved.at < saved.file.size)
         complete = read_saved(&saved, chunk, FILE_CHUNK_BYTES) > 0;
-    set_state(restore, id, complete ? IN_BACKUP : LOST);
-    restore->count.lost_files += !complete;
+    int state = complete ? IN_BACKUP : LOST;
+    if (known && !complete && object_of(&saved.file, &object)) {
+        uint64_t bytes = 0;
+        int err = pool_check(&restore->pool, &object, &bytes);
+        if (err != 0 && !folder_is_damage(&restore->folder, err)) return err;
+        if (err == 0 && bytes == saved.file.size) state = IN_POOL;
+    }
+    set_state(restore, id, state);
+    restore->count.lost_files += state == LOST;
     return 0;
 }
 
@@ -131,6 +156,18 @@ int attachments_find(struct chat_restore *restore)
 
 /* ---- restoring ---- */
 
+/* Like an imported file, it is stored in the cluster even if uploads go to S3. */
+static int upload_pooled(struct chat_restore *restore, const struct file *file)
+{
+    struct object_id object;
+    struct sealed_reader *reader = NULL;
+    CHECK(object_of(file, &object));
+    int err = pool_open(&restore->pool, &object, &reader);
+    if (err == 0) err = bytes_restore(restore->cli->link, file, restore->copy, read_pooled, reader);
+    sealed_close(reader);
+    return err;
+}
+
 static int attach(struct chat_restore *restore, struct slice id)
 {
     struct stage *stage = &restore->stage;
@@ -139,6 +176,8 @@ static int attach(struct chat_restore *restore, struct slice id)
     int64_t state =
         stage_number(stage, stage_ask(stage, "SELECT state FROM attached WHERE id = ?", "b", id));
     if (state == LOST) return 0;
+    if (state == IN_POOL && open_saved(restore, id, &saved))
+        return upload_pooled(restore, &saved.file);
     if (state == IN_BACKUP && open_saved(restore, id, &saved))
         return bytes_restore(restore->cli->link, &saved.file, restore->copy, read_saved, &saved);
     int err = read_current(restore, id, &file);

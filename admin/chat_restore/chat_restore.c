@@ -132,6 +132,7 @@ static int print_result(const struct chat_restore *restore, bool written)
 
 static int prepare(struct chat_restore *restore)
 {
+    pool_init(&restore->pool, &restore->folder);
     extract_request(restore, restore->chat);
     int rv = extract_load(restore);
     if (rv != 0) return rv;

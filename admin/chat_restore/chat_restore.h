@@ -11,7 +11,7 @@
 #ifndef ADMIN_CHAT_RESTORE_CHAT_RESTORE_H_
 #define ADMIN_CHAT_RESTORE_CHAT_RESTORE_H_
 
-#include "admin/backup/folder.h"
+#include "admin/backup/objects/pool.h"
 #include "admin/cold/objects.h"
 #include "admin/import/stage.h"
 #include "chatd/db/chat_codec.h"
@@ -34,6 +34,7 @@ struct chat_restore {
     uint64_t steps_count; /* Steps of the database, between which the loop must run. */
     struct backup_folder folder;
     struct backup backup;
+    struct pool pool;      /* The copies that `parley backup --objects` has made, if any. */
     struct objects bucket; /* For cold history. It is opened when it is first needed. */
     bool bucket_open;
 

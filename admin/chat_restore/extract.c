@@ -168,12 +168,51 @@ static bool apply_piece(struct chat_restore *restore, const struct piece_view *v
     return needed;
 }
 
+/* The backup's copy of one object. Consecutive pieces are usually in the same one. */
+struct pooled_object {
+    struct object_id id;
+    struct buf bytes, records;
+};
+
+/* Each piece is authenticated, so whatever is readable of a damaged copy can be used. */
+static int load_pooled(struct chat_restore *restore, struct object_id id,
+                       struct pooled_object *object)
+{
+    struct sealed_reader *reader = NULL;
+    struct slice bytes;
+    if (memcmp(&id, &object->id, sizeof(id)) == 0) return 0;
+    object->id = id;
+    object->bytes.len = 0;
+    int err = pool_open(&restore->pool, &id, &reader);
+    while (err == 0 && object->bytes.len < COLD_OBJECT_BYTES + COLD_PIECE_BYTES_MAX) {
+        err = sealed_next(reader, SEALED_PIECE_BYTES, &bytes);
+        if (err != 0 || bytes.len == 0) break;
+        buf_append(&object->bytes, bytes);
+    }
+    sealed_close(reader);
+    return err == 0 || folder_is_damage(&restore->folder, err) ? 0 : pool_fail(&restore->pool, err);
+}
+
+static bool save_pooled(struct chat_restore *restore, const struct piece_view *view,
+                        struct pooled_object *object)
+{
+    size_t from = view->piece.offset, to = from + view->piece.bytes;
+    object->records.len = 0;
+    if (to > object->bytes.len ||
+        cold_piece_open(view->stream, &view->piece,
+                        slice_range(buf_bytes(&object->bytes), from, to), &object->records) != 0)
+        return false;
+    save_piece(restore, view, buf_bytes(&object->records));
+    return true;
+}
+
 int extract_cold(struct chat_restore *restore)
 {
     struct piece_reader reader = {&restore->bucket, .records = save_piece, .arg = restore};
-    sqlite3_stmt *row =
-        stage_ask(&restore->stage, "SELECT value FROM saved_rows WHERE stream = ? AND class = ?",
-                  "bi", restore->chat, (int64_t)ROW_PIECE);
+    sqlite3_stmt *row = stage_ask(
+        &restore->stage, "SELECT value FROM saved_rows WHERE stream = ? AND class = ? ORDER BY key",
+        "bi", restore->chat, (int64_t)ROW_PIECE);
+    struct pooled_object object = {0};
     int rv = 0, err = 0;
     while (rv == 0 && err == 0 && stage_row(&restore->stage, row)) {
         struct cold_piece piece;
@@ -182,11 +221,15 @@ int extract_cold(struct chat_restore *restore)
             continue;
         struct piece_view view = piece_view_of(restore->chat, &restore->saved, &piece);
         if (!apply_piece(restore, &view)) continue;
+        rv = load_pooled(restore, object_id_of_cold(&piece.object), &object);
+        if (rv != 0 || save_pooled(restore, &view, &object)) continue;
         rv = open_bucket(restore);
         if (rv == 0) err = piece_reader_add(&reader, &view);
     }
     if (restore->bucket_open && err == 0) err = piece_reader_flush(&reader);
     piece_reader_close(&reader);
+    buf_free(&object.bytes);
+    buf_free(&object.records);
     if (err == 0) return rv;
     return cli_fail(EXIT_FAILED, "cannot read cold history: %s",
                     objects_why(&restore->bucket, err));

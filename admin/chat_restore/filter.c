@@ -112,14 +112,14 @@ static int read_all_revocations(struct chat_restore *restore)
     struct series series = {0};
     int rv = chat_restore_check(restore, lineage_read(folder.link, lineage));
     if (rv == 0) rv = read_revocations(restore, &folder, buf_bytes(lineage));
-    if (rv != 0 || folder.path[folder.root_len] == '\0') return rv;
-    folder_enter(&folder, NULL);
+    series_leave_month(&folder);
+    if (rv != 0 || strcmp(folder.path, restore->folder.path) == 0) return rv;
     rv = series_list(&folder, &series);
     bool later = false;
     for (size_t i = 0; rv == 0 && i < series.count; i++) {
         folder_enter(&folder, series.names[i]);
         if (later) rv = read_revocations(restore, &folder, buf_bytes(lineage));
-        later |= strcmp(folder.path, restore->folder.path) == 0;
+        later |= strcmp(series.names[i], strrchr(restore->folder.path, '/') + 1) == 0;
     }
     free(series.names);
     return rv;

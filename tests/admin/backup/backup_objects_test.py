@@ -74,6 +74,25 @@ class Objects(MonthlyCase):
     def forget(self, folder="backups"):
         return self.parley("backup", "forget", folder, *KEY, "--keep-last", 1, "--json").ok().json["objects_deleted"]
 
+    def test_one_chat_is_restored_from_the_copies(self):
+        ana, chat, messages = self.make_cold_history()
+        self.alice.do("chat.join", c=chat)
+        content = random.Random(2).randbytes(200000)
+        removed, kept = self.upload(content, chat=chat), self.upload(b"kept", ana, chat)
+        self.alice.send(chat, "by Alice", media=[{"id": removed}])
+        ana.send(chat, "by Ana", media=[{"id": removed}, {"id": kept}])
+        self.back_up().ok()
+        cli("backup", "without-objects").ok()
+        cli("chat", "delete", chat).ok()
+        self.assertEqual(cli("user", "erase", "u/alice", "--json").json["files"], 1)  # It collects garbage at once.
+        self.parley("chat", "restore", "without-objects", chat, "--cold-bucket-login", "login").want(
+            "a file is gone", 1, "0 events of cold history and 1 file")
+        self.cold.objects.clear()
+        copy = self.parley("chat", "restore", "backups", chat, *KEY, "--json").ok().json["c"]
+        self.assertEqual([event["b"] for event in ana.events(copy)[:-2]], [event["b"] for event in messages])
+        self.assertEqual(ana.download(copy, removed), content)
+        self.assertEqual(ana.download(copy, kept), b"kept")
+
     def test_a_restore_fills_new_buckets_without_what_was_deleted_since(self):
         ana, chat, messages = self.make_cold_history()
         large = random.Random(1).randbytes(33 << 20)  # It takes a multipart upload.

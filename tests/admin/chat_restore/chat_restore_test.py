@@ -180,13 +180,15 @@ class ChatRestore(MonthlyCase):
         self.expire(chat, deletion, "retention", chat, "--bytes", 500)
         self.back_up("--monthly", "--new-folder")
         result = self.restored(chat, "--title", "Ours")
+        self.assertTrue(result["forever"])
         copy = self.bob.chats()["Ours"]["c"]
         self.assertEqual(texts(self.alice, copy), ["kept"])
         self.assertEqual(self.bob.ask("send", c=copy, key="k", k="msg", b={"text": "hi"})["t"], "DENIED")
         cli("retention", copy, "--default").ok()
         cli("chat", "delete", copy).ok()
-        shutil.rmtree(Path(result["folder"], "revocations"))
-        self.run_restore(chat).want("unknown deletions", 1, "deleted messages could come back")
+        shutil.rmtree(max(Path("backups").glob("2*")) / "revocations")
+        refusal = self.parley("chat", "restore", result["folder"], chat)
+        refusal.want("unknown deletions", 1, "deleted messages could come back")
 
     def test_a_file_that_was_removed_comes_from_a_backup_with_fewer_partitions(self):
         content = random.Random(1).randbytes(200000)
