@@ -83,8 +83,8 @@ static int names_list(struct remote *remote, const char *path, bool folders,
 {
     buf_keep(&walk.prefix, key_of(remote, path));
     if (walk.prefix.len > 0) buf_u8(&walk.prefix, '/');
-    int err = folders ? s3_list_folders(&remote->s3, buf_bytes(&walk.prefix), folder_listed, &walk)
-                      : s3_list(&remote->s3, buf_bytes(&walk.prefix), name_listed, &walk);
+    int err = s3_list_keys(&remote->s3.session, buf_bytes(&walk.prefix), folders,
+                           folders ? folder_listed : name_listed, &walk);
     buf_free(&walk.prefix);
     return err;
 }

@@ -54,35 +54,7 @@ void s3_client_close(struct s3_client *client)
     outbound_proxy_free(&client->proxy);
 }
 
-int s3_ask(struct s3_client *client, struct s3_exchange *exchange, struct bucket_link link)
-{
-    exchange->request.into = exchange->into;
-    if (exchange->into != NULL) exchange->into->len = 0;
-    return s3_send(&client->session, link, &exchange->request);
-}
-
-void s3_exchange_end(struct s3_exchange *exchange)
-{
-    buf_free(&exchange->request.response);
-}
-
-int s3_tell(struct s3_client *client, struct bucket_link link, struct slice body)
-{
-    return s3_call(&client->session, link, body);
-}
-
-int s3_fail(struct s3_client *client, const struct s3_request *request)
-{
-    client->session.status = request->http.status;
-    return s3_reject(&client->session, S3_UNEXPECTED);
-}
-
 int s3_list(struct s3_client *client, struct slice prefix, s3_list_cb *each, void *arg)
 {
     return s3_list_keys(&client->session, prefix, false, each, arg);
-}
-
-int s3_list_folders(struct s3_client *client, struct slice prefix, s3_list_cb *each, void *arg)
-{
-    return s3_list_keys(&client->session, prefix, true, each, arg);
 }

@@ -23,24 +23,7 @@ struct s3_client {
 void s3_client_start(struct s3_client *client, struct cli_link *link);
 void s3_client_close(struct s3_client *client); /* It need not have been started. */
 
-/* A request, and its response until s3_exchange_end. */
-struct s3_exchange {
-    struct s3_request request;
-    struct buf *into; /* Gets the response's body; NULL: it is XML. */
-};
-/* As s3_send. The caller ends the exchange. */
-MUST_CHECK int s3_ask(struct s3_client *client, struct s3_exchange *exchange,
-                      struct bucket_link link);
-void s3_exchange_end(struct s3_exchange *exchange);
-/* The same for a request whose response says only that it succeeded. */
-MUST_CHECK int s3_tell(struct s3_client *client, struct bucket_link link, struct slice body);
-/* Record an unusable response in `why`. Returns ERR_IO. */
-int s3_fail(struct s3_client *client, const struct s3_request *request);
-
 /* As s3_list_keys, for objects. */
 MUST_CHECK int s3_list(struct s3_client *client, struct slice prefix, s3_list_cb *each, void *arg);
-/* The same for the folders directly below prefix. Their keys end in a slash. */
-MUST_CHECK int s3_list_folders(struct s3_client *client, struct slice prefix, s3_list_cb *each,
-                               void *arg);
 
 #endif /* ADMIN_DATA_S3_CLIENT_H_ */
