@@ -30,6 +30,7 @@ static bool skips(const struct refill *refill, enum object_kind kind)
 
 struct copy_source {
     struct sealed_reader *reader;
+    uint64_t bytes;
     int err;
 };
 
@@ -37,6 +38,7 @@ static int next_bytes(void *arg, struct slice *out)
 {
     struct copy_source *source = arg;
     source->err = sealed_next(source->reader, SEALED_PIECE_BYTES, out);
+    if (source->err == 0) source->bytes += out->len;
     return source->err;
 }
 
@@ -46,11 +48,10 @@ static int put_back(struct refill *refill, const struct object_id *id, const str
 {
     char key[COLD_NAME_TEXT_BYTES];
     struct copy_source source = {0};
-    uint64_t bytes = 0;
     int err = 0;
     source.err = pool_open(&refill->pool, id, &source.reader);
     if (source.err == 0) {
-        bytes = sealed_file_bytes(source.reader);
+        uint64_t bytes = sealed_file_bytes(source.reader);
         err = objects_write(&refill->buckets.of[id->kind], object_key(id, key), bytes, next_bytes,
                             &source);
     }
@@ -63,7 +64,7 @@ static int put_back(struct refill *refill, const struct object_id *id, const str
     if (source.err != 0) return pool_fail(&refill->pool, source.err);
     if (err != 0) return buckets_fail(&refill->buckets, id->kind, err);
     refill->restored_count++;
-    refill->restored_bytes += bytes;
+    refill->restored_bytes += source.bytes;
     output_progress("restoring objects: %s so far", SIZE_TEXT(refill->restored_bytes));
     return 0;
 }
