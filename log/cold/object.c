@@ -3,7 +3,7 @@
  * Every key encrypts exactly one message, so the nonce is constant. A key is the SHA-256 of the
  * object's seed and the piece's offset and content: it reveals neither the seed nor any other key.
  * A machine that resumes twice from one memory snapshot draws the same random numbers twice, so the
- * content goes into each key, and the first key into the object's name. */
+ * content goes into each key, and all keys into the object's name. */
 #include "log/cold/object.h"
 
 #include <inttypes.h>
@@ -98,17 +98,15 @@ static void key_derive(const struct cold_object *object, struct slice stream, st
     sha_close(&sha);
 }
 
-static void name_derive(struct cold_name *name, const struct cold_piece *first)
+static void digest_extend(struct cold_object *object, const struct cold_piece *piece)
 {
-    uint8_t digest[SHA_BYTES];
     struct sha sha;
     sha_init(&sha);
     sha_begin(&sha);
-    sha_add(&sha, (struct slice){name->random, sizeof(name->random)});
-    sha_add(&sha, (struct slice){first->key, sizeof(first->key)});
-    sha_end(&sha, digest);
+    sha_add(&sha, (struct slice){object->digest, sizeof(object->digest)});
+    sha_add(&sha, (struct slice){piece->key, sizeof(piece->key)});
+    sha_end(&sha, object->digest);
     sha_close(&sha);
-    memcpy(name->random, digest, sizeof(name->random));
 }
 
 /* ---- writing ---- */
@@ -173,7 +171,7 @@ int cold_object_add(struct cold_object *object, struct slice stream, struct read
     piece.offset = (uint32_t)bytes->len;
     piece.plain_bytes = (uint32_t)plain.len;
     key_derive(object, stream, plain, &piece);
-    if (piece.offset == 0) name_derive(&object->name, &piece);
+    digest_extend(object, &piece);
     piece.object = object->name;
     buf_u8(bytes, PIECE_VERSION);
     size_t packed = lz4_pack(plain, bytes);
@@ -182,6 +180,11 @@ int cold_object_add(struct cold_object *object, struct slice stream, struct read
     piece.bytes = (uint32_t)(bytes->len - piece.offset);
     *out = piece;
     return 0;
+}
+
+void cold_object_finish(struct cold_object *object)
+{
+    memcpy(object->name.random, object->digest, sizeof(object->name.random));
 }
 
 /* ---- reading ---- */

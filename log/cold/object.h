@@ -4,10 +4,10 @@
  * encrypted under its own key, which is stored only in its row.
  *
  * To move records: read them with STORE_RECORDS from the piece of cold_first_hot on
- * (cold_read_from), call cold_object_add for each piece, upload the object, read it back, and then
- * propose one TXN_COLD_PIECE transaction for each piece, in order. A piece that is due is written
- * again in the same way. To recall records: read them with STORE_RECORDS backwards from head.cold,
- * and propose TXN_COLD_RECALL transactions (cold_recall_next), in order.
+ * (cold_read_from), call cold_object_add for each piece, finish and upload the object, read it
+ * back, and then propose one TXN_COLD_PIECE transaction for each piece, in order. A piece that is
+ * due is written again in the same way. To recall records: read them with STORE_RECORDS backwards
+ * from head.cold, and propose TXN_COLD_RECALL transactions (cold_recall_next), in order.
  *
  * Thread: any, except where noted.
  * Format: log/FORMAT.md, "Cold history". */
@@ -31,6 +31,7 @@ struct cold_object {
     struct cold_name name;
     struct buf bytes;
     uint8_t seed[COLD_KEY_BYTES]; /* Private: the keys are derived from it, and it is not stored. */
+    uint8_t digest[COLD_KEY_BYTES]; /* Private: a hash of the keys so far. */
 };
 /* On the loop: draws a new name and new keys. */
 void cold_object_init(struct cold_object *object, struct env *env, uint64_t cluster);
@@ -42,6 +43,10 @@ void cold_object_close(struct cold_object *object);
  * ERR_INVAL: they are malformed or not consecutive. ERR_TOO_BIG: the object is full. */
 MUST_CHECK int cold_object_add(struct cold_object *object, struct slice stream,
                                struct reader *records, struct cold_piece *out);
+
+/* After the last piece: replace the random name with one that also depends on all the content. The
+ * caller must copy it into the pieces. */
+void cold_object_finish(struct cold_object *object);
 
 /* Decrypt and check `sealed`, the piece's range of its object, and append its records to out, as
  * record_encode writes them. They are as they were when the piece was written, so the caller must

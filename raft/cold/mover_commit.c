@@ -4,6 +4,7 @@
  * has been verified. Reading it back and asking the peers are retried for a while instead, because
  * giving up leaves an unused object in the bucket. */
 #include "log/base/mutant.h"
+#include "log/stream/row.h"
 #include "raft/cold/mover_impl.h"
 
 enum {
@@ -182,12 +183,38 @@ static void upload_done(struct mover *mover)
     readback_begin(mover);
 }
 
+/* Give the object its final name, and write that into the transactions of its pieces. */
+static void object_finish(struct round *round)
+{
+    struct buf encoded = {0};
+    cold_object_finish(&round->object);
+    for (struct reader r = reader_of(buf_bytes(&round->txns)); reader_left(&r) > 0;) {
+        struct slice bytes = read_slice(&r, TXN_BYTES_MAX);
+        struct txn txn;
+        struct cold_piece piece;
+        (void)read_varint(&r);
+        if (read_u8(&r) != TXN_COLD_PIECE) continue;
+        CHECK(txn_decode(bytes, &txn) == 0);
+        struct reader row = reader_of(txn.cold);
+        cold_piece_decode(&row, &piece);
+        piece.object = round->object.name;
+        encoded.len = 0;
+        cold_piece_encode(&piece, &encoded);
+        CHECK(encoded.len == txn.cold.len);
+        memcpy((void *)txn.cold.data, encoded.data, encoded.len); /* It points into round->txns. */
+        txn_free(&txn);
+    }
+    buf_free(&encoded);
+}
+
 void commit_begin(struct mover *mover)
 {
     mover->commit = (struct commit){0};
     memset(mover->peers.answers, 0, sizeof(mover->peers.answers));
-    if (mover->round.object.bytes.len > 0)
+    if (mover->round.object.bytes.len > 0) {
+        object_finish(&mover->round);
         round_work(mover, upload, upload_done);
-    else
+    } else {
         batch_propose(mover);
+    }
 }

@@ -433,6 +433,29 @@ Test(cold, a_piece_may_omit_only_trimmed_records)
     cr_expect_eq(rig_txn(&rig, &txn, now_ms).status, 0);
 }
 
+/* A copy of an object stands for a node that resumes from a memory snapshot. */
+Test(cold, objects_from_one_memory_snapshot_differ_in_name_and_keys)
+{
+    struct cold_object objects[2];
+    struct cold_piece first[2], second[2];
+    append(2 * PIECE, 40);
+    cold_object_init(&objects[0], rig.env, 1);
+    objects[1] = objects[0];
+    for (unsigned i = 0; i < 2; i++) {
+        erase(PIECE + 1 + i);
+        cr_assert_eq(ask(page(1, 2 * PIECE)), 0);
+        struct reader records = reader_of(buf_bytes(&query.rows));
+        cr_assert_eq(cold_object_add(&objects[i], STREAM, &records, &first[i]), 0);
+        cr_assert_eq(cold_object_add(&objects[i], STREAM, &records, &second[i]), 0);
+        cold_object_finish(&objects[i]);
+        cold_object_close(&objects[i]);
+    }
+    cr_assert_arr_eq(first[0].key, first[1].key, COLD_KEY_BYTES);
+    cr_expect_arr_neq(second[0].key, second[1].key, COLD_KEY_BYTES);
+    cr_expect_arr_neq(objects[0].name.random, objects[1].name.random,
+                      sizeof(objects[0].name.random));
+}
+
 Test(cold, a_large_piece_is_recalled_in_steps_while_records_are_erased)
 {
     append(PIECE, 20000);

@@ -47,6 +47,7 @@ struct piece_list {
 };
 
 struct built_piece {
+    uint64_t tail; /* Its last bytes identify its object, which had no final name yet. */
     char stream[24];
     struct cold_piece piece;
 };
@@ -75,9 +76,16 @@ static uint64_t now_us(const struct sim_cold *cold)
  * A listing would miss pieces that are replaced quickly, or never committed. */
 static struct sim_cold *observing;
 
-static void built_note(struct sim_cold *cold, struct slice stream, const struct cold_piece *piece)
+static uint64_t piece_tail(const struct cold_piece *piece, const struct buf *object)
 {
-    struct built_piece built = {.piece = *piece};
+    size_t end = (size_t)piece->offset + piece->bytes;
+    return end <= object->len ? get_u64(object->data + end - 8) : 0;
+}
+
+static void built_note(struct sim_cold *cold, struct slice stream, const struct cold_piece *piece,
+                       const struct buf *object)
+{
+    struct built_piece built = {.piece = *piece, .tail = piece_tail(piece, object)};
     CHECK(stream.len < sizeof(built.stream));
     memcpy(built.stream, stream.data, stream.len);
     buf_put(&cold->built, &built, sizeof(built));
@@ -95,7 +103,7 @@ int __wrap_cold_object_add(struct cold_object *object, struct slice stream, stru
                            struct cold_piece *out)
 {
     int err = __real_cold_object_add(object, stream, records, out);
-    if (err == 0 && observing != NULL) built_note(observing, stream, out);
+    if (err == 0 && observing != NULL) built_note(observing, stream, out, &object->bytes);
     return err;
 }
 // NOLINTEND(bugprone-reserved-identifier)
@@ -338,8 +346,11 @@ void sim_cold_check_erased(struct sim_cold *cold, const struct map *needles)
         struct built_piece built;
         memcpy(&built, cold->built.data + at, sizeof(built));
         records.len = 0;
-        for (size_t i = 0; i < bucket->versions_count; i++)
+        for (size_t i = 0; i < bucket->versions_count; i++) {
+            if (piece_tail(&built.piece, &bucket->versions[i].bytes) != built.tail) continue;
+            built.piece.object = bucket->versions[i].name;
             (void)piece_read(&bucket->versions[i], built.stream, &built.piece, &records);
+        }
         if (needles_occur(needles, buf_bytes(&records)))
             map_put(&dead, get_u64(built.piece.key), 1);
     }
