@@ -87,7 +87,9 @@ static int key_read(const char *path, struct sealed_key *out)
     if (!small_file_read(path, bytes, sizeof(bytes), &secret))
         return cli_fail(EXIT_USAGE, "cannot read the key file %s", path);
     if (sealed_key_make(secret_trim(secret), &older) == 0) {
-        if (sealed_key_make(secret_clean(bytes, secret.len), out) != 0) *out = older;
+        secret = secret_clean(bytes, secret.len);
+        secret_warn_of_spaces(path, secret);
+        if (sealed_key_make(secret, out) != 0) *out = older;
         memcpy(out->older, older.bytes, sizeof(out->older));
         out->has_older = memcmp(out->older, out->bytes, sizeof(out->older)) != 0;
         return 0;

@@ -38,7 +38,8 @@ class Deployment(OneNodeCase):
     def test_a_space_next_to_a_secret_is_named(self):
         secret, file = "user:" + "s" * 40, Path("pasted").absolute()
         chatd = [BUILD / "chatd", "--check", "--listen", at(1002), "--nodes", at(1)]
-        for words in [*chatd, "--key", f"HS256::{file}"], [*chatd, "--mail-login", file]:
+        backups = [BUILD / "parley", "backup", "list", ".", "--key", file]
+        for words in [*chatd, "--key", f"HS256::{file}"], [*chatd, "--mail-login", file], backups:
             for text, warning in (f"{secret} \r\n", "ends with a space"), (f"\t{secret}", "starts with a space"):
                 file.write_text(text)
                 self.assertIn(f"{file} {warning}", run(*words).stderr)
