@@ -960,6 +960,7 @@ export default {
     'Reset password': 'إعادة تعيين كلمة المرور',
     'Reset password for {who}': 'إعادة تعيين كلمة مرور {who}',
     'Reset their encryption keys': 'أعاد تعيين مفاتيح التشفير الخاصة به',
+    'Restored {on} from a backup': 'استعاد {on} من نسخة احتياطية',
     'Restored the backup from {how}': 'استعاد النسخة الاحتياطية بتاريخ {how}',
     'Resume': 'استئناف',
     'Resume notifications': 'استئناف الإشعارات',

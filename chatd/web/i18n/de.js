@@ -868,6 +868,7 @@ export default {
     'Reset password': 'Passwort zurücksetzen',
     'Reset password for {who}': 'Passwort für {who} zurücksetzen',
     'Reset their encryption keys': 'Hat die eigenen Schlüssel zurückgesetzt',
+    'Restored {on} from a backup': 'Hat {on} aus einem Backup wiederhergestellt',
     'Restored the backup from {how}': 'Hat das Backup von {how} wiederhergestellt',
     'Resume': 'Fortsetzen',
     'Resume notifications': 'Benachrichtigungen fortsetzen',

@@ -862,6 +862,7 @@ export default {
     'Reset password': 'Restablecer contraseña',
     'Reset password for {who}': 'Restablecer la contraseña de {who}',
     'Reset their encryption keys': 'Restableció sus claves de cifrado',
+    'Restored {on} from a backup': 'Restauró {on} desde una copia de seguridad',
     'Restored the backup from {how}': 'Restauró la copia de seguridad del {how}',
     'Resume': 'Reanudar',
     'Resume notifications': 'Reanudar las notificaciones',

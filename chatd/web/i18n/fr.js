@@ -885,6 +885,7 @@ export default {
     'Reset password': 'Réinitialiser le mot de passe',
     'Reset password for {who}': 'Réinitialiser le mot de passe de {who}',
     'Reset their encryption keys': 'A réinitialisé ses clés de chiffrement',
+    'Restored {on} from a backup': 'A restauré {on} depuis une sauvegarde',
     'Restored the backup from {how}': 'A restauré la sauvegarde du {how}',
     'Resume': 'Reprendre',
     'Resume notifications': 'Reprendre les notifications',

@@ -847,6 +847,7 @@ export default {
     'Reset password': 'パスワードをリセット',
     'Reset password for {who}': '{who}さんのパスワードをリセット',
     'Reset their encryption keys': '自分の暗号鍵をリセットしました',
+    'Restored {on} from a backup': '{on}をバックアップから復元しました',
     'Restored the backup from {how}': '{how}のバックアップから復元しました',
     'Resume': '再開',
     'Resume notifications': '通知を再開',
