@@ -83,11 +83,17 @@ static bool in_group(const struct command *command, const char *group)
     return name_in_group(command->name, group) || name_in_group(command->alias, group);
 }
 
+/* A full section has no NULL at its end. */
+static const struct command *section_at(const struct command_section *section, size_t n)
+{
+    return n < ARRAY_COUNT(section->commands) ? section->commands[n] : NULL;
+}
+
 /* The program's nth command, or NULL after the last one. */
 static const struct command *command_at(const struct commands *commands, size_t n)
 {
     for (const struct command_section *at = commands->sections; at->title != NULL; at++)
-        for (size_t i = 0; at->commands[i] != NULL; i++)
+        for (size_t i = 0; section_at(at, i) != NULL; i++)
             if (n-- == 0) return at->commands[i];
     return NULL;
 }
@@ -110,11 +116,12 @@ static void commands_list(const struct commands *commands, const char *group, FI
 {
     for (const struct command_section *at = commands->sections; at->title != NULL; at++) {
         if (group == NULL) fprintf(out, "\n%s:\n", at->title);
-        for (const struct command *const *command = at->commands; *command != NULL; command++) {
+        const struct command *command;
+        for (size_t i = 0; (command = section_at(at, i)) != NULL; i++) {
             char left[64];
-            if (group != NULL && !in_group(*command, group)) continue;
-            snprintf(left, sizeof(left), "%s %s", (*command)->name, arguments_of(*command));
-            fprintf(out, "  %-26s  %s\n", left, (*command)->summary);
+            if (group != NULL && !in_group(command, group)) continue;
+            snprintf(left, sizeof(left), "%s %s", command->name, arguments_of(command));
+            fprintf(out, "  %-26s  %s\n", left, command->summary);
         }
     }
     if (group == NULL) fprintf(out, "\n  %-26s  %s\n", "version", "Print the version");
