@@ -144,6 +144,20 @@ static int read_tombstone(struct chat_restore *restore, seq_t *first)
     return scan->err;
 }
 
+/* A cluster restore reapplies a group's deletion by trimming its events and deleting it again. The
+ * new tombstone then covers none of the backup's events, and lacks the group's last changes. */
+static int check_tombstone(const struct chat_restore *restore, seq_t first)
+{
+    if (!restore->deleted || !restore->diverged || first <= restore->saved.last) return 0;
+    const char *risk =
+        "the cluster was restored or rolled back, and may have lost the last changes before this "
+        "group's deletion, so deleted messages and removed members could come back";
+    if (!restore->options->salvage)
+        return cli_fail(EXIT_FAILED, "%s; to accept that, add --salvage", risk);
+    fprintf(stderr, "parley: warning: %s\n", risk);
+    return 0;
+}
+
 /* ---- members ---- */
 
 static struct member_value saved_member(struct chat_restore *restore, struct slice user)
@@ -315,6 +329,7 @@ int filter_chat(struct chat_restore *restore)
     restore->diverged = restore->backup.cluster != client_cluster(restore->task->client);
     int rv = chat_restore_check(restore, read_tombstone(restore, &first));
     if (rv == 0) rv = read_all_revocations(restore);
+    if (rv == 0) rv = check_tombstone(restore, first);
     if (rv != 0) return rv;
     int err = read_later_events(restore);
     if (err == 0) err = read_history_rule(restore);

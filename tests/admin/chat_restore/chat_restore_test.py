@@ -120,6 +120,16 @@ class ChatRestore(MonthlyCase):
         cli("user", "erase", "u/bob").ok()
         until(lambda: texts(alice, copy) == [None, "a reply", None])
 
+    def test_a_deletion_that_a_cluster_restore_has_reapplied_needs_salvage(self):
+        self.bob.send(self.chat, "kept")
+        self.back_up()
+        self.alice.do("chat.ban", c=self.chat, users=["cy"])  # The restored cluster never learns of this.
+        self.alice.do("chat.delete", c=self.chat)
+        cli("backup", "revocations", "backups").ok()
+        self.restore("backups")
+        self.run_restore(self.chat).want("a lost tombstone", 1, "removed members could come back", "--salvage")
+        self.assertEqual(texts(self.alice, self.restored(self.chat, "--salvage")["c"]), ["kept"])
+
     def test_nobody_reads_or_finds_more_than_before(self):
         alice, chat = self.alice, self.chat
         dee, eve, fay = map(self.cluster.user, ("dee", "eve", "fay"))
