@@ -74,7 +74,8 @@ static uint64_t slot_encode(struct seen *seen, uint8_t out[SLOT_BYTES])
     return seen->number % SLOTS * SLOT_BYTES;
 }
 
-/* Take it, when it is whole and newer than what there is. */
+/* Take it, when it is whole and newer than what there is. If only the time in the newer slot is
+ * damaged, the older slot's time is used: without one, the node would accept a wrong clock. */
 static void slot_decode(struct seen *seen, const uint8_t *slot)
 {
     struct seen_place places[NODES_MAX];
@@ -85,7 +86,7 @@ static void slot_decode(struct seen *seen, const uint8_t *slot)
     batch_t condemned = read_u64(&r);
     uint32_t count = read_u32(&r);
     if (memcmp(head.data, magic, sizeof(magic)) != 0 || version != FILE_VERSION) return;
-    if (number <= seen->number || count > NODES_MAX) return;
+    if (count > NODES_MAX) return;
     for (uint32_t i = 0; i < count; i++) {
         places[i].id = read_u64(&r);
         places[i].start = read_u64(&r);
@@ -95,11 +96,16 @@ static void slot_decode(struct seen *seen, const uint8_t *slot)
     if (read_u64(&r) != sum) return;
     uint64_t stamp = read_u64(&r);
     sum = hash64((struct slice){slot, (size_t)(r.at - slot)});
-    seen->stamp = read_u64(&r) == sum ? stamp : 0;
-    seen->time.ms = (int64_t)read_u64(&r);
-    seen->time.behind_ms = read_u64(&r);
+    if (read_u64(&r) != sum) stamp = 0;
+    struct trusted_time time = {.ms = (int64_t)read_u64(&r)};
+    time.behind_ms = read_u64(&r);
     sum = hash64((struct slice){slot, (size_t)(r.at - slot)});
-    seen->has_time = read_u64(&r) == sum;
+    if (read_u64(&r) == sum && (number > seen->number || !seen->has_time)) {
+        seen->time = time;
+        seen->has_time = true;
+    }
+    if (number <= seen->number) return;
+    seen->stamp = stamp;
     seen->number = number;
     seen->condemned = condemned;
     seen->count = count;

@@ -149,6 +149,7 @@ struct part_config {
     size_t unwritten_bytes; /* What may wait for the node's disk, of all partitions. */
     /* Borrowed. An upper limit on the time that retention uses. 0: nothing expires. */
     const int64_t *expiry_ms;
+    const int64_t *trusted_ms;         /* Borrowed. See raft/node/trusted_time.h. */
     struct diag *diag;                 /* Borrowed. */
     struct election_log *election_log; /* Borrowed. */
     struct window *bulk_window;        /* Borrowed. For the files of all partitions. */

@@ -11,6 +11,7 @@
 enum {
     CATCH_UP_PACE = 60, /* Seconds a second, at first, when the clocks are ahead. */
     ERROR_MS = 1000,    /* Clocks that differ by less from the time that passed are right. */
+    BEHIND_MS_MAX = 3 * 24 * 3600 * 1000, /* A wrong clock may move the trusted time this far. */
 };
 
 void clock_begin(struct part *part, index_t last_found)
@@ -107,6 +108,9 @@ int64_t clock_next(struct part *part)
 {
     int64_t time_ms = store_facts(part->store)->time_ms, clocks_ms;
     if (clocks_median(part, &clocks_ms)) {
+        /* Otherwise, an idle partition would date new records so early that they expire at once. */
+        if (clocks_ms < *part->config.trusted_ms - BEHIND_MS_MAX)
+            clocks_ms = *part->config.trusted_ms;
         int64_t max_ms = time_max(part, clocks_ms);
         if (clocks_ms > max_ms) clocks_ms = max_ms;
         if (clocks_ms > time_ms) time_ms = clocks_ms;
