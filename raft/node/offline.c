@@ -108,6 +108,10 @@ int offline_open(struct env *env, const char *dir, const struct data_keys *keys,
         return err;
     }
     err = identity_load(env, dir, 0, &out->identity, why, why_bytes);
+    if (err == ERR_CORRUPT)
+        snprintf(why + strlen(why), why_bytes - strlen(why),
+                 "; the directory cannot be read without this file. Keep it, and use another "
+                 "node's directory, or run `parley restore` with a backup");
     /* A read error is reported for its own partition, so that the others can still be salvaged. */
     if (err == 0 && folder_keys_check(env, dir, keys, why, why_bytes) == ERR_DATA_KEY)
         err = ERR_DATA_KEY;

@@ -521,24 +521,30 @@ static uint64_t first_line(struct slice text, struct slice *rest)
     return option_number(number, LEVEL_FIRST, UINT16_MAX, &level, &allowed) == 0 ? level : 0;
 }
 
+/* Parses what follows the first line, if its checksum is right. */
+static bool body_parse(struct slice json, struct identity *out)
+{
+    const char *end = memchr(json.data, '\n', json.len);
+    if (end == NULL) return false;
+    struct slice line = {json.data, (size_t)(end - (const char *)json.data)};
+    char sum[32];
+    int len = snprintf(sum, sizeof sum, "\n%016llx\n", (unsigned long long)hash64(line));
+    return slice_equal((struct slice){end, json.len - line.len},
+                       (struct slice){sum, (size_t)len}) &&
+           parse_own(line, out) == 0;
+}
+
 static int text_parse(struct slice text, struct identity *out, char *why, size_t why_bytes)
 {
     struct slice json;
     uint64_t level = first_line(text, &json);
     snprintf(why, why_bytes, "%s", err_text(ERR_CORRUPT));
     if (level == 0) return ERR_CORRUPT;
-    if (level > LEVEL_MAX) {
-        say_level(level, why, why_bytes);
-        return ERR_VERSION;
-    }
-    const char *end = memchr(json.data, '\n', json.len);
-    if (end == NULL) return ERR_CORRUPT;
-    struct slice line = {json.data, (size_t)(end - (const char *)json.data)};
-    char sum[32];
-    int len = snprintf(sum, sizeof sum, "\n%016llx\n", (unsigned long long)hash64(line));
-    if (!slice_equal((struct slice){end, json.len - line.len}, (struct slice){sum, (size_t)len}))
-        return ERR_CORRUPT;
-    return parse_own(line, out) == 0 && out->level == level ? 0 : ERR_CORRUPT;
+    /* The first line has no checksum, so damage there must not look like a later version. */
+    if (body_parse(json, out)) return out->level == level ? 0 : ERR_CORRUPT;
+    if (level <= LEVEL_MAX) return ERR_CORRUPT;
+    say_level(level, why, why_bytes);
+    return ERR_VERSION;
 }
 
 /* Synced as well: a folder that an operator has just copied here may lie in the page cache alone,

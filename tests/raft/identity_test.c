@@ -84,7 +84,7 @@ Test(identity, damage_is_found)
     for (uint64_t at = 0; at < dir_size(&dir, "identity"); at++) {
         dir_flip(&dir, "identity", at, 1);
         int err = identity_load(env, dir.path, 3, &got, why, sizeof why);
-        cr_expect(err == ERR_CORRUPT || err == ERR_VERSION, "byte %llu", (unsigned long long)at);
+        cr_expect(err == ERR_CORRUPT, "byte %llu", (unsigned long long)at);
         dir_flip(&dir, "identity", at, 1);
     }
 }
