@@ -306,6 +306,21 @@ static int group_deletion_note(struct noting *noting, bool *deleted)
     return 0;
 }
 
+/* Retention may have deleted a ban or removal before it was read, as in every new folder. */
+static int expired_events_note(struct noting *noting)
+{
+    struct record_view record;
+    struct store_query query = query_page(STORE_RECORDS_AT, noting->stream, 1);
+    if (chat_parse(noting->stream, NULL, NULL) != CHAT_GROUP) return 0;
+    query.from = (uint64_t)noting->since_ms;
+    query.hot_only = client_level(noting->link->client) >= LEVEL_COLD;
+    int err = db_query(noting->link->task, &query);
+    if (err != 0) return err == ERR_COLD ? 0 : err; /* cold_note follows, and does the same. */
+    struct slice rows = buf_bytes(&query.rows);
+    bool complete = next_record(&rows, &record) && record.seq > query.head.first;
+    return complete ? 0 : membership_note(noting);
+}
+
 static int stream_note(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct noting *noting = arg;
@@ -322,6 +337,7 @@ static int stream_note(void *arg, struct slice stream, const struct stream_head 
     if (head->last == head->ordinal || head->time_ms < noting->since_ms) return 0;
     bool deleted = false;
     err = head->first > 1 ? group_deletion_note(noting, &deleted) : 0;
+    if (err == 0 && !deleted && head->first > 1) err = expired_events_note(noting);
     return err != 0 || deleted ? err : events_note(noting, head->last);
 }
 
