@@ -62,6 +62,7 @@ add_library(parley_sim_trial STATIC
   plan.c
   region_loss.c
   repair.c
+  retention.c
   scenario.c
   storage/cold.c
   storage/keys.c

@@ -30,12 +30,12 @@ static int set_minutes(void *config, const char *value, const char **why)
 static int set_nodes(void *config, const char *value, const char **why)
 {
     uint64_t count;
-    if (option_number(value, 3, NODES_MAX, &count, why) == 0 &&
-        (count == 3 || count == 5 || count > LEGACY_NODES_MAX)) {
+    if (option_number(value, 1, NODES_MAX, &count, why) == 0 &&
+        (count == 1 || count == 3 || count == 5 || count > LEGACY_NODES_MAX)) {
         ((struct runner_options *)config)->trial.size.nodes_count = (unsigned)count;
         return 0;
     }
-    *why = "a simulated cluster has 3, 5 or 8 to 64 nodes";
+    *why = "a simulated cluster has 1, 3, 5 or 8 to 64 nodes";
     return -1;
 }
 
@@ -136,7 +136,8 @@ static const struct option options[] = {
     {"seeds", "N", "run this many random seeds, or consecutive ones from --seed (default 1)",
      set_seeds},
     {"minutes", "M", "start no new run after this many CPU minutes", set_minutes},
-    {"nodes", "N", "set the number of nodes: 3, 5 or 8 to 64 (default 3, and 9 for some seeds)",
+    {"nodes", "N",
+     "set the number of nodes: 1, 3, 5 or 8 to 64 (default 3, and 1 or 9 for some seeds)",
      set_nodes},
     {"partitions", "N", "set the number of partitions (default 4 for each node group)",
      set_partitions},

@@ -47,6 +47,18 @@ static uint64_t storage_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
     return kinds & ~(keys | cold | (plan->keys ? 0 : wrong));
 }
 
+/* Returns the kinds that a single machine can have. */
+static uint64_t single_choose(struct plan *plan, uint64_t kinds)
+{
+    static const enum fault_kind NEED_PEERS[] = {
+        FAULT_cut,    FAULT_halves,  FAULT_transfer, FAULT_damage, FAULT_deaf,
+        FAULT_scarce, FAULT_replace, FAULT_past,     FAULT_copy,   FAULT_swap};
+    plan->firewall = plan->repair = plan->regions = false;
+    for (size_t i = 0; i < ARRAY_COUNT(NEED_PEERS); i++)
+        kinds &= ~(UINT64_C(1) << NEED_PEERS[i]);
+    return kinds;
+}
+
 static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
 {
     const uint64_t resizing = kinds & (UINT64_C(1) << FAULT_add | UINT64_C(1) << FAULT_remove |
@@ -59,12 +71,15 @@ static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
     plan->outage = kinds == FAULTS_ALL ? seed % 10 == 2 : (kinds >> FAULT_outage & 1) != 0;
     plan->repair = kinds == FAULTS_ALL ? seed % 10 == 8 : (kinds >> FAULT_repair & 1) != 0;
     plan->regions = kinds == FAULTS_ALL ? seed % 20 == 13 : (kinds >> FAULT_region & 1) != 0;
-    kinds = storage_choose(plan, seed, kinds);
+    const uint64_t boot = kinds & UINT64_C(1) << FAULT_boot;
+    plan->boots = kinds == FAULTS_ALL ? seed % 10 == 9 || plan->nodes_count == 1 : boot != 0;
+    kinds = storage_choose(plan, seed, kinds) & ~boot;
+    if (plan->nodes_count == 1 && !plan->resizes) kinds = single_choose(plan, kinds);
     kinds &= ~(resizing | UINT64_C(1) << FAULT_restore | UINT64_C(1) << FAULT_gray);
     kinds &= ~(UINT64_C(1) << FAULT_firewall | UINT64_C(1) << FAULT_outage |
                UINT64_C(1) << FAULT_repair | UINT64_C(1) << FAULT_region);
     if (plan->resizes || plan->groups) kinds &= ~(UINT64_C(1) << FAULT_move);
-    plan->kinds = swarm(seed, kinds) | (plan->resizes ? resizing : 0);
+    plan->kinds = swarm(seed, kinds) | (plan->resizes ? resizing : 0) | (plan->boots ? boot : 0);
 }
 
 static enum fault_kind kind_draw(struct splitmix *chance, uint64_t kinds)
@@ -91,6 +106,7 @@ static void size_choose(struct plan *plan, uint64_t seed, struct plan_size size,
 {
     bool any = size.nodes_count == 0 && size.parts_count == 0 && kinds == FAULTS_ALL;
     plan->nodes_count = size.nodes_count != 0 ? size.nodes_count : any && seed % 23 == 20 ? 9 : 3;
+    if (any && seed % 23 == 11) plan->nodes_count = 1;
     plan->groups = plan->nodes_count > LEGACY_NODES_MAX;
     plan->parts_count = size.parts_count;
     if (plan->groups && size.parts_count == 0) plan->parts_count = plan->nodes_count / 3 * 4;
@@ -110,7 +126,6 @@ void plan_make(struct plan *plan, uint64_t seed, struct plan_size size, uint64_t
     size_choose(plan, seed, size, kinds);
     kinds_choose(plan, seed, kinds);
     unsigned nodes_count = plan->machines_count = machines_count(plan);
-    CHECK(nodes_count > 1);
     if (plan->kinds == 0) return;
     uint64_t at_us = 0;
     for (unsigned i = 0; i < PLAN_MAX; i++) {
@@ -131,8 +146,10 @@ void plan_make(struct plan *plan, uint64_t seed, struct plan_size size, uint64_t
         if (runs_its_course(f->kind) && f->at_us + f->for_us > for_us)
             f->for_us = for_us - f->at_us; /* Afterwards all is said to be healed. */
         f->node = (unsigned)splitmix_below(&chance, nodes_count);
-        f->other = (unsigned)splitmix_below(&chance, nodes_count - 1);
-        if (f->other >= f->node) f->other++;
+        if (nodes_count > 1) {
+            f->other = (unsigned)splitmix_below(&chance, nodes_count - 1);
+            if (f->other >= f->node) f->other++;
+        }
         f->dice = splitmix_next(&chance);
     }
 }

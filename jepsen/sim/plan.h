@@ -20,6 +20,9 @@
  * three in four use cold history (jepsen/sim/storage/). One run in twenty spans three regions
  * (jepsen/sim/region_loss.h).
  *
+ * Another seed in 23 has a single node, and none of the faults that need a second one. In those
+ * runs and in a tenth of the others, nodes start with wrong clocks (jepsen/sim/retention.h).
+ *
  * Owns: nothing. Units: virtual us from the begin of the faults. */
 #ifndef JEPSEN_SIM_PLAN_H_
 #define JEPSEN_SIM_PLAN_H_
@@ -69,7 +72,8 @@
     X(region, 0, "the cluster spans three distant regions; afterward, one of them is lost")        \
     X(wrongkey, 5, "a node is started without a data key that it needs; implies keys")             \
     X(keys, 0, "encryption at rest is turned on and off, and keys are rotated and deleted")        \
-    X(cold, 0, "records move to a bucket that is slow, is down, loses answers and alters bytes")
+    X(cold, 0, "records move to a bucket that is slow, is down, loses answers and alters bytes")   \
+    X(boot, 4, "one node or all nodes start with a clock that is 100 days ahead or behind")
 
 enum fault_kind {
 #define X(name, weight, what) FAULT_##name,
@@ -81,11 +85,13 @@ enum fault_kind {
 
 enum { FAULT_SYNC_US_MIN = 100000, FAULT_SYNC_US_MAX = 2000000, FAULT_TURN_US_MAX = 400000 };
 
+enum { BOOT_ALL = 1, BOOT_BEHIND = 2 }; /* Bits in the dice of FAULT_boot. */
+
 /* A fault to come. What only some kinds need is drawn for all. */
 struct fault_planned {
     enum fault_kind kind;
     uint64_t at_us, for_us;
-    unsigned node, other; /* Not the same. */
+    unsigned node, other; /* Not the same, unless there is only one machine. */
     uint64_t dice;        /* For how bad it is. */
 };
 
@@ -107,6 +113,7 @@ struct plan {
     bool firewall, outage, repair; /* And for three more phases. */
     bool regions;    /* The nodes are far apart. Unless it resizes, the run then loses a region. */
     bool keys, cold; /* The run uses encryption at rest, or cold history. */
+    bool boots;      /* Nodes start with wrong clocks, among the faults and once more afterward. */
     unsigned count;
     struct fault_planned faults[PLAN_MAX]; /* By at_us. */
 };

@@ -13,6 +13,8 @@
     X(add)           \
     X(remove)        \
     X(place)         \
+    X(single)        \
+    X(boot)          \
     X(groups) X(gray) X(firewall) X(outage) X(region) X(repair) X(restore) X(keys) X(cold) X(costs)
 
 enum scenario {

@@ -18,6 +18,7 @@
 #include "jepsen/sim/liveness.h"
 #include "jepsen/sim/region_loss.h"
 #include "jepsen/sim/repair.h"
+#include "jepsen/sim/retention.h"
 #include "jepsen/sim/splitmix.h"
 #include "jepsen/sim/storage/cold.h"
 #include "jepsen/sim/watch.h"
@@ -39,6 +40,7 @@ enum {
     CHANCE_REPAIR = 0x4e,
     REPAIR_US = 3 * GRID_MACHINES * NODE_REPAIR_MS * MS, /* Each peer is asked three times. */
     OUTAGE_US = 8 * SECOND_US, /* Longer than status may take to notice. */
+    BOOT_US = 7 * SECOND_US,   /* Long enough for new leaders to apply the retention policies. */
     HANG_US = 5 * SECOND_US,   /* The bucket hangs for longer than a read waits. */
     HANG_EVERY = 3,            /* Seeds, of which one has that phase. */
     BACKUP_US = 1500 * MS,     /* Between two. */
@@ -299,6 +301,7 @@ static void set_up(struct running *run)
         history_about(run->history, "limit linger_s", "4");
     if (run->plan.resizes) run->raise_us /= 4; /* Nodes come and go only afterwards. */
     cluster_set_up(run, &chance);
+    if (run->plan.boots) retention_begin(&run->grid);
     if (run->plan.regions) region_loss_prepare(&run->grid);
     run->raise_us += world_now_us(run->grid.world);
     run->grid.heard = line_heard;
@@ -398,6 +401,22 @@ static void outage(struct running *run)
     occurred(run, SCENARIO_outage);
 }
 
+/* The planned faults may end before retention has run with the wrong clocks. */
+static void wrong_boot(struct running *run)
+{
+    if (!recover(run)) return;
+    faults_inject(run->faults, FAULT_boot, 0, BOOT_ALL);
+    pass_looking(run, BOOT_US);
+}
+
+static void check_retention(struct running *run)
+{
+    bool active;
+    const char *wrong = retention_check(&run->grid, &active);
+    if (wrong != NULL) end_with(run, TRIAL_VIOLATED, "%s", wrong);
+    if (active) occurred(run, SCENARIO_boot);
+}
+
 static void gray_failures(struct running *run)
 {
     if (!recover(run)) return;
@@ -472,6 +491,7 @@ static void calm_down(struct running *run)
 static void storage_finish(struct running *run)
 {
     bool clocks_right =
+        !run->plan.boots &&
         (run->plan.kinds & (UINT64_C(1) << FAULT_clock | UINT64_C(1) << FAULT_future)) == 0;
     char why[256];
     if (run->cold != NULL) sim_cold_finish(run->cold);
@@ -639,6 +659,7 @@ static void scenarios_note(struct running *run)
     if (trial->added_count > 0) occurred(run, SCENARIO_add);
     if (trial->removed_count > 0) occurred(run, SCENARIO_remove);
     if (run->grid.resizing.placed_count > 0) occurred(run, SCENARIO_place);
+    if (run->plan.machines_count == 1) occurred(run, SCENARIO_single);
     if (run->plan.groups) occurred(run, SCENARIO_groups);
     if (run->keys != NULL) occurred(run, SCENARIO_keys);
     if (trial->storage.cold_reads > 0) occurred(run, SCENARIO_cold);
@@ -670,6 +691,7 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     if (trial->end == TRIAL_OPEN && run.plan.cold && options->seed % HANG_EVERY == 0)
         bucket_outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.regions && !run.plan.resizes) region_failure(&run);
+    if (trial->end == TRIAL_OPEN && run.plan.boots) wrong_boot(&run);
     if (trial->end == TRIAL_OPEN && run.plan.firewall) firewall(&run);
     if (trial->end == TRIAL_OPEN && run.plan.outage && !run.plan.gray) outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.gray) gray_failures(&run);
@@ -677,6 +699,7 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     if (trial->end == TRIAL_OPEN) storage_finish(&run);
     if (trial->end == TRIAL_OPEN && run.plan.repair) repair_runs(&run);
     if (trial->end == TRIAL_OPEN) await_healthy(&run);
+    if (trial->end == TRIAL_OPEN && run.plan.boots) check_retention(&run);
     if (trial->end == TRIAL_OPEN) judge(&run);
     if (trial->end == TRIAL_OPEN) erasure_check(&run);
     if (trial->end == TRIAL_VIOLATED) return;

@@ -30,6 +30,8 @@ endforeach()
 # Whole clusters, simulated and real, and the checker of their histories.
 soak(sim_seeds soak-compute "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five soak-compute "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
+soak(sim_single soak-compute "./parley-sim --seed $seed --seeds 40 --nodes 1" parley-sim)
+soak(sim_boot soak-compute "./parley-sim --seed $seed --seeds 20 --faults boot,future,kill,replace" parley-sim)
 soak(sim_groups soak-compute "${PROJECT_SOURCE_DIR}/build-sim/parley-sim --seed $seed --seeds 30 --nodes 9"
   build-sim:parley-sim)
 soak(sim_63_nodes soak-compute "${PROJECT_SOURCE_DIR}/build-sim/parley-sim --seed $seed --nodes 63 --partitions 1024 \

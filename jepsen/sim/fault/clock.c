@@ -1,4 +1,4 @@
-/* jepsen/sim/fault/clock.c -- faults of clocks: jumps and drift. */
+/* jepsen/sim/fault/clock.c -- faults of clocks: jumps, drift, and wrong clocks at start. */
 #include "jepsen/sim/fault/fault_impl.h"
 
 enum { HOUR_MS = 3600 * 1000 };
@@ -41,8 +41,28 @@ static void future_end(struct act *f)
     future_shift(f, -FUTURE_MS);
 }
 
+static void boot_shift(struct act *f, int64_t ms, bool restart)
+{
+    for (unsigned i = 0; i < f->faults->grid->nodes_count; i++) {
+        if (!(f->plan->dice & BOOT_ALL) && i != f->plan->node) continue;
+        if (restart) fault_crash(f, i, SIM_POWER);
+        sim_node_wall_shift(fault_sim(f->faults, i), f->plan->dice & BOOT_BEHIND ? -ms : ms);
+    }
+}
+
+static void boot_begin(struct act *f)
+{
+    boot_shift(f, FUTURE_MS, true);
+}
+
+static void boot_end(struct act *f)
+{
+    boot_shift(f, -FUTURE_MS, false);
+}
+
 const struct fault_action fault_clock_actions[FAULT_KINDS] = {
     [FAULT_clock] = {clock_begin, NULL},
     [FAULT_drift] = {drift_begin, drift_end},
     [FAULT_future] = {future_begin, future_end},
+    [FAULT_boot] = {boot_begin, boot_end},
 };

@@ -76,7 +76,7 @@ by_simulator(past_votes past 6 "restored from an older copy rejoined")
 by_simulator(copy_believed copy 3 "took over from the original")
 by_simulator(folder_unchecked swap 2 "started with another node's disk")
 by_case(copy_unnoticed grid_past a_copied_folder_waits "links_copy_awaits")
-by_case(clock_forgotten grid_keep boots_with_a_wrong_year "expired early")
+by_simulator(clock_forgotten boot 1 "expired early" --nodes 1)
 by_case(overwritten_dropped grid_past overwritten_entries_are_saved " 0 entries")
 
 # Liveness.
