@@ -1,0 +1,54 @@
+"""Seeded disasters on a server of one node, whose administrator follows the printed advice.
+
+Every acknowledged message must be readable, deleted on purpose, or reported as lost. Whatever was
+revoked must stay revoked, and a backup that was called good must restore. A seed determines the
+steps and faults (story.py), but not the timing, so a flipped bit may hit other data in each run."""
+import argparse
+import collections
+import os
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+# A seed keeps all its files in memory, where they disappear with it. That includes those of libfaketime.
+ISOLATED = ["unshare", "--map-root-user", "--mount", "sh", "-c",
+            'mount -t tmpfs none /dev/shm && TMPDIR=/dev/shm exec "$@"', "sh"]
+
+
+def run_seed(seed, logs):
+    done = subprocess.run([*ISOLATED, sys.executable, "-Bu", Path(__file__).with_name("story.py"), str(seed)],
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
+    if logs:
+        logs.mkdir(exist_ok=True)
+        (logs / f"{seed}.log").write_text(done.stdout)
+    return done
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("seeds", type=int, nargs="*", help="run these seeds (default: --count seeds from PARLEY_SEED)")
+    parser.add_argument("--count", type=int, default=1)
+    parser.add_argument("--jobs", type=int, default=4, help="run this many seeds at a time (default 4)")
+    parser.add_argument("--require", default="", help="fail unless each of these comma-separated events occurred")
+    parser.add_argument("--logs", type=Path, help="write each seed's steps to this folder instead of printing failures")
+    options = parser.parse_args()
+    first = int(os.environ.get("PARLEY_SEED", 1))
+    seeds, failed, reached = options.seeds or range(first, first + options.count), [], collections.Counter()
+    with ThreadPoolExecutor(options.jobs) as pool:
+        for seed, done in zip(seeds, pool.map(lambda seed: run_seed(seed, options.logs), seeds)):
+            if done.returncode == 0:
+                reached.update(re.search("(?m)^reached: (.*)", done.stdout)[1].split())
+                continue
+            failed.append(seed)
+            reasons = re.findall(r"(?m)^[\w.]*(?:Error|Refused|Expired): (.{,300})", done.stdout)
+            print(f"{'' if options.logs else done.stdout}seed {seed} FAILED:", *reasons[-1:], flush=True)
+    print("seeds per event:", ", ".join(f"{name} {count}" for name, count in sorted(reached.items())))
+    print(f"{len(seeds) - len(failed)} of {len(seeds)} seeds are clean")
+    if missing := [name for name in options.require.split(",") if name and not reached[name]]:
+        print("no clean seed reached:", *missing)
+    sys.exit(1 if failed or missing else 0)
+
+
+main()
