@@ -4,7 +4,8 @@
  * other, so a node that was down learns from the others that this time has really passed.
  *
  * A node without a saved time accepts its own clock until it hears from a peer. In a restored
- * cluster, it pauses instead, because the backup's retention policies may be out of date. */
+ * cluster, it pauses instead, because the backup's retention policies may be out of date. It also
+ * pauses if it joins an existing cluster: a wrong time would be saved, and spread to the others. */
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
@@ -46,13 +47,21 @@ static void share(struct node *node)
         node_clock_tell(node, links_peer_id(node->member.links, node->local.partners[i]));
 }
 
+/* Call it only without a saved time. False: the cluster is new, or may just have been upgraded. */
+static bool has_joined(const struct identity *identity)
+{
+    if (identity->incarnation > 1) return true;
+    return identity->version > 1 && (!identity->formed || identity->level >= LEVEL_TRUSTED_TIME);
+}
+
 void node_clock_open(struct node *node)
 {
     struct node_clock *clock = &node->member.clock;
     *clock = (struct node_clock){.passed_ms = env_passed_ms(node->env)};
     bool saved = seen_time(node->past.seen, &clock->trusted) && !MUTANT(clock_forgotten);
     clock->guessed = !saved && !identity_is_restored(node->identity.cluster);
-    if (clock->guessed) clock->trusted = (struct trusted_time){.ms = read_clocks(node)};
+    if (clock->guessed && !has_joined(&node->identity))
+        clock->trusted = (struct trusted_time){.ms = read_clocks(node)};
 }
 
 void node_clock_tick(struct node *node)
