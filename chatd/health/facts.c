@@ -15,14 +15,14 @@ static struct slice report_key(struct task *task, const char *kind)
     return db_name(task, HEALTH_REPORT, slice_str(kind));
 }
 
-static json_t *parse_report(struct task *task, struct slice value)
+static json_t *parse_report(struct task *task, struct slice value, bool expires)
 {
     json_t *report =
         value.len == 0 ? NULL : db_json(task, json_loadb(value.data, value.len, 0, NULL));
     int64_t age_ms = env_wall_ms(task->env) - health_number(report, "time_ms");
     /* A restored cluster also has the reports that were in its backup. */
     bool own = (uint64_t)health_number(report, "cluster") == client_cluster(task->client);
-    return own && llabs(age_ms) < REPORT_LIFE_MS ? report : NULL;
+    return own && (!expires || llabs(age_ms) < REPORT_LIFE_MS) ? report : NULL;
 }
 
 int health_report(struct task *task, const char *kind, json_t *report)
@@ -41,7 +41,8 @@ int health_report_read(struct task *task, const char *kind, json_t **report)
 {
     struct item_view item = {0};
     int err = db_get(task, slice_str(HEALTH_STREAM), report_key(task, kind), &item);
-    *report = parse_report(task, item.value);
+    /* The next backup must repair damage, also after a long downtime or with a wrong clock. */
+    *report = parse_report(task, item.value, strcmp(kind, REPORT_BACKUP_DAMAGED) != 0);
     return err;
 }
 
@@ -69,7 +70,7 @@ void health_read_stored(struct task *task, struct health_facts *facts)
         facts->verified_ms = (int64_t)get_u64(verified.value.data);
     facts->reports = db_json(task, json_object());
     for (struct item_view item; next_item(&rows, &item);) {
-        json_t *report = parse_report(task, item.value);
+        json_t *report = parse_report(task, item.value, true);
         if (report != NULL && key_strip(item.key, HEALTH_REPORT, &kind))
             json_object_setn(facts->reports, kind.data, kind.len, report);
     }

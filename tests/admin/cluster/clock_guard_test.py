@@ -1,4 +1,4 @@
-"""The trusted time protects messages from a clock that is behind, and survives a damaged file."""
+"""A wrong clock meets an idle partition, a damaged trusted time, or a damaged backup."""
 import struct
 import time
 from pathlib import Path
@@ -36,6 +36,13 @@ class ClockGuard(OneNodeCase):
         wrong = clock_at("+400d")
         self.start(wrong)
         until(lambda: "retention_held" in cli("status", "--json", env=wrong).out, "the clock is not trusted")
+
+    def test_a_quick_backup_repairs_known_damage_however_old_the_report_seems(self):
+        self.parley("backup", "backups").ok()
+        overwrite(next(Path("backups").glob("*.rows")), 200, b"rust")
+        self.parley("backup", "verify", "backups", "--record").want("the nightly check", 1, "damaged")
+        cli("backup", "backups", "--quick", env=clock_at("+30d")).ok()
+        self.parley("backup", "verify", "backups").ok()
 
 
 main()
