@@ -112,7 +112,13 @@ static int copies_verify(const struct backup_folder *folder, uint64_t number, st
     struct pool pool;
     pool_init(&pool, folder);
     int err = pool_load_inventory(&pool, folder->path, number, &inventory);
-    if (err == ERR_NOT_FOUND) return 0;
+    if (err == ERR_NOT_FOUND) {
+        uint64_t marked;
+        int list_err =
+            folder_newest_file(folder, folder->path, INVENTORY_MARKER_SUFFIX, number, &marked);
+        if (list_err != 0) return folder_fail(folder, folder->path, list_err);
+        if (marked != number) return 0;
+    }
     int rv = err == 0 ? 0 : pool_fail(&pool, err);
     *out = (struct copies){.included = true, .count = inventory.count};
     for (size_t i = 0; i < inventory.count && (err == 0 || folder_is_damage(folder, err)); i++) {

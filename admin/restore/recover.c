@@ -28,6 +28,10 @@ static const struct command_option OPTIONS[] = {
      "Reapply the deletions and access revocations that the backup folder FOLDER records; 'none' "
      "reapplies nothing (default: the --backup folder)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
+    {"objects", "DIR",
+     "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
+     "DIR name (requires --backup)",
+     OPTION_NONEMPTY(recover_options, restore.objects)},
     RESTORE_REPLICAS_OPTION(recover_options, restore.replicas),
     {"salvage", NULL,
      "Read a damaged write-ahead log up to the damage, and skip damaged replicas and backups; a "
@@ -220,6 +224,8 @@ static int run(struct cli *cli)
     const struct recover_options *options = cli->options;
     struct restoring restoring;
     struct data_keys keys;
+    if (options->restore.objects[0] != '\0' && options->backup[0] == '\0')
+        return cli_fail(EXIT_USAGE, "--objects requires --backup, which has the objects' copies");
     int rv = key_options_read(&options->keys, &keys);
     if (rv == 0) rv = restore_open(cli, &options->restore, &restoring);
     if (rv != 0) return rv;

@@ -78,6 +78,7 @@ static const struct line {
     {"cluster.move", NULL, "updated the addresses of the nodes"},
     {"cluster.upgrade", NULL, "finalized a cluster upgrade"},
     {"cluster.backup", NULL, "created a backup"},
+    {"objects.restore", NULL, "restored lost S3 objects from a backup"},
     {"cluster.restore", NULL, "restored the backup of {how}"},
 };
 

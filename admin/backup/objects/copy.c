@@ -313,12 +313,23 @@ static int copy_and_save(struct copier *copier)
     return err != 0 ? pool_fail(&copier->pool, err) : rv;
 }
 
+/* Otherwise a backup whose inventory was lost, or never made, would pass for one without objects.
+ */
+static int save_marker(const struct backup_folder *folder, uint64_t number)
+{
+    char path[BACKUP_PATH_BYTES];
+    folder_file_path(path, folder->path, number, INVENTORY_MARKER_SUFFIX);
+    int err = backup_file_save(folder->env, folder->path, path, &folder->key, slice_str(""));
+    return err == 0 ? 0 : folder_fail(folder, path, err);
+}
+
 int object_copy_run(struct object_copy *copy)
 {
     struct copier copier = {.copy = copy, .task = copy->folder->link->task};
     pool_init(&copier.pool, copy->folder);
     int rv = list_needed(&copier);
     if (rv == 0) rv = copy_and_save(&copier);
+    if (save_marker(copy->folder, copy->backup->number) != 0) rv = EXIT_FAILED;
     buckets_close(&copier.buckets);
     backup_free(&copier.previous);
     buf_free(&copier.changed_files);

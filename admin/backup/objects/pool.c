@@ -95,6 +95,22 @@ int pool_list(struct pool *pool, struct inventory *out)
     return err;
 }
 
+static void copy_seen(void *any, const char *name)
+{
+    struct object_id id;
+    struct slice rest;
+    *(bool *)any |= object_file_name_parse(slice_str(name), &id, &rest) && rest.len == 0;
+}
+
+int pool_has_copies(struct pool *pool, bool *any)
+{
+    *any = false;
+    snprintf(pool->path, sizeof(pool->path), "%s", pool->dir);
+    int err = env_dir_list(pool->root.env, pool->dir, copy_seen, any);
+    if (err == ERR_IO && remote_forgive_refusal(pool->root.remote)) return 0;
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
 int pool_delete(struct pool *pool, const struct object_id *id)
 {
     int err = env_unlink(pool->root.env, set_path(pool, id, ""));

@@ -10,6 +10,8 @@
 #include "admin/backup/objects/inventory.h"
 
 #define INVENTORY_SUFFIX ".objects"
+/* An empty file that shows that the backup with its number should have an inventory. */
+#define INVENTORY_MARKER_SUFFIX ".with-objects"
 
 struct pool {
     struct backup_folder root; /* The folder that holds the pool. It borrows the connection. */
@@ -25,6 +27,8 @@ int pool_fail(const struct pool *pool, int err);
 MUST_CHECK int pool_lock(struct pool *pool, bool create, struct env_file **lock);
 /* List the copies, sorted, and delete half-written ones. The caller has the lock. */
 MUST_CHECK int pool_list(struct pool *pool, struct inventory *out);
+/* Whether there is any copy. This needs no lock. A pool that may not be listed has none. */
+MUST_CHECK int pool_has_copies(struct pool *pool, bool *any);
 MUST_CHECK int pool_delete(struct pool *pool, const struct object_id *id);
 
 /* Write a copy of about this many bytes with sealed_put. After a successful pool_create, either

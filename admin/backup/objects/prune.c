@@ -6,21 +6,35 @@
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/series.h"
 
-int prune_inventories(const struct backup_folder *folder, const struct thinning_backup backups[],
-                      size_t count)
+/* inherited: a backup that has no such file uses the one before it. */
+static int delete_unused(const struct backup_folder *folder, const char *suffix, bool inherited,
+                         const struct thinning_backup backups[], size_t count)
 {
     char path[BACKUP_PATH_BYTES];
     struct folder_numbers found;
-    int err = folder_list_files(folder, folder->path, INVENTORY_SUFFIX, &found);
+    int err = folder_list_files(folder, folder->path, suffix, &found);
     for (size_t i = found.count; err == 0 && i-- > 0;) {
         bool used = false;
         for (; count > 0 && backups[count - 1].number >= found.numbers[i]; count--)
-            used |= backups[count - 1].kept;
-        folder_file_path(path, folder->path, found.numbers[i], INVENTORY_SUFFIX);
+            used |= backups[count - 1].kept &&
+                    (inherited || backups[count - 1].number == found.numbers[i]);
+        folder_file_path(path, folder->path, found.numbers[i], suffix);
         if (!used) err = env_unlink(folder->env, path);
     }
     free(found.numbers);
     return err == 0 ? 0 : folder_fail(folder, folder->path, err);
+}
+
+int prune_inventories(const struct backup_folder *folder, const struct thinning_backup backups[],
+                      size_t count)
+{
+    int rv = delete_unused(folder, INVENTORY_MARKER_SUFFIX, false, backups, count);
+    if (rv == 0) rv = delete_unused(folder, INVENTORY_SUFFIX, true, backups, count);
+    for (size_t i = 0; i < count; i++)
+        if (backups[i].kept) return rv;
+    /* A half-written file would keep the folder from being removed. */
+    if (rv == 0) rv = folder_delete_files(folder, folder->path, INVENTORY_MARKER_SUFFIX ".new");
+    return rv != 0 ? rv : folder_delete_files(folder, folder->path, INVENTORY_SUFFIX ".new");
 }
 
 struct pruning {
@@ -53,14 +67,23 @@ static int keep_for_folder(struct pruning *pruning, const char *subfolder, bool 
 {
     struct backup_folder folder = pruning->pool.root;
     struct backup_numbers numbers = {0};
-    struct folder_numbers found;
+    struct folder_numbers found, marked = {0};
     folder_enter(&folder, subfolder);
     int err = folder_list_files(&folder, folder.path, INVENTORY_SUFFIX, &found);
+    if (err == 0) err = folder_list_files(&folder, folder.path, INVENTORY_MARKER_SUFFIX, &marked);
     if (err == 0 && newest) err = backup_numbers(folder.env, folder.path, &numbers);
     pruning->uncertain |= numbers.any > numbers.list;
     int rv = err == 0 || err == ERR_NOT_DIR ? 0 : folder_fail(&folder, folder.path, err);
     for (size_t i = found.count; rv == 0 && pruning->unused.count > 0 && i-- > 0;)
         rv = keep_named(pruning, &folder, found.numbers[i]);
+    /* keep_named treats a missing inventory as damaged. */
+    for (size_t i = 0, k = 0; rv == 0 && pruning->unused.count > 0 && i < marked.count; i++) {
+        while (k < found.count && found.numbers[k] < marked.numbers[i])
+            k++;
+        if (k == found.count || found.numbers[k] != marked.numbers[i])
+            rv = keep_named(pruning, &folder, marked.numbers[i]);
+    }
+    free(marked.numbers);
     free(found.numbers);
     return rv;
 }

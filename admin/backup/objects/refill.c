@@ -5,6 +5,7 @@
 
 #include "admin/backup/objects/uploads.h"
 #include "admin/backup/series.h"
+#include "admin/cli/audit.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cold/reader.h"
@@ -202,12 +203,16 @@ int refill_open(struct refill *refill, const struct backup_folder *folder, const
     if (folder->env == NULL) return 0;
     int err = folder_newest_file(folder, folder->path, INVENTORY_SUFFIX, UINT64_MAX, &number);
     if (err != 0) return folder_fail(folder, folder->path, err);
-    if (number == 0 && wanted) output_note("parley: the backup has no copies of S3 objects\n");
-    if (number == 0) return 0;
     pool_init(&refill->pool, folder);
+    /* A restore needs no inventory, and the copies that another month made serve as well. */
+    bool has_copies = number != 0;
+    if (!has_copies && wanted) err = pool_has_copies(&refill->pool, &has_copies);
+    if (err != 0) return pool_fail(&refill->pool, err);
+    if (!has_copies && wanted) output_note("parley: the backup has no copies of S3 objects\n");
+    if (!has_copies) return 0;
     refill->active = wanted;
     int rv = wanted ? buckets_open(&refill->buckets, folder->link, settings) : 0;
-    if (rv == 0) warn_of_skipped(refill, folder->path, number);
+    if (rv == 0 && number != 0) warn_of_skipped(refill, folder->path, number);
     return rv;
 }
 
@@ -251,10 +256,14 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-static int refill_all(struct refill *refill)
+static int refill_all(struct cli *cli, struct refill *refill)
 {
-    int rv = refill_cold(refill);
+    struct audit *audit;
+    int rv = record_begin(cli, cli->link, "objects.restore", "", "", &audit);
+    if (rv != 0) return rv;
+    rv = refill_cold(refill);
     if (refill_uploads(refill) != 0) rv = EXIT_FAILED;
+    record_end(cli->link, audit, rv == 0 ? 0 : ERR_CANCELED);
     if (rv != 0) return rv;
     output_json(refill_json(refill, json_object()));
     refill_print(refill);
@@ -281,7 +290,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = folder_backup(&folder, 0, true, &backup); /* This checks the key. */
     if (rv == 0) rv = buckets_open(&refill.buckets, cli->link, options->settings);
     if (rv == 0) pool_init(&refill.pool, &folder);
-    if (rv == 0) rv = refill_all(&refill);
+    if (rv == 0) rv = refill_all(cli, &refill);
     refill_close(&refill);
     backup_free(&backup);
     folder_close(&folder);

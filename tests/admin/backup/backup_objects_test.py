@@ -142,6 +142,7 @@ class Objects(MonthlyCase):
             store.objects = {key: content[::-1] for key, content in store.objects.items()}
         self.parley(*repair, *KEY).want("damaged objects", 0, "restored 3 ")
         self.assertEqual((self.cold.objects, self.files.objects), before)
+        cli("audit").want("the audit log", 0, "restored lost S3 objects from a backup")
         self.files.objects = {}
         overwrite(next(copy for copy in copies() if copy.stem in before[1]), 70, b"rust")
         self.parley(*repair, *KEY).want("a damaged copy", 1, "restored 1 ", CHAT)
@@ -195,6 +196,39 @@ class Objects(MonthlyCase):
         self.assertEqual(self.forget(), 0)
         shutil.rmtree("backups/2001-01.keep")
         self.assertEqual((self.forget(), self.counts()), (1, (1, 0)))
+
+    def test_a_missing_inventory_is_damage_and_frees_no_copies(self):
+        self.attach(b"kept")
+        month = Path(self.back_up("--json").ok().json["folder"])
+        inventory = month / "00000001.objects"
+        inventory.rename(f"{inventory}.new")  # As if it had not been written to its end.
+        self.assertEqual(self.forget(), 0)
+        self.verify().want("a missing inventory", 1, inventory, "cannot restore all its S3 objects")
+        cli("backup", month, *KEY).ok()
+        self.verify().want("a backup without --objects", 0)
+        self.assertEqual((self.counts("--new-folder"), self.forget(), month.exists()), ((1, 0), 0, False))
+
+    def test_a_restore_uses_the_copies_of_another_month(self):
+        self.attach(b"kept")
+        self.back_up().ok()
+        cli("backup", "backups", "--monthly", "--new-folder", *KEY).ok()
+        self.files.objects = {}
+        self.restore("backups", *KEY, *OBJECTS)
+        self.assertEqual(list(self.files.objects.values()), [b"kept"])
+
+    def test_a_recovery_puts_objects_back(self):
+        self.attach(b"kept")
+        deleted = self.attach(b"deleted")
+        self.back_up().ok()
+        self.alice.send(CHAT, k="del", re=deleted)
+        self.stop()
+        os.rename(self.cluster.folder(1), "survivor")
+        self.files.objects = {}
+        self.cluster.start(1)
+        recover = ["cluster", "recover", "survivor", *OBJECTS, "--nodes", at(1)]
+        self.parley(*recover).want("no backup", 2, "--objects requires --backup")
+        self.parley(*recover, "--backup", "backups", *KEY).ok()
+        self.assertEqual(list(self.files.objects.values()), [b"kept"])
 
     def test_an_interrupted_backup_keeps_its_copies(self):
         self.back_up().ok()

@@ -194,6 +194,8 @@ class WithAChat(unittest.TestCase):
         hook = ["--chat", chat, *url]
         archive = zipped(f"{new}.zip", {"users.json": [], "channels.json": []})
         doomed = self.alice.ask("chat.new", key=f"doomed {new}")["c"]
+        (WORK / "no-buckets").mkdir(exist_ok=True)
+        (WORK / "no-buckets/logd.ini").touch()
         looking = [["status"], ["partitions"], ["retention", chat], ["user", "list"],
                    ["user", "show", "alice"], ["bot", "list"], ["org", "profile"],
                    ["org", "people"], ["org", "notices"],
@@ -215,6 +217,7 @@ class WithAChat(unittest.TestCase):
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
                     ["chat", "archive", chat], ["chat", "unarchive", chat],
                     ["chat", "delete", doomed], ["chat", "restore", f"{new}-backup", doomed],
+                    ["backup", "restore-objects", f"{new}-backup", "--objects", "no-buckets"],
                     ["cluster", "regions", "--round-trip", 0]]
         return [(words, False) for words in looking] + [(words, True) for words in changing]
 
