@@ -213,7 +213,7 @@ static int parts_list(struct s3_session *session, struct s3_multipart upload, st
 int s3_multipart_complete(struct s3_session *session, struct s3_multipart upload,
                           void (*missing)(void *arg, unsigned number), void *arg)
 {
-    CHECK(upload.bytes > 0);
+    if (upload.bytes == 0) return ERR_INVAL; /* Stores require at least one part. */
     struct buf intact = {0}, body = {0};
     size_t count = (size_t)((upload.bytes - 1) / upload.part_bytes + 1);
     memset(buf_grow(&intact, count), false, count);
