@@ -228,7 +228,8 @@ class Story:
             objects[name] = data[:len(data) // 2] + bytes([data[len(data) // 2] ^ 1]) + data[len(data) // 2 + 1:]
         self.admin.verify_bucket()
         if self.ledger.lost_ranges:
-            self.admin.await_report("the lost object", "lost|missing")
+            status = self.parley("status")  # At once, before the node happens to read the object itself.
+            assert status.has(10, "lost"), "status does not report the lost object"
             self.reached.add("loss_in_bucket")
         self.work()
         self.ledger.check()
