@@ -65,12 +65,26 @@ static void add_name(void *arg, const char *name)
     memcpy(series->names[series->count++], name, strlen(name) + 1);
 }
 
-static size_t count_until(const struct series *series, int64_t time_ms)
+/* Before LEVEL_HOLDS, the timers named a folder by the clock instead of the trusted time. */
+static bool may_be_misdated(const struct backup_folder *folder, const char *name)
+{
+    struct backup_folder subfolder = *folder;
+    struct revocations known = {0};
+    folder_enter(&subfolder, name);
+    int err = revocations_read(&subfolder, &known);
+    bool trusted = err == ERR_CORRUPT || (err == 0 && known.has_policies);
+    revocations_free(&known);
+    return !trusted;
+}
+
+/* Count the folders whose month has begun. A clock that is behind must not hide the newest. */
+static size_t count_begun(const struct backup_folder *folder, const struct series *series)
 {
     char date[DATE_TEXT_BYTES];
     size_t count = series->count;
-    date_text(time_ms, date);
-    while (count > 0 && memcmp(series->names[count - 1], date, MONTH_BYTES) > 0)
+    date_text(env_wall_ms(folder->link->env), date);
+    while (count > 0 && memcmp(series->names[count - 1], date, MONTH_BYTES) > 0 &&
+           may_be_misdated(folder, series->names[count - 1]))
         count--;
     return count;
 }
@@ -113,7 +127,7 @@ int series_list(const struct backup_folder *folder, struct series *out)
 {
     int rv = series_list_all(folder, out);
     if (rv != 0 || out->count == 0) return rv;
-    size_t past = count_until(out, env_wall_ms(folder->link->env));
+    size_t past = count_begun(folder, out);
     if (past > 0 && past < out->count)
         output_note("parley: warning: ignoring %s/%s, because that month has not begun\n",
                     folder->path, out->names[out->count - 1]);
@@ -225,13 +239,15 @@ static enum owner owner_of(const struct backup_folder *folder, struct slice line
     return owner;
 }
 
-/* A clock that has jumped ahead must not start a month, because that would push out an old one. */
+/* A clock that has jumped ahead must not start a month, because that would push out an old one.
+ * For a day after a restore there is no trusted time, so the newest month continues. */
 static void current_month(const struct backup_folder *folder, const struct series *series,
                           char month[DATE_TEXT_BYTES])
 {
     int64_t trusted_ms = db_expiry_ms(folder->link->task);
     date_text(trusted_ms != 0 ? trusted_ms : env_wall_ms(folder->link->env), month);
-    if (series->count > 0 && memcmp(series->names[series->count - 1], month, MONTH_BYTES) > 0)
+    if (series->count > 0 &&
+        (trusted_ms == 0 || memcmp(series->names[series->count - 1], month, MONTH_BYTES) > 0))
         memcpy(month, series->names[series->count - 1], MONTH_BYTES);
     month[MONTH_BYTES] = '\0';
 }
@@ -271,7 +287,7 @@ int series_enter_current(struct backup_folder *folder, bool fresh)
     err = env_dir_make(folder->env, folder->path);
     int rv = err != 0 ? folder_fail(folder, folder->path, err) : series_list_all(folder, &series);
     if (rv == 0) {
-        series.count = count_until(&series, env_wall_ms(folder->link->env));
+        series.count = count_begun(folder, &series);
         current_month(folder, &series, month);
         if (fresh || !enter_existing(folder, &series, month, buf_bytes(lineage)))
             enter_new(folder, &series, month);

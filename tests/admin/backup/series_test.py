@@ -82,6 +82,16 @@ class Series(MonthlyCase):
         cli("backup", "forget", "backups", "--keep-months", 1, env=wrong).ok()
         self.assertEqual((folders(), self.numbers()), (months, [1, 2]))
 
+    def test_a_backup_under_a_clock_that_is_behind_is_the_one_that_restores(self):
+        self.back_up()
+        self.alice.send(CHAT, "newest")
+        cli("backup", "backups", "--monthly", env=clock_at("-400d")).ok()
+        self.restore("backups")
+        self.assertEqual(self.texts(CHAT), ["newest"])
+        months = {name[:7] for name in folders()}
+        cli("backup", "backups", "--monthly", env=clock_at("+400d")).ok()
+        self.assertEqual({name[:7] for name in folders()}, months, "a restored cluster has no trusted time yet")
+
     def test_thinning_keeps_what_its_rules_name_and_those_backups_restore(self):
         times, noon = [], int(43200 - time.time() % 86400)  # So that no day ends between two backups.
         for days in -4, -3, -3, -2, -1:
