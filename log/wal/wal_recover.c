@@ -638,8 +638,11 @@ int wal_look(struct env *env, const struct wal_config *config, const struct wal_
     wal_state_init(&state, config->parts_count);
     int err = images_find(&rec);
     if (err == 0 && rec.used_count > 0) err = end_find(&rec);
+    /* The last batch may have been acknowledged. wal_open replays it from a copy instead. */
+    rec.end += rec.copy_bytes;
+    rec.end_last += rec.copy_bytes > 0;
     if (err == 0) err = replay_all(&rec);
-    if (err == 0) *out = (struct wal_look){.last = rec.last + (rec.copy_bytes > 0)};
+    if (err == 0) *out = (struct wal_look){.last = rec.last};
     for (size_t i = 0; i < rec.used_count && err == 0; i++) {
         out->files_count++;
         out->bytes += rec.images[i].size;

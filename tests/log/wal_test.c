@@ -372,3 +372,21 @@ Test(wal_state, entries_after_a_forget_pin_their_file_though_their_indexes_were_
     cr_expect(wal_state_oldest_pin(&state, &pin));
     wal_state_close(&state);
 }
+
+static void count_record(void *arg, const struct wal_record *record, batch_t batch)
+{
+    (void)batch;
+    *(unsigned *)arg += record->kind == WAL_ENTRY;
+}
+
+/* A busy node crashes right after a write, before any batch follows it. */
+Test(wal, an_offline_reader_gets_the_last_durable_batch)
+{
+    struct wal_look look;
+    unsigned count = 0;
+    const struct wal_handlers handlers = {.replayed = count_record, .arg = &count};
+    (void)rig_entry(rig, 0, 100);
+    run_until(all_durable);
+    cr_assert_eq(wal_look(rig->env, &rig->config, &handlers, &look, rig->why, sizeof(rig->why)), 0);
+    cr_expect_eq(count, 1);
+}
