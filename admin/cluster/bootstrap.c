@@ -370,10 +370,29 @@ static void joiners_mark(const struct fresh *fresh, struct identity *map, struct
     }
     for (unsigned i = 0; i < map->nodes_count; i++) {
         unsigned place = place_of(fresh, map->nodes[i].number);
-        if (out->seeded[place]) continue;
-        map->nodes[i].incarnation = 2;
+        if (!out->seeded[place]) map->nodes[i].incarnation = 2;
+        /* A restarted logd refuses the map. It may have lost its data, and would start empty. */
         map->nodes[i].folder = roll_hex(said_by(fresh, place), "folder");
     }
+}
+
+/* Notice such a restart before any node has joined, so that the command can simply be repeated. */
+static int seeded_check(struct cli *cli, struct cli_link *link, const struct fresh *before,
+                        const struct seeding *seeding)
+{
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        int err;
+        if (!seeding->seeded[i]) continue;
+        json_t *status = survey_ask_node(link, i, FORM_MS, &err);
+        bool same = survey_same(status, said_by(before, i), "folder");
+        json_decref(status);
+        if (!same)
+            return cli_fail(EXIT_FAILED,
+                            "the node at %s stopped or restarted while it received its data: run "
+                            "the same command again",
+                            ADDRESS_TEXT(&cli->nodes[i]));
+    }
+    return 0;
 }
 
 /* The first node joins after the others with data, so a rerun needs to check only that one. */
@@ -412,6 +431,7 @@ int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *
     if (rv == 0 && !has_holder) rv = data->choose(data->arg, &fresh.survey, seeding.places);
     if (rv == 0) joiners_mark(&fresh, map, &seeding);
     if (rv == 0) rv = data->fill(data->arg, map->cluster, map->level, seeding.places);
+    if (rv == 0) rv = seeded_check(cli, link, &fresh, &seeding);
     if (rv == 0) rv = seeded_form(cli, link, map, &seeding);
     survey_free(&fresh.survey);
     return rv;

@@ -66,8 +66,13 @@ static void problems_update(const struct restoring *restoring, const struct surv
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const json_t *status = survey->nodes[i].tree;
         const char **problem = &progress->problems[survey_node(survey, i)];
-        if (status != NULL || progress->heard_ms[i] == 0) progress->heard_ms[i] = now_ms;
-        *problem = now_ms - progress->heard_ms[i] > SILENT_MS ? "is not responding" : NULL;
+        bool alone = survey->cli->nodes_count == 1;
+        bool linked = alone || survey_connected(survey, survey_node(survey, i));
+        if ((status != NULL && linked) || progress->heard_ms[i] == 0)
+            progress->heard_ms[i] = now_ms;
+        *problem = now_ms - progress->heard_ms[i] > SILENT_MS
+                       ? "is down or cannot reach the other nodes"
+                       : NULL;
         if (restoring->too_small[i] || json_is_true(json_object_get(status, "disk_tight")))
             *problem = "has too little disk space";
     }

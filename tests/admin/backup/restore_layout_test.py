@@ -2,11 +2,12 @@
 import os
 import shutil
 import sys
+from pathlib import Path
 
 if "IN_MOUNT_NAMESPACE" not in os.environ:  # The small disks are mounts.
     os.execvp("unshare", ["unshare", "--map-root-user", "--mount", "env", "IN_MOUNT_NAMESPACE=1", *sys.orig_argv])
 
-from kit import TESTED, ClusterCase, at, cli, main, run, until, watch
+from kit import TESTED, ClusterCase, StrictS3, at, cli, main, run, until, watch
 
 USERS = [f"user{i}" for i in range(12)]  # Their chats are spread over the partitions.
 ZONES = ["asia", "eu", "us"]
@@ -90,6 +91,28 @@ class Layout(ClusterCase):
             self.assertEqual(self.replica_counts(), {replicas})
             self.assertEqual(int(self.status()[0]["map"]["version"]), 1, "no node got more than its share")
             self.check_chats()
+
+    def test_a_node_that_loses_its_share_midway_does_not_start_empty(self):
+        self.create(5, "--replicas", 3, "--partitions", 6)
+        store, emptied = StrictS3(self.addCleanup), []
+        Path("login").write_text("key:secret")
+        backup = "s3://bucket/backup", "--s3-endpoint", store.url, "--s3-login", "login", "--nodes", self.nodes
+        cli("backup", *backup).ok()
+        self.cluster.wipe(*self.numbers)
+        self.start(5)
+
+        def empty_a_filled_node(_):
+            """This happens while another node gets the last partition."""
+            last = {path.parent for path in Path().glob("logd-*/part-005")}
+            if last and not emptied:
+                emptied.append(int(min({path.parent for path in Path().glob("logd-*/part-*")} - last).name[-1]))
+                self.cluster.wipe(*emptied)
+                self.cluster.node(*emptied, zone=ZONES[emptied[0] % 3])
+
+        store.intercept = empty_a_filled_node
+        cli("restore", *backup, build=TESTED).want("a restarted node", 1, "run the same command again")
+        cli("restore", *backup, build=TESTED).ok()
+        self.check_chats()
 
     def test_a_majority_with_enough_space_serves(self):
         self.create(1, "--partitions", 2)
