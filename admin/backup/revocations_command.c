@@ -1,4 +1,6 @@
 /* admin/backup/revocations_command.c -- parley backup revocations: update only the revocations. */
+#include <stdlib.h>
+
 #include "admin/backup/revocations.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
@@ -16,6 +18,29 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
+/* Revocations apply only to the backups of their own cluster. */
+static int warn_if_unprotected(const struct backup_folder *folder)
+{
+    uint64_t cluster = client_cluster(folder->link->client), damaged;
+    struct backup_folder month = *folder;
+    struct series series = {0};
+    struct backup newest = {0};
+    if (!identity_is_restored(cluster)) return 0;
+    folder_enter(&month, NULL);
+    int rv = series_list_all(&month, &series);
+    for (size_t i = series.count; rv == 0 && newest.number == 0 && i-- > 0;) {
+        folder_enter(&month, series.names[i]);
+        rv = folder_readable(&month, 0, &newest, &damaged);
+    }
+    if (rv == 0 && newest.number != 0 && newest.cluster != cluster)
+        fprintf(stderr,
+                "parley: warning: this cluster has had no backup since it was restored, so another "
+                "restore would still undo these changes: run `parley backup` now\n");
+    if (rv == 0) backup_free(&newest);
+    free(series.names);
+    return rv;
+}
+
 static int run(struct cli *cli)
 {
     const struct revocations_options *options = cli->options;
@@ -30,6 +55,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &folder);
     if (rv == 0 && options->monthly) rv = series_enter_current(&folder, false);
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
+    if (rv == 0 && options->monthly) rv = warn_if_unprotected(&folder);
     folder_close(&folder);
     if (conditions_report_job(cli, REPORT_REVOCATIONS_FAILED, rv) != 0) return rv;
     return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),

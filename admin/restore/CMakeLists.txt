@@ -9,5 +9,6 @@ target_sources(parley PRIVATE
   replication.c
   restore.c
   restore_seed.c
+  rolled_back.c
   space.c
   survivor.c)

@@ -75,6 +75,11 @@ MUST_CHECK int restore_layout_plan(struct restoring *restoring, struct form_data
 /* Store the regions in the running cluster, so that its own backups have them. */
 MUST_CHECK int restore_layout_save(struct restoring *restoring);
 
+/* ---- rolled_back.c ---- */
+
+/* Whether the backups have another history than this node, as far as a backup job has noticed. */
+bool restore_was_rolled_back(struct offline *node);
+
 /* ---- space.c ---- */
 
 /* Check the nodes' free space, and choose among those that have enough: a callback of form_filled.

@@ -103,8 +103,8 @@ const WORDS = new Map([
     ['org.keep', defaultRetentionText],
     ['chat.archive', ({ on }) => t('Archived {on}', { on })],
     ['chat.unarchive', ({ on }) => t('Unarchived {on}', { on })],
-    // A deleted channel has no title left to look up, so the entry has it.
     ['chat.restore', ({ on }) => t('Restored {on} from a backup', { on })],
+    // A deleted channel has no title left to look up, so the entry has it.
     ['chat.delete', ({ on, how }) => t('Deleted the channel {on}', { on: how || on })],
     ['chat.tail', ({ on }) => t('Read {on}', { on })],
     ['chat.post', ({ on }) => t('Posted in {on}', { on })],

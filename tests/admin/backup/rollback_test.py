@@ -43,6 +43,27 @@ class Rollback(MonthlyCase):
         self.assertEqual(self.texts(CHAT), ["early", "late"])
         self.assertNotIn("rolled_back", self.conditions())
 
+    def test_a_recovery_does_not_mix_the_two_histories(self):
+        self.alice.send(CHAT, "after the rollback")
+        self.parley("backup", "revocations", "backups", "--monthly").want("a timer", 10, "rolled back")
+        self.cluster.kill(1)
+        shutil.copytree("logd-1", "crashed")  # The report is still in its write-ahead log.
+        self.cluster.start(1)
+        watch("status").says("rolled back")
+        self.stop()
+        Path("logd-1").rename("stopped")
+        self.cluster.start(1)
+        for old, option in ("crashed", "--backup"), ("stopped", "--revocations"):
+            self.parley("cluster", "recover", old, option, "backups", "--nodes", at(1)).want(old, 1, "rolled back")
+        self.parley("cluster", "recover", "stopped", "--nodes", at(1)).ok()
+
+    def test_a_restored_cluster_is_told_that_its_revocations_need_a_backup(self):
+        self.restore("backups")
+        job = "backup", "revocations", "backups", "--monthly"
+        self.parley(*job).want("too early", 0, "no backup since it was restored")
+        self.parley("backup", "backups", "--monthly").ok()
+        self.assertNotIn("warning", self.parley(*job).ok().out)
+
     def test_each_history_keeps_its_own_deletions_when_the_operator_goes_on(self):
         (first,) = Path("backups").iterdir()
         self.parley("backup", "backups", "--monthly").want("a timer", 10, "--new-folder")

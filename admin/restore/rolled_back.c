@@ -1,0 +1,61 @@
+/* admin/restore/rolled_back.c -- finds the report that a backup job leaves in a cluster that was
+ * rolled back to a snapshot; see restore.h. */
+#include "admin/cluster/conditions.h"
+#include "admin/restore/restore.h"
+#include "chatd/db/schema.h"
+#include "log/base/pack.h"
+
+enum { WHY_BYTES = 1600 };
+
+struct search {
+    uint64_t cluster; /* A restored cluster also has the reports that were in its backup. */
+    bool found;
+};
+
+static void attribute_take(struct search *search, struct slice key, struct slice value)
+{
+    if (!slice_equal(key, slice_str(HEALTH_REPORT REPORT_ROLLBACK))) return;
+    json_t *report = value.len == 0 ? NULL : json_loadb(value.data, value.len, 0, NULL);
+    search->found = (uint64_t)health_number(report, "cluster") == search->cluster;
+    json_decref(report);
+}
+
+static bool skip_head(void *arg, struct slice stream, const struct stream_head *head)
+{
+    (void)arg, (void)stream, (void)head;
+    return true;
+}
+
+static bool stop_at_record(void *arg, struct slice stream, const struct record_view *record)
+{
+    (void)arg, (void)stream, (void)record;
+    return false;
+}
+
+static bool item_take(void *arg, struct slice stream, const struct item_view *item)
+{
+    (void)stream;
+    attribute_take(arg, item->key, item->value);
+    return true;
+}
+
+static bool txn_take(void *arg, index_t index, int64_t time_ms, const struct txn *txn)
+{
+    (void)index, (void)time_ms;
+    if (!slice_equal(txn->stream, slice_str(HEALTH_STREAM))) return true;
+    for (size_t i = 0; i < txn->sets_count; i++)
+        attribute_take(arg, txn->sets[i].key, txn->sets[i].value);
+    return true;
+}
+
+bool restore_was_rolled_back(struct offline *node)
+{
+    char why[WHY_BYTES];
+    struct search search = {.cluster = node->identity.cluster};
+    const struct store_rows rows = {skip_head, item_take, stop_at_record, .arg = &search};
+    part_t part = partition_of(slice_str(HEALTH_STREAM), node->identity.parts_count);
+    /* Damage is reported later, and the rest may still have the report. */
+    (void)!offline_rows(node, part, slice_str(HEALTH_STREAM), &rows, why, sizeof(why));
+    (void)!offline_txns(node, part, txn_take, &search, why, sizeof(why));
+    return search.found;
+}
