@@ -535,6 +535,19 @@ static int disks_check(const struct backing *backing)
                     "that. Upgrade one, or stop logd and copy its data directory");
 }
 
+static int warn_of_months(const struct backup_folder *folder)
+{
+    struct series series;
+    int rv = series_list_all(folder, &series);
+    if (rv == 0 && series.count > 0)
+        fprintf(stderr,
+                "parley: warning: %s has monthly subfolders, so add --monthly: other commands use "
+                "either those or the backups directly in it, whichever are newer\n",
+                folder->path);
+    free(series.names);
+    return rv;
+}
+
 static int run(struct cli *cli)
 {
     const struct backup_options *options = cli->options;
@@ -553,6 +566,7 @@ static int run(struct cli *cli)
         rv = folder_find(&backing.options->folder, cli->link, cli->words[0], &backing.folder);
     if (rv == 0 && options->monthly)
         rv = series_enter_current(&backing.folder, options->new_folder);
+    if (rv == 0 && !options->monthly) rv = warn_of_months(&backing.folder);
     if (rv == 0) rv = backup_make(&backing);
     if (conditions_report_job(cli, REPORT_BACKUP_FAILED, rv) == 0) backup_print(&backing);
     if (backing.lock != NULL) env_file_close(backing.folder.env, backing.lock);

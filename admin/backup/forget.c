@@ -170,7 +170,7 @@ static int empty_folder(const struct backup_folder *folder, const struct thinnin
     char lock[BACKUP_PATH_BYTES];
     backup_tidy(folder->env, folder->path);
     int rv = delete_rows(folder, backups, count, UINT64_MAX);
-    if (rv == 0) rv = settings_delete(folder);
+    if (rv == 0) rv = settings_prune(folder, backups, count);
     if (rv == 0) rv = prune_inventories(folder, backups, count);
     if (rv == 0) rv = revocations_delete(folder);
     if (rv == 0) rv = delete_lists(folder, backups, count);
@@ -184,6 +184,7 @@ static int delete_dropped(const struct backup_folder *folder,
                           const struct thinning_backup backups[], size_t count)
 {
     int rv = delete_lists(folder, backups, count);
+    if (rv == 0) rv = settings_prune(folder, backups, count);
     if (rv == 0) rv = prune_inventories(folder, backups, count);
     for (size_t i = 0; i < count; i++)
         if (backups[i].kept && backups[i].damaged) return rv;

@@ -1,6 +1,8 @@
 /* admin/backup/settings.c -- see settings.h. It also has the command parley backup settings. */
 #include "admin/backup/settings.h"
 
+#include <stdlib.h>
+
 #include "admin/backup/series.h"
 #include "admin/backup/tree.h"
 #include "admin/cli/dates.h"
@@ -15,6 +17,16 @@ static int load(const struct backup_folder *folder, uint64_t last, uint64_t *num
     folder_file_path(path, folder->path, *number, SUFFIX);
     if (err != 0 || *number == 0) return err;
     return backup_file_load(folder->env, path, &folder->key, TREE_BYTES_MAX, out);
+}
+
+static int load_fail(const struct backup_folder *folder, const char *path, int err)
+{
+    if (!folder_is_damage(folder, err)) return folder_fail(folder, path, err);
+    return cli_fail(
+        EXIT_FAILED,
+        "%s: %s; `parley restore` does not need this file. Save the settings again with `parley "
+        "backup --settings`, or extract older ones with `parley backup settings --until`",
+        path, err_text(err));
 }
 
 int settings_save(const struct backup_folder *folder, uint64_t number, const char *dir)
@@ -38,12 +50,25 @@ int settings_verify(const struct backup_folder *folder, uint64_t number)
 {
     char path[BACKUP_PATH_BYTES];
     int err = load(folder, number, &number, path, task_secret_buf(folder->link->task));
-    return err == 0 ? 0 : folder_fail(folder, path, err);
+    return err == 0 ? 0 : load_fail(folder, path, err);
 }
 
-int settings_delete(const struct backup_folder *folder)
+/* A copy serves the backups from its own number up to that of the next copy. */
+int settings_prune(const struct backup_folder *folder, const struct thinning_backup backups[],
+                   size_t count)
 {
-    return folder_delete_files(folder, folder->path, SUFFIX);
+    char path[BACKUP_PATH_BYTES];
+    struct folder_numbers copies;
+    int err = folder_list_files(folder, folder->path, SUFFIX, &copies);
+    for (size_t i = copies.count; err == 0 && i-- > 0;) {
+        bool used = false;
+        while (count > 0 && backups[count - 1].number >= copies.numbers[i])
+            used |= backups[--count].kept;
+        folder_file_path(path, folder->path, copies.numbers[i], SUFFIX);
+        if (!used) err = env_unlink(folder->env, path);
+    }
+    free(copies.numbers);
+    return err == 0 || err == ERR_NOT_FOUND ? 0 : folder_fail(folder, folder->path, err);
 }
 
 /* ---- parley backup settings ---- */
@@ -68,7 +93,7 @@ static int extract(const struct backup_folder *folder, uint64_t last, const char
     struct tree_counts counts = {0};
     uint64_t number;
     int err = load(folder, last, &number, path, tree);
-    if (err != 0) return folder_fail(folder, path, err);
+    if (err != 0) return load_fail(folder, path, err);
     int rv = number == 0 ? 0 : tree_unpack(buf_bytes(tree), dir, &counts);
     if (rv != 0) return rv;
     json_t *result = json_pack("{s:b, s:i, s:i}", "found", number != 0, "written", counts.written,

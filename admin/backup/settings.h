@@ -6,12 +6,14 @@
 #ifndef ADMIN_BACKUP_SETTINGS_H_
 #define ADMIN_BACKUP_SETTINGS_H_
 
-#include "admin/backup/folder.h"
+#include "admin/backup/thinning.h"
 
 /* Copy dir for the backup of this number. The folder must have a key. */
 MUST_CHECK int settings_save(const struct backup_folder *folder, uint64_t number, const char *dir);
 /* Check that the copy which belongs to this backup can be read, if there is one. */
 MUST_CHECK int settings_verify(const struct backup_folder *folder, uint64_t number);
-MUST_CHECK int settings_delete(const struct backup_folder *folder); /* All copies. */
+/* Delete the copies that no kept backup uses. backups: all of this folder, oldest first. */
+MUST_CHECK int settings_prune(const struct backup_folder *folder,
+                              const struct thinning_backup backups[], size_t count);
 
 #endif /* ADMIN_BACKUP_SETTINGS_H_ */

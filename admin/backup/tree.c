@@ -1,8 +1,10 @@
 /* admin/backup/tree.c -- see tree.h. */
 #include "admin/backup/tree.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <fts.h>
 #include <grp.h>
 #include <limits.h>
@@ -54,6 +56,38 @@ static int pack_entry(const FTSENT *entry, const char *name, char *memory, struc
                     entry->fts_path, TREE_BYTES_MAX >> 20);
 }
 
+static bool matches_any(const char *name, const char *const patterns[])
+{
+    while (*patterns != NULL && fnmatch(*patterns, name, 0) != 0)
+        patterns++;
+    return *patterns != NULL;
+}
+
+/* Whether dir is a data directory, a search index or a backup folder. A copy may lack the lock. */
+static bool holds_data(const char *dir)
+{
+    static const char *const SIGNS[] = {"LOCK", "lock", "part-[0-9][0-9][0-9]", "*.rows", NULL};
+    DIR *list = opendir(dir);
+    bool found = false;
+    if (list == NULL) return false; /* The walk reports it. */
+    for (const struct dirent *entry; !found && (entry = readdir(list)) != NULL;)
+        found = matches_any(entry->d_name, SIGNS);
+    closedir(list);
+    return found;
+}
+
+static int skip_data(FTS *walk, FTSENT *entry)
+{
+    const char *reason = "is a data directory, a search index or a backup folder";
+    if (entry->fts_level == 0)
+        return cli_fail(EXIT_FAILED,
+                        "the settings were not saved: %s %s; name a folder such as /etc/parley",
+                        entry->fts_path, reason);
+    output_note("parley: the settings leave out %s, which %s\n", entry->fts_path, reason);
+    fts_set(walk, entry, FTS_SKIP);
+    return 0;
+}
+
 /* In a fixed order, the same folder gives the same bytes. */
 static int name_order(const FTSENT **a, const FTSENT **b)
 {
@@ -62,6 +96,7 @@ static int name_order(const FTSENT **a, const FTSENT **b)
 
 int tree_pack(const char *dir, struct buf *out)
 {
+    static const char *const RUNTIME_FILES[] = {"*.pid", "*.log", NULL};
     char *root = realpath(dir, NULL);
     struct stat facts;
     if (root == NULL || stat(root, &facts) != 0 || !S_ISDIR(facts.st_mode)) {
@@ -74,10 +109,14 @@ int tree_pack(const char *dir, struct buf *out)
     CHECK(walk != NULL);
     buf_str(out, MAGIC);
     buf_u32(out, VERSION);
-    for (const FTSENT *entry; rv == 0 && (entry = fts_read(walk)) != NULL;) {
+    for (FTSENT *entry; rv == 0 && (entry = fts_read(walk)) != NULL;) {
         bool skipped = entry->fts_info == FTS_DP || entry->fts_info == FTS_DEFAULT ||
-                       (entry->fts_info == FTS_D && entry->fts_level == 0);
-        if (!skipped) rv = pack_entry(entry, entry->fts_path + strlen(root) + 1, memory, out);
+                       (entry->fts_info == FTS_D && entry->fts_level == 0) ||
+                       (entry->fts_info == FTS_F && matches_any(entry->fts_name, RUNTIME_FILES));
+        if (entry->fts_info == FTS_D && holds_data(entry->fts_path))
+            rv = skip_data(walk, entry);
+        else if (!skipped)
+            rv = pack_entry(entry, entry->fts_path + strlen(root) + 1, memory, out);
     }
     fts_close(walk);
     free(memory);
@@ -151,6 +190,21 @@ static bool create(const struct entry *entry)
     return done;
 }
 
+static bool is_unchanged(const struct entry *entry, const struct stat *facts)
+{
+    if (entry->kind == ENTRY_FOLDER) return true;
+    size_t size = entry->content.len + 1;
+    char *memory = mem_alloc(size);
+    struct slice content = {memory, entry->content.len};
+    bool same =
+        entry->kind == ENTRY_LINK
+            ? readlink(entry->path, memory, size) == (ssize_t)content.len
+            : S_ISREG(facts->st_mode) && small_file_read(entry->path, memory, size, &content);
+    same = same && slice_equal(content, entry->content);
+    free(memory);
+    return same;
+}
+
 int tree_unpack(struct slice tree, const char *dir, struct tree_counts *counts)
 {
     struct reader r = reader_of(tree);
@@ -166,6 +220,9 @@ int tree_unpack(struct slice tree, const char *dir, struct tree_counts *counts)
         bool exists = lstat(entry.path, &facts) == 0;
         if (!exists && !create(&entry))
             return cli_fail(EXIT_FAILED, "cannot create %s: %s", entry.path, strerror(errno));
+        if (exists && !is_unchanged(&entry, &facts))
+            fprintf(stderr, "parley: warning: kept %s, which differs from the backup's copy\n",
+                    entry.path);
         if (entry.kind != ENTRY_FOLDER) ++*(exists ? &counts->existing : &counts->written);
     }
     return 0;

@@ -10,7 +10,8 @@
 
 enum { TREE_BYTES_MAX = 16 << 20 };
 
-/* Append the contents of dir to out. Special files, such as sockets, are left out. */
+/* Append the contents of dir to out. Special files, *.pid, *.log, data directories, search indexes
+ * and backup folders are left out. */
 MUST_CHECK int tree_pack(const char *dir, struct buf *out);
 
 struct tree_counts {

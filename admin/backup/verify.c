@@ -20,6 +20,7 @@ struct verify_options {
     struct folder_options folder;
     int64_t until_ms;
     bool record;
+    bool rows_only, salvage; /* Not options: backup_verify sets them. */
     struct cold_options cold;
 };
 
@@ -132,12 +133,15 @@ static int copies_verify(const struct backup_folder *folder, uint64_t number, st
     return cli_fail(rv,
                     "backup %" PRIu64
                     " in %s cannot restore all its S3 objects. To copy them again, run `parley "
-                    "backup` with --objects and without --quick",
+                    "backup` with --objects and without --quick. If the bucket has lost them too, "
+                    "that backup fails and names them: restore them from the bucket's earlier "
+                    "versions, or delete the messages that need them",
                     number, folder->path);
 }
 
 static int verify(const struct backup_folder *folder, const struct backup *backup,
-                  int64_t revocations_ms, bool record, struct cold *cold, bool *damaged)
+                  int64_t revocations_ms, const struct verify_options *options, struct cold *cold,
+                  bool *damaged)
 {
     /* The list's level is no guide, because it may have been raised during the backup. */
     struct chain_reader reader = {
@@ -151,9 +155,10 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     int rv = cold_finish(cold, backup,
                          files_verify(&reader, &cold->pieces, &files_count, &bytes, damaged));
     chain_pieces_reset(&cold->pieces);
-    if (rv == 0) rv = settings_verify(folder, backup->number);
-    if (rv == 0) rv = copies_verify(folder, backup->number, &copies, damaged);
-    if (rv == 0 && record) rv = verified_record(folder->link, backup);
+    if (rv == 0 && !options->rows_only) rv = settings_verify(folder, backup->number);
+    if (rv == 0 && !options->rows_only)
+        rv = copies_verify(folder, backup->number, &copies, damaged);
+    if (rv == 0 && options->record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
     output_result(
         json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b, s:o}", "backup",
@@ -199,10 +204,15 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
     struct cold cold = {.checked = options->cold.url[0] != '\0'};
     if (rv == 0 && cold.checked) rv = objects_open(&cold.objects, cli->link, &options->cold, NULL);
     if (rv == 0) rv = series_find(&options->folder, cli->link, name, options->until_ms, &folder);
-    if (rv == 0) rv = folder_backup(&folder, options->until_ms, false, backup);
+    if (rv == 0) rv = folder_backup(&folder, options->until_ms, options->salvage, backup);
+    if (rv == 0 && backup->number == 0)
+        rv = cli_fail(
+            EXIT_FAILED,
+            "%s has no readable backup manifest: use `parley restore --salvage` with empty nodes",
+            folder.path);
     if (rv == 0) rv = revocations_load(&folder, backup, &revocations);
-    if (rv == 0)
-        rv = verify(&folder, backup, revocations.time_ms, options->record, &cold, &damaged);
+    if (rv == 0 && !options->salvage)
+        rv = verify(&folder, backup, revocations.time_ms, options, &cold, &damaged);
     if (options->record && options->until_ms == 0) rv = record_result(cli, &folder, damaged, rv);
     objects_close(&cold.objects);
     revocations_free(&revocations);
@@ -211,10 +221,14 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
 }
 
 int backup_verify(struct cli *cli, const struct folder_options *options, const char *name,
-                  struct backup *out)
+                  int64_t until_ms, bool salvage, struct backup *out)
 {
-    int rv =
-        verify_folder(cli, &(struct verify_options){.folder = *options, .cold.url = ""}, name, out);
+    const struct verify_options all = {.folder = *options,
+                                       .until_ms = until_ms,
+                                       .rows_only = true,
+                                       .salvage = salvage,
+                                       .cold.url = ""};
+    int rv = verify_folder(cli, &all, name, out);
     cli_disconnect(cli);
     return rv;
 }

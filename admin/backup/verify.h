@@ -6,9 +6,10 @@
 
 #include "admin/backup/folder.h"
 
-/* Read the whole of the latest backup in the folder `name`, and print the result. cli must not be
+/* Read the latest backup up to until_ms (0: any) in the folder `name`, except its settings and S3
+ * objects, and print the result. With salvage, read only its list and revocations. cli must not be
  * connected. out starts as all zeroes, and backup_free follows in any case. */
 MUST_CHECK int backup_verify(struct cli *cli, const struct folder_options *options,
-                             const char *name, struct backup *out);
+                             const char *name, int64_t until_ms, bool salvage, struct backup *out);
 
 #endif /* ADMIN_BACKUP_VERIFY_H_ */

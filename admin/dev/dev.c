@@ -26,6 +26,7 @@
 #include "admin/backup/verify.h"
 #include "admin/certs/key_file.h"
 #include "admin/cli/cli.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/installed.h"
 #include "admin/cli/survey.h"
 #include "admin/cluster/bootstrap.h"
@@ -58,6 +59,8 @@ struct dev_options {
     const char *host, *web, *origin;
     const char *restore;          /* The backup to start from, */
     struct folder_options backup; /* and how to read it. */
+    int64_t until_ms;
+    bool salvage;
     struct cold_options cold;
 };
 
@@ -84,6 +87,10 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(dev_options, demo)},
     {"restore", "FOLDER", "Build the cluster from the latest backup in FOLDER",
      OPTION_NONEMPTY(dev_options, restore)},
+    {"until", "DATE", "With --restore, use the latest backup started at or before DATE (UTC)",
+     OPTION_DATE(dev_options, until_ms)},
+    {"salvage", NULL, "With --restore, restore whatever is readable of a damaged backup",
+     OPTION_FLAG(dev_options, salvage)},
     {OPTION_GROUP(dev_options, backup, FOLDER_OPTIONS)},
     {"tls", NULL, "Serve HTTPS, with a certificate from a newly created authority",
      OPTION_FLAG(dev_options, https)},
@@ -534,8 +541,11 @@ static int wait_nodes(const struct dev *dev, struct cli_link *link)
 
 static int restore_nodes(const struct dev *dev)
 {
-    const struct restore_options options = {
-        .folder = dev->options->backup, .revocations = "", .partitions = dev->partitions_count};
+    const struct restore_options options = {.folder = dev->options->backup,
+                                            .revocations = "",
+                                            .salvage = dev->options->salvage,
+                                            .until_ms = dev->options->until_ms,
+                                            .partitions = dev->partitions_count};
     struct restoring restoring;
     int rv = restore_open(dev->cli, &options, &restoring);
     if (rv != 0) return rv;
@@ -851,12 +861,19 @@ static int check_backup(struct dev *dev)
     const struct dev_options *options = dev->options;
     struct cli_cluster old;
     struct backup backup = {0};
-    if (!options->fresh && cli_cluster_read(dev->dir, &old) == 0)
+    bool exists = cli_cluster_read(dev->dir, &old) == 0;
+    if (exists && options->salvage)
+        return cli_fail(EXIT_USAGE,
+                        "--salvage may recover nothing, so it does not replace the cluster in %s: "
+                        "use another --dir",
+                        dev->dir);
+    if (exists && !options->fresh)
         return cli_fail(EXIT_USAGE,
                         "%s already has a cluster; add --fresh to replace it with the backup, or "
                         "use another --dir",
                         dev->dir);
-    int rv = backup_verify(dev->cli, &options->backup, options->restore, &backup);
+    int rv = backup_verify(dev->cli, &options->backup, options->restore, options->until_ms,
+                           options->salvage, &backup);
     if (rv == 0 && backup.level > LEVEL_MAX)
         rv = cli_fail(EXIT_FAILED, "%s needs a newer version of Parley", options->restore);
     dev->partitions_count = options->partitions != 0 ? options->partitions : backup.parts_count;
@@ -876,6 +893,8 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE,
                         "--host %s: expected one host name or IPv4 address of this machine",
                         options->host);
+    if ((options->until_ms != 0 || options->salvage) && options->restore[0] == '\0')
+        return cli_fail(EXIT_USAGE, "--until and --salvage require --restore");
     if (options->demo && options->restore[0] != '\0')
         return cli_fail(EXIT_USAGE, "--demo and --restore cannot be used together");
     int rv = find_programs(&dev);

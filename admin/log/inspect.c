@@ -98,7 +98,13 @@ static int verify_node(struct offline *node)
         output_progress("partition %u of %u, %.1f MB so far", i + 1, count,
                         (double)all.runs_bytes / 1e6);
     }
-    if (!intact) return EXIT_FAILED;
+    if (!intact) {
+        output_note(
+            "parley: if other nodes have this data, logd repairs a damaged run by itself; if it "
+            "does not start, use `parley cluster replace`. For the only copy, use `parley cluster "
+            "recover --salvage`. See \"A disk is damaged\" in troubleshooting.md\n");
+        return EXIT_FAILED;
+    }
     if (cold) output_note("parley: this does not check cold history: use `parley cold verify`\n");
     return output_result(
         json_pack("{s:i, s:i, s:I, s:I}", "partitions", count, "runs", all.runs_count, "bytes",

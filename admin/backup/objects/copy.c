@@ -290,11 +290,12 @@ static int copy_all(struct copier *copier)
     rv = copy_kind(copier, OBJECT_COLD);
     if (copy_kind(copier, OBJECT_UPLOAD) != 0) rv = EXIT_FAILED;
     if (rv != 0 || copier->lost_count == 0) return rv;
-    return cli_fail(EXIT_FAILED,
-                    "the backup lacks %" PRIu64
-                    " object%s that the buckets have lost: restore each from its bucket's earlier "
-                    "versions, or delete the messages that need it",
-                    PLURAL(copier->lost_count));
+    return cli_fail(
+        EXIT_FAILED,
+        "the backup lacks %" PRIu64
+        " object%s that the buckets have lost: restore each from its bucket's earlier "
+        "versions, or delete the messages that need it (the warnings name each file and its chat)",
+        PLURAL(copier->lost_count));
 }
 
 /* `forget` deletes the copies that no inventory names, so the lock is held until ours is saved. */

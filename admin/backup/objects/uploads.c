@@ -7,6 +7,7 @@
 #include "chatd/db/hold.h"
 #include "chatd/files/reference.h"
 #include "log/base/bytes.h"
+#include "log/base/escape.h"
 
 bool upload_of_stream(struct slice stream, struct inventory_entry *out)
 {
@@ -46,11 +47,16 @@ void object_warn_lost(const struct object_id *id, const struct file *file, int e
 {
     char key[COLD_NAME_TEXT_BYTES];
     fprintf(stderr, "parley: warning: object %s (", object_key(id, key));
-    if (file == NULL)
+    if (file == NULL) {
         fprintf(stderr, "cold history");
-    else
-        fprintf(stderr, "file %.*s in %.*s", (int)file->id.len, (const char *)file->id.data,
-                (int)file->chat.len, (const char *)file->chat.data);
+    } else {
+        struct buf name = {0};
+        escape_text(file->name, &name);
+        buf_u8(&name, 0);
+        fprintf(stderr, "file %.*s, \"%s\" in %.*s", (int)file->id.len, (const char *)file->id.data,
+                (const char *)name.data, (int)file->chat.len, (const char *)file->chat.data);
+        buf_free(&name);
+    }
     fprintf(stderr, ") is %s its bucket, and the backup has no intact copy\n",
             err == ERR_NOT_FOUND ? "missing from" : "damaged in");
 }

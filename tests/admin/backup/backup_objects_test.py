@@ -171,9 +171,10 @@ class Objects(MonthlyCase):
         intact = dict(self.cold.objects)
         for store in self.cold, self.files:
             store.objects = {key: content[::-1] for key, content in store.objects.items()}
-        self.back_up("--quick").want("damaged objects", 1, "lacks 2 objects", "backup 1 was saved", CHAT)
+        self.back_up("--quick").want("damaged objects", 1, "lacks 2 objects", "backup 1 was saved",
+                                     f'"file" in {CHAT}')
         self.assertEqual(copies(), [])
-        self.verify().want("an incomplete backup", 1, "S3 objects")
+        self.verify().want("an incomplete backup", 1, "S3 objects", "lost them too")
         self.cold.objects = intact
         os.rename("chatd.ini", "elsewhere")
         self.back_up("--quick").want("no settings", 1, "chatd.ini has no `s3`")

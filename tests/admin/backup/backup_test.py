@@ -114,7 +114,8 @@ class Backup(ClusterCase):
         self.assertFalse({"identity", "LOCK"} & set(os.listdir(WORK)), "looking at a folder makes files there")
         for file in node.glob("part-000/*.run"):  # Some may be waiting to be deleted.
             damage(file)
-        cli("log", "verify", node).want("a damaged file of it", 1, ".run: ", "is damaged", f"{node}/part-000/")
+        cli("log", "verify", node).want("a damaged file of it", 1, ".run: ", "is damaged", f"{node}/part-000/",
+                                        "parley cluster replace")
         dump = cli("log", "dump", node, stderr=subprocess.STDOUT).out.split("\n")
         self.assertRegex(" ".join(line for line in dump if line.startswith("partition") or "damaged" in line),
                          "part-000.*damaged.*part=15", "a dump reports it, and continues with the other partitions")

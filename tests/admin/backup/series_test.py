@@ -170,10 +170,16 @@ class Series(MonthlyCase):
         run("diff", "--recursive", "--no-dereference", "etc", "out").ok()
         self.assertEqual(Path("out/ca/ca.key").stat().st_mode & 0o777, 0o600)
         Path("out/logd.ini").write_text("edited")
-        self.parley("backup", "settings", "backups", "out", "--key", "key").ok()
+        extract = ["backup", "settings", "backups", "out", "--key", "key"]
+        self.assertEqual(self.parley(*extract).want("an edited file", 0, "kept out/logd.ini").out.count("differs"), 1)
         self.assertEqual(Path("out/logd.ini").read_text(), "edited")
+        for last, left in (2, sorted(copies)), (1, [max(copies)]):  # Backup 2 uses the copy of backup 1.
+            self.parley("backup", "forget", "backups", "--keep-last", last, "--key", "key").ok()
+            self.assertEqual(sorted(Path("backups").glob("*/*.settings")), left)
         overwrite(max(copies), 60, b"rust")
-        self.parley("backup", "verify", "backups", "--key", "key").want("damaged settings", 1, ".settings")
+        self.parley("backup", "verify", "backups", "--key", "key").want("damaged settings", 1, ".settings", "again")
+        self.parley(*extract).want("damaged settings", 1, "--until")
+        self.parley("backup", "backups", "--key", "key").want("a forgotten option", 0, "add --monthly")
 
     def move_to_a_small_disk(self):
         self.stop()
