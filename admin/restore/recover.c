@@ -75,18 +75,10 @@ static int node_open(struct restoring *restoring, const char *name, const struct
     return 0;
 }
 
-/* All sources must be of one cluster, and of one history. */
-static int node_admit(struct restoring *restoring, struct offline *node)
+/* All sources must be of one cluster. */
+static int node_admit(struct restoring *restoring, const struct offline *node)
 {
     struct backup *backup = &restoring->backup;
-    const char *revocations = restoring->options.revocations;
-    bool revokes = revocations[0] != '\0' && strcmp(revocations, "none") != 0;
-    if ((restoring->folder.env != NULL || revokes) && restore_was_rolled_back(node))
-        return cli_fail(EXIT_FAILED,
-                        "%s was rolled back to a snapshot, so the backups' deletions would hit "
-                        "other messages: leave out --backup and --revocations, or use `parley "
-                        "restore` instead",
-                        node->dir);
     if (backup->parts == NULL) {
         backup->cluster = node->identity.cluster;
         backup->parts_count = node->identity.parts_count;

@@ -389,6 +389,7 @@ static int revocations_take(struct restoring *restoring)
     if (rv == 0 && source->path[source->root_len] != '\0')
         rv = series_update_revocations(source, &restoring->revocations);
     if (rv == 0 && separate) rv = history_check(restoring, other.path);
+    if (rv == 0 && separate) rv = restore_check_rollback(restoring, &other);
     if (separate) folder_close(&other);
     return rv;
 }
@@ -433,6 +434,7 @@ int restore_run(struct restoring *restoring)
     bool unfinished = false;
     int rv = plan_close(restoring);
     if (rv == 0) rv = parts_choose(restoring);
+    if (rv == 0) rv = restore_check_rollback(restoring, &restoring->folder);
     if (rv == 0) rv = revocations_take(restoring);
     if (rv == 0)
         rv = refill_open(&restoring->refill, &restoring->folder, restoring->options.objects);

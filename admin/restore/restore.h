@@ -77,8 +77,9 @@ MUST_CHECK int restore_layout_save(struct restoring *restoring);
 
 /* ---- rolled_back.c ---- */
 
-/* Whether the backups have another history than this node, as far as a backup job has noticed. */
-bool restore_was_rolled_back(struct offline *node);
+/* Fail if a backup job has found that this folder has another history than a surviving node. */
+MUST_CHECK int restore_check_rollback(struct restoring *restoring,
+                                      const struct backup_folder *folder);
 
 /* ---- space.c ---- */
 

@@ -8,7 +8,8 @@
 enum { WHY_BYTES = 1600 };
 
 struct search {
-    uint64_t cluster; /* A restored cluster also has the reports that were in its backup. */
+    uint64_t cluster;   /* A restored cluster also has the reports that were in its backup. */
+    const char *folder; /* Without its parents, because it may be mounted elsewhere now. */
     bool found;
 };
 
@@ -16,7 +17,9 @@ static void attribute_take(struct search *search, struct slice key, struct slice
 {
     if (!slice_equal(key, slice_str(HEALTH_REPORT REPORT_ROLLBACK))) return;
     json_t *report = value.len == 0 ? NULL : json_loadb(value.data, value.len, 0, NULL);
-    search->found = (uint64_t)health_number(report, "cluster") == search->cluster;
+    const char *where = json_string_value(json_object_get(report, "where"));
+    search->found = (uint64_t)health_number(report, "cluster") == search->cluster &&
+                    where != NULL && strcmp(basename(where), search->folder) == 0;
     json_decref(report);
 }
 
@@ -48,14 +51,26 @@ static bool txn_take(void *arg, index_t index, int64_t time_ms, const struct txn
     return true;
 }
 
-bool restore_was_rolled_back(struct offline *node)
+static bool has_report(struct offline *node, const char *path)
 {
     char why[WHY_BYTES];
-    struct search search = {.cluster = node->identity.cluster};
+    struct search search = {.cluster = node->identity.cluster, .folder = basename(path)};
     const struct store_rows rows = {skip_head, item_take, stop_at_record, .arg = &search};
     part_t part = partition_of(slice_str(HEALTH_STREAM), node->identity.parts_count);
     /* Damage is reported later, and the rest may still have the report. */
     (void)!offline_rows(node, part, slice_str(HEALTH_STREAM), &rows, why, sizeof(why));
     (void)!offline_txns(node, part, txn_take, &search, why, sizeof(why));
     return search.found;
+}
+
+int restore_check_rollback(struct restoring *restoring, const struct backup_folder *folder)
+{
+    for (unsigned i = 0; i < restoring->nodes_count && folder->env != NULL; i++)
+        if (has_report(&restoring->nodes[i], folder->path))
+            return cli_fail(EXIT_FAILED,
+                            "%s was rolled back to a snapshot, so the deletions in %s would hit "
+                            "other messages: leave out --backup and --revocations, or use `parley "
+                            "restore` instead",
+                            restoring->nodes[i].dir, folder->path);
+    return 0;
 }

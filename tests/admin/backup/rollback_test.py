@@ -50,12 +50,14 @@ class Rollback(MonthlyCase):
         shutil.copytree("logd-1", "crashed")  # The report is still in its write-ahead log.
         self.cluster.start(1)
         watch("status").says("rolled back")
-        self.stop()
-        Path("logd-1").rename("stopped")
+        (first,) = Path("backups").iterdir()
+        self.parley("backup", "backups", "--monthly", "--new-folder").ok()
+        self.cluster.wipe(1)
         self.cluster.start(1)
-        for old, option in ("crashed", "--backup"), ("stopped", "--revocations"):
-            self.parley("cluster", "recover", old, option, "backups", "--nodes", at(1)).want(old, 1, "rolled back")
-        self.parley("cluster", "recover", "stopped", "--nodes", at(1)).ok()
+        recover = "cluster", "recover", "crashed", "--nodes", at(1)
+        for option in "--backup", "--revocations":
+            self.parley(*recover, option, first).want("the other history", 1, "rolled back")
+        self.parley(*recover, "--backup", "backups").want("its own history", 0)
 
     def test_a_restored_cluster_is_told_that_its_revocations_need_a_backup(self):
         self.restore("backups")
