@@ -69,7 +69,12 @@ export function photoPicker({ preview, upload, remove, crop, save, done }) {
     return html`<div class="photo-picker">
         ${preview}
         <button type="button" class="secondary" @click=${choose}>${upload}</button>
-        <input type="file" accept="image/png,image/jpeg,image/webp,image/gif,image/avif" hidden @change=${chosen} />
+        <input
+            type="file"
+            accept="image/png,image/jpeg,image/webp,image/gif,image/avif"
+            hidden
+            @change=${chosen}
+        />
         ${remove ? html`<button type="button" class="secondary" @click=${clear}>${remove}</button>` : nothing}
     </div>`;
 }
