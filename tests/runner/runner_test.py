@@ -113,7 +113,8 @@ class Ports(unittest.TestCase):
     def test_systems_that_share_only_the_network_get_different_ranges(self):
         if subprocess.run(["unshare", "--mount", "true"], capture_output=True).returncode != 0:
             self.skipTest("this user may not create a mount namespace")
-        command = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs own /tmp && exec ./reserve_ports"]
+        # The mount hides a clone under /tmp, so Python must not open the script by its absolute path.
+        command = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs own /tmp && exec /usr/bin/python3 <reserve_ports"]
         with contextlib.ExitStack() as stack:
             holders = [stack.enter_context(subprocess.Popen(command, cwd=TESTS / "lib", stdout=subprocess.PIPE))
                        for _ in range(3)]
