@@ -9,6 +9,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -186,7 +187,7 @@ class Compose(Case):
         new = parley("data-key", "add", "/run/keys/data.key")
         for name, container in self.runtime.running.items():
             if name != "admin":
-                self.assertEqual(container.execute("bash", "-c", "kill -HUP 1").returncode, 0)
+                os.kill(container.pid(), signal.SIGHUP)  # execute() does not share its PID namespace.
         until(lambda: old["key"] in parley("status")["encryption_at_rest"]["deletable_keys"], "the old key is unused")
         parley("data-key", "remove", "/run/keys/data.key", old["key"])
         self.assertIn(new["key"], (self.work / "secrets/data.key").read_text())
