@@ -39,7 +39,7 @@ struct store_delta {
     uint64_t number, bytes;
     struct manifest manifest; /* Its facts alone. */
     struct delta_pass pass;
-    struct buf window; /* Of a streamed delta: its bytes from window_offset on. */
+    struct buf window; /* A streamed delta has its bytes from window_offset on here. */
     uint64_t window_offset;
 };
 
