@@ -70,9 +70,8 @@ static void problems_update(const struct restoring *restoring, const struct surv
         bool linked = alone || survey_connected(survey, survey_node(survey, i));
         if ((status != NULL && linked) || progress->heard_ms[i] == 0)
             progress->heard_ms[i] = now_ms;
-        *problem = now_ms - progress->heard_ms[i] > SILENT_MS
-                       ? "is down or cannot reach the other nodes"
-                       : NULL;
+        const char *cause = status == NULL ? "is not responding" : "cannot reach the other nodes";
+        *problem = now_ms - progress->heard_ms[i] > SILENT_MS ? cause : NULL;
         if (restoring->too_small[i] || json_is_true(json_object_get(status, "disk_tight")))
             *problem = "has too little disk space";
     }

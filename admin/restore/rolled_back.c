@@ -10,6 +10,7 @@ enum { WHY_BYTES = 1600 };
 struct search {
     uint64_t cluster;   /* A restored cluster also has the reports that were in its backup. */
     const char *folder; /* Without its parents, because it may be mounted elsewhere now. */
+    int64_t written_ms; /* When that folder was last updated; 0: unknown. */
     bool found;
 };
 
@@ -18,8 +19,11 @@ static void attribute_take(struct search *search, struct slice key, struct slice
     if (!slice_equal(key, slice_str(HEALTH_REPORT REPORT_ROLLBACK))) return;
     json_t *report = value.len == 0 ? NULL : json_loadb(value.data, value.len, 0, NULL);
     const char *where = json_string_value(json_object_get(report, "where"));
-    search->found = (uint64_t)health_number(report, "cluster") == search->cluster &&
-                    where != NULL && strcmp(basename(where), search->folder) == 0;
+    /* Only a folder that was written after the report can have the node's history. The name
+     * counts too, because the clock may have been wrong. */
+    bool other = search->written_ms <= health_number(report, "time_ms") ||
+                 (where != NULL && strcmp(basename(where), search->folder) == 0);
+    search->found = other && (uint64_t)health_number(report, "cluster") == search->cluster;
     json_decref(report);
 }
 
@@ -51,10 +55,11 @@ static bool txn_take(void *arg, index_t index, int64_t time_ms, const struct txn
     return true;
 }
 
-static bool has_report(struct offline *node, const char *path)
+static bool has_report(struct offline *node, const char *path, int64_t written_ms)
 {
     char why[WHY_BYTES];
-    struct search search = {.cluster = node->identity.cluster, .folder = basename(path)};
+    struct search search = {
+        .cluster = node->identity.cluster, .folder = basename(path), .written_ms = written_ms};
     const struct store_rows rows = {skip_head, item_take, stop_at_record, .arg = &search};
     part_t part = partition_of(slice_str(HEALTH_STREAM), node->identity.parts_count);
     /* Damage is reported later, and the rest may still have the report. */
@@ -65,8 +70,12 @@ static bool has_report(struct offline *node, const char *path)
 
 int restore_check_rollback(struct restoring *restoring, const struct backup_folder *folder)
 {
-    for (unsigned i = 0; i < restoring->nodes_count && folder->env != NULL; i++)
-        if (has_report(&restoring->nodes[i], folder->path))
+    if (restoring->nodes_count == 0 || folder->env == NULL) return 0;
+    struct revocations known = {0};
+    int64_t written_ms = revocations_read(folder, &known) == 0 ? known.time_ms : 0;
+    revocations_free(&known);
+    for (unsigned i = 0; i < restoring->nodes_count; i++)
+        if (has_report(&restoring->nodes[i], folder->path, written_ms))
             return cli_fail(EXIT_FAILED,
                             "%s was rolled back to a snapshot, so the deletions in %s would hit "
                             "other messages: leave out --backup and --revocations, or use `parley "

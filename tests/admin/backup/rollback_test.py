@@ -55,8 +55,9 @@ class Rollback(MonthlyCase):
         self.cluster.wipe(1)
         self.cluster.start(1)
         recover = "cluster", "recover", "crashed", "--nodes", at(1)
-        for option in "--backup", "--revocations":
-            self.parley(*recover, option, first).want("the other history", 1, "rolled back")
+        shutil.copytree(first, "renamed")
+        for option, folder in ("--backup", first), ("--revocations", first), ("--backup", "renamed"):
+            self.parley(*recover, option, folder).want("the other history", 1, "rolled back")
         self.parley(*recover, "--backup", "backups").want("its own history", 0)
 
     def test_a_restored_cluster_is_told_that_its_revocations_need_a_backup(self):
