@@ -16,7 +16,7 @@
 #include "log/base/pack.h"
 
 enum {
-    KEY_BYTES = 1024,       /* Names have at most 64 characters. */
+    KEY_BYTES = 1024,       /* Ample, because Mattermost's names have at most 64 characters. */
     DIRECT_MEMBERS_MAX = 8, /* Mattermost's limit. */
 };
 
@@ -25,7 +25,7 @@ struct mattermost {
     struct stage *stage;
     const char *path;
     bool versioned;
-    json_t *teams; /* By name. */
+    json_t *teams; /* The teams read so far, keyed by name. */
 };
 
 static int fail(const struct mattermost *from, const char *why)
@@ -33,7 +33,7 @@ static int fail(const struct mattermost *from, const char *why)
     return archive_fail(from->archive, from->path, why);
 }
 
-/* Returns milliseconds, or 0 if the member is missing or invalid. */
+/* Return the timestamp object[key] in milliseconds, or 0 if it is missing or invalid. */
 static int64_t time_of(const json_t *object, const char *key)
 {
     double ms = json_number_value(json_object_get(object, key));
@@ -51,7 +51,7 @@ static bool is_listed(struct mattermost *from, const char *chat)
                      stage_query(from->stage, "SELECT 1 FROM chats WHERE key = ?", "s", chat));
 }
 
-/* Report a record, and return 0 so that reading continues. */
+/* Report a record as skipped, and return 0 so that reading continues. */
 static int skip(struct mattermost *from, enum staged_type type, const char *reason,
                 const char *detail)
 {
@@ -74,8 +74,8 @@ static const char *channel_key(char out[KEY_BYTES], const char *team, const char
     return out;
 }
 
-/* With several teams, the title starts with the team's name, and a closed team's public channels
- * become private. */
+/* Stage a channel. If the export has several teams, the title is prefixed with the team's name, and
+ * the public channels of an invitation-only team become private. */
 static int channel_take(struct mattermost *from, json_t *channel)
 {
     char key[KEY_BYTES], title[KEY_BYTES];
@@ -137,7 +137,7 @@ static int user_take(struct mattermost *from, json_t *user)
     return 0;
 }
 
-/* The bot may already have been staged as a user. */
+/* Stage a bot. If the export also listed the bot as a user, that row is replaced. */
 static int bot_take(struct mattermost *from, json_t *bot)
 {
     const char *key = json_member_text(bot, "username");
@@ -193,7 +193,8 @@ static int direct_take(struct mattermost *from, json_t *channel)
 
 /* ---- posts ---- */
 
-/* Store in `found` the archive path of the file that the export calls `said`. */
+/* Find a file in the archive and store its actual path in `found`. `said` is the path in the
+ * export, which may or may not be relative to data/. */
 static void file_find(struct mattermost *from, const char *said, struct buf *found)
 {
     struct buf text = {0};
@@ -243,9 +244,9 @@ static void changes_take(struct mattermost *from, const json_t *post,
         stage_left_out(from->stage, "thread subscriptions", "");
 }
 
-/* Return the key of a post's author. Mattermost attributes a webhook's posts to its creator, who
- * did not write them. So each name that webhooks post under becomes a bot, whose key contains a
- * space so that it cannot match a username. */
+/* Return the key of a post's author. Mattermost attributes a webhook's posts to the user who
+ * created the webhook. We attribute them to a bot instead, one per display name. The bot's key
+ * contains a space so that it cannot collide with a username. */
 static const char *author_take(struct mattermost *from, const json_t *post, char key[KEY_BYTES])
 {
     const json_t *props = json_object_get(post, "props");

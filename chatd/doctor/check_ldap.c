@@ -1,4 +1,4 @@
-/* chatd/doctor/check_ldap.c -- read everyone from one LDAP server, as the sync does. */
+/* chatd/doctor/check_ldap.c -- list all users on one LDAP server, as the directory sync does. */
 #include "chatd/doctor/report.h"
 #include "chatd/ldap/request.h"
 

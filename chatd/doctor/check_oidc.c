@@ -40,7 +40,7 @@ static void check_keys(struct doctor *doctor, struct oidc_talk *talk)
     json_decref(document);
 }
 
-/* The list is optional. */
+/* Warn about missing scopes. `supported` is NULL if the provider does not publish its scopes. */
 static void check_scopes(struct doctor *doctor, const json_t *supported)
 {
     static const char *const SCOPES[] = {"profile", "email"};
@@ -61,7 +61,8 @@ static enum oidc_result redeem_made_up_code(struct doctor *doctor, struct oidc *
                        &person, why);
 }
 
-/* A provider may look at the code first, and then it answers the same for any secret. */
+/* Test whether a wrong client secret gets a different error. Some providers validate the code
+ * before the secret, so their response says nothing about the secret. */
 static bool rejects_wrong_secret(struct doctor *doctor, const struct oidc_trip *trip)
 {
     char why[OIDC_WHY_BYTES], secret[] = "parley-doctor";
@@ -73,7 +74,8 @@ static bool rejects_wrong_secret(struct doctor *doctor, const struct oidc_trip *
     return end != OIDC_LATE;
 }
 
-/* If the provider complains only about a made-up code, it has accepted the client. */
+/* Test the client id and secret by redeeming a fake authorization code. If the provider rejects
+ * only the code, the credentials are valid. Returns false if it rejects the credentials. */
 static bool check_client(struct doctor *doctor, struct oidc *oidc, const struct oidc_trip *trip)
 {
     char why[OIDC_WHY_BYTES];
@@ -90,8 +92,8 @@ static bool check_client(struct doctor *doctor, struct oidc *oidc, const struct 
     return end != OIDC_CLIENT;
 }
 
-/* With prompt=none, a provider shows no page. It sends a browser that is not logged in straight
- * back with an error, but only to a redirect URI that is registered. */
+/* Test whether the redirect URI is registered. With prompt=none, the provider skips its login page
+ * and redirects back with an error, but only if the URI is registered. */
 static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struct oidc_trip *trip)
 {
     char why[OIDC_WHY_BYTES];
@@ -108,7 +110,7 @@ static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struc
         REPORT(doctor, location, "scope", "The provider refuses a scope for this client.",
                "Allow the scopes openid, profile and email for the client, and groups if you use "
                "oidc-admins or oidc-guests.",
-               .warning = strstr(probe.url, "groups&") != NULL); /* chatd retries without it. */
+               .warning = strstr(probe.url, "groups&") != NULL); /* chatd can omit groups. */
     else if (back && (strstr(location, "error=unauthorized_client") != NULL ||
                       strstr(location, "error=unsupported_response_type") != NULL))
         REPORT(doctor, location, "flow", "The client may not use the authorization code flow.",
@@ -127,7 +129,7 @@ static void check_provider(struct doctor *doctor, struct oidc_talk *talk)
     const char *origin = doctor->options->origin;
     struct oidc_trip trip = {
         .back = TEXT(doctor, "%s/v1/oidc/back", origin != NULL ? origin : "https://HOST")};
-    memset(trip.secret, 'A', SECRET_BYTES); /* It protects nothing here. */
+    memset(trip.secret, 'A', SECRET_BYTES); /* A fixed secret is safe, because nobody logs in. */
     report_summary(doctor, "read the provider's configuration and keys, and tried the client %s",
                    talk->settings->client);
     report_note(doctor, "The redirect URI to register is %s", trip.back);

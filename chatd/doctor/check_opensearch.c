@@ -30,7 +30,7 @@ static const struct problem PROBLEMS[] = {
     {0},
 };
 
-/* Returns NULL after reporting a problem. */
+/* GET `path` and return the JSON response. On failure, report the problem and return NULL. */
 static json_t *get(struct doctor *doctor, const struct opensearch *client, const char *path)
 {
     json_t *response;
@@ -38,7 +38,8 @@ static json_t *get(struct doctor *doctor, const struct opensearch *client, const
         .method = "GET", .path = slice_str(path), .limit_ms = OUTGOING_MS};
     if (strstr(path, "/_search") != NULL) request.limit_ms = OPENSEARCH_SEARCH_MS;
     if (opensearch_call(client, doctor->task, request, &response) == 0) return response;
-    /* OpenSearch takes an unknown path for the name of an index. */
+    /* OpenSearch treats an unknown path as an index name, so this error means that the configured
+     * URL has an extra path. */
     if (path[0] == '\0' && strstr(client->error, "index_not_found_exception") != NULL)
         REPORT(doctor, NULL, "path", "The URL has a path that OpenSearch does not know.",
                "Remove the path from opensearch, or have the proxy remove it. Index names come "
@@ -48,7 +49,7 @@ static json_t *get(struct doctor *doctor, const struct opensearch *client, const
     return NULL;
 }
 
-/* A force merge can run in the background from 2.7 on. */
+/* Require OpenSearch 2.7, the first version that can run a force merge in the background. */
 static bool is_supported(const json_t *version)
 {
     char *rest;

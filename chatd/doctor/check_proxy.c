@@ -8,7 +8,8 @@
 #include "chatd/net/sock.h"
 #include "chatd/proto/json.h"
 
-/* The first line of the body is included if it is chatd's explanation, and not a proxy's page. */
+/* Describe a response for an error message. Include the first line of the body unless it is HTML,
+ * such as a proxy's error page. */
 static const char *response_text(struct doctor *doctor, const struct probe *probe)
 {
     const char *location = probe_header(probe, "location");
@@ -140,7 +141,8 @@ static void check_websocket(struct doctor *doctor)
                "proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;");
 }
 
-/* Browsers upload a file in one request. This announces the largest one, and sends none of it. */
+/* Test the proxy's body size limit, since browsers upload a file in one request. Send the largest
+ * allowed Content-Length, but no body. */
 static void check_upload(struct doctor *doctor)
 {
     uint64_t bytes = doctor->config->files.bytes_max;

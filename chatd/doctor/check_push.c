@@ -1,5 +1,5 @@
-/* chatd/doctor/check_push.c -- the credentials for Web Push, APNs and FCM. No device is notified.
- */
+/* chatd/doctor/check_push.c -- check the credentials for Web Push, APNs and FCM, without notifying
+ * any device. */
 #include "chatd/db/db.h"
 #include "chatd/doctor/report.h"
 #include "chatd/net/oauth.h"
@@ -92,7 +92,7 @@ void check_webpush(struct doctor *doctor)
 
 /* ---- APNs and FCM ---- */
 
-/* A message for a device that cannot exist. */
+/* Build a test notification addressed to a device token that does not exist. */
 static struct notice test_notice(struct doctor *doctor)
 {
     static const char NOBODY[] = "0000000000000000000000000000000000000000000000000000000000000000";
@@ -104,7 +104,7 @@ static struct notice test_notice(struct doctor *doctor)
                            .now_ms = env_wall_ms(doctor->task->env)};
 }
 
-/* False: there was no response, which has been reported. */
+/* Send a request. If there is no response, report the problem and return false. */
 static bool fetch(struct doctor *doctor, struct outgoing_request *request)
 {
     int err = outgoing_fetch(doctor->task, doctor->outgoing, request);
@@ -113,7 +113,7 @@ static bool fetch(struct doctor *doctor, struct outgoing_request *request)
     return false;
 }
 
-/* Frees written. */
+/* Send the push request `written` with fetch(), and free it. The response is left in `request`. */
 static bool post(struct doctor *doctor, struct notice_request *written,
                  struct outgoing_request *request)
 {
@@ -140,7 +140,8 @@ static void report_refusal(struct doctor *doctor, const struct problem table[],
     json_decref(body);
 }
 
-/* APNs has no dry run. If it complains only about the device, it has accepted the key. */
+/* APNs has no dry run, so send to a nonexistent device. If APNs rejects only the device token, the
+ * signing key is valid. */
 void check_apns(struct doctor *doctor)
 {
     const struct notice notice = test_notice(doctor);
@@ -183,7 +184,7 @@ void check_fcm(struct doctor *doctor)
     if (!get_access_token(doctor, token)) return;
     report_secret(doctor, buf_bytes(token));
     fcm_write(config, buf_bytes(token), &notice, &written);
-    written.body.len--; /* The closing brace. */
+    written.body.len--; /* Remove the closing brace, to append a JSON member. */
     buf_str(&written.body, DRY_RUN);
     if (!post(doctor, &written, &request)) return;
     enum notification_result end = fcm_end(request.status, buf_bytes(&request.answer));

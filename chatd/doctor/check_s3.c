@@ -54,7 +54,7 @@ struct trial {
     struct doctor *doctor;
     struct slice object;
     const char *method; /* The method of the latest request. */
-    bool versioned;     /* A deletion has only hidden the object. */
+    bool versioned;     /* The bucket keeps old versions, so DELETE only hid the object. */
 };
 
 /* Send an S3 request. A DELETE goes through probe_request, which exposes the response headers. */
@@ -72,7 +72,8 @@ static int send_request(struct s3_session *session, struct s3_request *request)
     }
     request->http.status = probe.status;
     (void)s3_receive(request, false, slice_str(probe.body));
-    /* While versioning is suspended, a marker with the version "null" replaces the object. */
+    /* A delete marker means that the old version is kept, unless the marker's version id is "null",
+     * which means that versioning is suspended. */
     trial->versioned = strcmp(probe_header(&probe, "x-amz-delete-marker"), "true") == 0 &&
                        strcmp(probe_header(&probe, "x-amz-version-id"), "null") != 0;
     return 0;
@@ -146,7 +147,7 @@ static void read_and_delete(struct trial *trial)
         (void)step(trial, "ListBucket", ERR_IO);
 }
 
-/* ---- browsers ---- */
+/* ---- access from browsers ---- */
 
 static void check_clock(struct doctor *doctor, const char *date)
 {

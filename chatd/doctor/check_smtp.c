@@ -47,7 +47,8 @@ static const struct problem ENVELOPE[] = {
      "Check the address in mail, and the server's log.", .match = NULL},
 };
 
-/* A server may quote a line that it did not understand, and logins are sent in base64. */
+/* Redact the credentials from error messages, because a server may echo a line that it did not
+ * understand. This includes the base64 forms that SMTP AUTH sends. */
 static void hide_secrets(struct doctor *doctor, const struct smtp_server *server)
 {
     if (server->oauth != NULL) {
@@ -71,7 +72,8 @@ static void hide_secrets(struct doctor *doctor, const struct smtp_server *server
     report_secret(doctor, password);
 }
 
-/* The check never sees the OAuth token, so any long run of base64 counts as one. */
+/* Redact the OAuth access token from the error `why`. This code does not know the token, so it
+ * redacts every long run of base64 characters. */
 static void hide_tokens(struct doctor *doctor, const char *why)
 {
     enum { TOKEN_BYTES_MIN = 64 };
@@ -132,7 +134,7 @@ void check_smtp(struct doctor *doctor)
                               .text = "parley doctor sent this email to test the mail settings.\n",
                               .now_ms = env_wall_ms(env),
                               .id = env_random(env)};
-    /* A stage times out before the whole check does, so that the result can name it. */
+    /* Use half of the check's timeout, so that there is time to report which SMTP stage hung. */
     const struct smtp_request request = {
         .server = config_smtp_server(&config->mail, config->origins[0]),
         .mail = &mail,

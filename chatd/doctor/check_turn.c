@@ -37,7 +37,7 @@ struct relay {
     const char *host, *port;
     bool udp, tls;
     int fd;              /* The UDP socket, or -1. */
-    struct probe stream; /* Used when fd is -1. */
+    struct probe stream; /* The TCP or TLS connection, used when `fd` is -1. */
     const char *address; /* The server's address. */
     struct stun_request request;
     struct stun_response response;
@@ -211,7 +211,7 @@ void check_turn(struct doctor *doctor)
     } else {
         report_allocation(&relay);
         relay.request.release = true;
-        (void)exchange(&relay); /* If this fails, the allocation expires. */
+        (void)exchange(&relay); /* On failure, the allocation will expire anyway. */
     }
     if (relay.fd >= 0) close(relay.fd);
 }

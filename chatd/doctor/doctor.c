@@ -18,7 +18,8 @@ static const struct doctor_check TURN = {"turn", "turn", .run = check_turn};
 static const struct doctor_check LDAP = {"ldap", "ldap-url", .run = check_ldap};
 static const struct doctor_check OPENSEARCH = {"opensearch", "opensearch", .run = check_opensearch};
 
-/* server is NULL if the check is not configured. path may be NULL. */
+/* Build a job whose target is `server` plus the optional `path`. `server` is NULL if the check is
+ * not configured. */
 static struct doctor_job job_of(const struct doctor_check *check, const char *server,
                                 const char *path)
 {
@@ -36,7 +37,7 @@ size_t doctor_jobs(const struct doctor_options *options, struct doctor_job jobs[
     jobs[count++] = job_of(&SMTP, config->mail.server, NULL);
     jobs[count++] = job_of(&OIDC, config->oidc.issuer, NULL);
     jobs[count++] = job_of(&S3, config->files.bucket.origin, config->files.bucket.path);
-    jobs[count++] = job_of(&WEBPUSH, "", NULL); /* It needs no setting. */
+    jobs[count++] = job_of(&WEBPUSH, "", NULL); /* Web Push needs no configuration. */
     jobs[count++] = job_of(&APNS, config->apps.apns.server, NULL);
     jobs[count++] = job_of(&FCM, config->apps.fcm.server, NULL);
     if (config->turns_count == 0) jobs[count++] = job_of(&TURN, NULL, NULL);

@@ -15,16 +15,16 @@
 #define DOCTOR_CHECK_NAMES "proxy, smtp, oidc, ldap, s3, opensearch, webpush, apns, fcm or turn"
 
 enum {
-    /* Includes one job per TURN, LDAP or OpenSearch URL. */
+    /* Seven fixed jobs, plus one per TURN, LDAP or OpenSearch URL. */
     DOCTOR_JOBS_MAX = 7 + 3 * CONFIG_LIST_MAX,
     DOCTOR_TARGET_BYTES = 1024,
 };
 
-/* All borrowed. */
+/* All pointers are borrowed. */
 struct doctor_options {
     const struct front_config *config;
-    const char *origin;  /* Where users open Parley, or NULL if unknown. */
-    const char *send_to; /* The recipient of a test email; NULL: none is sent. */
+    const char *origin;  /* The URL at which users open Parley, or NULL if unknown. */
+    const char *send_to; /* The recipient of a test email, or NULL to send none. */
     uint32_t timeout_ms; /* How long the caller lets a check run. */
 };
 

@@ -8,10 +8,10 @@
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 
-enum { TEXT_BYTES_MAX = 600 }; /* The rest of a server's message is cut off. */
+enum { TEXT_BYTES_MAX = 600 }; /* Longer messages are truncated. */
 
-/* Every client reports libcurl's message, and some of these causes share one error code. So they
- * are recognized by their text, and the tests provoke each of them with the installed libcurl. */
+/* Network problems are recognized by libcurl's error text, because several causes share one error
+ * code. The tests trigger each problem, to verify the texts against the installed libcurl. */
 static const struct problem NETWORK[] = {
     {"egress", "The egress rules do not allow connections to this address.",
      "If the server is on a private network or does not use HTTPS, add its network to "
@@ -60,7 +60,7 @@ static const struct problem NETWORK[] = {
     {0},
 };
 
-/* Returns a copy of text, for the caller to free, with each occurrence of old replaced. */
+/* Return a copy of `text` with each `old` replaced by `new`. The caller frees it. */
 static char *replace(const char *text, const char *old, const char *new)
 {
     struct buf out = {0};
@@ -70,7 +70,7 @@ static char *replace(const char *text, const char *old, const char *new)
     return (char *)out.data;
 }
 
-/* Invalid UTF-8 becomes question marks, because JSON cannot hold it. */
+/* Convert `text` to a JSON string, replacing invalid UTF-8 with question marks. */
 static json_t *string_of(const char *text)
 {
     size_t len = strnlen(text, TEXT_BYTES_MAX), at = 0;

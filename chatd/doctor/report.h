@@ -1,6 +1,6 @@
 /* chatd/doctor/report.h -- how a running check reports what it found.
  *
- * Thread: the main one. Every text is copied. */
+ * Thread: the main thread. All string arguments are copied. */
 #ifndef CHATD_DOCTOR_REPORT_H_
 #define CHATD_DOCTOR_REPORT_H_
 
@@ -31,7 +31,7 @@ void report_begin(struct doctor *doctor, const struct doctor_options *options,
                   const struct doctor_job *job);
 json_t *report_end(struct doctor *doctor);
 
-/* Remove this text from all later errors, because a server may repeat what it was sent. */
+/* Redact `secret` from all errors reported later, because a server may echo what it was sent. */
 void report_secret(struct doctor *doctor, struct slice secret);
 
 /* Set the summary of what worked, which is shown unless the check fails. */
@@ -54,7 +54,7 @@ bool report_network(struct doctor *doctor, const char *error);
 /* Report a request that got no response. Unlike report_network, this always reports a problem. */
 void report_unreachable(struct doctor *doctor, const char *error);
 
-/* As printf, into the task's memory. */
+/* Format a string like printf, allocating it in the task's memory. */
 #define TEXT(doctor, ...) ((const char *)task_format((doctor)->task, __VA_ARGS__).data)
 
 /* Each check is in the check_*.c file of the same name. The push checks share one file. */

@@ -1,8 +1,8 @@
-/* chatd/doctor/route_connection.c -- GET /v1/connection: what the front-end derived from this
- * request, for testing a reverse proxy.
+/* chatd/doctor/route_connection.c -- GET /v1/connection returns the client address, scheme and host
+ * that the front-end sees, for testing a reverse proxy.
  *
- * It needs no login, so it reveals no setting, and never the address of a trusted proxy that
- * forwards the client's. */
+ * The route needs no login, so it reveals no settings. If a trusted proxy forwards the client's
+ * address, the proxy's own address is not revealed either. */
 #include "chatd/net/egress.h"
 #include "chatd/net/http_head.h"
 #include "chatd/net/sock.h"

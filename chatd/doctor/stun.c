@@ -43,7 +43,8 @@ static void put_attribute(struct buf *out, uint16_t type, struct slice value)
     put_u16(out->data + 2, htons((uint16_t)(out->len - STUN_HEADER_BYTES)));
 }
 
-/* The HMAC covers what precedes its attribute, but with a length in the header that includes it. */
+/* Append MESSAGE-INTEGRITY. The HMAC covers the bytes before this attribute, but the length in the
+ * message header must already include the attribute. */
 static void put_integrity(const struct stun_request *request, struct buf *out)
 {
     struct buf login = {0};
@@ -84,7 +85,8 @@ int stun_body_bytes(const uint8_t *header)
     return memcmp(header + 4, COOKIE, sizeof(COOKIE)) == 0 ? ntohs(get_u16(header + 2)) : -1;
 }
 
-/* The address is masked with the cookie and the id. Its port is of no interest. */
+/* Decode an address attribute, which is XORed with the magic cookie and the transaction id. The
+ * port is ignored. */
 static void read_address(struct slice value, const uint8_t *header, struct sockaddr_storage *out)
 {
     const uint8_t *masked = value.data;

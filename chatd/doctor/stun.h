@@ -11,26 +11,27 @@
 
 enum { STUN_HEADER_BYTES = 20, STUN_ID_BYTES = 12 };
 
-/* All borrowed. */
+/* All slices are borrowed. */
 struct stun_request {
     bool release; /* Delete the allocation instead of creating it. */
     uint8_t id[STUN_ID_BYTES];
     struct slice username, password;
-    struct slice realm, nonce; /* From the server. Without a nonce, no credentials are sent. */
+    /* Copied from the server's 401 response. If `nonce` is empty, no credentials are sent. */
+    struct slice realm, nonce;
 };
-/* Write the request into out, which must be empty. */
+/* Encode the request into `out`, which must be empty. */
 void stun_write(const struct stun_request *request, struct buf *out);
 
-/* How many bytes follow this header of STUN_HEADER_BYTES, or -1 if it is not STUN. */
+/* Return the body length from a header of STUN_HEADER_BYTES, or -1 if it is not a STUN header. */
 int stun_body_bytes(const uint8_t *header);
 
 /* The slices point into the message. */
 struct stun_response {
-    int error; /* Such as 401; 0: success. */
+    int error; /* The STUN error code, such as 401, or 0 on success. */
     struct slice reason, realm, nonce;
-    struct sockaddr_storage relayed; /* Its family is 0 if there is none. */
+    struct sockaddr_storage relayed; /* The allocated address; ss_family is 0 if absent. */
 };
-/* False: the message is malformed, or is not a response to the request with this id. */
+/* Parse a response. Returns false if it is malformed, or its transaction id is not `id`. */
 MUST_CHECK bool stun_read(struct slice message, const uint8_t id[STUN_ID_BYTES],
                           struct stun_response *out);
 

@@ -9,7 +9,7 @@
 #include "log/base/bytes.h"
 
 static const char *const PRIVATE[] = {
-    "0.0.0.0/8",       /* This network. */
+    "0.0.0.0/8",       /* "This network" (RFC 791). */
     "10.0.0.0/8",      /* Private. */
     "100.64.0.0/10",   /* Carrier-grade NAT. */
     "127.0.0.0/8",     /* Loopback. */
@@ -33,7 +33,7 @@ static const char GLOBAL_UNICAST[] = "2000::/3";
 /* Prefixes with an IPv4 address in the last 32 bits: NAT64 (RFC 6052) and "IPv4-compatible". */
 static const char *const CARRIERS[] = {"64:ff9b::/96", "::/96"};
 
-const struct egress EGRESS_ALL = {.networks_count = 1}; /* ::/0 */
+const struct egress EGRESS_ALL = {.networks_count = 1}; /* A zeroed network is ::/0. */
 
 bool egress_allows_all(const struct egress *reach)
 {

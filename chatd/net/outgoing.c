@@ -1,8 +1,8 @@
 /* chatd/net/outgoing.c -- see outgoing.h. Calls outgoing_transfer.c.
  *
  * Each host has a queue. Hosts that have queued requests and are below their concurrency limit are
- * served round-robin from a ring. The transfer thread returns the finished requests, and its work
- * is resubmitted while any are in flight.
+ * served round-robin from a ring. The job on the transfer thread ends whenever a request finishes,
+ * and is resubmitted as long as other requests are in flight.
  * Invariant: a host is in the ring if and only if host_ready is true. */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,11 +13,11 @@
 #include "raft/http/url.h"
 
 struct host {
-    UT_hash_handle hh; /* By name. */
+    UT_hash_handle hh; /* In outgoing->hosts, keyed by `name`. */
     struct errand *waiting;
     unsigned open_count, under_way_count;
     bool in_ring;
-    struct host *prev, *next; /* In the ring. */
+    struct host *prev, *next; /* Links in outgoing->ring. */
     char name[URL_HOST_BYTES];
 };
 

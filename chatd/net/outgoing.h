@@ -23,7 +23,7 @@ enum {
     OUTGOING_HOST_IN_FLIGHT_MAX = 32,      /* Requests in flight per host. */
     OUTGOING_HOST_MAX = 512,               /* Requests queued or in flight per host. */
     OUTGOING_MAX = 4096,                   /* Requests queued or in flight in total. */
-    OUTGOING_BYTES_MAX = 64 * 1024,        /* The size of a request body. */
+    OUTGOING_BYTES_MAX = 64 * 1024,        /* The maximum size of a request body. */
     OUTGOING_ANSWER_BYTES_MAX = 64 * 1024, /* Longer responses are truncated. */
     OUTGOING_TYPE_BYTES = 128,
     OUTGOING_WHY_BYTES = 256,
@@ -36,14 +36,15 @@ void outgoing_destroy(struct outgoing *outgoing);
 
 struct outgoing_request {
     /* The inputs, which are borrowed until `done` is called. */
-    const struct egress *reach; /* The operator's networks. */
+    const struct egress *reach; /* The addresses that may be contacted, and the proxy. */
     const char *url;            /* Must not contain credentials. */
     const char *const *headers; /* Optional NULL-terminated array of "Name: value". */
     struct slice body;          /* The POST body. A NULL slice means GET. */
     const char *method;         /* If set, overrides GET or POST. */
     uint32_t limit_ms;          /* The timeout; 0 uses OUTGOING_MS. */
-    size_t bytes_max;           /* The size limit for both bodies; 0 uses the limits above. */
-    const char *ca_file;        /* If set, only the authorities in this file are trusted. */
+    /* The size limit for the request and response bodies, or 0 for the defaults above. */
+    size_t bytes_max;
+    const char *ca_file; /* If set, only the CAs in this file are trusted. */
     /* Skip certificate verification, because the caller encrypts both request and response. */
     bool sealed;
     /* Optional: receives the body of a 2xx response piece by piece, on another thread. The body is
@@ -58,7 +59,7 @@ struct outgoing_request {
     char type[OUTGOING_TYPE_BYTES]; /* The Content-Type; set before `took` is called. */
     struct buf *moved;              /* If set, receives a redirect's URL, NUL-terminated. */
     char why[OUTGOING_WHY_BYTES];
-    void *impl; /* impl and task are private. */
+    void *impl; /* `impl` and `task` are private. */
     struct task *task;
 };
 /* Queue a request. Errors: ERR_INVAL if url is not an HTTP(S) URL, ERR_TOO_BIG for the body,

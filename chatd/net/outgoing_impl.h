@@ -1,7 +1,7 @@
 /* chatd/net/outgoing_impl.h -- the interface between the scheduler on the event loop (outgoing.c)
  * and the transfer thread (outgoing_transfer.c).
  *
- * Thread: the asker owns a request from asker_begin until asker_ended returns it to the loop. */
+ * Thread: the transfer thread owns a request from asker_begin until asker_ended returns it. */
 #ifndef CHATD_NET_OUTGOING_IMPL_H_
 #define CHATD_NET_OUTGOING_IMPL_H_
 
@@ -30,14 +30,14 @@ struct errand {
 
     struct outgoing_request *request;
     struct host *host;          /* Used by outgoing.c. */
-    void *curl;                 /* The asker owns this and the following fields. */
+    void *curl;                 /* The transfer thread owns this and the following fields. */
     struct curl_slist *headers; /* Owned. */
     bool refused;               /* The egress rules rejected an address. */
     enum route route;
-    /* An allowed address from the lookup, in URL form, or "". */
+    /* An allowed IP address from the DNS lookup (IPv6 in brackets), or "". */
     char address[INET6_ADDRSTRLEN + 2];
     struct curl_slist *connect_to; /* Owned. */
-    long spent_ms;                 /* Time spent on the lookup. */
+    long spent_ms;                 /* Time spent on the DNS lookup. */
     struct errand *prev, *next;    /* Links in the current owner's list. */
 };
 
@@ -48,12 +48,12 @@ void asker_destroy(struct asker *asker); /* No request may be in flight. */
 void asker_begin(struct asker *asker, struct errand *errand);
 /* Block until a request finishes, none is in flight, or asker_stop is called. */
 void asker_run(struct asker *asker);
-void asker_stop(struct asker *asker); /* The asker cannot be restarted. */
+void asker_stop(struct asker *asker); /* Make asker_run return. This is permanent. */
 /* Return the finished requests as a utlist, or all requests after asker_stop. Call this on the
  * event loop while asker_run is not running. */
 struct errand *asker_ended(struct asker *asker);
 
-/* Send one request on the calling thread, and wait for it. Use an asker that no loop shares. */
+/* Send one request on the calling thread, and wait for it. `asker` must not be in use elsewhere. */
 void asker_perform(struct asker *asker, struct errand *errand);
 
 #endif /* CHATD_NET_OUTGOING_IMPL_H_ */

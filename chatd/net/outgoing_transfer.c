@@ -34,7 +34,7 @@ enum {
 struct asker {
     CURLM *multi;
     pthread_mutex_t mutex;
-    struct errand *begun; /* Under the mutex. */
+    struct errand *begun; /* New requests from the event loop. Guarded by `mutex`. */
     atomic_bool stopping;
     struct errand *under_way, *ended;
 };
@@ -110,7 +110,7 @@ static curl_socket_t resolved(void *arg, curlsocktype purpose, struct curl_socka
     return CURL_SOCKET_BAD;
 }
 
-/* Handle response data. Once we have enough, return less than `count` to abort the transfer. */
+/* libcurl's write callback. Returns less than `count` to abort a response that is too long. */
 static size_t received(char *bytes, size_t one, size_t count, void *arg)
 {
     struct errand *errand = arg;
@@ -245,7 +245,8 @@ static bool errand_go_on(struct asker *asker, struct errand *errand)
     const struct outbound_proxy *proxy = errand->request->reach->proxy;
     char pin[sizeof(errand->address) + 3];
     curl_off_t spent_us = 0;
-    /* Let the proxy resolve the name only with TLS, which proves it reached the right server. */
+    /* Let the proxy resolve the name only for HTTPS, where the certificate proves that the proxy
+     * connected to the right server. */
     bool by_name = proxy->resolves && !is_plain(errand) && !errand->refused;
     bool found = errand->address[0] != '\0';
     if (!found && !by_name) return false;

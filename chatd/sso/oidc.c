@@ -1,4 +1,4 @@
-/* chatd/sso/oidc.c -- see oidc.h. Calls oidc_talk and oidc_claims. */
+/* chatd/sso/oidc.c -- see oidc.h. Calls oidc_provider and oidc_claims. */
 #include "chatd/sso/oidc.h"
 
 #include <stdio.h>
@@ -20,7 +20,8 @@ struct slice oidc_login(const char *issuer, const char *subject, char out[LOGIN_
 
 /* ---- the authorization request ---- */
 
-/* Derive a hash for one purpose. It reveals neither the secret nor the other derived hashes. */
+/* Derive a value such as the state or nonce by hashing the label `what` with the login's secret.
+ * The result reveals neither the secret nor the other derived values. */
 static void derive(const struct oidc_trip *trip, const char *what, char out[SECRET_HASH_BYTES + 1])
 {
     char text[SECRET_BYTES + 16];
@@ -158,8 +159,8 @@ static enum oidc_result profile_ask(struct oidc_talk *talk, const json_t *tokens
     enum oidc_result end = talk_ask_claims(talk, &request, &claims);
     if (end != OIDC_IN) {
         person->incomplete = true;
-        /* Keep the current role only during an outage. A user could cause other failures on purpose
-         * by editing the authorization request. */
+        /* Keep the user's current role only if the provider is down. A user could cause other
+         * failures on purpose, by editing the authorization request, to avoid a demotion. */
         person->keep_role = end == OIDC_AWAY && !person->has_groups;
         person->guest |= talk->settings->guests != NULL && !person->has_groups;
         return OIDC_IN;

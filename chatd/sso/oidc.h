@@ -15,15 +15,15 @@ struct oidc;
 
 /* `settings` must include an issuer. */
 struct oidc *oidc_create(const struct front_oidc *settings);
-void oidc_destroy(struct oidc *oidc); /* NULL is fine. */
+void oidc_destroy(struct oidc *oidc); /* Accepts NULL. */
 
 /* The state of a browser's round trip to the provider. */
 struct oidc_trip {
     char secret[SECRET_BYTES + 1]; /* Stored only in the browser's cookie. */
     const char *back;              /* Our redirect URI. */
-    bool without_groups; /* The second attempt, after the provider refused the groups scope. */
+    bool without_groups; /* Set when retrying after the provider refused the "groups" scope. */
 };
-/* Derive the OAuth `state` parameter from the trip's secret. */
+/* Derive the OAuth `state` parameter from the login's secret. */
 void oidc_state(const struct oidc_trip *trip, char out[SECRET_HASH_BYTES + 1]);
 
 /* Append the authorization URL to `out`. */
@@ -37,9 +37,10 @@ enum oidc_result oidc_logout(struct oidc *oidc, int64_t now_ms, struct slice tok
                              struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 
 /* Strip an issuer's trailing slash for comparison, since operators often omit it. The result points
- * into issuer. */
+ * into `issuer`. */
 struct slice oidc_issuer(const char *issuer);
-/* Return the name of a subject's login stream (login.h). The result points into `out`. */
+/* Return the name of the stream that maps this issuer and subject to a user (login.h). The result
+ * points into `out`. */
 struct slice oidc_login(const char *issuer, const char *subject, char out[LOGIN_STREAM_BYTES]);
 
 #endif /* CHATD_SSO_OIDC_H_ */

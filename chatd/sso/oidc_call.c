@@ -4,7 +4,8 @@
 #include "chatd/net/http_head.h"
 #include "log/base/bytes.h"
 
-enum { ADDRESS_CALLS_MAX = 8 }; /* Concurrent calls per address, so that none starves the others. */
+/* Limits concurrent calls per client IP address, so that one client cannot take all slots. */
+enum { ADDRESS_CALLS_MAX = 8 };
 
 struct oidc_call *oidc_call_create(struct rpc *rpc)
 {
@@ -80,8 +81,8 @@ enum oidc_result oidc_call(struct oidc_call *call, enum oidc_question question)
     if (worker->stop.under_way || !place_take(&worker->signins, rpc->address)) return OIDC_BUSY;
     task_offload(rpc->task, NULL, ENV_CLASS_REMOTE, ask, &pending);
     place_leave(&worker->signins, rpc->address);
-    /* The remaining work happens only for users that the provider has verified. It is not charged
-     * to the address, which a whole office may share. */
+    /* Stop charging this request to the rate limit of the client's IP address, which a whole office
+     * may share. The remaining work is done only for users that the provider has verified. */
     (void)budgets_switch(&worker->budgets, NULL);
     return pending.end;
 }

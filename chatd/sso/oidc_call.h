@@ -12,18 +12,18 @@
 struct oidc_call {
     struct rpc *rpc;
     struct oidc *oidc;
-    const struct front_oidc *settings; /* oidc's settings, unaffected by a reload. */
+    const struct front_oidc *settings; /* The settings of `oidc`. A reload does not change them. */
     int64_t now_ms;
-    struct oidc_trip trip;     /* The caller sets the secret, for a login. */
+    struct oidc_trip trip;     /* For a login, the caller sets its `secret`. */
     struct buf *text;          /* Input: the code or logout token. Output: the authorization URL. */
     struct oidc_person person; /* The result of a login or logout call. */
-    char why[OIDC_WHY_BYTES];  /* For the log; may be empty. */
+    char why[OIDC_WHY_BYTES];  /* An error message for the log; may be empty. */
 };
 /* Allocate a call in the task's memory. If no provider is configured, send 404 and return NULL. */
 struct oidc_call *oidc_call_create(struct rpc *rpc);
 
 enum oidc_question { OIDC_ASK_ADDRESS, OIDC_ASK_PERSON, OIDC_ASK_LOGOUT };
-/* Wait for oidc_address, oidc_person or oidc_logout. */
+/* Call oidc_address, oidc_person or oidc_logout, and wait for the result. */
 enum oidc_result oidc_call(struct oidc_call *call, enum oidc_question question);
 
 /* Copy a query or form field into the task's memory. Returns NULL if the field is absent. */

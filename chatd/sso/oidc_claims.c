@@ -91,8 +91,8 @@ enum oidc_result oidc_claims_validate(const json_t *claims, const struct oidc_ex
     return OIDC_IN;
 }
 
-/* Copy the first nonempty claim among keys, truncated to bytes_max. Returns false if there is
- * none. */
+/* Copy the first nonempty claim named in `keys` to `out`, truncated to `bytes_max`. Returns false
+ * if there is none. */
 static bool keep(const json_t *claims, const char *const keys[], char *out, size_t bytes_max)
 {
     for (; *keys != NULL; keys++) {
@@ -108,7 +108,7 @@ static bool keep(const json_t *claims, const char *const keys[], char *out, size
     return false;
 }
 
-/* Amazon Cognito sends a string instead of a boolean, and Entra ID has a claim of its own. */
+/* Amazon Cognito sends email_verified as a string, and Entra ID sends xms_edov instead. */
 static bool email_verified(const json_t *claims)
 {
     const json_t *verified = json_object_get(claims, "email_verified");
@@ -133,6 +133,7 @@ void oidc_claims_profile(const json_t *claims, const char *admins, const char *g
     if (guests == NULL) return;
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++)
         out->guest |= names(json_object_get(claims, GROUPS[i]), guests);
-    /* Entra ID omits a group list that is too long, and that list may include the guest group. */
+    /* Entra ID omits a group list that is too long. Treat such a user as a guest, because the list
+     * may include the guest group. */
     out->guest |= json_object_get(json_object_get(claims, "_claim_names"), "groups") != NULL;
 }

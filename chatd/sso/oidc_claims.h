@@ -9,9 +9,9 @@
 
 #include "chatd/accounts/account.h"
 
-/* The results of single sign-on: X(name, code). The code is passed to the page. */
+/* The results of single sign-on, as X(name, code). The web client receives `code` in the URL. */
 #define OIDC_ENDS(X)                                                                      \
-    X(IN, "in")         /* Signed in. */                                                  \
+    X(IN, "in")         /* Success. */                                                    \
     X(AWAY, "away")     /* The provider does not answer. */                               \
     X(BUSY, "busy")     /* Too many concurrent logins, or the cluster has no leader. */   \
     X(CLOCK, "clock")   /* The provider's clock differs from ours. */                     \
@@ -37,10 +37,11 @@ struct oidc_person {
     char subject[OIDC_SUBJECT_BYTES_MAX + 1];
     char session[SECRET_HASH_BYTES + 1]; /* A hash of the provider's session id. */
     bool session_told;                   /* The token has a sid claim. */
-    bool admin;                          /* In the group of administrators. */
-    bool guest;                          /* In the group of guests. */
+    bool admin;                          /* The user is in the oidc-admins group. */
+    bool guest;                          /* The user is in the oidc-guests group. */
     bool has_groups;                     /* The provider sent a groups or roles claim. */
-    bool keep_role;                      /* An outage hid the groups, so keep the current role. */
+    /* The groups are unknown because the provider is down, so keep the user's current role. */
+    bool keep_role;
     bool incomplete; /* The userinfo request failed, so claims may be missing. */
     char name[ACCOUNT_NAME_BYTES_MAX + 1]; /* The display name. */
     char login[LOGIN_BYTES_MAX + 1];       /* The email address or username at the provider. */

@@ -1,10 +1,10 @@
-/* chatd/sso/oidc_issuers.h -- the issuer URLs that the identity provider has had.
+/* chatd/sso/oidc_issuers.h -- the current and former issuer URLs of the identity provider.
  *
  * A login is stored as a hash of the issuer and the subject, so it cannot be rewritten when the
- * provider gets a new URL. Instead, each issuer has a history, and a subject is looked up under
- * each issuer in it. The oldest comes first, so that a user gets their original account even if
- * they have created a second one before the move was declared. An unrelated issuer inherits
- * nothing.
+ * provider gets a new URL. Instead, each issuer has a history of URLs, and a subject is looked up
+ * under each of them. The oldest URL is tried first, so that a user gets their original account
+ * even if they created a second one before the operator ran `parley sso move`. Without that
+ * command, a new issuer has no access to existing accounts.
  *
  * Format: log/FORMAT.md, "Single sign-on issuers". Thread: the task's. */
 #ifndef CHATD_SSO_OIDC_ISSUERS_H_
@@ -24,30 +24,33 @@ enum {
 struct issuer {
     const char *url;
     unsigned count;
-    const char *history[ISSUER_HISTORY_MAX]; /* It includes url. */
-    uint64_t version;                        /* 0: it is not stored. */
+    /* All of the issuer's URLs including `url`, oldest first. */
+    const char *history[ISSUER_HISTORY_MAX];
+    uint64_t version; /* 0 if the issuer has not been stored yet. */
 };
 
-/* url: as in the setting `oidc`. */
+/* Read an issuer's history. `url` has the same form as the `oidc` setting. */
 MUST_CHECK int issuer_read(struct task *task, const char *url, struct issuer *out);
-/* ERR_REJECTED: it has changed since the read. ERR_LEVEL: the cluster is below LEVEL_ISSUERS. */
+/* Store an issuer. Returns ERR_REJECTED if it has changed since issuer_read, or ERR_LEVEL if the
+ * cluster is below LEVEL_ISSUERS. */
 MUST_CHECK int issuer_write(struct task *task, const struct issuer *issuer);
 /* Read the stored issuers into an array in the task's memory. */
 MUST_CHECK int issuers_list(struct task *task, struct issuer **all, unsigned *count);
 
-bool issuer_has(const struct issuer *issuer, const char *url); /* In its history. */
-/* Put the history of former before that of issuer. False: the result would be too long. */
+/* Return whether `url` is in the issuer's history. */
+bool issuer_has(const struct issuer *issuer, const char *url);
+/* Prepend the history of `former` to that of `issuer`. Returns false if the result is too long. */
 MUST_CHECK bool issuer_inherit(struct issuer *issuer, const struct issuer *former);
 
-/* The stream of the subject's login (chatd/accounts/login.h): the oldest that is in use, or else
- * the one to claim. */
+/* Find the subject's login stream (chatd/accounts/login.h) under the oldest issuer URL that has
+ * one. For a new subject, return the stream name under the current URL. */
 MUST_CHECK int issuer_login(struct task *task, const struct issuer *issuer, const char *subject,
                             struct slice *stream);
-/* Like login_find, but it ignores the claim of an existing account that does not have the link. An
- * interrupted link or unlink leaves such a claim. *user may be an account that is yet to be
- * created. */
+/* Like login_find, but returns ERR_NOT_FOUND if the login is reserved for an existing account that
+ * does not link back to it, as happens after an interrupted link or unlink. *user may be an account
+ * that has not been created yet. */
 MUST_CHECK int subject_find(struct task *task, struct slice stream, struct slice *user);
-/* Why login_claim refuses a subject for which subject_find has no user. */
+/* The error message for when subject_find finds no user, yet login_claim fails with ERR_EXISTS. */
 #define WHY_SUBJECT_RESERVED "an unfinished link has reserved this subject; try again in 10 minutes"
 
 #endif /* CHATD_SSO_OIDC_ISSUERS_H_ */

@@ -12,7 +12,7 @@
 #include "log/base/base.h"
 
 enum {
-    OIDC_KEYS_MAX = 32,               /* Caps the keys tried for a token without a kid. */
+    OIDC_KEYS_MAX = 32,               /* Limits the keys tried for a token without a key id. */
     OIDC_TOKEN_BYTES_MAX = 64 * 1024, /* Some tokens list hundreds of groups. */
 };
 
@@ -22,7 +22,7 @@ struct oidc_keys;
  * empty. */
 struct oidc_keys *oidc_keys_read(const json_t *document);
 size_t oidc_keys_count(const struct oidc_keys *keys);
-void oidc_keys_free(struct oidc_keys *keys); /* NULL is fine. */
+void oidc_keys_free(struct oidc_keys *keys); /* Accepts NULL. */
 
 /* Verify a token and return its claims, which the caller releases with json_decref. On failure,
  * return NULL and set *why. *unknown is set if fetching newer keys might help. */

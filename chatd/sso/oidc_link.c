@@ -7,7 +7,7 @@
 #include "chatd/live/key_logins.h"
 #include "log/base/bytes.h"
 
-enum { LINK_MS = 10 * 60 * 1000 }; /* How long the user may take at the provider. */
+enum { LINK_MS = 10 * 60 * 1000 }; /* How long the user has to log in at the provider. */
 
 static int route_link(struct rpc *rpc)
 {
@@ -44,14 +44,15 @@ int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slic
     if (!slice_equal(read_slice(&value, SECRET_HASH_BYTES), account_key(task, "", secret)) ||
         until_ms < env_wall_ms(task->env))
         return ERR_NOT_FOUND;
-    /* The session that began the link must not have ended. Version 0.3 did not store it. */
+    /* Require that the browser session that started linking still exists. Values written by version
+     * 0.3 do not include the session. */
     if (reader_left(&value) > 0)
         db_if_present(txn, db_name(task, USER_BROWSER, read_slice(&value, AUTH_MARK_BYTES)));
-    /* If a later step fails, the claim expires soon (login.h). */
+    /* Reserve the login. If a later step fails, the reservation expires by itself (login.h). */
     err = login_claim(task, slice_str(""), account->login_stream, account->user);
     if (err != 0) return err;
 
-    /* The entry has no address, because it outlives the erasure of its user. */
+    /* Leave the email address out of the audit event, which is kept after the user is erased. */
     struct audit_event act = {.by = account->user, .what = slice_str("oidc.link")};
     struct audit *audit;
     db_if_version(txn, slice_str(USER_LINKING), item.version);
@@ -65,8 +66,8 @@ int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slic
     return err;
 }
 
-/* The user must still have a passkey at the commit point, or else a password. browser_txn checks
- * the password. */
+/* Ensure that the user can still log in after unlinking. A user without a password must have a
+ * passkey when `txn` commits. browser_txn already requires that the password is unchanged. */
 static int keep_login_method(struct rpc *rpc, struct db_txn *txn)
 {
     struct slice passkeys;

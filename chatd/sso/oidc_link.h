@@ -13,8 +13,9 @@
 #include "chatd/accounts/account.h"
 #include "chatd/rpc/rpc.h"
 
-/* Add the login of account to account->user. secret: from the cookie. ERR_EXISTS: the identity is
- * another user's. ERR_NOT_FOUND: this user did not ask to link it, or took too long. */
+/* Link the single sign-on login in `account` to account->user. `secret` comes from the cookie.
+ * Returns ERR_EXISTS if the identity belongs to another user, or ERR_NOT_FOUND if this user did not
+ * start linking, or took too long. */
 MUST_CHECK int oidc_link_finish(struct rpc *rpc, const struct account *account,
                                 struct slice secret);
 

@@ -1,10 +1,11 @@
-/* chatd/sso/oidc_login.c -- single sign-on. GET /v1/oidc/login sends the browser to the identity
- * provider, which sends it on to GET /v1/oidc/back. That logs the user in, and creates the account
- * if there is none.
+/* chatd/sso/oidc_login.c -- single sign-on. GET /v1/oidc/login redirects the browser to the
+ * identity provider, which redirects it to GET /v1/oidc/back. That route logs the user in, and
+ * creates the account if there is none.
  *
- * In between, all state is in a cookie, so any front-end can finish: a secret that identifies the
- * browser, the user who is linking an account (oidc_link.h) if any, and the page to return to. That
- * page gets the result in its fragment, and the log gets the reason for a failure.
+ * Between the two requests, all state is in a cookie, so any front-end can finish the login. The
+ * cookie holds a secret that identifies the browser, the user who is linking an account
+ * (oidc_link.h) if any, and the page to return to. That page gets the result in its URL fragment.
+ * The reason for a failure is only logged.
  * Tests: tests/web/auth/oidc.test.mjs. */
 #include <stdio.h>
 
@@ -20,7 +21,7 @@
 
 enum {
     LOG_PAUSE_MS = 1000,
-    ATTEMPTS_MAX = 10, /* An attempt fails only if another tab claims the login concurrently. */
+    ATTEMPTS_MAX = 10, /* An attempt fails only if another tab reserves the login concurrently. */
     PAGE_BYTES_MAX = TRIP_BYTES_MAX - SECRET_BYTES - ID_BYTES_MAX,
 };
 
@@ -30,7 +31,8 @@ struct trip {
     char page[PAGE_BYTES_MAX + 1];
 };
 
-/* Accept only a path on this server, with nothing that could end a header, a cookie or the path. */
+/* Set the page to return to. Ignore `page` unless it is a path on this server whose characters are
+ * all safe in a header, a cookie and a URL. */
 static void set_page(struct trip *trip, struct slice page)
 {
     static const char ALLOWED[] = "/-._~%?=&+";
@@ -62,7 +64,7 @@ static void log_problem(struct worker *worker, bool failed, char *why)
     if (why[0] == '\0' || now_ms < worker->signins.quiet_ms) return;
     worker->signins.quiet_ms = now_ms + LOG_PAUSE_MS;
     for (char *quote = why; (quote = strchr(quote, '"')) != NULL;)
-        *quote = '\''; /* The text may come from the provider. */
+        *quote = '\''; /* Keep the provider's text inside the quoted log field. */
     diag_warn(&worker->diag, "chatd", "single sign-on %s reason=\"%s\"",
               failed ? "failed" : "succeeded despite a problem", why);
 }
@@ -134,8 +136,9 @@ static void put_role(struct db_txn *txn, const struct oidc_call *call, bool crea
         db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(txn->task, call->now_ms) : none);
 }
 
-/* An account that was created while userinfo was down has the subject as its login and its name.
- * This replaces them once the provider sends the real ones. */
+/* An account that was created while the userinfo endpoint was down uses the subject as a
+ * placeholder for its login and name. Replace the placeholders once the provider sends real
+ * values. */
 static int put_late_names(struct db_txn *txn, const struct account *account, const char *subject)
 {
     struct item_view login, name;
@@ -161,14 +164,14 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     struct slice email, none = slice_str("");
     int err = created ? 0 : put_late_names(txn, account, person->subject);
-    struct item_view managed; /* If set, the company directory controls the role and address. */
+    struct item_view managed; /* If present, the LDAP sync controls the role and email. */
     if (err == 0) err = db_get(task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
     if (err != 0) return err;
     if (managed.version == 0) put_role(txn, call, created);
     if (person->email_is_verified &&
         login_resolve(task, slice_str(person->login), name, &email) == 0)
         db_put(txn, login_confirm(email, none, confirm));
-    /* An outage does not remove the address. */
+    /* Update the email address, but do not remove it just because the userinfo request failed. */
     if (managed.version == 0 && (person->email_is_verified || !person->incomplete))
         db_set_or_drop(txn, slice_str(LOGIN_EMAIL),
                        person->email_is_verified ? slice_str(person->login) : none);
@@ -178,7 +181,7 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
                                                  .via = slice_str(person->session)});
 }
 
-/* Set account->user to the login's owner. If there is none, claim the login for a new user id.
+/* Set account->user to the login's owner. If there is none, reserve the login for a new user id.
  * Returns ERR_EXISTS if an unfinished link still reserves the login. */
 static int find_or_claim(struct task *task, struct account *account, bool *claimed)
 {
@@ -218,9 +221,9 @@ static void warn_of_second_account(struct oidc_call *call, struct slice user)
     }
 }
 
-/* Log the user in, and create the account if necessary. If a front-end died after claiming the
- * login, the account is created now, with the id in the claim. ERR_NOT_FOUND: the account is
- * deactivated. */
+/* Log the user in, and create the account if necessary. If a front-end died after reserving the
+ * login, the account is created now, with the reserved user id. Returns ERR_NOT_FOUND if the
+ * account is deactivated. */
 static int log_in_or_create(struct oidc_call *call, struct account *account)
 {
     struct task *task = call->rpc->task;
@@ -244,7 +247,7 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
                             call->settings->days);
     if (created) warn_of_second_account(call, account->user);
     if (created) (void)welcome_join_channels(call->rpc, account->user);
-    /* If this fails, the directory gets the name later (chatd/db/directory.h). */
+    /* Update the people directory. A failed update is repaired later (chatd/db/directory.h). */
     directory_update(task->client, db_name(task, USER_STREAM, account->user), task_wake, task);
     (void)task_wait(task);
     return 0;
@@ -288,7 +291,8 @@ static enum oidc_result admit(struct oidc_call *call, const char *linker)
     return OIDC_BUSY;
 }
 
-/* Whether this browser started the login, in either its first or its second attempt. */
+/* Return whether this browser started the login, by checking `state` against its cookie. The state
+ * also shows whether this is the retry without the "groups" scope. */
 static bool same_browser(struct oidc_call *call, struct trip *trip)
 {
     const char *state = oidc_field(call->rpc->task, call->rpc->http->query, "state");
@@ -325,14 +329,15 @@ static int route_oidc_back(struct rpc *rpc)
     if (call == NULL) return 0;
     const char *error = oidc_field(rpc->task, rpc->http->query, "error");
     bool expected = same_browser(call, &trip);
-    /* Keycloak advertises every scope of the realm, but refuses those that the client lacks. */
+    /* Retry without the "groups" scope. Keycloak advertises every scope of the realm, but refuses
+     * those that the client lacks. */
     if (expected && error != NULL && strcmp(error, "invalid_scope") == 0 &&
         !call->trip.without_groups) {
         call->trip.without_groups = true;
         go_to_provider(call, &trip);
         return 0;
     }
-    request_trip(rpc->request, (struct slice){NULL, 0}); /* The cookie works only once. */
+    request_trip(rpc->request, (struct slice){NULL, 0}); /* Clear the single-use cookie. */
     enum oidc_result end = expected ? identify(call, error) : OIDC_LATE;
     if (end == OIDC_IN) end = admit(call, trip.linker);
     return_to_page(call, &trip, end);

@@ -11,9 +11,11 @@
 #include "chatd/sso/oidc_keys.h"
 
 enum {
-    KNOWN_MS = 3600 * 1000,    /* How long the discovery document is cached. */
-    FAILED_MS = 2000,          /* How long a failure is cached, so that waiters do not retry. */
-    KEYS_PAUSE_MS = 10 * 1000, /* Limits key refetches, since anyone can send an unknown kid. */
+    KNOWN_MS = 3600 * 1000, /* How long the discovery document is cached. */
+    FAILED_MS = 2000,       /* How long a failure is cached, so that waiters do not retry. */
+    /* The minimum time between key refetches, since anyone can send a token with an unknown key
+     * id. */
+    KEYS_PAUSE_MS = 10 * 1000,
 };
 
 struct oidc {
@@ -22,7 +24,8 @@ struct oidc {
     pthread_mutex_t mutex;
     json_t *known; /* The discovery document, or NULL. */
     struct oidc_keys *keys;
-    int64_t known_ms, failed_ms, renewed_ms; /* The last discovery, failure and key refetch. */
+    /* The times of the last discovery, the last failed discovery and the last key refetch. */
+    int64_t known_ms, failed_ms, renewed_ms;
     enum oidc_result failed;
     char why[OIDC_WHY_BYTES];
 };
@@ -61,7 +64,7 @@ enum oidc_result talk_fail(struct oidc_talk *talk, enum oidc_result end, const c
     return end;
 }
 
-/* If may_be_signed is set, the response may be a JWT instead of a JSON object. */
+/* Fetch a JSON object. If `may_be_signed` is set, the response may also be a signed JWT. */
 static enum oidc_result ask(struct oidc_talk *talk, const struct fetch_request *request,
                             bool may_be_signed, int *status, json_t **out)
 {

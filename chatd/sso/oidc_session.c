@@ -22,8 +22,8 @@ void oidc_session_record(struct task *task, struct slice hash, struct slice user
     db_commit_later(txn);
 }
 
-/* If several browsers used the session, any record will do: all are the same user's. ERR_NOT_FOUND:
- * there is none. */
+/* Find the user who logged in through the provider session `hash`, or return ERR_NOT_FOUND. All
+ * records of a session name the same user, so reading one is enough. */
 static int session_user_find(struct task *task, struct slice hash, struct slice *user)
 {
     struct store_query query = query_page(STORE_TAG, slice_str(OIDC_SESSIONS_STREAM), LOGINS_MAX);
@@ -51,12 +51,13 @@ static int log_out_user(struct oidc_call *call, struct slice user)
     const struct oidc_person *person = &call->person;
     struct slice via = slice_str(person->session_told ? person->session : BROWSER_VIA_ANY);
     int err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
-    /* A repeated request finds no session, but its devices may be left. */
+    /* Expire the encryption devices of the ended logins even if no session was found, because an
+     * earlier attempt may have failed between the two steps. */
     return err != 0 && err != ERR_NOT_FOUND ? err
                                             : key_logins_expire(task, call->rpc->worker, user);
 }
 
-/* A subject may have an account under each URL that the provider has had. */
+/* Log out all of the subject's accounts. There may be one for each current or former issuer URL. */
 static int log_out_subject(struct oidc_call *call)
 {
     struct task *task = call->rpc->task;

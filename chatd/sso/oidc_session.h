@@ -1,15 +1,15 @@
-/* chatd/sso/oidc_session.h -- who logged in through which session at the identity provider. Some
- * providers report that a session has ended without saying whose it was.
+/* chatd/sso/oidc_session.h -- maps the identity provider's sessions to users, because some
+ * providers report that a session has ended without naming its user.
  *
- * Each login is a record of one stream, tagged with the hash of the session. Retention removes it
- * once that login has expired.
+ * Each login is a record in OIDC_SESSIONS_STREAM, tagged with the hash of the session id. Retention
+ * removes the record after the login has expired.
  * Thread: the task's. */
 #ifndef CHATD_SSO_OIDC_SESSION_H_
 #define CHATD_SSO_OIDC_SESSION_H_
 
 #include "chatd/task/task.h"
 
-/* Record a login that lasts at most this many days. This is best effort, and does not wait. */
+/* Record a login that lasts at most `days` days. The write is asynchronous and best effort. */
 void oidc_session_record(struct task *task, struct slice hash, struct slice user, uint64_t days);
 
 #endif /* CHATD_SSO_OIDC_SESSION_H_ */
