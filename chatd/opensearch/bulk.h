@@ -7,17 +7,17 @@
 
 #include "chatd/opensearch/client.h"
 
-enum {
-    BULK_BYTES = 512 * 1024
-}; /* Half of nginx's default limit, which is the lowest in common use. */
+/* The size of a request: half of nginx's default body limit, which is the lowest in common use. */
+enum { BULK_BYTES = 512 * 1024 };
 
-/* Send actions, and empty the buffer. target is a path with a query string. Actions that OpenSearch
- * is too busy for are sent again, as long as it accepts some. */
+/* Send the actions, and empty the buffer. `target` is a path with a query string. Actions that
+ * OpenSearch rejects as overloaded are retried, as long as each attempt makes progress. */
 MUST_CHECK int bulk_send(const struct opensearch *client, struct task *task, const char *target,
                          struct buf *actions);
 
-/* Check the response to these actions. ERR_BUSY: some were refused for now, and have been appended
- * to retry. An `index` action whose version is outdated counts as done. */
+/* Check the response to a bulk request. Returns ERR_BUSY if some actions were temporarily rejected,
+ * and appends those to `retry`. An `index` action whose version is outdated counts as
+ * successful. */
 MUST_CHECK int bulk_check(struct slice actions, struct slice response, struct buf *retry,
                           char error[OPENSEARCH_ERROR_BYTES]);
 

@@ -13,7 +13,8 @@ static void make_printable(char *text)
         if (*text < ' ' || *text > '~' || *text == '"') *text = ' ';
 }
 
-/* A write block has the status 403, or 429 if a full disk caused it. */
+/* Map a failure to an error code and a description. Write blocks are matched by type before the
+ * statuses 403 and 429, which OpenSearch also uses for them. */
 static int classify(int status, const char *type, const char **cause)
 {
     static const struct {
@@ -47,7 +48,8 @@ int opensearch_error(int status, const json_t *error, char text[OPENSEARCH_ERROR
 {
     const char *type = json_member_text(error, "type"), *cause;
     int err = classify(status, type, &cause);
-    /* Other reasons may quote a document or a query, which must stay out of the log. */
+    /* Include the reason only for these error types. Others may quote a document or a query, which
+     * must stay out of the log. */
     bool safe = strstr(type, "block_exception") != NULL ||
                 strcmp(type, "security_exception") == 0 ||
                 strcmp(type, "validation_exception") == 0 ||
@@ -129,7 +131,7 @@ int opensearch_send(const struct opensearch *client, struct task *task,
         unsigned server = servers->current;
         int err = send_to(client, task, server, (uint32_t)(end_ms - now_ms), request);
         if (request->status != -1 && request->status < 502) return err;
-        /* Requests that fail together move on by only one node. */
+        /* Fail over with compare-and-swap, so that concurrent failures advance by only one node. */
         (void)atomic_compare_exchange_strong(&servers->current, &server, server + 1);
         now_ms = env_now_ms(task->env);
         if (--left == 0 || now_ms >= end_ms) return err;

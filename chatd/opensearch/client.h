@@ -19,33 +19,35 @@ enum {
     OPENSEARCH_RESPONSE_BYTES_MAX = 1024 * 1024,
 };
 
-/* All threads share this. */
+/* The OpenSearch nodes and the failover position, shared by all threads. */
 struct opensearch_servers {
     const struct opensearch_settings *_Atomic settings; /* A reload replaces them. */
-    atomic_uint current; /* The URL to try first, modulo their number. */
+    atomic_uint current; /* The index of the URL to try first, modulo urls_count. */
 };
 
 struct opensearch {
     struct opensearch_servers *servers;
-    struct outgoing *const *outgoing; /* Its owner sets it to NULL when it stops. */
-    char *error;                      /* OPENSEARCH_ERROR_BYTES, for the cause of a failure. */
+    /* The HTTP client. Its owner sets *outgoing to NULL at shutdown. */
+    struct outgoing *const *outgoing;
+    char *error; /* A buffer of OPENSEARCH_ERROR_BYTES that receives the cause of a failure. */
 };
 
 struct opensearch_request {
     const char *method;
     struct slice path; /* Without the leading slash. */
     struct slice body;
-    uint32_t limit_ms; /* For all attempts together. 0: 30 seconds. */
+    uint32_t limit_ms; /* The timeout for all attempts together. 0 means 30 seconds. */
     bool read_only;    /* If a node fails, the request is repeated at the next one. */
 
-    int status; /* -1: there was no response. */
+    int status; /* The HTTP status, or -1 if there was no response. */
     struct slice response;
 };
 
-/* Succeeds if the status is 2xx. */
+/* Send a request, and set its `status` and `response`. Succeeds if the status is 2xx. */
 MUST_CHECK int opensearch_send(const struct opensearch *client, struct task *task,
                                struct opensearch_request *request);
-/* The same, and the response must be a JSON object. out may be NULL. */
+/* Like opensearch_send, but also parse the response, which must be a JSON object. `out` may be
+ * NULL. */
 MUST_CHECK int opensearch_call(const struct opensearch *client, struct task *task,
                                struct opensearch_request request, json_t **out);
 
@@ -53,7 +55,7 @@ MUST_CHECK int opensearch_call(const struct opensearch *client, struct task *tas
  * Returns an error code, and writes one line of printable ASCII. */
 int opensearch_error(int status, const json_t *error, char text[OPENSEARCH_ERROR_BYTES]);
 
-/* A member that is a positive integer, or else 0. */
+/* Returns the object's member `key` if it is a positive integer, and otherwise 0. */
 static inline uint64_t opensearch_number(const json_t *object, const char *key)
 {
     json_int_t value = json_integer_value(json_object_get(object, key));

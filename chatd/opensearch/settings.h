@@ -11,8 +11,8 @@ struct opensearch_settings {
     char *urls[OPENSEARCH_URLS_MAX];
     size_t urls_count; /* 0: OpenSearch is not configured. */
     char *login;       /* USER:PASSWORD, or NULL. */
-    char *ca;          /* A file that replaces the system's authorities, or NULL. */
-    char *prefix;      /* NULL: the default. */
+    char *ca;          /* A CA file to use instead of the system's trust store, or NULL. */
+    char *prefix;      /* The prefix of index names, or NULL for the default. */
 };
 
 static inline const char *opensearch_prefix(const struct opensearch_settings *settings)

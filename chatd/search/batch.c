@@ -141,7 +141,7 @@ static void add_change(struct buf *list, const struct record_view *record)
 {
     struct message_change change = {
         .seq = record->ref, .version = record->seq, .body = event_body(record), .record = *record};
-    struct slice target; /* Only the deletion of a reaction or a pin has one. */
+    struct slice target; /* Only the deletion of a reaction or a pin has an "of" member. */
     if (record->kind == EVENT_MSG && (record->flags & RECORD_ERASED) == 0 &&
         !event_encrypted(record))
         change.seq = record->seq;
@@ -163,7 +163,8 @@ static int change_order(const void *a, const void *b)
     return (one->version > other->version) - (one->version < other->version);
 }
 
-/* Combine the changes to each message, and return how many remain. */
+/* Sort the changes in place, and merge those that affect the same message. Returns the new
+ * count. */
 static size_t fold(struct message_change *all, size_t count)
 {
     size_t last = 0;

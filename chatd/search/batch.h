@@ -1,51 +1,54 @@
-/* chatd/search/batch.h -- records on their way into an index, and what they mean for it.
+/* chatd/search/batch.h -- a batch of log records to be indexed, and the changes that they cause.
  *
- * Owns: copies of all that is added. Thread: one at a time. Tests: index_test. */
+ * Owns: copies of everything added to it. Thread: one at a time. Tests: index_test. */
 #ifndef CHATD_SEARCH_BATCH_H_
 #define CHATD_SEARCH_BATCH_H_
 
 #include "chatd/db/chat_codec.h"
 
-/* How much of a partition an index has. */
+/* How far a partition has been indexed. */
 struct index_progress {
     index_t entry; /* New events are indexed up to this log entry. 0: indexing has not begun. */
-    bool complete; /* So is all history before them. */
+    bool complete; /* All older history is indexed too. */
 };
 
-/* How much of a chat an index has. All zeroes: nothing. */
+/* How far a chat has been indexed. All zeros if the index does not know the chat. */
 struct index_chat {
-    seq_t first;     /* Expired messages before this one have been removed. */
-    seq_t low, last; /* These records are indexed. History is missing if low > first. */
-    bool described;  /* It has the title and the settings. */
+    seq_t first;     /* Messages before this sequence number have expired and been removed. */
+    seq_t low, last; /* The range of indexed records. History is missing if low > first. */
+    bool described;  /* The index has the chat's title and settings. */
 };
 
 /* A chat appears in a batch at most once. */
 struct batch_chat {
     struct buf name;
-    struct index_chat before; /* What the index had when the scan began. */
-    seq_t first, low, last;   /* What it has with this batch. */
-    bool history;             /* The index already has later records, which take precedence. */
-    struct buf description;   /* Optional: the current title and settings, as encoded items. */
-    struct buf records;       /* Encoded, in any order. A message may repeat. */
+    struct index_chat before; /* The chat's indexing progress when the scan began. */
+    seq_t first, low, last;   /* The chat's progress after this batch; see struct index_chat. */
+    /* These are backfilled records. The index already has later ones, which take precedence. */
+    bool history;
+    struct buf description; /* Optional: the current title and settings, as encoded items. */
+    struct buf records;     /* Encoded, in any order. A message may repeat. */
 };
 
-/* All zeroes: empty. */
+/* A zeroed struct is an empty batch. */
 struct index_batch {
     struct batch_chat *chats;
     unsigned chats_count;
-    size_t bytes; /* Roughly, the memory that it holds. */
+    size_t bytes; /* Approximate memory use. */
     size_t records_bytes;
     part_t part;
-    struct index_progress progress; /* It is stored too, unless its entry is 0. */
-    struct index_batch *next; /* For index_store_write: another one for the same transaction. */
+    struct index_progress progress; /* Stored with the batch, unless progress.entry is 0. */
+    struct index_batch *next; /* Links batches that index_store_write commits in one transaction. */
 };
 
-/* Add a chat whose oldest retained record is first. The result is valid until the next call. */
+/* Add a chat. `first` is its oldest retained record. The result is valid until the next call. */
 struct batch_chat *index_batch_chat(struct index_batch *batch, struct slice chat, seq_t first);
-void index_batch_records(struct index_batch *batch, struct slice records); /* To the last chat. */
-void index_batch_free(struct index_batch *batch); /* Leaves it empty, with the same part. */
+/* Append encoded records to the chat that was added last. */
+void index_batch_records(struct index_batch *batch, struct slice records);
+/* Free the contents. The batch can then be reused for the same partition. */
+void index_batch_free(struct index_batch *batch);
 
-/* ---- for engines ---- */
+/* ---- helpers for the search engines ---- */
 
 enum change_kind {
     CHANGE_MESSAGE, /* A message, with its latest edit in the batch. */
@@ -57,8 +60,8 @@ enum change_kind {
 struct message_change {
     enum change_kind kind;
     seq_t seq;                 /* The message. */
-    seq_t version;             /* The record that changed it last. */
-    struct slice body;         /* Its current body, for the first two kinds. */
+    seq_t version;             /* The last record that changed the message. */
+    struct slice body;         /* The current body, for CHANGE_MESSAGE and CHANGE_EDIT. */
     struct record_view record; /* The original, for CHANGE_MESSAGE. */
 };
 
@@ -66,8 +69,8 @@ struct message_change {
 struct chat_changes {
     struct message_change *messages; /* One for each message, sorted by seq. */
     size_t count;
-    seq_t last;                   /* The last record that the index has afterward. */
-    bool has_title, has_settings; /* Whether the next two are set. */
+    seq_t last; /* The chat's last indexed record, once these changes are applied. */
+    bool has_title, has_settings; /* Whether `title` and `shared` are set, respectively. */
     struct buf title;
     bool shared; /* Members may read messages from before they joined. */
 };
@@ -76,14 +79,16 @@ void chat_changes_close(struct chat_changes *changes);
 
 /* Whether a record is an edit with a text to index. */
 bool record_is_plain_edit(const struct record_view *record);
-/* The first message of the thread that a message replies in, or 0. */
+/* Returns the root message of the thread if the record is a reply, and otherwise 0. */
 static inline seq_t message_thread(const struct record_view *record)
 {
     return (record->flags & RECORD_LISTED) != 0 ? record->ref : 0;
 }
-/* Append a line for the name of each file. Returns QUERY_FILE and QUERY_IMAGE, as they apply. */
+/* Append the names of the attached files, one per line. Returns the flag QUERY_FILE if there are
+ * any, plus QUERY_IMAGE if one is an image. */
 unsigned message_file_names(const struct record_view *record, struct buf *out);
-/* Write what is searched: the text, then the file names. Returns QUERY_LINK if it has a link. */
+/* Write a message's searchable text to `out`: its text, and then the file names. Returns QUERY_LINK
+ * if the text contains a link, and otherwise 0. */
 unsigned message_search_text(struct slice body, struct slice names, struct buf *out);
 
 #endif /* CHATD_SEARCH_BATCH_H_ */

@@ -7,8 +7,8 @@
 
 enum {
     PAGE_ENTRIES = 1000,
-    LIST_PAGE_ENTRIES = 100, /* Each takes a read of the user's stream. */
-    LEVEL_POLL_MS = 1000,    /* This asks no server: the log client knows the level. */
+    LIST_PAGE_ENTRIES = 100, /* Smaller, because each entry needs a read of the user's stream. */
+    LEVEL_POLL_MS = 1000, /* Polling is cheap, because the log client caches the cluster level. */
     RETRY_MS = 60 * 1000,
 };
 
@@ -29,7 +29,8 @@ int directory_backfill(struct task *task, const char *directory)
     return err != 0 ? err : scan->err;
 }
 
-/* Update the users of one page of entries who belong in a list. */
+/* For one page of the people directory, update the entries of users who have a role, are guests or
+ * are deactivated. The update adds them to the corresponding lists. */
 static int backfill_page(struct task *task, const struct store_query *page)
 {
     const struct txn_check regular[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)},
@@ -86,7 +87,8 @@ static void run(struct task *task, void *arg)
     const struct task_block *mark = task_mark(task);
     (void)arg;
     client_when_ready(task->client, RETRY_MS, task_wake, task);
-    (void)task_wait(task); /* Without a cluster there is no level, and the loop below waits. */
+    /* A timeout is harmless, because the next loop waits for the cluster level anyway. */
+    (void)task_wait(task);
     while (client_level(task->client) < LEVEL_NORMALIZED)
         if (task_sleep(task, LEVEL_POLL_MS) != 0) return;
     while (directory_backfill(task, DIRECTORY_PEOPLE) != 0 ||
@@ -108,7 +110,7 @@ static void *job_begin(struct worker *worker)
     return NULL;
 }
 
-/* The task ends with the worker's scheduler. */
+/* There is nothing to stop or free, because the task ends when the worker's scheduler stops. */
 static void job_nothing(void *state)
 {
     (void)state;

@@ -1,10 +1,10 @@
-/* chatd/search/directory_backfill.h -- the background job that adds the keys of normalized words to
- * directory entries that were written below LEVEL_NORMALIZED or by older rules
- * (chatd/db/directory.h).
+/* chatd/search/directory_backfill.h -- the background job that upgrades old directory entries.
  *
- * Every front-end runs it once: at startup, or when the cluster reaches that level. It reads both
- * directories, and writes only the entries that need it. From LEVEL_WORKPLACE on, it also fills
- * the lists of administrators, guests and deactivated people, unless they are complete.
+ * Entries that were written below LEVEL_NORMALIZED, or with older normalization rules, lack the
+ * current search keys (chatd/db/directory.h). Every front-end runs this job once: at startup, or
+ * when the cluster reaches that level. It reads both directories, and rewrites only outdated
+ * entries. From LEVEL_WORKPLACE on, it also fills the lists of administrators, guests and
+ * deactivated users, unless they are already complete.
  * Tests: directory_test, console_test. */
 #ifndef CHATD_SEARCH_DIRECTORY_BACKFILL_H_
 #define CHATD_SEARCH_DIRECTORY_BACKFILL_H_

@@ -23,14 +23,15 @@ struct engine {
     /* Read the progress of some of the partition's chats. count may be 0. */
     int (*lookup)(struct engine *engine, struct task *task, part_t part, const struct slice names[],
                   unsigned count, struct index_chat out[]);
-    /* Progress is never stored before the messages that it covers. */
+    /* Write a batch. Progress must never be stored before the messages that it covers. */
     int (*write)(struct engine *engine, struct task *task, struct index_batch *batch);
 
-    const char *name;   /* For the log. */
-    size_t batch_bytes; /* The most efficient size. */
+    const char *name;   /* The engine's name in log messages. */
+    size_t batch_bytes; /* The batch size that this engine writes most efficiently. */
     uint64_t backoff_ms_max;
-    bool needs_originals; /* It can apply an edit only if the batch also has the message. */
-    char error[ENGINE_ERROR_BYTES]; /* Why the last failed call failed. */
+    /* The engine can apply an edit only if the batch also contains the original message. */
+    bool needs_originals;
+    char error[ENGINE_ERROR_BYTES]; /* The reason for the most recent failure. */
 };
 
 /* Totals since the start, for metrics. Any thread may read them. */
@@ -38,7 +39,7 @@ struct index_counters {
     atomic_ullong bytes, failures;
 };
 
-/* What index.c wants of an engine's job. It may change at any time. */
+/* Instructions from index.c to an engine's background job. They may change at any time. */
 struct engine_plan {
     enum {
         ENGINE_UNDECIDED, /* Do nothing yet. */
@@ -51,10 +52,11 @@ struct engine_plan {
 
 /* What an engine's job reports. */
 struct engine_status {
-    bool exists;             /* There is an index to search. */
-    bool building;           /* A first build or a rebuild is running. */
-    uint64_t indexed, total; /* The events of that build, in this front-end's partitions. */
-    int request;             /* The rebuild request that the index in use was built for. */
+    bool exists;   /* There is an index to search. */
+    bool building; /* A first build or a rebuild is running. */
+    /* The build's progress in events, counting only this front-end's partitions. */
+    uint64_t indexed, total;
+    int request;       /* The rebuild request that the index in use was built for. */
     const char *error; /* NULL if nothing fails. Valid until the caller returns to the loop. */
 };
 

@@ -1,7 +1,7 @@
 /* chatd/search/find_remote.c -- see find_remote.h.
  *
- * Both sides read the key for each request, so there is nothing to cache or renew. The first
- * front-end that needs it creates it. */
+ * Both front-ends read the shared encryption key from the cluster for each request, so there is no
+ * cache to refresh. The key is created on first use. */
 #include "chatd/search/find_remote.h"
 
 #include <jansson.h>
@@ -14,7 +14,7 @@
 enum {
     REQUEST_MS = 4000,        /* A search takes a second at most; clients wait for 10. */
     FRESH_MS = 5 * 60 * 1000, /* The allowed clock skew. */
-    QUIET_MS = 60 * 1000,     /* Between warnings. */
+    QUIET_MS = 60 * 1000,     /* The minimum time between warnings. */
     KEY_ATTEMPTS_MAX = 3,
 };
 
@@ -35,7 +35,8 @@ static int get_or_create_key(struct task *task, struct slice *key)
         db_if_absent(txn, slice_str(INDEX_KEY));
         db_set(txn, slice_str(INDEX_KEY), slice_str(secret));
         err = db_commit(txn);
-        if (err != 0 && err != ERR_REJECTED) return err; /* Another front-end may be first. */
+        /* ERR_REJECTED means that another front-end created the key first. */
+        if (err != 0 && err != ERR_REJECTED) return err;
     }
 }
 
@@ -59,11 +60,12 @@ static int relay(struct rpc *rpc, struct slice answer)
     bool ok = read_u16(&r) == 200;
     struct slice body = read_bytes(&r, reader_left(&r));
     if (!ok || body.len < 2) return rpc_refuse(rpc, read_fault(body));
-    buf_append(rpc->reply, slice_range(body, 1, body.len - 1)); /* Its members. */
+    /* Strip the JSON object's braces. */
+    buf_append(rpc->reply, slice_range(body, 1, body.len - 1));
     return 0;
 }
 
-/* The body of a 409 is the reason. */
+/* Log a failed request, at most once per QUIET_MS. A 409 response has the reason in its body. */
 static void warn(struct worker *worker, const struct outgoing_request *request)
 {
     struct slice why =
@@ -118,8 +120,9 @@ int find_remote(struct rpc *rpc)
 
 /* ---- the front-end with an index ----
  *
- * This is not a route of chatd/rpc/rpc.h, because those are charged to the client's address, and
- * here one address searches for many users. Each user pays for their own search. */
+ * This is not a regular route (chatd/rpc/rpc.h), because routes are rate-limited by client address,
+ * and here one address searches for many users. Each search counts against its user's limit
+ * instead. */
 
 struct serving {
     struct worker *worker;
@@ -129,7 +132,7 @@ struct serving {
     struct buf sealed;
 };
 
-/* Empty if there is none. */
+/* Returns the shared key from the query's result, or an empty slice if no key exists yet. */
 static struct slice key_of(const struct client_query *query)
 {
     return find_item(buf_bytes(&query->query.rows), slice_str(INDEX_KEY)).value;

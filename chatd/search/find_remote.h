@@ -11,11 +11,13 @@
 
 #include "chatd/rpc/rpc.h"
 
-enum { FIND_REMOTE_BYTES_MAX = 16 * 1024 }; /* Of the fields. The known ones take 8 KiB at most. */
+/* The maximum size of a forwarded request's fields. The defined fields need at most 8 KiB. */
+enum { FIND_REMOTE_BYTES_MAX = 16 * 1024 };
 
 /* Answer a `find` by trying the configured front-ends in turn. */
 MUST_CHECK int find_remote(struct rpc *rpc);
-/* Returns false if the request is not for /v1/index. */
+/* Serve a search that another front-end forwarded. Returns false if the request is not for
+ * /v1/index. */
 bool find_serve(struct worker *worker, struct request *request, const struct asked *asked);
 
 #endif /* CHATD_SEARCH_FIND_REMOTE_H_ */

@@ -6,14 +6,15 @@
 #include "log/base/level.h"
 
 enum {
-    COUNT_MAX = 100,      /* No attribute has the number of members, so they are counted. */
-    DESCRIPTION_KEYS = 4, /* From CHAT_DESCRIPTION_START on. */
+    /* A group does not store its number of members, so they are counted, up to this limit. */
+    COUNT_MAX = 100,
+    DESCRIPTION_KEYS = 4, /* How many attributes to read after CHAT_DESCRIPTION_START. */
 };
 
 enum read { READ_KIND, READ_DESCRIPTION, READ_MEMBERS, READS };
 
 struct reads {
-    struct store_query *queries; /* per_group for each group. */
+    struct store_query *queries; /* `per_group` consecutive queries for each group. */
     int *errs;
     unsigned per_group;
 };
@@ -44,7 +45,8 @@ static int read_groups(struct rpc *rpc, const struct directory_entry groups[], u
     return 0;
 }
 
-/* A full page may be followed by any number of people. */
+/* Count the members who are not bots. A full page counts as COUNT_MAX, because more members may
+ * follow it. */
 static unsigned count_people(const struct store_query *members)
 {
     if (members->rows_count == COUNT_MAX) return COUNT_MAX;
@@ -55,7 +57,8 @@ static unsigned count_people(const struct store_query *members)
     return count;
 }
 
-/* A group that has just become private may still be in the directory. */
+/* Write a group's topic, member count and preview flag. Nothing is written for a group that has
+ * just become private and is still in the directory. */
 static void write_details(struct rpc *rpc, const struct store_query queries[READS],
                           bool may_preview)
 {

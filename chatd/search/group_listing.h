@@ -9,7 +9,8 @@
 #include "chatd/db/directory.h"
 #include "chatd/rpc/rpc.h"
 
-/* Append those of the groups that the request wants to the reply, and count them in *written. */
+/* Append the groups to the reply, and add their number to *written. Archived groups are skipped
+ * unless the request asks for them. */
 MUST_CHECK int group_listing_write(struct rpc *rpc, const struct directory_entry groups[],
                                    unsigned count, unsigned *written);
 

@@ -15,7 +15,7 @@
 
 enum {
     READY_MS = 60000,
-    POLL_MS = 1000, /* How often it checks for a rebuild request. */
+    POLL_MS = 1000, /* How often to check for a rebuild request. */
     REPORT_MS = 500,
     SEARCH_ERROR_MS = 15000, /* How long a failed search is reported, unless another succeeds. */
     QUIET_MS = 60000,
@@ -28,27 +28,30 @@ struct index {
     struct tls *tls;
     struct diag diag;
     struct scheduler scheduler;
-    unsigned running_count; /* Its tasks and its client. */
+    unsigned running_count; /* The running tasks, plus 1 for the log client. The loop stops at 0. */
     uv_async_t stop;
-    struct rekey *rekey; /* NULL without SQLite, as is the next. */
+    struct rekey *rekey; /* `rekey` and `sqlite` are NULL unless SQLite is configured. */
     struct sqlite_job *sqlite;
     struct opensearch_job *opensearch; /* NULL without OpenSearch. */
     struct engine_plan sqlite_plan, opensearch_plan;
-    struct rebuild_request request; /* Its number is -1 until it has been read. */
+    /* request.number is -1 until the request has been read from the cluster. */
+    struct rebuild_request request;
     struct env_timer report_timer;
-    uint64_t session; /* Random, because two machines may have the same host name. */
-    char *report;     /* The payload that was last claimed. */
+    /* Identifies this front-end's status report. It is random, because host names may not be
+     * unique. */
+    uint64_t session;
+    char *report; /* The status JSON that was last published with client_claim. */
 
-    /* The workers use the rest too. */
+    /* The remaining fields are shared with the worker threads. */
     struct index_counters counters;
     struct reader_pool readers;
     struct opensearch_servers servers;
     atomic_bool uses_opensearch, opensearch_whole;
-    uv_mutex_t mutex; /* Guards the next three. */
+    uv_mutex_t mutex; /* Guards the next three fields. */
     char opensearch_index[OPENSEARCH_NAME_BYTES];
     char search_error[OPENSEARCH_ERROR_BYTES]; /* Why the latest search failed, or empty. */
     uint64_t search_error_age_ms;
-    uint64_t quiet_ms; /* No such error is logged until then. */
+    uint64_t quiet_ms; /* Failed searches are not logged again before this time. */
 };
 
 /* ---- searching ---- */
@@ -59,7 +62,7 @@ struct local_search {
     int err;
 };
 
-/* On another thread. */
+/* Runs on the thread pool. */
 static void search_sqlite(void *arg)
 {
     struct local_search *work = arg;
@@ -127,7 +130,8 @@ static struct engine_status status_of(const struct index *index, bool opensearch
     return (struct engine_status){0};
 }
 
-/* The other engine keeps answering until the chosen one has been complete once. */
+/* Decide each engine's role, and which engine answers searches. During a switch, the old engine
+ * keeps answering until the new engine's index is complete for the first time. */
 static void update_plans(struct index *index)
 {
     bool opensearch = wants_opensearch(index);
@@ -167,7 +171,8 @@ static json_t *status_json(const struct index *index, const char *search_error)
     return tree;
 }
 
-/* Copy the error of the latest search, unless that was a while ago, and log it. */
+/* Copy the latest search's error to `error`, unless it is older than SEARCH_ERROR_MS. It is also
+ * logged, at most once per QUIET_MS. */
 static void take_search_error(struct index *index, char error[OPENSEARCH_ERROR_BYTES])
 {
     uint64_t now_ms = env_now_ms(index->scheduler.env);
@@ -199,7 +204,7 @@ static void report(struct env_timer *timer)
     index->report = text;
 }
 
-/* ---- its thread ---- */
+/* ---- the indexing thread ---- */
 
 static void part_ended(void *arg)
 {
@@ -261,7 +266,7 @@ static void index_main(void *arg)
             index});
     index->session = env_random(env);
     index->request.number = -1;
-    index->running_count = 1; /* The client. */
+    index->running_count = 1; /* Counts the log client. */
     env_timer_init(&index->report_timer, report);
     spawn(index, supervise, index);
     env_uv_run(index->uv);
@@ -275,7 +280,7 @@ static void index_main(void *arg)
 
 /* ---- on the main thread ---- */
 
-/* Returns the id of the key that the index in folder needs, and whether keys has it. */
+/* Set *id to the data key that the index in `folder` needs. Returns false if `keys` lacks it. */
 static bool has_key(const char *folder, const struct data_keys *keys, key_id_t *id)
 {
     char path[INDEX_PATH_BYTES];

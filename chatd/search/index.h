@@ -24,46 +24,50 @@
 struct tls_keys;
 
 struct index_config {
-    const char *folder; /* An absolute path, which is created. NULL: SQLite is not configured. */
+    /* An absolute path, created if missing. NULL if SQLite is not configured. */
+    const char *folder;
     const struct opensearch_settings *opensearch;
     const struct env_address *nodes;
     unsigned nodes_count;
     struct logging logging;
     size_t memory_bytes;               /* For batches and caches. */
-    struct tls_keys *keys;             /* NULL: plain connections. */
+    struct tls_keys *keys;             /* NULL to connect to the nodes without TLS. */
     const struct data_keys *data_keys; /* Copied. */
     uint16_t port; /* With the host name, it identifies this front-end in `parley status`. */
 };
 
 struct index;
 
-/* Check that the index in folder, if there is one, can be decrypted. Changes nothing. ERR_DATA_KEY:
- * why names the index and the key file. */
+/* Check that the index in `folder`, if any, can be decrypted. Changes nothing. Returns ERR_DATA_KEY
+ * if its key is missing; `why` then names the index and the key file. */
 MUST_CHECK int index_check_key(const char *folder, const struct data_keys *keys,
                                char why[OPTIONS_WHY_BYTES]);
 
-/* ERR_IO: the event loop could not be created. */
+/* Start the indexing thread. Returns ERR_IO if its event loop cannot be created. */
 MUST_CHECK int index_create(const struct index_config *config, struct index **out);
 /* Stop the thread. No search may be running. Accepts NULL. */
 void index_destroy(struct index *index);
 
-/* Check, and then use, the keys of a reload. The index is rewritten if the first key has changed.
- * Both accept NULL for index. ERR_DATA_KEY: a key that is in use is missing, and why says so. */
+/* Validate, and then apply, reloaded settings. The index is re-encrypted if the first data key has
+ * changed. `index` may be NULL. The check returns ERR_DATA_KEY, with a message in `why`, if `keys`
+ * lacks a key that is in use. */
 MUST_CHECK int index_check_reload(struct index *index, const struct data_keys *keys,
                                   char why[OPTIONS_WHY_BYTES]);
 void index_reload(struct index *index, const struct data_keys *keys,
                   const struct opensearch_settings *opensearch);
-/* Report to `parley status`, until the next index_reload, why the key file was rejected. index may
- * be NULL, and why is copied. */
+/* Show in `parley status` why the key file was rejected, until the next index_reload. `index` may
+ * be NULL, and `why` is copied. */
 void index_reload_failed(struct index *index, const char *why);
 
 /* ---- on any thread ---- */
 
-/* Run a search. If the index is unavailable, it finds nothing and `whole` is false. outgoing is the
- * calling worker's. ERR_BUSY: too many searches are running. */
+/* Run a search. If the index is unavailable, there are no hits and search->whole is false.
+ * `outgoing` is the calling worker's HTTP client. Returns ERR_BUSY if too many searches are
+ * running. */
 MUST_CHECK int index_search(struct index *index, struct task *task,
                             struct outgoing *const *outgoing, struct search *search);
-bool index_is_whole(const struct index *index); /* It has everything up to a moment ago. */
+/* Whether the index has all history, and is keeping up with new messages. */
+bool index_is_whole(const struct index *index);
 const struct index_counters *index_counters(const struct index *index);
 
 #endif /* CHATD_SEARCH_INDEX_H_ */

@@ -14,15 +14,16 @@ struct index_copy {
     sqlite3_backup *backup;
 };
 
-/* A node may share the disk, and must not run out of space because of the copy. The extra quarter
- * is for what both write meanwhile. */
+/* Whether the disk has space for the copy, plus 25% for other writes in the meantime. A node may
+ * share the disk, and must not run out of space because of the copy. */
 static bool has_space(const char *path, uint64_t bytes)
 {
     struct statvfs disk;
     return statvfs(path, &disk) != 0 || disk.f_bavail * disk.f_frsize >= bytes + bytes / 4;
 }
 
-/* wipe.c judges a page by the size of its file, so the file gets its full size first. */
+/* Grow the file to its final size before copying, because wipe.c uses the file's size to decide
+ * which pages it may wipe. */
 static int file_extend(struct index_copy *copy)
 {
     sqlite3_file *file;

@@ -11,13 +11,15 @@
 
 struct index_copy;
 
-/* path and key are copied. ERR_NO_SPACE: the copy would fill the disk, so it was not started. */
+/* Start a copy. `path` and `key` need not outlive the call. Returns ERR_NO_SPACE if the copy would
+ * fill the disk. */
 MUST_CHECK int index_copy_create(sqlite3 *source, const char *path, const struct index_key *key,
                                  struct index_copy **out);
-/* Copy 1 MiB. *complete: the file is synced and closed, and later writes no longer reach it. */
+/* Copy the next 1 MiB. Once *complete is true, the file is synced and closed, and no longer
+ * receives writes to the source. */
 MUST_CHECK int index_copy_step(struct index_copy *copy, bool *complete);
 const struct index_key *index_copy_key(const struct index_copy *copy);
-/* Deletes the file if it is still at its path. Accepts NULL. */
+/* Free the copy, and delete its file unless the caller has renamed it. Accepts NULL. */
 void index_copy_destroy(struct index_copy *copy);
 
 #endif /* CHATD_SEARCH_INDEX_COPY_H_ */

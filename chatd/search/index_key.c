@@ -38,7 +38,7 @@ int index_key_write(const char *path, const struct index_key *key)
     memcpy(header + MAGIC_BYTES, key->header, KEY_HEADER_BYTES);
     int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0) return err_from_errno(errno);
-    errno = ENOSPC; /* A short write does not set it. */
+    errno = ENOSPC; /* A short write does not set errno. */
     bool written = write(fd, header, bytes) == (ssize_t)bytes && fsync(fd) == 0;
     int err = written ? 0 : err_from_errno(errno);
     close(fd);

@@ -19,11 +19,13 @@ struct index_key {
 /* Create the key of a new file, with a fresh salt, as file_key_create does. */
 void index_key_create(struct env *env, const struct data_keys *keys, const unsigned *level,
                       struct index_key *out);
-/* Create the file of an empty database with this key, or empty the file that is there. */
+/* Create an empty database file with this key's header. An existing file is truncated. */
 MUST_CHECK int index_key_write(const char *path, const struct index_key *key);
-/* Read the key of a database that this process has not opened: closing any descriptor would drop
- * SQLite's locks. ERR_NOT_FOUND: the file is missing or empty. ERR_DATA_KEY: keys lacks the key,
- * and out->id says which one. ERR_CORRUPT, ERR_VERSION: the header is damaged, or too new. */
+/* Read a database's key. This process must not have the database open, because closing any
+ * descriptor of the file would drop SQLite's locks.
+ *
+ * Returns ERR_NOT_FOUND if the file is missing or empty, ERR_CORRUPT if its header is damaged, and
+ * ERR_VERSION if it is too new. Returns ERR_DATA_KEY, and sets out->id, if `keys` lacks the key. */
 MUST_CHECK int index_key_read(const char *path, const struct data_keys *keys,
                               struct index_key *out);
 

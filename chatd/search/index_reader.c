@@ -20,12 +20,13 @@
 #include "log/base/bytes.h"
 
 enum {
-    FEW = 2000, /* One lookup serves all chats if the user has at most this many candidates, */
-    LIST_ROWS_MAX = 20000, /* and all users together have at most this many. */
-    WINDOW = 1024,         /* A chat's latest records that are searched first. */
-    STEPS = 2000,          /* SQLite instructions between checks of the time limit: under 1 ms. */
-    LETTERS_LONG = 4,      /* The lengths of the prefixes that FTS5 indexes, in characters: */
-    LETTERS_SHORT = 2      /* the long and the short one. */
+    FEW = 2000, /* The most candidates that a search buffers at a time. */
+    /* The most rows, of all users, that search_all_chats reads before it gives up. */
+    LIST_ROWS_MAX = 20000,
+    WINDOW = 1024,    /* How many of a chat's latest records are searched first. */
+    STEPS = 2000,     /* SQLite instructions between checks of the time limit: under 1 ms. */
+    LETTERS_LONG = 4, /* The length in characters of the longer prefix that FTS5 indexes. */
+    LETTERS_SHORT = 2 /* The length of the shorter prefix. */
 };
 
 enum statement { CHAT_GET, WORDS_ALL, WORDS_IN, MESSAGES_IN, MESSAGE_GET, MESSAGE_AT, STATEMENTS };
@@ -47,12 +48,12 @@ struct index_reader {
 
 /* One of the user's chats. */
 struct chat {
-    int64_t id, time_ms; /* The time is that of its newest message. */
-    seq_t late;          /* Only the messages after this one are certain to be in order of time. */
-    seq_t first;         /* The first record that the user may read. */
-    seq_t last;          /* The last indexed record. */
-    struct slice name;   /* In search->chats. */
-    uint64_t met;        /* The in: conditions that it meets. */
+    int64_t id, time_ms; /* The chat's row id, and the time of its newest message. */
+    seq_t late;  /* Only the messages after this sequence number are known to be sorted by time. */
+    seq_t first; /* The first record that the user may read. */
+    seq_t last;  /* The last indexed record. */
+    struct slice name; /* Points into search->chats. */
+    uint64_t met;      /* A bit for each `in:` condition that the chat meets. */
 };
 
 /* A running search. */
@@ -117,7 +118,7 @@ static void key_put(const struct query_key *key, struct buf *out)
     for (unsigned i = 0; i < term_variants_count(&key->term); i++) {
         struct term term = term_variant(&key->term, i);
         int len = key->prefix ? (int)beginning(&term).len : term.len;
-        /* Terms contain no quotes. */
+        /* No escaping is needed, because terms never contain quotes. */
         buf_printf(out, "%s\"%.*s\"%s", i > 0 ? " OR " : "", len, term.text,
                    key->prefix ? "*" : "");
     }
@@ -133,8 +134,8 @@ static void phrase_put(const struct query *query, const struct query_phrase *phr
         key_put(&keys[i], out);
 }
 
-/* Append a clause, if FTS5 can list its candidates. It cannot if one of the alternatives is a
- * filter, is negated, or is the beginning of a word with only one letter. */
+/* Append a clause to the FTS5 expression. The clause is skipped if FTS5 cannot look up one of its
+ * alternatives: a filter, a negation, or a one-letter prefix. */
 static void clause_put(const struct query *query, uint64_t clause, struct buf *out)
 {
     size_t before = out->len;
@@ -153,15 +154,17 @@ static void clause_put(const struct query *query, uint64_t clause, struct buf *o
 
 /* ---- candidates ---- */
 
-/* Returns false if the earlier messages of its chat need not be checked. */
+/* Load message row `id`, and offer it to the search. Returns false if the chat's earlier messages
+ * need not be checked. */
 static bool check_candidate(struct run *run, const struct chat *chat, int64_t id)
 {
     struct search *search = run->search;
     sqlite3_stmt *get = run->reader->statements[MESSAGE_GET];
     (void)sqlite3_bind_int64(get, 1, id);
-    /* Long texts take more time than SQLite's own checks would notice. */
+    /* Check the time limit here too, because SQLite's progress handler does not run while long
+     * texts are being matched. */
     int rc = search->late ? SQLITE_INTERRUPT : sqlite3_step(get);
-    if (rc != SQLITE_ROW) { /* It was just deleted, or the time is up. */
+    if (rc != SQLITE_ROW) { /* The message was just deleted, or the search timed out. */
         (void)sqlite3_reset(get);
         run->err = sql_err(rc);
         return run->err == 0;
@@ -226,8 +229,8 @@ static int find_chats(struct run *run)
     return 0;
 }
 
-/* The row id of a chat's last message that is not newer than time_ms. The rows from low to high are
- * sorted by time. */
+/* Binary-search rows `low` to `high`, which are sorted by time, for the last message that is not
+ * newer than time_ms. Returns its row id. */
 static int64_t last_until(struct run *run, int64_t low, int64_t high, int64_t time_ms)
 {
     sqlite3_stmt *at = run->reader->statements[MESSAGE_AT];
@@ -247,7 +250,7 @@ static int64_t last_until(struct run *run, int64_t low, int64_t high, int64_t ti
     return high;
 }
 
-/* Check the messages from row high down to row low. */
+/* Check every message from row `high` down to row `low`. */
 static void search_messages(struct run *run, const struct chat *chat, int64_t low, int64_t high)
 {
     sqlite3_stmt *next = run->reader->statements[MESSAGES_IN];
@@ -260,7 +263,8 @@ static void search_messages(struct run *run, const struct chat *chat, int64_t lo
     if (rc != SQLITE_ROW && run->err == 0) run->err = sql_err(rc);
 }
 
-/* Count the rows from low to high that have the words. Row i goes into ring[i % FEW]. */
+/* Count the rows from `low` to `high` that match the FTS5 expression. The id of match i is stored
+ * in ring[i % FEW], so only the last ones remain. */
 static uint64_t candidates_read(struct run *run, int64_t low, int64_t high, int64_t ring[FEW])
 {
     sqlite3_stmt *next = run->reader->statements[WORDS_IN];
@@ -276,8 +280,8 @@ static uint64_t candidates_read(struct run *run, int64_t low, int64_t high, int6
     return count;
 }
 
-/* Like search_messages, for those that have the words. It goes back in windows, which widen until
- * they fill the ring. */
+/* Like search_messages, but only for rows that match the FTS5 expression. It moves backward through
+ * the chat in windows, which grow until their matches fill the ring buffer. */
 static void search_candidates(struct run *run, const struct chat *chat, int64_t low, int64_t high)
 {
     int64_t ring[FEW];
@@ -312,7 +316,8 @@ static void search_chat(struct run *run, const struct chat *chat)
 
 /* ---- the search ---- */
 
-/* The user's chat that has this row, or NULL. The chats are sorted by id. */
+/* Returns the chat of message row `id`, or NULL if the user may not read that message. run->chats
+ * must be sorted by id. */
 static const struct chat *chat_of_row(const struct run *run, int64_t id)
 {
     struct chat wanted = {.id = id >> INDEX_SEQ_BITS};
@@ -321,8 +326,8 @@ static const struct chat *chat_of_row(const struct run *run, int64_t id)
     return chat != NULL && seq >= chat->first ? chat : NULL;
 }
 
-/* Search all chats at once. Returns false, and has found nothing, if too many messages have the
- * words. A row costs far more when FTS5 has to intersect lists for it. */
+/* Search all chats with one FTS5 query. Returns false, without adding hits, if too many messages
+ * match. The limit is lower for an AND query, whose rows cost far more to produce. */
 static bool search_all_chats(struct run *run)
 {
     sqlite3_stmt *next = run->reader->statements[WORDS_ALL];

@@ -23,7 +23,7 @@
 #define INDEX_FILE "search.db"
 #define COPY_FILE INDEX_FILE ".new"
 
-enum { PURGE_PAGES = 64 }; /* Written by one step. */
+enum { PURGE_PAGES = 64 }; /* The number of pages that one index_store_purge call merges. */
 
 /* Prefixes of two and four characters are indexed. index_reader.c relies on that. */
 static const char TABLES[] =
@@ -39,8 +39,8 @@ static const char TABLES[] =
     "INSERT INTO word(word, rank) VALUES('hashsize', 8388608);"
     "PRAGMA user_version=-1;"; /* INDEX_REQUEST_UNSET */
 
-/* What format 4 adds, so that history can be indexed backward. `hidden` lists the messages with an
- * encrypted edit that the indexer had not reached yet. */
+/* The schema changes of format 4, which allow indexing history backward. `hidden` lists messages
+ * that got an encrypted edit before the backfill reached them, so that it skips their old text. */
 static const char UPGRADE[] =
     "ALTER TABLE part ADD complete INTEGER DEFAULT 1;"
     "ALTER TABLE chat ADD low INTEGER DEFAULT 0;"
@@ -98,7 +98,7 @@ struct index_store {
     struct index_key key;
     struct index_copy *copy; /* NULL unless the key is being changed. */
     size_t cache_bytes;      /* 0: SQLite's default. */
-    int lock;                /* File descriptor: held while it is open. */
+    int lock;                /* The descriptor of the lock file. Closing it unlocks the folder. */
     sqlite3 *db;             /* NULL if index_store_switch could not reopen it. */
     sqlite3_stmt *statements[STATEMENTS];
     struct buf terms; /* Scratch space for one message. */
@@ -155,7 +155,7 @@ static void db_close(struct index_store *store)
     store->db = NULL;
 }
 
-/* Whether the file has this format version and cluster. */
+/* Whether the database stores this format string, which includes the version and the cluster id. */
 static bool format_matches(struct index_store *store, const char *format)
 {
     sqlite3_stmt *get = sql_prepare(store->db, "SELECT text FROM form");
@@ -165,7 +165,8 @@ static bool format_matches(struct index_store *store, const char *format)
     return right;
 }
 
-/* Format 3 is upgraded in place. With any other, creating the tables fails with ERR_CORRUPT. */
+/* Create the tables in an empty file, or upgrade format 3 in place. Returns ERR_CORRUPT for any
+ * other format, because the tables already exist. */
 static int create_or_upgrade(struct index_store *store)
 {
     char text[128];
@@ -223,7 +224,8 @@ static int db_open_or_create(struct index_store *store, const struct index_store
 {
     int err = index_key_read(store->path, &keys->ring, &store->key);
     if (err == 0) err = db_open(store);
-    /* It is missing or damaged, or has another format version or cluster. */
+    /* Start a new index if the file is missing or damaged, or has another format version or
+     * cluster. */
     if (err != ERR_NOT_FOUND && err != ERR_CORRUPT && err != ERR_VERSION) return err;
     index_store_erase(store->folder);
     store->key = keys->fresh;
@@ -245,7 +247,7 @@ int index_store_open(const char *folder, uint64_t cluster, uint64_t epoch,
              (unsigned long long)cluster, (unsigned long long)epoch, normalize_tables_version());
     err = db_open_or_create(store, keys != NULL ? keys : &NO_KEYS);
     if (err != 0) goto unlock;
-    file_remove(folder, COPY_FILE); /* A crash may have left it. */
+    file_remove(folder, COPY_FILE); /* A crash during re-encryption may have left a partial copy. */
     store->dirty = select_number(store, "SELECT since FROM dirty") != 0;
     store->request = select_number(store, "PRAGMA user_version");
     *out = store;
@@ -304,7 +306,8 @@ static int folder_sync(const char *folder)
     return err;
 }
 
-/* Unlike the pragma, this call fails if a reader is in the way. */
+/* Checkpoint and truncate the WAL. Unlike PRAGMA wal_checkpoint, this fails if a reader blocks
+ * it. */
 static int checkpoint(struct index_store *store)
 {
     if (store->db == NULL) return ERR_CORRUPT;
@@ -312,7 +315,8 @@ static int checkpoint(struct index_store *store)
         sqlite3_wal_checkpoint_v2(store->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL));
 }
 
-/* The old file must be complete without its WAL, because a crash may come before the rename. */
+/* Rename `path` over the index, and reopen it. The old file is checkpointed before its WAL is
+ * deleted, so that it survives a crash before the rename. */
 static int replace_file(struct index_store *store, const char *path, const struct index_key *key)
 {
     int err = checkpoint(store);
@@ -406,9 +410,9 @@ int index_store_progress(struct index_store *store, part_t part, struct index_pr
     return sql_err(rc);
 }
 
-/* A chat while a batch is written. */
+/* The state of one chat while a batch is being written. */
 struct chat {
-    int64_t id; /* 0: it has no row. */
+    int64_t id; /* 0 if the chat has no row yet. */
     struct index_chat known;
     int64_t time_ms; /* The time of its newest message. */
     seq_t late;      /* The last message that was imported after a newer one, or 0. */
@@ -475,13 +479,14 @@ static int message_new(struct index_store *store, int64_t id, const struct messa
     return err;
 }
 
-/* A message as the index has it. The caller frees the strings; NULL: there is no such message. */
+/* A message's stored columns. The caller frees the strings, which are NULL if there is no such
+ * row. */
 struct indexed {
     char *text, *names;
     unsigned has;
 };
 
-/* Take the words of a message out of the index. */
+/* Remove a message's words from FTS5, and return its stored columns in *old. */
 static int message_unindex(struct index_store *store, int64_t id, struct indexed *old)
 {
     sqlite3_stmt *get = ready(store, MESSAGE_GET, id);
@@ -579,7 +584,8 @@ static int chat_note_times(struct index_store *store, struct chat *chat,
     }
     if (newest_ms > chat->time_ms) chat->time_ms = newest_ms;
     if (!history || last == 0) return 0;
-    /* Messages that follow this history in the chat may be older than it. */
+    /* After an import, messages with higher sequence numbers can have earlier times than this
+     * backfilled batch. Advance `late` to the last such message. */
     sqlite3_stmt *late =
         ready(store, MESSAGE_LATE, message_id(chat, last > chat->late ? last : chat->late));
     (void)sqlite3_bind_int64(late, 2, message_id(chat, chat->known.last));
@@ -606,7 +612,8 @@ static int chat_put(struct index_store *store, const struct chat *chat,
     return sql_do(put);
 }
 
-/* Insert a message that the index lacks, or append a struct update to updates. */
+/* Insert a new message now. An edit or deletion of an indexed message is deferred by appending a
+ * struct update to `updates`. */
 static int change_write(struct index_store *store, const struct chat *chat,
                         const struct message_change *change, struct buf *updates)
 {
@@ -706,14 +713,15 @@ int index_store_write(struct index_store *store, const struct index_batch *batch
 bool index_store_purge(struct index_store *store)
 {
     if (store->db == NULL || (!store->purging && !store->dirty)) return false;
-    int pages = store->purging ? PURGE_PAGES : -PURGE_PAGES; /* Negative: merge all segments. */
+    /* A negative count makes FTS5 start merging all segments. */
+    int pages = store->purging ? PURGE_PAGES : -PURGE_PAGES;
     if (!store->purging) store->dirty = false;
     store->purging = true;
     int before = sqlite3_total_changes(store->db);
     int err = sql_do(ready(store, WORD_MERGE, pages));
     if (err == 0 && sqlite3_total_changes(store->db) - before >= 2) return true;
     store->purging = false;
-    if (err == 0) err = checkpoint(store); /* The WAL has the old pages. */
+    if (err == 0) err = checkpoint(store); /* The WAL still contains the deleted words. */
     if (err == 0 && !store->dirty) err = sql_run(store->db, "DELETE FROM dirty");
     if (err != 0) store->dirty = true;
     return false;

@@ -25,36 +25,38 @@ enum {
 struct index_store;
 
 struct index_store_keys {
-    struct data_keys ring;  /* For an index that exists. */
-    struct index_key fresh; /* For a new one. */
+    struct data_keys ring;  /* The keys for opening an existing index. */
+    struct index_key fresh; /* The key to use if a new index is created. */
 };
 
 /* Open or create the index. It is emptied if it is damaged, or is from another cluster or epoch
- * (raft/client/client.h). keys is borrowed until return, and may be NULL. ERR_LOCKED: another
- * process uses the folder. ERR_DATA_KEY: the index's key is missing, and nothing was changed. */
+ * (raft/client/client.h). `keys` is borrowed until return, and may be NULL.
+ *
+ * Returns ERR_LOCKED if another process uses the folder. Returns ERR_DATA_KEY, without changing
+ * anything, if the index's key is missing. */
 MUST_CHECK int index_store_open(const char *folder, uint64_t cluster, uint64_t epoch,
                                 const struct index_store_keys *keys, struct index_store **out);
-/* The path of the index in folder. ERR_TOO_BIG: it is too long. */
+/* Write the path of the index file in `folder`. Returns ERR_TOO_BIG if the path is too long. */
 MUST_CHECK int index_store_path(const char *folder, char out[INDEX_PATH_BYTES]);
-void index_store_close(struct index_store *store); /* NULL is fine. */
-void index_store_set_cache(struct index_store *store,
-                           size_t bytes); /* Sizes SQLite's page cache. */
-/* Delete it from disk; before index_store_open or after index_store_close. */
+void index_store_close(struct index_store *store); /* Accepts NULL. */
+/* Set the size of SQLite's page cache. */
+void index_store_set_cache(struct index_store *store, size_t bytes);
+/* Delete the index files in `folder`. The index must not be open. */
 void index_store_erase(const char *folder);
 
 MUST_CHECK int index_store_progress(struct index_store *store, part_t part,
                                     struct index_progress *out);
 MUST_CHECK int index_store_chat(struct index_store *store, struct slice chat,
                                 struct index_chat *out);
-/* Write a batch, and those that are linked to it, in one transaction. */
+/* Write a batch, and any batches linked through its `next`, in one transaction. */
 MUST_CHECK int index_store_write(struct index_store *store, const struct index_batch *batch);
 
 /* The number of the rebuild request (chatd/db/search_control.h) that the index was built for. */
 enum { INDEX_REQUEST_UNSET = -1 }; /* The index is new. */
 int index_store_request(const struct index_store *store);
 MUST_CHECK int index_store_set_request(struct index_store *store, int request);
-/* Move other's file into the place of this index, under the rules of index_store_switch. Afterward
- * other can only be closed. */
+/* Replace the file of `store` with the file of `other`, which can then only be closed. The
+ * preconditions and errors are those of index_store_switch. */
 MUST_CHECK int index_store_replace(struct index_store *store, struct index_store *other);
 
 /* The words of deleted messages stay in the file until FTS5 merges its segments. This does about 10
@@ -63,18 +65,18 @@ bool index_store_purge(struct index_store *store);
 
 /* ---- changing the key ---- */
 
-const struct index_key *index_store_key(
-    const struct index_store *store); /* Valid until the next switch. */
-/* Copy the next part of the index to a file with this key, which is copied. A copy with another
- * key id is discarded first. The index may be written between steps. *complete means that
- * index_store_switch must follow at once. An error discards the copy. */
+/* The index file's key, valid until the file is replaced. */
+const struct index_key *index_store_key(const struct index_store *store);
+/* Copy the next part of the index to a file encrypted with `key`. A partial copy with a different
+ * key id is discarded first. The index may be written between steps, but once *complete is true,
+ * index_store_switch must be called immediately. An error discards the copy. */
 MUST_CHECK int index_store_copy_step(struct index_store *store, const struct index_key *key,
                                      bool *complete);
 void index_store_copy_discard(struct index_store *store); /* Does nothing if there is no copy. */
 /* Replace the index with its copy. No other connection may be open. After an error other than
  * ERR_CORRUPT, the index still works. */
 MUST_CHECK int index_store_switch(struct index_store *store);
-/* Count the files of the index and of its copy. */
+/* Add the file sizes of the index, and of any partial copy, to `usage` under their key ids. */
 void index_store_key_usage(const struct index_store *store, struct key_usage *usage);
 
 #endif /* CHATD_SEARCH_INDEX_STORE_H_ */

@@ -1,7 +1,8 @@
 /* chatd/search/indexer.c -- see indexer.h.
  *
- * All partitions are scanned at the same moments, so that their requests travel together and their
- * changes can share a transaction. Between those scans, an incomplete partition indexes history. */
+ * All partitions are scanned on the same schedule, so that their requests are batched and their
+ * changes can share a transaction. Between those scans, an incomplete partition backfills
+ * history. */
 #include "chatd/search/indexer.h"
 
 #include <stdlib.h>
@@ -10,20 +11,26 @@
 #include "raft/client/client.h"
 
 enum {
-    SCAN_INTERVAL_MS = 500, /* So a new message can be found within a second. */
-    BACKOFF_MS_MIN = 1000,  /* After a failed write: each retry reads and indexes a whole batch. */
-    LAG_MS_MAX = 5000,      /* It is longer than a handover, so results stay complete during one. */
-    VERIFY_MS = 5000,       /* How often a shared index is checked for having lost its progress. */
+    SCAN_INTERVAL_MS = 500, /* Short enough for a new message to be searchable within a second. */
+    /* The first delay after a failed write. Retries are costly, because each repeats a whole
+     * batch. */
+    BACKOFF_MS_MIN = 1000,
+    /* How long a partition counts as current after a scan. This exceeds the time to hand it over to
+     * another front-end, so that a handover does not mark results as incomplete. */
+    LAG_MS_MAX = 5000,
+    /* How often to check that a shared index still has the progress that was last written. */
+    VERIFY_MS = 5000,
 };
 
 struct partition {
     struct indexer *indexer;
     struct scanner scanner;
     bool acquired;
-    bool whole;       /* As of its last step. */
+    bool whole;       /* Whether the partition was fully indexed after its last step. */
     uint64_t scan_ms; /* When scan_changes is due. */
     uint64_t verify_ms;
-    uint64_t current_until_ms;     /* 0: it has not caught up since it started or failed. */
+    /* 0 if the partition has not caught up since startup or the last failure. */
+    uint64_t current_until_ms;
     uint64_t backoff_ms, retry_ms; /* If backoff_ms is not 0, the engine has failed. */
 };
 
@@ -59,7 +66,8 @@ static void update_whole(struct partition *partition)
         indexer->config.set_whole(indexer->config.arg, partition->whole);
 }
 
-/* Only the first failure of an outage is logged. */
+/* Handle an engine error by reacquiring the partition, backing off, or stopping for a rebuild. Only
+ * the first failure of an outage is logged. */
 static void engine_failed(struct partition *partition, int err)
 {
     struct indexer *indexer = partition->indexer;
@@ -82,7 +90,8 @@ static void engine_failed(struct partition *partition, int err)
     partition->current_until_ms = 0;
 }
 
-/* Make sure that the index is where the scanner thinks it is. */
+/* Acquire the partition if necessary. For a shared index, also check periodically that the stored
+ * progress still matches the scanner's. */
 static int prepare(struct task *task, struct partition *partition)
 {
     struct scanner *scanner = &partition->scanner;
@@ -107,7 +116,8 @@ static uint64_t until_next_scan(struct env *env)
     return SCAN_INTERVAL_MS - env_now_ms(env) % SCAN_INTERVAL_MS;
 }
 
-/* Returns whether more work is waiting. */
+/* Index a partition's new events if a scan is due, and then some history. Returns whether more work
+ * is waiting. */
 static bool step(struct task *task, struct partition *partition)
 {
     struct scanner *scanner = &partition->scanner;

@@ -11,7 +11,7 @@
 
 static const char DELIMITERS[] = "*`~";
 
-/* Bytes of the text. It is unset if end is 0. */
+/* A byte range of the text. It is unset if `end` is 0. */
 struct span {
     size_t at, end;
 };
@@ -21,7 +21,7 @@ struct pass {
     struct buf *out;
     struct span openers[sizeof(DELIMITERS) - 1];
     struct span bracket, url; /* The "[" and the "](" of a link that has not ended yet. */
-    unsigned parentheses;     /* Those that are open within url. */
+    unsigned parentheses;     /* The number of unclosed parentheses in the link's URL. */
 };
 
 static char char_at(const struct pass *pass, size_t at)
@@ -40,7 +40,7 @@ static void hide(struct pass *pass, struct span span)
     memset(pass->out->data + span.at, NORMALIZE_HIDDEN, span.end - span.at);
 }
 
-/* Take the run of delimiters that starts at `at`, and return its end. */
+/* Process the run of delimiters that starts at `at`, and return the offset after it. */
 static size_t take_run(struct pass *pass, size_t at, struct span *opener)
 {
     char delimiter = char_at(pass, at), before = at > 0 ? char_at(pass, at - 1) : ' ';

@@ -8,10 +8,11 @@
 
 #include "log/base/codec.h"
 
-/* Copy text to out, which is empty, with NORMALIZE_HIDDEN in place of each byte of markup. Offsets
- * therefore stay the same. Returns false, and leaves out empty, if there is no markup. With
- * `escapes`, a mark after a word joiner is text. The index ignores escapes, because its format is
- * fixed. */
+/* Copy `text` to the empty buffer `out`, replacing each byte of markup with NORMALIZE_HIDDEN so
+ * that offsets stay the same. Returns false, and leaves `out` empty, if there is no markup.
+ *
+ * With `escapes`, a delimiter that follows MARKDOWN_ESCAPE is literal text. Indexing passes false,
+ * because the terms stored in existing indexes must not change. */
 bool markup_hide(struct slice text, bool escapes, struct buf *out);
 
 #endif /* CHATD_SEARCH_MARKUP_H_ */

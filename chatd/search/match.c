@@ -27,7 +27,7 @@ uint64_t query_match_properties(const struct query *query, unsigned has, int64_t
 
 /* ---- phrases ---- */
 
-/* The latest terms of a text: as many as the longest phrase can have. */
+/* A ring buffer of the most recently read terms, large enough for the longest phrase. */
 struct window {
     struct term terms[QUERY_TERMS_MAX + 1];
     unsigned count; /* The number of terms read so far. */
@@ -53,7 +53,7 @@ static bool term_matches(const struct term *term, const struct term *wanted, boo
     return term_equals(term, wanted, prefix);
 }
 
-/* Whether the phrase ends with the latest term. If so, *mark is where it is. */
+/* Whether the window's latest terms match the phrase. If so, *mark is set to their byte range. */
 static bool phrase_ends(const struct query *query, struct query_phrase phrase,
                         struct window *window, struct query_highlight *mark)
 {
@@ -72,7 +72,7 @@ static bool phrase_ends(const struct query *query, struct query_phrase phrase,
     return true;
 }
 
-/* Insert a mark in order, and merge it with those that it overlaps. */
+/* Insert a highlight into the sorted list, and merge it with any that it overlaps. */
 static void mark_add(struct query_matches *found, struct query_highlight mark)
 {
     struct query_highlight *marks = found->marks;
@@ -92,7 +92,7 @@ static void mark_add(struct query_matches *found, struct query_highlight mark)
     found->marks_count = first + 1 + kept;
 }
 
-/* Return those of the phrases that text has. */
+/* `phrases` has a bit for each phrase condition to look for. Returns those that occur in `text`. */
 static uint64_t find_phrases(const struct query *query, uint64_t phrases, struct slice text,
                              struct query_matches *found)
 {
@@ -137,7 +137,8 @@ unsigned query_keys(const struct query *query, struct query_phrase phrase,
         if (!term->single || next == NULL || !next->single) continue;
         memcpy(key->term.text + term->len, next->text, next->len);
         key->term.len += next->len;
-        if (i + 2U == phrase.count) break; /* The pair includes the last term. */
+        /* This two-character key already covers the phrase's last term. */
+        if (i + 2U == phrase.count) break;
     }
     return count;
 }

@@ -18,8 +18,8 @@ struct query_highlight {
     uint32_t at, end;
 };
 struct query_matches {
-    struct query_highlight
-        marks[QUERY_HIGHLIGHTS_MAX]; /* The first ones, in order and without overlaps. */
+    /* The first matches, sorted, without overlaps. */
+    struct query_highlight marks[QUERY_HIGHLIGHTS_MAX];
     unsigned marks_count;
     unsigned times; /* How many matches there are in all. */
 };
@@ -30,7 +30,8 @@ bool query_allows(const struct query *query, uint64_t known, uint64_t met);
 
 /* Return the conditions of the kinds QUERY_HAS and QUERY_TIME that a message meets. */
 uint64_t query_match_properties(const struct query *query, unsigned has, int64_t time_ms);
-/* Return the phrases that text has. *found gets the places of those that are not negated. */
+/* Return a bit for each phrase condition that occurs in `text`. *found receives the highlights of
+ * the phrases that are not negated. */
 uint64_t query_match_text(const struct query *query, struct slice text,
                           struct query_matches *found);
 

@@ -1,12 +1,12 @@
 /* chatd/search/op_directory.c -- chat.find searches the titles of open groups, and user.find the
  * names of users.
  *
- * The directory (chatd/db/directory.h) has the entries of each word, ordered by title. A search
- * scans the entries of one query word, the longest that is not common, and filters them by the
- * other words. So a page costs about as much as it returns, and SCAN_COST_MAX entries at most.
+ * The directory (chatd/db/directory.h) lists entries by word, ordered by title. A search scans the
+ * entries of the longest query word that is not common, and filters them by the other words. The
+ * cost of a page is therefore roughly proportional to its size, and limited by SCAN_COST_MAX.
  *
- * Users whom the caller may not see (chatd/live/visibility.h) are left out. The cursor of such a
- * caller is encrypted, because it holds the name and id of the last user that was scanned. */
+ * Users whom the caller may not see (chatd/live/visibility.h) are left out. Such a caller gets an
+ * encrypted cursor, because a cursor holds the name and id of the last user that was scanned. */
 #include "chatd/accounts/login.h"
 #include "chatd/db/directory.h"
 #include "chatd/live/visibility.h"
@@ -18,23 +18,23 @@
 enum {
     FIND_PAGE_MAX = 100,
     FIND_PAGE_DEFAULT = 20,
-    QUERY_BYTES_MAX = 256, /* As long as a title. */
-    READ_ENTRIES = 200,    /* A word with more entries is common. */
+    QUERY_BYTES_MAX = 256, /* The maximum length of a title. */
+    READ_ENTRIES = 200,    /* Entries per read. A word with more than this counts as common. */
     READ_BYTES = 64 * 1024,
     SCAN_COST_MAX = 1000,
-    VISIBLE_COST =
-        5, /* Checking whether a user or group is visible costs as much as this many entries. */
+    VISIBLE_COST = 5, /* The cost of one visibility check, in scanned entries. */
     CANDIDATES_MAX = 4,
     CURSOR_BYTES_MAX = 640,
-    CURSOR_SEALED = '~', /* The first byte of an encrypted cursor. No directory key has it. */
+    /* The first byte of an encrypted cursor. No directory key starts with it. */
+    CURSOR_SEALED = '~',
 };
 
 struct search {
     struct rpc *rpc;
-    bool users;    /* It searches for users, not for groups. */
+    bool users;    /* True for user.find, and false for chat.find. */
     bool confined; /* Some users are hidden from the caller. */
     struct words words;
-    struct slice word; /* The one whose entries are scanned. */
+    struct slice word; /* The query word whose entries are scanned. */
     char prefix[DIRECTORY_KEY_BYTES];
     char after[DIRECTORY_KEY_BYTES]; /* The last key that was scanned, padded with zeroes. */
     size_t after_len;
@@ -55,7 +55,8 @@ static void set_position(struct search *search, struct slice key)
     search->after_len = KEY_IN(search->after, "", key).len;
 }
 
-/* The cluster's id is random, and known to all front-ends but to no client. */
+/* Cursors are encrypted with the cluster id, which is random, and known to all front-ends but to no
+ * client. */
 static struct slice cursor_key(struct task *task)
 {
     struct buf *key = task_buf(task);
@@ -76,7 +77,8 @@ static struct slice write_cursor(const struct search *search)
     return buf_bytes(text);
 }
 
-/* A confined caller gets to use only encrypted cursors, or they could probe for hidden names. */
+/* Returns false if the cursor is invalid. A caller with restricted visibility must pass an
+ * encrypted cursor, because forged plain ones could be used to probe for hidden names. */
 static bool read_cursor(struct search *search, struct slice from)
 {
     struct task *task = search->rpc->task;
@@ -139,7 +141,8 @@ static int read_first_entries(struct search *search, struct store_query *query)
         int err = read_entries(search, query);
         if (err != 0 || !query->more) return err;
     }
-    /* A later page stays with the word of the first. If all words are common, the longest wins. */
+    /* Later pages keep scanning the word that the cursor names. On the first page, all words are
+     * common at this point, so use the longest. */
     for (unsigned i = 0; i < count; i++) {
         struct slice prefix = directory_prefix(search->prefix, candidates[i]);
         if (search->after_len > prefix.len && memcmp(search->after, prefix.data, prefix.len) == 0)
@@ -227,7 +230,8 @@ static int write_matches(struct search *search)
     return err;
 }
 
-/* Only a whole username matches, so they cannot be listed. An email address never does. */
+/* Add the user with exactly this username to the reply. Prefixes do not match, so that usernames
+ * cannot be enumerated, and neither do email addresses. */
 static int write_by_username(struct search *search, struct slice typed)
 {
     struct task *task = search->rpc->task;
@@ -236,9 +240,10 @@ static int write_by_username(struct search *search, struct slice typed)
     struct item_view held, off, name;
     if (memchr(typed.data, '@', typed.len) != NULL || !login_typed(typed, bytes, &login)) return 0;
     int err = login_find(task, login, &user);
-    if (err != 0) return 0; /* The search by name stands, even if this partition is down. */
+    if (err != 0) return 0; /* Do not fail the search just because the username lookup failed. */
     struct slice stream = db_name(task, USER_STREAM, user);
-    err = db_get(task, stream, login, &held); /* A claim may outlast the login. */
+    /* Check that the user still has this login, because the lookup may be stale. */
+    err = db_get(task, stream, login, &held);
     if (err == 0) err = db_get(task, stream, slice_str(USER_OFF), &off);
     if (err == 0) err = db_get(task, stream, slice_str(USER_NAME), &name);
     if (err != 0 || held.version == 0 || off.version != 0 || name.value.len == 0) return err;
@@ -270,7 +275,8 @@ static int find(struct rpc *rpc, bool users)
     if (err == 0 && users && nobody && text.len > 0) err = write_by_username(search, text);
     if (err != 0) return err;
     out_array_end(rpc->reply);
-    /* Otherwise `more` would reveal whether a hidden user matches. */
+    /* With restricted visibility, a full page always reports `more`. Otherwise the flag would
+     * reveal whether a hidden user matches. */
     bool more = search->more || (search->confined && search->found == search->limit);
     if (more) out_key_string(rpc->reply, "next", write_cursor(search));
     out_key_bool(rpc->reply, "more", more);

@@ -1,9 +1,9 @@
 /* chatd/search/op_search.c -- find: full-text search in the messages of all the user's chats.
  *
- * The directory resolves the names in the query, and the user's list gives their chats. The index
- * of this front-end (chatd/search/index.h) then finds candidates, on another thread. The index may
- * lag by a moment, so each chat with hits is finally asked whether the user is still a member, what
- * they may read there, and whether the messages still exist. */
+ * The operation resolves the names in the query, reads the user's chat list, and gets hits from the
+ * index (chatd/search/index.h). Because the index may lag, the hits are then checked against the
+ * log store: the user must still be a member, be allowed to read that part of the history, and the
+ * message must still exist. */
 #include <stdlib.h>
 
 #include "chatd/db/directory.h"
@@ -15,12 +15,13 @@
 
 enum {
     LIMIT_DEFAULT = 20,
-    SEARCHES_MAX = 64,    /* On one worker at a time; 4 of them run. */
+    SEARCHES_MAX = 64,    /* The most searches that one worker has running or queued. */
     SEARCH_COST_KIB = 20, /* For the rate limit, a search counts as this many requests. */
     TIME_LIMIT_MS = 1000, /* After this, a search returns what it has found. */
     CHATS_PER_READ = 5000,
-    CHATS_MAX = 20 * CHATS_PER_READ, /* As many as chatd/live/person.h knows of a user. */
-    ZONE_MAX = 14 * 60,              /* Minutes; Kiribati. */
+    /* The same limit on a user's chats as in chatd/live/person.h. */
+    CHATS_MAX = 20 * CHATS_PER_READ,
+    ZONE_MAX = 14 * 60, /* The largest UTC offset in use, in minutes. */
     CURSOR_BYTES_MAX = 2 * 21 + CHAT_BYTES_MAX,
 };
 
@@ -95,7 +96,8 @@ static void add_user(struct search *search, unsigned name, struct slice user)
     memcpy(one->user, user.data, user.len);
 }
 
-/* A name stands for the user with that id, and for the users whose names have all its words. */
+/* Resolve a name in a filter. It matches the user with that id, and the users whose display names
+ * contain all its words. */
 static int resolve_name(struct rpc *rpc, struct search *search, unsigned name)
 {
     struct slice text = {search->query.names[name].text, search->query.names[name].len}, rows, user;
@@ -103,7 +105,8 @@ static int resolve_name(struct rpc *rpc, struct search *search, unsigned name)
     struct words words;
     add_user(search, name, slice_is_nocase(text, "me") ? rpc->user : text);
     directory_words(rpc->task->client, text, &words);
-    struct slice word = words.count > 0 ? words.at[0] : slice_str("-"); /* No name has that. */
+    /* "-" is a placeholder that matches no directory entry. */
+    struct slice word = words.count > 0 ? words.at[0] : slice_str("-");
     int err = db_list(rpc->task, slice_str(DIRECTORY_PEOPLE), directory_prefix(prefix, word),
                       SEARCH_NAMESAKES_MAX, &rows);
     struct directory_entry entry;
@@ -125,7 +128,7 @@ static int list_chats(struct rpc *rpc, struct buf *out)
     return scan->err;
 }
 
-/* For a search in one chat, the list entry is made from the membership in the chat itself. */
+/* For a search in one chat, build a one-entry chat list from the user's membership in that chat. */
 static int list_one_chat(struct rpc *rpc, struct slice chat, struct buf *out)
 {
     struct item_view item;
@@ -169,8 +172,9 @@ static int search_index(struct rpc *rpc, struct search *search)
     return err == 0 && rpc_session(rpc) == NULL ? ERR_CANCELED : err;
 }
 
-/* The hits decide `more` and `next`, so it is not enough to leave out those that the user may not
- * preview: the search must be repeated without their groups. */
+/* Search, including the groups that the user previews without being a member. If a hit is in a
+ * group that they may not preview, repeat the search without such groups. Just dropping the hit
+ * would leak it through `more` and `next`. */
 static int search_with_previews(struct rpc *rpc, struct search *search, struct previewed *previewed)
 {
     size_t own_bytes = search->chats.len;
@@ -196,9 +200,10 @@ static int search_with_previews(struct rpc *rpc, struct search *search, struct p
 /* A chat that has hits. */
 struct hit_chat {
     struct slice name;
-    bool previewed;       /* The user reads it without being a member. */
-    struct buf *seqs;     /* The seqs of its hits: u64 each, in ascending order. */
-    struct slice records; /* Those hits as they are now; empty if the user is not a member. */
+    bool previewed;   /* The user reads this chat without being a member. */
+    struct buf *seqs; /* The seqs of its hits: u64 each, in ascending order. */
+    /* The current records of the hits. Empty if the user has no access to the chat. */
+    struct slice records;
     seq_t first_visible;
 };
 
@@ -222,7 +227,7 @@ static int seq_order(const void *a, const void *b)
     return (one > other) - (one < other);
 }
 
-/* Run the queries in parallel. One that finds no chat or no membership just has no rows. */
+/* Run the queries in parallel. A missing chat or membership is not an error, and gives no rows. */
 static int query_chats(struct task *task, struct store_query queries[], size_t count)
 {
     int errs[2 * (SEARCH_HITS_MAX + 1)];
@@ -246,7 +251,7 @@ static int read_hits(struct rpc *rpc, struct hit_chats *chats)
                                  .checks = &member,
                                  .checks_count = 1,
                                  .picks = buf_bytes(chat->seqs),
-                                 .hot_only = true, /* A stub says whether it is deleted. */
+                                 .hot_only = true, /* Stubs of cold records show deletions too. */
                                  .limit_count = SEARCH_HITS_MAX,
                                  .limit_bytes = SERVER_FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX};
         if (chat->previewed) preview_require(rpc->task, rpc->user, &queries[i][1]);

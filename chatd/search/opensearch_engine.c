@@ -16,8 +16,10 @@ enum {
     BATCH_BYTES = 512 * 1024,
     BACKOFF_MS_MAX = 8000,
     LOOKUP_MS = 10000,
-    TRIM_CHATS_MAX = 200,   /* Each takes three of the 1,024 clauses that a query may have. */
-    TRIM_DOCUMENTS = 10000, /* Per request, so that it ends within its time limit. */
+    /* Chats per delete request. Each takes three of the 1,024 clauses that a query may have. */
+    TRIM_CHATS_MAX = 200,
+    /* Documents per delete request, so that the request ends within its time limit. */
+    TRIM_DOCUMENTS = 10000,
     CHAT_HASH_BYTES = 12,
     CHAT_KEY_TEXT_BYTES = 2 * CHAT_HASH_BYTES + 1,
 };
@@ -26,9 +28,10 @@ _Static_assert((int)OPENSEARCH_ERROR_BYTES == (int)ENGINE_ERROR_BYTES, "they sha
 #define WORDS \
     "{\"type\":\"text\",\"analyzer\":\"whitespace\",\"index_options\":\"docs\",\"norms\":false}"
 
-/* The index is sorted like the results, so a search for common words stops early. An explicit
- * refresh interval also applies while nobody searches. max_terms_count covers all chats of a user.
- * The lease period limits how long an absent replica keeps deleted text on the primary's disk. */
+/* The settings and mappings of an index. It is sorted like the results, so a search for common
+ * words stops early. The refresh interval is explicit, because by default an idle shard stops
+ * refreshing. max_terms_count allows a filter on all of a user's chats. The lease period limits how
+ * long an offline replica keeps deleted text on the primary's disk. */
 static const char DEFINITION[] =
     "{\"settings\":{\"index\":{\"refresh_interval\":\"500ms\",\"max_terms_count\":131072,"
     "\"sort.field\":[\"ts\",\"chat\",\"seq\"],\"sort.order\":[\"desc\",\"asc\",\"desc\"],"
@@ -44,7 +47,8 @@ static struct opensearch_engine *engine_of(struct engine *engine)
     return CONTAINER_OF(engine, struct opensearch_engine, engine);
 }
 
-/* OpenSearch does not know the cluster's random id, so this does not reveal an encrypted chat. */
+/* Derive a chat's document id by hashing its name with the random cluster id. OpenSearch does not
+ * know the cluster id, so it cannot tell which encrypted chat a document belongs to. */
 static void chat_key(const struct opensearch_engine *index, struct slice chat,
                      char out[CHAT_KEY_TEXT_BYTES])
 {
@@ -70,7 +74,8 @@ static const char *alias_of(const struct opensearch_engine *index, struct task *
 
 /* ---- reading progress ---- */
 
-/* *source is NULL if the document does not exist. */
+/* Get a document's _source from an _mget response. *source is NULL if the document does not
+ * exist. */
 static int source_of(const struct opensearch *client, const json_t *response, size_t position,
                      const json_t **source)
 {
@@ -80,7 +85,8 @@ static int source_of(const struct opensearch *client, const json_t *response, si
     return opensearch_error(200, json_object_get(document, "error"), client->error);
 }
 
-/* Get the partition's document, followed by those in more_ids. This needs no refresh. */
+/* Build an _mget request for the partition's progress document, followed by those in more_ids.
+ * Unlike a search, _mget sees writes that have not been refreshed yet. */
 static struct opensearch_request get_request(struct task *task, const char *name, part_t part,
                                              const char *more_ids)
 {
@@ -94,7 +100,8 @@ static struct opensearch_request get_request(struct task *task, const char *name
         .read_only = true};
 }
 
-/* Every partition has a document from the start, so a missing one means that data was lost. */
+/* Read a partition's progress document. It is created with the index, so if it is missing, data was
+ * lost and the result is ERR_CORRUPT. */
 static int get_progress(const struct opensearch *client, struct task *task,
                         struct opensearch_request request, struct index_progress *out,
                         json_t **response)
@@ -120,7 +127,8 @@ int opensearch_index_probe(const struct opensearch *client, struct task *task, c
     return get_progress(client, task, request, &progress, &response);
 }
 
-/* Two writers that take over at the same moment may miss each other's alias. */
+/* Returns ERR_RESET if the partition has several write aliases. Two front-ends that acquire it at
+ * the same moment may each fail to remove the other's alias. */
 static int check_sole_writer(const struct opensearch_engine *index, struct task *task, part_t part)
 {
     struct opensearch_request request = {
@@ -216,8 +224,9 @@ static void put_content(struct buf *out, struct slice chat, const struct message
     buf_free(&text);
 }
 
-/* An edit without its message only removes the old text. Its version leaves room for the new one.
- */
+/* Append the bulk action for a change. A deletion, or an edit whose original message is not in the
+ * batch, writes a tombstone without text. Such an edit has version 2 * seq instead of 2 * seq + 1,
+ * so that the complete edited message can still replace the tombstone. */
 static void put_message(struct buf *out, struct slice chat, const char *key,
                         const struct message_change *change)
 {
@@ -230,7 +239,8 @@ static void put_message(struct buf *out, struct slice chat, const char *key,
     buf_str(out, "}\n");
 }
 
-/* A chat stays anonymous until it has a message that is not encrypted. */
+/* Append the bulk action that updates a chat's document. The chat's name and title are left out
+ * until it has an unencrypted message. */
 static void put_chat(struct buf *out, const struct batch_chat *chat, const char *key,
                      const struct chat_changes *changes)
 {
@@ -260,7 +270,8 @@ static void put_progress(struct buf *out, unsigned part, struct index_progress p
 
 /* ---- writing ---- */
 
-/* A delete by query sees only what has been refreshed. */
+/* Delete the documents that match any of the clauses. Each round refreshes first, because
+ * _delete_by_query sees only refreshed documents. */
 static int delete_matching(const struct opensearch_engine *index, struct task *task, part_t part,
                            struct slice clauses)
 {
@@ -310,7 +321,8 @@ static int delete_expired(const struct opensearch_engine *index, struct task *ta
     return err;
 }
 
-/* A bulk request is not atomic, so progress follows the messages in a request of its own. */
+/* Write the messages, and then the chats' progress. A bulk request is not atomic, so the progress
+ * goes in a separate, later request. */
 static int write_chats(const struct opensearch_engine *index, struct task *task, const char *target,
                        const struct index_batch *batch)
 {
@@ -349,7 +361,8 @@ static int write_batch(struct engine *engine, struct task *task, struct index_ba
     if (err == 0 && batch->progress.entry != 0) {
         struct buf *action = task_buf(task);
         put_progress(action, batch->part, batch->progress);
-        /* After a build or an outage, results must be complete as soon as they say so. */
+        /* Refresh after a build or an outage, so that everything is searchable before the partition
+         * is reported as complete. */
         if (batch->progress.complete && !writer->refreshed)
             target = task_format(task, "%s&refresh=true", target).data;
         err = bulk_send(&index->client, task, target, action);

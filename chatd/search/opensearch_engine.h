@@ -1,8 +1,9 @@
-/* chatd/search/opensearch_engine.h -- one OpenSearch index as an engine.
+/* chatd/search/opensearch_engine.h -- implements engine.h for one OpenSearch index.
  *
- * Two things keep a late write from bringing anything back. A partition's writer uses an alias of
- * its own, which the next writer removes. And each message has an external version, which a deleted
- * message keeps as a document without text, so index.gc_deletes does not matter.
+ * Two mechanisms keep a delayed write from restoring deleted or edited text. First, a partition's
+ * writer uses its own alias, which the next writer removes to fence it off. Second, each message
+ * has an external version. A deleted message stays as a tombstone without text, so its version is
+ * not forgotten after index.gc_deletes.
  *
  * Thread: the indexer's loop. Errors: as engine.h. Format: log/FORMAT.md, "Search". */
 #ifndef CHATD_SEARCH_OPENSEARCH_ENGINE_H_
@@ -12,8 +13,8 @@
 #include "chatd/search/engine.h"
 
 enum {
-    OPENSEARCH_FORMAT =
-        1, /* The version of the mappings and terms. It is hashed into index names. */
+    /* The version of the mappings and terms. It is hashed into index names. */
+    OPENSEARCH_FORMAT = 1,
     OPENSEARCH_NAME_BYTES = OPENSEARCH_PREFIX_BYTES_MAX + 32,
 };
 
@@ -21,22 +22,22 @@ struct opensearch_engine {
     struct engine engine;
     struct opensearch client;
     char name[OPENSEARCH_NAME_BYTES];
-    uint64_t cluster; /* Private, as is the next. */
+    uint64_t cluster; /* `cluster` and `writers` are private. */
     struct opensearch_writer {
-        uint64_t alias; /* The random part of its name. */
+        uint64_t alias; /* The random suffix of the write alias. */
         struct index_progress stored;
-        bool refreshed; /* It has made the complete partition visible to searches. */
+        bool refreshed; /* The index has been refreshed since the partition became complete. */
     } writers[PARTITIONS_MAX];
 };
 
-/* client and name are copied. */
+/* Initialize the engine for the index `name`. `client` and `name` are copied. */
 void opensearch_engine_init(struct opensearch_engine *engine, const struct opensearch *client,
                             const char *name, uint64_t cluster);
 
 /* Create an empty index. */
 MUST_CHECK int opensearch_index_create(const struct opensearch *client, struct task *task,
                                        const char *name, unsigned partitions_count);
-/* Check that an index responds. ERR_CORRUPT: it was deleted or emptied. */
+/* Check that an index responds. Returns ERR_CORRUPT if it was deleted or emptied. */
 MUST_CHECK int opensearch_index_probe(const struct opensearch *client, struct task *task,
                                       const char *name, uint32_t limit_ms);
 

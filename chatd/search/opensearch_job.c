@@ -14,49 +14,58 @@
 
 enum {
     TICK_MS = 1000,
-    SETTLE_MS = 900, /* A new member hears of the others before it takes any work. */
+    /* A new front-end waits this long to learn of the others before it takes any work. */
+    SETTLE_MS = 900,
     PROBE_MS = 5000,
     CREATE_RETRY_MS = 5000,
-    HANDOVER_MS = 5000, /* A replaced index stays this long, until all have left it. */
-    UNUSED_MS = 10000,  /* Longer than a new leader takes to learn of all sessions. */
+    /* A replaced index is kept this long, so that all front-ends can switch to the new one. */
+    HANDOVER_MS = 5000,
+    /* How long an index must be unused before it is deleted. This is longer than a newly elected
+     * leader takes to learn of all front-ends' sessions. */
+    UNUSED_MS = 10000,
     CLEANUP_MS = 60000,
-    PURGE_MS = 6 * 3600 * 1000,    /* How often the words of deleted messages leave the disk. */
+    /* How often OpenSearch is told to purge deleted text from its files. */
+    PURGE_MS = 6 * 3600 * 1000,
     SUFFIX_BYTES = 1 + 16 + 1 + 8, /* An index is named PREFIX-<hash>-<random>. */
-    /* Skills: work goes to the members that have both, if there are any. */
+    /* Flags that a front-end advertises: it uses OpenSearch, and it can reach it. Work is assigned
+     * to the front-ends that have both, if there are any. */
     SKILL_ACTIVE = 1,
     SKILL_REACHES = 2,
 };
 
 enum { SERVING, BUILDING, SLOTS };
 
-/* The attribute SEARCH_INDEXES. */
+/* The indexes in use, as stored in the attribute SEARCH_INDEXES. */
 struct catalog {
-    char names[SLOTS][OPENSEARCH_NAME_BYTES]; /* Empty: there is none. */
-    int request; /* The rebuild request that the newer one was created for. */
+    char names[SLOTS][OPENSEARCH_NAME_BYTES]; /* Empty if the slot has no index. */
+    int request; /* The rebuild request that the newest index was created for. */
     int64_t purged_ms;
     uint64_t version;
 };
 
 struct shared_index {
     struct opensearch_engine engine;
-    struct indexer *indexer; /* NULL: this entry is free. */
+    struct indexer *indexer; /* NULL if this entry is free. */
 };
 
 struct opensearch_job {
     struct opensearch_job_config config;
     struct outgoing *outgoing;
     struct opensearch client;
-    char error[OPENSEARCH_ERROR_BYTES];   /* The client's. */
+    char error[OPENSEARCH_ERROR_BYTES];   /* The error buffer of `client`. */
     char failure[OPENSEARCH_ERROR_BYTES]; /* Why the last tick failed, or empty. */
     char create_error[OPENSEARCH_ERROR_BYTES], cleanup_error[OPENSEARCH_ERROR_BYTES];
     uint64_t cluster;
     unsigned partitions_count;
-    char family[OPENSEARCH_NAME_BYTES - 9]; /* PREFIX-<hash>: how this cluster's indexes begin. */
+    /* PREFIX-<hash>, the start of all this cluster's index names. */
+    char family[OPENSEARCH_NAME_BYTES - 9];
     char stream[sizeof(SEARCH_JOBS_STREAM) + OPENSEARCH_NAME_BYTES];
     struct assignment *assignment;
     struct catalog catalog;
-    struct shared_index indexes[SLOTS];   /* In any order. */
-    char leftover[OPENSEARCH_NAME_BYTES]; /* An index of another cluster, or empty. */
+    struct shared_index indexes[SLOTS]; /* Matched to the catalog by name, not by slot. */
+    /* An index with this prefix but another hash, such as one from before a restore. May be
+     * empty. */
+    char leftover[OPENSEARCH_NAME_BYTES];
     bool active, whole;
     uint64_t settled_ms, create_ms, cleanup_ms, used_ms;
 };
@@ -102,7 +111,8 @@ static int catalog_read(struct task *task, struct opensearch_job *job)
     return 0;
 }
 
-/* If another front-end has changed the catalog meanwhile, its change stands. */
+/* Store the catalog, and read it back. If another front-end has changed it in the meantime, that
+ * change wins, and the result is still 0. */
 static int catalog_write(struct task *task, struct opensearch_job *job, const struct catalog *next)
 {
     struct slice key = db_name(task, SEARCH_INDEXES, slice_str(job->family));
@@ -131,7 +141,7 @@ static bool in_catalog(const struct opensearch_job *job, const char *name)
            strcmp(name, job->catalog.names[BUILDING]) == 0;
 }
 
-/* ---- who has what ---- */
+/* ---- which partitions are up to date ---- */
 
 static const struct indexer *indexer_of(const struct opensearch_job *job, int slot)
 {
@@ -141,7 +151,8 @@ static const struct indexer *indexer_of(const struct opensearch_job *job, int sl
     return NULL;
 }
 
-/* A set of partitions is a string. Each letter is 'a' plus four bits. */
+/* A set of partitions is encoded as a string. Letter i is 'a' plus a bit mask of partitions 4i to
+ * 4i + 3. */
 void opensearch_job_report(const struct opensearch_job *job, json_t *report)
 {
     if (!job->active || job->assignment == NULL) return;
@@ -163,7 +174,8 @@ void opensearch_job_report(const struct opensearch_job *job, json_t *report)
         json_object_set_new(report, "leftover", json_string(job->leftover));
 }
 
-/* The partitions that another front-end has up to date. Empty: it does not use this index. */
+/* The encoded set of partitions that another front-end reports as up to date. It is empty if that
+ * front-end does not use this index. */
 static struct slice peer_partitions(const struct opensearch_job *job, const json_t *peer, int slot)
 {
     uint64_t member = (uint64_t)json_integer_value(json_object_get(peer, "member"));
@@ -199,9 +211,9 @@ static int delete_index(struct task *task, struct opensearch_job *job, const cha
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
-/* Delete this cluster's indexes that the catalog does not name. That is read after the list, so an
- * index that has just come into use is safe. Another cluster's index may still be in use, for
- * example if this cluster is a test of a backup. */
+/* Delete this cluster's indexes that are not in the catalog. The catalog is read after the list of
+ * indexes, so that one that has just come into use is not deleted. Another cluster's index is only
+ * reported, because it may still be in use, for example if this cluster is a trial restore. */
 static int delete_replaced(struct task *task, struct opensearch_job *job)
 {
     const char *prefix = job->config.prefix;
@@ -228,7 +240,8 @@ static int delete_replaced(struct task *task, struct opensearch_job *job)
     return err;
 }
 
-/* A merge drops deleted documents only once a flush has committed their deletion. */
+/* Every PURGE_MS, have OpenSearch rewrite the segments that contain deleted documents. The flush
+ * comes first, because a merge drops only deletions that have been committed. */
 static int purge(struct task *task, struct opensearch_job *job)
 {
     static const char *const STEPS[] = {
@@ -276,7 +289,8 @@ static void create_index(struct task *task, struct opensearch_job *job, int slot
         diag_info(job->config.diag, "search", "building a new index index=%s", next.names[slot]);
 }
 
-/* probes: the result of probing each index. */
+/* Create, promote and delete indexes as needed. `probes` has the result of opensearch_index_probe
+ * for each slot. */
 static int coordinate(struct task *task, struct opensearch_job *job, const json_t *peers,
                       const int probes[SLOTS])
 {
@@ -318,8 +332,8 @@ static int retire(struct task *task, struct opensearch_job *job, const json_t *p
 
 /* ---- every front-end ---- */
 
-/* Run an indexer for each index of the catalog. Deleting a damaged one makes the coordinator
- * replace it; if that fails, the new indexer finds the damage again. */
+/* Start and stop indexers to match the catalog. A damaged index is deleted, which makes the
+ * coordinator replace it. If the deletion fails, the next indexer detects the damage again. */
 static void update_indexers(struct task *task, struct opensearch_job *job)
 {
     for (struct shared_index *index = job->indexes; index < job->indexes + SLOTS; index++) {
@@ -331,7 +345,8 @@ static void update_indexers(struct task *task, struct opensearch_job *job)
     for (int slot = 0; slot < SLOTS && job->active && !task->scheduler->stopped; slot++) {
         if (!has_index(job, slot) || indexer_of(job, slot) != NULL) continue;
         struct shared_index *index = &job->indexes[job->indexes[0].indexer != NULL];
-        /* As JSON, a batch takes several times its size. */
+        /* The budget is reduced because a batch is several times larger once it is encoded as
+         * JSON. */
         struct indexer_config config = {.engine = &index->engine.engine,
                                         .diag = job->config.diag,
                                         .counters = job->config.counters,

@@ -25,7 +25,7 @@ struct opensearch_job_config {
     struct opensearch_servers *servers;
     const char *prefix;
     size_t memory_bytes;
-    /* Says which index to search, or "" for none, and whether it is complete. */
+    /* Called with the name of the index to search ("" for none), and whether it is complete. */
     void (*set_index)(void *arg, const char *name, bool whole);
     void *arg;
 };
@@ -39,7 +39,8 @@ void opensearch_job_stop(struct opensearch_job *job);
 void opensearch_job_destroy(struct opensearch_job *job); /* After the task has ended. */
 
 struct engine_status opensearch_job_status(const struct opensearch_job *job);
-/* Add what the other front-ends need to know to the payload of this one's session. */
+/* Add this front-end's up-to-date partitions to its status report, which the other front-ends
+ * read. */
 void opensearch_job_report(const struct opensearch_job *job, json_t *report);
 
 #endif /* CHATD_SEARCH_OPENSEARCH_JOB_H_ */

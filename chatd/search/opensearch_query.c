@@ -4,7 +4,7 @@
  * and requires the words, but word order, punctuation and negated words are left to search_offer.
  *
  * A user may be in thousands of chats, so a chat's own document is read only if its title may match
- * in:, or if it has a candidate from before the user joined. */
+ * an `in:` filter, or if the chat has a candidate from before the user joined. */
 #include "chatd/search/opensearch_query.h"
 
 #include <inttypes.h>
@@ -18,16 +18,17 @@
 enum {
     REQUEST_MS = OPENSEARCH_SEARCH_MS,
     PAGE_MAX = 512, /* Far below index.max_result_window. */
-    /* A query may have 1,024 clauses. Its words and filters take up to 600, and these 3 each. */
+    /* The most chats whose hidden history is excluded in the query itself. Each takes 3 of the
+     * 1,024 clauses that OpenSearch allows, and words and filters take up to 600. */
     EXCLUSIONS_MAX = 100,
 };
 
 struct chat {
     struct slice name;
     seq_t first;   /* The first message that the user may read. */
-    uint64_t met;  /* The in: conditions that it meets. */
+    uint64_t met;  /* A bit for each `in:` condition that the chat meets. */
     bool checked;  /* `first` takes the chat's history setting into account. */
-    bool selected; /* For put_selected. */
+    bool selected; /* The next put_selected call includes this chat. */
 };
 
 struct run {
@@ -38,7 +39,7 @@ struct run {
     struct chat *chats; /* Sorted by name. */
     size_t chats_count;
     struct slice response;
-    json_t *tree, *hits;          /* That response, parsed. */
+    json_t *tree, *hits;          /* The parsed response, and its array of hits. */
     struct search_position after; /* The last candidate so far, unless chat_len is 0. */
     bool partial;                 /* Some shards did not answer. */
     bool done;
@@ -57,7 +58,7 @@ static struct chat *find_chat(const struct run *run, struct slice name)
 
 /* ---- the query ---- */
 
-/* occurrence is "filter" for AND, "should" for OR, or "must_not". */
+/* Open a bool query. `occurrence` is "filter" for AND, "should" for OR, or "must_not". */
 static void begin_bool(struct buf *out, const char *occurrence)
 {
     out_object(out);
@@ -70,7 +71,7 @@ static void begin_terms(struct buf *out, const char *field)
     buf_printf(out, "\"terms\":{\"%s\":[", field);
 }
 
-/* Ends either of those. */
+/* Close the query that begin_bool or begin_terms opened. */
 static void end_list(struct buf *out)
 {
     buf_str(out, "]}}");
@@ -105,7 +106,8 @@ static void put_selected(const struct run *run, struct buf *out, const char *fie
 static void put_key(struct buf *out, const char *field, const struct query_key *key)
 {
     unsigned count = term_variants_count(&key->term);
-    bool listed = count > 1 && !key->prefix; /* A list counts as only one clause. */
+    /* A terms query counts only once toward the clause limit. */
+    bool listed = count > 1 && !key->prefix;
     if (listed)
         begin_terms(out, field);
     else
@@ -169,8 +171,9 @@ static void put_condition(const struct run *run, struct buf *out, int number)
     }
 }
 
-/* Having a phrase's words does not mean having the phrase, so a negated one excludes nothing here.
- */
+/* Append a clause to the query. A clause with a negated phrase is left to search_offer, because the
+ * index has no word positions, and would also exclude messages that have the words in another
+ * order. */
 static void put_clause(const struct run *run, struct buf *out, uint64_t clause)
 {
     const struct query *query = &run->search->query;
@@ -186,7 +189,8 @@ static void put_clause(const struct run *run, struct buf *out, uint64_t clause)
     end_list(out);
 }
 
-/* The user's chats, without the history that is known to be hidden from them. */
+/* Restrict the query to the user's chats, excluding the history that is known to be hidden from
+ * them. */
 static void put_scope(const struct run *run, struct buf *out)
 {
     const struct query *query = &run->search->query;
@@ -231,7 +235,7 @@ static void put_message_query(const struct run *run, struct buf *out)
 
 /* ---- requests ---- */
 
-/* On another thread. */
+/* Runs on the thread pool. */
 static void parse_response(void *arg)
 {
     struct run *run = arg;
@@ -242,7 +246,8 @@ static void parse_response(void *arg)
     run->search->cpu_ns += env_uv_thread_cpu_ns() - before_ns;
 }
 
-/* Set run->hits. *size shrinks until the response fits. */
+/* Send a search for *size hits, and set run->hits. If the response is too large, reduce *size and
+ * retry. */
 static int fetch(struct run *run, struct slice body, unsigned *size)
 {
     const struct task_block *mark = task_mark(run->task);
@@ -273,7 +278,8 @@ static const json_t *source_at(const struct run *run, size_t position)
     return json_object_get(json_array_get(run->hits, position), "_source");
 }
 
-/* Read the documents of the selected chats. filter narrows them further, unless it is empty. */
+/* Read the titles and history settings of the selected chats. `filter` is an additional query that
+ * they must match, or empty. */
 static int read_chats(struct run *run, struct slice filter)
 {
     struct buf *body = task_buf(run->task);
@@ -305,7 +311,8 @@ static int read_chats(struct run *run, struct slice filter)
     }
 }
 
-/* The first word of each in: narrows the chats enough. */
+/* Find the chats whose titles match the `in:` filters. OpenSearch filters by the first word of
+ * each, and read_chats checks the whole title. */
 static int match_titles(struct run *run)
 {
     const struct query *query = &run->search->query;
@@ -345,7 +352,7 @@ static int check_history(struct run *run)
     return err;
 }
 
-/* On another thread. */
+/* Pass the current page of hits to search_offer. Runs on the thread pool. */
 static void offer_candidates(void *arg)
 {
     struct run *run = arg;
@@ -413,7 +420,8 @@ int opensearch_search(const struct opensearch *client, struct task *task, const 
     list_chats(&run);
     int err = run.chats_count > 0 ? match_titles(&run) : 0;
     if (err == 0 && run.chats_count > 0) err = read_candidates(&run);
-    /* An index that was just emptied also finds nothing. */
+    /* Before reporting no hits as a complete result, check that the index has not just been
+     * emptied. */
     if (err == 0 && search->hits_count == 0)
         err = opensearch_index_probe(client, task, index, REQUEST_MS);
     search_end(search, err == 0 && !run.partial);

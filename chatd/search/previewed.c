@@ -5,7 +5,8 @@
 
 enum { CHECKS_PER_ROUND = 4 * DB_PARALLEL_MAX };
 
-/* The chat list and the groups are both sorted, so *own only moves forward. */
+/* Whether the chat list *own shows membership in `group`. The list is consumed as it is read, so
+ * groups must be passed in sorted order. */
 static bool is_member(struct slice *own, struct slice group)
 {
     struct slice rest = *own, key = KEY(USER_CHAT, group);

@@ -1,14 +1,14 @@
 /* chatd/search/query.c -- see query.h.
  *
- * The syntax is read through normalize_syntax_take, so that the quotes of phones, full-width
- * characters and the invisible marks of right-to-left text work like plain ASCII. */
+ * Input is read through normalize_syntax_take, so that smart quotes and full-width characters work
+ * like their ASCII forms, and the invisible marks in right-to-left text are ignored. */
 #include "chatd/search/query.h"
 
 #include <stdio.h>
 
 #include "log/base/bytes.h"
 
-enum { KEYWORD_BYTES = 12 }; /* Enough for a date, or for a value of has:. */
+enum { KEYWORD_BYTES = 12 }; /* Enough for a date, or for the value of a `has:` filter. */
 
 const char *const QUERY_CONTENTS[3] = {"link", "file", "image"};
 
@@ -34,7 +34,7 @@ static bool take(struct slice *text, uint32_t c)
     return peek(*text) == c && normalize_syntax_take(text) == c;
 }
 
-/* The same for a lowercase keyword, ignoring case. */
+/* Remove `keyword`, which is lowercase, from the front of *text if it is there, ignoring case. */
 static bool take_keyword(struct slice *text, const char *keyword)
 {
     struct slice rest = *text;
@@ -64,7 +64,8 @@ static struct token take_token(struct slice *text)
     }
 }
 
-/* The token as ASCII, borrowed from out. It is empty if the token is too long, or is not ASCII. */
+/* Convert the token to ASCII in `out`. Returns an empty slice if it is too long or has no ASCII
+ * form. */
 static struct slice token_ascii(struct token token, char out[KEYWORD_BYTES])
 {
     size_t len = 0;
@@ -77,7 +78,7 @@ static struct slice token_ascii(struct token token, char out[KEYWORD_BYTES])
 
 /* ---- dates ---- */
 
-/* Days from 1970 to the first of a Gregorian month. month may exceed 12. */
+/* Days from 1970-01-01 to the first day of a month. `month` may exceed 12. */
 static int64_t days_to(int64_t year, int64_t month)
 {
     year += (month - 1) / 12;
@@ -86,7 +87,8 @@ static int64_t days_to(int64_t year, int64_t month)
     return 365 * y + y / 4 - y / 100 + y / 400 + (153 * m + 2) / 5 - 719468;
 }
 
-/* 2026, 2026-03, 2026-3-17 or 17.3.2026: when it begins and ends. False: it is none of these. */
+/* Parse a year, month or day (2026, 2026-03, 2026-3-17 or 17.3.2026) into a time range. Returns
+ * false for anything else. */
 static bool period_parse(struct slice text, int zone_min, struct query_period *out)
 {
     char copy[12] = "", rest = 0;
@@ -105,7 +107,8 @@ static bool period_parse(struct slice text, int zone_min, struct query_period *o
     int64_t to = count == 1   ? days_to(year + 1, 1)
                  : count == 2 ? days_to(year, month + 1)
                               : from + 1;
-    if (count > 2 && from >= days_to(year, month + 1)) return false; /* 30 February. */
+    /* Reject dates such as February 30. */
+    if (count > 2 && from >= days_to(year, month + 1)) return false;
     out->from_ms = (from * 1440 - zone_min) * 60000;
     out->to_ms = (to * 1440 - zone_min) * 60000;
     return true;
@@ -150,13 +153,13 @@ static void add_phrase(struct parser *parser, struct token token)
         query->terms[query->terms_count++] = term;
         phrase.begins = token.starred && !term.single && (term.own_affixes & AFFIXES_AFTER) == 0;
     }
-    if (phrase.count == 0) return; /* It is only punctuation. */
+    if (phrase.count == 0) return; /* The token is only punctuation. */
     if (__builtin_popcountll(query->of_kind[QUERY_PHRASE]) == QUERY_PHRASES_MAX)
         parser->err = ERR_TOO_BIG;
     add_condition(parser, (struct query_condition){QUERY_PHRASE, .phrase = phrase});
 }
 
-/* This and the next three return false if the value is not valid for the filter. */
+/* add_name, add_has, add_is and add_date return false if the value is not valid for the filter. */
 static bool add_name(struct parser *parser, enum query_kind kind, struct slice value)
 {
     struct query *query = parser->query;
@@ -198,7 +201,8 @@ static bool add_date(struct parser *parser, enum filter filter, struct slice val
         !period_parse(value, parser->zone_min, &period))
         return false;
     if (filter != ON) {
-        /* The opposite of an open-ended period is another period, which can bound the search. */
+        /* Turn a negated `before:` or `after:` into the opposite range, which narrow_times can
+         * use. */
         int64_t limit_ms = filter == BEFORE ? period.from_ms : period.to_ms;
         period = (filter == BEFORE) != parser->negated ? (struct query_period){INT64_MIN, limit_ms}
                                                        : (struct query_period){limit_ms, INT64_MAX};
@@ -233,7 +237,8 @@ static void take_condition(struct parser *parser, struct slice *text)
 {
     char ascii[KEYWORD_BYTES];
     struct slice rest = *text;
-    parser->negated = take(&rest, '-') && peek(rest) != '-'; /* --force is a word. */
+    /* In "--force", the dash is not a negation. */
+    parser->negated = take(&rest, '-') && peek(rest) != '-';
     if (parser->negated) *text = rest;
     if (take_filter(parser, text)) return;
     struct token token = take_token(text);
@@ -246,7 +251,8 @@ static void take_condition(struct parser *parser, struct slice *text)
 
 /* ---- clauses ---- */
 
-/* A message has one author and one chat, so `from:anna from:bob` can only mean either of them. */
+/* Join all filters of one kind with OR. A message has one author and one chat, so `from:anna
+ * from:bob` can only mean either of them. */
 static void merge_clauses(struct query *query, enum query_kind kind)
 {
     uint64_t mergeable = query->of_kind[kind] & ~query->negated, merged = 0;
@@ -261,7 +267,8 @@ static void merge_clauses(struct query *query, enum query_kind kind)
     query->clauses_count = count;
 }
 
-/* A clause that consists of periods limits the times that have to be searched. */
+/* If the clause consists only of date filters, narrow the query's overall time range to cover
+ * them. */
 static void narrow_times(struct query *query, uint64_t clause)
 {
     struct query_period all = {INT64_MAX, INT64_MIN};

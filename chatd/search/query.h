@@ -16,23 +16,25 @@
 
 enum {
     QUERY_TEXT_BYTES_MAX = 1024,
-    QUERY_TERMS_MAX = 255, /* In all phrases. A Thai sentence has a term for each letter. */
+    /* The total for all phrases. It is large because Thai text has a term for each letter. */
+    QUERY_TERMS_MAX = 255,
     QUERY_PHRASES_MAX = 32,
-    QUERY_NAMES_MAX = 8,        /* Of from: and in: together. */
+    QUERY_NAMES_MAX = 8,        /* The total of `from:` and `in:` filters. */
     QUERY_CONDITIONS_MAX = 64,  /* A set of conditions is a uint64_t with a bit for each. */
-    QUERY_NAME_BYTES_MAX = 255, /* Longer ones are cut. */
+    QUERY_NAME_BYTES_MAX = 255, /* Longer names are truncated. */
 };
 
-enum { QUERY_LINK = 1, QUERY_FILE = 2, QUERY_IMAGE = 4 }; /* What a message may have. */
-extern const char *const QUERY_CONTENTS[3];               /* The names of those bits. */
+enum { QUERY_LINK = 1, QUERY_FILE = 2, QUERY_IMAGE = 4 }; /* Content flags for the `has:` filter. */
+extern const char *const QUERY_CONTENTS[3];               /* The flags' names, in bit order. */
 
-enum { QUERY_REPLY = 8 }; /* is:thread. It is tested like those bits, but is not stored. */
+/* The flag for `is:thread`. It is tested like the content flags, but is not stored in the index. */
+enum { QUERY_REPLY = 8 };
 
 enum query_kind { QUERY_PHRASE, QUERY_FROM, QUERY_IN, QUERY_HAS, QUERY_TIME, QUERY_KINDS };
 
-/* Terms that follow each other. */
+/* A sequence of consecutive terms. */
 struct query_phrase {
-    uint8_t first, count; /* In query->terms. */
+    uint8_t first, count; /* A range of query->terms. */
     bool begins;          /* The last term also matches longer words that start with it. */
 };
 
@@ -41,7 +43,7 @@ struct query_period {
     int64_t from_ms, to_ms;
 };
 
-/* The value of from: or in:, as typed. */
+/* The value of a `from:` or `in:` filter, as typed. */
 struct query_name {
     uint8_t condition; /* Its position in query->conditions. */
     uint8_t len;
@@ -52,7 +54,7 @@ struct query_condition {
     enum query_kind kind;
     union {
         struct query_phrase phrase;
-        unsigned has; /* One of QUERY_LINK, ... */
+        unsigned has; /* One content flag, or QUERY_REPLY. */
         struct query_period period;
     };
 };
@@ -64,16 +66,16 @@ struct query {
     uint64_t clauses[QUERY_CONDITIONS_MAX]; /* Each is a set of conditions. */
     unsigned terms_count, names_count, conditions_count, clauses_count;
     uint64_t negated, of_kind[QUERY_KINDS]; /* Sets of conditions. */
-    /* These hold for every match. The caller may narrow them further. */
-    unsigned has;           /* QUERY_LINK, ... */
+    /* Constraints that every match must meet. The caller may narrow them further. */
+    unsigned has;           /* Required content flags. */
     int64_t from_ms, to_ms; /* from_ms <= ts < to_ms */
 };
 
-/* zone_min: how many minutes the user's clock is ahead of UTC, for interpreting dates. now_ms
- * determines `today`. */
+/* Parse a query. Dates are interpreted in the user's time zone, zone_min minutes ahead of UTC, and
+ * now_ms determines `today`. */
 MUST_CHECK int query_parse(struct slice input, int zone_min, int64_t now_ms, struct query *out);
-/* The query that the value of in: stands for: a title must have all its words, the last of which
- * may be incomplete. */
+/* Turn the value of an `in:` filter into a query for chat titles. A title must contain all the
+ * words, and the last word may be a prefix. */
 MUST_CHECK int query_parse_title(const struct query_name *name, struct query *out);
 
 /* The phrases that are not negated. */

@@ -43,8 +43,9 @@ void reader_pool_resume(struct reader_pool *readers, const struct index_key *key
     uv_mutex_unlock(&readers->mutex);
 }
 
-/* Freeing the blocks of a large file takes seconds. The descriptor delays that until searches have
- * resumed. Because of O_PATH, closing it does not drop SQLite's locks. */
+/* Freeing the blocks of a large file takes seconds, so the old file is held open until searches
+ * have resumed. It is opened with O_PATH, because closing a normal descriptor would drop SQLite's
+ * locks. */
 int reader_pool_switch(struct reader_pool *readers, struct index_store *store,
                        struct index_store *rebuilt)
 {
@@ -58,8 +59,9 @@ int reader_pool_switch(struct reader_pool *readers, struct index_store *store,
     return err;
 }
 
-/* Reserve a connection. *out is an idle one, or NULL if the caller is to open it. The key does not
- * change until reader_release. ERR_NOT_FOUND: there is no index. ERR_BUSY: all are in use. */
+/* Reserve a connection. *out is set to an idle one, or left NULL if the caller must open one.
+ * readers->key does not change until reader_release. Returns ERR_NOT_FOUND if there is no index,
+ * and ERR_BUSY if all connections are in use. */
 static int reader_acquire(struct reader_pool *readers, struct index_reader **out)
 {
     int err = 0;

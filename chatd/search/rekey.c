@@ -20,25 +20,28 @@ enum {
 
 struct rekey {
     struct rekey_config config;
-    uv_mutex_t mutex; /* Guards the next three. */
+    uv_mutex_t mutex; /* Guards the next three fields. */
     struct data_keys keys;
     struct key_usage usage;
     char reload_error[OPTIONS_WHY_BYTES];
 };
 
-/* The state of rekey_run. The lane has it during a step, and the loop between steps. */
+/* The state of rekey_run. It needs no lock: the worker thread uses it only during a step, and the
+ * loop only between steps. */
 struct run {
     struct rekey *rekey;
     struct index_store *const *store;
     struct index_store_keys keys;
     bool allowed;  /* The cluster level allows encryption. */
-    bool may_copy; /* False while it waits to retry. */
+    bool may_copy; /* False during the delay after a failed copy. */
     bool copying, switched;
     int err; /* Why the last attempt failed, or 0. */
     struct key_usage usage;
-    uint64_t session; /* Random, because two machines may have the same host name. */
+    /* Identifies this front-end's status report. It is random, because host names may not be
+     * unique. */
+    uint64_t session;
     char name[HOST_NAME_MAX + 8];
-    char *report; /* The payload that was last claimed. */
+    char *report; /* The status JSON that was last published with client_claim. */
 };
 
 /* ---- the keys ---- */
@@ -94,7 +97,7 @@ void rekey_keys(struct rekey *rekey, struct task *task, struct index_store_keys 
     index_key_create(task->env, &out->ring, &level, &out->fresh);
 }
 
-/* ---- the copy, on the lane ---- */
+/* ---- copying, on the worker thread ---- */
 
 static int copy_step(struct run *run, struct index_store *store)
 {
@@ -109,7 +112,9 @@ static int copy_step(struct run *run, struct index_store *store)
     return err;
 }
 
-/* Below the level, the index stays as it is: a node that lags must not get it decrypted. */
+/* Copy the next part of the index if it needs a different key. Below LEVEL_DATA_KEYS nothing is
+ * rewritten, so that an outdated level from a lagging node cannot cause the index to be
+ * decrypted. */
 static void step(void *arg)
 {
     struct run *run = arg;
@@ -141,7 +146,8 @@ static struct slice session_key(const struct run *run)
     return (struct slice){&run->session, sizeof(run->session)};
 }
 
-/* Returns NULL if there is no error. A path in the message may contain any bytes. */
+/* The reload error as a JSON string, or NULL if there is none. It may contain a path that is not
+ * valid UTF-8. */
 static json_t *reload_error_json(struct rekey *rekey)
 {
     uv_mutex_lock(&rekey->mutex);
@@ -172,7 +178,7 @@ static void report(struct run *run, struct client *client)
     run->report = text;
 }
 
-/* A deleted index needs no key. */
+/* After the index is deleted, stop reporting it and stop requiring its key. */
 static void forget_index(struct run *run, struct client *client)
 {
     uv_mutex_lock(&run->rekey->mutex);
@@ -216,7 +222,8 @@ void rekey_run(struct rekey *rekey, struct task *task, struct env_lane *lane,
         run.allowed = client_level(task->client) >= LEVEL_DATA_KEYS;
         run.may_copy = now_ms >= retry_ms;
         task_offload(task, lane, 0, step, &run);
-        if (task->scheduler->stopped) goto out; /* The client is gone by now. */
+        /* Skip client_release, because the log client has been destroyed. */
+        if (task->scheduler->stopped) goto out;
         if (run.err != 0 && run.may_copy) retry_ms = now_ms + RETRY_MS;
         log_change(&run, was_copying, last_err);
         /* An index that cannot be opened is not reported, because its size is unknown. */

@@ -27,19 +27,20 @@ struct rekey_config {
 
 struct rekey;
 
-/* These five run on the main thread. */
+/* The functions from here to rekey_set_reload_error run on the main thread. */
 struct rekey *rekey_create(const struct rekey_config *config);
 void rekey_destroy(struct rekey *rekey);
-/* A key that the index uses and that keys lacks, or else KEY_ID_PLAIN. */
+/* Returns the id of a key that the index uses but `keys` lacks, or KEY_ID_PLAIN if none is
+ * missing. */
 key_id_t rekey_missing(struct rekey *rekey, const struct data_keys *keys);
-void rekey_set_keys(struct rekey *rekey, const struct data_keys *keys); /* keys: copied. */
-/* Report why the key file was rejected, until the next rekey_set_keys. why is copied. */
+void rekey_set_keys(struct rekey *rekey, const struct data_keys *keys); /* `keys` is copied. */
+/* Report why the key file was rejected, until the next rekey_set_keys. `why` is copied. */
 void rekey_set_reload_error(struct rekey *rekey, const char *why);
 
 /* Get the keys for index_store_open. */
 void rekey_keys(struct rekey *rekey, struct task *task, struct index_store_keys *out);
-/* Run until the task's scheduler stops. *store is used only on lane, and may be NULL. *absent says
- * that there is no index on disk. */
+/* Run until the task's scheduler stops. *store is accessed only on `lane`, and may be NULL. The
+ * caller sets *absent while there is no index on disk. */
 void rekey_run(struct rekey *rekey, struct task *task, struct env_lane *lane,
                struct index_store *const *store, const bool *absent);
 

@@ -1,19 +1,20 @@
 /* chatd/search/remains.c -- see remains.h.
  *
- * No query of FTS5 shows the words of deleted rows, so its pages are read here. A leaf begins with
- * two u16, big endian, of which the second says where its list of terms begins: differences of
- * their offsets, as varints. The first term is its length and bytes; each other one how many bytes
- * it shares with the one before, and length and bytes of the rest. Whole words begin with '0'. */
+ * No FTS5 query returns the words of deleted rows, so this file parses FTS5's leaf pages directly.
+ * A leaf starts with two big-endian u16 values. The second is the position of a list of term
+ * offsets, which are delta-encoded varints. The first term is stored as its length and bytes. Each
+ * later term is stored as the length of the prefix that it shares with the previous term, followed
+ * by the length and bytes of its suffix. Whole words, unlike prefix entries, start with '0'. */
 #include "chatd/search/remains.h"
 
 #include "chatd/search/index_store.h"
 #include "chatd/search/sql.h"
 #include "chatd/search/terms.h"
 
-/* Rows up to 10 are metadata. Other rows with one of these bits are not leaves. */
+/* Selects FTS5's leaf pages. Ids up to 10 are metadata, and a leaf's id has bits 31 to 36 clear. */
 static const char LEAVES[] = "SELECT block FROM word_data WHERE id>10 AND (id>>31)&63=0";
 
-/* An SQLite varint has its highest seven bits first. */
+/* Read an SQLite varint, which has its most significant seven bits first. */
 static size_t number_read(struct reader *r)
 {
     size_t number = 0;

@@ -1,7 +1,9 @@
-/* chatd/search/remains.h -- whether a search index still has a text, in the forms that a search of
- * its bytes can miss: a long message lies on several pages, and words share their beginnings.
+/* chatd/search/remains.h -- checks whether an SQLite search index still contains a text.
  *
- * Thread: blocks; any, while no front-end has the folder. Errors: as chatd/search/sql.h.
+ * Scanning the file's bytes is not enough, because a long message is split across pages, and words
+ * are prefix-compressed.
+ *
+ * Thread: any; it blocks. No front-end may be using the folder. Errors: as chatd/search/sql.h.
  * Tests: index_test. */
 #ifndef CHATD_SEARCH_REMAINS_H_
 #define CHATD_SEARCH_REMAINS_H_
@@ -13,7 +15,8 @@ struct remains {
     uint64_t words_count;    /* Words of the text that are indexed although no message has them. */
 };
 
-/* ERR_NOT_FOUND: folder has no index. ERR_DATA_KEY: keys lacks the key of the index. */
+/* Look for `text` in the index. Returns ERR_NOT_FOUND if `folder` has no index, and ERR_DATA_KEY if
+ * `keys` lacks the index's key. */
 MUST_CHECK int remains_find(const char *folder, const struct data_keys *keys, struct slice text,
                             struct remains *out);
 

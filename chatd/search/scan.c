@@ -1,13 +1,14 @@
 /* chatd/search/scan.c -- see scan.h.
  *
- * The index has one range of each chat's records. New events extend it forward. While the index is
- * being built, a chat's range starts at its end, and history extends it backward, so recent
- * messages become searchable first. An edit is then read before its message, so the message is
- * fetched along with it.
+ * The index holds one contiguous range of each chat's records. New events extend it forward. While
+ * the index is being built, the range starts at the chat's end and the backfill extends it
+ * backward, so recent messages become searchable first. The backfill reaches an edit before the
+ * message that it changes, so it fetches that message along with the edit.
  *
- * A chat whose cold history is unavailable is skipped. If that happens to new events, later scans
- * continue without the bucket and do not store their entry. Now and then one starts from the entry
- * before the skipped chat, and tries the bucket again. */
+ * A chat is skipped if its cold history cannot be read from the S3 bucket. If that happens while
+ * indexing new events, later scans read only hot records, and do not store the partition's
+ * progress. After a backoff, a scan restarts from the log entry before the skip, and tries the
+ * bucket again. */
 #include "chatd/search/scan.h"
 
 #include <stdlib.h>
@@ -18,27 +19,31 @@
 #include "raft/client/read_ahead.h"
 
 enum {
-    TURN_BYTES = 256 * 1024, /* New events per chat and scan, so that other chats need not wait. */
-    STEP_MS = 1000,          /* How long new events wait while history is read. */
+    /* The most that one scan reads of a chat's new events, so that other chats need not wait. */
+    TURN_BYTES = 256 * 1024,
+    STEP_MS = 1000,             /* The length of a backfill step, during which new events wait. */
     COLD_BACKOFF_MS_MIN = 5000, /* Each retry may hold up the other chats for one read's timeout. */
     COLD_BACKOFF_MS_MAX = 120000,
-    LOST_MS = 3600 * 1000, /* Time for an operator to restore a lost object, or fix a setting. */
+    /* How long to wait before giving up on a lost object, so that an operator can restore it or fix
+     * a setting. */
+    LOST_MS = 3600 * 1000,
     DAY_MS = 24 * 3600 * 1000,
     PAGE_STREAMS = 256,
     PAGE_RECORDS = 1000,
-    DESCRIPTION_BYTES = 16 * 1024, /* The settings and the title. */
+    DESCRIPTION_BYTES = 16 * 1024, /* Enough for a chat's settings and title. */
 };
 
-/* How far back each round over all chats goes. The first reads only one small page of each chat.
- * The last has no limit, and repeats until nothing is left. */
+/* The backfill makes several rounds over all chats, each going back this many days. The first round
+ * reads only one small page of each chat. The last has no limit, and repeats until nothing is
+ * left. */
 static const int64_t ROUND_DAYS[] = {7, 30, 0};
 
 /* A chat that the index does not have completely. */
 struct stale_chat {
     struct slice name, description;
     struct index_chat known;
-    seq_t first, end; /* The records in the log. */
-    seq_t low, last;  /* The records in the index and the batch. */
+    seq_t first, end; /* The range of records that the log store has. */
+    seq_t low, last;  /* The range of records that are indexed or in the batch. */
     bool backward;
 };
 
@@ -46,26 +51,27 @@ struct scan {
     struct task *task;
     struct scanner *scanner;
     struct cold_retry *cold;
-    index_t since;    /* It lists the streams that have changed after this entry, */
-    struct buf after; /* and that sort after this one. */
+    index_t since;    /* The scan lists the streams that have changed after this log entry. */
+    struct buf after; /* The listing continues after this stream name. */
     struct client_changed page;
-    struct slice page_end; /* The last stream of that page. */
+    struct slice page_end; /* The name of the last stream in `page`. */
     struct stale_chat *chats;
     unsigned chats_count;
-    struct read_ahead ahead; /* For each chat, its description if needed, and its first page. */
-    unsigned ahead_end;      /* The first chat that is not in there yet. */
+    /* Prefetches each chat's first page of records, and its title and settings if needed. */
+    struct read_ahead ahead;
+    unsigned ahead_end; /* The index of the first chat that has not been prefetched. */
     bool awaits_ahead;
     struct index_batch batch;
-    bool history;            /* It is a step of scan_history. */
-    bool deep;               /* It reads more than one page of a chat's history, */
-    int64_t horizon_ms;      /* back to this time. */
-    uint64_t end_ms;         /* When a step of history ends. */
-    uint64_t indexed, total; /* What it adds to the history's counters. */
-    bool changed;            /* It has found a stale chat. */
-    bool turns;              /* Chats take turns. */
+    bool history;            /* True in scan_history, and false in scan_changes. */
+    bool deep;               /* Read more than one page of each chat's history. */
+    int64_t horizon_ms;      /* The backfill stops at records older than this time. */
+    uint64_t end_ms;         /* The deadline of this backfill step. */
+    uint64_t indexed, total; /* To be added to the counters in scanner->history. */
+    bool changed;            /* The scan has found a chat that needs indexing. */
+    bool turns;              /* Limit each chat to TURN_BYTES in this scan. */
     bool paused;             /* A chat was left unfinished to let others go first. */
-    bool hot_only;           /* The bucket has failed lately. */
-    bool skipped;            /* A chat was left unfinished because of the bucket. */
+    bool hot_only;           /* Skip cold history, because the bucket has failed recently. */
+    bool skipped; /* A chat was left unfinished because its cold history was unavailable. */
 };
 
 static int interrupted(const struct scan *scan)
@@ -110,7 +116,7 @@ static void ahead_ready(struct read_ahead *ahead)
     task_wake(scan->task, 0);
 }
 
-/* Like db_query, for the oldest query that was sent ahead. */
+/* Wait for the oldest prefetched query, and return its result as db_query would. */
 static int ahead_take(struct scan *scan, struct store_query *query)
 {
     scan->awaits_ahead = !read_ahead_is_ready(&scan->ahead);
@@ -176,7 +182,8 @@ static bool may_use_bucket(const struct scan *scan, const struct stale_chat *cha
     return !scan->hot_only && (!chat->backward || scan->deep);
 }
 
-/* A piece that is lost for good must not keep the rest of the chat from the index. */
+/* Whether to skip a lost piece of cold history. That is allowed after LOST_MS, so that the rest of
+ * the chat can still be indexed. */
 static bool give_up_on(struct scan *scan, const struct stale_chat *chat, seq_t seq)
 {
     uint64_t now_ms = env_now_ms(scan->task->env);
@@ -188,8 +195,8 @@ static bool give_up_on(struct scan *scan, const struct stale_chat *chat, seq_t s
     return true;
 }
 
-/* Read the next page from the bucket. If it gives up on a piece, that counts as a page with no
- * rows. */
+/* Read the next page from the bucket. A lost piece that is skipped gives a page without data, whose
+ * rows_count is the number of skipped records. */
 static int read_cold_page(struct scan *scan, const struct stale_chat *chat,
                           struct store_query *query)
 {
@@ -205,8 +212,8 @@ static int read_cold_page(struct scan *scan, const struct stale_chat *chat,
     return 0;
 }
 
-/* Add the records `picks` to the batch. After one turns out to be lost, they are read one by one.
- */
+/* Add the records whose seqs are listed in `picks` to the batch. If one is lost, fall back to
+ * reading them one by one. */
 static int read_picks(struct scan *scan, const struct stale_chat *chat, struct slice picks)
 {
     for (bool singly = false; picks.len > 0;) {
@@ -257,8 +264,8 @@ static int read_originals(struct scan *scan, const struct stale_chat *chat,
 
 /* ---- one chat ---- */
 
-/* A new edit's message is unavailable. So that later events need not wait for the bucket, the chat
- * is handed to scan_history, which reads it again from this page back. */
+/* Called when a new edit's original message is in unavailable cold history. Mark the chat as
+ * unindexed up to page_last, so that scan_history retries it and later events need not wait. */
 static int reopen_history(struct scan *scan, struct stale_chat *chat, seq_t page_last)
 {
     chat->low = page_last + 1;
@@ -269,7 +276,7 @@ static int reopen_history(struct scan *scan, struct stale_chat *chat, seq_t page
     return write_batch(scan, &(struct index_batch){.progress = {entry, false}});
 }
 
-/* first: this is the chat's first page, which was requested ahead. */
+/* Add the chat's next page of records to the batch. If `first` is set, the page was prefetched. */
 static int index_page(struct scan *scan, struct stale_chat *chat, bool first,
                       struct store_query *page)
 {
@@ -278,7 +285,7 @@ static int index_page(struct scan *scan, struct stale_chat *chat, bool first,
     if (interrupted(scan)) return ERR_CANCELED;
     int err = first ? ahead_take(scan, page) : db_query(scan->task, page);
     if (err == ERR_COLD && uses_bucket) err = read_cold_page(scan, chat, page);
-    if (err == 0 && page->rows_count == 0) err = ERR_RESET; /* They have just expired. */
+    if (err == 0 && page->rows_count == 0) err = ERR_RESET; /* The records have just expired. */
     bool has_page = err == 0;
     if (has_page) {
         index_batch_records(&scan->batch, buf_bytes(&page->rows));
@@ -300,7 +307,8 @@ static bool passes_horizon(const struct scan *scan, struct slice rows)
     return false;
 }
 
-/* Add the chat to the batch, with as many pages as fit. *more: call it again for the next batch. */
+/* Add the chat to the batch, with as many pages as fit. Sets *more if the caller should write the
+ * batch and call again. */
 static int index_pages(struct scan *scan, struct stale_chat *chat, bool first, bool *more)
 {
     const struct task_block *mark = task_mark(scan->task);
@@ -346,8 +354,8 @@ static int index_chat(struct scan *scan, struct stale_chat *chat)
     if (scan->history && !scan->paused && has_more(chat)) scan->scanner->history.unfinished = true;
     if (!scan->history && chat->backward && has_more(chat)) {
         scan->scanner->history.unfinished = true;
-        scan->scanner->history.cold.retry_ms =
-            0; /* Its hot history need not wait for the bucket. */
+        /* Cancel the backoff, because this chat's hot history does not need the bucket. */
+        scan->scanner->history.cold.retry_ms = 0;
     }
     return is_cold_error(err) ? 0 : err;
 }
@@ -370,7 +378,7 @@ static int list_streams(struct scan *scan)
                                          .done = page_read};
     client_changed(scan->task->client, &scan->page);
     int err = task_wait(scan->task);
-    /* An index that is ahead of the log was built from another history. */
+    /* An index that is ahead of the log must have been built from different data, so rebuild it. */
     if (err == 0 && scan->page.index < scan->scanner->progress.entry)
         return engine_result(scan->scanner, ERR_CORRUPT);
     return err != 0 ? err : interrupted(scan);
@@ -429,7 +437,8 @@ static int find_stale_chats(struct scan *scan)
     return engine_result(scan->scanner, err);
 }
 
-/* Index the chats of scan->page, and advance scan->after. A deep scan may pause in between. */
+/* Index the chats of scan->page, and advance scan->after. If scan->deep is set, this may pause
+ * before the end of the page. */
 static int index_streams(struct scan *scan)
 {
     if (scan->page.streams_count == 0) return 0;
@@ -462,7 +471,8 @@ static void plan_cold_retry(struct scan *scan)
     cold->retry_ms = env_now_ms(scan->task->env) + cold->backoff_ms;
 }
 
-/* In a new index, everything up to now is history. */
+/* Index the chats that have changed since the last scan. For a new index, only store the current
+ * log position, and leave everything before it to the backfill. */
 static int index_changes(struct scan *scan)
 {
     struct scanner *scanner = scan->scanner;
@@ -472,7 +482,8 @@ static int index_changes(struct scan *scan)
     scan->hot_only = waiting;
     int err = list_streams(scan);
     index_t next = scan->page.index;
-    scan->turns = !scan->page.more; /* Several pages are too costly to repeat for each turn. */
+    /* Taking turns repeats the stream listing, which is too costly if it has several pages. */
+    scan->turns = !scan->page.more;
     while (err == 0 && scan->since != 0) {
         err = index_streams(scan);
         if (err != 0 || !scan->page.more) break;
@@ -562,7 +573,8 @@ int scan_acquire(struct task *task, struct scanner *scanner)
     if (err == 0) {
         scanner->progress = stored;
         scanner->cold.backoff_ms = 0;
-        /* The index may have changed where this round has already been. */
+        /* Force another round, because the index may have changed for chats that this round has
+         * already passed. */
         scanner->history.unfinished |= scanner->history.after.len > 0;
     }
     return engine_result(scanner, err);

@@ -11,9 +11,10 @@
 
 /* When to read from the bucket again, after a chat was skipped. */
 struct cold_retry {
-    uint64_t backoff_ms; /* 0: no chat is waiting. */
+    uint64_t backoff_ms; /* 0 if no chat was skipped. */
     uint64_t retry_ms;
-    uint64_t give_up_ms; /* Not 0: a piece was lost, and such pieces are left out from then on. */
+    /* After this time, lost pieces of cold history are skipped. 0 if none has been lost. */
+    uint64_t give_up_ms;
 };
 
 /* The caller sets the first group of fields, zeroes the rest, and frees history.after. */
@@ -21,28 +22,29 @@ struct scanner {
     struct engine *engine;
     struct diag *diag;
     struct index_counters *counters;
-    const bool *stopping; /* Ends a step with ERR_CANCELED. */
+    const bool *stopping; /* Once *stopping is true, a step ends with ERR_CANCELED. */
     size_t batch_bytes;
     part_t part;
 
-    struct index_progress progress; /* Its entry may be ahead of the stored one. */
+    struct index_progress progress; /* May be ahead of the progress that the index has stored. */
     bool engine_failed;
     bool behind;            /* scan_changes has left some events for its next call. */
-    struct cold_retry cold; /* For new events. */
-    index_t cold_entry;     /* The skipped chats had changed after this entry. */
+    struct cold_retry cold; /* The retry state of scan_changes. */
+    index_t cold_entry;     /* The log entry from which to rescan when skipped chats are retried. */
     struct {
         unsigned round;
-        struct buf after;       /* The last stream that this round has finished. */
-        bool unfinished;        /* Another round must follow. */
-        bool skipped, hot_only; /* In this round, a cold read failed, or the whole bucket did. */
+        struct buf after; /* The last stream that this round has finished. */
+        bool unfinished;  /* Another round must follow. */
+        /* For this round: `skipped` if a cold read failed, `hot_only` if the bucket is down. */
+        bool skipped, hot_only;
         struct cold_retry cold;
-        uint64_t indexed, total; /* Events. The first round counts them. */
+        uint64_t indexed, total; /* Progress in events. The first round computes the total. */
     } history;
 };
 
 /* Take over the partition, and continue from the progress that the index has stored. */
 MUST_CHECK int scan_acquire(struct task *task, struct scanner *scanner);
-/* Index what has happened since the last call. */
+/* Index the events that were appended since the last call. */
 MUST_CHECK int scan_changes(struct task *task, struct scanner *scanner);
 /* Index about one batch of older events. Call it until progress.complete is set, but not before
  * history.cold.retry_ms. */

@@ -25,7 +25,8 @@ static bool hit_before(const struct search *search, const struct search_hit *a,
     return position_order(&a->position, &b->position) < 0;
 }
 
-/* Insert a hit in order, and drop the last one if the page is full. Takes the hit. */
+/* Insert a hit in order, and drop the last one if the page is full. Takes ownership of its
+ * excerpt. */
 static void hit_add(struct search *search, struct search_hit *hit)
 {
     unsigned at = search->hits_count, room = search->limit + 1;
@@ -41,7 +42,7 @@ static void hit_add(struct search *search, struct search_hit *hit)
     search->hits_count++;
 }
 
-/* Note the time of a hit that is not too old. */
+/* Add a hit's time to the list of the SEARCH_RANKED latest times, which search_too_old uses. */
 static void time_add(struct search *search, int64_t time_ms)
 {
     if (search->times_count < SEARCH_RANKED) search->times_count++;
@@ -61,7 +62,7 @@ bool search_too_old(const struct search *search, int64_t time_ms)
            time_ms < search->hits[search->limit].position.time_ms;
 }
 
-/* The from: and in: conditions whose names stand for this user. */
+/* Returns a bit for each `from:` or `in:` condition whose name matches this user. */
 static uint64_t names_of(const struct search *search, struct slice user)
 {
     uint64_t met = 0;
@@ -72,7 +73,8 @@ static uint64_t names_of(const struct search *search, struct slice user)
     return met;
 }
 
-/* The text is read last, and only if the other conditions leave it a chance. */
+/* Whether a message matches the query. Matching the text is the expensive part, so it is done only
+ * if the filters pass. */
 static bool message_matches(const struct search *search, uint64_t met, struct slice user,
                             struct slice text, struct query_matches *found)
 {
@@ -125,7 +127,7 @@ void search_begin(struct search *search)
     search->titles = mem_alloc(query->names_count * sizeof(*search->titles));
     for (unsigned i = 0; i < query->names_count; i++)
         if (query_parse_title(&query->names[i], &search->titles[i]) != 0)
-            search->titles[i].of_kind[QUERY_PHRASE] = 0; /* It matches no title. */
+            search->titles[i].of_kind[QUERY_PHRASE] = 0; /* Too complex, so match no title. */
 }
 
 uint64_t search_chat_conditions(const struct search *search, struct slice name, struct slice title)

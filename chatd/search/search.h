@@ -14,9 +14,11 @@
 #include "log/base/limits.h"
 
 enum {
-    SEARCH_RANKED = 1000,      /* With `best`, this many of the latest hits are ranked. */
-    SEARCH_HITS_MAX = 25,      /* Per page, so that one read of a chat can return them all. */
-    SEARCH_NAMESAKES_MAX = 50, /* The users that one name may stand for, apart from an id. */
+    SEARCH_RANKED = 1000, /* With `best`, this many of the latest hits are ranked. */
+    /* Hits per page. It is small enough for one read to fetch all the hits in a chat. */
+    SEARCH_HITS_MAX = 25,
+    /* The most users that a name in a filter can match by display name. */
+    SEARCH_NAMESAKES_MAX = 50,
     SEARCH_USERS_MAX = QUERY_NAMES_MAX * (1 + SEARCH_NAMESAKES_MAX),
 };
 
@@ -33,7 +35,7 @@ struct search_hit {
     seq_t thread; /* The first message of its thread, or 0. */
     uint8_t user_len;
     char user[ID_BYTES_MAX];
-    struct buf excerpt; /* As query_excerpt writes it. */
+    struct buf excerpt; /* A JSON array, written by query_excerpt. */
     unsigned score;     /* Only used with `best`. */
 };
 
@@ -46,7 +48,8 @@ struct search_user {
 
 struct search {
     struct query query;
-    struct buf chats; /* Attributes c/<chat> of the user's list, as item_encode gives them. */
+    /* The user's chat list: their c/<chat> attributes, encoded with item_encode. */
+    struct buf chats;
     char only[CHAT_BYTES_MAX]; /* Search only this chat, unless only_len is 0. */
     uint8_t only_len;
     char by[ID_BYTES_MAX]; /* The required author, unless by_len is 0. */
@@ -62,27 +65,27 @@ struct search {
     unsigned hits_count;
     bool more;       /* There is another page, which starts at hits[hits_count].position. */
     bool whole;      /* No match is missing. */
-    uint64_t cpu_ns; /* The time that it has used on other threads. */
+    uint64_t cpu_ns; /* The CPU time that the search has used on the thread pool. */
 
-    struct query *titles;            /* For each name of the query: what in: requires of a title. */
+    struct query *titles; /* The title query (query_parse_title) for each of query.names. */
     int64_t times_ms[SEARCH_RANKED]; /* Private: the times of the ranked hits, the latest first. */
     unsigned times_count;
 };
 
 void search_free(struct search *search); /* Frees its contents, but not the struct. */
 
-/* ---- for engines ---- */
+/* ---- helpers for the search engines ---- */
 
-/* A message from an index. The chat has at most CHAT_BYTES_MAX bytes. */
+/* A message that an engine has found. The chat's name has at most CHAT_BYTES_MAX bytes. */
 struct candidate {
     struct slice chat, user, text;
     seq_t seq, thread;
     int64_t time_ms;
-    unsigned has; /* QUERY_LINK, ... */
-    uint64_t met; /* From search_chat_conditions. */
+    unsigned has; /* Content flags, such as QUERY_LINK. */
+    uint64_t met; /* The result of search_chat_conditions for the message's chat. */
 };
 
-/* The other calls go between these two. */
+/* An engine must call search_begin before the functions below, and search_end after them. */
 void search_begin(struct search *search);
 void search_end(struct search *search, bool whole);
 
@@ -90,7 +93,8 @@ void search_end(struct search *search, bool whole);
  * the user may read it only from *joined on. Returns false at the end. */
 bool search_next_chat(const struct search *search, struct slice *list, struct slice *name,
                       seq_t *joined);
-/* The in: conditions that name this chat by its id, its title or one of its two users. */
+/* Returns a bit for each `in:` condition that matches this chat by its id, its title or, for a
+ * direct chat, one of its two users. */
 uint64_t search_chat_conditions(const struct search *search, struct slice name, struct slice title);
 /* Whether a message with this time is too old to be among the results. */
 bool search_too_old(const struct search *search, int64_t time_ms);

@@ -35,7 +35,8 @@ int sql_run(sqlite3 *db, const char *text)
 static int open_with(const char *path, const struct index_key *key, int flags, const char *pragma,
                      sqlite3 **out)
 {
-    enum { WAIT_MS = 5000 }; /* For another connection's lock, which lasts milliseconds. */
+    /* How long to wait for another connection's lock, which is normally held for milliseconds. */
+    enum { WAIT_MS = 5000 };
     bool encrypted = key != NULL && key->id != KEY_ID_PLAIN;
     sqlite3 *db = NULL;
     flags |= SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_READWRITE;

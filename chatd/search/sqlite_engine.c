@@ -4,14 +4,15 @@
 #include <stdio.h>
 
 enum {
-    /* FTS5 sorts all words of a batch, and merges them into the rest: fewer batches cost less. */
+    /* Batches are large, because FTS5 has to merge each one's words into the existing index. */
     BATCH_BYTES = 4 * 1024 * 1024,
-    GATHER_BYTES = 256 * 1024, /* A smaller write waits for others to share its transaction, */
-    GATHER_MS = 20,            /* for this long. */
+    /* A write below this size waits for others to share its transaction. */
+    GATHER_BYTES = 256 * 1024,
+    GATHER_MS = 20, /* How long a small write waits for others. */
     BACKOFF_MS_MAX = 60000,
 };
 
-/* The arguments and results of one call on the lane. */
+/* The arguments and results of one call on the worker thread. */
 struct sqlite_call {
     struct sqlite_engine *sqlite;
     struct task *task;
@@ -21,8 +22,8 @@ struct sqlite_call {
     struct index_chat *chats;
     unsigned count;
     struct index_batch *batch;
-    size_t bytes;               /* The size of all batches in its transaction. */
-    struct sqlite_call *joined; /* The next call that waits for that transaction. */
+    size_t bytes; /* The total size of the batches that share this call's transaction. */
+    struct sqlite_call *joined; /* The next call that shares the transaction. */
     int err;
 };
 
@@ -78,7 +79,8 @@ static void commit(void *arg)
     call->err = index_store_write(call->sqlite->store, call->batch);
 }
 
-/* A transaction costs far more than the few messages that a partition gets between two scans. */
+/* Write a batch. Small batches of different partitions are committed together, because a
+ * transaction costs far more than the few messages in each. */
 static int write_batch(struct engine *engine, struct task *task, struct index_batch *batch)
 {
     struct sqlite_engine *sqlite = CONTAINER_OF(engine, struct sqlite_engine, engine);

@@ -13,19 +13,20 @@
 
 enum {
     TICK_MS = 500,
-    REOPEN_MS = 5000,                /* After an index could not be opened. */
-    PURGE_INTERVAL_MS = 3600 * 1000, /* How often the words of deleted messages leave the disk. */
-    PURGE_STEP_MS = 20,              /* The pause between the steps of that. */
+    REOPEN_MS = 5000, /* The delay before retrying a failed open. */
+    /* How often the words of deleted messages are purged from the file. */
+    PURGE_INTERVAL_MS = 3600 * 1000,
+    PURGE_STEP_MS = 20, /* The pause between the steps of a purge. */
 };
 
 /* The index in use, or the one that is being built to replace it. */
 struct local_index {
     struct sqlite_job *job;
     struct sqlite_engine sqlite;
-    struct indexer *indexer; /* NULL: it is closed. */
+    struct indexer *indexer; /* NULL while the index is closed. */
     int request;             /* A copy of index_store_request. */
     bool discard;            /* The next open starts from an empty index. */
-    int err;                 /* The result of the last work on the lane. */
+    int err;                 /* The result of the last on_lane call. */
     int open_err;
     uint64_t reopen_ms;
 };
@@ -34,18 +35,20 @@ struct sqlite_job {
     struct sqlite_job_config config;
     struct local_index current, next;
     char next_folder[INDEX_PATH_BYTES];
-    bool next_removed;       /* That folder is known to be gone. */
-    bool absent;             /* Another engine is in use, and there is no index. */
-    struct engine_plan plan; /* This and the next three are copies for the lanes. */
+    bool next_removed; /* next_folder is known not to exist. */
+    bool absent;       /* Another engine is in use, and there is no index. */
+    /* `plan`, `cluster`, `epoch` and `keys` are copied at each tick, so that the worker threads can
+     * read them. */
+    struct engine_plan plan;
     uint64_t cluster, epoch;
     struct index_store_keys keys;
     unsigned partitions_count;
-    bool purging;        /* Another step is due. */
-    struct task *closer; /* It waits for the end of the rekey task. */
+    bool purging;        /* A purge has more steps to do. */
+    struct task *closer; /* The task to wake when the rekey task ends. */
     bool rekey_ended;
 };
 
-/* ---- on the lanes ---- */
+/* ---- on the worker threads ---- */
 
 static void close_store(struct local_index *index)
 {
@@ -65,7 +68,8 @@ static uint64_t index_bytes(const char *folder)
                                                                          : 0;
 }
 
-/* A rebuild that filled the disk would also stop the index in use. The margin is for growth. */
+/* Whether the disk has space for a second index, plus 25% for growth. A rebuild that filled the
+ * disk would also stop the index in use. */
 static bool rebuild_fits(const struct sqlite_job *job)
 {
     const char *folder = job->config.readers->folder;
@@ -170,7 +174,8 @@ static void note_open_result(struct task *task, struct local_index *index, int e
     index->reopen_ms = err == 0 ? 0 : env_now_ms(task->env) + REOPEN_MS;
 }
 
-/* Returns whether the index is open. A new one satisfies all rebuild requests so far. */
+/* Open the index if necessary, and return whether it is open. A newly created index is stamped with
+ * the latest rebuild request, which it satisfies. */
 static bool keep_open(struct task *task, struct local_index *index)
 {
     if (index->discard) indexer_destroy(task, &index->indexer);
@@ -201,7 +206,7 @@ static void rebuild(struct task *task, struct sqlite_job *job)
                     index_store_key(next->sqlite.store)->id != job->keys.fresh.id;
     for (unsigned i = 0; i < job->partitions_count; i++)
         if (next->discard || !indexer_is_current(next->indexer, (part_t)i)) return;
-    /* In this order, the new index has all that the old one had. */
+    /* Stop the old index's indexer first, so that it cannot get ahead of the new one. */
     indexer_destroy(task, &current->indexer);
     indexer_destroy(task, &next->indexer);
     int err = on_lane(task, current, replace_store);
@@ -236,7 +241,8 @@ static void tick(struct task *task, struct sqlite_job *job)
         job->next_removed = true;
     }
     if (job->config.plan->role != ENGINE_UNUSED) return;
-    /* If this engine is chosen again meanwhile, it must not look ready. */
+    /* Clear `whole` before deleting, so that the index does not look ready if SQLite is chosen
+     * again in the meantime. */
     job->absent = true;
     job->config.readers->whole = false;
     remove_index(task, current);
@@ -251,7 +257,8 @@ static void run_rekey(struct task *task, void *arg)
     if (job->closer != NULL) task_wake(job->closer, 0);
 }
 
-/* The first purge begins at once, or a front-end that restarts often would never get to it. */
+/* The first purge runs at startup, because a front-end that restarts often would otherwise never
+ * purge. */
 void sqlite_job_run(struct task *task, void *arg)
 {
     struct sqlite_job *job = arg;

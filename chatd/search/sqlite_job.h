@@ -28,7 +28,8 @@ struct sqlite_job *sqlite_job_create(const struct sqlite_job_config *config);
 /* The body of a task, which returns once its scheduler has stopped. The cluster map must be known.
  */
 void sqlite_job_run(struct task *task, void *job);
-void sqlite_job_destroy(struct sqlite_job *job); /* After that task has ended. Accepts NULL. */
+/* Call this after sqlite_job_run has returned. Accepts NULL. */
+void sqlite_job_destroy(struct sqlite_job *job);
 struct engine_status sqlite_job_status(const struct sqlite_job *job);
 
 #endif /* CHATD_SEARCH_SQLITE_JOB_H_ */

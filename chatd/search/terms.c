@@ -21,7 +21,7 @@ struct term_reader terms_of(struct slice text)
     return (struct term_reader){.normalizer.text = text, .c = ' '};
 }
 
-/* The reader is at the first letter of the term. */
+/* Record a leading "." or "--" in term->affixes. The reader must be at the term's first letter. */
 static void read_prefix(const struct term_reader *reader, struct term *term)
 {
     uint32_t c = reader->before[0].c;
@@ -32,7 +32,7 @@ static void read_prefix(const struct term_reader *reader, struct term *term)
     if (reader->before[count].c == ' ') term->own_affixes = term->affixes;
 }
 
-/* The reader is just after the term. */
+/* Record a trailing "+", "++" or "#" in term->affixes. The reader must be just after the term. */
 static void read_suffix(struct term_reader *reader, struct term *term)
 {
     if (reader->c != '+' && reader->c != '#' && reader->c != MUSIC_SHARP) return;
@@ -69,7 +69,8 @@ bool term_next(struct term_reader *reader, struct term *out)
     return true;
 }
 
-/* None, then al-, and al- after the particles wa-, bi-, ka-, fa- and li-. */
+/* The prefixes of an Arabic word's variants: none, the article al-, and its combinations with the
+ * particles wa-, bi-, ka-, fa- and li-. */
 static const char *const ARTICLES[] = {"",
                                        "\u0627\u0644",
                                        "\u0648\u0627\u0644",
@@ -78,10 +79,12 @@ static const char *const ARTICLES[] = {"",
                                        "\u0641\u0627\u0644",
                                        "\u0644\u0644"};
 
-/* With fewer than three letters, an article too often makes an unrelated word. */
+/* Only Arabic words of at least three letters have variants. Adding an article to a shorter word
+ * too often gives an unrelated word. */
 unsigned term_variants_count(const struct term *term)
 {
-    enum { THREE_LETTERS = 6 }; /* In bytes. It is also the length of the longest article. */
+    /* Three Arabic letters in UTF-8 bytes, which is also the longest prefix in ARTICLES. */
+    enum { THREE_LETTERS = 6 };
     if (term->len < THREE_LETTERS || term->len > TERM_BYTES_MAX - THREE_LETTERS) return 1;
     unsigned first = (unsigned)(uint8_t)term->text[0] << 8 | (uint8_t)term->text[1];
     return first >= 0xD8A1 && first <= 0xD98A ? ARRAY_COUNT(ARTICLES) : 1; /* U+0621 to U+064A. */

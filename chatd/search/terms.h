@@ -10,7 +10,7 @@
 
 #include "chatd/proto/normalize.h"
 
-enum { TERM_BYTES_MAX = 40 }; /* Longer words are cut at a character. */
+enum { TERM_BYTES_MAX = 40 }; /* Longer words are truncated at a character boundary. */
 
 /* Punctuation that changes what a word means. It is not indexed, but a query can require it. */
 enum {
@@ -24,11 +24,12 @@ enum {
 };
 
 struct term {
-    uint32_t at, end;             /* The bytes of the text that it came from, */
-    uint32_t outer_at, outer_end; /* and the same with its affixes. */
-    uint8_t affixes;              /* Those that touch it. */
-    uint8_t own_affixes;          /* Without those that only join two words, as in example.net. */
-    bool single;                  /* It is one character that is a word by itself. */
+    uint32_t at, end;             /* The term's byte range in the original text. */
+    uint32_t outer_at, outer_end; /* The byte range including the affixes. */
+    uint8_t affixes;              /* AFFIX_* flags for the adjacent punctuation. */
+    /* Like `affixes`, but without punctuation that only joins two words, as in example.net. */
+    uint8_t own_affixes;
+    bool single; /* The term is one character that counts as a word, as in Chinese. */
     uint8_t len;
     char text[TERM_BYTES_MAX];
 };

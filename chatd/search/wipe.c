@@ -9,7 +9,7 @@
 
 enum { INDEX_INTERIOR = 2, INDEX_LEAF = 10, TABLE_LEAF = 13, PAGE_BYTES_MIN = 512 };
 
-/* Follows the underlying VFS's own struct of an open file. */
+/* Per-file state, stored right after the underlying VFS's own file struct. */
 struct wiping {
     sqlite3_io_methods methods; /* The file's pMethods points here. */
     const sqlite3_io_methods *real;
@@ -19,12 +19,13 @@ struct layer {
     sqlite3_vfs vfs, below;
 };
 
-/* SQLite's list of VFSs is global, too. */
+/* These are global because SQLite registers VFSs for the whole process. */
 static struct layer plain_layer, encrypted_layer;
 
-/* Other pages begin with a big-endian page number. Its first byte can look like one of these types
- * only in a file of more than 100 GB, and then that type is left alone. auto_vacuum must stay off:
- * its pointer maps begin with such bytes. */
+/* Whether a page whose first byte is `type` is certainly a B-tree page with rows. Overflow and
+ * freelist pages start with a big-endian page number instead. In a file of more than 100 GB, that
+ * number's first byte could equal `type`, so such pages are then not wiped. auto_vacuum must stay
+ * off, because its pointer map pages can also start with these bytes. */
 static bool has_rows(const struct wiping *wiping, sqlite3_file *file, uint8_t type, int page_bytes)
 {
     sqlite3_int64 file_bytes;

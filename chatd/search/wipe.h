@@ -10,8 +10,8 @@
 
 #include <stdbool.h>
 
-/* Registers it on first use. Returns its name, for sqlite3_open_v2. encrypted: wiped pages then go
- * through xts.h. */
+/* Returns the VFS's name for sqlite3_open_v2, registering it on first use. If `encrypted` is set,
+ * the VFS also encrypts pages (xts.h) after wiping them. */
 const char *wipe_vfs(bool encrypted);
 
 #endif /* CHATD_SEARCH_WIPE_H_ */

@@ -10,7 +10,7 @@
 enum { PAGE_BYTES = 4096, WAL_HEADER_BYTES = 32, FRAME_HEADER_BYTES = 24 };
 enum file_kind { FILE_DATABASE, FILE_WAL, FILE_JOURNAL, FILE_TEMPORARY };
 
-/* Follows the default VFS's own struct of an open file. */
+/* Per-file state, stored right after the default VFS's own file struct. */
 struct xts {
     sqlite3_io_methods methods;
     const sqlite3_io_methods *real;
@@ -25,7 +25,7 @@ struct unit {
     int bytes;
 };
 
-static sqlite3_vfs *real_vfs; /* SQLite's list of VFSs is global, too. */
+static sqlite3_vfs *real_vfs; /* Global, because SQLite registers VFSs for the whole process. */
 
 static struct xts *xts_of(sqlite3_file *file)
 {
@@ -42,7 +42,7 @@ static void set_key(struct xts *xts, const uint8_t key[XTS_KEY_BYTES])
     CHECK(EVP_DecryptInit_ex(xts->decrypt, EVP_aes_256_xts(), NULL, key, NULL) == 1);
 }
 
-/* ---- units ---- */
+/* ---- encryption units ---- */
 
 static struct unit unit_at(enum file_kind kind, sqlite3_int64 offset)
 {
@@ -77,7 +77,8 @@ static int unit_read(sqlite3_file *file, struct unit unit, uint8_t data[PAGE_BYT
 void xts_decrypt(const uint8_t key[XTS_KEY_BYTES], bool wal, struct slice file, size_t offset,
                  size_t count, struct buf *out)
 {
-    /* The header is as long as a unit, and is copied as it is. So is a unit that is cut short. */
+    /* The file header, which is exactly one unit long, and a truncated last unit are copied without
+     * decryption. */
     sqlite3_int64 start = wal ? 0 : XTS_HEADER_BYTES;
     size_t end = offset + count < file.len ? offset + count : file.len;
     enum file_kind kind = wal ? FILE_WAL : FILE_DATABASE;
@@ -103,7 +104,8 @@ static int xts_read(sqlite3_file *file, void *out, int bytes, sqlite3_int64 offs
     const struct xts *xts = xts_of(file);
     uint8_t data[PAGE_BYTES];
     int done = 0;
-    /* sqlite3_open_v2 looks for the page size before there is a key, and can do without it. */
+    /* sqlite3_open_v2 reads the page size before the key is set. Report a short read, which it
+     * tolerates. */
     int rc = xts->decrypt == NULL ? SQLITE_IOERR_SHORT_READ : SQLITE_OK;
     while (rc == SQLITE_OK && done < bytes) {
         struct unit unit = unit_at(xts->kind, offset + done);
@@ -177,7 +179,8 @@ static int xts_open(sqlite3_vfs *self, const char *name, sqlite3_file *file, int
     if (rc != SQLITE_OK) return rc;
     struct xts *xts = xts_of(file);
     *xts = (struct xts){*file->pMethods, file->pMethods, .kind = kind_of(flags)};
-    if (xts->methods.iVersion > 2) xts->methods.iVersion = 2; /* Version 3 adds mmap. */
+    /* Version 3 adds mmap, which would bypass decryption. */
+    if (xts->methods.iVersion > 2) xts->methods.iVersion = 2;
     xts->methods.xRead = xts_read;
     xts->methods.xWrite = xts_write;
     xts->methods.xTruncate = xts_truncate;
@@ -186,7 +189,7 @@ static int xts_open(sqlite3_vfs *self, const char *name, sqlite3_file *file, int
     file->pMethods = &xts->methods;
     if (xts->kind == FILE_DATABASE) {
         xts->start = XTS_HEADER_BYTES;
-    } else if (xts->kind == FILE_TEMPORARY) { /* It is never read after it was closed. */
+    } else if (xts->kind == FILE_TEMPORARY) { /* Never reopened, so a random key will do. */
         uint8_t key[XTS_KEY_BYTES];
         CHECK(RAND_bytes(key, sizeof(key)) == 1);
         set_key(xts, key);

@@ -22,11 +22,11 @@ enum { XTS_KEY_BYTES = 64, XTS_HEADER_BYTES = 4096 };
 
 /* Fill in a VFS for sqlite3_vfs_register, or for another VFS to wrap. Call this only once. */
 void xts_vfs_init(sqlite3_vfs *vfs);
-/* Give the key to a connection of that VFS, right after sqlite3_open_v2. key: copied. */
+/* Set a connection's key, right after sqlite3_open_v2 with this VFS. `key` is copied. */
 void xts_set_key(sqlite3 *db, const uint8_t key[XTS_KEY_BYTES]);
 
-/* Decrypt without SQLite, to see what a file still contains. file is all of a database or its WAL.
- * Appends the bytes from offset up to offset + count, or up to the end of the file, to out. */
+/* Decrypt without SQLite, to inspect what a file still contains. `file` is a whole database or WAL.
+ * Appends up to `count` decrypted bytes, starting at `offset`, to `out`. */
 void xts_decrypt(const uint8_t key[XTS_KEY_BYTES], bool wal, struct slice file, size_t offset,
                  size_t count, struct buf *out);
 

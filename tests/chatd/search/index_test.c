@@ -296,7 +296,8 @@ Test(index, words_that_are_gone_leave_an_encrypted_index)
     cr_expect_not(files_have("CREATE TABLE", NULL));
 }
 
-/* A long search keeps SQLite from truncating its log, which has the old pages. */
+/* An open read transaction keeps the first purge from truncating the WAL, which has the deleted
+ * words. The next purge must finish the job. */
 Test(index, words_leave_the_disk_after_a_reader_got_in_the_way)
 {
     struct index_store *store;
@@ -690,7 +691,8 @@ static void expect_remains(const char *text, uint64_t messages_count, uint64_t w
     cr_expect_eq(remains.words_count, words_count, "%s", text);
 }
 
-/* The word is prefix-compressed against the previous one on its page. */
+/* FTS5 stores "xylophonics" prefix-compressed after "xylophones", so a byte search would miss
+ * it. */
 Test(index, a_word_of_a_deleted_message_is_found_until_it_has_left_the_disk)
 {
     struct index_store *store;
@@ -750,8 +752,8 @@ Test(index, a_long_chat_is_searched_without_gaps_or_repeats)
     index_store_close(store);
 }
 
-/* Chat 2 has more matches than are ranked, and the latest message. A word with up to 2,000 matches
- * is looked up in all chats at once, and a more common one chat by chat. */
+/* Chat 2 has the latest message and more than SEARCH_RANKED matches, but chat 1 has the best match.
+ * "rare" is looked up in all chats at once, and "common" (over 2,000 matches) chat by chat. */
 Test(index, a_busy_chat_does_not_hide_the_best_match_of_another)
 {
     enum { MESSAGES = 2500, RARE = 1500 };

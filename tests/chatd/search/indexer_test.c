@@ -64,7 +64,8 @@ static void query_done(struct client_query *query, int err)
     done = true;
 }
 
-/* Returns the last cold seq, and the piece that has seq if there is one. */
+/* Returns the chat's last cold seq, and sets *piece to the cold piece that contains `seq`, if
+ * any. */
 static seq_t find_piece(seq_t seq, struct cold_piece *piece)
 {
     struct client_query request = {.query = {.kind = STORE_PIECES,
@@ -110,7 +111,7 @@ static void move_to_bucket(void)
     }
 }
 
-/* This damages the piece, and a second call repairs it. */
+/* Corrupt the cold piece that contains `seq`. A second call repairs it. */
 static void flip_bit(seq_t seq)
 {
     struct cold_piece piece;
@@ -198,12 +199,12 @@ Test(indexer, a_piece_that_is_restored_in_time_is_indexed)
 
 Test(indexer, a_lost_piece_does_not_hold_up_newer_messages)
 {
-    post(EVENT_EDIT, 70, "{\"text\":\"w1070x\"}"); /* Its message is in the lost piece, */
+    post(EVENT_EDIT, 70, "{\"text\":\"w1070x\"}"); /* Message 70 is in the lost piece. */
     post(EVENT_MSG, 0, "{\"text\":\"w1000x\"}");
     world_run_for(grid.world, 2 * SECOND_US);
     cr_expect(is_indexed(1000));
     cr_expect(is_indexed(129));
-    post(EVENT_EDIT, 5, "{\"text\":\"w1005x\"}"); /* and this one's has not been reached yet. */
+    post(EVENT_EDIT, 5, "{\"text\":\"w1005x\"}"); /* The backfill has not reached message 5 yet. */
     world_run_for(grid.world, 2 * SECOND_US);
     cr_expect(is_indexed(1005));
     flip_bit(65);

@@ -1,5 +1,7 @@
-/* tests/chatd/search/query_fuzz.c -- any bytes as a query, a line break, and a message: nothing
- * crashes, and the highlights are in order and inside the message. */
+/* tests/chatd/search/query_fuzz.c -- fuzzes query parsing and matching.
+ *
+ * The input's first line is the query, and the rest is the message. Highlights must be in order and
+ * inside the message. */
 #include "chatd/proto/words.h"
 #include "chatd/search/match.h"
 #include "log/base/bytes.h"

@@ -47,7 +47,7 @@ static unsigned draw(size_t below)
 
 /* ---- the index ---- */
 
-/* Message number seq is written on that day of March 2026, or of the following months. */
+/* Append a message that is dated seq - 1 days after March 1, 2026. */
 static void add_record(struct buf *records, seq_t seq, const char *user, struct slice payload)
 {
     char producer[32];
@@ -85,7 +85,8 @@ static void list_chats(struct search *search)
     }
 }
 
-/* Read all pages, and set bit seq of hits[chat] for each hit. A name stands for that user id. */
+/* Read all pages of results, and set bit `seq` of hits[chat] for each hit. Names in filters are
+ * taken as user ids. */
 static void search(struct slice input, uint64_t hits[CHATS])
 {
     static struct search search;
@@ -237,7 +238,8 @@ static void put_variant(struct buf *out, const uint32_t chars[], size_t count)
     free(text);
 }
 
-/* A letter, digit or mark. Each block comes up equally often, however large it is. */
+/* A random character in one of these Unicode categories. The block is chosen first, so that large
+ * blocks do not dominate. */
 static uint32_t draw_char(uint32_t categories)
 {
     static const uint32_t BLOCKS[][2] = {
@@ -251,7 +253,7 @@ static uint32_t draw_char(uint32_t categories)
     }
 }
 
-/* Every other text is a message, and the rest are file names. */
+/* Half of the texts are sent as message text, and half as file names. */
 Test(input, any_equivalent_form_of_a_text_finds_it)
 {
     enum { CHARS = 8 };
@@ -344,8 +346,8 @@ static bool meets(struct condition c, unsigned chat, unsigned seq)
     return c.kind == BEFORE ? seq < c.n + 1 : c.kind == AFTER ? seq > c.n + 1 : seq == c.n + 1;
 }
 
-/* Append a random clause, and set the messages that satisfy it. Returns FROM or IN if the clause
- * has only filters of that kind, none of them negated, or else KINDS. */
+/* Append a random clause, and mark the messages that match it in `satisfied`. Returns FROM or IN if
+ * the clause has only filters of that kind, none of them negated, and otherwise KINDS. */
 static enum kind draw_clause(struct buf *input, uint64_t satisfied[CHATS])
 {
     unsigned from = 0, in = 0, count = 1 + draw(3);
@@ -368,7 +370,8 @@ Test(input, queries_agree_with_a_naive_evaluator)
     write_messages();
     for (unsigned round = 0; round < (soaking() ? 8000 : 300); round++) {
         uint64_t expected[CHATS] = {~0ULL, ~0ULL, ~0ULL << JOINED, 0}, hits[CHATS];
-        uint64_t either[2][CHATS] = {{0}}; /* Several from: mean any of them, and so do in:. */
+        /* Repeated `from:` filters are joined by OR, and so are `in:` filters. */
+        uint64_t either[2][CHATS] = {{0}};
         input.len = 0;
         for (unsigned clauses = 1 + draw(3); clauses > 0; clauses--) {
             uint64_t satisfied[CHATS] = {0};

@@ -204,12 +204,14 @@ Test(search, people_and_their_chats_are_found_by_what_they_are_called)
     writes(&carol, "d/alice/carol", 1, "stone");
     await(&alice, "\"q\":\"stone\",\"c\":\"d/alice/carol\"", "2 1 ");
     await(&alice, "\"q\":\"stone\",\"c\":\"" CHAT "\"", "1 ");
-    await(&alice, "\"q\":\"stone from:dupont\"", "2 "); /* The directory follows the name. */
+    /* Wait for the directory to have the new name. */
+    await(&alice, "\"q\":\"stone from:dupont\"", "2 ");
     for (size_t i = 0; i < ARRAY_COUNT(QUERIES); i++) {
         snprintf(fields, sizeof(fields), "\"q\":\"%s\"", QUERIES[i][0]);
         expect(&alice, fields, QUERIES[i][1]);
     }
-    /* Both the basic and the normalized word start with "ngu". */
+    /* The directory has both "nguyễn" and "nguyen", and a prefix of both must list the user only
+     * once. */
     static const char *const NAMES[] = {"nguyen", "\uff4e\uff47\uff55", "caro NGUY\u1ec4N"};
     for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
         say(&alice, "{\"i\":3,\"user.find\":{\"q\":\"%s\"}}", NAMES[i]);
@@ -295,7 +297,7 @@ Test(search, what_was_imported_is_found_by_the_time_when_it_was_written)
     expect(&bob, "\"q\":\"ferry after:2021\"", "4 2 1 ");
 }
 
-/* Nothing listens at the first configured address. */
+/* This also tests failover, because nothing listens at the first configured address. */
 Test(search, a_front_end_without_an_index_asks_one_that_has_it)
 {
     static const char FORGED[] =
