@@ -11,14 +11,15 @@
 #include "chatd/live/visibility.h"
 
 enum {
-    /* An attempt fails only on a conflict with another membership change. When a group is near its
-     * size limit, all of a connection's changes can conflict with each other. */
+    /* An attempt fails only if it conflicts with another membership change. Near a group's size
+     * limit, all CHANGES_MAX changes of a connection can conflict with each other, so allow more
+     * attempts than that. */
     ATTEMPTS_MAX = CHANGES_MAX + 5,
     /* An upper bound on the users that are being added to one group concurrently. */
     JOINING_MAX = 4 * CHANGES_MAX * CHANGE_USERS_MAX,
 };
 
-/* ---- for checks ---- */
+/* ---- helpers for `check` callbacks ---- */
 
 int change_check_permission(struct rpc *rpc, struct room *room)
 {
@@ -91,9 +92,9 @@ int change_charge_adds(struct rpc *rpc, struct change *change)
     return 0;
 }
 
-/* ---- the steps ---- */
+/* ---- the steps of change_run ---- */
 
-/* Keep the users whose flag is `keep`, and return their count. */
+/* Filter `users` in place, keeping users[i] if flags[i] == keep. Returns the new count. */
 static size_t filter_users(struct slice users[], size_t count, const bool flags[], bool keep)
 {
     size_t kept = 0;
@@ -102,8 +103,8 @@ static size_t filter_users(struct slice users[], size_t count, const bool flags[
     return kept;
 }
 
-/* Leave out the users who have blocked the caller or are erased, and those whom the caller cannot
- * see. */
+/* Remove from `users` anyone who has blocked the caller, whose account was erased, or whom the
+ * caller cannot see. */
 static int keep_addable(struct rpc *rpc, struct change *change, struct slice users[], size_t *count)
 {
     bool blocked[CHANGE_USERS_MAX + 1], visible[CHANGE_USERS_MAX + 1];
@@ -118,7 +119,8 @@ static int keep_addable(struct rpc *rpc, struct change *change, struct slice use
     }
     *count = filter_users(users, *count, blocked, false);
 
-    /* Internal calls skip the visibility check: they add invited users, whom nobody can see yet. */
+    /* Internal requests skip the visibility check, because they add newly invited users, who are
+     * not visible to anyone yet. */
     const struct session *session = rpc_session(rpc);
     bool sees_all = session == NULL ? org_open_to_all(rpc->worker)
                                     : visibility_unrestricted(session) || session->errand;
@@ -176,7 +178,8 @@ int change_commit(struct change *change, struct db_txn *txn)
 {
     int err = db_commit(txn);
     if (err != 0) return err;
-    if (txn->outcome.last != 0) change->seq = txn->outcome.last; /* 0 if there is no event. */
+    /* `last` is 0 if the transaction appended no event. */
+    if (txn->outcome.last != 0) change->seq = txn->outcome.last;
     change->version = txn->outcome.version;
     for (size_t i = 0; i < change->targets_count; i++) {
         struct change_target *target = &change->targets[i];
@@ -207,7 +210,8 @@ static int follow_up(struct task *task, const struct change *change)
         directory_update(task->client, change->chat, task_wake, task);
         err = task_wait(task);
     }
-    /* Do not report a definite failure: the chat has changed, and the repair job does the rest. */
+    /* Report an unknown outcome instead of a failure, because the change itself has committed. The
+     * repair job will finish updating the chat lists and the directory. */
     return err == ERR_NO_LEADER || err == ERR_BUSY ? ERR_UNKNOWN : err;
 }
 
@@ -222,7 +226,7 @@ int change_end(struct rpc *rpc, struct change *change, int err)
     return 0;
 }
 
-/* ---- the driver ---- */
+/* ---- running a change ---- */
 
 int change_resolve_dm(struct rpc *rpc, struct slice chat)
 {
@@ -232,8 +236,9 @@ int change_resolve_dm(struct rpc *rpc, struct slice chat)
     return err;
 }
 
-/* Load the chat at `version` or later, and check the change. Version 0 reads the chat's head first:
- * this worker's state may lag, and the check must see all that any front-end has acknowledged. */
+/* Load the chat at `version` or later, and check the change. If `version` is 0, fetch the current
+ * version from the log store first, because this worker's cache may lack changes that another
+ * front-end has already acknowledged. */
 static int load_and_check(struct rpc *rpc, struct change *change, uint64_t version,
                           struct room **room)
 {
@@ -251,8 +256,9 @@ static int load_and_check(struct rpc *rpc, struct change *change, uint64_t versi
     return err != 0 ? err : change->kind->check(rpc, change, *room);
 }
 
-/* Rewrite the roster of an encrypted chat. Otherwise, require that the chat is still unencrypted at
- * the commit. Encryption cannot be turned off, so the first case needs no check. */
+/* If the chat is encrypted, rewrite its roster (chatd/db/roster.h); this needs no condition,
+ * because encryption cannot be turned off. Otherwise, require that the chat is still unencrypted at
+ * the commit. */
 static void write_roster(const struct room *room, struct db_txn *txn)
 {
     if (room->about.roster.since != 0)
@@ -268,7 +274,7 @@ static int apply(struct rpc *rpc, struct change *change)
     for (unsigned i = 0; i < ATTEMPTS_MAX && rpc_room(rpc) != NULL; i++) {
         struct room *room;
         int err = load_and_check(rpc, change, outcome.version, &room);
-        /* This ends, because a check waits for each thing only once. */
+        /* This loop terminates, because a `check` callback does not repeat a completed lookup. */
         while (err == CHANGE_RECHECK)
             err = load_and_check(rpc, change, 0, &room);
         if (err != CHANGE_COMMIT) return err == CHANGE_NOT_NEEDED ? 0 : err;
@@ -281,7 +287,7 @@ static int apply(struct rpc *rpc, struct change *change)
         err = change_commit(change, txn);
         outcome = txn->outcome;
         task_free_since(rpc->task, mark);
-        /* Only a transaction that the chat's stream has refused is retried. */
+        /* Retry only if the log store evaluated the transaction and rejected it. */
         if (outcome.status == 0 || err == ERR_NO_STREAM) return err;
         err = err == ERR_REJECTED && kind->rejected != NULL ? kind->rejected(rpc, change, &outcome)
                                                             : 0;

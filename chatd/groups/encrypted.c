@@ -5,8 +5,11 @@
 #include "log/base/bytes.h"
 
 enum {
-    ROUNDS_MAX = CHANGES_MAX + 5, /* A round is repeated only after a membership change. */
-    NAMES_BYTES_MAX = 140,        /* Space for user ids in the error message: two of the longest. */
+    /* The limit on calls to encrypted_enroll per change. It is called again only if the membership
+     * has changed in the meantime. */
+    ROUNDS_MAX = CHANGES_MAX + 5,
+    /* Space for user ids in the error message; fits two maximum-length ids. */
+    NAMES_BYTES_MAX = 140,
 };
 
 int encrypted_check_size(struct rpc *rpc, size_t members_count)
@@ -16,8 +19,8 @@ int encrypted_check_size(struct rpc *rpc, size_t members_count)
                     ENCRYPTED_MEMBERS_MAX);
 }
 
-/* Refuse the request if any user lacks an identity. The error message names as many of them as fit,
- * and the field `users` lists them all. */
+/* Refuse the request if any user lacks an encryption identity. The error message names as many of
+ * these users as fit, and the error's "users" field lists them all. */
 static int refuse_missing(struct rpc *rpc, const struct slice users[], size_t count,
                           const bool missing[])
 {

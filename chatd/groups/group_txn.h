@@ -1,31 +1,32 @@
-/* chatd/groups/group_txn.h -- the parts of a transaction that changes a group or its members.
+/* chatd/groups/group_txn.h -- building blocks for transactions that change a group or its members.
  *
- * Keys and payloads go into the memory of the transaction's task. Thread: the worker's. */
+ * Keys and payloads are allocated from the transaction's task. Thread: the worker's. */
 #ifndef CHATD_GROUPS_GROUP_TXN_H_
 #define CHATD_GROUPS_GROUP_TXN_H_
 
 #include "chatd/groups/change.h"
 
-/* Require that the user still has the role that they have in `room`. */
+/* Require that the user's role at the commit still matches the one cached in `room`. */
 void group_if_same_role(struct db_txn *txn, struct room *room, struct slice user);
 /* Require that the user is not a member. */
 void group_if_not_member(struct db_txn *txn, struct slice user);
-/* Require that nobody was banned since `room` was read. Near a size limit, the transaction also
- * rewrites CHAT_BANS, so that only one of several changes based on the same member count
- * commits. */
+/* Require that nobody has been banned since `room` was read. If change->near_limit is set, also
+ * rewrite CHAT_BANS. Concurrent joins then conflict with each other, so they cannot exceed the size
+ * limit together. */
 void group_if_no_new_bans(struct db_txn *txn, const struct change *change, const struct room *room);
 
 /* Mark the chat as read by the user up to this transaction. */
 void group_mark_read(struct db_txn *txn, struct slice user);
 /* Add the user as a member, and mark the chat as read up to this transaction. */
 void group_add_member(struct db_txn *txn, struct slice user, enum role role);
-/* Both functions also call group_if_same_role. group_set_role keeps the member's join point. */
+/* Remove a member, or change their role. Both also call group_if_same_role. group_set_role
+ * preserves the seq at which the member joined. */
 void group_remove_member(struct db_txn *txn, struct room *room, struct slice user);
 void group_set_role(struct db_txn *txn, struct room *room, struct slice user, enum role role);
 
-/* Start the body of an event: the result is an open JSON object, for group_event. */
+/* Start the body of an event. Returns an unclosed JSON object to fill and pass to group_event. */
 struct buf *group_event_body(struct db_txn *txn);
-/* Append an event by the change's user. */
+/* Close `body`, and append it as an event whose author is change->user. */
 void group_event(struct db_txn *txn, const struct change *change, enum event_kind kind,
                  struct buf *body);
 /* Start an event body that lists the affected targets as "users". If `members_only` is set, targets

@@ -1,7 +1,7 @@
 /* chatd/groups/op_archive.c -- chat.archive, chat.unarchive and chat.delete.
  *
  * Besides the group's owner and admins, administrators of the organization may use these
- * operations, but only on a group that is open or that they are in. The changes are in
+ * operations, but only if the group is open or they are members. The transactions themselves are in
  * chatd/db/group_state.h. */
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
@@ -51,8 +51,8 @@ static int act(struct rpc *rpc, enum group_action action)
         struct group_state state = {0};
         enum role role;
         int err = authorize(rpc, &state, &role);
-        /* An owner's request that changes nothing is not audited, because repeating it would push
-         * everything else out of the audit log. */
+        /* Do not audit a no-op by the group's owner or admins, who could otherwise repeat it to
+         * push all other entries out of the audit log. */
         bool changes =
             action == GROUP_DELETE ? !state.held : state.archived != (action == GROUP_ARCHIVE);
         if (!changes) rpc_audit_waive(rpc);

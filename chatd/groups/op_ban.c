@@ -1,7 +1,8 @@
 /* chatd/groups/op_ban.c -- chat.ban, chat.unban and chat.bans: keeping users out of a group.
  *
- * A ban is an attribute of the chat. At the commit point, chat.join requires that the user is not
- * banned, and chat.add that nobody was banned since it checked. */
+ * A ban is an attribute of the chat, and is enforced by transaction conditions. chat.join requires
+ * that the user is not banned. chat.add requires that nobody has been banned since it read the
+ * bans. */
 #include "chatd/db/user_codec.h"
 #include "chatd/groups/group_txn.h"
 #include "log/base/bytes.h"
@@ -16,9 +17,9 @@ static bool is_banned(struct room *room, struct slice user)
 
 /* ---- chat.ban ---- */
 
-/* Kick a bot if one of the targets owns it, because its token would let them go on reading the
- * group. Webhooks are not kicked, since they cannot read and are suspended anyway. A bot that the
- * caller does not outrank is not kicked either. */
+/* Kick `bot` if its owner is being banned, because the owner could use the bot's token to keep
+ * reading the group. Webhooks are not kicked, since they cannot read and are suspended anyway. Nor
+ * is a bot whose role is at least as high as the caller's. */
 static int kick_if_owned(struct rpc *rpc, const struct change *change, struct slice bot)
 {
     struct slice stream = db_name(rpc->task, USER_STREAM, bot), owner = {"", 0};
@@ -66,7 +67,8 @@ static int check_ban(struct rpc *rpc, struct change *change, struct room *room)
     bool *bots_kicked = change->arg, any = false;
     int err = change_check_outranks(rpc, change, room);
     if (err != 0) return err;
-    if (!*bots_kicked) { /* Kick bots first, so that an acknowledged ban covers them. */
+    /* Kick the targets' bots first, so that they are gone by the time the ban is acknowledged. */
+    if (!*bots_kicked) {
         *bots_kicked = true;
         err = kick_bots(rpc, change);
         return err != 0 ? err : CHANGE_RECHECK;
@@ -149,7 +151,7 @@ static int op_chat_bans(struct rpc *rpc)
     if (from.len > 0) page.after = db_name(rpc->task, CHAT_BAN, from);
     int err = rpc_enter_chat(rpc, chat);
     if (err == 0) err = rpc_read_chat(rpc, &page);
-    /* Check the role against state that is at least as new as the read. */
+    /* Check the caller's role against chat state that is at least as new as the page of bans. */
     if (err == 0) err = rpc_await_room(rpc, page.head.version, &room);
     if (err == 0) err = change_check_permission(rpc, room);
     if (err != 0) return err;

@@ -1,7 +1,8 @@
 /* chatd/groups/op_encrypt.c -- chat.encrypt: turning on end-to-end encryption in a chat.
  *
- * Every member is enrolled first. To make sure that nobody has joined since, the transaction
- * requires that the chat has no new event. */
+ * The chat is first added to every member's list of encrypted chats (encrypted_enroll). To make
+ * sure that nobody has joined since then, the transaction requires that the chat has no new
+ * event. */
 #include "chatd/db/roster.h"
 #include "chatd/groups/encrypted.h"
 #include "chatd/groups/group_txn.h"
@@ -26,7 +27,7 @@ static int refuse_unreachable(struct rpc *rpc)
     return rpc_fail(rpc, FAULT_DENIED, "you cannot send messages to this user");
 }
 
-/* ---- the change ---- */
+/* ---- callbacks for change_run ---- */
 
 static int check_encrypt(struct rpc *rpc, struct change *change, struct room *room)
 {
@@ -68,7 +69,7 @@ static int encrypt_rejected(struct rpc *rpc, const struct change *change,
     return outcome->failed == BLOCK_CONDITION ? refuse_unreachable(rpc) : 0;
 }
 
-/* ---- a direct chat that may not exist yet ---- */
+/* ---- creating a direct chat before encrypting it ---- */
 
 struct direct_wait {
     struct direct_waiter waiter;

@@ -8,7 +8,8 @@ static int check_join(struct rpc *rpc, struct change *change, struct room *room)
     const struct room_member *me = room_member_find(room, rpc->user);
     bool member = me != NULL && me->member, banned = me != NULL && me->banned;
     if (member || !room->about.rules.open || banned || rpc_session(rpc)->person->guest.is) {
-        /* Only members pass. Others learn nothing about a group that is not open to them. */
+        /* This succeeds only for an existing member. Anyone else gets the usual error for
+         * non-members, which reveals nothing about the group. */
         int err = change_check_permission(rpc, room);
         return err != 0 ? err : CHANGE_NOT_NEEDED;
     }
@@ -21,7 +22,8 @@ static void write_join(const struct change *change, struct room *room, struct db
 {
     group_if_not_member(txn, change->user);
     db_if_absent(txn, db_name(txn->task, CHAT_BAN, change->user));
-    /* This version covers the settings, so the group is still open, and not archived. */
+    /* CHAT_KIND is rewritten whenever a setting changes, so this condition ensures that the group
+     * is still open and not archived. */
     db_if_version(txn, slice_str(CHAT_KIND), room->about.version);
     group_add_member(txn, change->user, ROLE_MEMBER);
     if (change->near_limit) group_if_no_new_bans(txn, change, room);
@@ -41,7 +43,9 @@ static int check_leave(struct rpc *rpc, struct change *change, struct room *room
 {
     const struct room_member *me = room_member_find(room, rpc->user);
     if (room_was_member(me) && !me->member) {
-        change->seq = me->read; /* A former member must not learn of later events. */
+        /* Report the former member's read position, because the chat's last seq would reveal later
+         * activity. */
+        change->seq = me->read;
         return CHANGE_NOT_NEEDED;
     }
     int err = change_check_permission(rpc, room);

@@ -6,7 +6,8 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-/* Mark the targets whose membership equals `members` as affected. Returns whether there are any. */
+/* Set `affected` on the targets that are members, or on the non-members if `members` is false.
+ * Returns whether any target is affected. */
 static bool affect(struct change *change, bool members)
 {
     bool any = false;
@@ -21,20 +22,21 @@ static bool affect(struct change *change, bool members)
 
 enum {
     PROOF_BYTES_MAX = 200, /* A signature takes 86 bytes. */
-    CHAIN_BYTES_MAX = 448, /* The chains of a full group must fit into a page. */
+    CHAIN_BYTES_MAX = 448, /* Small enough that the proof chains of a full group fit in one page. */
     CHAIN_LINKS_MAX = 4,
     LEVEL_PROOF_CHAINS = LEVEL_FANOUTS,
 };
 
 struct addition {
-    const struct value *proofs; /* NULL: none. */
-    /* The caller's proof chain: pairs of the adding user and their proof. */
+    const struct value *proofs; /* The request's "proofs" field, or NULL. */
+    /* The caller's proof chain: who added the caller, who added that user, and so on, each with the
+     * adding user's signature (the proof). */
     struct slice chain;
     struct enrollment enrollment;
 };
 
-/* Read the caller's proof chain. New members get a copy, so that their proofs stay verifiable after
- * the caller leaves. */
+/* Read the chain of signatures that shows how the caller was added to the group. New members get a
+ * copy, so that their membership can still be verified after the caller leaves. */
 static int read_chain(struct rpc *rpc, struct slice *chain)
 {
     struct item_view own;
@@ -131,7 +133,9 @@ static void write_proof(const struct change *change, struct slice user, struct d
 static void write_add(const struct change *change, struct room *room, struct db_txn *txn)
 {
     group_if_same_role(txn, room, change->user);
-    if (room_role(room, change->user) < ROLE_ADMIN) /* The settings must be unchanged. */
+    /* A regular member relies on the group's `add` setting, so require that the settings are
+     * unchanged. */
+    if (room_role(room, change->user) < ROLE_ADMIN)
         db_if_version(txn, slice_str(CHAT_KIND), room->about.version);
     /* Use one check for all bans, because a check per user would make the transaction too large. */
     group_if_no_new_bans(txn, change, room);
@@ -141,7 +145,8 @@ static void write_add(const struct change *change, struct room *room, struct db_
         group_add_member(txn, change->targets[i].user, ROLE_MEMBER);
         if (room->about.roster.since != 0) write_proof(change, change->targets[i].user, txn);
     }
-    /* Require the roster version for which the size was checked and the users were enrolled. */
+    /* Require that the roster has not changed since check_encrypted_add checked the group's size
+     * and enrolled the users. */
     if (room->about.roster.since != 0)
         db_if_version(txn, slice_str(CHAT_ROSTER), room->about.roster.version);
     group_targets_event(txn, change, EVENT_JOIN);

@@ -1,17 +1,18 @@
 /* chatd/groups/op_owner.c -- chat.owner: transferring the ownership of a group.
  *
- * Normally the owner does it. If the owner is gone, an admin of the group or an administrator of
- * the organization may instead. An owner is gone if their account was erased, which ended their
- * membership, or is deactivated. Deactivation is stored in the owner's own stream, so it is read
- * first, and the transaction requires that nobody has become the owner since. */
+ * Normally only the owner may transfer ownership. If the owner's account is deactivated, or was
+ * erased (which ends the membership), an admin of the group or an administrator of the organization
+ * may do so instead. Deactivation is stored in the owner's user stream, which a transaction on the
+ * chat cannot check. It is therefore read first, and the transaction requires that the owner has
+ * not changed since. */
 #include "chatd/db/rank.h"
 #include "chatd/groups/group_txn.h"
 
-/* What is looked up about the users. */
+/* What `look_up` found out about the caller, the current owner and the new owner. */
 struct takeover {
     bool looked_up, audited;
-    bool org_admin;     /* The user is an administrator of the organization. */
-    struct slice owner; /* At the time of the lookup; empty if there was none. */
+    bool org_admin;     /* The caller is an administrator of the organization. */
+    struct slice owner; /* The owner at the time of the lookup, or empty if there was none. */
     bool owner_deactivated, successor_erased;
 };
 
@@ -36,7 +37,8 @@ static int look_up(struct rpc *rpc, struct takeover *takeover, struct slice owne
     return err != 0 ? err : CHANGE_RECHECK;
 }
 
-/* A user who became the owner after the lookup is not gone. */
+/* Return whether the group has no owner, or a deactivated one. A user who became the owner after
+ * `look_up` ran is assumed to be active. */
 static bool owner_gone(const struct takeover *takeover, const struct room *room)
 {
     return room->members.owner == NULL ||
@@ -51,7 +53,7 @@ static int check_owner(struct rpc *rpc, struct change *change, struct room *room
     if (role >= ROLE_ADMIN || room_role(room, successor) == ROLE_OWNER) rpc_audit_waive(rpc);
     bool group = chat_parse(change->chat, NULL, NULL) == CHAT_GROUP;
     if (group && !takeover->looked_up) return look_up(rpc, takeover, owner_of(room));
-    /* An administrator learns nothing about a private group that needs no new owner. */
+    /* Hide a private group from administrators outside it, unless it needs a new owner. */
     bool needed = owner_gone(takeover, room) && room_role(room, successor) != ROLE_OWNER;
     bool visible =
         role != ROLE_NONE || room->about.rules.open || (needed && room->members_count > 0);
@@ -67,7 +69,9 @@ static int check_owner(struct rpc *rpc, struct change *change, struct room *room
     if (err != 0) return err;
     if (takeover->successor_erased) return change_refuse_erased(rpc, successor);
 
-    if (role < ROLE_ADMIN && !takeover->audited) { /* The user acts as an administrator. */
+    /* The caller is using their rights as an administrator of the organization, which is
+     * audited. */
+    if (role < ROLE_ADMIN && !takeover->audited) {
         takeover->audited = true;
         struct slice how =
             task_format(rpc->task, "to %.*s", (int)successor.len, (const char *)successor.data);
@@ -78,8 +82,8 @@ static int check_owner(struct rpc *rpc, struct change *change, struct room *room
     return CHANGE_COMMIT;
 }
 
-/* Of two concurrent takeovers, the second fails because the owner has changed or, if there was no
- * owner, because the chat has a new event. */
+/* If two transfers race, the second fails its condition on the old owner's role. If there was no
+ * owner, it fails the condition that the chat has no new event. */
 static void write_owner(const struct change *change, struct room *room, struct db_txn *txn)
 {
     struct slice successor = change->targets[0].user;
@@ -101,7 +105,8 @@ static int op_chat_owner(struct rpc *rpc)
     struct slice successor = arg_text(rpc->args, "user");
     int err = change_run(rpc, &OWNER, &successor, 1, &(struct takeover){0});
     if (err == 0) return 0;
-    /* The audit record ends as "refused", unless the outcome is unknown. */
+    /* Pass every definite failure through rpc_refuse, so that the audit log records it as
+     * "refused". */
     struct fault fault = rpc_fault(rpc, err);
     return fault.kind == FAULT_UNKNOWN ? ERR_UNKNOWN : rpc_refuse(rpc, fault);
 }

@@ -15,7 +15,7 @@ int title_lock(struct rpc *rpc, struct slice chat, const char *title, struct tit
     if (err == 0) err = group_find_namesake(task, chat, lock->title, &other);
     if (err != 0 || other.len == 0) return err;
     struct group_state state;
-    /* The web client looks for the word "archived". */
+    /* Keep the word "archived" in this error message, because the web client matches on it. */
     if (group_state_read(task, other, &state) == 0 && state.archived && !state.deleted)
         return rpc_fail(rpc, FAULT_TAKEN,
                         "an archived group has this title: unarchive it, or choose another title");

@@ -13,7 +13,7 @@
 
 enum {
     RELIST_MS = 3600 * 1000,
-    DETAILS_BYTES_MAX = 8000, /* Leaves room in the message for the titles. */
+    DETAILS_BYTES_MAX = 8000, /* Leaves space in the message for the conditions' titles. */
     ATTRIBUTES_MAX = 256,
 };
 
@@ -89,7 +89,7 @@ static int list_admins(struct task *task, struct announcer *announcer)
     return 0;
 }
 
-/* ---- the text ---- */
+/* ---- formatting an announcement ---- */
 
 struct details {
     enum condition_id id;
@@ -157,8 +157,8 @@ static int find_bot(struct task *task, struct slice *id)
     return db_commit(txn);
 }
 
-/* Send `text` to each administrator. The idempotency key stays the same until the announcement is
- * recorded, so a retry posts nothing twice. */
+/* Send `text` to each administrator as a direct message. The idempotency key stays the same until
+ * the announcement is recorded in HEALTH_STREAM, so a retry creates no duplicates. */
 static int post_to_admins(struct task *task, const struct announcer *announcer, struct slice text,
                           condition_set current)
 {

@@ -1,8 +1,9 @@
-/* chatd/health/announce.h -- tells the administrators when a health condition starts or ends.
+/* chatd/health/announce.h -- notifies the administrators when a health condition starts or ends.
  *
- * They get a direct message from a bot, and an email if `mail` is set. The store records what was
- * announced, so a restart repeats nothing. Email must also work while the store is down, so the
- * recipients and what they were mailed are kept in memory.
+ * They get a direct message from a bot, and an email if the `mail` setting is configured. Announced
+ * conditions are recorded in the log store, so they are not announced again after a restart. Email
+ * must also work while the log store is down, so the recipients and the emailed conditions are kept
+ * in memory.
  *
  * Thread: the worker's. Tests: health_test. */
 #ifndef CHATD_HEALTH_ANNOUNCE_H_
@@ -14,25 +15,25 @@
 
 enum { ANNOUNCE_ADMINS_MAX = 25 };
 
-/* A set of conditions has the bit 1 << id for each. */
+/* A bitmask of conditions, indexed by enum condition_id. */
 typedef uint64_t condition_set;
 
-/* All zeroes at first, except for the worker. */
+/* Tracks which conditions have been announced. To initialize, zero it and set `worker`. */
 struct announcer {
     struct worker *worker;
     bool loaded;
     condition_set posted, mailed;
-    uint64_t listed_ms; /* When the administrators were last listed; 0: never. */
+    uint64_t listed_ms; /* When `admins` was last refreshed, or 0 if never. */
     unsigned admins_count;
     struct announce_recipient {
         char user[ID_BYTES_MAX + 1], address[MAIL_ADDRESS_BYTES_MAX + 1];
     } admins[ANNOUNCE_ADMINS_MAX];
 };
 
-/* Read `posted` from the store. It keeps its value after an error. */
+/* Load announcer->posted from the log store. On error, it is left unchanged. */
 MUST_CHECK int announcer_load(struct task *task, struct announcer *announcer);
-/* Announce how `current` differs from what was announced before. What fails is retried by the next
- * call. */
+/* Announce the conditions that have started or ended since the last announcement. `current` is the
+ * set that is active now. A failed announcement is retried by the next call. */
 void announcer_update(struct task *task, struct announcer *announcer,
                       const struct health_facts *facts, condition_set current);
 

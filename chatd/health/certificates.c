@@ -1,4 +1,4 @@
-/* chatd/health/certificates.c -- lists the certificates that the health facts name; see facts.h. */
+/* chatd/health/certificates.c -- lists the cluster's certificates and their expiry; see facts.h. */
 #include "chatd/health/facts.h"
 #include "chatd/proto/json.h"
 #include "raft/program/cert_watch.h"
@@ -23,7 +23,8 @@ json_t *health_certificates(const struct health_facts *facts)
     for (const struct health_node *node = facts->nodes; node < facts->nodes + facts->nodes_count;
          node++) {
         int64_t until_ms = health_number(node->status, "cert_until_ms");
-        if (until_ms == 0 && json_object_get(node->status, "cert_days") != NULL) /* Version 0.3. */
+        /* Nodes running version 0.3 report only the number of days left. */
+        if (until_ms == 0 && json_object_get(node->status, "cert_days") != NULL)
             until_ms = facts->now_ms + health_number(node->status, "cert_days") * DAY_MS;
         add_certificate(list, json_sprintf("node %u", node->number), "cluster-cert", 0, until_ms);
     }

@@ -9,8 +9,8 @@
 
 enum {
     HOUR_MS = 3600 * 1000,
-    /* When erasure from the bucket counts as overdue. The rest of the 24-hour deadline is needed to
-     * erase the old key. */
+    /* Erasure from the bucket is reported as overdue after this time. The deadline is 24 hours, but
+     * the remainder is needed to erase the key that encrypted the deleted data. */
     OVERDUE_MS = 10 * HOUR_MS,
     BACKUP_AGE_MS_MAX = 36 * HOUR_MS,
     CLOCK_ERROR_MS_MAX = 60 * 1000,
@@ -143,7 +143,7 @@ static void encryption_differs(const struct health_facts *facts, const struct he
                 "and reload logd");
 }
 
-/* ---- the bucket of cold history ---- */
+/* ---- the S3 bucket for cold history ---- */
 
 static void bucket_differs(const struct health_facts *facts, const struct health_node *node,
                            struct buf *text)
@@ -190,7 +190,7 @@ static void bucket_overdue(const struct health_facts *facts, const struct health
                    DURATION_TEXT(overdue_ms));
 }
 
-/* ---- what commands have reported ---- */
+/* ---- failures reported by backups and other jobs ---- */
 
 static void add_report(const struct health_facts *facts, const char *kind, const char *before,
                        struct buf *lines)
@@ -271,7 +271,7 @@ static void clocks_differ(const struct health_facts *facts, const struct health_
                    DURATION_TEXT(imaxabs(error_ms)), error_ms > 0 ? "ahead of" : "behind");
 }
 
-/* The maximum of `of` over the nodes' clock sections, or 0. */
+/* Apply the getter `of` to each node's "clock" section, and return the largest value, or 0. */
 static int64_t clock_maximum(const struct health_facts *facts, int64_t (*of)(const json_t *clock))
 {
     int64_t most = 0;
@@ -346,7 +346,7 @@ static void search_leftover(const struct health_facts *facts, struct buf *lines)
     }
 }
 
-/* ---- the table ---- */
+/* ---- the table of conditions ---- */
 
 #define FAULT CONDITION_FAULT
 const struct condition CONDITIONS[CONDITIONS_COUNT] = {

@@ -1,4 +1,4 @@
-/* chatd/health/conditions.h -- the table of what can put the data at risk.
+/* chatd/health/conditions.h -- the table of health conditions: problems that put data at risk.
  *
  * The table feeds `parley status`, the metric chatd_health_condition (and thus the alert rules),
  * the admin console, and the messages to administrators. To add a condition, add a row, and list it
@@ -39,12 +39,13 @@ enum condition_id {
 };
 
 enum condition_flags {
-    CONDITION_FAULT = 1, /* The cluster is unhealthy. Without this flag, it is only a warning. */
-    CONDITION_QUIET = 2, /* Administrators are told only after a day. */
+    /* The condition is an error rather than a warning, and makes the cluster unhealthy. */
+    CONDITION_FAULT = 1,
+    CONDITION_QUIET = 2, /* Notify administrators only once the condition has lasted a day. */
 };
 
 struct condition {
-    const char *name;  /* Public: in metrics, JSON and the store. */
+    const char *name;  /* A public name, used in metrics, JSON output and the log store. */
     const char *alert; /* The matching rule in admin/package/alerts.yml. */
     const char *title;
     unsigned flags;
@@ -62,12 +63,13 @@ static inline const char *condition_severity(const struct condition *condition)
     return condition->flags & CONDITION_FAULT ? "error" : "warning";
 }
 
-/* Call `each` for every instance of a condition that holds, in the table's order. `node` is 0 for a
- * cluster-wide condition. `text` is valid until `each` returns. */
+/* Evaluate all conditions in table order, and call `each` for every problem found. `node` is 0 for
+ * a cluster-wide condition. `text` is valid until `each` returns. */
 typedef void finding_cb(void *arg, enum condition_id id, unsigned node, const char *text);
 void conditions_check(const struct health_facts *facts, finding_cb *each, void *arg);
 
-/* Return the findings as an array of {name, severity, title, text}, which the caller frees. */
+/* Return the problems that conditions_check finds, as an array of {name, severity, title, text}.
+ * The caller frees it. */
 json_t *conditions_json(const struct health_facts *facts);
 
 #endif /* CHATD_HEALTH_CONDITIONS_H_ */

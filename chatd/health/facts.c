@@ -20,7 +20,8 @@ static json_t *parse_report(struct task *task, struct slice value, bool expires)
     json_t *report =
         value.len == 0 ? NULL : db_json(task, json_loadb(value.data, value.len, 0, NULL));
     int64_t age_ms = env_wall_ms(task->env) - health_number(report, "time_ms");
-    /* A restored cluster also has the reports that were in its backup. */
+    /* Ignore reports with another cluster's id, which a restored cluster inherits from its
+     * backup. */
     bool own = (uint64_t)health_number(report, "cluster") == client_cluster(task->client);
     return own && (!expires || llabs(age_ms) < REPORT_LIFE_MS) ? report : NULL;
 }
@@ -41,7 +42,8 @@ int health_report_read(struct task *task, const char *kind, json_t **report)
 {
     struct item_view item = {0};
     int err = db_get(task, slice_str(HEALTH_STREAM), report_key(task, kind), &item);
-    /* The next backup must repair damage, also after a long downtime or with a wrong clock. */
+    /* A report of backup damage does not expire here, because the next backup must see it and
+     * repair the damage, even after a long downtime or with a wrong clock. */
     *report = parse_report(task, item.value, strcmp(kind, REPORT_BACKUP_DAMAGED) != 0);
     return err;
 }
@@ -56,7 +58,7 @@ int health_report_clear(struct task *task, const char *kind)
     return db_commit(txn);
 }
 
-/* ---- all facts ---- */
+/* ---- collecting struct health_facts ---- */
 
 void health_read_stored(struct task *task, struct health_facts *facts)
 {
@@ -78,7 +80,8 @@ void health_read_stored(struct task *task, struct health_facts *facts)
     facts->search = db_sessions(task, slice_str(SEARCH_STREAM));
 }
 
-/* In a large cluster, most of a status is about partitions that the node does not have. */
+/* Shrink a node's status by removing the partitions that the node does not host. In a large
+ * cluster, they make up most of the status. */
 static json_t *without_vacant_partitions(json_t *status)
 {
     json_t *parts = json_object_get(status, "partitions");

@@ -1,7 +1,8 @@
-/* chatd/health/facts.h -- what the health conditions (conditions.h) are computed from.
+/* chatd/health/facts.h -- the inputs from which the health conditions (conditions.h) are computed.
  *
- * There are three sources: the status of each node, the session that each front-end claims in
- * HEALTH_STREAM, and the reports that commands such as `parley backup` store there.
+ * There are three sources: the status of each node, the status that each front-end publishes in
+ * HEALTH_STREAM with client_claim, and the reports that commands such as `parley backup` store in
+ * the same stream.
  *
  * Borrows: all JSON, usually from a task. Thread: the task's. Errors: those of chatd/db/db.h.
  * Format: log/FORMAT.md, "Health". */
@@ -19,10 +20,12 @@ struct health_facts {
     int64_t now_ms;
     unsigned nodes_count;
     struct health_node nodes[NODES_MAX];
-    const json_t *front_ends; /* An array, or NULL if the front-ends cannot be listed. */
-    const json_t *search;     /* An array of the sessions in SEARCH_STREAM, or NULL on error. */
-    json_t *reports;          /* An object keyed by report kind, or NULL on error. */
-    int64_t verified_ms;      /* The time of the newest verified backup; 0: there is none. */
+    const json_t *front_ends; /* An array with each front-end's status, or NULL on error. */
+    /* An array with the search status that front-ends publish in SEARCH_STREAM, or NULL on
+     * error. */
+    const json_t *search;
+    json_t *reports;     /* An object keyed by report kind, or NULL on error. */
+    int64_t verified_ms; /* The time of the newest verified backup, or 0 if none. */
 };
 
 /* Read all facts except the nodes' status. Facts that cannot be read are left unset. */
@@ -30,7 +33,7 @@ void health_read_stored(struct task *task, struct health_facts *facts);
 /* Read all facts, into the task's memory. */
 struct health_facts *health_read(struct task *task);
 
-/* A field that is a number; 0 if it is missing. */
+/* Return the integer field `key` of a JSON object, or 0 if it is missing. */
 static inline int64_t health_number(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));
@@ -41,7 +44,7 @@ json_t *health_certificates(const struct health_facts *facts);
 
 /* ---- reports ---- */
 
-/* These names are on disk: never change them. */
+/* The kinds of report. These strings are stored on disk, so never change them. */
 #define REPORT_BACKUP_FAILED "backup"
 #define REPORT_REVOCATIONS_FAILED "revocations"
 #define REPORT_VERIFY_FAILED "verify"
@@ -49,16 +52,19 @@ json_t *health_certificates(const struct health_facts *facts);
 #define REPORT_ROLLBACK "rollback"
 #define REPORT_COLD_LOST "cold"
 #define REPORT_LDAP_SYNC "ldap"
-#define REPORT_OPERATOR "operator" /* Not a fault: the certificate that backups use. */
+/* Unlike the other kinds, this reports no failure. It has the expiry of the operator certificate
+ * that backups use. */
+#define REPORT_OPERATOR "operator"
 
-/* How long a report lasts unless it is repeated. Reports expire because the backup folder that they
- * concern may no longer be in use. */
+/* A report expires after this time unless it is stored again, because the backup folder that it
+ * refers to may no longer be in use. */
 enum { REPORT_LIFE_MS = 7 * 24 * 3600 * 1000 };
 
 /* Store a report, which replaces the last one of its kind. Takes ownership of `report`, a JSON
  * object. */
 MUST_CHECK int health_report(struct task *task, const char *kind, json_t *report);
-/* *report is in the task's memory, or NULL if there is none. */
+/* Read or delete the report of one kind. *report is in the task's memory, or NULL if none
+ * exists. */
 MUST_CHECK int health_report_read(struct task *task, const char *kind, json_t **report);
 MUST_CHECK int health_report_clear(struct task *task, const char *kind);
 

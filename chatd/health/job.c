@@ -14,7 +14,9 @@ enum {
     PUBLISH_MS = 5000,
     FIRST_CHECK_MS = 30 * 1000,
     CHECK_MS = 60 * 1000,
-    SETTLE_MS = 110 * 1000, /* Three checks must agree, so a restart is not announced. */
+    /* A change must persist this long (three checks) before it is announced, so that restarting a
+     * node does not trigger an announcement. */
+    SETTLE_MS = 110 * 1000,
     QUIET_MS = 24 * 3600 * 1000,
 };
 _Static_assert(CONDITIONS_COUNT <= 8 * sizeof(condition_set), "each condition has a bit");
@@ -24,11 +26,12 @@ struct health_job {
     struct env_timer timer;
     uint64_t check_ms; /* When the next check is due. */
     bool checking;
-    int64_t id;      /* The key of this front-end's session. */
-    char *published; /* Its payload. Owned. */
+    int64_t id;      /* The random key under which this front-end publishes its status. */
+    char *published; /* The status JSON that was last published. Owned. */
     bool speaks;     /* This front-end makes the announcements. */
     condition_set settled;
-    uint64_t differs_ms[CONDITIONS_COUNT]; /* Since when it differs from `settled`, or 0. */
+    /* For each condition, when its state began to differ from `settled`, or 0 if they agree. */
+    uint64_t differs_ms[CONDITIONS_COUNT];
     struct announcer announcer;
 };
 
@@ -55,7 +58,8 @@ static void publish(struct health_job *job)
     job->published = text;
 }
 
-/* The speaker is the front-end with the lowest id among those that can send email, if any can. */
+/* Return whether this front-end should make the announcements. Front-ends that can send email are
+ * preferred, and the lowest id breaks ties. */
 static bool is_speaker(const struct health_job *job, const json_t *front_ends)
 {
     bool mails = job->worker->front->config->mail.server != NULL;
@@ -74,7 +78,8 @@ static void add_finding(void *set, enum condition_id id, unsigned node, const ch
     *(condition_set *)set |= (condition_set)1 << id;
 }
 
-/* While some facts are missing, a condition may only seem to have ended. */
+/* Debounce the conditions in `found` into job->settled. If `complete` is false, some facts could
+ * not be read, so a condition that is missing from `found` is not treated as resolved. */
 static void settle(struct health_job *job, condition_set found, bool complete)
 {
     uint64_t now_ms = env_now_ms(job->worker->env);

@@ -1,7 +1,7 @@
 /* chatd/health/job.h -- the background job that checks the health conditions once a minute.
  *
- * Every front-end runs it for its metrics, and publishes its own certificates. Only one of them
- * announces changes (announce.h). Tests: health_test. */
+ * Every front-end runs this job, to update its metrics and to publish the expiry dates of its
+ * certificates. Only one front-end announces changes (announce.h). Tests: health_test. */
 #ifndef CHATD_HEALTH_JOB_H_
 #define CHATD_HEALTH_JOB_H_
 

@@ -1,4 +1,4 @@
-/* chatd/health/op_health.c -- admin.health: the conditions that hold now, for the admin console. */
+/* chatd/health/op_health.c -- admin.health: lists current health problems for the admin console. */
 #include "chatd/health/conditions.h"
 #include "chatd/rpc/rpc.h"
 

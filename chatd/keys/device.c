@@ -5,19 +5,20 @@
 #include "chatd/keys/signatures.h"
 
 enum {
-    /* The minimum interval between writes of seen_ms. Without it, every read would cause a
-     * write. */
+    /* A device's `seen_ms` is refreshed at most this often, so that reads rarely cause a write. */
     SEEN_STEP_MS = 3600 * 1000,
     /* How long a device must be idle before it can be evicted, so that active devices do not keep
      * evicting each other. */
     EVICT_MS = 24 * 3600 * 1000,
-    /* The rate limit on key changes, measured in time. The cost of a change grows with the user's
-     * number of encrypted chats, because the repair job rewrites each chat's roster, and no budget
-     * pays for that work. */
+    /* Key changes are rate limited by a token bucket whose unit is milliseconds (keys_spend). The
+     * cost of a change grows with the user's number of encrypted chats, because the repair job
+     * rewrites each chat's roster, and that work is not charged to any user's budget. */
     CHANGE_MS_MIN = 10000,
     CHANGE_MS_PER_CHAT = 10,
     CHANGE_ALLOWANCE_MS = 100 * CHANGE_MS_MIN,
-    CHANGE_MS_MAX = CHANGE_ALLOWANCE_MS / 4, /* Setting up a device takes up to three changes. */
+    /* Cap the cost, so that the three changes that a device's setup may need fit in the
+     * allowance. */
+    CHANGE_MS_MAX = CHANGE_ALLOWANCE_MS / 4,
     CHATS_PAGE = 1000,
 };
 
@@ -148,8 +149,8 @@ static int make_room(struct rpc *rpc, struct user_keys *keys)
     return 0;
 }
 
-/* Check that the current identity signed the new dehydrated device. This keeps a locked device, or
- * a device with an outdated identity, from retiring the current dehydrated device. */
+/* Check that the user's current identity signed the new dehydrated device. Otherwise a device
+ * without that identity's private keys could replace the current dehydrated device. */
 static int check_signer(struct rpc *rpc, const struct user_keys *keys,
                         const struct key_device *device)
 {

@@ -12,27 +12,32 @@ struct device_use {
     struct rpc *rpc;
     struct slice id;
     struct key_login login;
-    uint64_t counter, counter_use; /* counter_use is 0 if the request has no counter. */
-    /* Set by device_use. `device` is NULL if the directory has no such device. */
+    /* The device's request counter, and a hash of the request that uses it. `counter_use` is 0 if
+     * the request has no counter. */
+    uint64_t counter, counter_use;
+    /* Set by device_use. `device` is NULL if the user's key directory has no such device. */
     struct user_keys *keys;
     struct key_device *device;
 };
 
-/* Read the field "device" and the session's login. Call this before the handler first waits. */
+/* Initialize *use from the request field "device" and the session's credential. Call this before
+ * the handler first waits, because the session may be gone afterwards. */
 MUST_CHECK int device_use_open(struct rpc *rpc, struct device_use *use);
-/* Check the counter, and update *device in memory. *changed: the update should be written. */
+/* Validate the request's counter, and update the counter, last-seen time and login of *device in
+ * memory. Sets *changed if the caller needs to store the device. */
 MUST_CHECK int device_touch(const struct device_use *use, struct key_device *device, bool *changed);
-/* Read the directory. If the device is listed, call device_touch and store any update. */
+/* Read the user's key directory. If it has the device, call device_touch and store any update. */
 MUST_CHECK int device_use(struct device_use *use);
-/* The first record of the key queue that may be for the device, or `first` if that is later. */
+/* Return the seq of the first record in the key queue that may be addressed to the device, but at
+ * least `first`. */
 seq_t device_queue_start(const struct task *task, const struct key_device *device, seq_t first);
 MUST_CHECK int device_refuse_unknown(struct rpc *rpc, struct slice id);
 
-/* The following functions add to a change begun by keys_edit. */
+/* The following functions add to the transaction that keys_edit has started. */
 
-/* Count a change against the user's rate limit. Changes are limited because each makes other users'
- * clients fetch keys, and most also make them resend. Removals are not counted, and never
- * refused. */
+/* Count a key change against the user's rate limit. Each change makes other users' clients fetch
+ * the keys again, and most also make them retry a send. Removing a device is exempt from the
+ * limit. */
 MUST_CHECK int device_count_change(struct rpc *rpc, struct user_keys *keys);
 
 /* The arguments of keys.upload. All but device_keys may be NULL. */
@@ -42,15 +47,16 @@ struct device_upload {
 /* Read and validate the fields of struct device_upload from the JSON `object`. */
 MUST_CHECK int device_upload_read(struct rpc *rpc, const struct value *object,
                                   struct device_upload *out);
-/* Add a device to the directory. The caller sets its `id`, and optionally `name`, `login` and
- * `counter`. An upload with device_data adds a dehydrated device, and retires the current one. */
+/* Add a device to the user's key directory. The caller sets device.id, and optionally `name`,
+ * `login` and `counter`. If the upload has `device_data`, the device becomes the user's dehydrated
+ * device, and the previous one is retired. */
 MUST_CHECK int device_add(struct rpc *rpc, struct user_keys *keys, struct key_device device,
                           const struct device_upload *upload, uint64_t *one_time_count);
 
-/* Add the signatures of `from` to *json. *changed is set if any is new. */
+/* Merge the signatures in the JSON object `from` into *json. Sets *changed if any are new. */
 MUST_CHECK int device_merge_signatures(struct rpc *rpc, struct slice *json, struct slice from,
                                        bool *changed);
-/* Add the signatures of `from` to a listed device, and store the device if it has changed. */
+/* Merge the signatures in `from` into an existing device, and store it if any are new. */
 MUST_CHECK int device_sign(struct rpc *rpc, struct user_keys *keys, struct key_device *device,
                            struct slice from, bool *changed);
 

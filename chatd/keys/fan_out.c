@@ -26,7 +26,8 @@ int fan_out_open(struct rpc *rpc, const char *field, struct fan_out *out)
         targets[i] = (struct target){
             .rpc = rpc, .user = users[i], .value = member, .answer = task_buf(rpc->task)};
     }
-    /* Include former members, because their keys are needed to read their old messages. */
+    /* VISIBLE_EVER includes former members of the caller's chats, whose keys are needed to read
+     * their old messages. */
     int err =
         visibility_check(rpc->task, rpc->worker, rpc->user, users, count, VISIBLE_EVER, visible);
     for (size_t i = 0; i < count && err == 0; i++)
@@ -35,7 +36,7 @@ int fan_out_open(struct rpc *rpc, const char *field, struct fan_out *out)
     return err;
 }
 
-/* ---- running ---- */
+/* ---- processing the targets concurrently ---- */
 
 struct run {
     const struct fan_out *fan_out;
@@ -78,7 +79,9 @@ int fan_out_run(struct rpc *rpc, const struct fan_out *fan_out,
 int fan_out_reply(struct rpc *rpc, const struct fan_out *fan_out, const char *field)
 {
     struct buf *out = rpc->reply, *rest = task_buf(rpc->task);
-    bool waited; /* Ignored: the answers were valid at some point during the request. */
+    /* There is no need to read again after a wait: it is enough that the results were valid at some
+     * point during the request. */
+    bool waited;
     int err = rpc_await_reader(rpc, &waited);
     if (err != 0) return err;
     out_key(out, field);
@@ -100,7 +103,7 @@ int fan_out_reply(struct rpc *rpc, const struct fan_out *fan_out, const char *fi
     return 0;
 }
 
-/* ---- who may be reached ---- */
+/* ---- access checks ---- */
 
 /* Return ERR_REJECTED unless both users are members of the chat. */
 static int check_members(struct task *task, struct slice chat, struct slice a, struct slice b)
@@ -120,7 +123,7 @@ static struct db_scan *scan_chats(struct task *task, struct slice user)
 }
 
 /* Check whether two users share an encrypted chat. Unlike visibility_check, this is never stale,
- * because a chat is added to a user's list before the user becomes a member. */
+ * because a chat is added to a user's list of encrypted chats before the user becomes a member. */
 static int share_encrypted_chat(struct task *task, struct slice a, struct slice b, bool groups_only,
                                 bool *shared)
 {
@@ -146,8 +149,8 @@ int target_reach(struct task *task, const struct target *target, enum purpose pu
 {
     enum { IF_NOT_ERASED, IF_ACTIVE, IF_NOT_BLOCKED, CHECKS };
     struct slice caller = target->rpc->user;
-    /* A deactivated user still receives sends. They may be reactivated, and senders assume that the
-     * keys were delivered. */
+    /* keys.send still delivers to a deactivated user, because the user may be reactivated, and
+     * senders assume that the keys were delivered. */
     const struct txn_check checks[CHECKS] = {
         [IF_NOT_ERASED] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_ERASED)},
         [IF_ACTIVE] = {.kind = TXN_IF_ABSENT,
@@ -161,7 +164,7 @@ int target_reach(struct task *task, const struct target *target, enum purpose pu
     if (err != 0 && err != ERR_NO_STREAM && err != ERR_REJECTED) return err;
     unsigned failed = err == ERR_REJECTED ? query.failed : CHECKS;
     bool blocked = failed == IF_NOT_BLOCKED;
-    /* Skip the visibility check for an erased user, who has no chats left to base it on. */
+    /* Skip the visibility check for an erased user, who no longer shares a chat with anyone. */
     bool allowed = failed == IF_NOT_ERASED || (target->visible && !blocked);
     err = allowed ? 0 : share_encrypted_chat(task, caller, target->user, blocked, &allowed);
     *reach = !allowed ? REACH_REFUSED : failed <= IF_ACTIVE ? REACH_GONE : REACH_OPEN;

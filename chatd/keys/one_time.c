@@ -8,7 +8,8 @@ enum {
     STOCK_LOW = 25,
 };
 
-/* Keys are numbered as they come. Those from first up to next are in stock. */
+/* A device's unused one-time keys. Keys are numbered in upload order, and those in the range
+ * [first, next) are available. */
 struct stock {
     struct slice name;
     uint64_t version, first, next;

@@ -1,7 +1,10 @@
-/* chatd/keys/op_backup.c -- keys.backup and keys.restore: the user's room keys, encrypted.
+/* chatd/keys/op_backup.c -- keys.backup and keys.restore: the encrypted backup of a user's room
+ * keys.
  *
- * Every write checks the version of KEY_BACKUP_OWNER, which is read before the identity. So a slow
- * request from an earlier identity cannot take the backup over again. Tests: keys_test. */
+ * KEY_BACKUP_OWNER records which identity the backup belongs to. Every write reads that attribute
+ * before it reads the user's identity, and is conditional on the attribute's version. A delayed
+ * request from a replaced identity therefore cannot overwrite the new identity's backup. Tests:
+ * keys_test. */
 #include "chatd/keys/op_backup.h"
 
 #include "chatd/keys/request.h"
@@ -11,7 +14,7 @@
 enum {
     BATCH_MAX = 200,
     SESSIONS_MAX = 1000000,
-    DATA_BYTES_MAX = 2048, /* About 750 are usual. */
+    DATA_BYTES_MAX = 2048, /* About 750 bytes is typical. */
     PAGE_SESSIONS = 1000,
 };
 
@@ -19,7 +22,7 @@ struct backup {
     struct user_keys *keys;
     struct db_txn *txn;
     uint64_t count;
-    bool stale; /* What is stored belongs to another identity, and the transaction forgets it. */
+    bool stale; /* The stored backup belongs to another identity, so `txn` discards it. */
 };
 
 static int backup_open(struct task *task, struct slice user, struct backup *backup)
@@ -60,7 +63,8 @@ int key_backup_reset(struct task *task, struct slice user)
     return keys_retry(task, try_reset, &user);
 }
 
-/* With an empty session, the prefix of all sessions of the chat. */
+/* Return the attribute name under which a room key is backed up. If `session` is empty, the result
+ * is the prefix of all the chat's keys. */
 static struct slice session_name(struct task *task, struct slice chat, struct slice session)
 {
     return task_format(task, KEY_BACKUP_SESSION "%.*s %.*s", (int)chat.len, (const char *)chat.data,
@@ -80,7 +84,8 @@ struct batch {
     size_t count;
 };
 
-/* If a session has two keys, the one that starts earlier can decrypt more. */
+/* Add a room key to the batch, or return false if it is invalid. Of two keys for the same session,
+ * keep the one with the lower first message index, because it decrypts more messages. */
 static bool batch_add(struct batch *batch, const struct value *item)
 {
     struct slice chat = value_string(value_member(item, "c"));

@@ -1,4 +1,4 @@
-/* chatd/keys/op_backup.h -- the key backup belongs to one identity.
+/* chatd/keys/op_backup.h -- discards a user's key backup when their identity is replaced.
  *
  * Thread: the task's. */
 #ifndef CHATD_KEYS_OP_BACKUP_H_
@@ -6,7 +6,7 @@
 
 #include "chatd/task/task.h"
 
-/* Forget the user's backup if it is that of an earlier identity. */
+/* Delete the user's key backup if it belongs to a previous identity. */
 MUST_CHECK int key_backup_reset(struct task *task, struct slice user);
 
 #endif /* CHATD_KEYS_OP_BACKUP_H_ */

@@ -1,9 +1,9 @@
 /* chatd/keys/op_claim.c -- keys.claim: takes a one-time key from each requested device.
  *
- * One transaction for each user takes the keys and stores the answer, so that a retry gets the same
- * keys. The answers are a ring of CLAIMS_MAX slots. KEYS_CLAIMS has the slot to use next as a u8,
- * and then for each slot three u64: hashes of the request and of the claimer, and the time. Tests:
- * keys_test. */
+ * For each target user, one transaction removes the keys and stores the response, so that a retry
+ * gets the same keys. The responses are stored in a ring of CLAIMS_MAX slots. The attribute
+ * KEYS_CLAIMS indexes the ring. It holds the next slot to use (u8), followed by three u64 values
+ * per slot: a hash of the request, a hash of the caller's id, and the time. Tests: keys_test. */
 #include "chatd/keys/fan_out.h"
 #include "chatd/keys/one_time.h"
 #include "log/base/mutant.h"
@@ -12,8 +12,8 @@ enum {
     CLAIMS_MAX = 64,
     ENTRY_BYTES = 3 * sizeof(uint64_t),
     RING_BYTES = 1 + CLAIMS_MAX * ENTRY_BYTES,
-    /* A claimer may make RECENT_MAX claims on one user per RECENT_MS. Claims on the same user
-     * conflict, so without a limit, one claimer could starve the others. */
+    /* A caller may claim one user's keys RECENT_MAX times per RECENT_MS. Concurrent claims on the
+     * same user conflict, so without a limit one caller could starve the others. */
     RECENT_MAX = 16,
     RECENT_MS = 5000,
 };
@@ -40,8 +40,8 @@ static int ring_read(struct task *task, struct slice stream, struct claim_ring *
     return err;
 }
 
-/* Replay the stored answer for a retry. ERR_REJECTED: the slot was reused since the ring was
- * read. */
+/* Replay the stored response to a retried request. Returns ERR_REJECTED if the slot has been reused
+ * since the ring was read. */
 static int repeat_answer(struct task *task, const struct target *target, unsigned slot,
                          uint64_t request)
 {
@@ -62,7 +62,8 @@ static bool names_device(const struct value *ids, struct slice id)
     return false;
 }
 
-/* Append {<device>: {<key id>: <key>}}. *count receives the number of devices. */
+/* Take one key from each requested device, and append {<device>: {<key id>: <key>}} to `out`.
+ * *count is incremented for each key. */
 static int take_keys(struct db_txn *txn, const struct target *target, struct buf *out,
                      unsigned *count)
 {

@@ -1,5 +1,5 @@
-/* chatd/keys/op_identity.c -- keys.identity and keys.secret: the user's cross-signing keys, and the
- * secret storage from which a new device gets their private halves.
+/* chatd/keys/op_identity.c -- keys.identity and keys.secret: the user's public cross-signing keys,
+ * and the secret storage from which a new device gets the matching private keys.
  *
  * Tests: keys_test. */
 #include "chatd/accounts/password.h"
@@ -15,8 +15,9 @@ enum {
     LEVEL_SECRET_PROOFS = LEVEL_HOLDS,
     SIGNATURE_CHARS = 86,
     SECRET_BYTES_MAX = 4096,
+    /* A secret's name may contain a passkey id, which can be 1,364 bytes long. */
     SECRET_NAME_BYTES_MAX = 1536
-}; /* A passkey's id has up to 1,364 bytes. */
+};
 
 /* ---- keys.secret ---- */
 
@@ -63,8 +64,9 @@ static int require_unlocked(const struct secret_change *change, struct user_keys
         "only an unlocked device can change the recovery key or passkeys: unlock this one first");
 }
 
-/* Return the slot of the entry `name`, or else a free slot, or else KEY_SECRETS_MAX. *stored is
- * empty unless the entry exists. Adds checks to `txn` that no slot changes. */
+/* Return the slot that holds the secret `name`, and set *stored to its value. If there is no such
+ * secret, *stored is empty, and the result is a free slot, or KEY_SECRETS_MAX if all are taken.
+ * Also makes `txn` conditional on every slot being unchanged. */
 static unsigned find_slot(struct db_txn *txn, struct slice rows, struct slice name,
                           struct slice *stored)
 {
@@ -83,10 +85,11 @@ static unsigned find_slot(struct db_txn *txn, struct slice rows, struct slice na
     return found < KEY_SECRETS_MAX ? found : vacant;
 }
 
-/* Return whether the change needs reauthentication. Version 0.3 clients send no proof, and any
- * login can pose as an unlocked device, so a change without a proof needs the same reauthentication
- * as replacing the identity. A new entry is exempt until the upgrade is finalized, because
- * front-ends may still serve the 0.3 web client, which must be able to save a first key. */
+/* Return whether changing a secret requires reauthentication. Version 0.3 clients do not sign the
+ * change (the "proof" field), and any login can pose as an unlocked device, so an unsigned change
+ * requires the same reauthentication as replacing the identity. Adding a new secret is exempt until
+ * the upgrade is finalized, because front-ends may still serve the 0.3 web client, which must be
+ * able to save its first key. */
 static bool needs_reauth(struct rpc *rpc, struct slice stored)
 {
     return !arg_given(rpc->args, "proof") && !slice_equal(stored, arg_text(rpc->args, "secret")) &&
@@ -103,7 +106,8 @@ static int secret_needs_no_password(struct rpc *rpc, bool *exempt)
     return 0;
 }
 
-/* Sets keys->txn to the change, or to NULL if the entry is as requested already. */
+/* Build the transaction in keys->txn, or set it to NULL if the secret already has the requested
+ * value. */
 static int prepare_secret(const struct secret_change *change, struct user_keys *keys)
 {
     struct rpc *rpc = change->rpc;
@@ -126,7 +130,8 @@ static int prepare_secret(const struct secret_change *change, struct user_keys *
         db_drop(keys->txn, keys_slot_name(rpc->task, KEYS_SECRET, slot));
     else
         put_secret(keys->txn, slot, change->name, change->secret);
-    /* The entry may have changed since the request was exempted from reauthentication. */
+    /* Check again, because the secret may have changed since the request was exempted from
+     * reauthentication. */
     if (rpc->exempt && needs_reauth(rpc, stored)) return ERR_BUSY;
     err = require_unlocked(change, keys);
     /* The rate limit also keeps the audit log from being flooded. */
@@ -166,8 +171,8 @@ struct new_identity {
     struct slice dehydrated_id;
     struct device_upload dehydrated;
     const struct value *secrets;
-    uint64_t approved; /* The directory's version at which a replacement was approved. */
-    uint64_t version;  /* The directory's version, for the response. */
+    uint64_t approved; /* The key directory's version when replacing the identity was approved. */
+    uint64_t version;  /* The key directory's version, for the response. */
 };
 
 static int read_identity(struct rpc *rpc, struct key_identity *out)
@@ -221,8 +226,8 @@ static int refuse_race(struct rpc *rpc)
                     "the user's keys have changed: call keys.mine and decide again");
 }
 
-/* Exempt a request from reauthentication if it replaces no identity. A request with an outdated
- * if_ver is exempt too, because it is going to be refused. */
+/* Exempt a request from reauthentication unless it replaces an existing identity. A request with an
+ * outdated "if_ver" is exempt too, because it will be refused anyway. */
 static int replaces_nothing(struct rpc *rpc, bool *exempt)
 {
     struct key_identity identity = {0};

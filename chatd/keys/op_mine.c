@@ -1,4 +1,4 @@
-/* chatd/keys/op_mine.c -- keys.mine: all that the server has of the user's own keys.
+/* chatd/keys/op_mine.c -- keys.mine: returns the caller's own identity, devices and secret storage.
  *
  * Tests: keys_test. */
 #include "chatd/db/roster.h"
@@ -59,8 +59,10 @@ static void put_dehydrated(struct rpc *rpc, struct user_keys *keys, struct slice
     out_array_end(out);
 }
 
-/* A client reads the queue of a retired device once more, and removes it. Until the fence is done,
- * chats still accept messages whose room keys went only to that device. */
+/* If the user has a retired dehydrated device, complete roster_fence before reporting it. The
+ * client will read that device's queue one last time and remove the device. Until the fence
+ * completes, chats still accept messages whose room keys were sent only to that device, and the
+ * client could miss those keys. */
 static int await_retirement(struct rpc *rpc, struct user_keys *keys)
 {
     for (struct key_device *device = NULL; keys_next(keys, &device);)
@@ -126,7 +128,7 @@ static int op_keys_mine(struct rpc *rpc)
     struct device_use use;
     key_push_subscribe(rpc_session(rpc));
     int err = device_use_open(rpc, &use);
-    /* Nothing happens at the moment when a login expires, so this is where it is noticed. */
+    /* Remove devices whose login has expired. No timer does this at the time of expiry. */
     if (err == 0) err = key_logins_sweep(rpc->task, rpc->worker, rpc->user);
     return err != 0 ? err : keys_retry(rpc->task, try_mine, &use);
 }

@@ -4,8 +4,9 @@
 #include "chatd/keys/fan_out.h"
 #include "chatd/keys/signatures.h"
 
-/* The master key, with the caller's signature if they have signed this identity with their current
- * one. *version is that of the signature, or 0. */
+/* Set *json to the target's master key. If the caller has signed that key, and neither user has
+ * replaced their identity since, the signature is merged in. *version receives the version of the
+ * stored signature, or 0 if none was merged. */
 static int read_master_key(struct task *task, const struct target *target,
                            const struct user_keys *keys, struct slice *json, uint64_t *version)
 {

@@ -1,9 +1,10 @@
 /* chatd/keys/op_queue.c -- keys.send and keys.receive: to-device messages, in one queue per user.
  *
- * The transaction that appends a record also rewrites the sender's KEY_QUEUE_SENDER. That attribute
- * deduplicates requests by idempotency key, and tracks the sender's share of the queue, so that no
- * sender can use up another's. A user whose queue has no room for a sender is skipped and named in
- * the reply, so that a member who never returns cannot stop a chat. Tests: keys_test. */
+ * A queue has one KEY_QUEUE_SENDER attribute per sender, which is rewritten in the same transaction
+ * as each append. The attribute deduplicates requests by idempotency key, and tracks the sender's
+ * quota (share) in the queue, so that no sender can crowd out another. If the quota is used up, the
+ * recipient is skipped and listed in the response, so that a member who never comes back online
+ * cannot block a chat. Tests: keys_test. */
 #include "chatd/keys/device.h"
 #include "chatd/keys/fan_out.h"
 #include "chatd/keys/one_time.h"
@@ -16,9 +17,9 @@ enum {
     TYPE_BYTES_MAX = 128,
     /* The most devices of one user that a request may address, including removed devices. */
     ADDRESSES_MAX = 32,
-    REQUESTS_MAX = 128, /* This many requests of each sender are deduplicated. */
-    /* The most that one sender may add to a queue between two trims. A record usually serves 100
-     * messages. */
+    REQUESTS_MAX = 128, /* How many recent requests per sender are remembered for deduplication. */
+    /* The most that one sender may add to a queue before it is next trimmed. A record usually
+     * carries the room key for 100 chat messages. */
     SHARE_RECORDS_MAX = 20000,
     SHARE_BYTES_MAX = 64 * 1024 * 1024,
     /* The rate limit per sender and recipient. Devices read their queue in order, so a flood from
@@ -32,7 +33,7 @@ enum {
 
 struct share {
     uint64_t version;
-    seq_t first; /* The queue's first seq when counting began. */
+    seq_t first; /* The queue's first seq. When a trim changes it, the counts below are reset. */
     uint64_t records, bytes;
     int64_t rate_ms;
     struct slice requests; /* Hashes of the sender's recent requests. */
@@ -75,9 +76,9 @@ static bool share_exceeds(const struct share *share, uint64_t factor)
     return share->records > factor * SHARE_RECORDS_MAX || share->bytes > factor * SHARE_BYTES_MAX;
 }
 
-/* Check whether the sender has used up their share. The share is doubled between the time when a
- * returning user publishes a new dehydrated device and the time when their queue is trimmed, so
- * that room keys for the new device are not skipped. */
+/* Check whether the sender has used up their quota in the queue of `user`. Once that user has
+ * published a new dehydrated device, the quota is doubled until the queue is trimmed, so that room
+ * keys for the new device still fit. */
 static int share_is_full(struct task *task, struct slice user, const struct share *share,
                          bool *full)
 {
@@ -139,7 +140,8 @@ static int try_append(struct task *task, void *arg)
     int err = share_read(task, txn->txn.stream, name, &share);
     if (err != 0) return err;
     if (keys_hashes_contain(share.requests, request) && !MUTANT(enqueued_twice)) return 0;
-    if (share.version == 0) { /* A user who never had a device gets no queue. */
+    /* Do not create a queue for a user who has never had an encryption device. */
+    if (share.version == 0) {
         struct item_view directory;
         err = db_get(task, KEY(KEYS_STREAM, target->user), slice_str(KEYS_VERSION), &directory);
         if (err != 0 || directory.version == 0) return err;
@@ -158,8 +160,9 @@ static int try_append(struct task *task, void *arg)
     return db_commit(txn);
 }
 
-/* Queue the messages for one user. If the sender may not reach the user, the request fails: after a
- * silent skip, the sender would assume that the user has the room key. */
+/* Queue the messages for one user. If the sender is not allowed to send to the user, fail the
+ * request instead of silently skipping the user, or the sender would assume that the room key was
+ * delivered. */
 static int send_to_user(struct task *task, void *arg)
 {
     const struct target *target = arg;
@@ -228,9 +231,9 @@ static void put_event(struct buf *out, struct slice payload, struct slice device
     out_object_end(out);
 }
 
-/* Read a page of the key queue. A position outside the queue was trimmed, or is from before a
- * restore. Either way the device reads from the start, since a repeated message is harmless and a
- * skipped one is not. */
+/* Read a page of the key queue. The requested position may be out of range after a trim or a
+ * restore. In that case, read from the start, since a repeated message is harmless and a skipped
+ * one is not. */
 static int read_page(struct rpc *rpc, const struct key_device *device, struct store_query *query)
 {
     struct slice queue = db_name(rpc->task, KEY_QUEUE_STREAM, rpc->user);

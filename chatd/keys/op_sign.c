@@ -1,7 +1,8 @@
-/* chatd/keys/op_sign.c -- keys.sign: signatures on one's own keys, and on other users' master keys.
+/* chatd/keys/op_sign.c -- keys.sign: adds signatures to the caller's own keys, or to other users'
+ * master keys.
  *
- * A signature on someone else's key says that the two have met, so it is stored with the signer and
- * shown to nobody else. Tests: keys_test. */
+ * A signature on another user's key reveals that the two users have met, so it is stored with the
+ * signer's keys and shown to nobody else. Tests: keys_test. */
 #include "chatd/db/roster.h"
 #include "chatd/keys/device.h"
 #include "chatd/keys/fan_out.h"

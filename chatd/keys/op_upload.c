@@ -1,7 +1,8 @@
 /* chatd/keys/op_upload.c -- keys.upload and keys.remove: the user's encryption devices.
  *
- * Both finish the fence even if they changed nothing, because an earlier attempt may have committed
- * on a front-end that died. Tests: keys_test. */
+ * Both update the rosters of the user's chats (roster_fence) even if they changed nothing, because
+ * an earlier attempt may have committed on a front-end that died before that step. Tests:
+ * keys_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/db/roster.h"
 #include "chatd/keys/device.h"
@@ -10,10 +11,12 @@
 #include "chatd/live/key_logins.h"
 
 enum {
-    COUNTER_USE_UPLOAD = 2, /* Cannot collide with keys_hash, which is always odd. */
-    /* How long a device must be offline before drop_absent_devices removes it. Other users can
-     * force an early replacement of the dehydrated device by filling its queue, and that must not
-     * remove a laptop that was closed for the weekend. */
+    /* The `counter_use` of every upload. keys.send uses a keys_hash value instead, which is always
+     * odd, so the two cannot collide. */
+    COUNTER_USE_UPLOAD = 2,
+    /* How long a device must be offline before drop_absent_devices removes it. That function runs
+     * when the dehydrated device is replaced, which other users can force early by filling the key
+     * queue. They must not be able to remove a laptop that was merely closed for the weekend. */
     AWAY_MS_MIN = 7 * 24 * 3600 * 1000,
 };
 
@@ -88,7 +91,8 @@ static int op_keys_upload(struct rpc *rpc)
         upload.use.counter_use = COUNTER_USE_UPLOAD;
     }
     if (err == 0) err = keys_retry(rpc->task, try_upload, &upload);
-    /* Check for revoked logins, because a logout during this request missed the new device. */
+    /* If the user logged out during this request, the logout could not remove the new device yet.
+     * So check now for devices whose login was revoked. */
     if (err == 0 && upload.added) err = key_logins_sweep(rpc->task, rpc->worker, rpc->user);
     if (err == 0 && upload.parts.device_keys != NULL) err = roster_fence(rpc->task, rpc->user);
     if (err == 0) out_key_uint(rpc->reply, "one_time_keys", upload.one_time_count);
@@ -176,7 +180,7 @@ static int op_keys_remove(struct rpc *rpc)
     int err = device_use_open(rpc, &use);
     if (err == 0) err = end_login(&use);
     if (err == 0) err = keys_retry(rpc->task, try_remove, &use);
-    /* Remove the other devices that used the revoked login, and finish the fence. */
+    /* Remove any other devices that used the revoked login, and update the chats' rosters. */
     if (err == 0) err = key_logins_expire(rpc->task, rpc->worker, rpc->user);
     if (err == 0) err = trim_queue(rpc->task, rpc->user, use.keys);
     return err == ERR_NO_STREAM ? 0 : err;

@@ -8,7 +8,8 @@
 
 enum {
     ATTEMPTS_MAX = 10,
-    PAUSE_MS = 2, /* It doubles with each attempt, so all pauses together are below 2 s. */
+    /* The initial retry backoff. It doubles with each attempt, for at most about 2 s in total. */
+    PAUSE_MS = 2,
     VERSION_BITS = 52,
     CLOCK_SKEW_MS = 30000,
 };
@@ -81,7 +82,8 @@ void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max)
 uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t cost_ms, int64_t burst_ms)
 {
     int64_t now_ms = env_wall_ms(task->env);
-    /* A time that far ahead was written by a front-end whose clock was wrong. */
+    /* Reset the bucket if it has refilled, or if *full_ms is implausibly far ahead, which means
+     * that it was written by a front-end with a wrong clock. */
     if (*full_ms < now_ms || *full_ms > now_ms + burst_ms + CLOCK_SKEW_MS) *full_ms = now_ms;
     int64_t over_ms = *full_ms + cost_ms - (now_ms + burst_ms);
     if (over_ms > 0) return (uint32_t)over_ms;

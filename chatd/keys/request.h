@@ -9,14 +9,15 @@
 
 enum {
     KEYS_OBJECT_BYTES_MAX = 32 * 1024, /* The limit for a field that holds many keys. */
-    KEYS_BATCH_BYTES_MAX = 56 * 1024,  /* The limit for a request's only large field. */
+    KEYS_BATCH_BYTES_MAX = 56 * 1024,  /* A higher limit, for requests with only one large field. */
     KEYS_REQUEST_KEY_BYTES_MAX = 128,  /* The idempotency key. */
 };
 
-/* The precheck of every `keys.*` operation: refuse the request below LEVEL_ENCRYPTION. */
+/* The `precheck` callback of every `keys.*` operation. Returns ERR_LEVEL if the cluster level is
+ * below LEVEL_ENCRYPTION. */
 MUST_CHECK int keys_precheck(struct rpc *rpc);
 
-/* Whether id is 1 to KEY_ID_BYTES_MAX printable ASCII characters, without spaces. */
+/* Whether `id` is 1 to KEY_ID_BYTES_MAX printable ASCII characters, without spaces. */
 bool keys_id_valid(struct slice id);
 /* Read a text field. If present, it must pass keys_id_valid. */
 MUST_CHECK int keys_id_field(struct rpc *rpc, const char *field, struct slice *id);
@@ -24,14 +25,16 @@ MUST_CHECK int keys_id_field(struct rpc *rpc, const char *field, struct slice *i
 /* Refuse the request unless the field "master_key" names the user's current identity. */
 MUST_CHECK int keys_require_master(struct rpc *rpc, const struct user_keys *keys);
 
-/* Return the directory's `ver` for clients. It includes the epoch, since a restored cluster reuses
- * versions, and `view`, which represents any other state that invalidates this caller's copy. */
+/* Return the opaque version ("ver") of a user's keys, which clients use for caching. It is a hash
+ * of the stored version, the epoch (since a restored cluster reuses versions), and `view`. Pass in
+ * `view` any other state whose change must invalidate the client's copy. */
 uint64_t keys_version(const struct task *task, const struct user_keys *keys, uint64_t view);
 
 /* Hash a request or a key, for the lists that detect duplicates. The hash is never 0, and a client
  * cannot cause a collision without knowing both inputs. */
 uint64_t keys_hash(struct slice scope, struct slice name);
-/* A list of keys_hash values is an array of u64, oldest first. */
+/* Search or append to a list of keys_hash values, stored as an array of u64, oldest first. At
+ * `count_max` entries, appending drops the oldest. */
 bool keys_hashes_contain(struct slice hashes, uint64_t hash);
 void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max);
 
@@ -41,8 +44,8 @@ void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max);
 uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t cost_ms, int64_t burst_ms);
 MUST_CHECK int keys_refuse_rate(struct rpc *rpc, uint32_t after_ms, const char *why);
 
-/* Call `attempt` until it returns anything but ERR_REJECTED, with random pauses. The memory of a
- * rejected attempt is freed. ERR_BUSY: too many attempts were rejected. */
+/* Call `attempt` until it returns anything but ERR_REJECTED, with random backoff. The memory of a
+ * rejected attempt is freed. Returns ERR_BUSY if too many attempts are rejected. */
 MUST_CHECK int keys_retry(struct task *task, int (*attempt)(struct task *task, void *arg),
                           void *arg);
 

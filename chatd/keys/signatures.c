@@ -41,7 +41,7 @@ bool signed_same_content(struct slice a, struct slice b)
     return same;
 }
 
-/* key: NULL for all. */
+/* Count the signatures made by `key`, or all signatures if `key` is NULL. */
 static size_t count_by(struct slice json, const struct slice *key)
 {
     json_t *tree = parse(json), *by_user, *signature;

@@ -1,9 +1,10 @@
-/* chatd/keys/signatures.h -- minimal parsing of the library's signed JSON:
+/* chatd/keys/signatures.h -- minimal parsing of the signed JSON that clients upload:
  *
  *     {"keys": {<key id>: <key>}, "signatures": {<user>: {<key id>: <signature>}}, ...}
  *
  * Any other shape reads as "no keys" and "no signatures". Clients verify all signatures. The server
- * verifies only those that keep a locked device from destroying the user's history.
+ * verifies only enough to keep a device without the user's private keys from destroying their
+ * encrypted history.
  * Thread: any; no state. Tests: chat_keys_fuzz. */
 #ifndef CHATD_KEYS_SIGNATURES_H_
 #define CHATD_KEYS_SIGNATURES_H_
@@ -12,8 +13,8 @@
 
 enum { SIGNATURES_PER_USER_MAX = 8 };
 
-/* Append the object's first key (a cross-signing key has only one). Returns false if it has
- * none. */
+/* Append the first value under "keys" to `out` (a cross-signing key object has only one). Returns
+ * false if there is none. */
 bool signed_first_key(struct slice json, struct buf *out);
 /* Whether the two objects are equal except for "signatures" and "unsigned". */
 bool signed_same_content(struct slice a, struct slice b);
@@ -27,8 +28,9 @@ bool signatures_merge(struct slice json, struct slice from, struct buf *out);
 
 /* Verify an Ed25519 signature of `text`. `key` and `signature` are in unpadded base64. */
 bool signature_valid(struct slice key, struct slice text, struct slice signature);
-/* Return true if `key` is an Ed25519 key, but has not signed `json` as the keys of the dehydrated
- * device `id`. */
+/* Return false if `json` describes the dehydrated device `id` and is validly signed by `key`, and
+ * true otherwise. If `key` does not have the length of an Ed25519 key, nothing is checked and the
+ * result is false. */
 bool signed_dehydrated_is_forged(struct slice json, struct slice id, struct slice key);
 
 #endif /* CHATD_KEYS_SIGNATURES_H_ */

@@ -11,7 +11,8 @@
 #include "raft/http/url.h"
 
 #define SYSTEM_AUTHORITIES "/etc/ssl/certs/ca-certificates.crt"
-enum { MESSAGE_BYTES_MAX = 64 << 20 }; /* A group with all its members is one message. */
+/* The limit is large because a group arrives with all its members in a single LDAP message. */
+enum { MESSAGE_BYTES_MAX = 64 << 20 };
 
 static const char *url_of(const struct ldap_link *link)
 {
@@ -39,7 +40,7 @@ bool ldap_link_fail(struct ldap_link *link, enum ldap_problem problem, const cha
     return false;
 }
 
-/* ---- the time limit ---- */
+/* ---- timeouts ---- */
 
 static void set_socket(struct ldap_link *link, int socket)
 {
@@ -94,8 +95,9 @@ static void initialize_library(void)
     (void)ldap_unbind_ext(ldap, NULL, NULL);
 }
 
-/* These options and those of TLS override ldap.conf and the environment. Following a referral
- * would mean trusting a server that the operator has not named. */
+/* Set the connection's options. Like those in set_tls_options, they override ldap.conf and the
+ * environment. Referrals are disabled, because following one would mean trusting a server that the
+ * operator has not configured. */
 static bool set_options(struct ldap_link *link)
 {
     const struct timeval timeout = {.tv_sec = LINK_SHORT_MS / 1000};
@@ -146,8 +148,8 @@ void ldap_link_close(struct ldap_link *link)
 int ldap_link_bind(struct ldap_link *link, const char *dn, struct slice password)
 {
     struct berval secret = {password.len, unconst(password.data)};
-    /* Without a password, a bind is anonymous and may succeed (RFC 4513, section 5.1.2). A server
-     * may also end the password at a zero byte. */
+    /* Reject an empty password, because the bind would be anonymous and might succeed (RFC 4513,
+     * section 5.1.2). Reject NUL bytes too, because a server may truncate the password there. */
     if (dn[0] == '\0' || password.len == 0 || memchr(password.data, 0, password.len) != NULL)
         return LDAP_INVALID_CREDENTIALS;
     link->left_ms = LINK_SHORT_MS;

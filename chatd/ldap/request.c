@@ -11,7 +11,8 @@ struct pending {
     int64_t now_ms;
 };
 
-/* Servers differ in how they refuse an account that is locked or has no password. */
+/* Verify the password by binding as the user. Several result codes count as a plain rejection,
+ * because servers differ in how they refuse an account that is locked or has no password. */
 static void check_password(struct ldap_link *link)
 {
     struct ldap_request *request = link->request;
@@ -23,7 +24,7 @@ static void check_password(struct ldap_link *link)
         (void)ldap_link_fail(link, PROBLEM_CONNECTION, "cannot verify the password", code);
 }
 
-/* On another thread. */
+/* Run the request against one server. This blocks, so it runs on a background thread. */
 static void ask_server(void *arg)
 {
     struct pending *pending = arg;

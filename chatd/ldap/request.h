@@ -16,17 +16,18 @@ enum { LDAP_PEOPLE_MAX = 500000, LDAP_TEXT_BYTES_MAX = 256, LDAP_WHY_BYTES = 512
 
 /* An entry that matches ldap-users, and is neither disabled nor expired. */
 struct ldap_person {
-    /* EntryUUID or objectGUID. Must be the first field, for sorting. */
+    /* The entryUUID or objectGUID. It must be the first field, for compare_ids. */
     struct slice id;
     struct slice login, name, email; /* UTF-8 without control characters. Each may be empty. */
     char *dn;                        /* This allocation also backs the slices above. */
     bool admin, guest;               /* Membership in ldap-admins and ldap-guests, respectively. */
 };
 
-/* A further group to read. A failure to read it does not fail the request. */
+/* A group to read in addition to ldap-admins and ldap-guests. A failure to read it does not fail
+ * the request. */
 struct ldap_group {
     const char *dn;
-    struct buf *members; /* Owned by the caller. Receives one bit per person in the answer. */
+    struct buf *members; /* Receives a bitmap indexed like request->people. Owned by the caller. */
     bool complete;       /* All of the group's members were read. */
 };
 
@@ -50,7 +51,8 @@ enum ldap_problem {
     PROBLEM_NO_GROUP,
 };
 
-/* The caller sets the first group of fields, which are borrowed, and zeroes the rest. */
+/* The caller sets the fields from `settings` to `server`, and zeroes the rest. Pointers are
+ * borrowed. */
 struct ldap_request {
     const struct ldap_settings *settings;
     enum ldap_question question;
@@ -64,7 +66,7 @@ struct ldap_request {
 
     struct ldap_person *people; /* Sorted by id, in the task's memory. */
     size_t people_count;
-    bool accepted; /* The password is right. */
+    bool accepted; /* The result of ASK_PASSWORD: the password is correct. */
     bool active_directory;
     enum ldap_problem problem; /* The error from the last server tried. */
     char why[LDAP_WHY_BYTES];  /* The error as one line of ASCII, without double quotes. */
@@ -72,9 +74,9 @@ struct ldap_request {
 
 /* Run the request. Returns false if no server gave a complete answer. */
 MUST_CHECK bool ldap_ask(struct task *task, struct ldap_request *request);
-/* The person with this id in the answer, or NULL. */
+/* Return the person with this id in request->people, or NULL. */
 struct ldap_person *ldap_person_find(const struct ldap_request *request, struct slice id);
-/* Whether `person`, from the answer, is a member of `group`, one of the request's groups. */
+/* Whether `person` (from request->people) is a member of `group` (from request->groups). */
 bool ldap_group_has(const struct ldap_request *request, const struct ldap_group *group,
                     const struct ldap_person *person);
 

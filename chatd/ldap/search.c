@@ -1,7 +1,8 @@
 /* chatd/ldap/search.c -- see search.h.
  *
- * A login and the sync run the same searches, and differ only in one term of the filter. So they
- * cannot disagree about who has access. A login makes one more check, in check_hidden_guest. */
+ * Logins and the periodic LDAP sync run the same searches, except for one term of the filter, so
+ * they cannot disagree about who has access. A login makes one more check, in
+ * check_hidden_guest. */
 #include "chatd/ldap/search.h"
 
 #include <stdio.h>
@@ -33,7 +34,7 @@ static const struct dialect {
     const char *people;
     const char *attributes[ATTRIBUTES + 1];
 } STANDARD = {"(objectClass=person)", {"entryUUID", "uid", "mail", "mail", "displayName", "cn"}},
-  /* Computers have the class user too. */
+  /* Filter on objectCategory as well, because computer accounts also have objectClass=user. */
     ACTIVE_DIRECTORY = {"(objectCategory=person)(objectClass=user)",
                         {"objectGUID", "sAMAccountName", "mail", "userPrincipalName", "displayName",
                          "cn", "userAccountControl", "accountExpires"}};
@@ -78,7 +79,7 @@ static bool fail_search(struct reading *reading, const struct search *search, in
     return ldap_link_fail(reading->link, missing ? PROBLEM_NO_GROUP : search->problem, what, code);
 }
 
-/* Replace the cookie with that of the next page, which is empty after the last one. */
+/* Replace the paging cookie with the one for the next page. It is empty after the last page. */
 static int next_cookie(LDAP *ldap, LDAPMessage *page, struct berval *cookie)
 {
     LDAPControl **controls = NULL;
@@ -113,7 +114,7 @@ static bool read_page(struct reading *reading, const struct search *search, stru
     return ok;
 }
 
-/* Read all pages of a search. The link's time limit bounds their number. */
+/* Read all pages of a search. The loop is bounded by the connection's timeout. */
 static bool run_search(struct reading *reading, struct search search)
 {
     struct berval cookie = {0};
@@ -389,9 +390,11 @@ static bool mark_guest(struct reading *reading, LDAPMessage *group)
     return true;
 }
 
-/* Active Directory treats a hidden memberOf as empty, and returns only a part of a large group. A
- * login may create an account, so it also asks whether the group contains the person. That takes a
- * search for each person, which the sync cannot afford. */
+/* Detect a guest whom `read_group` missed. That can happen in Active Directory, which treats an
+ * unreadable memberOf attribute as empty, and returns only part of a large group's member list.
+ * Since a login may create an account, it also asks the server directly whether ldap-guests
+ * contains the person. The periodic sync skips this check, which would cost one search per
+ * person. */
 static void check_hidden_guest(struct reading *reading)
 {
     static const char *const NONE[] = {LDAP_NO_ATTRS, NULL};
@@ -407,7 +410,7 @@ static void check_hidden_guest(struct reading *reading)
     buf_free(&filter);
 }
 
-/* ---- the whole answer ---- */
+/* ---- running a request ---- */
 
 static const char *const CAPABILITIES[] = {"supportedCapabilities", NULL};
 

@@ -1,6 +1,6 @@
 /* chatd/ldap/search.h -- find people and their groups on one server. Private to this folder.
  *
- * Thread: one that may block. */
+ * Thread: a background thread, because searching blocks. */
 #ifndef CHATD_LDAP_SEARCH_H_
 #define CHATD_LDAP_SEARCH_H_
 

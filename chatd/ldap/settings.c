@@ -21,7 +21,7 @@ bool ldap_setting_is_dn(const char *text)
     return valid;
 }
 
-/* The filter becomes one term of larger ones, so its first parenthesis must close at its end. */
+/* The filter is embedded in larger filters, so it must be a single parenthesized expression. */
 bool ldap_setting_is_filter(const char *text)
 {
     int depth = 0;

@@ -1,7 +1,7 @@
-/* chatd/limits/budget.c -- see budget.h. Calls the ledger, and the requests that wait.
+/* chatd/limits/budget.c -- see budget.h. Calls ledger.c and the waiters' callbacks.
  *
- * Invariant: while a budget has a waiter whose pool has a free slot, its timer is started or
- * dispatch is running. */
+ * Invariant: while a budget has a waiter whose pool has a free slot, either the budget's timer is
+ * pending or `dispatch` is running. */
 #include "chatd/limits/budget.h"
 
 #include <stdlib.h>
@@ -11,12 +11,14 @@
 #include "chatd/worker.h"
 
 enum {
-    /* A budget's capacity, as refill time. Enough to log in with 2,000 chats. */
+    /* A budget's capacity, expressed as the time that it takes to refill from empty. It is enough
+     * to log in with 2,000 chats. */
     BURST_US = 2000000,
-    /* An overdrawn budget refills for this much longer than it has to. The requests then run in a
-     * batch, which is cheaper, and leave the cluster idle for others in between. */
+    /* An extra delay before an overdrawn budget resumes. The waiting requests then run in batches,
+     * which is cheaper, and leaves the cluster idle for other users in between. */
     BATCH_MS = 20,
-    /* The costs of the log store, rounded from admin/docs/benchmarks.md, for three replicas. */
+    /* The CPU cost of log store operations with three replicas, rounded from
+     * admin/docs/benchmarks.md. */
     READ_NS = 25000,
     WRITE_NS = 70000,
     SIGNAL_NS = 15000,
@@ -156,7 +158,7 @@ static bool has_place(const struct budget *budget, enum pool pool)
            worker->budgets.stopped;
 }
 
-/* The waiter whose turn it is, or NULL. */
+/* Return the next waiter that has a free slot, visiting the pools round-robin, or NULL. */
 static struct budget_waiter *next_waiter(const struct budget *budget)
 {
     for (unsigned i = 0; i < POOLS; i++) {

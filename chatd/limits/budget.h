@@ -1,13 +1,13 @@
-/* chatd/limits/budget.h -- a user's budget for the work that their requests cause, and their share
- * of each pool.
+/* chatd/limits/budget.h -- a user's budget for the work that their requests cause, and per-user
+ * concurrency limits on scarce resources (pools).
  *
  * Work is measured in estimated microseconds of CPU time, of the front-end and the cluster
  * together. It is charged when it happens: the log client reports every request that is made on a
- * user's behalf (raft/client/meter.h), so operations need no price list. A user who has overdrawn
- * their budget is not refused. Their next request waits until the budget has refilled.
+ * user's behalf (raft/client/meter.h), so operations need not declare their cost. A user who has
+ * overdrawn their budget is not refused. Their next request waits until the budget has refilled.
  *
- * Owns:   the budgets of one worker, while they are referenced. The balance is in the ledger.
- * Thread: the worker's. Every function accepts NULL for a budget, which has no limits.
+ * Owns:   the budgets of one worker, while they are referenced. Balances are kept in ledger.h.
+ * Thread: the worker's. Every function accepts a NULL budget, which means no limits.
  * Bounds: each waiter belongs to a request or a connection, and those are limited per user. */
 #ifndef CHATD_LIMITS_BUDGET_H_
 #define CHATD_LIMITS_BUDGET_H_
@@ -22,28 +22,28 @@ struct worker;
 enum {
     WORK_LINE_US = 5,         /* Parsing a request and answering it. */
     WORK_HTTP_US = 80,        /* The extra cost of a request over HTTP. */
-    WORK_CONNECTION_US = 600, /* A handshake, a hello and the end of the connection. */
+    WORK_CONNECTION_US = 600, /* Opening a connection, its `hello` request, and closing it. */
     WORK_PASSWORD_US = 60000, /* One Argon2id hash. */
     WORK_INPUT_NS = 10,       /* Per byte: reading a request from the socket and parsing it. */
-    WORK_OUTPUT_NS = 2,       /* Per byte of an answer. */
+    WORK_OUTPUT_NS = 2,       /* Per byte of a response. */
     WORK_COMPRESS_NS = 20,    /* The extra cost per byte of a compressed response. */
     WORK_INDEX_NS = 150,      /* Per byte of a message, for adding it to every search index. */
 };
 
 /* Slow or scarce resources. A user has only a few slots in each at a time. */
 enum pool {
-    POOL_NONE, /* The waiter needs only budget. */
+    POOL_NONE, /* No slot is needed; wait only until the budget is not overdrawn. */
     POOL_SEARCH,
     POOL_PASSWORD,
     POOL_TRANSFER,
     POOL_BUCKET,   /* Steps of uploads to the S3 store. */
     POOL_OUTGOING, /* Link previews and slash commands. */
-    POOL_BLOCKS,   /* Changes of the block list, which are counted one at a time. */
+    POOL_BLOCKS,   /* Block list changes, serialized so that the size limit is checked correctly. */
     POOL_MAIL,
-    POOL_KEYS,     /* Requests for the encryption keys of many users, which take many stacks. */
+    POOL_KEYS,     /* Multi-user `keys.*` requests, which each use many coroutine stacks. */
     POOL_SCAN,     /* List requests that make many reads, which are not charged up front. */
     POOL_COLD,     /* Cold history reads. They never queue for a slot (live/call.h). */
-    POOL_REQUESTS, /* Stacks for request handlers (chatd/rpc/rpc.h). */
+    POOL_REQUESTS, /* Coroutine stacks for request handlers (chatd/rpc/rpc.h). */
     POOLS
 };
 enum { POOL_REQUESTS_MAX = 128, POOL_COLD_MAX = POOL_REQUESTS_MAX / 4 };
@@ -68,23 +68,23 @@ void budgets_open(struct worker *worker);
 /* Begin shutdown: run all waiters now, and stop delaying new ones. */
 void budgets_stop(struct worker *worker);
 
-/* Return a new reference to the budget of `owner` (copied). The owner is an authenticated user id
- * or, for work before login, a key that cannot be mistaken for an id. */
+/* Return a new reference to the budget of `owner`, which is copied. `owner` is an authenticated
+ * user's id. For unauthenticated work, it is any key that cannot collide with a user id. */
 struct budget *budget_open(struct worker *worker, struct slice owner);
 struct budget *budget_retain(struct budget *budget);
 void budget_release(struct budget *budget);
 /* Return the owner, which is borrowed from the budget, or an empty slice if `budget` is NULL. */
 struct slice budget_owner(const struct budget *budget);
 
-/* From now on, requests to the log store are charged to budget. Returns the previous payer, which
- * the caller restores before it returns to the loop. */
+/* Charge subsequent log store requests to `budget`. Returns the budget that was being charged
+ * before, which the caller must restore before returning to the event loop. */
 struct budget *budgets_switch(struct budgets *budgets, struct budget *budget);
 static inline struct budget *budgets_payer(const struct budgets *budgets)
 {
     return budgets->meter.payer;
 }
 
-/* An exempt owner is neither delayed nor rate limited. Pools and connections are still limited. */
+/* Exempt the budget's owner from delays and rate limits. Pool and connection limits still apply. */
 void budget_exempt(struct budget *budget, bool exempt);
 bool budget_is_exempt(const struct budget *budget);
 
@@ -101,9 +101,10 @@ void budget_refund(struct budget_deposit deposit);
 uint64_t budget_delay_ms(const struct budget *budget);
 /* Whether a request may start at once: the budget is not overdrawn, and no request is queued. */
 bool budget_ready(const struct budget *budget);
-/* Call `run` once, with `budget` as the payer, when the budget is not overdrawn and `pool` has a
- * free slot. The call may be synchronous. The waiter holds the slot until budget_leave. With
- * POOL_NONE there is no slot, and `run` may call budget_wait again. */
+/* Call `run` once, as soon as the budget is not overdrawn and `pool` has a free slot. This may
+ * happen before budget_wait returns. The callback's work is charged to `budget`. The waiter holds
+ * the slot until budget_leave. With POOL_NONE there is no slot, and `run` may call budget_wait
+ * again. */
 void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
                  void (*run)(struct budget_waiter *waiter));
 /* Like budget_wait, for a request that has just waited for budget. If a slot is free and the queue
@@ -118,7 +119,7 @@ static inline bool budget_waiting(const struct budget_waiter *waiter)
 }
 /* If the waiter is still queued, run it now, regardless of the balance. */
 void budget_expedite(struct budget_waiter *waiter);
-/* How many of the user's waiters have a slot in pool or wait for one. */
+/* How many of the user's waiters hold a slot in `pool` or are waiting for one. */
 unsigned budget_queued(const struct budget *budget, enum pool pool);
 /* How many of the user's waiters are still waiting for a slot in `pool`. */
 unsigned budget_waiters(const struct budget *budget, enum pool pool);

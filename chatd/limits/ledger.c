@@ -9,7 +9,8 @@
 
 #include "log/env/env_uv.h"
 
-enum { SWEEP_COUNT = 2 }; /* Entries examined for each new one, so the table cannot just grow. */
+/* Entries checked for eviction per insertion. It is more than one so that the table can shrink. */
+enum { SWEEP_COUNT = 2 };
 
 struct ledger_entry {
     UT_hash_handle hh;
@@ -44,7 +45,8 @@ void ledger_destroy(struct ledger *ledger)
     free(ledger);
 }
 
-/* Entries that are still needed move to the end of the table's order. */
+/* Examine the oldest SWEEP_COUNT entries. Free those that are unreferenced and fully refilled, and
+ * move the others to the back. */
 static void sweep(struct ledger *ledger, uint64_t now_us)
 {
     for (int i = 0; i < SWEEP_COUNT && ledger->entries != NULL; i++) {

@@ -1,8 +1,9 @@
 /* chatd/limits/ledger.h -- per-user counters that all workers of a front-end share.
  *
- * A user who spreads their connections over several workers still has one budget. An entry is a
- * token bucket, stored as the time at which it is full again, and a count of connections.
- * Thread: any. Bounds: an entry is freed soon after it is full and nobody has it open. */
+ * Sharing them gives a user one budget, even with connections on several workers. Each entry holds
+ * a connection count and a token bucket. The bucket is stored as the time at which it will be full
+ * again, so amounts are expressed in microseconds of refill time.
+ * Thread: any. Bounds: an entry is freed soon after it is closed and its bucket has refilled. */
 #ifndef CHATD_LIMITS_LEDGER_H_
 #define CHATD_LIMITS_LEDGER_H_
 
@@ -14,7 +15,7 @@ struct ledger_entry;
 struct ledger *ledger_create(void);
 void ledger_destroy(struct ledger *ledger); /* All entries must be closed. Accepts NULL. */
 
-/* Find or create the entry for key (copied). It stays valid until ledger_close. */
+/* Find or create the entry for `key`, which is copied. The entry is valid until ledger_close. */
 struct ledger_entry *ledger_open(struct ledger *ledger, struct slice key, uint64_t now_us);
 void ledger_close(struct ledger_entry *entry);
 
@@ -27,7 +28,7 @@ uint64_t ledger_take(struct ledger_entry *entry, uint64_t refill_us, uint64_t ca
 /* The time until the bucket is full again. */
 uint64_t ledger_spent_us(const struct ledger_entry *entry, uint64_t now_us);
 
-/* Count one more connection, or return false if there are max already. */
+/* Count one more connection, or return false if the count has already reached `max`. */
 MUST_CHECK bool ledger_connect(struct ledger_entry *entry, uint64_t max);
 void ledger_disconnect(struct ledger_entry *entry);
 

@@ -1,7 +1,8 @@
-/* chatd/limits/memory.c -- see memory.h. Calls the connections.
+/* chatd/limits/memory.c -- see memory.h. Calls the transport to close connections.
  *
- * A cheap upper bound is checked often. Only when that is too high are the sessions measured one by
- * one, with each shared message, chat and person divided among those who hold it. */
+ * A timer frequently checks a cheap upper bound on memory use. Only when that bound exceeds the
+ * limit are the sessions measured individually. Shared memory (messages, and cached chat and user
+ * state) is then divided among the sessions that use it. */
 #include "chatd/limits/memory.h"
 
 #include <stdlib.h>
@@ -13,22 +14,25 @@ enum {
     MIB = 1024 * 1024,
     PROGRAM_BYTES = 16 * MIB, /* Code, stacks and the web client. */
     HASH_BYTES = 64 * MIB,
-    HASHES_MAX = 2, /* Each password hash also occupies a core. */
+    HASHES_MAX = 2, /* The limit on concurrent password hashes, each of which occupies a core. */
     INDEX_BYTES_MAX = 128 * MIB,
     WORKER_BYTES_MIN = 8 * MIB,
-    TRANSFER_BYTES = 256 * 1024, /* Two windows of a download. */
+    TRANSFER_BYTES = 256 * 1024, /* The memory per file transfer: two download windows. */
     TRANSFERS_MAX = 1000,
     USER_TRANSFERS_MAX = 100,
     SESSION_BYTES = 4096,  /* Includes libwebsockets' state for the connection. */
     TLS_BYTES = 15 * 1024, /* OpenSSL's state for an idle connection. */
-    /* The memory per allowed file descriptor. The number is capped because libwebsockets scans all
-     * possible descriptors on each close, and containers may allow a billion. A connection takes at
-     * least 8 KiB, and connections get half of the memory. */
+    /* Allow one file descriptor per this many bytes of the `memory` setting: a connection takes at
+     * least 8 KiB, and connections get half of the memory. Descriptors need a limit because
+     * libwebsockets scans all possible descriptors on each close, and containers may allow a
+     * billion. */
     BYTES_PER_FILE = 16 * 1024,
     FILES_MIN = 20000,
     FILES_MAX = 1024 * 1024,
     PERSON_BYTES = 1024,
-    LISTED_BYTES = 256, /* A chat in a user's list, with its idle watcher and tail. */
+    /* One entry in a user's chat list, with the subscription that watches the chat while it is
+     * idle. */
+    LISTED_BYTES = 256,
     ORDERED_BYTES = 96, /* One entry in a long chat list's sort order, including the name. */
     CHECK_MS = 100,
     /* The check interval while memory is full. It is longer, since measuring takes milliseconds. */
@@ -56,7 +60,8 @@ struct memory_plan memory_plan(const struct front_config *config)
         .index_bytes = front_config_indexes(config) ? clamp(total / 8, 0, INDEX_BYTES_MAX) : 0};
     size_t fixed = PROGRAM_BYTES + (size_t)plan.hashes * HASH_BYTES + plan.index_bytes;
     size_t each = clamp((total - fixed) / config->workers_count, WORKER_BYTES_MIN, SIZE_MAX);
-    /* The last eighth is for requests on their way to the log store, and for notifications. */
+    /* Connections get 1/2 of a worker's memory, cached events 1/8, and file transfers 1/4. The
+     * remaining 1/8 is for in-flight log store requests and notifications. */
     plan.connections_bytes = each / 2;
     plan.events_bytes = each / 8;
     plan.transfers = (unsigned)clamp(each / 4 / TRANSFER_BYTES, 0, TRANSFERS_MAX);
@@ -87,7 +92,8 @@ static size_t person_bytes(const struct person *person)
            (list->order != NULL ? list->chats.count * ORDERED_BYTES : 0);
 }
 
-/* Estimate a session's memory. A watched user's state is attributed to only one watcher. */
+/* Estimate a session's memory. If several sessions watch the same user, that user's cached state is
+ * counted for only one of them. */
 static size_t session_bytes(const struct session *session)
 {
     size_t bytes = session->worker->memory.plan.session_bytes + conn_buffered(session->conn) +
@@ -113,7 +119,8 @@ static int by_user(const void *a, const void *b)
     return (one->bytes < other->bytes) - (one->bytes > other->bytes);
 }
 
-/* Return the index of the first session of the user who holds the most memory (*most bytes). */
+/* Find the user who holds the most memory. Returns the index of their first session in the sorted
+ * `holders`, and sets *most to their total in bytes. */
 static size_t heaviest(const struct holder holders[], size_t count, size_t *most)
 {
     size_t found = 0, first = 0, sum = 0;
@@ -131,7 +138,7 @@ static size_t heaviest(const struct holder holders[], size_t count, size_t *most
     return found;
 }
 
-/* ---- making room ---- */
+/* ---- freeing memory ---- */
 
 static void warn(struct worker *worker, const char *what, struct slice user)
 {
@@ -142,8 +149,8 @@ static void warn(struct worker *worker, const char *what, struct slice user)
               (const char *)user.data);
 }
 
-/* Close one user's largest connections until `excess` bytes are freed, or the user is down to the
- * share that everybody may have. Returns whether any was closed. */
+/* Close the heaviest user's largest connections until `excess` bytes are freed, or the user is down
+ * to 1/HEAVY_DIVISOR of the connection memory. Returns whether any connection was closed. */
 static bool evict(struct worker *worker, struct holder holders[], size_t count, size_t excess)
 {
     size_t share = worker->memory.plan.connections_bytes / HEAVY_DIVISOR, held, freed = 0;

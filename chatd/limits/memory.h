@@ -1,10 +1,11 @@
 /* chatd/limits/memory.h -- how a front-end stays within its `memory` setting.
  *
- * The setting is divided among password hashing, the search index and the workers. A worker limits
- * its cache of events and its file transfers. The rest is for what connections hold: buffers, chats
- * and watched users. When that is full, the worker closes connections of the user who holds the
- * most; when many users fill it, the worker refuses new connections.
- * Thread: memory_plan: any. The rest: the worker's. */
+ * The memory is divided among password hashing, the search index and the workers. Each worker
+ * reserves part of its share for cached events and file transfers. The rest is for connections:
+ * their buffers, and the cached state of their chats and watched users. When connection memory runs
+ * out, the worker closes connections of the user who holds the most. If no single user holds much,
+ * it refuses new connections instead.
+ * Thread: the worker's, except for memory_plan, which any thread may call. */
 #ifndef CHATD_LIMITS_MEMORY_H_
 #define CHATD_LIMITS_MEMORY_H_
 
@@ -18,7 +19,7 @@ struct memory_plan {
     size_t index_bytes;
     size_t files;         /* The maximum number of file descriptors that the process needs. */
     size_t session_bytes; /* The estimated size of an idle connection. */
-    /* The rest is per worker. */
+    /* The remaining fields are limits per worker. */
     size_t events_bytes, connections_bytes;
     unsigned transfers, user_transfers;
 };
@@ -36,7 +37,7 @@ struct memory {
     uint64_t quiet_ms; /* Warnings are suppressed until this time. */
 };
 
-void memory_open(struct worker *worker);  /* Makes the plan, and starts checking it. */
-void memory_close(struct worker *worker); /* Stops checking. */
+void memory_open(struct worker *worker);  /* Compute the limits, and start enforcing them. */
+void memory_close(struct worker *worker); /* Stop the periodic memory check. */
 
 #endif /* CHATD_LIMITS_MEMORY_H_ */

@@ -1,4 +1,4 @@
-/* chatd/limits/quotas.c -- see quotas.h. Calls the ledger. */
+/* chatd/limits/quotas.c -- see quotas.h. Calls ledger.c. */
 #include "chatd/limits/quotas.h"
 
 #include "chatd/limits/ledger.h"
@@ -11,13 +11,15 @@ enum { DAILY_ARCHIVES = 200, DAILY_FACTOR_CHANGES = 50 };
 struct daily {
     enum quota_kind kind;
     uint64_t per_day;
-    struct slice user, other; /* other is empty unless the quota is per pair of users. */
+    struct slice user, other; /* `other` is empty unless the quota is per pair of users. */
 };
 
-/* Returns 0, or the milliseconds until there is enough again. */
+/* Deduct `amount` from a daily quota. Returns 0 on success, or else the milliseconds until enough
+ * of the quota has refilled. */
 static uint32_t take(struct worker *worker, struct daily quota, uint64_t amount)
 {
-    char key[2 + 2 * ID_BYTES_MAX] = {(char)quota.kind}; /* No user id starts with that byte. */
+    /* The first byte is a control character, so this key cannot collide with a user id. */
+    char key[2 + 2 * ID_BYTES_MAX] = {(char)quota.kind};
     if (quota.per_day == 0 || worker->front->ledger == NULL) return 0;
     CHECK(quota.user.len <= ID_BYTES_MAX && quota.other.len <= ID_BYTES_MAX);
     memcpy(key + 1, quota.user.data, quota.user.len);
@@ -82,7 +84,8 @@ bool quota_add(struct worker *worker, struct slice user, struct slice other, str
                      max == 1 ? "" : "s") == 0;
 }
 
-/* The client may repeat the message, so that none is lost to this limit. */
+/* Unlike the other quotas, this one fails with the retryable FAULT_RATE, so that clients resend the
+ * message later instead of dropping it. */
 bool quota_bytes(struct worker *worker, struct slice user, size_t bytes, struct fault *fault)
 {
     uint64_t max = worker->front->config->limits.daily_bytes;

@@ -1,4 +1,4 @@
-/* chatd/limits/quotas.h -- limits on how much one user may add to what is stored.
+/* chatd/limits/quotas.h -- limits on how much data one user may create.
  *
  * A daily quota is a token bucket that holds a day's worth and refills steadily. Each front-end
  * counts separately, in memory. Thread: the worker's. */
@@ -9,7 +9,8 @@
 
 struct worker;
 
-/* X(name, the setting without "limit-"). The last two are fixed, and protect the audit log. */
+/* X(name, the setting's name without "limit-"). ARCHIVES and FACTOR_CHANGES are not configurable;
+ * they keep a user from flooding the audit log. */
 #define QUOTA_TABLE(X)            \
     X(CONNECTIONS, "connections") \
     X(MEMBERS, "members")         \
@@ -29,14 +30,15 @@ enum quota_kind {
         QUOTA_KINDS
 };
 
-/* Each takes from a daily quota of user. False: it is used up, and *fault says so. */
+/* Each of these functions deducts from one of the user's daily quotas. If the quota is used up, it
+ * returns false and sets *fault. */
 MUST_CHECK bool quota_group(struct worker *worker, struct slice user, struct fault *fault);
 MUST_CHECK bool quota_webhook(struct worker *worker, struct slice user, struct fault *fault);
 MUST_CHECK bool quota_archive(struct worker *worker, struct slice user, struct fault *fault);
 MUST_CHECK bool quota_factor_change(struct worker *worker, struct slice user, struct fault *fault);
 MUST_CHECK bool quota_bytes(struct worker *worker, struct slice user, size_t bytes,
                             struct fault *fault);
-/* user adds other to a group. */
+/* Count `user` adding `other` to a group. This quota is per pair of users. */
 MUST_CHECK bool quota_add(struct worker *worker, struct slice user, struct slice other,
                           struct fault *fault);
 

@@ -21,7 +21,7 @@ struct rate {
     UT_hash_handle hh; /* In worker->rates, by key. */
     uint64_t full_us;
     uint8_t key_len;
-    char key[]; /* One byte for the kind of limit, then the subject. */
+    char key[]; /* One byte for the kind of limit, then the user, chat or address. */
 };
 
 static void forget_some(struct worker *worker, uint64_t now_us)
@@ -55,7 +55,7 @@ static struct rate *rate_find(struct worker *worker, char kind, struct slice nam
     return rate;
 }
 
-/* Take share_us from the bucket. Returns 0, or the time to wait in ms. */
+/* Take `share_us` from the bucket for `kind` and `name`. Returns 0, or the time to wait in ms. */
 static uint32_t spend(struct worker *worker, char kind, struct slice name, uint64_t share_us,
                       uint64_t burst_us)
 {

@@ -2,9 +2,9 @@
  *
  * Each user, chat and address has a token bucket that holds RATE_BURST_S seconds' worth of
  * requests. Workers count independently, so a client that uses several gets the full rate from
- * each. The functions that take a fault return false over the limit, with the retry delay in
- * *fault.
- * Thread: the worker's. Bounds: full buckets are evicted soon. */
+ * each. When a limit is exceeded, the functions below return false, and set *fault to an error with
+ * the retry delay.
+ * Thread: the worker's. Bounds: buckets are evicted soon after they have refilled. */
 #ifndef CHATD_LIMITS_RATES_H_
 #define CHATD_LIMITS_RATES_H_
 
@@ -16,7 +16,7 @@ struct worker;
 
 enum {
     RATE_BURST_S = 10,
-    RATE_HOOK_DEFAULT = 10,   /* Per second; allows a company-wide burst of 100 alerts. */
+    RATE_HOOK_DEFAULT = 10, /* Requests per second to one webhook; allows a burst of 100 alerts. */
     RATE_REPORTS_PER_MIN = 5, /* Per user. Each per-minute limit is also its burst size. */
     RATE_CALLS_PER_MIN = 30,  /* Group call joins per user. */
     RATE_LINKS_PER_MIN = 30,  /* Link previews per user. */
@@ -32,7 +32,8 @@ struct rate; /* A bucket in the worker's table, which only rates.c writes. */
 
 /* Count a request against the session's user and address. */
 MUST_CHECK bool rate_request(struct session *session, struct fault *fault);
-/* Count a member's message to a chat. Never count non-members: they could exhaust its limit. */
+/* Count a message against the chat's rate limit. Call this only for members, or an outsider could
+ * exhaust the limit. */
 MUST_CHECK bool rate_message(struct worker *worker, struct slice chat, struct fault *fault);
 /* Count a server-side copy, such as a forwarded message, as one request per KiB. */
 MUST_CHECK bool rate_copy(struct session *session, size_t bytes, struct fault *fault);
@@ -40,7 +41,7 @@ MUST_CHECK bool rate_copy(struct session *session, size_t bytes, struct fault *f
 MUST_CHECK bool rate_bytes(struct session *session, size_t bytes, struct fault *fault);
 /* Count an abuse report. The limit is low because a person has to read each one. */
 MUST_CHECK bool rate_report(struct session *session, struct fault *fault);
-/* Count joining a group call, which is pushed to all members. */
+/* Count joining a group call. Joins are limited because each is pushed to all members. */
 MUST_CHECK bool rate_call(struct session *session, struct fault *fault);
 /* Count a page fetch for a link preview. */
 MUST_CHECK bool rate_link(struct session *session, struct fault *fault);
@@ -49,7 +50,8 @@ MUST_CHECK bool rate_address(struct worker *worker, uint64_t address, struct fau
 /* Count a login attempt for `name` from this address. */
 MUST_CHECK bool rate_login(struct worker *worker, uint64_t address, struct slice name,
                            struct fault *fault);
-/* After a successful login, refund its rate_login and clear the name's failures at this address. */
+/* Call after a successful login. Refunds the attempt that rate_login counted, and clears the
+ * failures for `name` from this address. */
 void rate_succeeded(struct worker *worker, uint64_t address, struct slice name);
 /* Undo one rate_login for this name, because the password could not be checked. */
 void rate_refund_login(struct worker *worker, uint64_t address, struct slice name);

@@ -1,4 +1,4 @@
-/* chatd/live/access.c -- see access.h. Calls permit, the connection and the log client. */
+/* chatd/live/access.c -- see access.h. Calls permit.c, the transport and the log client. */
 #include "chatd/live/access.h"
 
 #include <stdlib.h>
@@ -8,7 +8,8 @@
 #include "chatd/worker.h"
 
 enum { DAY_MS = 24 * 3600 * 1000 }; /* The precision of a device's last-seen time. */
-/* Pruning gives up after this many conflicts. The next new device then prunes the list. */
+/* Pruning the device list gives up after this many conflicts. It is tried again when the user's
+ * next new device logs in. */
 enum { CONFLICTS_MAX = 16 };
 
 static const char WHY_CHANGED[] = "access rights have changed: reconnect";
@@ -45,7 +46,8 @@ bool access_cookie(struct slice cookie, struct auth_claims *out)
 {
     struct slice user, secret;
     if (!cookie_read(cookie, &user, &secret)) return false;
-    *out = (struct auth_claims){.exp_ms = INT64_MAX / 2}; /* The session's row sets the expiry. */
+    /* A cookie has no expiry of its own. The stored browser session determines when it expires. */
+    *out = (struct auth_claims){.exp_ms = INT64_MAX / 2};
     memcpy(out->user, user.data, user.len);
     secret_hash(secret, out->mark);
     return true;
@@ -82,9 +84,9 @@ void access_end(struct admission *admission)
 
 static void crowd_read(struct admission *admission, uint64_t version);
 
-/* Build the drops and checks that evict the oldest devices, and return their number. Each drop is
- * conditional on its row's version. A device becomes the newest when it disconnects, so concurrent
- * evictions could otherwise pick different rows and remove too many. */
+/* Fill `drops` and `checks` to evict the least recently seen devices, and return their number. Each
+ * drop is conditional on its row's version. A disconnect updates a device's last-seen time, so
+ * concurrent evictions could otherwise pick different rows and remove too many. */
 static unsigned evict(struct slice rows, unsigned more, struct txn_set drops[ACCESS_FORGET_MAX],
                       struct txn_check checks[ACCESS_FORGET_MAX])
 {
@@ -127,7 +129,8 @@ static void device_list_loaded(struct client_query *query, int err)
 }
 
 /* Read the device list again in order to prune it. Devices that log in concurrently do not see each
- * other in the list. Only the last one passes the version check, and prunes for all. */
+ * other, so together they can overfill the list. The read requires that no device was added after
+ * `version`, so only the last of them does the pruning. */
 static void crowd_read(struct admission *admission, uint64_t version)
 {
     const struct txn_check last = {
@@ -151,8 +154,8 @@ static struct slice access_device(const struct access *access, int64_t now_ms, s
     return buf_bytes(out);
 }
 
-/* Whether the device's stored row is up to date. Also loads its first_ms and version into
- * access. */
+/* Return whether the device's stored row is up to date. Also copies the row's `first_ms` and
+ * version into admission->access. */
 static bool written_before(struct admission *admission, int64_t now_ms)
 {
     struct access *access = &admission->access;
@@ -188,7 +191,7 @@ static struct slice browser_value(const struct admission *admission, int64_t now
 static void named(void *arg, int err)
 {
     (void)arg;
-    (void)err; /* A login on a later day retries the update. */
+    (void)err; /* Ignore a failed directory update. A login on a later day retries it. */
 }
 
 static void write_done(struct client_txn *txn, int err, const struct outcome *outcome,
@@ -202,7 +205,7 @@ static void write_done(struct client_txn *txn, int err, const struct outcome *ou
         return;
     }
     admission->access.written = err == 0 && outcome->status == 0 ? outcome->version : 0;
-    if (!admission->today) /* At most once a day per device. */
+    if (!admission->today) /* Refresh the user's directory entry, at most once a day per device. */
         directory_update(admission->worker->client, admission_stream(admission), named, NULL);
     uint64_t written = admission->access.written;
     bool raced = written != admission->access.version + 1;

@@ -1,10 +1,12 @@
 /* chatd/live/access.h -- admits a user's devices, tokens and browsers, and records recent logins.
  *
- * chatd/live/permit.h decides at hello and auth; then the device's row is updated if necessary.
- * Each worker follows the user's stream, and closes the connections that a change revokes.
+ * On a `hello` or `auth` request, chatd/live/permit.h decides whether the user has access, and the
+ * user's device list is then updated if necessary. Each worker follows the user's stream, and
+ * closes the connections whose access is revoked.
  *
- *     asked --> judged: denied, or unknown
- *           `-> judged: allowed --access_enter--> entered --access_join--> watched for revocation
+ *     1. access_ask starts the check. Its callback reports allowed, denied or unknown.
+ *     2. If access is allowed, access_enter records the device.
+ *     3. access_join attaches the result to the session, which is then watched for revocation.
  *
  * A token is self-contained. A browser's cookie is valid only while its session row exists, so it
  * cannot be verified without the cluster.
@@ -21,23 +23,24 @@ struct session;
 struct worker;
 
 enum {
-    AGENT_BYTES_MAX = 128, /* `ua`: name and version of a client. */
-    ACCESS_MS = 1000, /* How long hello waits for the cluster; longer than a leader election. */
+    /* The limit for the request field "ua": the client's name and version. */
+    AGENT_BYTES_MAX = 128,
+    ACCESS_MS = 1000, /* How long `hello` waits for the cluster; longer than a leader election. */
 };
 
 /* Per-session state. Only access.c writes it. */
 struct access {
     struct credential credential;
     struct client_tail *owner_tail; /* Follows the bot owner's stream; NULL for other users. */
-    bool owner_by_rank;             /* The bot's owner must remain an administrator. */
-    int64_t first_ms;               /* When the device was first seen. */
-    uint64_t version;               /* The user's stream version at the last check. */
-    uint64_t written;               /* The last known version of the device's attribute, or 0. */
+    bool owner_by_rank; /* The bot has access only while its owner is an administrator. */
+    int64_t first_ms;   /* When the device was first seen. */
+    uint64_t version;   /* The version of the user's stream when access was last checked. */
+    uint64_t written;   /* The last known version of the device's attribute, or 0. */
     struct factor_state factor;
     char agent[AGENT_BYTES_MAX + 1];
 };
 
-/* One access check. It starts zeroed, and is embedded in a request that outlives it. */
+/* The state of one access check. Embed it, zeroed, in a request that outlives the check. */
 struct admission {
     /* Receives the result. `err` is 0 if access is allowed, or ERR_PERM if it is denied, with a
      * static message for the client in `why`. Any other error means that the result is unknown. */
@@ -56,29 +59,31 @@ struct admission {
     unsigned conflicts; /* Evictions that failed because one of their rows had changed. */
 };
 
-/* Whether the user signed in here, with a cookie or as a bot, rather than by a JWT. */
+/* Whether the credential is a session that Parley issued (a cookie or a bot's token), not a JWT. */
 static inline bool access_by_browser(const struct access *access)
 {
     return access->credential.kind == CREDENTIAL_BROWSER;
 }
 
-/* Parse a cookie into claims, which are valid only if its session row exists. Returns false if the
- * cookie is malformed. */
+/* Parse a cookie into claims. This does not authenticate the user: the browser session must still
+ * be looked up. Returns false if the cookie is malformed. */
 MUST_CHECK bool access_cookie(struct slice cookie, struct auth_claims *out);
 /* Check whether `device`, with user agent `agent`, may log in with `claims`. All are copied. */
 void access_ask(struct admission *admission, struct worker *worker, struct slice device,
                 struct slice agent, const struct auth_claims *claims);
 /* Retry a check whose result was unknown. */
 void access_ask_again(struct admission *admission);
-/* Record an admitted device in the user's list. The `entered` callback runs once, now or later,
- * even if the write fails. */
+/* Record an admitted device in the user's device list. The `entered` callback runs exactly once,
+ * even if the write fails, and may run before this function returns. */
 void access_enter(struct admission *admission);
 void access_end(struct admission *admission); /* Frees the admission's resources. */
 
-/* Give the session the admission's access, which is then watched for revocations. If the user's
- * access has changed since the check, close the connection so that the client logs in again. */
+/* Attach the result of a successful check to the session, and start watching for revocations. If
+ * the user's access has changed since the check, close the connection so that the client logs in
+ * again. */
 void access_join(struct session *session, const struct admission *admission);
-/* Update `person` from the permit's rows, which may be newer than the tail. */
+/* Update the user's cached guest and mute status from the rows that `permit` read. They may be
+ * newer than what the subscription to the user's stream has delivered. */
 void access_learn(struct person *person, const struct permit *permit);
 void access_close(struct session *session); /* Call when the session ends. */
 /* Close the session if it lacks a second factor that the organization now requires. */

@@ -1,4 +1,4 @@
-/* chatd/live/alert.c -- see alert.h. Calls call and the log client. */
+/* chatd/live/alert.c -- see alert.h. Calls call.c and the log client. */
 #include "chatd/live/alert.h"
 
 #include "chatd/chat/push_message.h"
@@ -22,7 +22,8 @@ static void alert_head(void *arg, const struct stream_head *head)
     buf_free(&out);
 }
 
-/* Alerts stop until the user's stream is read again. */
+/* The subscription to REPORTS_STREAM has ended. Alerts resume when the user's stream is reloaded
+ * and alert_rank runs again. */
 static void alert_ended(void *arg, int err)
 {
     (void)err;

@@ -5,7 +5,7 @@
 
 #include "chatd/live/person.h"
 
-enum { ATTEMPTS_MAX = 10 }; /* Retries follow an unknown outcome or a conflict. */
+enum { ATTEMPTS_MAX = 10 }; /* A write is retried after a conflict or an unknown outcome. */
 
 /* ---- the cached block list ---- */
 
@@ -65,7 +65,7 @@ void blocks_settle(struct person *person)
     blocks_drop(person, false);
 }
 
-/* ---- the direct chat ---- */
+/* ---- mirroring blocks in the direct chat ---- */
 
 enum { SIDES = 2 }; /* The two users, in the order in which the chat's name lists them. */
 
@@ -77,8 +77,9 @@ struct sides {
     } of[SIDES];
 };
 
-/* Write CHAT_BLOCKS if it is still at `version`. If the chat does not exist, create it. It appears
- * in neither user's list until they are allowed to write in it (chatd/live/direct.c). */
+/* Write CHAT_BLOCKS if it is still at `version`. If the chat does not exist, create it. The new
+ * chat appears in neither user's chat list until they are allowed to write in it
+ * (chatd/live/direct.c). */
 static int sides_commit(struct task *task, struct slice chat, bool exists, uint64_t version,
                         const struct sides *sides)
 {
@@ -113,7 +114,7 @@ int block_apply(struct task *task, struct slice by, struct slice user, bool bloc
     CHECK(!slice_equal(by, user) && seq > 0);
     char name[CHAT_BYTES_MAX];
     struct slice chat = chat_direct(by, user, name);
-    unsigned side = slice_compare(by, user) < 0; /* The blocked user's side. */
+    unsigned side = slice_compare(by, user) < 0; /* The blocked user's index in struct sides. */
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         struct store_query query = query_attributes(chat, slice_str(CHAT_BLOCKS), 1);
         int err = db_query(task, &query);

@@ -1,12 +1,14 @@
 /* chatd/live/block.h -- block lists.
  *
- * A user's list (chatd/db/schema.h) determines who may contact them, watch them and add them to
- * groups. It is mirrored in the two users' direct chat, so that the log store itself rejects their
- * writes. The chat's attribute "block" stores whether each side is blocked, with the seq of the
- * block list record that decided it. The attribute "x" exists while either side is blocked. An
- * update never replaces a newer one, so updates may be late, repeated or reordered. The request
- * that changes the list updates the chat immediately, and chatd/groups/repair.c does so after a
- * crash. Thread: the worker's. */
+ * A blocked user cannot contact the user who blocked them, watch their presence, or add them to
+ * groups. Each entry of a block list (chatd/db/schema.h) is mirrored in the two users' direct chat,
+ * so that the log store itself rejects their writes. The chat's attribute CHAT_BLOCKS stores
+ * whether each user is blocked, with the seq of the block list record that decided it. CHAT_BLOCKED
+ * exists while either user is blocked.
+ *
+ * An update never replaces one with a higher seq, so updates may be late, repeated or reordered.
+ * The request that changes the list updates the chat immediately, and chatd/groups/repair.c does so
+ * after a crash. Thread: the worker's. */
 #ifndef CHATD_LIVE_BLOCK_H_
 #define CHATD_LIVE_BLOCK_H_
 
@@ -16,25 +18,27 @@
 
 struct person;
 
-/* An entry of a user's block list, cached from their stream's tail. */
+/* A cached entry of a user's block list, kept current by the subscription to their stream. */
 struct blocked {
     UT_hash_handle hh; /* In person->blocked, by user. */
     char user[ID_BYTES_MAX];
     uint8_t user_len;
-    bool stale; /* Not seen since the tail restarted. */
+    bool stale; /* Not seen again since the subscription to the user's stream restarted. */
 };
 
-/* Apply the attribute b/<user> of the person's stream. Returns whether the cached list changed. */
+/* Add `user` to the cached block list of `person`, or remove them if `there` is false. Call this
+ * when the attribute b/<user> changes. Returns whether the list changed. */
 bool block_item(struct person *person, struct slice user, bool there);
 /* Whether the person has blocked `user`. */
 bool block_known(const struct person *person, struct slice user);
 void blocks_free(struct person *person);
-/* Mark all entries stale when the tail restarts, and drop those still stale once it catches up. */
+/* blocks_stale marks all entries stale when the subscription to the user's stream restarts. Once it
+ * has caught up, blocks_settle drops the entries that are still stale. */
 void blocks_stale(struct person *person);
 void blocks_settle(struct person *person);
 
-/* Apply record `seq` of the block list of `by` to the two users' direct chat. Returns ERR_BUSY if
- * too many attempts fail. */
+/* Record in the two users' direct chat that `by` has blocked or unblocked `user`. `seq` identifies
+ * the block list record with that change. Returns ERR_BUSY if too many attempts fail. */
 MUST_CHECK int block_apply(struct task *task, struct slice by, struct slice user, bool blocked,
                            seq_t seq);
 /* Check whether `by` may add each user to groups. Users who have blocked `by`, and erased users,

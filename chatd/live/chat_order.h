@@ -1,8 +1,9 @@
-/* chatd/live/chat_order.h -- a user's long chat list, sorted by activity, for its further pages.
+/* chatd/live/chat_order.h -- caches the sort order of a long chat list while a client pages through
+ * it.
  *
- * Sorting needs the head of every chat. Reading them all for each page would make the cost of the
- * whole list grow with the square of its length. The order may be stale, but the rows are not.
- * Thread: the worker's. Bounds: one per user, for CHAT_ORDER_MS. */
+ * Sorting by activity requires reading the head of every chat. Doing that for each page would make
+ * listing all chats quadratic. The cached order may be stale, but each page's contents are current.
+ * Thread: the worker's. Bounds: one cached order per user, kept for CHAT_ORDER_MS. */
 #ifndef CHATD_LIVE_CHAT_ORDER_H_
 #define CHATD_LIVE_CHAT_ORDER_H_
 
@@ -13,15 +14,17 @@ struct person;
 
 enum { CHAT_ORDER_MS = 30 * 1000 };
 
-/* A listed chat at the time when its head was read. There may be PERSON_CHATS_MAX of them. */
+/* A snapshot of one chat in a user's chat list. A list has up to PERSON_CHATS_MAX chats. */
 struct inbox_chat {
     struct slice name;
     part_t part;
     bool changed;
-    bool pinned;      /* It comes first in the whole list. */
-    uint16_t place;   /* A stable tiebreaker among chats of the same time; never 0. */
-    uint64_t listed;  /* The version of its list entry, or 0 if the client knows that entry. */
-    uint64_t version; /* This and the next two come from its head. 0: there is no such chat. */
+    bool pinned;     /* Pinned chats sort first in a full listing. */
+    uint16_t place;  /* A stable tiebreaker among chats with equal `time_ms`; never 0. */
+    uint64_t listed; /* The version of the chat's list entry, or 0 if the client already has it. */
+    /* `version`, `index` and `time_ms` come from the head of the chat's stream. `version` is 0 if
+     * the chat does not exist. */
+    uint64_t version;
     index_t index;
     int64_t time_ms;
 };
@@ -33,10 +36,10 @@ struct chat_order {
     size_t count, bytes;
 };
 
-/* Copy chats, together with their names, into one allocation that the caller frees. */
+/* Copy `chats`, together with their names, into one allocation that the caller frees. */
 struct inbox_chat *inbox_chats_copy(const struct inbox_chat *chats, size_t count);
 
-/* Replace person->list.order with a copy of chats. */
+/* Replace person->list.order with a copy of `chats`. */
 void chat_order_keep(struct person *person, const struct inbox_chat *chats, size_t count);
 void chat_order_drop(struct person *person);
 

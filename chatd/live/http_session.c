@@ -1,4 +1,4 @@
-/* chatd/live/http_session.c -- see http_session.h. Calls session and the connection. */
+/* chatd/live/http_session.c -- see http_session.h. Calls session.c and the transport. */
 #include "chatd/live/http_session.h"
 
 #include <stdlib.h>
@@ -6,28 +6,28 @@
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 
-enum { HELLO = 1 }; /* The request id of hello. Other requests get larger ids. */
+enum { HELLO = 1 }; /* The id of the initial `hello` request. Other requests get larger ids. */
 
 /* A pending request. */
 struct visit_open {
-    UT_hash_handle hh; /* In visit->open, keyed by i. */
+    UT_hash_handle hh; /* In the HTTP session's `open` table, keyed by the request id `i`. */
     uint64_t i;
-    struct request *request; /* NULL for an errand (an internal request). */
+    struct request *request; /* NULL for an internal request. */
     struct errand *errand;
     bool counted; /* The request counts toward the user's connection limit. */
 };
 
 struct visit {
-    UT_hash_handle hh;      /* In worker->visits, least recently used first. */
+    UT_hash_handle hh;      /* In the worker's table of HTTP sessions, least recently used first. */
     uint8_t key[SHA_BYTES]; /* A hash of the token and the device. */
     struct worker *worker;
     struct conn *conn;
     struct session *session;
     struct visit_open *open;
-    bool greeted;          /* hello has been sent. */
-    bool closed;           /* The connection has closed; the idle timer will free the visit. */
+    bool greeted;          /* The `hello` request has been sent. */
+    bool closed;           /* The connection has closed; the idle timer will free this struct. */
     enum close_code code;  /* Why the connection closed. */
-    struct env_timer idle; /* Runs while no request is pending, or after closing. */
+    struct env_timer idle; /* Ends the session when it has been idle for too long, or has closed. */
 };
 
 /* Send an error response to `request` or `errand`, whichever is not NULL. */
@@ -48,7 +48,7 @@ void request_refuse(struct request *request, const struct fault *fault)
     refuse(request, NULL, fault);
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 static void open_end(struct visit *visit, struct visit_open *open)
 {
@@ -140,7 +140,7 @@ static void visit_closing(void *arg, enum close_code code, const char *reason)
 
 static const struct conn_inner INNER = {.said = visit_said, .closing = visit_closing};
 
-/* ---- begin and end ---- */
+/* ---- session lifecycle ---- */
 
 /* End the session. Pending requests fail with an unknown outcome, or with an authentication error
  * if the credentials are no longer valid. */
@@ -195,15 +195,16 @@ static struct visit *visit_begin(struct worker *worker, const struct visitor *vi
     return visit;
 }
 
-/* A webhook's work is charged to its owner, who could otherwise multiply their budget. */
+/* Return the user whose budget pays for an internal request. A webhook's work is charged to its
+ * owner, who could otherwise gain extra budget by creating webhooks. */
 static struct slice errand_payer(const struct permit *permit, struct slice user)
 {
     bool owned = permit->owner.id[0] != '\0' && permit->owner.group[0] != '\0';
     return owned ? slice_str(permit->owner.id) : user;
 }
 
-/* Compute the key of the visitor's session. It includes an errand's payer, so an adopted webhook
- * gets a new session with its new owner's budget. */
+/* Compute the lookup key of the HTTP session. For an internal request, the key includes the user
+ * who is charged, so that a webhook with a new owner gets a new session on that owner's budget. */
 static void visitor_key(struct worker *worker, const struct visitor *visitor,
                         uint8_t key[SHA_BYTES])
 {
@@ -218,7 +219,8 @@ static void visitor_key(struct worker *worker, const struct visitor *visitor,
     sha_end(&worker->visits.sha, key);
 }
 
-/* Find or create the visitor's session. Returns NULL if the table is full and none is idle. */
+/* Find or create the HTTP session for these credentials. Returns NULL if the table is full and no
+ * session is idle. */
 static struct visit *visit_take(struct worker *worker, const struct visitor *visitor)
 {
     uint8_t key[SHA_BYTES];
@@ -231,7 +233,7 @@ static struct visit *visit_take(struct worker *worker, const struct visitor *vis
         return visit;
     }
     if (visit == NULL && HASH_COUNT(worker->visits.first) >= VISITS_MAX) {
-        visit = worker->visits.first; /* Evict the least recently used idle visit. */
+        visit = worker->visits.first; /* Evict the least recently used idle session. */
         while (visit != NULL && visit->open != NULL)
             visit = visit->hh.next;
         if (visit == NULL) return NULL;
@@ -252,7 +254,8 @@ static void open_add(struct visit *visit, struct request *request, struct errand
     env_timer_stop(visit->worker->env, &visit->idle);
 }
 
-/* Authenticate the session with a permit instead of a hello. */
+/* Authenticate the session of an internal request. Access has already been checked, so no `hello`
+ * request is needed. */
 static void enter(struct visit *visit, const struct visitor *visitor)
 {
     struct session *session = visit->session;
@@ -265,7 +268,8 @@ static void enter(struct visit *visit, const struct visitor *visitor)
     session_entered(session);
 }
 
-/* Run an operation in the visitor's session, for `request` or `errand`, whichever is not NULL. */
+/* Run an operation in the client's HTTP session. The result goes to `request` or `errand`,
+ * whichever is not NULL. */
 static void ask(struct worker *worker, struct request *request, struct errand *errand,
                 const struct visitor *visitor, const char *name, struct slice fields)
 {
@@ -292,7 +296,8 @@ static void ask(struct worker *worker, struct request *request, struct errand *e
     if (!visit->greeted) say_hello(visit, visitor);
     visit->greeted = true;
     if (visitor->permit != NULL) access_learn(visit->session->person, visitor->permit);
-    if (!visit->closed) session_frame(visit->session, buf_bytes(&line)); /* May wait for hello. */
+    /* The session queues this request if `hello` has not been answered yet. */
+    if (!visit->closed) session_frame(visit->session, buf_bytes(&line));
     buf_free(&line);
 }
 
@@ -308,12 +313,12 @@ void visit_ask_for(struct worker *worker, struct errand *errand, const struct vi
     ask(worker, NULL, errand, visitor, name, fields);
 }
 
-/* An errand that waits for its user's permit. If it then has to wait for budget, it needs another
- * permit afterwards. */
+/* An internal request that is waiting for the access check of its user. If it then also has to wait
+ * for budget, access is checked again afterwards. */
 struct pending_errand {
     struct permit permit;
     struct budget_waiter turn;
-    struct budget *budget; /* The payer's budget; set after the first permit. */
+    struct budget *budget; /* The budget to charge; set after the first access check. */
     struct worker *worker;
     struct errand *errand;
     const char *name;
@@ -327,8 +332,8 @@ static void errand_turn_came(struct budget_waiter *turn)
     permit_ask_again(&pending->permit);
 }
 
-/* Check the payer's budget. Returns 0 if the errand may run now, ERR_BUSY if it was queued, or
- * ERR_REJECTED with the reason in *fault. */
+/* Check the budget for an internal request. Returns 0 if the request may run now, ERR_BUSY if it
+ * was queued, or ERR_REJECTED with the reason in *fault. */
 static int errand_admit(struct pending_errand *pending, struct fault *fault)
 {
     struct slice payer = errand_payer(&pending->permit, buf_bytes(&pending->user));

@@ -1,9 +1,9 @@
 /* chatd/live/http_session.h -- HTTP sessions. Requests with the same token or cookie and the same
  * device share one session.
  *
- * The session has no socket, but starts with a normal hello. So requests are validated and answered
- * as on a WebSocket, and chats stay cached between requests. The session never counts as online,
- * never replaces another connection, and gets no pushes for the user's chats.
+ * The session has no socket, but starts with a normal `hello` request. So requests are validated
+ * and answered as on a WebSocket, and chats stay cached between requests. The session never counts
+ * as online, never replaces another connection, and gets no pushes for the user's chats.
  *
  *   first request --hello--> OPEN --idle for VISIT_IDLE_MS, or closed like a socket--> freed
  *
@@ -26,23 +26,24 @@ enum {
 
 enum visit_kind {
     VISIT_TOKEN,
-    VISIT_BROWSER, /* `token` is a cookie, which is passed with the connection, not in hello. */
-    VISIT_ERRAND,  /* The token is the user's id. */
+    VISIT_BROWSER, /* `token` is a cookie, which is passed with the connection, not in `hello`. */
+    VISIT_ERRAND,  /* An internal request; `token` is the user's id. */
 };
 
-/* The sender of a request, borrowed during the call. `device` and `agent` are as in hello. */
+/* Identifies the sender of a request. `device` and `agent` become the "dev" and "ua" fields of
+ * `hello`. All pointers are borrowed for the duration of the call. */
 struct visitor {
     struct slice token, device, agent;
     struct slice origin; /* See conn_origin. */
     uint64_t address;    /* See conn_address. */
     enum visit_kind kind;
-    const struct permit *permit; /* For VISIT_ERRAND, the permit that was just granted. */
+    const struct permit *permit; /* For VISIT_ERRAND, the access check that just succeeded. */
 };
 
 /* Run the operation `name` with the JSON arguments `fields`, and respond with the result. */
 void visit_ask(struct worker *worker, struct request *request, const struct visitor *visitor,
                const char *name, struct slice fields);
-/* The authenticated identity of a visitor. */
+/* The authenticated user for whom an internal request ran. */
 struct errand_user {
     char id[ID_BYTES_MAX + 1];
     struct credential credential;
@@ -54,19 +55,20 @@ struct errand {
     struct errand_user *user; /* Optional: filled in on success, before `done` is called. */
     struct budget *budget;    /* The user's budget while `done` runs; NULL if unknown. */
 };
-/* Run an operation with the permissions of a user, who need not be connected. It fails with 403 if
- * the user gets no permit. The caller sets errand->done. `fields` and `user` are copied; `name`
- * must be static. */
+/* Run an operation with the permissions of `user`, who need not be connected. It fails with 403 if
+ * the user fails the access check (permit.h). The caller sets the `done` callback. `fields` and
+ * `user` are copied; `name` must be static. */
 void visit_errand(struct worker *worker, struct errand *errand, struct slice user, const char *name,
                   struct slice fields);
-/* Like visit_errand, but with a visitor's credentials, as a step of their HTTP request. */
+/* Like visit_errand, but authenticate with a client's own credentials. Use this to run an operation
+ * as one step in handling that client's HTTP request. */
 void visit_ask_for(struct worker *worker, struct errand *errand, const struct visitor *visitor,
                    const char *name, struct slice fields);
 /* Answer the request with the error in `fault`. */
 void request_refuse(struct request *request, const struct fault *fault);
 
-/* Begin shutdown: each visit ends once it has no pending request. */
+/* Begin shutdown: each HTTP session ends once it has no pending request. */
 void visits_stop(struct worker *worker);
-void visits_close(struct worker *worker); /* End all visits immediately. */
+void visits_close(struct worker *worker); /* End all HTTP sessions immediately. */
 
 #endif /* CHATD_LIVE_HTTP_SESSION_H_ */

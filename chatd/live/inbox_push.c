@@ -1,8 +1,9 @@
-/* chatd/live/inbox_push.c -- the rows of the inbox, and pushing those that changed. See inbox.h.
+/* chatd/live/inbox_push.c -- builds the inbox rows (one per chat), and pushes those that have
+ * changed. See inbox.h.
  *
- * A row needs its room loaded and the user's mentions counted. Until then nothing is pushed for it;
- * the seat is marked dirty again when the data arrives. A row that the client already has is not
- * sent. */
+ * A row can be built only once the chat's state is loaded and the user's mentions are counted.
+ * Until then the row is skipped, and it is marked dirty again when the data arrives. A row that the
+ * client already has is not sent. */
 #include "chatd/chat/meeting.h"
 #include "chatd/chat/old_dm.h"
 #include "chatd/live/inbox.h"
@@ -30,7 +31,8 @@ static void row_last(const struct room_event *last, bool bare, struct buf *out)
     out_object_end(out);
 }
 
-/* The title comes last, so that it is not compressed (chatd/net/compress.c). */
+/* Write the fields that only a group's row has. The title must come last, so that
+ * chatd/net/compress.c can exclude it from compression. */
 static void row_group(struct room *room, struct buf *out)
 {
     const char *title = room->about.title;
@@ -91,7 +93,8 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     return true;
 }
 
-/* Whether the client is up to date: the chat has not changed since the client's position. */
+/* Whether the client already has the current row, because the chat has not changed since the
+ * client's inbox position. */
 static bool row_known(struct seat *seat)
 {
     const struct session *session = seat->session;
@@ -116,7 +119,8 @@ void inbox_gone_write(const struct session *session, struct slice chats, struct 
 
 /* ---- pushes ---- */
 
-/* Pushes with fewer rows are not compressed, since only text that the rows share would shrink. */
+/* Pushes with fewer rows than this are not compressed, because the savings come only from text that
+ * repeats between rows. */
 enum { COMPRESS_ROWS_MIN = 4 };
 
 static void inbox_push(struct session *session)
@@ -169,7 +173,8 @@ static void inbox_timer(struct env_timer *timer)
         next = waiter->next;
         waiter->look(waiter);
     }
-    /* Do not push while an inbox page is pending, since it will carry most of these rows. */
+    /* Do not push while an `inbox` request is pending, since its response will include most of the
+     * changed rows. */
     if (session->inbox.waiting == NULL && !conn_blocked(session->conn)) inbox_push(session);
 }
 

@@ -1,4 +1,4 @@
-/* chatd/live/key_logins.c -- see key_logins.h. Calls permit. */
+/* chatd/live/key_logins.c -- see key_logins.h. Calls permit.c. */
 #include "chatd/live/key_logins.h"
 
 #include <stdio.h>
@@ -29,10 +29,10 @@ static enum refusal judge(struct worker *worker, const struct key_login *login, 
     return permit_validate(worker, &credential, rows);
 }
 
-/* Make one attempt to remove the devices whose login has ended. The devices are read before the
- * access rows, so the rows include every device's login. Removal is not conditional on the device's
- * state, which its holder could keep changing to avoid removal. Returns ERR_NOT_FOUND if the user
- * has no keys. */
+/* Make one attempt to remove the encryption devices whose login has ended. The devices are read
+ * before the access rows, so that a new device's login cannot be missing from the rows. Removal is
+ * not conditional on the device's state, because whoever has the device could keep changing that
+ * state to avoid removal. Returns ERR_NOT_FOUND if the user has no keys. */
 static int try_sweep(struct task *task, const struct sweep *sweep)
 {
     struct user_keys *keys;
@@ -43,7 +43,8 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
     if (keys->version == 0) return ERR_NOT_FOUND;
     err = access_rows_get(task, db_name(task, USER_STREAM, sweep->user), &stored, NULL);
     if (err != 0 && err != ERR_NO_STREAM) return err;
-    /* Ignore deactivation: it is reversible, and would hide that a login has ended for good. */
+    /* Leave out USER_OFF. Deactivation is reversible, so it removes no devices, but permit_validate
+     * could report it instead of a permanent revocation. */
     for (struct item_view item; next_item(&stored, &item);)
         if (!slice_is(item.key, USER_OFF)) item_encode(&item, rows);
     buf_put(rows, sweep->coming.data, sweep->coming.len);

@@ -1,4 +1,4 @@
-/* chatd/live/key_push.c -- see key_push.h. Calls call and the log client. */
+/* chatd/live/key_push.c -- see key_push.h. Calls call.c and the log client. */
 #include "chatd/live/key_push.h"
 
 #include <stdlib.h>
@@ -14,7 +14,9 @@ enum {
 struct key_tail {
     struct key_push *push;
     struct client_tail *tail;
-    seq_t last; /* Only new records cause a push. Counters and most claims write no record. */
+    /* The stream's last known seq. Only a new record causes a push, so device counter updates and
+     * most keys.claim requests, which append no record, do not. */
+    seq_t last;
 };
 
 struct key_push {

@@ -1,8 +1,9 @@
-/* chatd/live/key_push.h -- the `keys` push: the user's key queue or own keys have changed.
+/* chatd/live/key_push.h -- the `keys` push, which tells a client that its user's keys or key queue
+ * have changed.
  *
- * The two streams are tailed only for users who subscribe, so a cluster without encryption pays
- * nothing. The push carries no data, and may come when nothing has changed. Thread: the worker's.
- */
+ * Those two streams are followed only for users who subscribe, so a cluster without encryption pays
+ * nothing. The push carries no data, and may be sent when nothing has changed.
+ * Thread: the worker's. */
 #ifndef CHATD_LIVE_KEY_PUSH_H_
 #define CHATD_LIVE_KEY_PUSH_H_
 

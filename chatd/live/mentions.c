@@ -1,8 +1,8 @@
-/* chatd/live/mentions.c -- see mentions.h. Calls inbox, call, seat, thread_counts and the log
- * client.
+/* chatd/live/mentions.c -- see mentions.h. Calls inbox.c, call.c, seat.c, thread_counts.c and the
+ * log client.
  *
- * The store reports the last event that it counted. If a later mention arrived during the query,
- * the count misses it, so the query is repeated. */
+ * Along with a count, the log store returns the last event that the count covers. If a later
+ * mention has arrived in the meantime, the count is out of date, and the query is repeated. */
 #include "chatd/live/mentions.h"
 
 #include <stdlib.h>
@@ -63,7 +63,8 @@ static void counting_end(struct picks *picks, int err)
             seat->mentions.counted = request->query.head.last;
             seat->mentions.first = request->query.head.first;
             if (ask->last > seat->mentions.last) seat->mentions.last = ask->last;
-            /* The count stays unknown while the room loads, since it reports no events then. */
+            /* Do not trust the count while the chat's state is loading, because new events are not
+             * reported during that time. */
             seat->mentions.known = seat_is_known(seat) &&
                                    seat->mentions.last <= seat->mentions.counted &&
                                    (!ask->everybody || ask->counted == request->query.head.last);
@@ -75,7 +76,8 @@ static void counting_end(struct picks *picks, int err)
     free(ask);
 }
 
-/* A cold record does not show whether it is a reply, so it counts as a channel message. */
+/* Classify a mention as a thread reply or a channel message. A record in cold history does not show
+ * whether it is a reply, so it counts as a channel message. */
 static void record_picked(struct picks *picks, const struct record_view *record)
 {
     struct counting *ask = CONTAINER_OF(picks, struct counting, picks);
@@ -92,7 +94,8 @@ static void mentions_done(struct client_query *request, int err)
     struct client *client = ask->call.worker->client;
     struct seat *seat = counting_seat(ask);
     if (err == 0) mentions_last(ask, seat);
-    /* The chat's first MENTION_ALL may be in events that the room has not received yet. */
+    /* Also count mentions of everyone (MENTION_ALL) if the chat has any, or if the cached chat
+     * state is behind and might be missing the first one. */
     bool alls = seat != NULL && err == 0 &&
                 (seat->room->alls || request->query.head.last > seat->room->head.last);
     if (alls && !ask->everybody) {
@@ -168,7 +171,7 @@ void mentions_reload(struct seat *seat)
     pending_reload(&seat->pending);
 }
 
-/* ---- resuming a released seat ---- */
+/* ---- resuming the count after a chat was idle ---- */
 
 void mentions_none(struct seat *seat, seq_t counted)
 {
@@ -177,8 +180,8 @@ void mentions_none(struct seat *seat, seq_t counted)
     thread_counts_none(seat, counted);
 }
 
-/* Count from the room's cached events. If they do not go back to `counted`, the count stays unknown
- * and the caller queries the store. */
+/* Count mentions in the chat's cached events. If the cache does not reach back to
+ * mentions->counted, the count stays unknown, and the caller must query the log store. */
 static void catch_up(struct seat *seat, seq_t read)
 {
     struct mentioned *mentions = &seat->mentions;
@@ -226,7 +229,8 @@ bool mentions_ready(struct seat *seat, seq_t read)
                  seat->room->head.first > seat->mentions.first; /* Some events have expired. */
     if (seat->mentions.count > 0 && fewer) seat->mentions.known = false;
     if (!seat->mentions.known && !seat->mentions.asking) {
-        seat->mentions = (struct mentioned){.counted = read}; /* Earlier mentions are read. */
+        /* Start at the read position, since earlier mentions do not count as unread. */
+        seat->mentions = (struct mentioned){.counted = read};
         catch_up(seat, read);
     }
     if (!seat->mentions.known) {

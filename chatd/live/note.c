@@ -1,4 +1,4 @@
-/* chatd/live/note.c -- see note.h. Calls block, call and the log client.
+/* chatd/live/note.c -- see note.h. Calls block.c, call.c and the log client.
  *
  * Fragment format: u64 note id, varint total size, varint offset, data. A reassembled note is the
  * varint `re`, followed by the slices of struct note. */

@@ -17,9 +17,10 @@ struct session;
 struct worker;
 
 enum {
-    NOTE_BODY_BYTES_MAX = BODY_BYTES_MAX, /* An SDP has up to 16 KiB. */
+    NOTE_BODY_BYTES_MAX = BODY_BYTES_MAX, /* A WebRTC SDP can take up to 16 KiB. */
     NOTES_PARTS_MAX = 8,                  /* Notes that can be reassembled at once per user. */
-    NOTE_BURST_BYTES = 1024 * 1024,       /* Offers and candidates for a call of ten. */
+    /* Enough for the WebRTC offers and ICE candidates of a ten-person call. */
+    NOTE_BURST_BYTES = 1024 * 1024,
     NOTE_BYTES_PER_MS = 64,
 };
 
@@ -40,12 +41,12 @@ struct note_reassembly {
     unsigned next; /* The slot that the next note overwrites. */
 };
 
-/* The slices are borrowed for the duration of the call. */
+/* A decoded note. The slices are borrowed. */
 struct note {
     struct slice chat, user, device; /* The chat and the sender. */
     struct slice to;                 /* The target device, or empty for all devices. */
     struct slice kind, body;
-    seq_t re; /* The call that the note belongs to, or 0. */
+    seq_t re; /* The voice or video call that the note belongs to, or 0. */
 };
 
 /* Charge a note's body to the session's rate limit. Returns 0 if the note may be sent, or else the
@@ -55,7 +56,8 @@ uint32_t note_spend(struct session *session, size_t bytes);
 void note_pack(const struct note *note, struct buf *out);
 /* Send a packed note to the user's devices. `packed` is borrowed for the duration of the call. */
 void note_post(struct worker *worker, struct slice user, struct slice packed);
-/* Handle a signal on the user's stream. */
+/* Handle a note fragment, received as a signal on the user's stream. Delivers the note once it is
+ * complete. */
 void note_signal(struct person *person, struct slice piece);
 void notes_free(struct person *person);
 

@@ -73,8 +73,8 @@ static void announce_encryption(struct worker *worker)
     worker->org.announce(worker, "encryption", slice_str(policy));
 }
 
-/* Whether web clients may hold encryption keys. A stored policy counts even if this worker has not
- * heard of the cluster's new level yet. */
+/* Whether web clients may hold encryption keys. A stored encryption policy applies even if this
+ * worker has not yet learned that the cluster was upgraded to LEVEL_ENCRYPTION. */
 static bool pages_may_hold_keys(const struct worker *worker)
 {
     const struct org *org = &worker->org;
@@ -93,7 +93,8 @@ static void org_head(void *arg, const struct stream_head *head)
     announce_encryption(worker);
 }
 
-/* The existing attributes arrive next, followed by the head. An empty stream sends no head. */
+/* The settings count as loaded when org_head runs, after all existing attributes have arrived. An
+ * empty stream never triggers that callback, so call it here. */
 static void org_started(void *arg, const struct stream_head *head)
 {
     if (head->version == 0) org_head(arg, head);

@@ -14,10 +14,10 @@
 struct client_tail;
 struct worker;
 
-/* Push one field to all connections of the worker. */
+/* A callback that pushes a changed setting to all connections of the worker. */
 typedef void org_announce(struct worker *worker, const char *field, struct slice value);
 
-/* Written by org.c. */
+/* Per-worker state. Only org.c writes it. */
 struct org {
     struct client_tail *tail;
     struct env_timer retry;
@@ -25,8 +25,8 @@ struct org {
     bool notify_mentions; /* The default notification rule is NOTIFY_MENTIONS. */
     enum org_notices notices;
     enum factor_policy factor;
-    const char *encryption; /* One of the ENCRYPTION_ values. NULL: it is not set. */
-    const char *announced;  /* The policy last pushed to sessions, or NULL. */
+    const char *encryption; /* One of the ENCRYPTION_ values, or NULL if no policy is set. */
+    const char *announced;  /* The encryption policy last pushed to sessions, or NULL. */
     bool encrypted;         /* Some chat has been encrypted. */
     uint64_t emoji;         /* A hash of ORG_EMOJI, or 0. */
     org_announce *announce;
@@ -44,6 +44,7 @@ bool org_open_to_all(const struct worker *worker);
 /* The encryption policy for `hello`, or NULL if the cluster does not support encryption. It is
  * "unknown" until it has been read. */
 const char *org_encryption(const struct worker *worker);
-bool org_traces(const struct worker *worker, struct slice user); /* See request_log.h. */
+/* Whether `parley trace` is following this user's requests (see request_log.h). */
+bool org_traces(const struct worker *worker, struct slice user);
 
 #endif /* CHATD_LIVE_ORG_H_ */

@@ -1,7 +1,9 @@
 /* chatd/live/participant.c -- see participant.h. Calls the log client.
  *
- * The claim uses the session's value (chatd/live/claim.h), which is larger for a device's newer
- * connection. A release by the front-end of an older connection therefore has no effect. */
+ * A participant is registered with client_claim, using the session's claim value
+ * (chatd/live/claim.h). That value is larger for a device's newer connection, and the largest wins.
+ * So when a device reconnects, the front-end of its old connection cannot remove it from the
+ * call. */
 #include "chatd/live/participant.h"
 
 #include <stdlib.h>
@@ -13,11 +15,11 @@ enum { LOOK_MS = 5000 };
 
 /* A device's participation in a call. A device is in at most one call. */
 struct participant {
-    UT_hash_handle hh; /* In rooms->attend, by key. */
+    UT_hash_handle hh; /* In the worker's table of participants, keyed by `key`. */
     struct rooms *rooms;
-    struct session *session; /* NULL: the connection is gone. */
+    struct session *session; /* NULL once the connection has closed. */
     struct env_timer timer;  /* The next liveness check, or the reconnect deadline. */
-    bool silent;             /* The connection was silent at the last check. */
+    bool silent; /* The last check found that the connection had stopped receiving data. */
     char chat[CHAT_BYTES_MAX], key[PRODUCER_BYTES_MAX];
     uint8_t chat_len, key_len;
 };
@@ -51,8 +53,8 @@ static void attend_release(struct participant *participant)
     attend_free(participant);
 }
 
-/* Require two silent checks in a row: this process may have stalled, and have input left to
- * read. */
+/* Remove the device from the call if it has not reconnected in time, or has stopped sending data.
+ * The latter takes two checks in a row, in case this process stalled and still has unread input. */
 static void attend_fired(struct env_timer *timer)
 {
     struct participant *participant = CONTAINER_OF(timer, struct participant, timer);
@@ -109,7 +111,8 @@ void participant_lost(struct session *session)
     env_timer_start(participant->rooms->env, &participant->timer, PARTICIPANT_RECONNECT_MS);
 }
 
-/* The claims are left to expire, because the devices will reconnect to other front-ends. */
+/* Free the participants without removing them from their calls, because the devices will reconnect
+ * to other front-ends. Their registrations expire otherwise. */
 void participant_stop(struct rooms *rooms)
 {
     struct participant *participant, *next;

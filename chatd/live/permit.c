@@ -1,4 +1,4 @@
-/* chatd/live/permit.c -- see permit.h. Calls access_rows and the log client. */
+/* chatd/live/permit.c -- see permit.h. Calls chatd/db/access_rows.c and the log client. */
 #include "chatd/live/permit.h"
 
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 
 enum {
     DAY_MS = 24 * 3600 * 1000,
-    OWNERS_MAX = 4, /* A bot may own a bot; a longer chain, or a cycle, is refused. */
+    OWNERS_MAX = 4, /* The longest chain of bots that own bots. The limit also stops cycles. */
 };
 
 static const struct {
@@ -30,7 +30,7 @@ bool refusal_final(enum refusal refusal)
     return REFUSALS[refusal].final;
 }
 
-/* ---- the rules ---- */
+/* ---- evaluating a user's access rows ---- */
 
 enum refusal permit_revokes(const struct item_view *item, const struct credential *credential,
                             uint64_t version)
@@ -140,7 +140,7 @@ struct factor_state factor_state_of(struct slice rows, struct slice browser, boo
                                  .admin = admin};
 }
 
-/* ---- reading ---- */
+/* ---- query helpers ---- */
 
 static struct permit *permit_of(struct client_query *query)
 {
@@ -192,7 +192,7 @@ static struct item_view found(const struct client_query *query)
     return item;
 }
 
-/* ---- the chat ---- */
+/* ---- checking chat membership ---- */
 
 static void settings_read(struct client_query *query, int err)
 {
@@ -243,7 +243,7 @@ static void chat_ask(struct permit *permit)
              member_read);
 }
 
-/* ---- a bot's owner ---- */
+/* ---- checking a bot's owner ---- */
 
 struct owner_permit {
     struct permit permit;
@@ -309,8 +309,9 @@ static void bot_known(struct client_query *query, int err)
 
 /* ---- a user without a valid browser session ---- */
 
-/* Refuse a user who has an identity provider login but no password or passkey, because only the
- * provider knows whether that user still has access. */
+/* Look up the login methods of a user who has no valid browser session. If single sign-on is the
+ * only method, refuse access, because only the identity provider knows whether the user is still
+ * allowed in. */
 static void login_known(struct client_query *query, int err)
 {
     static const char *const LOGINS[] = {USER_PROVIDER, USER_PASSKEY};
@@ -367,13 +368,14 @@ static void factor_ask(struct permit *permit)
             policy_known);
 }
 
-/* ---- the user ---- */
+/* ---- reading the user's access rows ---- */
 
 static void rows_known(struct client_query *query, int err);
 
 /* The checks sent with the read of the access rows, in order. Unneeded checks are omitted. */
 enum condition { IF_RANK, IF_NO_ACCOUNT, IF_CALLERS, CONDITIONS };
-/* The role that the read assumes for the user, tried in this order (state.step). */
+/* The user's role is determined by making the read conditional on a guess, and retrying with the
+ * next guess if the condition fails. state.step holds the current guess. */
 enum guess { GUESS_NO_RANK, GUESS_ADMIN, GUESS_NOTHING };
 
 static unsigned conditions(const struct permit *permit, enum condition out[CONDITIONS])

@@ -1,12 +1,13 @@
 /* chatd/live/permit.h -- the central access check: may the server serve or act for this user now?
  *
- * The following are checked at the moment they take effect: hello and auth, requests that the
+ * The following are checked at the moment they take effect: `hello` and `auth`, requests that the
  * server makes for a user, each attempt to deliver a notification or a digest, webhooks and slash
  * commands. The check uses linearizable reads of the user's stream (chatd/db/schema.h), so all
  * front-ends agree. A failed read grants nothing. Permissions within a chat are in
  * chatd/rpc/permission.h.
  *
- *   the user's access rows -> a bot's owner, by the same rules -> membership of the chat
+ * The check first reads the user's access rows (chatd/db/access_rows.h). For a bot, it then checks
+ * the bot's owner by the same rules. Finally, if a chat is given, it checks the user's membership.
  *
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_PERMIT_H_
@@ -30,7 +31,7 @@ enum credential_kind {
 /* What a user signed in with. */
 struct credential {
     enum credential_kind kind;
-    bool restricted;                /* The token's key may not act for accounts and bots. */
+    bool restricted; /* The JWT's signing key is not allowed to sign for Parley accounts or bots. */
     int64_t issued_ms;              /* When the token was issued; 0 if unknown. */
     char mark[AUTH_MARK_BYTES + 1]; /* The hash of the token or cookie; empty if unknown. */
     char device[ID_BYTES_MAX + 1];
@@ -65,7 +66,7 @@ bool refusal_final(enum refusal refusal);
 
 /* The inputs to the organization's second-factor policy. A zeroed struct passes every policy. */
 struct factor_state {
-    /* A person's browser session that began with neither a passkey nor single sign-on. */
+    /* The session belongs to a person who logged in without a passkey or single sign-on. */
     bool by_password;
     /* The user has an authenticator app. Setting one up ends all other sessions, so each session
      * that is left has presented a code. */
@@ -85,18 +86,20 @@ enum factor_policy factor_policy_of(struct slice value);
 /* Derive a session's state from the user's access `rows`. `browser` is the cookie's hash. */
 struct factor_state factor_state_of(struct slice rows, struct slice browser, bool admin);
 
-/* One access check. The caller embeds it, zeroes it and fills in the first group of fields. */
+/* One access check. The caller embeds it, zeroes it, and sets the fields from `done` to `seq`. */
 struct permit {
     /* Called once, asynchronously. `err` is 0 if access is granted, or ERR_PERM if it is refused
      * (see `refusal`). Any other error means that the result is unknown. */
     void (*done)(struct permit *permit, int err);
     struct credential credential;
-    uint32_t deadline_ms;   /* The timeout per read; 0 uses the client's default. */
-    struct txn_check check; /* Optional: must hold in the user's stream. Borrowed until done. */
-    struct slice chat;      /* Optional: the user must be a member. Borrowed until done. */
+    uint32_t deadline_ms; /* The timeout per read; 0 uses the client's default. */
+    /* An optional condition that the user's stream must meet. Borrowed until `done` runs. */
+    struct txn_check check;
+    /* An optional chat that the user must be a member of. Borrowed until `done` runs. */
+    struct slice chat;
     seq_t seq; /* Optional: a message in `chat` that must be readable and not deleted. */
 
-    /* The answer, valid until permit_end or the next permit_ask. */
+    /* The results, valid until permit_end or the next permit_ask. */
     enum refusal refusal;
     struct permit_user {
         struct buf rows;  /* All attributes under USER_ACCESS. */
@@ -123,22 +126,24 @@ struct permit {
 };
 /* Start the check. `user` is copied. */
 void permit_ask(struct permit *permit, struct worker *worker, struct slice user);
-/* Like permit_ask, but suspend the task and return the result. Use each permit once, and do not
- * call permit_end: the answer is freed with the task. */
+/* Like permit_ask, but suspend the task and return the result. Use each struct only once, and do
+ * not call permit_end, because the results are freed with the task. */
 MUST_CHECK int permit_await(struct task *task, struct permit *permit, struct worker *worker,
                             struct slice user);
 /* Repeat the check after `done` has run. */
 void permit_ask_again(struct permit *permit);
 /* The user's role in the organization: RANK_ADMIN, RANK_GUEST, or NULL for a member. */
 const char *permit_rank(const struct permit *permit);
-void permit_end(struct permit *permit); /* Frees the answer. */
+void permit_end(struct permit *permit); /* Frees the results. */
 
-/* Validate a credential against its user's access rows, as a permit would. */
+/* Validate a credential against access rows that the caller has already read, with the same rules
+ * as permit_ask. */
 enum refusal permit_validate(struct worker *worker, const struct credential *credential,
                              struct slice rows);
 
-/* Whether one attribute of a user's stream revokes a credential that was granted at `version` of
- * that stream. Open connections apply this to every change. */
+/* Return why the attribute `item` of a user's stream revokes the credential, or REFUSAL_NONE.
+ * `version` is the stream version at which the credential was granted. Open connections call this
+ * for every changed attribute. */
 enum refusal permit_revokes(const struct item_view *item, const struct credential *credential,
                             uint64_t version);
 

@@ -10,7 +10,7 @@
 #define SHOWN(slice) \
     (slice).len > 0 ? (int)(slice).len : 1, (slice).len > 0 ? (const char *)(slice).data : "-"
 
-/* Log only the fault's kind, because its text may quote the client's input. */
+/* Log a failed request. The error message is left out, because it may quote the client's input. */
 static void log_refusal(struct session *session, const struct answered *answered)
 {
     struct worker *worker = session->worker;

@@ -1,9 +1,9 @@
-/* chatd/live/request_log.h -- the request log.
+/* chatd/live/request_log.h -- logs failed requests, and traces requests for `parley trace`.
  *
- * A refused request is counted, and logged with its user and operation. Every request of the user
- * that `parley trace` follows is sent to that command as a signal on TRACE_STREAM. Neither includes
- * message content.
- * Thread: the worker's. Bounds: at most REQUEST_LOG_LINES_MAX refusals are logged per second, and
+ * A failed request is counted, and logged with its user and operation. While `parley trace` follows
+ * a user, a summary of each of their requests is sent to it as a signal on TRACE_STREAM. Neither
+ * logs nor traces include message content.
+ * Thread: the worker's. Bounds: at most REQUEST_LOG_LINES_MAX failures are logged per second, and
  * the next line reports how many were skipped. Tests: trace_test. */
 #ifndef CHATD_LIVE_REQUEST_LOG_H_
 #define CHATD_LIVE_REQUEST_LOG_H_
@@ -25,7 +25,7 @@ struct answered {
     struct op_id id;
     struct slice chat;         /* Empty if the request has no chat, or the chat is unknown. */
     const struct fault *fault; /* NULL on success. */
-    uint64_t begun_us;         /* 0 if the request was answered immediately. */
+    uint64_t begun_us;         /* When the request began, or 0 if it was answered immediately. */
     uint64_t proposed_us;      /* When a send was proposed to the partition leader, or 0. */
 };
 void request_log_record(struct session *session, const struct answered *answered);

@@ -1,4 +1,4 @@
-/* chatd/live/request_queue.c -- see request_queue.h. Calls budget, the connection and the
+/* chatd/live/request_queue.c -- see request_queue.h. Calls budget.c, the transport and the
  * operations. */
 #include "chatd/live/request_queue.h"
 
@@ -28,7 +28,7 @@ static void run(struct session *session, struct slice line)
     (void)budgets_switch(&worker->budgets, before);
 }
 
-/* Backpressure: the client's further requests wait in its own socket buffer. */
+/* Apply backpressure by not reading from the socket while the queue is full. */
 static void throttle(struct session *session)
 {
     struct request_queue *request_queue = &session->request_queue;

@@ -8,13 +8,15 @@
 #include "log/base/pack.h"
 
 enum {
-    YIELD_LOOK = 64, /* Seats examined per eviction. One inbox page can need 200 evictions. */
-    SEATING_MS = 5,  /* The interval between batches. */
-    SEATING = 100,   /* Chats per batch, so 20,000 take one second. */
-    WAIT_MS = 50,    /* Poll interval until the page is sent and the list has loaded. */
+    /* The most subscriptions to examine per eviction. It is small because one inbox page can need
+     * 200 evictions. */
+    YIELD_LOOK = 64,
+    SEATING_MS = 5, /* The interval between batches when subscribing to a long chat list. */
+    SEATING = 100,  /* Chats per batch, so 20,000 take one second. */
+    WAIT_MS = 50, /* The poll interval while waiting for the first inbox page and the chat list. */
 };
 
-/* ---- bells ---- */
+/* ---- watching idle chats ---- */
 
 static struct slice bell_chat(const struct bell *bell)
 {
@@ -50,7 +52,8 @@ static void wake(const struct person_chat *chat)
         if (!s->visits) seating_take(s, person_chat_name(chat));
 }
 
-/* Wake all users of the bell. A user who gets no seat waits again for the next event. */
+/* The idle chat has changed, so resubscribe the sessions of all users who are watching it. A user
+ * whose session cannot subscribe goes back to watching. */
 static void ring(struct bell *bell)
 {
     struct person_chat *woken = bell->resting;
@@ -65,7 +68,8 @@ static void ring(struct bell *bell)
     }
 }
 
-/* Whether the chat has changed since the client last got it. The bell must have the chat's head. */
+/* Whether the chat has changed since the client last received its inbox row. The chat's watcher
+ * must already have read the head. */
 static bool client_missed(const struct session *session, const struct person_chat *chat)
 {
     const struct position *asked = &session->inbox.seating.asked, *told = &session->inbox.told;
@@ -99,15 +103,15 @@ static void bell_item(void *arg, const struct item_view *item)
     if (chat != NULL && chat->at != NULL) wake(chat);
 }
 
-/* The first head of an unknown chat only sets the baseline. It counts as a change only for clients
- * that have an older position. */
+/* Handle a new head of a watched chat. If the watcher knew no version yet, this head only sets the
+ * baseline, and only sessions whose client is behind it are resubscribed. */
 static void bell_head(void *arg, const struct stream_head *head)
 {
     struct bell *bell = arg;
     bool changed = bell->version != 0 && bell->version != head->version;
     if (changed && bell->heads_only && head->last == bell->last) {
         tail_close(bell);
-        tail_open(bell); /* Find out whether the change was only a receipt. */
+        tail_open(bell); /* Reopen with TAIL_ALL, to see whether only read receipts have changed. */
         return;
     }
     if (changed && !bell->receipts) {
@@ -126,7 +130,8 @@ static void bell_head(void *arg, const struct stream_head *head)
     }
 }
 
-/* The tail's position is no longer valid: the chat has changed, or its stream was replaced. */
+/* The tail ended because its position is no longer valid. Either the chat has changed or its stream
+ * was replaced, so treat this as a change. */
 static void bell_ended(void *arg, int err)
 {
     (void)err;
@@ -136,7 +141,8 @@ static void bell_ended(void *arg, int err)
 static const struct tail_handlers BELL_TAIL = {
     .head = bell_head, .record = bell_record, .item = bell_item, .ended = bell_ended};
 
-/* Without a known position, tail only the heads. A full tail would replay the whole chat. */
+/* Start following the chat's stream. If its version is unknown, request only heads, because
+ * TAIL_ALL would replay the whole chat. */
 static void tail_open(struct bell *bell)
 {
     bell->heads_only = bell->version == 0;
@@ -146,10 +152,10 @@ static void tail_open(struct bell *bell)
         (struct tail_position){bell->last, bell->version}, false, &BELL_TAIL, bell);
 }
 
-/* Watch the chat with its bell instead of seats. When the chat changes, all of the user's sessions
- * get a seat. `known` is the head that the sessions last saw. If `known` is NULL, the head is read,
- * and sessions that missed a change then get a seat. Returns false if the chat is no longer
- * idle. */
+/* Start watching an idle chat for one user, so that all their sessions are subscribed when the chat
+ * changes. `known` is the head that the sessions last saw. If `known` is NULL, the current head is
+ * read, and sessions that have missed a change are then subscribed. Returns false if the chat is no
+ * longer idle. */
 static bool bell_rest(struct person_chat *chat, const struct stream_head *known, bool unmentioned)
 {
     struct bell *bell = chat->bell;
@@ -162,7 +168,7 @@ static bool bell_rest(struct person_chat *chat, const struct stream_head *known,
         bell->index = known->index;
         tail_open(bell);
     } else if (known != NULL && bell->version != known->version) {
-        return false; /* The bell is about to report a change. */
+        return false; /* The watcher is about to report a change. */
     }
     if (chat->at == NULL) rest_begin(chat);
     chat->unmentioned = unmentioned;
@@ -206,10 +212,10 @@ void bell_leave(struct person_chat *chat)
     free(bell);
 }
 
-/* ---- giving up and taking seats ---- */
+/* ---- subscribing and unsubscribing ---- */
 
-/* Release the seat, and let a bell watch the chat. Returns false if the chat is loading, has an
- * update to push, or has just changed. */
+/* Replace the inbox's subscription to a chat with an idle watcher. Returns false if the chat is
+ * loading, has an update to push, or has just changed. */
 static bool seat_rest(struct seat *seat)
 {
     const struct room *room = seat->room;
@@ -217,13 +223,15 @@ static bool seat_rest(struct seat *seat)
     bool waits = seat->inbox.dirty || seat->mentions.asking || seat->threads.asking ||
                  seat->pending.load != NULL || room->change.torn;
     if (waits || !seat_is_known(seat) || chat == NULL) return false;
-    if (meeting_on(room)) return false; /* The room must notice when the call becomes empty. */
+    /* Keep the chat loaded during a group call, to detect when the last participant leaves. */
+    if (meeting_on(room)) return false;
     if (!bell_rest(chat, &room->head, mentions_are_none(seat))) return false;
     inbox_list(seat, false);
     return true;
 }
 
-/* Evict the least recently used seat that can be released. Returns false if none was found. */
+/* Evict the least recently used subscription that can be released. Returns false if none was
+ * found. */
 static bool seat_yield(struct session *session)
 {
     struct seat *seat = session->inbox.listed;
@@ -235,8 +243,8 @@ static bool seat_yield(struct session *session)
     return false;
 }
 
-/* Release idle seats, unless an inbox page is waiting for them. Chats in slow mode keep theirs,
- * because the room tracks when each member last wrote. */
+/* Release the subscriptions to idle chats, unless an `inbox` request is pending. Chats in slow mode
+ * stay subscribed, because their cached state tracks when each member last wrote. */
 static void seats_rest(struct session *session)
 {
     uint64_t now_ms = env_now_ms(session->worker->env);
@@ -268,7 +276,8 @@ void seating_take(struct session *session, struct slice chat)
         inbox_touch(seat);
         return;
     }
-    /* The limit is exceeded temporarily if all other seats are loading or have updates to push. */
+    /* Evict subscriptions to stay within SESSION_CHATS_MAX. The limit is exceeded temporarily if
+     * all the other chats are loading or have updates to push. */
     while (session->inbox.listed_count >= SESSION_CHATS_MAX && seat_yield(session))
         ;
     listed_seat(session, chat);
@@ -292,7 +301,8 @@ void seating_add(struct session *session, struct person_chat *chat)
     const struct position *told = &session->inbox.told;
     struct seat *seat = seat_find(session, name);
     if (seat != NULL && seat->inbox.listed) return;
-    /* A bell is enough if the client already has its full chat list, including this chat. */
+    /* An idle watcher is enough if the client already has its full chat list, including this
+     * chat. */
     bool known = told->parts_count > 0 && chat->version <= told->listed;
     if (session->inbox.listed_count < SESSION_CHATS_MAX && !known)
         listed_seat(session, name);
@@ -314,7 +324,7 @@ void seats_open(struct session *session)
     env_timer_init(&session->seats.timer, seats_fired);
 }
 
-/* ---- a long list, after its first page ---- */
+/* ---- subscribing to a long chat list in batches, after the first inbox page ---- */
 
 static void seating_fired(struct env_timer *timer)
 {
@@ -361,7 +371,9 @@ bool seating_waits(struct session *session, struct person_chat *chat)
 void seating_left(struct session *session, const struct person_chat *chat)
 {
     struct seating *seating = &session->inbox.seating;
-    if (seating->last == chat) seating->last = NULL; /* Start over; most chats are done already. */
+    /* The cursor points to the removed chat, so start over. That is cheap for chats already
+     * done. */
+    if (seating->last == chat) seating->last = NULL;
 }
 
 void seating_asked(struct session *session, const struct position *asked)

@@ -1,7 +1,8 @@
-/* chatd/live/silence.h -- silenced users, who cannot write to others until a given time.
+/* chatd/live/silence.h -- silenced (muted) users, who cannot write to others until a given time.
  *
- * The time is an attribute of the user's stream (USER_SILENCE in chatd/db/schema.h). hello reads it
- * and the user's tail delivers changes, so all front-ends know it. It expires automatically.
+ * That time is an attribute of the user's stream (USER_SILENCE in chatd/db/schema.h). Each
+ * front-end reads it when the user connects, and follows the stream for changes. The restriction
+ * ends automatically.
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_SILENCE_H_
 #define CHATD_LIVE_SILENCE_H_
@@ -14,11 +15,12 @@ struct session;
 
 /* Per-user state. Only silence.c writes it. */
 struct silence {
-    uint64_t version; /* The attribute's version, or 0 if it is not set. */
+    uint64_t version; /* The version of the USER_SILENCE attribute, or 0 if it is not set. */
     int64_t until_ms;
 };
 
-/* Apply an attribute of the user's stream. Other keys and stale versions are ignored. */
+/* Update *silence from a changed attribute of the user's stream. Stale versions and keys other than
+ * USER_SILENCE are ignored. */
 void silence_item(struct silence *silence, const struct item_view *item);
 
 /* If the user is currently silenced, remove their devices from all calls. */

@@ -1,4 +1,4 @@
-/* chatd/live/stream.c -- see stream.h. Calls session, seat and the connection. */
+/* chatd/live/stream.c -- see stream.h. Calls session.c, seat.c and the transport. */
 #include "chatd/live/stream.h"
 
 #include <jansson.h>
@@ -9,8 +9,8 @@
 #include "chatd/proto/frame.h"
 #include "chatd/worker.h"
 
-/* Set the seqs in pos from a Last-Event-ID, which lists them in order: 1187.12.5. Returns false if
- * the id does not match pos. */
+/* Set each chat's seq in `pos` from a Last-Event-ID, which lists the seqs in the same order, as in
+ * "1187.12.5". Returns false if the id does not match `pos`. */
 static bool resume(json_t *pos, struct slice last)
 {
     char *text = mem_string(last), *at = text;
@@ -30,7 +30,7 @@ static bool resume(json_t *pos, struct slice last)
     return whole;
 }
 
-/* Build the arguments of hello. Returns NULL and sets *fault if the request is invalid. */
+/* Build the arguments of `hello`. Returns NULL and sets *fault if the request is invalid. */
 static json_t *hello_of(const struct visitor *visitor, struct slice fields, struct slice last,
                         struct fault *fault)
 {
@@ -73,7 +73,8 @@ void stream_ask(struct worker *worker, struct request *request, const struct vis
     json_decref(hello);
 }
 
-/* A closed chat may no longer have a seat, so it keeps its last position. */
+/* Positions are also saved in session->stream, so that a chat keeps its last position in the event
+ * id after its subscription has ended. */
 void stream_position(void *user, struct buf *out)
 {
     struct session *session = user;

@@ -1,7 +1,8 @@
 /* chatd/live/stream.h -- server-sent event streams: receive-only sessions over HTTP.
  *
- * The request holds the arguments of hello, and the stream follows the chats in `pos`. Event ids
- * encode the position in each chat, so a client can resume at any front-end from its last id.
+ * The HTTP request carries the arguments of `hello`, and the stream follows the chats in its "pos"
+ * field. Event ids encode the position in each chat, so a client can resume at any front-end from
+ * its last id.
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_STREAM_H_
 #define CHATD_LIVE_STREAM_H_

@@ -1,7 +1,8 @@
-/* chatd/live/thread_counts.c -- see thread_counts.h. Calls inbox, call, seat and replies.
+/* chatd/live/thread_counts.c -- see thread_counts.h. Calls inbox.c, call.c, seat.c and replies.c.
  *
- * The user's thread list, and their read position after they reply, are written shortly after the
- * reply itself. So the room's latest events are applied on top of the loaded state. */
+ * The state loaded from the log store can lag, because a reply is written shortly before the
+ * updates to the user's thread list and read position. The chat's cached recent events are
+ * therefore applied on top of the loaded state. */
 #include "chatd/live/thread_counts.h"
 
 #include <stdlib.h>
@@ -22,8 +23,8 @@ static bool has_tag(const struct room_event *event, struct slice wanted)
     return false;
 }
 
-/* Update the unread replies from an event. Returns false if the event refers to a reply that the
- * room no longer caches. */
+/* Update the unread replies from an event. Returns false if the event refers to a reply that is no
+ * longer cached. */
 static bool event_apply(struct seat *seat, const struct room_event *event)
 {
     if (!event->threaded && event->kind != EVENT_TOLD) return true;
@@ -42,7 +43,7 @@ static bool event_apply(struct seat *seat, const struct room_event *event)
     return true;
 }
 
-/* Apply the room's events after `seq`. Returns false if some of them are not cached. */
+/* Apply the chat's events after `seq`. Returns false if some of them are not cached. */
 static bool events_apply(struct seat *seat, seq_t seq)
 {
     const struct events *events = &seat->room->events;

@@ -10,7 +10,7 @@
 
 struct seat;
 
-/* Per-seat state. Only thread_counts.c writes it. */
+/* The unread replies of one session in one chat. Only thread_counts.c writes this struct. */
 struct thread_counts {
     bool known, asking;
     bool stale;  /* Events were missed during the load, so the load must be repeated. */
@@ -18,14 +18,14 @@ struct thread_counts {
     struct replies replies;
 };
 
-/* Whether `replies` is current. If not, this loads it and calls inbox_dirty later. The room must be
- * loaded, and the user a member. Set `old_replies` if unread replies may predate the cluster
- * upgrade. */
+/* Return whether the set of unread replies is current. If not, start loading it, and call
+ * inbox_dirty when done. The chat must be loaded, and the user must be a member. Set `old_replies`
+ * if unread replies may predate the cluster upgrade that introduced per-thread read positions. */
 bool thread_counts_ready(struct seat *seat, bool old_replies);
-/* Handle a new event or a reload of the room (see struct room_calls). */
+/* Handle a new event in the chat, or a reload of its cached state (see struct room_calls). */
 void thread_counts_event(struct seat *seat, const struct room_event *event);
 void thread_counts_reload(struct seat *seat);
-/* Record that a new seat's user has no unread replies up to `seq`. */
+/* Record in a new subscription that the user has no unread replies up to `seq`. */
 void thread_counts_none(struct seat *seat, seq_t seq);
 /* Return the seq of the latest unread mention in a thread, or 0 if there is none. */
 seq_t thread_counts_mentioned(const struct seat *seat);

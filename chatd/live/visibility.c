@@ -1,15 +1,15 @@
 /* chatd/live/visibility.c -- see visibility.h.
  *
- * The viewer's groups are in memory. Each other user's groups are read until one is shared. Users
- * who share no group are visible only to an administrator, so the viewer's role is read last, and
- * rarely. */
+ * The groups of the requesting user (the viewer) are in memory. Each other user's groups are read
+ * until a shared one is found. Only if a user shares none is the viewer's role read, because
+ * administrators see everybody. */
 #include "chatd/live/visibility.h"
 
 #include "chatd/db/rank.h"
 #include "chatd/worker.h"
 
 enum {
-    VISIBLE_PAGE = 500, /* Groups in one read: 30 KB. */
+    VISIBLE_PAGE = 500, /* The number of groups per read, which is about 30 KB. */
     VISIBLE_PAGE_BYTES = 64 * 1024,
     WAIT_MS = 20, /* Poll interval while a newly connected user's chat list loads. */
     WAITS_MAX = 250,
@@ -34,8 +34,8 @@ static const struct person *find_viewer(struct worker *worker, struct slice by)
     return person;
 }
 
-/* Wait until the organization's setting is known, and the viewer's chat list if that is needed.
- * Sets *all if the viewer sees everybody. */
+/* Wait until the organization's visibility setting has loaded. Sets *all if the user `by` sees
+ * everybody, and otherwise also waits for that user's chat list. */
 static int wait_for_viewer(struct task *task, struct worker *worker, struct slice by, bool *all)
 {
     const struct person *viewer = find_viewer(worker, by);

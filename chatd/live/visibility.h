@@ -25,8 +25,9 @@ bool visibility_unrestricted(const struct session *session);
 /* Returns false and sets *fault if the session's user is a guest. */
 MUST_CHECK bool require_non_guest(const struct session *session, struct fault *fault);
 
-/* Set seen[i] to whether `by`, who has a session on this worker, may see users[i]. Callers can skip
- * this if visibility_unrestricted is true. ERR_CANCELED: the user's last session has ended. */
+/* Set seen[i] to whether the user `by` may see users[i]. Callers can skip this if
+ * visibility_unrestricted is true. `by` must have a session on this worker; returns ERR_CANCELED if
+ * their last session has ended. */
 MUST_CHECK int visibility_check(struct task *task, struct worker *worker, struct slice by,
                                 const struct slice users[], size_t count,
                                 enum visibility_scope scope, bool seen[]);

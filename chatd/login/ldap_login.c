@@ -11,8 +11,9 @@
 
 enum { ATTEMPTS_MAX = 10 }; /* An attempt fails only if the account changes concurrently. */
 
-/* Create the account, unless a local account has the same login. Only an operator can tell whether
- * that account is this person's, and a second, empty account would hide its history. */
+/* Create an account for an LDAP user, but refuse if a local account has the same login or email
+ * address. Only an operator can tell whether the local account belongs to the same person, who
+ * would lose sight of their history if they got a second, empty account. */
 static int create(struct rpc *rpc, const struct managed_entry *entry,
                   struct managed_account *account)
 {
@@ -24,8 +25,8 @@ static int create(struct rpc *rpc, const struct managed_entry *entry,
     return err != 0 ? err : rpc_refuse(rpc, (struct fault){.kind = FAULT_UNLINKED});
 }
 
-/* Find or create the account, and update it from `entry`. A deactivated account is left for the
- * sync to reactivate, because `entry` may be older than the sync's data. */
+/* Find or create the account, and update it from `entry`. A deactivated account is not reactivated
+ * here, because the periodic LDAP sync may have deactivated it based on newer data than `entry`. */
 static int provide_account(struct rpc *rpc, const struct managed_entry *entry,
                            struct managed_account *account)
 {
@@ -33,7 +34,7 @@ static int provide_account(struct rpc *rpc, const struct managed_entry *entry,
     int err = ERR_REJECTED;
     for (unsigned attempt = 0; err == ERR_REJECTED && attempt < ATTEMPTS_MAX; attempt++) {
         err = managed_find(rpc->task, entry->id, account);
-        /* After a restore, the link may exist without its account. */
+        /* After a restore, the LDAP id may be linked to an account that does not exist. */
         if (err == ERR_NOT_FOUND || (err == 0 && !account->has_account)) {
             err = create(rpc, entry, account);
             created = err == 0;
@@ -67,7 +68,7 @@ int ldap_log_in(struct rpc *rpc)
 
     struct db_txn *txn = account_txn(rpc->task, slice_str(account.user));
     db_if_equals(txn, slice_str(USER_MANAGED), person->id);
-    /* Write the password marker again, in case a restore dropped it. */
+    /* Mark the password as managed by LDAP again, in case a restore dropped the marker. */
     db_set(txn, slice_str(USER_PASSWORD), slice_str(PASSWORD_MANAGED));
     err = browser_log_in(
         rpc, txn,

@@ -1,4 +1,4 @@
-/* chatd/login/ldap_login.h -- logging in with the company password.
+/* chatd/login/ldap_login.h -- logging in with an LDAP or Active Directory password.
  *
  * Thread: the worker's. Tests: ldap_test. */
 #ifndef CHATD_LOGIN_LDAP_LOGIN_H_
@@ -8,9 +8,9 @@
 
 struct rpc;
 
-/* Check the fields of /v1/login against the directory, create or update the account, log the
- * browser in, and write the answer.
- * ERR_NOT_FOUND: the login or the password is wrong, or the account is deactivated. */
+/* Check the fields of /v1/login against the LDAP directory, create or update the account, log the
+ * browser in, and write the response. Returns ERR_NOT_FOUND if the login or the password is wrong,
+ * or if the account is deactivated. */
 MUST_CHECK int ldap_log_in(struct rpc *rpc);
 
 #endif /* CHATD_LOGIN_LDAP_LOGIN_H_ */

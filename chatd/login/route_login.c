@@ -16,8 +16,8 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-/* Refusals are delayed to a multiple of this interval. It is longer than all login steps together,
- * so their timing reveals nothing. */
+/* The response to a failed login is delayed to a multiple of this interval. The interval is longer
+ * than all login steps together, so the timing does not reveal which step failed. */
 enum { REFUSE_STEP_MS = 250 };
 
 static void put_method(struct buf *out, const char *name)
@@ -42,9 +42,9 @@ static int route_ways(struct rpc *rpc)
     return 0;
 }
 
-/* Verify the password. The work is charged to the pair of address and login, whether or not the
- * account exists. If the account were charged, an attacker could use up its budget, or learn from
- * the delay that it exists. */
+/* Verify the password. The work is charged to a budget for this IP address and login name, whether
+ * or not the account exists. If the account's own budget were charged, an attacker could exhaust
+ * it, or learn from the delay that the account exists. */
 static int verify(struct rpc *rpc, const struct login_guess *guess)
 {
     struct buf *payer = task_buf(rpc->task);
@@ -61,8 +61,8 @@ static int try_directory(struct rpc *rpc, const struct login_guess *guess)
 {
     if (rpc->worker->front->config->ldap.urls_count == 0) return ERR_NOT_FOUND;
     int err = ldap_log_in(rpc);
-    /* An outage does not count as a failed attempt, unless a local password was also guessed
-     * wrong. */
+    /* An LDAP outage (ERR_PERM) does not count as a failed attempt, unless the account has a local
+     * password, which this attempt then got wrong. */
     bool local = guess->hash.len > 0 && !slice_is(guess->hash, PASSWORD_MANAGED);
     if (guess->browser.len == 0 && !local && (err == 0 || err == ERR_PERM))
         rate_succeeded(rpc->worker, rpc->address, guess->login);
@@ -83,7 +83,9 @@ static int log_in(struct rpc *rpc, struct slice login)
 
     if (err == 0) err = throttle_count(rpc->task, &guess);
     bool throttled = guess.after_ms > 0;
-    if (throttled && !stranger) /* This browser may learn that the account exists. */
+    /* This browser has logged in to the account before, so it is safe to reveal that the account
+     * exists. */
+    if (throttled && !stranger)
         return rpc_refuse(rpc, (struct fault){.kind = FAULT_RATE, .after_ms = guess.after_ms});
     if (err == 0 || err == ERR_NOT_FOUND || throttled) err = verify(rpc, &guess);
     if (err == ERR_NOT_FOUND) return try_directory(rpc, &guess);
@@ -96,7 +98,8 @@ static int log_in(struct rpc *rpc, struct slice login)
     err = browser_log_in(
         rpc, txn,
         (struct browser_login){.how = "by a password", .otp = arg_text(rpc->args, "otp")});
-    /* ERR_PERM also means a correct password. Wrong one-time codes have their own throttle. */
+    /* ERR_PERM means that the password was correct but a later check failed, so refund that attempt
+     * too. Wrong one-time codes have their own throttle. */
     if (stranger && (err == 0 || err == ERR_PERM)) rate_succeeded(rpc->worker, rpc->address, login);
     if (err != 0) return err;
     out_key_string(rpc->reply, "user", guess.user);
@@ -117,7 +120,8 @@ static int route_login(struct rpc *rpc)
     return err != 0 ? err : rpc_fail(rpc, FAULT_AUTH, "incorrect login name or password");
 }
 
-/* Log out. Succeeds even if the browser is not logged in. The cookie is kept for browser_known. */
+/* Log out. Succeeds even if the browser is not logged in. The cookie is not cleared, so that
+ * browser_known recognizes the browser at its next login. */
 static int route_logout(struct rpc *rpc)
 {
     struct auth_claims claims;
