@@ -21,7 +21,8 @@ enum {
 
 /* ---- addresses ---- */
 
-/* Count the leading characters that RFC 5321, section 4.1.2 allows. Quoted strings are too rare to
+/* Count the leading bytes that are alphanumeric, non-ASCII or listed in `signs`. This is enough for
+ * the address syntax of RFC 5321, section 4.1.2, except quoted strings, which are too rare to
  * support. */
 static size_t letters(const char *at, const char *end, const char *signs)
 {
@@ -101,7 +102,7 @@ bool mail_encode_domain(const char *domain, char out[MAIL_DOMAIN_BYTES])
     return convert_domain(domain, true, out);
 }
 
-/* Copy the local part and the @, and return their length. */
+/* Copy the address up to and including the @ to `out`, and return the number of bytes copied. */
 static size_t copy_local_part(const char *address, char out[MAIL_ENCODED_BYTES])
 {
     size_t local_len = strcspn(address, "@");

@@ -1,7 +1,7 @@
-/* chatd/mail/mail.h -- email addresses, and the text of an email as smtp.h sends it.
+/* chatd/mail/mail.h -- validates and encodes email addresses, and formats emails for smtp_send.
  *
- * Thread: any; no state. Format: RFC 5322, 2045, 2047, 8058. Addresses may be in any script, and
- * their domains are written in ASCII (IDNA 2008, by UTS #46). */
+ * Thread: any; no state. Format: RFC 5322, 2045, 2047, 8058. Addresses may contain Unicode. Their
+ * domains are converted to ASCII (IDNA 2008, as specified by UTS #46). */
 #ifndef CHATD_MAIL_MAIL_H_
 #define CHATD_MAIL_MAIL_H_
 
@@ -21,18 +21,19 @@ struct mail {
     const char *text;        /* UTF-8; each line ends with \n. */
     const char *unsubscribe; /* The ASCII link for one-click unsubscribe, or NULL. */
     int64_t now_ms;          /* The current Unix time. */
-    uint64_t id;             /* For the Message-ID. */
+    uint64_t id;             /* The unique part of the Message-ID header. */
 };
-/* Append the headers and the body, with CRLF line ends. The addresses must be encoded already. */
+/* Append the headers and the body to `out`, with CRLF line endings. The caller must first convert
+ * both addresses with mail_encode_address. */
 void mail_write(const struct mail *mail, struct buf *out);
 
-/* Whether text is a single address, with no line breaks or address separators. */
+/* Whether `text` is a single address, with no line breaks or address separators. */
 bool mail_address_valid(struct slice text);
-/* Parse `ADDRESS`, `NAME <ADDRESS>` or `"NAME" <ADDRESS>`. The caller frees both results. *name is
- * NULL if there is none. */
+/* Parse `ADDRESS`, `NAME <ADDRESS>` or `"NAME" <ADDRESS>`. The caller frees *name and *address.
+ * *name is NULL if the text has no display name. */
 MUST_CHECK bool mail_parse_sender(const char *text, char **name, char **address);
-/* Convert a domain, or the domain of a valid address, to ASCII: zoe@xn--exmple-cua.org. The local
- * part is unchanged. Returns false if IDNA does not allow the domain. */
+/* Convert a domain, or the domain of a valid address, to ASCII, as in zoe@xn--exmple-cua.org. The
+ * local part is unchanged. Returns false if IDNA does not allow the domain. */
 MUST_CHECK bool mail_encode_domain(const char *domain, char out[MAIL_DOMAIN_BYTES]);
 MUST_CHECK bool mail_encode_address(const char *address, char out[MAIL_ENCODED_BYTES]);
 /* Convert the domain of a valid address to Unicode. Returns false if IDNA does not allow the

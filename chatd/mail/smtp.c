@@ -18,8 +18,9 @@
 
 enum {
     SESSION_S = 3600, /* Longer than all stages together, so libcurl's own timeouts never apply. */
-    QUIT_MS = 500,    /* The wait for the reply to QUIT; short, since the outcome is known. */
-    SYN_RETRIES = 3,  /* After 15 seconds, try the server's next address. */
+    /* How long to wait for the reply to QUIT. It is short because the outcome is already known. */
+    QUIT_MS = 500,
+    SYN_RETRIES = 3, /* Give up connecting after 15 seconds, and try the server's next address. */
     REPLY_BYTES = 400,
 };
 
@@ -56,7 +57,8 @@ struct session {
     /* The stage's deadline on libcurl's clock. If it is 0, progress() sets it. */
     curl_off_t deadline_us;
     bool quitting, authenticated;
-    int code;                  /* The last command's reply code, or 0 until it is complete. */
+    /* The code of the reply to the last command, or 0 until the whole reply has arrived. */
+    int code;
     char reply[REPLY_BYTES];   /* The lines of the last reply, joined. */
     char offered[REPLY_BYTES]; /* The authentication mechanisms that the server offered. */
 };
@@ -77,7 +79,7 @@ static enum smtp_outcome fail(struct smtp_result *result, enum smtp_stage stage,
     return SMTP_FAILED;
 }
 
-/* ---- following the session ---- */
+/* ---- tracking the stage of the SMTP session ---- */
 
 static uint32_t timeout_ms(const struct session *session)
 {
@@ -174,7 +176,7 @@ static int socket_created(void *arg, curl_socket_t fd, curlsocktype purpose)
     return CURL_SOCKOPT_OK;
 }
 
-/* ---- one connection ---- */
+/* ---- running one SMTP connection ---- */
 
 static void set_connection_options(CURL *curl, struct session *session)
 {
@@ -200,7 +202,7 @@ static void set_connection_options(CURL *curl, struct session *session)
     curl_easy_setopt(curl, CURLOPT_XFERINFODATA, session);
 }
 
-/* Returns the list of recipients, which the caller frees. */
+/* Tell libcurl what to send. Returns the list of recipients, which the caller frees. */
 static struct curl_slist *set_message_options(CURL *curl, struct session *session)
 {
     const struct submission *submission = session->submission;
@@ -208,7 +210,8 @@ static struct curl_slist *set_message_options(CURL *curl, struct session *sessio
     if (submission->request->mail->to == NULL) {
         struct buf command = {0};
         buf_str(&command, "MAIL FROM:<");
-        buf_percent(&command, slice_str(submission->from), ""); /* libcurl decodes the command. */
+        /* Percent-encode the address, because libcurl URL-decodes custom commands. */
+        buf_percent(&command, slice_str(submission->from), "");
         buf_put(&command, ">", sizeof(">"));
         curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, command.data);
         curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
@@ -225,7 +228,8 @@ static struct curl_slist *set_message_options(CURL *curl, struct session *sessio
     return recipients;
 }
 
-/* Decode a 334 challenge in place. Gmail uses one, with base64 JSON, to reject a token. */
+/* Decode a 334 challenge in place. Gmail rejects an OAuth token by sending a challenge that
+ * describes the error in base64-encoded JSON. */
 static void decode_challenge(char reply[REPLY_BYTES])
 {
     struct buf decoded = {0};
@@ -263,7 +267,8 @@ static enum smtp_outcome explain(struct session *session, CURLcode code, const c
     return stage == SMTP_FINAL && !refused ? SMTP_UNCONFIRMED : SMTP_FAILED;
 }
 
-/* Before the first command, only libcurl's timers show how far the connection got. */
+/* Advance the stage to SMTP_GREETING if the connection was established. Until the first command is
+ * sent, only libcurl's timers show how far the connection got. */
 static void find_early_stage(CURL *curl, struct session *session)
 {
     curl_off_t connected_us = 0, secured_us = 0;
@@ -307,7 +312,7 @@ static enum smtp_outcome run_session(struct submission *submission, const char *
     return explain(&session, code, error[0] != '\0' ? error : curl_easy_strerror(code), result);
 }
 
-/* ---- one email ---- */
+/* ---- sending an email ---- */
 
 /* Append the host name for EHLO. Servers may reject a name that is not fully qualified, and libcurl
  * would send only the first label of the machine's name. An IP address is written as in RFC 5321,

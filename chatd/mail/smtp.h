@@ -16,22 +16,25 @@ enum { SMTP_WHY_BYTES = 512 };
 
 /* Everything is borrowed. */
 struct smtp_server {
-    const char *url;    /* smtp://HOST:PORT or smtps://HOST:PORT. A path is the name for EHLO. */
-    const char *origin; /* Parley's origin. Its host is the default name for EHLO. */
+    /* smtp://HOST:PORT or smtps://HOST:PORT. An optional path sets the host name to send in
+     * EHLO. */
+    const char *url;
+    const char *origin; /* Parley's own origin. Its host is sent in EHLO if `url` has no path. */
     const char *login;  /* USER:PASSWORD, or NULL. */
-    const struct oauth_client *oauth; /* For XOAUTH2 instead of a password, or NULL. */
+    const struct oauth_client *oauth; /* If not NULL, log in with XOAUTH2 instead of a password. */
     const char *oauth_user;           /* The mailbox that the token is for. */
 };
 bool smtp_url_valid(const char *url);
 
 struct smtp_request {
     struct smtp_server server;
-    /* If mail->to is NULL, the session ends after MAIL FROM, which tests the settings. */
+    /* To test the settings without sending an email, set mail->to to NULL. The session then ends
+     * after MAIL FROM. */
     const struct mail *mail;
     struct oauth_cache *tokens; /* May be NULL. */
-    uint64_t now_ms;            /* Monotonic time, for expiry in `tokens`. */
+    uint64_t now_ms;            /* The monotonic time, used to expire cached OAuth tokens. */
     const atomic_bool *stop;    /* Optional: set it to abort the send within about a second. */
-    uint32_t timeout_ms;        /* Per stage. 0 uses the RFC's timeouts, which are minutes. */
+    uint32_t timeout_ms; /* The timeout for each stage, or 0 for the defaults in SMTP_STAGES. */
 };
 
 /* X(name, label for error messages, timeout in minutes) */
@@ -61,10 +64,12 @@ enum smtp_outcome {
 };
 
 struct smtp_result {
-    enum smtp_stage stage;    /* The last stage that was reached. */
-    int code;                 /* The server's reply code in that stage, or 0. */
-    bool authenticated;       /* The login succeeded. False if the server offered no login. */
-    char why[SMTP_WHY_BYTES]; /* The stage and the cause, in printable ASCII without quotes. */
+    enum smtp_stage stage; /* The last stage that was reached. */
+    int code;              /* The server's reply code in `stage`, or 0. */
+    bool authenticated;    /* The login succeeded. False if the server offered no login. */
+    /* The error message, which names the stage and the cause. Printable ASCII without double
+     * quotes. */
+    char why[SMTP_WHY_BYTES];
 };
 MUST_CHECK enum smtp_outcome smtp_send(const struct smtp_request *request,
                                        struct smtp_result *result);

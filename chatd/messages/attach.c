@@ -26,7 +26,8 @@ static const struct file *file_of(void *arg, struct slice id)
     return NULL;
 }
 
-/* Collect each file id once. An older message that is forwarded may have more than MEDIA_MAX. */
+/* Collect up to MEDIA_MAX distinct file ids from `media`. The list can be longer than that when an
+ * older message is forwarded. */
 static void collect(struct task *task, struct slice media, struct attachments *files)
 {
     struct values values = {0};
@@ -93,8 +94,8 @@ static void mark_in_use(struct task *task, const struct send *send, struct attac
 }
 
 /* Add the files' metadata to the payload. Returns false if the payload becomes too long. A
- * forward's text may come from a long edit, so a forward drops the sender's own media fields if
- * necessary, and always fits. */
+ * forwarded message can exceed the limit because its text comes from a long edit. In that case, the
+ * media fields that the sender supplied are dropped, so a forward always fits. */
 static bool describe(struct send *send, struct slice media, struct attachments *files)
 {
     struct media_edit edit = {.file_of = file_of, .arg = files};

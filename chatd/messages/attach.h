@@ -1,18 +1,19 @@
-/* chatd/messages/attach.h -- the files of a message: the items of its `media` that have a file id
- * (chatd/files/file.h).
+/* chatd/messages/attach.h -- validates a message's attachments, which are the items in its `media`
+ * that have a file id (chatd/files/file.h).
  *
- * Each file must be complete. The sender must have uploaded it to this chat, or be able to read a
- * message there that has it. The file is then marked as in use, so that garbage collection does not
- * remove it before the commit, and the server's own description of it replaces the sender's.
+ * Each file must be completely uploaded. The sender must have uploaded it to this chat, or be able
+ * to read a message in this chat that it is attached to. The file is then marked as in use, so that
+ * garbage collection does not remove it before the message is committed. The server's metadata for
+ * the file replaces whatever the sender supplied.
  * Thread: the worker's. */
 #ifndef CHATD_MESSAGES_ATTACH_H_
 #define CHATD_MESSAGES_ATTACH_H_
 
 #include "chatd/messages/send.h"
 
-/* Check and describe the files in the payload, or set send->refused if one is missing. Returns -1
- * with *fault if the send must be refused without using its number, as when the connection closes.
- */
+/* Validate the files in the payload and add their metadata to it. Sets send->refused if a file is
+ * missing. Returns -1 and sets *fault if the send must fail without consuming its send number, for
+ * example because the connection has closed. */
 MUST_CHECK int attach_files(struct task *task, struct send *send, struct fault *fault);
 
 #endif /* CHATD_MESSAGES_ATTACH_H_ */

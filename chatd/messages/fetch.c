@@ -74,7 +74,7 @@ bool message_fetch(struct task *task, struct message_fetch *fetch, struct fault 
 
     if (!other && !(message->flags & RECORD_ERASED)) err = read_latest_edit(task, fetch);
     if (err != 0) return fail(fault, err);
-    /* If the edit is erased, the message was deleted after it was read. */
+    /* An erased edit means that the message was deleted between the two reads. */
     if ((message->flags | fetch->edit.flags) & RECORD_ERASED)
         return refuse(fetch, fault, FAULT_GONE, "refers to a deleted message");
     return true;

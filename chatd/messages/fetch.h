@@ -8,15 +8,16 @@
 #include "chatd/rpc/rpc.h"
 
 struct message_fetch {
-    struct call *call; /* The user's request, which must hold a seat in the chat. */
+    struct call *call; /* The user's request. It must be subscribed to the chat (call_seat). */
     struct slice chat, user;
     seq_t seq;
     const char *field; /* The request field that `seq` came from, for error messages. */
     bool any_kind;     /* Also accept a call, reaction, pin or edit that a member sent. */
 
-    struct record_view message; /* The results, in the task's memory. */
+    struct record_view message; /* The results start here. They are allocated from the task. */
     struct record_view edit;    /* The latest edit. Its seq is 0 if there is none. */
-    bool chat_encrypted;        /* The message itself may predate the encryption. */
+    /* The chat is encrypted now, although the message may be older and unencrypted. */
+    bool chat_encrypted;
 };
 
 /* Read the message. On failure, returns false and sets *fault. The fault's kind is FAULT_GONE if

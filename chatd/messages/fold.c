@@ -1,8 +1,8 @@
 /* chatd/messages/fold.c -- see fold.h.
  *
  * Events are processed in reading order, which is newest first for a backward page. A truncated
- * page keeps the first events in that order, and always at least kept_min. If one of those has more
- * changes than could be read, the response marks it with `part`. */
+ * page keeps the first events in that order, and always at least `kept_min` of them. If a kept
+ * event has more changes than could be read, the response marks it with `part`. */
 #include "chatd/messages/fold.h"
 
 #include <stdlib.h>
@@ -162,7 +162,8 @@ static bool event_deleted(const struct fold *fold, const struct fold_event *even
            (record != NULL && (record->flags & RECORD_ERASED) != 0);
 }
 
-/* Append the folded fields to `out`, which holds the event without its closing brace. */
+/* Append the message's current state (edit, reactions, pin and thread summary) to `out`, which
+ * holds the event's JSON without its closing brace. */
 static void about_write(const struct fold *fold, const struct fold_event *event, bool deleted,
                         struct slice user, struct buf *out)
 {

@@ -18,20 +18,23 @@ enum {
     FOLD_TEXT_BYTES = 320 * 1024,
 };
 
-/* An event of the page, with the references to it. */
+/* An event on the page, with the replies, edits, pins and reactions that refer to it. */
 struct fold_event {
     struct record_view record;
     struct ref_view thread; /* Its count is 0 if there are no replies. */
     seq_t edit, pin;        /* The seqs of the latest edit and pin, or 0. */
     struct message_reactions reactions;
-    bool known; /* All references to the event were read. */
+    /* All references to the event were read. Cleared to drop the event from the page. */
+    bool known;
 };
 
 /* A page being built. Set `head`, `back` and `kept_min`, and zero the rest. Free with fold_free. */
 struct fold {
-    seq_t head;        /* Later changes are not folded in; the client gets them as events. */
-    bool back;         /* Truncation drops the oldest events instead of the newest. */
-    unsigned kept_min; /* The minimum length of a truncated page. */
+    /* Changes after this seq are not applied to the page. The client receives them as events. */
+    seq_t head;
+    /* The page is read backward, so truncation drops the oldest events instead of the newest. */
+    bool back;
+    unsigned kept_min; /* Truncation keeps at least this many events. */
 
     struct fold_event *events; /* Sorted by seq once fold_seqs has been called. */
     unsigned count;
@@ -47,15 +50,18 @@ struct fold {
 void fold_add(struct fold *fold, const struct record_view *record);
 void fold_free(struct fold *fold);
 
-/* The seqs of the remaining messages, for STORE_ABOUT. Valid until the next call. */
+/* Sort the events, and return the seqs of the messages that are still on the page, for a
+ * STORE_ABOUT query. The result is valid until the next call to fold_seqs or fold_picks. */
 struct slice fold_seqs(struct fold *fold);
 /* Return the event with this seq, or NULL. Call fold_seqs first. */
 struct fold_event *fold_find(const struct fold *fold, seq_t seq);
-/* Halve a page that has too many references. Returns false if it cannot be shorter. */
+/* Drop about half of the page's events, when they have too many references to read at once. Returns
+ * false if the page is already down to `kept_min` events. */
 bool fold_halve(struct fold *fold);
 /* Apply the result of STORE_ABOUT. Set `more` if the result was truncated. */
 void fold_refs(struct fold *fold, struct slice rows, bool more);
-/* The seqs of the edits and pins, if any, for STORE_PICKED. Valid until the next call. */
+/* Return the seqs of the messages' latest edits and pins, for a STORE_PICKED query. The result may
+ * be empty, and is valid until the next call to fold_seqs or fold_picks. */
 struct slice fold_picks(struct fold *fold);
 /* Apply the result of STORE_PICKED, which must be complete. */
 void fold_records(struct fold *fold, struct slice rows, uint32_t rows_count);
@@ -65,7 +71,7 @@ MUST_CHECK int fold_reactions(struct fold *fold, const struct reaction_reader *r
 /* The events that fold_write wrote, after any truncation. */
 struct fold_result {
     unsigned count;
-    seq_t first, last; /* 0 when there are none. */
+    seq_t first, last; /* Both are 0 if no events were written. */
 };
 /* Append the events as JSON for `user`. If `folded` is set, include edits, reactions, pins and
  * threads. */

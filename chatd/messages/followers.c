@@ -4,10 +4,13 @@
 #include "log/base/bytes.h"
 
 enum {
-    ROWS_MAX = 500,      /* Rows read per thread, including those of users who unfollowed it. */
-    SCANNED_MAX = 10000, /* The row limit if ROWS_MAX rows contain too few followers. */
+    ROWS_MAX = 500, /* Rows read per thread, including those of users who unfollowed it. */
+    /* If the first ROWS_MAX rows contain too few followers, keep reading up to this many. */
+    SCANNED_MAX = 10000,
     ROWS_BYTES = 64 * 1024,
-    ATTEMPTS_MAX = RECORD_TAGS_MAX + 12, /* Each rejected attempt rules out one joining user. */
+    /* The retry limit of followers_join. Each rejected attempt removes one user from its list, so
+     * the limit must exceed the length of that list. */
+    ATTEMPTS_MAX = RECORD_TAGS_MAX + 12,
 };
 
 static struct slice stream_of(struct task *task, struct thread_id thread)
@@ -92,7 +95,7 @@ int followers_read(struct task *task, struct thread_id thread, struct slice *row
     return scan->err;
 }
 
-/* Remove the users who have a row, and return how many are left. */
+/* Remove from `users` everyone who already has a row in `rows`, and return the new count. */
 static unsigned remove_known(struct slice rows, struct slice users[], unsigned count)
 {
     for (struct item_view item; next_item(&rows, &item);)
@@ -123,7 +126,8 @@ int followers_join(struct task *task, struct thread_id thread, struct slice user
         if (err == 0)
             count = 0;
         else if (err == ERR_REJECTED && txn->outcome.failed < count)
-            users[txn->outcome.failed] = users[--count]; /* The user has a row we did not read. */
+            /* This user already has a row that the read did not return, so retry without them. */
+            users[txn->outcome.failed] = users[--count];
         else if (err != ERR_UNKNOWN && err != txn->outcome.status)
             return err;
     }

@@ -10,9 +10,10 @@
 #include "chatd/db/db.h"
 
 enum {
-    /* The most followers tagged in the reply itself. `told` events notify the others. */
+    /* The maximum number of followers that a reply's own record is tagged with. Any others are
+     * notified through separate `told` events. */
     FOLLOWERS_MAX = 50,
-    /* The most followers notified of a reply. Each one costs a write. */
+    /* The maximum number of followers who are notified of a reply. Each costs a write. */
     FOLLOWERS_NOTIFIED_MAX = 1000,
 };
 
@@ -27,10 +28,10 @@ MUST_CHECK int follower_get(struct task *task, struct thread_id thread, struct s
 MUST_CHECK int follower_set(struct task *task, struct thread_id thread, struct slice user,
                             bool follows, int64_t *time_ms);
 
-/* Read the thread's rows, for followers_list. */
+/* Read the rows that record who follows the thread. followers_list decodes them. */
 MUST_CHECK int followers_read(struct task *task, struct thread_id thread, struct slice *rows);
-/* Make `users` follow the thread unless they have unfollowed it, and then read the thread's rows.
- * `users` must not contain duplicates, and is modified. */
+/* Make `users` follow the thread unless they have unfollowed it, and then set *rows as
+ * followers_read does. `users` must not contain duplicates, and is modified. */
 MUST_CHECK int followers_join(struct task *task, struct thread_id thread, struct slice users[],
                               unsigned count, struct slice *rows);
 /* Fill `out` with up to FOLLOWERS_MAX followers, plus the sender if they follow the thread, and

@@ -6,8 +6,8 @@
 #include "chatd/messages/fetch.h"
 #include "chatd/proto/scan.h"
 
-/* Write the original's author and time. If the original is itself a forward, keep its origin,
- * unless it was edited: then the editor is the author. */
+/* Write the `fwd` field, which gives the original's author and time. If the original is itself a
+ * forward, copy its `fwd` field, unless it has been edited, which makes the editor the author. */
 static void write_origin(struct send *send, const struct message_fetch *original)
 {
     const struct record_view *message = &original->message;
@@ -42,7 +42,7 @@ static void write_payload(struct send *send, const struct message_fetch *origina
 
 int forward_copy(struct task *task, struct send *send, struct fault *fault)
 {
-    struct call call; /* Holds a seat in the original's chat. */
+    struct call call; /* Keeps the original message's chat loaded during the read. */
     struct message_fetch original = {.call = &call,
                                      .chat = {send->original.chat, send->original.chat_len},
                                      .user = send_user(send),
@@ -62,7 +62,8 @@ int forward_copy(struct task *task, struct send *send, struct fault *fault)
         if (fault->kind == FAULT_NOCHAT) send->refused = SEND_NOT_READ;
         return send->refused != 0 ? 0 : -1;
     }
-    /* Check the edit too: the chat may have been encrypted and edited between the reads. */
+    /* Encrypted content cannot be forwarded. Check the edit as well as the chat, because encryption
+     * may have been turned on, and the message edited, after `chat_encrypted` was read. */
     if (original.chat_encrypted || (original.edit.seq != 0 && event_encrypted(&original.edit))) {
         send->refused = SEND_ENCRYPTED_ORIGINAL;
         return 0;

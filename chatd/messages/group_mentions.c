@@ -10,14 +10,16 @@
 
 enum {
     NAMED_MAX = RECORD_TAGS_MAX - MEDIA_MAX,
-    /* A user whose partition has not answered by then counts as active, so that an outage there
-     * does not keep the message from the others. */
+    /* The timeout for checking whether users are deactivated. After it, they are assumed to be
+     * active, so that one unavailable partition does not block the message for everyone. */
     ACTIVE_DEADLINE_MS = 5000,
-    WEBHOOK_DEADLINE_MS = 5000, /* See mention_groups. */
+    /* The timeout for reading the groups that a webhook mentions. See mention_groups. */
+    WEBHOOK_DEADLINE_MS = 5000,
 };
 _Static_assert((int)USER_GROUP_MEMBERS_MAX <= (int)NAMED_MAX, "one group always fits");
 
-/* A missing accent matches, but a different one does not. The texts have the same normal form. */
+/* Compare the accents of two texts that are equal once normalized. An unaccented letter matches any
+ * accented form of it, but two different accents do not match. */
 static bool accents_agree(struct task *task, struct slice one, struct slice other)
 {
     struct buf *a = task_buf(task), *b = task_buf(task);
@@ -57,7 +59,8 @@ static int add_groups(struct task *task, struct group_reach *reach, struct slice
     return err;
 }
 
-/* room: NULL for a direct chat, which may not exist yet. */
+/* Decide whether `user` can see the message, and so can be mentioned. `room` is NULL for a direct
+ * chat, which may not exist yet. */
 static enum reach_result access_of(const struct group_reach *reach, struct room *room,
                                    struct slice user)
 {
@@ -90,7 +93,8 @@ unsigned group_reach_drop_inactive(struct task *task, struct group_reach *reach,
     return from;
 }
 
-/* Each user costs a read, so this stops reading once the message is full. */
+/* Add the eligible group members to the mentions. Checking whether a user is deactivated costs a
+ * read, so stop checking once the message has NAMED_MAX mentions. */
 static void add_mentions(struct task *task, struct group_reach *reach)
 {
     struct mentions *mentions = &reach->mentions;
@@ -115,7 +119,8 @@ int group_reach_find(struct task *task, struct group_reach *reach, struct slice 
     if (err == 0 && !guest) err = add_groups(task, reach, ment);
     if (err != 0 || reach->users_count == 0) return err;
     if (chat_parse(reach->chat, NULL, NULL) == CHAT_GROUP) {
-        /* The room must know a member who has just been added through another front-end. */
+        /* Wait until the cached chat state is current, because a member may have just been added
+         * through another front-end. */
         err = db_head(task, reach->chat, &head);
         if (err == 0) err = call_await_room(task, reach->call, head.version, &room);
     }
@@ -144,9 +149,10 @@ void group_reach_write_users(const struct group_reach *reach, enum reach_result 
     out_array_end(out);
 }
 
-/* ---- in a send ---- */
+/* ---- adding group mentions to a message ---- */
 
-/* The fields follow all others except a reply's `to`, which must end the payload. */
+/* Add `ment_groups` and `ment_users` at the end of the payload. In a thread reply they go before
+ * the `to` field, which must stay last. */
 static void add_fields(struct task *task, struct send *send, const struct group_reach *reach)
 {
     struct record_view record = send_record(send);
@@ -170,7 +176,8 @@ struct slice body_as_sent(const struct record_view *record)
 static void add_tags(struct send *send, const struct mentions *all)
 {
     struct buf *ids = &send->tags.group_users;
-    buf_reserve(ids, (size_t)all->count * ID_BYTES_MAX); /* The tags point into it. */
+    /* Reserve the space now: the tags point into this buffer, so it must not be reallocated. */
+    buf_reserve(ids, (size_t)all->count * ID_BYTES_MAX);
     for (unsigned i = send->mentions.count; i < all->count; i++) {
         buf_append(ids, all->tags[i]);
         mentions_add(&send->mentions, slice_from(buf_bytes(ids), ids->len - all->tags[i].len));
@@ -189,8 +196,9 @@ int mention_groups(struct task *task, struct send *send, struct fault *fault)
     reach->sender = send_user(send);
     reach->thread = send->thread;
     reach->mentions = send->mentions;
-    /* Any name in a webhook's text may be a group, and the tool may not try again. So an alert is
-     * posted even if the groups cannot be read. Other senders retry. */
+    /* Any @name in a webhook's text may be a group, and the calling service may never retry. So
+     * that its alert is not lost, post the message even if the groups cannot be read. Other senders
+     * get an error and retry. */
     bool webhook = send->sender.internal && !send->commit.scheduled;
     task->deadline_ms = webhook ? WEBHOOK_DEADLINE_MS : 0;
     int err = group_reach_find(task, reach, ment);

@@ -1,7 +1,8 @@
 /* chatd/messages/group_mentions.h -- turn mentions of user groups into mentions of their members.
  *
- * The record then has ordinary tags, so counts, notifications and the activity list need to know
- * nothing about groups. The event names the users, so clients need no list of members either.
+ * The record is tagged with each member as for an ordinary mention, so unread counts, notifications
+ * and the activity list need no knowledge of groups. The event also lists the mentioned users, so
+ * clients do not have to look up a group's members.
  * Thread: the worker's. Tests: usergroups_test. */
 #ifndef CHATD_MESSAGES_GROUP_MENTIONS_H_
 #define CHATD_MESSAGES_GROUP_MENTIONS_H_
@@ -11,14 +12,15 @@
 
 enum { GROUP_USERS_MAX = MENTIONED_GROUPS_MAX * USER_GROUP_MEMBERS_MAX };
 
-/* The recipients of a message's group mentions. Set the first fields, and zero the rest. */
+/* The recipients of a message's group mentions. The caller sets the fields from `call` to
+ * `mentions`, and zeroes the rest. */
 struct group_reach {
-    struct call *call; /* The request, which must hold a seat in the chat. */
+    struct call *call; /* The request. It must be subscribed to the chat (call_seat). */
     struct slice chat, sender;
     seq_t thread;
     struct mentions mentions; /* The mentioned group members are added to this list. */
 
-    struct slice handles[MENTIONED_GROUPS_MAX]; /* Unknown groups are left out. */
+    struct slice handles[MENTIONED_GROUPS_MAX]; /* The mentioned groups that exist. */
     unsigned handles_count;
     /* The groups' members, without the sender or duplicates. */
     struct slice users[GROUP_USERS_MAX];
@@ -30,18 +32,20 @@ struct group_reach {
         REACH_INACTIVE,
     } results[GROUP_USERS_MAX];
     unsigned users_count;
-    uint64_t omitted_count; /* See struct user_group. */
-    bool outage;            /* Private: a user could not be read, so no more are tried. */
+    uint64_t omitted_count; /* The sum of the groups' `omitted_count` (see struct user_group). */
+    bool outage; /* Private. A check for deactivated users failed, so further checks are skipped. */
 };
 
 /* Resolve the groups in `ment` to their members. `ment` is a JSON list that mentions_read has
  * accepted. The results are in the task's memory. */
 MUST_CHECK int group_reach_find(struct task *task, struct group_reach *reach, struct slice ment);
-/* Check up to USER_GROUP_MEMBERS_MAX users that have `result`, starting at index `from`, and mark
- * those who are deactivated. Returns the index after the last user checked. */
+/* Change the result of deactivated users to REACH_INACTIVE. Starting at index `from`, this checks
+ * up to USER_GROUP_MEMBERS_MAX users whose result equals `result`. Returns the index at which to
+ * continue. */
 unsigned group_reach_drop_inactive(struct task *task, struct group_reach *reach,
                                    enum reach_result result, unsigned from);
-/* Append the handles, or the users with this result, as the member `key` of a JSON object. */
+/* Append an array named `key` to a JSON object. It lists the groups' handles, or the users whose
+ * result equals `result`. */
 void group_reach_write_handles(const struct group_reach *reach, const char *key, struct buf *out);
 void group_reach_write_users(const struct group_reach *reach, enum reach_result result,
                              const char *key, struct buf *out);

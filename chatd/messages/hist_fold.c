@@ -12,14 +12,17 @@
 #include "log/base/level.h"
 
 enum {
-    /* The most events scanned per direction, or per read if the store filters out replies. */
+    /* The maximum number of events to scan in each direction. If the log store can filter out
+     * thread replies, this limits each read instead. */
     EVENTS_SCANNED_MAX = 4000,
-    /* The cost of a skipped event. The work budget would otherwise count only returned rows. */
+    /* The charge to the user's work budget for each scanned event. Without it, the budget would
+     * count only the rows returned. */
     SKIPPED_EVENT_NS = 500,
-    READS_MAX = 12, /* Event queries per page. */
+    READS_MAX = 12, /* The maximum number of event queries for one page. */
     READ_EVENTS_MAX = 1000,
     READ_BYTES = 256 * 1024,
-    PAGE_BYTES = 192 * 1024, /* The size of a page's events, without their folded changes. */
+    /* The size limit for a page's events, not counting their edits, reactions and pins. */
+    PAGE_BYTES = 192 * 1024,
     REFS_MAX = 4096,
     REFS_BYTES = 256 * 1024,
     RECORDS_BYTES = 768 * 1024, /* The read limit for edits and pins. */
@@ -54,7 +57,8 @@ static int read_chat(void *arg, struct store_query *query)
     return err == 0 && rpc_room(page->rpc) == NULL ? ERR_CANCELED : err;
 }
 
-/* Set page->first. The room determines what the user may see, so wait until it reaches `head`. */
+/* Set page->first. What the user may see depends on the cached chat state, so first wait until that
+ * has caught up with `head`. */
 static int find_first_visible(struct page *page, const struct stream_head *head)
 {
     struct room *room;
@@ -84,11 +88,11 @@ static void advance_to(struct page *page, seq_t seq)
     if (seq > page->high) page->high = seq;
 }
 
-/* Add an event to the page, or skip it. Returns whether the page wants more. */
+/* Add an event to the page, or skip it. Returns whether the page has space for more events. */
 static bool take_event(struct page *page, const struct record_view *record, bool down,
                        unsigned goal)
 {
-    if (!down && record->seq > page->top) { /* It belongs to the next page. */
+    if (!down && record->seq > page->top) { /* The event is past the end of this page's range. */
         advance_to(page, record->seq);
         return false;
     }
@@ -105,7 +109,7 @@ static bool take_event(struct page *page, const struct record_view *record, bool
            page->bytes < PAGE_BYTES / (down && page->request->around != 0 ? 2 : 1);
 }
 
-/* Take the events of one read. Returns whether the page wants more. */
+/* Add the events that one query returned. Returns whether another read is needed. */
 static bool take_events(struct page *page, const struct store_query *query, unsigned goal)
 {
     bool down = query->backwards, hungry = true;
@@ -147,8 +151,8 @@ static bool has_filters(const struct page *page)
     return client_level(page->rpc->task->client) >= LEVEL_FILTERS;
 }
 
-/* Build the query for the next events. The first read leaves a margin for reactions and replies.
- * Further reads scan much more. */
+/* Build the query for the next events. The first query scans about twice the page size, to allow
+ * for reactions and replies, which are not listed. Later queries scan far more. */
 static struct store_query query_events(const struct page *page, bool down, unsigned goal,
                                        unsigned scanned)
 {
@@ -167,7 +171,8 @@ static struct store_query query_events(const struct page *page, bool down, unsig
         query.prefix.len = 0;
     } else if (has_filters(page)) {
         query.skip_listed = page->request->replies ? 0 : page->first;
-        /* Deleted replies are returned too, so each further read allows for more of them. */
+        /* The filter lets deleted replies through, so request extra rows, twice as many on each
+         * read. */
         query.limit_rows = goal - page->fold.count + (2U << page->reads);
         if (scanned > READ_EVENTS_MAX && !page->rpc->call->cold)
             query.limit_count = EVENTS_SCANNED_MAX;
@@ -192,7 +197,8 @@ static int scan_events(struct page *page, bool down, unsigned goal)
         if (err == ERR_RESET && !down) page->high = query.head.first; /* Skip expired events. */
         if (err == 0 || err == ERR_RESET) err = find_first_visible(page, &query.head);
         if (err != 0) return err;
-        /* Read again if the filter dropped replies to roots that the user cannot see. */
+        /* A reply must be listed if the user cannot see its root. If the user's history starts
+         * later than the query assumed, the filter may have dropped such replies, so read again. */
         if (query.skip_listed != 0 && page->first > query.skip_listed &&
             page->first > query.head.first) {
             if (page->reads == reads_max && page->fold.head == 0) return ERR_BUSY;
@@ -203,7 +209,8 @@ static int scan_events(struct page *page, bool down, unsigned goal)
     return 0;
 }
 
-/* In an imported chat, replace the requested time with the event that the page begins with. */
+/* In an imported chat, find the first event that was originally written at or after page->at_ms,
+ * store its seq in *from, and clear page->at_ms. For other chats, change nothing. */
 static int seek_original_time(struct page *page, seq_t *from)
 {
     struct store_query query = {0};
@@ -241,9 +248,10 @@ static int read_events(struct page *page, seq_t visible)
     return scan_events(page, false, request->limit);
 }
 
-/* ---- a thread ---- */
+/* ---- reading the replies in a thread ---- */
 
-/* Write the seqs of the page to `picks`, in ascending order. The root precedes the first reply. */
+/* Write the seqs of the page's replies to `picks`, in ascending order. The page that starts the
+ * thread also gets the root message. */
 static int list_replies(struct page *page, struct buf *picks)
 {
     const struct hist_request *request = page->request;
@@ -276,7 +284,8 @@ static int list_replies(struct page *page, struct buf *picks)
 }
 
 /* Return how many replies a backward page can include without reading cold history, or 0 if that
- * read is unavoidable. The root has no position, so it must share a page with the first reply. */
+ * read is unavoidable. Threads are paged by reply number, and the root has none, so a cold root
+ * takes the first reply with it to the next page. */
 static unsigned hot_replies(const struct page *page, const struct store_query *query)
 {
     struct slice rows = buf_bytes(&query->rows);
@@ -326,7 +335,7 @@ static int read_thread(struct page *page)
     return err;
 }
 
-/* ---- the page ---- */
+/* ---- assembling the page ---- */
 
 /* Run the query for the seqs that `picks` returns. Halve the page until the result fits one
  * read. */
@@ -385,7 +394,8 @@ static void exclude_unwritten(struct page *page, const struct fold_result *writt
     unsigned left_out = page->fold.count - written->count;
     if (left_out == 0) return;
     if (page->request->thread != 0 && page->fold.back)
-        page->low += left_out - (page->low == 0); /* The root has no position. */
+        /* Do not count the root, which has no reply number. */
+        page->low += left_out - (page->low == 0);
     else if (page->request->thread != 0)
         page->high -= left_out;
     else if (page->fold.back)
@@ -414,24 +424,29 @@ int hist_fold(struct rpc *rpc, struct hist_request request)
     for (const struct task_block *mark = task_mark(rpc->task);; task_free_since(rpc->task, mark)) {
         struct page *page = task_alloc_with(rpc->task, sizeof(*page), page_free);
         *page = (struct page){.rpc = rpc, .request = &request, .fold.back = request.back};
-        page->fold.kept_min = request.thread != 0 ? 2 : 1; /* A root comes with its first reply. */
+        /* Truncation must not separate a thread's root from its first reply. */
+        page->fold.kept_min = request.thread != 0 ? 2 : 1;
         bool waited;
         int err = read_page(page);
         if (err == 0) err = rpc_await_reader(rpc, &waited);
         if (err != 0) return err;
-        if (waited) continue; /* The page and the user's access may have changed. */
+        /* Start over after waiting, because the events and the user's access may have changed. */
+        if (waited) continue;
 
         struct buf *events = task_buf(rpc->task);
         struct fold_result written =
             fold_write(&page->fold, request.chat, rpc->user, request.fold, events);
         bool missed = written.last < request.around && written.count < page->fold.count;
         if (missed && request.limit > 1) {
-            request.limit /= 2; /* The events before `around` have filled the page. */
+            /* The page filled up before it reached `around`, so retry with fewer events. */
+            request.limit /= 2;
             continue;
         }
         if (request.back && written.count + 1 == page->fold.count &&
             page->fold.events[0].record.seq == request.thread) {
-            request.limit = written.count - 1; /* Only the root is left, which has no position. */
+            /* Everything fit except the thread's root, which cannot be requested on its own. Retry
+             * with one reply fewer, so that the first reply and the root form the next page. */
+            request.limit = written.count - 1;
             continue;
         }
         exclude_unwritten(page, &written);

@@ -1,4 +1,5 @@
-/* chatd/messages/hist_fold.h -- `hist` with `fold` or `th`: messages as they are now, and threads.
+/* chatd/messages/hist_fold.h -- handles `hist` requests with `fold`, which returns messages with
+ * their edits, reactions and pins applied, or with `th`, which returns one thread.
  *
  * Thread: the worker's. Tests: fold_test, thread_test. */
 #ifndef CHATD_MESSAGES_HIST_FOLD_H_
@@ -6,7 +7,7 @@
 
 #include "chatd/rpc/rpc.h"
 
-/* The fields of `hist`. A number that is not given is 0. */
+/* The fields of a `hist` request. Omitted numeric fields are 0. */
 struct hist_request {
     struct slice chat;
     seq_t from, to, around, thread;
@@ -15,11 +16,13 @@ struct hist_request {
     bool back, fold, hot, replies;
 };
 
-/* Write the answer. The request has entered the chat, and is OP_LARGE. */
+/* Read one page and write the response. The caller must have called rpc_enter_chat, and the
+ * operation must have the flag OP_LARGE. */
 MUST_CHECK int hist_fold(struct rpc *rpc, struct hist_request request);
 
-/* Where a forward read may begin. Before the read the room may not know of the user's join yet;
- * then nothing is skipped, and the answer is filtered once the room has caught up. */
+/* Return the seq at which a forward read for `user` can start. The cached chat state may not show
+ * yet that the user has joined. In that case this returns 1, and the caller filters the results
+ * once the cache has caught up. */
 static inline seq_t hist_first_to_read(struct room *room, struct slice user)
 {
     return room_role(room, user) == ROLE_NONE ? 1 : room_first_visible(room, user);

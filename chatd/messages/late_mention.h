@@ -1,7 +1,9 @@
-/* chatd/messages/late_mention.h -- the `told` event with which mention.send requests notifications.
+/* chatd/messages/late_mention.h -- the `told` event that mention.send appends to notify users who
+ * are mentioned after a message was sent.
  *
- * It refers to the message, and has a tag for each user to notify. Unread counts ignore those tags,
- * because the durable state is a kept mention (chatd/chat/kept.h).
+ * The event refers to the message, and has a tag for each user to notify. Unread counts ignore
+ * these tags, because mention.send also stores the mention in the user's list of mentions that stay
+ * unread (chatd/chat/kept.h).
  * Thread: any; no state. Format: log/FORMAT.md, "Thread read positions". */
 #ifndef CHATD_MESSAGES_LATE_MENTION_H_
 #define CHATD_MESSAGES_LATE_MENTION_H_

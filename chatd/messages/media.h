@@ -1,19 +1,20 @@
-/* chatd/messages/media.h -- rewrite the `media` of a message without changing what the sender
- * wrote.
+/* chatd/messages/media.h -- puts the server's file metadata into a message's `media` list, and
+ * preserves the sender's other fields exactly.
  *
- * Values are copied as text: encoding them again would change numbers, and could make the list five
- * times as long. Thread: any; no state. */
+ * Values are copied as raw JSON text, because encoding them again would change numbers, and could
+ * make the list five times as long. Thread: any; no state. */
 #ifndef CHATD_MESSAGES_MEDIA_H_
 #define CHATD_MESSAGES_MEDIA_H_
 
 #include "chatd/files/file.h"
 
 struct media_edit {
-    /* Optional: return the server's metadata for a file, which replaces the item's, or NULL if the
-     * file is not stored here. */
+    /* An optional callback that returns the server's metadata for a file, or NULL if Parley does
+     * not store the file. The metadata replaces the item's name, mime, sha256 and size. */
     const struct file *(*file_of)(void *arg, struct slice id);
     void *arg;
-    /* Keep only the fields that identify our files, so the list fits in a record with any body. */
+    /* Drop everything except the id, name, mime, sha256 and size of files that Parley stores, so
+     * that the list fits in a record with the largest possible body. */
     bool brief;
 };
 

@@ -1,7 +1,8 @@
 /* chatd/messages/metadata.h -- the fields that are stored after a message's body: mentions and
  * media.
  *
- * The server reads these, so that it need not read the body, which clients may encrypt.
+ * They are separate from the body because the server needs to read them, and the body may be
+ * encrypted.
  * Thread: any; no state. */
 #ifndef CHATD_MESSAGES_METADATA_H_
 #define CHATD_MESSAGES_METADATA_H_
@@ -13,25 +14,27 @@ enum {
     MEDIA_MAX = 10,
     MEDIA_BYTES_MAX = 16 * 1024, /* Fits into one record together with the largest body. */
 };
-#define MENTION_HERE "@here"     /* The same as MENTION_ALL, as it has been since 0.1. */
+#define MENTION_HERE "@here"     /* An alias of MENTION_ALL, for compatibility with 0.1. */
 #define MENTION_ONLINE "@online" /* The members who are connected (online.h). */
 
 /* The users that a message notifies. The ids are borrowed. */
 struct mentions {
     struct slice tags[RECORD_TAGS_MAX]; /* User ids, without duplicates. */
     unsigned count;
-    unsigned named_count; /* How many leading tags are explicit mentions; the rest are followers. */
-    bool all;             /* The message mentions everybody. */
-    bool online;          /* `all` needs to reach only the connected members. */
+    /* The first `named_count` tags are explicit mentions. The rest are thread followers. */
+    unsigned named_count;
+    bool all; /* The message mentions everybody. */
+    /* `all` was set only by @online, so it can be narrowed to the connected members. */
+    bool online;
     unsigned groups_count; /* The number of user groups in `ment` (group_mentions.h). */
 };
 
 /* Add `tag`, unless it is there already or the list is full. */
 void mentions_add(struct mentions *mentions, struct slice tag);
-void mentions_drop(struct mentions *mentions, struct slice tag); /* The tag may be absent. */
+void mentions_drop(struct mentions *mentions, struct slice tag); /* Remove `tag` if present. */
 
-/* Validate `ment` and `media`, and append them to `out`, which holds the body. The result includes
- * b.mentions. */
+/* Validate `ment` and `media`, and append them to `out`, which holds the body. Returns the users
+ * who are mentioned in `ment` or in `b.mentions`. */
 struct mentions metadata_read(struct op *op, struct args *args, struct buf *out);
 /* Like metadata_read, but only for `ment`, whose value is `list`. */
 void mentions_read(struct args *args, const struct value *list, struct mentions *mentions,

@@ -1,6 +1,7 @@
 /* chatd/messages/online.c -- see online.h.
  *
- * Only a tail reports the sessions on a user's stream, so one is opened briefly for each member. */
+ * The log store reports a user's sessions only to subscribers of the user's stream, so this file
+ * briefly opens a subscription (a tail) for each member. */
 #include "chatd/messages/online.h"
 
 #include "log/base/bytes.h"
@@ -8,8 +9,9 @@
 enum {
     MEMBERS_MAX = 256,
     POLL_MS = 5,
-    /* How long to wait for confirmation that a member is offline. A new leader takes 15 s to
-     * confirm that, but front-ends register their devices as soon as they find the leader. */
+    /* How long to wait for confirmation that a member is offline. A newly elected partition leader
+     * takes 15 s to confirm that. A short wait is enough, because front-ends register their
+     * connected devices as soon as they find the new leader. */
     GRACE_MS = 500,
     DEADLINE_MS = 2000, /* A member whose partition has not answered in time counts as online. */
 };
@@ -76,8 +78,8 @@ void mention_online(struct task *task, struct send *send)
     poll_members(task, members, count);
 
     struct mentions narrowed = send->mentions;
-    buf_reserve(&send->tags.online_users,
-                (size_t)count * ID_BYTES_MAX); /* Tags point into this buffer. */
+    /* Reserve the space now: the tags point into this buffer, so it must not be reallocated. */
+    buf_reserve(&send->tags.online_users, (size_t)count * ID_BYTES_MAX);
     for (const struct member *member = members; member < members + count; member++) {
         if (member->answered && !member->online) continue;
         if (narrowed.count >= RECORD_TAGS_MAX - MEDIA_MAX) return;

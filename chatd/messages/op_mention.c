@@ -6,7 +6,8 @@
 
 enum { USERS_MAX = 50 };
 
-/* Run a query as a member, and wait until the room has caught up with it. */
+/* Run a query on the chat, wait until the cached chat state is as recent as the result, and check
+ * the caller's permission. */
 static int read_chat(struct rpc *rpc, struct store_query *query, struct room **room)
 {
     if (client_level(rpc->task->client) < LEVEL_KEPT) return ERR_LEVEL;
@@ -16,7 +17,8 @@ static int read_chat(struct rpc *rpc, struct store_query *query, struct room **r
     return err != 0 ? err : rpc_permit(rpc, room);
 }
 
-/* Start writing a change to the user's kept mentions. The task must then wait for the result. */
+/* Start writing a change to the user's list of mentions that stay unread. The caller must then wait
+ * for the result with task_wait or task_wait_all. */
 static void store(struct rpc *rpc, struct slice user, const struct kept_change *change)
 {
     const struct thread_mark mark = {.chat = arg_text(rpc->args, "c"),
@@ -79,7 +81,7 @@ static bool is_kept(struct room *room, struct slice user, seq_t seq)
 static void request_notifications(struct rpc *rpc, const struct slice tags[], unsigned count)
 {
     struct slice chat = arg_text(rpc->args, "c");
-    /* A direct message has already caused a notification. */
+    /* In a direct chat, the message itself has already notified the recipient. */
     if (chat_parse(chat, NULL, NULL) == CHAT_DIRECT) return;
     struct buf *payload = task_buf(rpc->task);
     struct db_txn *txn = db_txn(rpc->task, chat);
@@ -114,7 +116,8 @@ static int op_mention_send(struct rpc *rpc)
     uint8_t added[sizeof(seq)];
     struct slice tags[USERS_MAX];
     unsigned reached = 0, writes = 0, tags_count = 0;
-    /* In slow mode only admins notify, or members could bypass it by using old messages. */
+    /* In slow mode, only admins trigger notifications. Otherwise members could get around the limit
+     * by adding mentions to old messages. */
     bool alerts = room->about.rules.pace_s == 0 || room_role(room, rpc->user) >= ROLE_ADMIN;
     put_u64(added, seq);
     out_key(rpc->reply, "users");
@@ -125,7 +128,8 @@ static int op_mention_send(struct rpc *rpc)
             continue;
         out_string(rpc->reply, users[i]);
         reached++;
-        /* A blocked sender's mention is not stored, since it could displace a real one. */
+        /* Skip users who are erased or have blocked the sender. The list of unread mentions has a
+         * size limit, so a blocked sender's mention could push out a wanted one. */
         if (wanted[i] != ADD_ALLOWED) continue;
         if (alerts && !is_kept(room, users[i], seq))
             tags[tags_count++] = late_mention_tag(task_alloc(rpc->task, CHAT_KEY_BYTES), users[i]);
@@ -138,7 +142,9 @@ static int op_mention_send(struct rpc *rpc)
     err = task_wait_all(rpc->task, writes);
     /* Notify even after a failure, because a retry skips the users whose write succeeded. */
     if (reached > 0) request_notifications(rpc, tags, tags_count);
-    return err == ERR_REJECTED ? ERR_BUSY : err; /* A user has left; a retry reports which one. */
+    /* ERR_REJECTED means that one of the users has just left the chat. Ask the client to retry; the
+     * next response will omit that user. */
+    return err == ERR_REJECTED ? ERR_BUSY : err;
 }
 
 const struct op_row MENTION_OPS[] = {

@@ -1,11 +1,13 @@
-/* chatd/messages/op_pins.c -- pins: the pinned messages of a chat.
+/* chatd/messages/op_pins.c -- the `pins` operation, which lists a chat's pinned messages.
  *
- * Every pin and unpin has the tag PIN_TAG, and the log store indexes the last TAG_SEQS_MAX of them.
- * A message's latest such event decides whether it is pinned, unless the message was deleted. */
+ * Every pin and unpin event has the tag PIN_TAG, and the log store indexes the last TAG_SEQS_MAX of
+ * them. A message is pinned if the latest such event for it is a pin, and it has not been
+ * deleted. */
 #include "chatd/chat/reactions.h"
 #include "chatd/rpc/rpc.h"
 
-/* Read the tagged records. query->rows are empty if there are none. */
+/* Read the chat's latest pin and unpin events into query->rows, which is empty if there are
+ * none. */
 static int read_pins(struct rpc *rpc, struct slice chat, struct store_query *query)
 {
     *query = (struct store_query){.kind = STORE_TAG,
@@ -74,7 +76,7 @@ const struct op_row PINS_OPS[] = {
     {.name = "pins",
      .guards = GUARD_READ_ONLY,
      .run = op_pins,
-     .flags = OP_LARGE, /* The bodies of the pins may be long. */
+     .flags = OP_LARGE, /* The pin events that this reads may have long bodies. */
      .allow = ALLOW_MEMBERS,
      .does = "Lists the pinned messages of a chat, the most recently pinned first. The list is "
              "built from the chat's last 99 pin and unpin events.",

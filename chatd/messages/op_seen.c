@@ -1,12 +1,14 @@
-/* chatd/messages/op_seen.c -- seen: the members who have received a message, and who have read it.
+/* chatd/messages/op_seen.c -- the `seen` operation, which lists the members who have received or
+ * read a message.
  *
- * A page of members is read from the log store, and their receipts come from the room once it has
- * caught up with that read. So a page costs the same however large the group is. */
+ * A page of members is read from the log store. Their receipts come from the cached chat state,
+ * once it has caught up with that read. The cost of a page therefore does not depend on the size of
+ * the group. */
 #include "chatd/rpc/rpc.h"
 
 enum { SEEN_PAGE_MAX = 500, SEEN_PAGE_DEFAULT = 100 };
 
-/* Write the members of the page who can read the event. */
+/* Write the receipts of each member in `page` who is allowed to read the event. */
 static void write_page(const struct store_query *page, struct room *room,
                        const struct record_view *event, struct slice viewer, struct buf *out)
 {
@@ -39,7 +41,8 @@ static void write_page(const struct store_query *page, struct room *room,
     if (page->more) out_key_string(out, "next", user);
 }
 
-/* Find out whether the event is a reply. An expired or cold one is taken not to be. */
+/* Read the event, to find out whether it is a thread reply. An event that has expired or is in cold
+ * history is treated as not being a reply. */
 static int read_event(struct rpc *rpc, struct slice chat, seq_t seq, struct record_view *out)
 {
     uint8_t picks[sizeof(seq)];
@@ -67,7 +70,8 @@ static int op_seen(struct rpc *rpc)
     if (err == 0) err = rpc_read_chat(rpc, &page);
     if (err == 0) err = rpc_await_room(rpc, page.head.version, &room);
     if (err != 0) return err;
-    if (room_role(room, rpc->user) == ROLE_NONE) return ERR_NO_STREAM; /* Removed since the read. */
+    /* The caller may have been removed from the chat since the read. */
+    if (room_role(room, rpc->user) == ROLE_NONE) return ERR_NO_STREAM;
     if (seq > room->head.last || seq < room_first_visible(room, rpc->user))
         return rpc_bad_field(rpc, "s", "must be the seq of an event that you can read");
     write_page(&page, room, &event, rpc->user, rpc->reply);

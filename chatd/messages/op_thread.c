@@ -1,15 +1,17 @@
 /* chatd/messages/op_thread.c -- chat.thread follows or unfollows a thread, and thread.mark marks it
  * as read.
  *
- * Both read the thread's root first, which shows that it exists and that the user is a member. The
- * root may predate the user's join, since the user may still reply to it. */
+ * Both read the thread's root first, to verify that the root exists and that the user is a member
+ * of the chat. A root from before the user joined is accepted, because the user can still reply to
+ * it. */
 #include "chatd/db/followed.h"
 #include "chatd/messages/followers.h"
 #include "chatd/messages/read_privacy.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
 
-/* Read the thread's root. Skip a cold root that has replies, since it must be a message. */
+/* Read the thread's root. If the root is in cold history and has replies, set *has_replies and skip
+ * the slow read, because only a valid root can have replies. */
 static int read_root(struct rpc *rpc, struct store_query *query, bool *has_replies)
 {
     struct store_query list = {
@@ -61,7 +63,7 @@ static int mark_read(struct rpc *rpc, struct thread_id thread, seq_t read)
 
 static int set_following(struct rpc *rpc, struct thread_id thread, bool follow, seq_t head)
 {
-    /* A thread that is new to the user's list is placed first. */
+    /* The entry gets the commit time, so a newly followed thread sorts first in the user's list. */
     struct followed entry = {
         .chat = thread.chat, .thread = thread.root, .seq = thread.root, .by = rpc->user};
     int err = follower_set(rpc->task, thread, rpc->user, follow, &entry.time_ms);
@@ -70,12 +72,12 @@ static int set_following(struct rpc *rpc, struct thread_id thread, bool follow, 
                    task_wake, rpc->task);
     err = task_wait(rpc->task);
     if (err != 0 || follow || client_level(rpc->task->client) < LEVEL_THREAD_READS) return err;
-    /* Mark the thread as read, because the user can no longer find it in their list. */
+    /* Mark an unfollowed thread as read, because the user can no longer find it in their list. */
     return mark_read(rpc, thread, head);
 }
 
-/* Add the user's read position in the thread to the response. The room is up to date, because
- * find_thread has waited for it. */
+/* Add the user's read position in the thread to the response. The cached chat state is up to date,
+ * because find_thread has waited for it. */
 static void write_position(struct rpc *rpc, seq_t root)
 {
     struct room *room = rpc_room(rpc);

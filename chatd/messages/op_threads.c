@@ -1,9 +1,9 @@
-/* chatd/messages/op_threads.c -- threads: the threads that the user follows, in all chats or in
- * one.
+/* chatd/messages/op_threads.c -- the `threads` operation, which lists the threads that the user
+ * follows, in all chats or in one.
  *
- * Their list (chatd/db/followed.h) is short, so all of it is read. Each chat of the page is then
- * asked whether the user is still a member, and how far they have read. That takes several reads
- * per chat, so a connection gets one page at a time. */
+ * The user's list of followed threads (chatd/db/followed.h) is short, so all of it is read. Each
+ * chat on the page is then queried for the user's membership and read positions. That takes several
+ * reads per chat, so a connection gets one page at a time. */
 #include <stdlib.h>
 
 #include "chatd/chat/replies.h"
@@ -13,14 +13,15 @@
 
 enum { PAGE_MAX = 50, PAGE_DEFAULT = 20, CURSOR_BYTES_MAX = 20 + CHAT_BYTES_MAX + 21 };
 
-/* The user's unread replies in one chat of the page. */
+/* The user's unread replies in one of the chats that appear on the page. */
 struct chat_unread {
     struct replies_query query;
     struct task *task;
     bool member;
 };
 
-/* A cursor is <time>/<chat>/<root>. Without one, after->time_ms is 0. */
+/* Parse the cursor in `from`, which has the form <time>/<chat>/<root>. If the request has no
+ * cursor, after->time_ms is 0. */
 static int read_cursor(struct rpc *rpc, struct followed *after)
 {
     struct slice from = task_copy(rpc->task, arg_text(rpc->args, "from"));
@@ -77,7 +78,8 @@ static void unread_loaded(struct replies_query *query, int err)
     task_wake(unread->task, err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err);
 }
 
-/* Load each chat once, and all of them in parallel. unread[i] is for threads[i]. */
+/* Load the user's unread replies, querying each distinct chat once and all chats in parallel.
+ * unread[i] is the result for the chat of threads[i]. */
 static int load_unread(struct rpc *rpc, const struct followed threads[], unsigned count,
                        struct chat_unread *unread[])
 {
@@ -102,7 +104,9 @@ static int load_unread(struct rpc *rpc, const struct followed threads[], unsigne
     return task_wait_all(rpc->task, asked);
 }
 
-/* The list may lag behind the chat, so others may have replied since the user's own reply. */
+/* Count the thread's unread replies after `read` whose `mention` flag equals `mentions`. There may
+ * be some even if the list of followed threads shows the user's own reply as the latest, because
+ * that list can lag behind the chat. */
 static unsigned count_after(const struct replies *replies, seq_t thread, seq_t read, bool mentions)
 {
     unsigned count = 0;
@@ -113,8 +117,9 @@ static unsigned count_after(const struct replies *replies, seq_t thread, seq_t r
     return count;
 }
 
-/* Set shown[i] to threads[i], with an earlier reply if the latest one is deleted. A deleted reply
- * stays while it is unread, because clients mark the thread as read up to it. */
+/* Copy `threads` to `shown`. If a thread's latest reply is deleted, substitute an earlier reply. A
+ * deleted reply that is still unread is not replaced, because clients need its seq to mark the
+ * thread as read. */
 static int skip_deleted(struct task *task, const struct followed threads[], unsigned count,
                         struct chat_unread *const unread[], struct followed shown[])
 {
@@ -136,7 +141,8 @@ static int skip_deleted(struct task *task, const struct followed threads[], unsi
             err = errs[i];
         else if (thread->seq <= thread_reads_of(&chat->reads, thread->thread))
             err = thread_latest_reply(task, chat->reads.joined, &shown[i]);
-        if (shown[i].seq == thread->thread) shown[i].by = chat->user; /* As for a new follower. */
+        /* If no replies are left, report the user as the author, as for a newly followed thread. */
+        if (shown[i].seq == thread->thread) shown[i].by = chat->user;
     }
     return err;
 }
@@ -146,7 +152,8 @@ static void write_thread(const struct followed *thread, const struct replies_que
 {
     bool own = slice_equal(thread->by, chat->user), replied = own && thread->seq != thread->thread;
     seq_t read = thread_reads_of(&chat->reads, thread->thread);
-    if (replied && read < thread->seq) read = thread->seq; /* The position may not be stored yet. */
+    /* Replying marks the thread as read, but the new read position may not be stored yet. */
+    if (replied && read < thread->seq) read = thread->seq;
     out_object(out);
     out_key_string(out, "c", thread->chat);
     out_key_uint(out, "th", thread->thread);

@@ -1,5 +1,6 @@
-/* chatd/messages/own_message.h -- a message that its author sent without looking at the main chat:
- * a scheduled one, or a reply that also goes to the channel.
+/* chatd/messages/own_message.h -- updates the author's read position after a message that was sent
+ * from outside the main chat view: a scheduled message, or a thread reply that also goes to the
+ * channel.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_MESSAGES_OWN_MESSAGE_H_
@@ -7,7 +8,8 @@
 
 #include "chatd/db/db.h"
 
-/* Mark it as read for its author, unless an earlier message is unread. */
+/* Mark the message `seq` as read by `user`, its author, unless an earlier message is still
+ * unread. */
 int own_message_read(struct task *task, struct slice chat, struct slice user, seq_t seq,
                      uint64_t ordinal);
 

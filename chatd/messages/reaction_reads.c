@@ -1,20 +1,24 @@
 /* chatd/messages/reaction_reads.c -- see reaction_reads.h.
  *
- * A round lists the references to some messages, and then reads the reactions among them. One round
- * serves all messages of an ordinary page. A query can resume in the middle of only one message, so
- * a message with many reactions gets rounds of its own. */
+ * Reactions are read in rounds of two queries. The first lists the events that refer to a set of
+ * messages, and the second reads those that are reactions. One round is enough for an ordinary
+ * page. A query can resume partway through the references of only one message, so a message with
+ * many reactions is read in separate rounds. */
 #include "chatd/messages/reaction_reads.h"
 
 #include "chatd/messages/seqs.h"
 
 enum {
-    /* A message with this many cached reactions gets its own rounds, because listing the reactions
-     * again costs about as much as a round. */
+    /* A message with at least this many cached reactions is read separately. A shared query would
+     * list all of them again, which costs about as much as an extra round of queries. */
     MANY = 200,
-    WORK_MAX = 16000, /* The work limit per call: reactions read, plus MANY for each round. */
-    CACHED_NS = 200,  /* The budget cost of a cached reaction, which must still be scanned. */
+    /* The work limit for one reactions_read. Each reaction counts as 1, and each read_round as
+     * MANY. */
+    WORK_MAX = 16000,
+    CACHED_NS = 200, /* The charge to the user's work budget for scanning one cached reaction. */
     READ_BYTES = 768 * 1024,
-    /* A reaction above this size counts as long. Its body may have fields besides the emoji. */
+    /* Reactions larger than this count toward LONG_BODIES_BYTES_MAX. A reaction can be large
+     * because its body may have other fields besides the emoji. */
     LONG_BODY_BYTES = 256,
     LONG_BODIES_BYTES_MAX = 512 * 1024,
 };
@@ -22,7 +26,8 @@ enum {
 struct progress {
     unsigned work;
     size_t long_bytes;
-    bool stalled; /* The last round found nothing, as when the message has just expired. */
+    /* The last read_round found nothing, for example because the message has just expired. */
+    bool stalled;
 };
 
 static struct message_reactions *find(struct message_reactions *const messages[], unsigned count,
@@ -110,7 +115,9 @@ int reactions_read(const struct reaction_reader *reader, struct message_reaction
         if (!reactions_complete(one) && reactions_added(one->list) < MANY) few[few_count++] = one;
     }
     int err = few_count > 1 ? read_round(reader, few, few_count, &progress) : 0;
-    progress.long_bytes = 0; /* Other messages must not use up the first message's allowance. */
+    /* Reset the count, so that long reactions to other messages cannot keep the first message from
+     * making progress. */
+    progress.long_bytes = 0;
     for (unsigned i = 0; i < count; i++)
         while (err == 0 && !reactions_complete(messages[i]) && !progress.stalled &&
                progress.long_bytes < LONG_BODIES_BYTES_MAX &&

@@ -1,4 +1,4 @@
-/* chatd/messages/reaction_reads.h -- read the reactions that a worker's cache lacks.
+/* chatd/messages/reaction_reads.h -- reads the reactions that are missing from a worker's cache.
  *
  * Thread: the worker's. Tests: fold_test, limit_messages_test. */
 #ifndef CHATD_MESSAGES_REACTION_READS_H_
@@ -8,13 +8,14 @@
 
 struct message_reactions {
     seq_t message;
-    seq_t last;             /* The latest reaction that is wanted, or 0 if there is none. */
+    seq_t last;             /* Read the reactions up to this seq. 0 if the message has none. */
     struct reactions *list; /* The result, in the task's memory. NULL if `last` is 0. */
 };
 
 struct reaction_reader {
     struct task *task;
-    struct room *room; /* Used only before the task first waits. */
+    /* Used only before the first read, because it may be freed while the task waits. */
+    struct room *room;
     /* Run a query on the chat. The callback must set query->stream. */
     int (*read)(void *arg, struct store_query *query);
     void *arg;

@@ -1,5 +1,5 @@
-/* chatd/messages/read_privacy.c -- see read_privacy.h. `mark` does the same in its own transaction.
- */
+/* chatd/messages/read_privacy.c -- see read_privacy.h. The `mark` operation does not use this file,
+ * because it copies the preference as part of its own transaction. */
 #include "chatd/messages/read_privacy.h"
 
 int read_privacy_sync(struct rpc *rpc)

@@ -1,4 +1,4 @@
-/* chatd/messages/read_privacy.h -- copies the preference for read receipts into a chat.
+/* chatd/messages/read_privacy.h -- copies a user's read receipt preference into a chat's stream.
  *
  * Thread: the worker's. */
 #ifndef CHATD_MESSAGES_READ_PRIVACY_H_
@@ -6,9 +6,10 @@
 
 #include "chatd/rpc/rpc.h"
 
-/* Other members see thread positions and kept mentions as receipts. Call this before changing
- * either, so that the chat knows whether the caller has turned receipts off. It needs
- * rpc_enter_chat. ERR_NO_STREAM: the caller is not a member. */
+/* Record in the chat whether the user has turned read receipts off. Call this before changing the
+ * user's thread read positions or unread mentions (chatd/chat/kept.h), because other members see
+ * both as receipts. rpc_enter_chat must have been called. Returns ERR_NO_STREAM if the user is not
+ * a member. */
 MUST_CHECK int read_privacy_sync(struct rpc *rpc);
 
 #endif /* CHATD_MESSAGES_READ_PRIVACY_H_ */

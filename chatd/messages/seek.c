@@ -6,8 +6,9 @@
 #include "log/stream/times.h"
 
 enum {
-    /* An erased event has lost its original time, so a probe uses the first one that is intact. If
-     * there is none, the result may be too early, but is never too late. */
+    /* The number of events read at each step of the binary search. An erased event has lost its
+     * original time, so the search uses the first event that is not erased. If all are erased, the
+     * result may be too early, but is never too late. */
     PROBE_EVENTS = 16,
     PROBE_BYTES = 64 * 1024,
 };
@@ -22,7 +23,8 @@ void seek_begin(struct seek *seek, int64_t at_ms, struct store_query *query)
     query->limit_bytes = PROBE_BYTES;
 }
 
-/* Start with the first piece that reaches the time, or else with the events after all pieces. */
+/* Set the initial search range from KEEP_TIMES, which divides the imported events into ranges.
+ * Choose the first range that ends at or after `at_ms`, or else the events after the last range. */
 static void take_pieces(struct seek *seek, const struct store_query *query)
 {
     struct item_view times = find_item(buf_bytes(&query->rows), slice_str(KEEP_TIMES));

@@ -1,4 +1,5 @@
-/* chatd/messages/send.c -- creating a send, running its slow steps, and answering it. */
+/* chatd/messages/send.c -- creates a `struct send`, runs its slow steps as tasks, and sends the
+ * response. */
 #include "chatd/messages/send.h"
 
 #include <stdlib.h>
@@ -46,7 +47,7 @@ struct send *send_create(struct session *session, struct op_id id, const struct 
     return send;
 }
 
-/* ---- slow steps ---- */
+/* ---- running slow steps as tasks ---- */
 
 struct step {
     struct budget_waiter place;
@@ -72,7 +73,8 @@ static void step_placed(struct budget_waiter *place)
     task_start(step->task, step_main, step);
 }
 
-/* A step must never wait for an earlier send, which may itself be waiting for a stack. */
+/* `run` must never wait for an earlier send. That could deadlock, because task stacks are limited
+ * and the earlier send may be waiting for one. */
 void send_run(struct send *send, void (*run)(struct task *task, struct send *send))
 {
     struct worker *worker = send->call.worker;
@@ -84,9 +86,10 @@ void send_run(struct send *send, void (*run)(struct task *task, struct send *sen
                 &step->place, step_placed);
 }
 
-/* ---- answering ---- */
+/* ---- sending the response ---- */
 
-/* Log the result, and queue the response in arrival order. `fault` is NULL on success. */
+/* Log the result and queue the response. Responses go out in the order in which the requests
+ * arrived. `fault` is NULL on success. */
 static void queue_answer(struct send *send, const struct fault *fault)
 {
     struct seat *seat = send_seat(send);

@@ -5,8 +5,8 @@
  *                     group_mentions.c
  *     send_commit.c   commits it, with the checks of send_checks.c, and interprets the outcome
  *     send_limits.c   limits the edits, reactions and pins of a message
- *     send_reply.c    does what a reply in a thread needs before and after its commit
- *     send.c          answers
+ *     send_reply.c    updates a thread's followers before and after a reply is committed
+ *     send.c          sends the response
  *
  * Each file calls only those below it. A plain message runs on callbacks, and steps that need more
  * reads run as tasks (send_run). A device's sends to one chat are committed and answered in the
@@ -20,10 +20,10 @@
 #include "chatd/messages/permissions.h"
 #include "chatd/rpc/rpc.h"
 
-/* Refusals that are known before the commit. The transaction is still proposed, with a failing
- * check at this index. A send number that was used before thus keeps its outcome, and a new one is
- * refused permanently. The values are higher than any ordinary check's index. These values are
- * stored: never change them. */
+/* Reasons to reject a send that are known before the commit. The transaction is proposed anyway,
+ * with a check that fails at the index given by the enum value. This way, a retry of a send number
+ * that is already used gets its original outcome, and a new number is rejected permanently. The
+ * values are higher than the index of any ordinary check. They are stored, so never change them. */
 enum send_refused {
     SEND_SILENCED = 15,
     SEND_NO_ORIGINAL,
@@ -40,7 +40,8 @@ struct send_sender {
     bool archived;      /* The group is archived, according to the cached state. */
     bool announcements; /* Only owners and admins write in the chat. */
     bool paced;         /* This send counts against the group's slow mode. */
-    bool internal; /* The server itself is the sender, and a task may be waiting for the answer. */
+    /* The server sends on the user's behalf, and a task may be waiting for the response. */
+    bool internal;
     int64_t silenced_until_ms;
 };
 
@@ -67,24 +68,26 @@ struct send_reply {
 
 struct send_commit {
     struct client_txn request;
-    struct client_query query;                  /* For the reads before and after the commit. */
-    unsigned role_checks_at, role_checks_count; /* A range of the transaction's checks. */
+    struct client_query query; /* For the reads before and after the commit. */
+    /* The start index and the number of the role checks among the transaction's checks. */
+    unsigned role_checks_at, role_checks_count;
     uint64_t roster;           /* The request's `roster`; 0 unless the body is ciphertext. */
-    unsigned roster_check_at;  /* An index into the checks, or 0. */
-    unsigned archive_check_at; /* An index into the checks, or 0. */
+    unsigned roster_check_at;  /* The index of the encryption check, or 0 if there is none. */
+    unsigned archive_check_at; /* The index of the check that the group is not archived, or 0. */
     unsigned tagged_count;     /* The number of mentions that fit in the record. */
-    unsigned key_attempts;     /* Commit attempts so far; 0 unless the send uses a key. */
-    seq_t withdrawn;           /* The reaction that this send removes and erases, or 0. */
+    unsigned key_attempts; /* Commit attempts so far, or 0 if the send has no idempotency key. */
+    seq_t withdrawn;       /* The reaction that this send removes and erases, or 0. */
     uint64_t proposed_us;
-    bool withheld;  /* The record is omitted, because it is plain text for an encrypted chat. */
+    /* The transaction has no record, because plain text was sent to an encrypted chat. */
+    bool withheld;
     bool scheduled; /* A scheduled send does not advance the sender's read position. */
     bool has_outcome;
-    bool trimmed; /* The send is a duplicate whose record has expired. */
+    bool trimmed; /* The send is a retry, and the record from the first attempt has expired. */
     struct outcome outcome;
     struct audit *audit; /* Set if an administrator deletes another user's message. */
 };
 
-/* Storage for the record's tags that the server derives. */
+/* Backing storage for the tags that the server adds to the record. */
 struct send_tags {
     struct buf files;        /* One slice for each attached file. */
     struct buf online_users; /* The ids that mention_online has added. */
@@ -103,7 +106,7 @@ struct send {
     enum event_kind kind; /* EVENT_NONE for `void`. */
     uint64_t n;
     int64_t if_head;    /* -1 if the request has no `if_head`. */
-    seq_t re;           /* The event that the send changes or answers, or 0. */
+    seq_t re;           /* The event that the send changes or replies to, or 0. */
     seq_t thread;       /* The thread's root, or 0. */
     struct buf payload; /* The body, followed by the metadata. */
     struct send_original original;
@@ -130,7 +133,8 @@ static inline struct slice send_chat(const struct send *send)
 
 static inline bool send_is_direct(const struct send *send)
 {
-    return send->chat[0] == 'd'; /* The id has been validated. */
+    /* The chat id is already validated, so its first letter is enough. */
+    return send->chat[0] == 'd';
 }
 
 static inline struct slice send_user(const struct send *send)
@@ -156,14 +160,15 @@ static inline seq_t send_target(const struct send *send)
     return send->kind == EVENT_MSG ? send->thread : send->re;
 }
 
-/* A view of the future record, with only the fields that event_beside needs. */
+/* Return a view of the record that this send will append. Only the fields that event_beside needs
+ * are set. */
 static inline struct record_view send_record(const struct send *send)
 {
     return (struct record_view){.producer = send_producer(send),
                                 .payload = buf_bytes(&send->payload)};
 }
 
-/* Return the sender's seat in the chat, or NULL if the connection has closed. */
+/* Return the sender's subscription to the chat, or NULL if the connection has closed. */
 static inline struct seat *send_seat(const struct send *send)
 {
     return send->call.session == NULL ? NULL : seat_find(send->call.session, send_chat(send));
@@ -175,7 +180,8 @@ struct send *send_create(struct session *session, struct op_id id, const struct 
 /* Run `step` as a task once the user is below their task limit, even if the connection closes. */
 void send_run(struct send *send, void (*step)(struct task *task, struct send *send));
 
-/* These three functions answer the send, in arrival order, and then free it. */
+/* send_ok, send_refuse and send_fail each send the response, after those of earlier sends, and then
+ * free `send`. */
 void send_ok(struct send *send);
 /* Refuse the send. Set `used` if its send number is now consumed. The response includes the last
  * number known to be used. */

@@ -7,8 +7,9 @@
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 
-/* Check indexes for sends without and with a target. The role, roster and archive checks follow, in
- * that order. The index of a failed check is stored: never change these. */
+/* The indexes of a transaction's first checks. TARGET_* applies if the send refers to another event
+ * (send_target), and PLAIN_* otherwise. The role, roster and archive checks follow, in that order.
+ * The index of a failed check is stored, so never change these values. */
 enum { PLAIN_MEMBER, PLAIN_HEAD, PLAIN_CHECKS };
 enum { TARGET_MEMBER, TARGET_EXISTS, TARGET_ALLOWED, TARGET_HEAD, TARGET_CHECKS };
 
@@ -17,7 +18,8 @@ static unsigned head_position(const struct send *send)
     return send_target(send) != 0 ? TARGET_HEAD : PLAIN_HEAD;
 }
 
-/* Build checks that fail at index `refused`. They test CHAT_REFUSED, which no chat has. */
+/* Build checks that fail at index `refused`. They test for CHAT_REFUSED, an attribute that no chat
+ * has. */
 static unsigned refused_checks(enum send_refused refused, struct txn_check checks[])
 {
     struct slice key = slice_str(CHAT_REFUSED);
@@ -30,13 +32,16 @@ static unsigned refused_checks(enum send_refused refused, struct txn_check check
 static void target_checks(const struct send *send, struct slice member, struct txn_check checks[])
 {
     enum verdict verdict = target_verdict(send->kind, send->sender.role, &send->target);
-    /* Except for replies, do not reveal a deletion to a user who may not read the message. */
+    /* Check that the target is not deleted. A reply skips the check if its thread already has
+     * replies. Other kinds skip it if the user may not read the target, so as not to reveal the
+     * deletion. */
     if (send->kind == EVENT_MSG ? !send->reply.continues : send->target.readable)
         checks[TARGET_EXISTS] =
             (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = send_target(send)};
-    /* A reaction is erased with its message, so this checks both. */
+    /* When removing a reaction, check the reaction instead. That covers the message too, because
+     * deleting a message erases its reactions. */
     if (send->commit.withdrawn != 0) checks[TARGET_EXISTS].number = send->commit.withdrawn;
-    if (verdict == VERDICT_DENIED) /* Force a failure: the chat's stream exists. */
+    if (verdict == VERDICT_DENIED) /* This check always fails, because the stream exists. */
         checks[TARGET_ALLOWED] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
     if (verdict == VERDICT_BY_ROLE)
         checks[TARGET_ALLOWED] = (struct txn_check){
@@ -55,7 +60,7 @@ static unsigned access_checks(struct send *send, struct slice member, struct txn
         checks[head_position(send)] =
             (struct txn_check){.kind = TXN_IF_LAST, .number = (seq_t)send->if_head};
 
-    /* Deletions and voids are allowed regardless of roles and blocks. */
+    /* Deletions and `void` sends are allowed regardless of roles and blocks. */
     if (send->kind == EVENT_NONE || send->kind == EVENT_DEL ||
         (!send_is_direct(send) && client_level(send->call.worker->client) < LEVEL_DIFFERS))
         return has_target || send->if_head >= 0 ? fixed : 1;
@@ -71,12 +76,13 @@ static unsigned access_checks(struct send *send, struct slice member, struct txn
     return fixed + send->commit.role_checks_count;
 }
 
-/* Build the encryption check. Plain text is always checked, because this front-end's view of the
- * chat and of the cluster level may lag. */
+/* Build the encryption check. Ciphertext requires the current roster, and plain text requires that
+ * the chat has no roster. Plain text is always checked, because this front-end's view of the chat
+ * and of the cluster level may lag. */
 static struct txn_check roster_check(const struct send *send)
 {
     struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)};
-    if (send->commit.withheld) /* This always fails. */
+    if (send->commit.withheld) /* Return a check that always fails. */
         return (struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_REFUSED)};
     if (send->commit.roster == 0) return check;
     check.kind = MUTANT(roster_unchecked) ? TXN_IF_PRESENT : TXN_IF_VERSION;
@@ -88,7 +94,8 @@ static struct txn_check roster_check(const struct send *send)
 static unsigned add_roster_check(struct send *send, struct txn_check checks[], unsigned count)
 {
     if (!kind_is_encryptable(send->kind)) return count;
-    /* An ordinary send has no if_head, so the roster check reuses that slot. */
+    /* A plain-text send without `if_head` leaves the slot of the head check unused, so put the
+     * roster check there. */
     bool ordinary = send->commit.roster == 0 && send->if_head < 0;
     if (count < PLAIN_CHECKS) checks[count++] = checks[PLAIN_MEMBER];
     send->commit.roster_check_at = ordinary ? head_position(send) : count++;
@@ -96,8 +103,9 @@ static unsigned add_roster_check(struct send *send, struct txn_check checks[], u
     return count;
 }
 
-/* Add a check that the group is not archived. An ordinary member's message needs none, because its
- * role checks require KIND_GROUP. */
+/* Add a check that the group is not archived. An ordinary member's message does not need it,
+ * because the role checks already require the chat's kind to be KIND_GROUP, which rules out
+ * KIND_ARCHIVED. */
 static unsigned add_archive_check(struct send *send, struct txn_check checks[], unsigned count)
 {
     unsigned role_checks_end = send->commit.role_checks_at + send->commit.role_checks_count;
@@ -136,7 +144,7 @@ static struct fault roster_fault(const struct send *send)
                               "encryption to write here"};
 }
 
-/* The error mentions the block only to the user who set it. */
+/* Only the user who did the blocking is told that a block is the reason. */
 struct fault send_block_fault(const struct send *send)
 {
     const struct session *session = send->call.session;
@@ -181,7 +189,8 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
     if (failed == (has_target ? TARGET_MEMBER : PLAIN_MEMBER)) return fault;
     if (failed == send->commit.roster_check_at) return roster_fault(send);
     if (failed == head_position(send)) {
-        /* This send may be a `void` that replays an earlier attempt's failure. */
+        /* `if_head` may be unset here: a `void` gets the stored outcome of the earlier send with
+         * the same number. */
         fault.kind = FAULT_HEAD;
         if (send->if_head >= 0)
             (void)fault_set(&fault, FAULT_HEAD, "the chat's head is no longer %lld",

@@ -1,11 +1,12 @@
 /* chatd/messages/send_commit.c -- see send_commit.h.
  *
- * A send is one transaction. It appends the event, and a message also advances the sender's own
- * receipts. The log store remembers the outcome of each number, so a duplicate gets the answer that
- * it got the first time.
+ * A send is one transaction. It appends the event and, for a message, advances the sender's own
+ * receipts. The log store remembers the outcome of each send number, so a retry gets the same
+ * response as the first attempt.
  *
- * A rejected transaction is stored in the write-ahead log too. So plain text for an encrypted chat
- * is left out of the transaction that uses up its number. */
+ * Plain text that is sent to an encrypted chat must not reach the disk, and even a rejected
+ * transaction is stored in the write-ahead log. The transaction that consumes the send number
+ * therefore omits the text. */
 #include "chatd/messages/send_commit.h"
 
 #include "chatd/db/roster.h"
@@ -16,7 +17,8 @@
 #include "chatd/messages/send_reply.h"
 #include "log/base/level.h"
 
-enum { KEY_ATTEMPTS_MAX = 8 }; /* Each retry skips an earlier refusal of the same key. */
+/* The most commit attempts for a send with an idempotency key. See retry_key. */
+enum { KEY_ATTEMPTS_MAX = 8 };
 
 static void committed(struct client_txn *request, int err, const struct outcome *outcome,
                       uint32_t after_ms);
@@ -40,10 +42,11 @@ static void read_encryption(struct send *send, void (*done)(struct client_query 
 
 /* ---- the transaction ---- */
 
-/* Collect the record's tags, in order of priority: files, a reply's mention tags, named users, and
- * the thread's other followers. Users who do not fit get a `told` event (send_reply.c). Front-ends
- * before LEVEL_KEPT do not notify for a mention tag, so below that level the named users come
- * first. `memory` holds the mention tags. */
+/* Collect the record's tags, in order of priority: files, a reply's mention tags
+ * (reply_mention_tag), the ids of mentioned users, and the ids of the thread's other followers.
+ * Users who do not fit get a `told` event (send_reply.c). Below LEVEL_KEPT, the mentioned users'
+ * ids come before the mention tags, because older front-ends send no notification for a mention
+ * tag. `memory` is the storage for the mention tags. */
 static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX],
                             char memory[RECORD_TAGS_MAX][CHAT_KEY_BYTES])
 {
@@ -78,8 +81,8 @@ static uint8_t record_flags(const struct send *send)
     return send->kind == EVENT_DEL ? 0 : RECORD_DEPENDENT;
 }
 
-/* Whether retries may carry different ciphertext. A stateless client, which sends with a key,
- * encrypts its message again for each attempt. */
+/* Whether retries may carry different ciphertext. A client that uses an idempotency key may keep no
+ * state, and so encrypts its message again for each attempt. */
 static bool is_reencrypted(const struct send *send)
 {
     return send->commit.roster != 0 && send->commit.key_attempts > 0;
@@ -154,9 +157,9 @@ static void propose_after_read(struct client_query *request, int err)
     propose_in_turn(send, seat);
 }
 
-/* Whether to ask the store if the chat is encrypted. The room may lag, and a newly connected client
- * may also have missed that encryption was turned on. Checking the store for every message would be
- * slow, so only a connection's first messages in a chat are checked. */
+/* Whether to ask the log store if the chat is encrypted. The cached chat state may be stale, and a
+ * newly connected client may also have missed that encryption was turned on. Asking for every
+ * message would be slow, so only a connection's first messages in a chat are checked. */
 static bool may_have_missed_encryption(const struct send *send, const struct seat *seat)
 {
     const struct org *org = &send->call.worker->org;
@@ -187,8 +190,9 @@ static void refuse_reused(struct send *send)
     send_refuse(send, &fault, true);
 }
 
-/* Whether duplicates must be compared here. The log store cannot compare a forward, a withheld
- * body, or a mention of a user group, whose members may have changed. */
+/* Whether the front-end, instead of the log store, must check that a retry has the same content as
+ * the first attempt. The log store cannot do so for a forward, for plain text that was left out of
+ * the transaction, or for a mention of a user group, whose members may have changed. */
 static bool is_compared_here(const struct send *send)
 {
     return send->original.seq != 0 || send->commit.withheld ||
@@ -206,7 +210,8 @@ static bool repeats(const struct send *send, const struct record_view *record)
              slice_equal(body_as_sent(record), body_as_sent(&own))));
 }
 
-/* Answer a duplicate from its stored record, because its outcome contains only the seq. */
+/* Respond to a retried send with the details of its stored record. The record has to be read
+ * because the remembered outcome contains only the seq. */
 static void duplicate_read(struct client_query *request, int err)
 {
     struct send *send = CONTAINER_OF(request, struct send, commit.query);
@@ -224,7 +229,8 @@ static void duplicate_read(struct client_query *request, int err)
         send->commit.outcome.ordinal = record.ordinal;
         send->commit.outcome.time_ms = record.time_ms;
         memcpy(send->commit.outcome.chain, record.chain, sizeof(record.chain));
-        /* The first attempt may have been cut off before it stored the read position. */
+        /* For a thread reply, store the sender's read position again, in case the first attempt was
+         * interrupted before doing so. */
         if (record.kind == EVENT_MSG && (record.flags & RECORD_LISTED) != 0)
             reply_acknowledge(send, record.ref);
         else
@@ -232,7 +238,7 @@ static void duplicate_read(struct client_query *request, int err)
     }
 }
 
-/* A non-member gets FAULT_NOCHAT, regardless of the send number. */
+/* Reject a send that skipped send numbers. Only members get FAULT_GAP; others get FAULT_NOCHAT. */
 static void gap_checked(struct client_query *request, int err)
 {
     bool member = err != ERR_REJECTED && err != ERR_NO_STREAM;
@@ -246,7 +252,8 @@ static void refuse_rejected(struct send *send)
     send_refuse(send, &fault, true);
 }
 
-/* Resolve an ambiguous failure. If the chat is not encrypted, the if_head check failed. */
+/* Decide which of two checks failed (send_check_is_ambiguous): the encryption check if the chat is
+ * encrypted, and otherwise the `if_head` check. */
 static void encryption_checked(struct client_query *request, int err)
 {
     struct send *send = CONTAINER_OF(request, struct send, commit.query);
@@ -274,7 +281,7 @@ static void answer(struct send *send)
         send_refuse(send, &(struct fault){.kind = FAULT_USED}, true);
     } else if (outcome->status == ERR_REUSED) {
         refuse_reused(send);
-    } else if (outcome->status != 0) { /* ERR_NO_STREAM: a void for a chat that does not exist. */
+    } else if (outcome->status != 0) { /* ERR_NO_STREAM, from a `void` sent to a missing chat. */
         send_refuse(send, &(struct fault){.kind = FAULT_NOCHAT}, false);
     } else if (!outcome->duplicate && send->reply.joined) {
         send_run(send, reply_finish);
@@ -286,16 +293,17 @@ static void answer(struct send *send)
                                        .limit_count = 1,
                                        .limit_bytes = PAYLOAD_BYTES_MAX},
                   duplicate_read);
-    } else if (outcome->duplicate && is_compared_here(send)) { /* `void` used the number. */
+    } else if (outcome->duplicate && is_compared_here(send)) { /* A `void` used this number. */
         refuse_reused(send);
     } else {
         send_ok(send);
     }
 }
 
-/* Retry a keyed send if needed, and return whether it was retried. Each key acts as a separate
- * producer, whose message is number 1. Refusals must not be permanent, so a retry uses the next
- * number. The number advances only after a refusal, so a key still has at most one message. */
+/* Retry a send that has an idempotency key if necessary, and return whether it was retried. Each
+ * key acts as a separate producer, whose first attempt has send number 1. A rejected key must
+ * remain usable, so if an earlier request was rejected, retry with the next number. The number
+ * advances only after a rejection, so at most one message is stored per key. */
 static bool retry_key(struct send *send, const struct outcome *outcome)
 {
     bool refused_before = outcome->duplicate && outcome->status == ERR_REJECTED;

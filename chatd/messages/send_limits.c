@@ -1,8 +1,9 @@
 /* chatd/messages/send_limits.c -- see send_limits.h.
  *
- * Removing a reaction is an event too, and normally nothing checks that the reaction exists, so one
- * user could exhaust the quota for removals. The last REACTIONS_MAX events of the quota are
- * therefore reserved for removals that also erase their reaction, which can happen only once per
+ * Removing a reaction is an event too, and counts toward the message's limit. Normally nothing
+ * checks that the reaction exists, so one user could use up the limit with bogus removals, and keep
+ * others from removing their reactions. The last REACTIONS_MAX events are therefore reserved for
+ * checked removals. A checked removal also erases its reaction, so it can happen only once per
  * reaction. */
 #include "chatd/messages/send_limits.h"
 
@@ -14,7 +15,8 @@ enum {
     PINS_MAX = 1000,
     REACTIONS_MAX = 10000, /* Limited because a worker reads them all to show the message. */
     UNCHECKED_MAX = 2 * REACTIONS_MAX,
-    /* Removals are checked from this count on, which leaves a margin for sends in flight. */
+    /* Once a message has this many reaction events, a removal looks up the reaction that it
+     * removes. The gap up to UNCHECKED_MAX is a margin for sends in flight. */
     CHECKED_FROM = UNCHECKED_MAX - REACTIONS_MAX / 2,
     CHECKED_MAX = UNCHECKED_MAX + REACTIONS_MAX,
 };
@@ -79,8 +81,9 @@ static int read_chat(void *arg, struct store_query *query)
     return call_read_chat(read->task, &read->send->call, query);
 }
 
-/* Add the reactions after *last to *count, and advance *last. This reads only their references, of
- * which there are at most DEPENDENTS_MAX. */
+/* Count the message's reaction events after seq *last, add the result to *count, and set *last to
+ * the latest one. This reads only the index of references, which has at most DEPENDENTS_MAX entries
+ * per message. */
 static int count_reactions(struct task *task, const struct send *send, seq_t *last, unsigned *count,
                            uint64_t *version)
 {

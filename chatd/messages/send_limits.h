@@ -15,8 +15,9 @@ struct fault send_limit_fault(const struct send *send);
 
 /* Whether the send removes a reaction from a message that may be near its limit. */
 bool send_may_need_reserve(const struct send *send, const struct room *room);
-/* If the message is near its limit, set send->commit.withdrawn. Returns ERR_BUSY if there was too
- * much to read; a retry makes progress. */
+/* If the message is near its reaction limit, find the reaction that the send removes, and store its
+ * seq in send->commit.withdrawn. Returns ERR_BUSY if there was too much to read at once; a retry
+ * continues where this call stopped. */
 MUST_CHECK int send_find_withdrawn(struct task *task, struct send *send, struct room *room);
 
 #endif /* CHATD_MESSAGES_SEND_LIMITS_H_ */

@@ -2,9 +2,10 @@
  *
  *     send_prepare -> [add_content] -> check_chat -> room_loaded -> [look_up] -> send_commit
  *
- * The steps in brackets are tasks, which a plain message skips. The room usually knows the sender's
- * role and the target. But the room may lag. So before refusing a send, or allowing one that needs
- * a role, this code reads from the log store and waits for the room to catch up. */
+ * The steps in brackets are tasks, which a plain message skips. The cached chat state usually has
+ * the sender's role and the event that the send refers to, but it may be stale. So before rejecting
+ * a send, or allowing one that needs a role, this code reads from the log store and waits for the
+ * cache to catch up. */
 #include "chatd/messages/send_prepare.h"
 
 #include "chatd/chat/old_dm.h"
@@ -51,14 +52,14 @@ static void note_target(struct send *send, uint16_t kind, bool threaded, struct 
     send->target.kind = kind;
     send->target.threaded = threaded;
     send->target.own = slice_equal(author, send_user(send));
-    /* A user may delete their reminders. */
+    /* Reminders count as the user's own messages, so that the user can delete them. */
     send->target.own |= send->kind == EVENT_DEL && slice_is(author, REMINDER_BOT) &&
                         slice_starts(send_chat(send), DIRECT_STREAM);
     if (author.len > 0) memcpy(send->reply.author, author.data, author.len);
     send->reply.author_len = (uint8_t)author.len;
 }
 
-/* ---- the target, and the followers of a thread ---- */
+/* ---- reading the target event, and adding thread followers ---- */
 
 /* Detect a group direct message from version 0.3, so that all its members follow its threads. */
 static int find_old_dm(struct task *task, struct send *send)
@@ -71,8 +72,9 @@ static int find_old_dm(struct task *task, struct send *send)
     return err;
 }
 
-/* Write what must precede the commit: the copies that a legal hold keeps of a deleted event, or the
- * followers of a thread. No followers are added if the user may not reply. */
+/* Do the writes that must come first, and then commit the send. Before an event is erased, preserve
+ * a copy if a legal hold requires it. Before a reply, add the thread's new followers, unless the
+ * user may not reply. */
 static void write_ahead(struct task *task, struct send *send)
 {
     bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE;
@@ -90,7 +92,8 @@ static void write_ahead(struct task *task, struct send *send)
         fail_unsent(send, err);
 }
 
-/* Read the target into send->target, or only the chat's head if there is no target. */
+/* Read the event that the send refers to (send_target) into send->target, and set *head. If there
+ * is no such event, only set *head. */
 static int read_target(struct task *task, struct send *send, bool hot_only,
                        struct stream_head *head)
 {
@@ -149,8 +152,8 @@ static int look_for_replies(struct task *task, struct send *send, bool expired)
     return err == 0 && expired && !send->reply.continues ? ERR_RESET : err;
 }
 
-/* Read the thread's root. A cold root is fetched only for the first reply, so an active thread
- * never waits for the bucket. */
+/* Read the thread's root. A root in cold history is fetched only for the first reply, so that
+ * replies in an active thread never wait for S3. */
 static int read_root(struct task *task, struct send *send, struct stream_head *head)
 {
     int err = read_target(task, send, true, head);
@@ -199,7 +202,7 @@ static void look_up(struct task *task, struct send *send)
     struct room *room;
     int err =
         send->thread != 0 ? read_root(task, send, &head) : read_target(task, send, false, &head);
-    if (err == ERR_RESET || err == ERR_NO_STREAM) { /* The checks will find no such message. */
+    if (err == ERR_RESET || err == ERR_NO_STREAM) { /* The commit's checks reject the send. */
         send_commit(send);
         return;
     }
@@ -225,8 +228,8 @@ static void look_up(struct task *task, struct send *send)
 
 /* ---- checks against the cached chat state ---- */
 
-/* Whether the server is sending for a webhook. Such a message contains mentions only if an admin
- * has allowed them. */
+/* Whether the server is sending for a webhook. A webhook's message contains mentions only if an
+ * admin has allowed them, so the limit on mentioning everybody does not apply. */
 static bool is_from_webhook(const struct send *send)
 {
     return id_is_bot(send_user(send)) &&
@@ -252,11 +255,13 @@ static int check_limits(struct send *send, struct room *room, struct fault *faul
     return -1;
 }
 
-/* Look up the target in the room's recent events. Returns false if the store must be read. */
+/* Look up the send's target among the chat's cached recent events. Returns false if the cache is
+ * not enough, and the log store must be read. */
 static bool find_target(struct send *send, struct room *room)
 {
     const struct room_event *event = room_event_find(room, send_target(send));
-    if (event == NULL || event->cut) return false; /* Only the store knows if it is deleted. */
+    /* A truncated cache entry does not show whether the event is deleted. */
+    if (event == NULL || event->cut) return false;
     bool deleted = event->kind == EVENT_MSG && event->text.len == event->brief_bytes + 1;
     note_target(send, deleted ? 0 : event->kind, event->threaded, event->user);
 

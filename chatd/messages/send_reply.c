@@ -1,11 +1,13 @@
 /* chatd/messages/send_reply.c -- see send_reply.h.
  *
  * Two users who reply for the first time at the same moment may each read the followers before the
- * other has been added. So the followers are read again after the commit, and `told` events notify
- * those that the reply has no tag for. Then the thread moves to the top of its followers' lists
- * (chatd/db/followed.h). The answer does not wait for the lists, because the next reply repairs
- * them if this front-end dies. The answer does wait for the sender's own read position, which
- * nothing would repair. */
+ * other has been added. The followers are therefore read again after the commit, and any who are
+ * not tagged in the reply are notified with `told` events.
+ *
+ * The thread then moves to the top of each follower's list of threads (chatd/db/followed.h). The
+ * response does not wait for these writes: if this front-end dies, the next reply repairs the
+ * lists. It does wait until the sender's own read position is stored, because nothing would repair
+ * that. */
 #include "chatd/messages/send_reply.h"
 
 #include "chatd/db/followed.h"
@@ -50,14 +52,16 @@ bool reply_names_members(const struct send *send, struct room *room)
     return room_role(room, author_of(send)) != ROLE_NONE;
 }
 
-/* Record, once, the seq from which reading the channel no longer marks replies as read. */
+/* Store the chat's current seq in CHAT_REPLIES, unless it is already set. Replies after that seq
+ * are marked as read per thread, and no longer by reading the channel. */
 static int stamp_first_reply(struct task *task, struct slice chat)
 {
     struct db_txn *txn = db_txn(task, chat);
     db_if_absent(txn, slice_str(CHAT_REPLIES));
     db_put(txn, (struct txn_set){.key = slice_str(CHAT_REPLIES), .flags = TXN_SET_STAMP});
     int err = db_commit(txn);
-    return err == txn->outcome.status ? 0 : err; /* A rejection means another reply was first. */
+    /* A rejection is not an error: another reply has already set CHAT_REPLIES. */
+    return err == txn->outcome.status ? 0 : err;
 }
 
 /* Append the chat's members to `users`, except those who joined too late to see the root. */
@@ -138,9 +142,9 @@ static bool find_later_reply(struct task *task, struct followed *thread)
 }
 
 /* Update the remaining followers' thread lists in batches, so that a large thread does not fill the
- * queue to the log store. If a later reply appears, its task updates the remaining lists. The last
- * batch may have overwritten that reply's entries, so the batch is repeated with the later
- * reply. */
+ * queue to the log store. If a newer reply appears, stop, because that reply's task updates all the
+ * lists. Before stopping, rewrite the last batch with the newer reply, in case this task overwrote
+ * its entries. */
 static void update_other_lists(struct task *task, struct followed thread,
                                const struct slice users[], unsigned count)
 {

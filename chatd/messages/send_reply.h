@@ -1,4 +1,4 @@
-/* chatd/messages/send_reply.h -- what a reply in a thread needs before and after its commit.
+/* chatd/messages/send_reply.h -- the extra steps before and after a thread reply is committed.
  *
  * Thread: the worker's. Tests: thread_test. */
 #ifndef CHATD_MESSAGES_SEND_REPLY_H_
@@ -6,17 +6,19 @@
 
 #include "chatd/messages/send.h"
 
-/* Whether the root's author and all named users are members, as far as the room knows. */
+/* Whether the root's author and all mentioned users are members, according to the cached chat
+ * state. */
 bool reply_names_members(const struct send *send, struct room *room);
-/* Make the sender, the root's author, the named members and everybody in a direct message follow
- * the thread, and add its other followers to the mentions. This is written before the reply, so a
- * user whose reply was acknowledged is notified of all later ones. room: used only before the first
- * wait. */
+/* Make the sender, the root's author and the mentioned members follow the thread. In a direct
+ * message, all members follow it. Then add the thread's other followers to send->mentions. The
+ * followers are stored before the reply, so a user whose reply was acknowledged is notified of all
+ * later replies. `room` is used only before the task first waits. */
 MUST_CHECK int reply_prepare(struct task *task, struct send *send, struct room *room);
 
-/* The step after the commit. It ends with reply_acknowledge. */
+/* After the commit, notify the remaining followers, update the followers' thread lists, and call
+ * reply_acknowledge. */
 void reply_finish(struct task *task, struct send *send);
-/* Raise the sender's read position in the thread to the reply, and then call send_ok. */
+/* Advance the sender's read position in the thread to the reply, and then call send_ok. */
 void reply_acknowledge(struct send *send, seq_t thread);
 
 #endif /* CHATD_MESSAGES_SEND_REPLY_H_ */

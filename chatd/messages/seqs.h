@@ -1,4 +1,4 @@
-/* chatd/messages/seqs.h -- lists of seqs in the form of a query's picks. Thread: any. */
+/* chatd/messages/seqs.h -- arrays of encoded seqs, as in store_query.picks. Thread: any. */
 #ifndef CHATD_MESSAGES_SEQS_H_
 #define CHATD_MESSAGES_SEQS_H_
 
@@ -12,7 +12,7 @@ static inline int seqs_order(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
-/* Sort them in place, and return them. */
+/* Sort `seqs` in place, and return its contents. */
 static inline struct slice seqs_sort(struct buf *seqs)
 {
     if (seqs->len > 0) qsort(seqs->data, seqs->len / sizeof(seq_t), sizeof(seq_t), seqs_order);

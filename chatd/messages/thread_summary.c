@@ -9,13 +9,14 @@
 #include "log/base/level.h"
 
 enum {
-    REPLIES_MAX = 2000, /* Replies read per page, in addition to its events. */
+    /* The most replies to check for one page, in addition to the page's own events. */
+    REPLIES_MAX = 2000,
     READ_REPLIES_MAX = 500,
     READS_MAX = 8, /* Each read returns up to DB_PAGE_BYTES. */
     LATEST_MAX = 50,
 };
 
-/* Reply counts for one event of the fold. */
+/* The reply counts for one event in a `struct fold`. */
 struct tally {
     uint64_t omitted_count;
     uint64_t wanted_count; /* How many of the latest replies list_replies should list. */
@@ -46,7 +47,8 @@ static bool deleted_after(const struct room *room, seq_t head, seq_t reply)
     return false;
 }
 
-/* Count the replies that each thread omits, and append their seqs. */
+/* For each thread on the page, count the replies to leave out of its summary, and append their seqs
+ * to `seqs`. */
 static void tally_noted(const struct room *room, const struct fold *fold, struct slice omitted,
                         struct tally tallies[], struct buf *seqs)
 {
@@ -65,7 +67,8 @@ static uint64_t smaller(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* The number of replies to read per thread. Only the longest threads reach this limit. */
+/* Return a per-thread limit that keeps the total number of replies to read within REPLIES_MAX. Only
+ * the longest threads are affected. */
 static uint64_t fair_share(const struct fold *fold, const struct tally tallies[])
 {
     for (uint64_t share = REPLIES_MAX;; share = share * 3 / 4) {
@@ -81,11 +84,11 @@ static struct store_query query_last_replies(struct slice chat, seq_t root, uint
     struct store_query query = query_page(STORE_LISTED, chat, count);
     query.to = root;
     query.backwards = true;
-    query.limit_bytes = 32 * count; /* A row has only a seq. */
+    query.limit_bytes = 32 * count; /* Each row holds only a seq, so 32 bytes is enough. */
     return query;
 }
 
-/* Append the seqs that a query_last_replies found. */
+/* Append the seqs from the result of a query that query_last_replies built. */
 static void add_seqs(struct buf *seqs, const struct store_query *query)
 {
     struct slice rows = buf_bytes(&query->rows);
@@ -115,8 +118,8 @@ static int list_replies(struct task *task, struct slice chat, const struct fold 
     return 0;
 }
 
-/* Read the replies in batches, newest first. *version gets the stream's version at the last
- * read. */
+/* Read the replies in `seqs` in batches, newest first, and add the deleted ones to `noted`. Sets
+ * *version to the stream's version at the last read. */
 static int read_missing(struct rpc *rpc, struct slice chat, struct slice seqs,
                         struct noted_replies *noted, uint64_t *version)
 {
@@ -130,7 +133,8 @@ static int read_missing(struct rpc *rpc, struct slice chat, struct slice seqs,
         }
         struct store_query query = query_page(STORE_PICKED, chat, READ_REPLIES_MAX);
         query.picks = batch;
-        /* Do not filter cold reads: they may stop early, and only their rows show where. */
+        /* Have the log store filter out the replies that are not deleted, except when reading cold
+         * history. A cold read may stop early, and only the returned rows show how far it got. */
         if (client_level(rpc->task->client) >= LEVEL_FILTERS && !rpc->call->cold)
             query.skip_listed = 1;
         int err = rpc_read_chat(rpc, &query);
@@ -147,7 +151,8 @@ static int read_missing(struct rpc *rpc, struct slice chat, struct slice seqs,
     return 0;
 }
 
-/* If a thread's last reply is omitted, replace it with the latest remaining reply. */
+/* If a thread's latest reply is in `omitted`, put the latest remaining reply in its summary
+ * instead. */
 static int replace_latest(struct rpc *rpc, struct slice chat, struct fold *fold,
                           struct tally tallies[], struct slice omitted)
 {
@@ -214,7 +219,8 @@ int thread_latest_reply(struct task *task, seq_t first, struct followed *thread)
     struct store_query replies = query_page(STORE_PICKED, thread->chat, LATEST_MAX);
     struct buf *seqs = task_buf(task);
     int err = db_query(task, &list);
-    if (err != 0 || list.rows_count == 0) return err; /* The root has expired, with its list. */
+    /* An empty result means that the root has expired, along with its list of replies. */
+    if (err != 0 || list.rows_count == 0) return err;
     add_seqs(seqs, &list);
     replies.picks = seqs_sort(seqs);
     replies.hot_only = true;
@@ -225,7 +231,7 @@ int thread_latest_reply(struct task *task, seq_t first, struct followed *thread)
     struct slice rows = buf_bytes(&replies.rows);
     for (struct record_view reply; next_record(&rows, &reply);) {
         if ((reply.flags & RECORD_ERASED) || reply.seq < first) continue;
-        if (reply.flags & RECORD_COLD) { /* The list of threads must not wait for the bucket. */
+        if (reply.flags & RECORD_COLD) { /* Keep the old entry instead of waiting for S3. */
             *thread = deleted;
             continue;
         }

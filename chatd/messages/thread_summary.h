@@ -1,7 +1,8 @@
-/* chatd/messages/thread_summary.h -- leave deleted replies out of what is reported about a thread.
+/* chatd/messages/thread_summary.h -- excludes deleted replies from a thread's reply count and
+ * latest reply.
  *
- * The log store's list of a thread's replies never shrinks, so the count and the latest reply are
- * corrected when they are read. This works for every deletion, whichever program made it.
+ * The log store's list of a thread's replies never shrinks, so both values are corrected when they
+ * are read. This works for every deletion, whichever program made it.
  * Thread: the worker's. Tests: thread_test. */
 #ifndef CHATD_MESSAGES_THREAD_SUMMARY_H_
 #define CHATD_MESSAGES_THREAD_SUMMARY_H_
@@ -12,11 +13,13 @@
 
 /* The deleted replies that were found while reading a page. */
 struct noted_replies {
-    struct buf omitted; /* Replies that may have to be omitted. The caller frees the buffer. */
-    seq_t through;      /* All deleted replies up to this seq are noted. */
+    /* (root, reply) pairs of seqs for the replies that may have to be omitted. The caller frees the
+     * buffer. */
+    struct buf omitted;
+    seq_t through; /* `omitted` includes all deleted replies up to this seq. */
 };
 
-/* Note a record that was read for a page, if it is a deleted reply. */
+/* Add `record` to `noted` if it is a deleted reply. Call this for each record read for the page. */
 void thread_summary_note(struct noted_replies *noted, const struct record_view *record);
 /* Correct each thread's reply count and latest reply in `fold`. Call this after fold_refs. At most
  * 2,000 more replies are checked, the latest first; any others count as not deleted. Errors: those

@@ -1,8 +1,9 @@
-/* chatd/moderation/op_report.c -- report: a member reports a message to the administrators.
+/* chatd/moderation/op_report.c -- the `report` operation, with which a member reports a message to
+ * the administrators.
  *
- * The server reads the message itself, so that nobody is accused of what they did not write, and
- * the copy stays if the message is deleted. Each report is a record of REPORTS_STREAM, whose
- * payload is what `reports` returns (op_reports.c). */
+ * The server copies the message from the chat itself, so that the reporter cannot falsify it. The
+ * copy remains if the message is deleted. Each report is a record in REPORTS_STREAM, whose payload
+ * is the JSON that the `reports` operation returns (op_reports.c). */
 #include "chatd/messages/fetch.h"
 #include "chatd/messages/media.h"
 #include "chatd/proto/scan.h"
@@ -28,7 +29,7 @@ static bool is_encrypted(const struct message_fetch *fetched)
     return event_encrypted(fetched->edit.seq != 0 ? &fetched->edit : &fetched->message);
 }
 
-/* Write the message as `hist` with `fold` does. */
+/* Write the message and its latest edit as JSON, in the format of a `hist` response with `fold`. */
 static void write_message(struct task *task, const struct message_fetch *fetched, enum cut cut,
                           struct buf *out)
 {
@@ -77,7 +78,8 @@ static struct slice report_payload(struct rpc *rpc, const struct message_fetch *
 static int commit(struct rpc *rpc, struct db_txn *txn)
 {
     int err = db_commit(txn);
-    if (err == 0 || txn->outcome.status != 0) return 0; /* A rejection means already done. */
+    /* A rejection counts as success, because it means that the write was already done. */
+    if (err == 0 || txn->outcome.status != 0) return 0;
     struct fault fault = fault_from_err(err);
     if (txn->after_ms > 0) fault.after_ms = txn->after_ms;
     return rpc_refuse(rpc, fault);
@@ -101,7 +103,7 @@ static int op_report(struct rpc *rpc)
     err = db_get(rpc->task, fetched.chat, slice_str(CHAT_TITLE), &title);
     if (err != 0) return err;
 
-    /* The very first report sets the retention. */
+    /* If this is the first report, create the stream with the default retention. */
     struct db_txn *create = db_txn(rpc->task, slice_str(REPORTS_STREAM));
     db_check(create, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
     db_set(create, slice_str(KEEP_MS), slice_str(REPORTS_KEEP_MS));
@@ -109,7 +111,8 @@ static int op_report(struct rpc *rpc)
     err = commit(rpc, create);
     if (err != 0) return err;
 
-    /* Deduplicate reports: each is number 1 of a producer named after the user and the message. */
+    /* Name the producer after the user and the message, and always use transaction number 1, so
+     * that the log store drops a repeated report as a duplicate. */
     char producer[PRODUCER_BYTES_MAX];
     struct slice name =
         task_format(rpc->task, "%.*s %llu", (int)fetched.chat.len, (const char *)fetched.chat.data,

@@ -1,8 +1,9 @@
-/* chatd/moderation/op_reports.c -- reports, report.close, report.delete and audit: administrators
- * review what members reported, and what administrators and operators did.
+/* chatd/moderation/op_reports.c -- the operations `reports`, `report.close`, `report.delete` and
+ * `audit`, with which administrators review reported messages and the audit log.
  *
- * In both streams a later record replaces an earlier one, which is then erased: a report is
- * replaced by a record of who closed it, and an action by a record of its result. */
+ * In both REPORTS_STREAM and AUDIT_STREAM, an entry is updated by appending a new record and
+ * erasing the old one. A report is replaced by a record of who closed it, and an audited action by
+ * a record of its result. */
 #include "chatd/db/audit.h"
 #include "chatd/db/deletion.h"
 #include "chatd/db/hold.h"
@@ -43,15 +44,15 @@ static bool write_entry(const struct record_view *record, struct buf *out)
     out_object(out);
     out_key_uint(out, "id", record->seq);
     out_key_uint(out, "ts", (uint64_t)record->time_ms);
-    size_t at = out->len + 1; /* After the comma. */
+    size_t at = out->len + 1; /* Where the payload will start, after the comma that out_raw adds. */
     out_raw(out, (struct slice){text + 1, record->payload.len - 2});
-    if (scan_member(record->payload, "ev", &event)) /* "ev" is the last member. */
+    if (scan_member(record->payload, "ev", &event)) /* The reported event ends the payload. */
         edited_origin_rename(out, at + (size_t)((const char *)event.data - text - 1));
     out_object_end(out);
     return true;
 }
 
-/* Answer with one page of a stream, newest first, as the array `name`. */
+/* Write one page of `stream` to the response, newest first, as an array called `name`. */
 static int list_page(struct rpc *rpc, const char *stream, const char *name, struct filter filter)
 {
     uint32_t limit = (uint32_t)arg_number(rpc->args, "limit"), count = 0;
@@ -88,7 +89,8 @@ static int op_audit(struct rpc *rpc)
                      (struct filter){arg_text(rpc->args, "user"), arg_text(rpc->args, "action")});
 }
 
-/* Build a payload that names the closing user and the reported message, without its content. */
+/* Build the payload that replaces a closed report. It says who closed the report and which message
+ * it was about, but omits the message's content. */
 static struct slice closing_payload(struct rpc *rpc, const struct record_view *report)
 {
     static const char *const KEPT[] = {"c", "s", "u"};
@@ -168,7 +170,8 @@ static int delete_reported(struct rpc *rpc, const struct record_view *report)
     return err == ERR_REJECTED ? 0 : err;
 }
 
-/* The report is closed last, so that a request that failed in between can be repeated. */
+/* Delete the message before closing the report, so that a request that fails halfway can be
+ * retried. */
 static int op_report_delete(struct rpc *rpc)
 {
     struct record_view report = {0};

@@ -1,7 +1,8 @@
-/* chatd/moderation/op_silence.c -- user.silence: stop a user from writing for a while.
+/* chatd/moderation/op_silence.c -- user.silence, which stops a user from writing for a while.
  *
- * An administrator cannot silence another one, which is checked at the commit point: two who
- * disagree would silence each other, and an operator can decide better. */
+ * An administrator cannot silence another administrator, because two who disagree would just
+ * silence each other. That is left to an operator. The transaction itself checks the target's
+ * role. */
 #include "chatd/rpc/rpc.h"
 #include "raft/program/cert.h"
 

@@ -1,4 +1,4 @@
-/* chatd/net/compress.c -- see compress.h. Only this file of chatd knows zlib. */
+/* chatd/net/compress.c -- see compress.h. Calls zlib. */
 #include "chatd/net/compress.h"
 
 #include <stdlib.h>
@@ -12,11 +12,11 @@
 enum {
     LEVEL = 3,               /* The best of zlib's fast levels. */
     MEMORY_LEVEL = 8,        /* zlib's default. */
-    FLUSH_BYTES_MAX = 16,    /* What a flush may add to deflateBound. */
-    AT_BLOCK_BOUNDARY = 128, /* In data_type, after inflate. */
+    FLUSH_BYTES_MAX = 16,    /* A flush may add this many bytes beyond deflateBound. */
+    AT_BLOCK_BOUNDARY = 128, /* A flag that inflate sets in z_stream.data_type. */
 };
 
-/* A flush ends with an empty stored block, whose last bytes are its length and the complement. */
+/* A flush ends with an empty stored (uncompressed) block. These are its LEN and NLEN fields. */
 static const uint8_t FLUSH_TAIL[4] = {0x00, 0x00, 0xff, 0xff};
 
 void compressor_free(struct compressor *c)
@@ -31,7 +31,7 @@ void compressor_free(struct compressor *c)
 
 /* ---- compressing ---- */
 
-/* Append the blocks for text, which is not empty, and flush. */
+/* Compress `text`, which must not be empty, append it to `out`, and flush. */
 static void put_compressed(z_stream *z, struct slice text, struct buf *out)
 {
     uInt capacity = (uInt)deflateBound(z, text.len) + FLUSH_BYTES_MAX;
@@ -45,9 +45,10 @@ static void put_compressed(z_stream *z, struct slice text, struct buf *out)
     out->len += capacity - z->avail_out;
 }
 
-/* Fill the empty stored block of the last flush with text, which zlib never sees. Its history gets
- * as many zero bytes instead, so that later distances are right. No match can include those,
- * because JSON has none. */
+/* Append `text` uncompressed, by putting it into the empty stored block that ended the last flush.
+ * zlib never sees the text. Its window gets the same number of zero bytes instead, so that later
+ * back-references have the right distances. The zeroes can never be matched, because JSON contains
+ * no zero bytes. */
 static void put_stored(z_stream *z, struct slice text, struct buf *out)
 {
     static const uint8_t zeroes[1024];
@@ -62,8 +63,9 @@ static void put_stored(z_stream *z, struct slice text, struct buf *out)
     }
 }
 
-/* The size of the body that text starts with, together with the rest of its event, such as the
- * names of attached files. 0: the event does not end. */
+/* `text` starts with the value of a body or title. Return the number of bytes up to the closing
+ * brace of the enclosing object, which includes later fields such as the names of attached files.
+ * Returns 0 if there is no closing brace. */
 static size_t body_bytes(struct slice text)
 {
     const char *chars = text.data;
@@ -75,8 +77,8 @@ static size_t body_bytes(struct slice text)
     }
 }
 
-/* The offset of the next body or title, or 0. A string cannot contain these keys, because it
- * escapes quotes. */
+/* Return the offset of the next `b` or `title` value, or 0 if there is none. A plain text search is
+ * safe, because quotes inside a JSON string are escaped. */
 static size_t body_offset(struct slice json)
 {
     static const char *const KEYS[] = {",\"b\":", ",\"title\":"};
@@ -87,8 +89,9 @@ static size_t body_offset(struct slice json)
     return 0;
 }
 
-/* Append *json up to the end of its last body, and remove that much. False: it is not JSON, or has
- * a body that is too large for a stored block. */
+/* Append *json up to the end of its last body, compressing everything except the bodies, and
+ * advance *json to the remainder. Returns false if the text is not JSON, or if a body is too large
+ * for a stored block. */
 static bool put_bodies(z_stream *z, struct slice *json, struct buf *out)
 {
     if (memchr(json->data, 0, json->len) != NULL) return false;
@@ -125,7 +128,8 @@ bool compress_message(struct compressor *c, struct slice json, enum compression 
     return out->len < json.len;
 }
 
-/* zlib cannot write the wrapper (RFC 1952), because it does not see all the text. */
+/* Write the gzip header and trailer (RFC 1952) by hand. zlib would get the checksum and length
+ * wrong, because it never sees the text that put_stored appends. */
 bool compress_gzip(struct compressor *c, struct slice json, enum compression how, struct buf *out)
 {
     static const uint8_t HEADER[] = {0x1f, 0x8b, Z_DEFLATED, 0, 0, 0, 0, 0, 0, 0xff};
@@ -155,11 +159,13 @@ int decompress_message(struct compressor *c, struct slice payload, struct slice 
         CHECK(inflateInit2(c->inflater, -MAX_WBITS) == Z_OK);
     }
     z_stream *z = c->inflater;
-    CHECK(inflateReset(z) == Z_OK); /* The previous message may have been another user's. */
+    /* Clear the history, because the previous message may have been another user's. */
+    CHECK(inflateReset(z) == Z_OK);
     z->next_out = c->inflated;
     z->avail_out = CLIENT_FRAME_BYTES_MAX + 1;
     int rv = inflate_all(z, payload);
-    /* A final block is followed only by the start of an empty one (section 7.2.3.4). */
+    /* Only one byte, the start of an empty block, may follow a final block (RFC 7692, section
+     * 7.2.3.4). */
     bool complete = rv == Z_STREAM_END && z->avail_in <= 1;
     if (rv == Z_OK && z->avail_out > 0) {
         rv = inflate_all(z, (struct slice){FLUSH_TAIL, sizeof(FLUSH_TAIL)});

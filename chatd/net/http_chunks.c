@@ -3,9 +3,9 @@
 
 #include "log/base/bytes.h"
 
-enum { SIZE_DIGITS_MAX = 16 }; /* They fill 64 bits. */
+enum { SIZE_DIGITS_MAX = 16 }; /* 16 hex digits fill 64 bits. */
 
-/* The state after a CRLF. */
+/* Handle the CRLF that ends a line, and return the next state. */
 static enum chunks_state line_ended(struct http_chunks *chunks)
 {
     switch (chunks->state) {
@@ -24,7 +24,7 @@ static enum chunks_state line_ended(struct http_chunks *chunks)
     }
 }
 
-/* The state after a byte within a line. */
+/* Handle one byte within a line, and return the next state. */
 static enum chunks_state line_grew(struct http_chunks *chunks, uint8_t byte)
 {
     int digit = hex_digit((char)byte);

@@ -10,7 +10,8 @@
 struct request {
     struct conn *conn; /* NULL if the client has disconnected. */
     char path[HTTP_PATH_BYTES];
-    const struct request_calls *calls; /* For transport_pieces.c; NULL unless a body is streamed. */
+    /* The callbacks for a streamed body (transport_pieces.c), or NULL. */
+    const struct request_calls *calls;
     void *arg;
 };
 
@@ -25,20 +26,21 @@ struct http {
 
     bool head_only; /* The request was HEAD. */
     bool accepts_gzip;
-    bool keeps;          /* Keep the connection alive after the response. */
-    bool again;          /* The connection has already served a request. */
-    const char *cache;   /* The Cache-Control value, or NULL for the default. */
-    bool wants_write;    /* The stream's socket was full. */
-    bool streams;        /* The head of an event stream has been written. */
-    bool refused;        /* The stream sends an error instead of events. */
-    struct buf fields;   /* Extra response headers, such as those for CORS. */
-    struct buf head;     /* The response head. For an event stream, all pending output. */
-    struct slice frames; /* Origins that may frame the response, if any. Owned by the transport. */
+    bool keeps;        /* Keep the connection alive after the response. */
+    bool again;        /* The connection has already served a request. */
+    const char *cache; /* The Cache-Control value, or NULL for the default. */
+    bool wants_write;  /* An event stream is waiting for its socket to become writable. */
+    bool streams;      /* The head of an event stream has been written. */
+    bool refused;      /* An event stream was rejected, and gets an error response. */
+    struct buf fields; /* Extra response headers, such as those for CORS. */
+    struct buf head;   /* The response head. For an event stream, all pending output. */
+    /* The origins that may embed the response in a frame, if any. Owned by the transport. */
+    struct slice frames;
     struct slice csp;  /* Content Security Policy, or empty for CSP_SELF. Owned by the transport. */
     struct slice body; /* Points into a cached file, or into `copy`. */
     struct buf copy;
     size_t sent;
-    uint64_t left; /* Unread bytes of the request's body, if it has a length. */
+    uint64_t left; /* Unread bytes of the request body, if it has a Content-Length. */
     bool chunked;  /* The body is chunked, and its end has not been read. */
     struct http_chunks chunks;
     bool expects; /* The client is waiting for 100 Continue. */
@@ -62,8 +64,8 @@ void http_next(struct conn *conn);
 #define TYPE_JSON "application/json"
 void answer_head(struct http *http, int code, const char *type, const char *etag, size_t bytes,
                  uint32_t retry_ms);
-/* Send a response. For answer_body, a nonempty body must live as long as conn->http. These
- * functions may free conn. */
+/* Send a response. answer_copy copies the body. answer_body borrows it, so a nonempty body must
+ * live as long as conn->http. These functions may free `conn`. */
 void answer_body(struct conn *conn, int code, const char *type, const char *etag,
                  struct slice body);
 void answer_copy(struct conn *conn, int code, const char *type, uint32_t retry_ms,
@@ -86,14 +88,15 @@ MUST_CHECK ssize_t body_read(struct conn *conn, uint8_t *to, size_t room);
 void pieces_polled(struct conn *conn, int events);
 
 /* ---- transport_cookie.c ---- */
-/* Save the request's cookie, if its origin may use cookies. */
+/* Save the request's login cookie in `conn`, if the request's origin may use it. */
 void cookie_take(struct conn *conn, const struct http_head *head);
-/* Return the cookie that survives a redirect through another site. It points into `head`. */
+/* Return the temporary cookie that single sign-on uses across the redirect to the identity
+ * provider. The result points into `head`. */
 struct slice cookie_trip(const struct conn *conn, const struct http_head *head);
 
 /* ---- transport_csp.c ---- */
 #define CSP_SELF "default-src 'self'; base-uri 'none'; object-src 'none'; form-action 'self'"
-/* Choose the policy for serving `file`. Returns whether the policy depends on the settings. */
+/* Choose the Content Security Policy for `file`. Returns whether it depends on the settings. */
 bool csp_choose(struct conn *conn, const struct webfile *file);
 
 /* ---- transport_stream.c ---- */
@@ -102,7 +105,8 @@ MUST_CHECK int stream_flush(struct conn *conn);
 /* Handle a writable or closed socket. This may free conn. */
 void stream_polled(struct conn *conn, int events);
 bool stream_backlog(const struct conn *conn);
-/* Build a stream's final event, which replaces a close frame. The caller owns one reference. */
+/* Build an event stream's last event, the equivalent of a WebSocket close frame. The caller owns
+ * one reference. */
 struct message *stream_close(enum close_code code, const char *reason);
 
 #endif /* CHATD_NET_HTTP_IMPL_H_ */

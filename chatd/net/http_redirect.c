@@ -11,7 +11,7 @@
 #include "raft/program/start.h"
 
 enum {
-    PER_ADDRESS_MAX = 32,       /* Concurrent connections. */
+    PER_ADDRESS_MAX = 32,       /* The limit on concurrent connections from one IP address. */
     CHALLENGE_BYTES_MAX = 1024, /* A challenge response is about 90 bytes. */
     HOST_BYTES_MAX = 255,
     LOCATION_BYTES = 4096,
@@ -19,7 +19,7 @@ enum {
 
 struct plain {
     struct MHD_Daemon *daemon;
-    char *acme; /* Owned; NULL: no challenges. */
+    char *acme; /* The ACME webroot (owned), or NULL to serve no challenges. */
     uint16_t tls_port;
 };
 
@@ -68,7 +68,8 @@ static int host_bytes(const char *host)
     size_t bytes = strspn(host, LETTERS "-._:[]");
     const char *port = strrchr(host, ':');
     if (host[bytes] != '\0' || bytes > HOST_BYTES_MAX) return 0;
-    bool numbered = port != NULL && strchr(port, ']') == NULL; /* [::1] has no port. */
+    /* A colon inside brackets, as in [::1], does not start a port. */
+    bool numbered = port != NULL && strchr(port, ']') == NULL;
     return numbered ? (int)(port - host) : (int)bytes;
 }
 

@@ -10,7 +10,7 @@
 
 struct https {
     pthread_mutex_t mutex;
-    SSL_CTX *context; /* Guarded by mutex; NULL: no certificate. */
+    SSL_CTX *context; /* Guarded by `mutex`. NULL until a certificate is loaded. */
 };
 
 struct https *https_create(void)
@@ -56,15 +56,15 @@ static const char *judge(const X509 *x509, int64_t now_ms, char date[CERT_DATE_B
 
 /* ---- the connections ---- */
 
-/* Create a TLS server context. Each client gets one session ticket, so that mass reconnects need no
- * signatures. */
+/* Create a TLS server context. Each client gets one session ticket, so that when many clients
+ * reconnect at once, they can resume their sessions without an expensive signature. */
 static SSL_CTX *context_new(void)
 {
     SSL_CTX *context = SSL_CTX_new(TLS_server_method());
     CHECK(context != NULL);
     CHECK(SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION) == 1);
     CHECK(SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20") == 1);
-    /* All clients support one of these. P-384 and P-521 would cost 20 times as much. */
+    /* All clients support one of these curves. P-384 and P-521 would take 20 times the CPU. */
     CHECK(SSL_CTX_set1_groups_list(context, "X25519:P-256") == 1);
     /* Messages are self-delimiting, so a client may close without close_notify. */
     SSL_CTX_set_options(

@@ -15,7 +15,9 @@ enum {
 };
 
 struct oauth_cache {
-    pthread_mutex_t mutex; /* It is held during a request, so that one request serves everyone. */
+    /* Held during a token request, so that other threads wait for its result instead of sending
+     * their own. */
+    pthread_mutex_t mutex;
     const struct oauth_client *client;
     struct buf token;
     uint64_t until_ms;
@@ -43,7 +45,7 @@ bool oauth_token_read(struct slice response, struct buf *token, uint64_t *usable
     while (*end > ' ' && *end < 0x7f)
         end++;
     bool valid = end > text && *end == '\0';
-    /* Version 1 of Microsoft's endpoint sends the number as a string. */
+    /* Version 1 of Microsoft's endpoint sends `expires_in` as a string. */
     int64_t lifetime_s =
         json_is_string(expires) ? slice_integer(json_slice(expires)) : json_integer_value(expires);
     if (lifetime_s <= 0) lifetime_s = LIFETIME_S_DEFAULT;
@@ -56,7 +58,8 @@ bool oauth_token_read(struct slice response, struct buf *token, uint64_t *usable
     return valid;
 }
 
-/* Microsoft and Google both document the client's secret as a field of the form. */
+/* Build the token request. The client secret goes in the form instead of a header, because that is
+ * what both Microsoft and Google document. */
 static void write_form(const struct oauth_client *client, struct buf *form)
 {
     bool refresh = client->refresh_token != NULL;
@@ -68,7 +71,8 @@ static void write_form(const struct oauth_client *client, struct buf *form)
     buf_u8(form, 0);
 }
 
-/* Only the error fields are quoted, because the rest of the response may contain a secret. */
+/* Describe a failed token request in `why`. Include only the error fields, because the rest of the
+ * response may contain a secret. */
 static void explain(int status, struct slice response, char why[OAUTH_WHY_BYTES])
 {
     json_t *tree = json_loadb(response.data, response.len, 0, NULL);

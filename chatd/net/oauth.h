@@ -15,8 +15,8 @@ struct oauth_client {
     char *token_url;
     char *id, *secret;
     char *scope;                        /* May be NULL. */
-    char *refresh_token;                /* NULL: use the client credentials grant. */
-    const struct outbound_proxy *proxy; /* As for fetch_open. */
+    char *refresh_token;                /* If NULL, the client credentials grant is used. */
+    const struct outbound_proxy *proxy; /* Passed to fetch_open. */
 };
 
 /* Holds the token of one client until shortly before it expires. */
@@ -24,15 +24,16 @@ struct oauth_cache;
 struct oauth_cache *oauth_cache_create(void);
 void oauth_cache_destroy(struct oauth_cache *cache);
 
-/* Get a token from the cache, or else from the provider. client is borrowed as long as the cache
- * lives. now_ms: any monotonic clock. rejected: a token that must not be returned from the cache,
- * or NULL. The caller frees the result. NULL: why has the provider's error, which may contain any
- * bytes. */
+/* Return an access token from the cache, or else request one from the provider. The caller frees
+ * the result. `client` must outlive the cache, and `now_ms` may come from any monotonic clock. If
+ * `rejected` is not NULL and equals the cached token, a new token is requested. On failure, returns
+ * NULL and writes the provider's error to `why`, which may then contain arbitrary bytes. */
 char *oauth_token(struct oauth_cache *cache, const struct oauth_client *client, uint64_t now_ms,
                   const char *rejected, char why[OAUTH_WHY_BYTES]);
 
-/* Parse a token endpoint's successful response. This does not block. *usable_ms: for how long to
- * use the token. False: there is no token that fits into a header. */
+/* Parse a token endpoint's successful response, without blocking. Sets *usable_ms to how long the
+ * token should be used. Returns false if the token is missing, or has characters that are not safe
+ * in an HTTP header. */
 MUST_CHECK bool oauth_token_read(struct slice response, struct buf *token, uint64_t *usable_ms);
 
 #endif /* CHATD_NET_OAUTH_H_ */

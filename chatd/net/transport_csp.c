@@ -1,16 +1,17 @@
 /* chatd/net/transport_csp.c -- see transport_csp.h.
  *
- * A page may run only this origin's scripts. If it may hold encryption keys, it can connect only to
- * the other front-ends and the bucket. Only the encryption library's workers, which have policies
- * of their own, may compile WebAssembly. The directives that do not depend on the settings are in
- * chatd/web/page.html, so that they also hold when another server serves the client. */
+ * A page may run only this origin's scripts. A page that might hold end-to-end encryption keys can
+ * connect only to the front-ends and the S3 bucket. Only the encryption library's web workers,
+ * which have their own policy, may compile WebAssembly. The directives that do not depend on the
+ * settings are in chatd/web/page.html, so that they also apply when another server hosts the
+ * client. */
 #include "chatd/net/transport_csp.h"
 
 #include "chatd/net/http_impl.h"
 #include "log/base/bytes.h"
 
-/* The policy of version 0.2. It also applies to a web folder without the encryption library, which
- * is an older client or the operator's own. */
+/* The permissive policy from version 0.2. It is used for CSP_ANY_HOST, and if the web folder lacks
+ * the encryption library, which means that it holds an older or a custom client. */
 static const char ANY_HOST[] =
     "default-src 'self'; connect-src 'self' ws: wss: http: https:; "
     "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:";
@@ -18,8 +19,8 @@ static const char ANY_HOST[] =
 static const char LIBRARY[] =
     "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; connect-src 'self'";
 
-/* Append a space and the origin of url. A policy cannot name some hosts, such as IPv6 addresses,
- * so for those it allows the whole scheme. */
+/* Append a space and the origin of `url`. CSP syntax cannot express some hosts, such as IPv6
+ * addresses. For those, append only the scheme, which allows any host. */
 static void put_source(const char *url, struct buf *out)
 {
     static const char NAMED[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:";
@@ -41,7 +42,8 @@ void transport_csp_allow(struct transport *t, const char *const *fronts, size_t 
     for (size_t i = 0; i < fronts_count; i++)
         put_source(fronts[i], out);
     if (bucket != NULL) put_source(bucket, out);
-    /* A profile photo may have any https URL. Previews are data, and decrypted files are blobs. */
+    /* Profile photos may have any https URL. Previews use `data:` URLs, and decrypted files use
+     * `blob:` URLs. */
     buf_str(out, "; img-src 'self' https: data: blob:");
     if (bucket != NULL) put_source(bucket, out);
     buf_str(out, "; media-src 'self' blob:");

@@ -1,7 +1,9 @@
-/* chatd/net/transport_forwarded.c -- the address and the scheme of a client behind reverse proxies.
+/* chatd/net/transport_forwarded.c -- determines a client's address and scheme behind reverse
+ * proxies.
  *
- * Each proxy appends to X-Forwarded-For the address that it was reached from. So the client is the
- * last address in that list that is not a trusted proxy. Anybody may have written those before it.
+ * Each proxy appends its peer's address to X-Forwarded-For. The client is therefore the last
+ * address in the list that is not a trusted proxy. Earlier addresses are ignored, because the
+ * client can forge them.
  * Tests: transport_api_test. */
 #include "chatd/net/http_impl.h"
 #include "chatd/net/sock.h"
@@ -13,8 +15,8 @@ int transport_proxy_parse(const char *text, struct network *out)
 {
     static const uint8_t ZEROES[8] = {0};
     if (network_parse(text, out) != 0) return -1;
-    /* An IPv6 host may send from any address of its /64. IPv4 addresses and ::1 begin with zeroes.
-     */
+    /* Treat a single IPv6 address as its /64, because a host may send from any address in that
+     * range. IPv4 addresses and ::1, whose first 64 bits are zero, must match exactly. */
     if (strchr(text, '/') == NULL && memcmp(out->address, ZEROES, sizeof(ZEROES)) != 0)
         out->bits = 64;
     return 0;
@@ -40,7 +42,7 @@ static uint64_t client_of(const struct conn *conn, const struct http_head *head)
     return client;
 }
 
-/* Whether the origins include the one with this scheme and host. They have no default ports. */
+/* Whether a configured origin has this scheme and host. Configured origins omit default ports. */
 static bool has_origin(const struct transport *t, const char *scheme, struct slice host)
 {
     for (size_t i = 0; i < t->origins.count; i++)

@@ -1,9 +1,12 @@
 /* chatd/net/transport_link.c -- polls, reads and writes a client's socket, with or without TLS.
  *
- * After link_open and any TLS handshake (transport_tls.c), link_wait selects the events that the
- * connection needs, and they go to http_polled. A WebSocket has no link.
- * TLS decrypts whole records, so input may be buffered while the socket is not readable. The loop
- * cannot see that, so we then also poll for writability, which fires immediately. */
+ * After link_open and any TLS handshake (transport_tls.c), link_wait selects the poll events to
+ * wait for, and http_polled handles them. A connection that is upgraded to a WebSocket gives up its
+ * `struct link`.
+ *
+ * TLS decrypts whole records, so OpenSSL may have buffered input while the socket is not readable.
+ * The event loop cannot see that input, so in that case we also poll for writability, just to get
+ * an immediate callback. */
 #include <errno.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -144,7 +147,7 @@ ssize_t link_write(struct conn *conn, const struct iovec *parts, size_t count)
     return sent == 0 ? LINK_DEAD : sent;
 }
 
-/* ---- begin and end ---- */
+/* ---- opening and closing ---- */
 
 bool link_open(struct conn *conn, int fd)
 {

@@ -36,7 +36,7 @@ void request_receive(struct request *request, bool on)
     if (http == NULL) return;
     moved(request->conn);
     on = on && body_pending(http);
-    /* A failed write is ignored here. The problem shows when the body is read. */
+    /* Ignore a failed write, because reading the body will detect a broken connection. */
     if (on && http->expects) (void)!link_write(request->conn, &go_on, 1);
     if (on) http->expects = false;
     link_wait(request->conn, on ? UV_READABLE : 0);
@@ -65,7 +65,7 @@ ssize_t body_read(struct conn *conn, uint8_t *to, size_t room)
     return got == 0 ? BODY_CUT : got;
 }
 
-/* Send a 400, and report the client as gone to the handler. */
+/* Send a 400, and call the handler's `gone` callback as if the client had disconnected. */
 static void refuse_malformed(struct conn *conn)
 {
     struct request *request = conn->http->request;
@@ -122,7 +122,8 @@ static ssize_t write_piece(struct conn *conn)
     return 0;
 }
 
-/* A dead socket is detected when the write is retried in a later loop iteration. */
+/* A write error is treated like a full socket here. pieces_polled retries the write in a later loop
+ * iteration, and closes the connection then. */
 bool request_put(struct request *request, struct slice bytes)
 {
     struct http *http = http_of(request);

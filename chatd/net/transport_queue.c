@@ -1,12 +1,12 @@
 /* chatd/net/transport_queue.c -- outgoing messages, framed once for all recipients, and each
  * socket's send queue.
  *
- * Invariant: queue_bytes is the sum over all queues. */
+ * Invariant: the transport's conns.queue_bytes is the total size of all send queues. */
 #include <stdlib.h>
 
 #include "chatd/net/transport_impl.h"
 
-enum { OPCODE_TEXT = 0x81 }; /* With FIN. */
+enum { OPCODE_TEXT = 0x81 }; /* The WebSocket text opcode, with the FIN bit set. */
 
 /* ---- messages ---- */
 

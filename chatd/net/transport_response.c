@@ -14,8 +14,9 @@ enum {
     RETRY_MS = 5000, /* The default for Retry-After. */
 };
 
-/* The default Cache-Control value, so that a new route cannot leak through a CDN. `no-cache` would
- * let the CDN store the response, and some CDNs obey only `private`. */
+/* The default Cache-Control value. It forbids caching, so that a newly added route cannot leak
+ * private data through a CDN. `no-cache` would still let a CDN store the response, and some CDNs
+ * obey only `private`. */
 static const char CACHE_NONE[] = "private, no-store";
 
 struct status {

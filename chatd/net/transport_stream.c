@@ -46,7 +46,8 @@ static void begin(struct conn *conn)
     buf_put(&http->head, reply.body.data, reply.body.len);
 }
 
-/* Move queued messages to the output buffer. After the last one, append the event id. */
+/* Move queued messages to the output buffer. Once the queue is empty, append the event id from
+ * which the client can resume. */
 static void gather(struct conn *conn)
 {
     struct transport *t = conn->t;

@@ -13,8 +13,11 @@
 #include "chatd/net/http_impl.h"
 
 enum {
-    STEPS_PER_TURN = 8, /* Handshake steps per loop iteration: 1 to 5 ms, by key type. */
-    LINE_LONG = 256,    /* The queue length that pauses accepting: 100 ms of work. */
+    /* Handshake steps per loop iteration. Together they take 1 to 5 ms, depending on the key
+     * type. */
+    STEPS_PER_TURN = 8,
+    /* Stop accepting connections at this queue length, which is about 100 ms of work. */
+    LINE_LONG = 256,
     TLS_HANDSHAKE = 22, /* The first byte that a TLS client sends. */
 };
 

@@ -6,7 +6,7 @@
  * library only writes them and buffers what the socket does not accept. Its I/O goes through
  * transport_ws_io.c, so it is unaware of TLS.
  *
- * Problems in version 4.1.6 (Debian 12), and our workarounds:
+ * Problems in version 4.1.6 (Debian 12), and our workarounds. The tests cite the L numbers.
  *   L1-L5, L19, L20  Some HTTP headers make it hang, abort or silently close the socket, so it
  *             gets only our generated handshake, never the client's.
  *   L2        Its permessage-deflate aborts the process, so we use our own (compress.h).
@@ -20,6 +20,7 @@
  *   L14       Its receive flow control may spin over TLS, so we handle TLS ourselves.
  *   L15, L16  Only an asynchronous kill is reliable, and a socket may close before it opens.
  *   L17       It does not report empty pongs, so our pings have a payload.
+ *   L18       Its HTTP timeouts cut off slow downloads, so we serve HTTP ourselves.
  *   L23       It logs every bad client, so we disable its log after startup.
  *   (none)    It accepts unmasked frames, so we check the first frame ourselves.
  * Version 4.3 (Debian 13) needs the same workarounds, and one more: see context_create. */
@@ -31,15 +32,16 @@
 
 enum {
     RX_BUFFER_BYTES = 256, /* Allocated for every client. Longer input arrives in pieces. */
-    READS_MAX = 16,        /* Extra reads per socket and loop iteration. */
-    READERS_MAX = 64,      /* Sockets that get extra reads per iteration. */
+    /* The most extra reads from one socket per loop iteration (websockets_read_on). */
+    READS_MAX = 16,
+    READERS_MAX = 64, /* The most sockets that get those extra reads per iteration. */
     /* Stop reading a socket for this loop iteration after decompressing this many bytes. */
     INFLATED_BYTES_MAX = 16 * 1024,
     HANDSHAKE_BYTES = 512, /* Our generated handshake is about 300 bytes. */
 };
 
 struct websocket {
-    struct lws *wsi; /* Borrowed. NULL once the library has released it. */
+    struct lws *wsi; /* Borrowed. NULL once libwebsockets has released it. */
     struct ws_io io;
     bool wants_write; /* A writable callback has been requested. */
     bool paused;      /* Reading is paused. */
@@ -47,7 +49,7 @@ struct websocket {
     bool within;      /* The last read ended within a message. */
 };
 
-/* ---- the library's callbacks ---- */
+/* ---- libwebsockets callbacks ---- */
 
 /* Link the library's newly created `wsi` to the connection that is being adopted. */
 static void adopted(struct lws *wsi)
@@ -75,7 +77,7 @@ static int http_callback(struct lws *wsi, enum lws_callback_reasons reason, void
     (void)len;
     if (reason == LWS_CALLBACK_SERVER_NEW_CLIENT_INSTANTIATED) adopted(wsi);
     struct conn *conn = lws_get_opaque_user_data(wsi);
-    /* WSI_DESTROY is a socket's last callback under either protocol. */
+    /* WSI_DESTROY is a socket's last callback, whether or not it was upgraded. */
     if (conn != NULL && (reason == LWS_CALLBACK_CLOSED_HTTP || reason == LWS_CALLBACK_WSI_DESTROY))
         ended(conn);
     return 0;
@@ -84,7 +86,9 @@ static int http_callback(struct lws *wsi, enum lws_callback_reasons reason, void
 static void established(struct conn *conn)
 {
     struct ws_io *io = &conn->websocket->io;
-    CHECK(io->written); /* A library that bypasses our send() would bypass TLS. */
+    /* Verify that the handshake response went through our send() in transport_ws_io.c. If
+     * libwebsockets bypassed that function, it would also bypass TLS. */
+    CHECK(io->written);
     if (ws_io_pending(io)) ws_io_read_later(io);
     conn_opened(conn);
 }
@@ -121,7 +125,7 @@ static int ws_callback(struct lws *wsi, enum lws_callback_reasons reason, void *
 {
     struct conn *conn = lws_get_opaque_user_data(wsi);
     (void)user;
-    if (conn == NULL) return 0; /* The connection has ended, or never opened (L16). */
+    if (conn == NULL) return 0; /* The connection has ended, or closed before it opened. */
     switch (reason) {
         case LWS_CALLBACK_ESTABLISHED:
             established(conn);
@@ -165,10 +169,11 @@ static void read_on(struct conn *conn, unsigned reads)
     if (!ws_io_pending(&ws->io)) list_remove(&ws->io.unread);
 }
 
-/* The library reads only RX_BUFFER_BYTES per socket and loop iteration, which would prevent
- * batching of pipelined requests and of their events. So the first READERS_MAX sockets get extra
- * reads. The others wait for the next poll, unless TLS has already buffered their input. Only a
- * successful read queues a socket again, so this cannot spin. */
+/* libwebsockets reads only RX_BUFFER_BYTES per socket in each loop iteration, which would prevent
+ * batching of pipelined requests and of their events. This function therefore gives extra reads to
+ * the first READERS_MAX sockets that have unread input. The others wait for the next poll, unless
+ * OpenSSL has already buffered their input. Only a successful read queues a socket again, so this
+ * cannot spin. */
 void websockets_read_on(struct transport *t)
 {
     struct list unread;
@@ -187,7 +192,8 @@ void websockets_read_on(struct transport *t)
 
 /* ---- output ---- */
 
-/* Call this only for a full socket: the writable callback costs four epoll_ctl calls (L12). */
+/* Request a writable callback. Do this only for a full socket, because it costs four epoll_ctl
+ * calls. */
 static void want_write(struct websocket *ws)
 {
     ws->wants_write = true;
@@ -212,8 +218,8 @@ static struct slice gather(const struct conn *conn)
     return (struct slice){out, bytes};
 }
 
-/* Pause or resume reading. Never call this while the library is delivering a frame, because the
- * library would hold its remaining input until some later event (L22). */
+/* Pause or resume reading. Never call this while libwebsockets is delivering a frame, because the
+ * rest of its buffered input would then stall until some later event. */
 static void flow_control(struct conn *conn)
 {
     struct websocket *ws = conn->websocket;
@@ -266,8 +272,9 @@ int websocket_fd(const struct conn *conn)
     "Sec-WebSocket-Extensions: permessage-deflate; server_no_context_takeover; " \
     "client_no_context_takeover\r\n"
 
-/* This extension does nothing (L2). With it, the library repeats DEFLATE_OFFER in its response, and
- * passes compressed frames on instead of rejecting their RSV1 bit. */
+/* A stub extension, because we compress messages ourselves. Registering it makes libwebsockets echo
+ * DEFLATE_OFFER in its response, and pass compressed frames to us instead of rejecting their RSV1
+ * bit. */
 static int extension_callback(struct lws_context *context, const struct lws_extension *extension,
                               struct lws *wsi, enum lws_extension_callback_reasons reason,
                               void *user, void *in, size_t len)
@@ -289,11 +296,12 @@ static const struct lws_extension extensions[] = {
     {NULL, NULL, NULL},
 };
 
-/* ---- begin and end ---- */
+/* ---- opening and closing ---- */
 
-/* The library parses the handshake and calls conn_opened before this returns. It never sees the
- * client's real request, because it mistakes unknown headers for prefixes of known ones, and
- * silently closes the socket in many cases (L3, L4, L5, L20). */
+/* Hand the socket to libwebsockets with a handshake that we generate. The library parses it and
+ * triggers conn_opened before this returns. The client's real request is never passed on, because
+ * the library mistakes unknown headers for prefixes of known ones, and silently closes the socket
+ * in many cases. */
 void websocket_open(struct conn *conn, struct slice key)
 {
     struct transport *t = conn->t;
@@ -314,8 +322,9 @@ void websocket_open(struct conn *conn, struct slice key)
     }
 }
 
-/* Make the library release the socket later. Only ASYNC is reliable; it skips the flush and the
- * close frame (L15). The library arms timers only during its own events, so wake it (L7). */
+/* Make libwebsockets release the socket later. Only LWS_TO_KILL_ASYNC is reliable; it skips the
+ * flush and the close frame. The library arms timers only during its own events, so wake it with
+ * lws_cancel_service. */
 static void let_go(struct lws *wsi)
 {
     lws_set_opaque_user_data(wsi, NULL);
@@ -337,20 +346,20 @@ void websocket_close(struct conn *conn)
     free(ws);
 }
 
-/* tx_packet_size is 1 MiB, because a smaller size makes the library split and copy every write
- * (L13). The one byte of user data is needed for the library to report DROP_PROTOCOL. */
+/* tx_packet_size is 1 MiB, because libwebsockets splits and copies any write that is larger. The
+ * one byte of user data is needed for the library to report DROP_PROTOCOL. */
 static const struct lws_protocols protocols[] = {
     {"-", http_callback, 0, 0, 0, NULL, 1 << 20},
     {"parley.v1", ws_callback, 1, RX_BUFFER_BYTES, 0, NULL, 1 << 20},
     {NULL, NULL, 0, 0, 0, NULL, 0},
 };
 
-/* Create the library's context. Errors are logged only during startup, because later the library
- * would write a line for every bad request (L23).
+/* Create the libwebsockets context. Errors are logged only during startup, because later the
+ * library would write a line for every bad request.
  *
- * Version 4.3 counts each socket in a log context, without a lock. By default, all threads share
- * one log context, so updates get lost until an assertion aborts the process. Each transport needs
- * its own. */
+ * Each transport needs its own log context. Version 4.3 counts sockets in the log context without a
+ * lock, and by default all threads share one. Updates would then get lost until an assertion
+ * aborted the process. */
 static void context_create(struct transport *t, struct lws_context_creation_info *info)
 {
 #if LWS_LIBRARY_VERSION_NUMBER >= 4003000
@@ -367,16 +376,18 @@ static void context_create(struct transport *t, struct lws_context_creation_info
 
 int websockets_open(struct transport *t)
 {
-    /* Disable validity checks. The default checks keep a sorted list of all sockets (L8). */
+    /* Disable the library's keepalive ("validity") checks. They keep a sorted list of all sockets,
+     * which makes each handshake O(n). */
     static const lws_retry_bo_t no_validity = {.secs_since_valid_ping = 0};
     void *loops[1] = {t->loop};
     struct lws_context_creation_info info = {
         .options = LWS_SERVER_OPTION_LIBUV | LWS_SERVER_OPTION_DISABLE_IPV6 |
                    LWS_SERVER_OPTION_UV_NO_SIGSEGV_SIGFPE_SPIN,
-        .port = CONTEXT_PORT_NO_LISTEN_SERVER, /* We use our own listener (L9, L10). */
+        .port = CONTEXT_PORT_NO_LISTEN_SERVER, /* We use our own listener. */
         .foreign_loops = loops,
         .protocols = protocols,
-        .pcontext = &t->ws.context, /* The library sets it to NULL when it is freed. */
+        /* The library sets t->ws.context to NULL when it frees the context. */
+        .pcontext = &t->ws.context,
         .user = t,
         .gid = (__typeof__(info.gid))-1, /* gid and uid are signed in 4.1, unsigned in 4.3. */
         .uid = (__typeof__(info.uid))-1,
@@ -385,7 +396,7 @@ int websockets_open(struct transport *t)
         .retry_and_idle_policy = &no_validity,
         .pt_serv_buf_size = 16384,
         .max_http_header_data = HANDSHAKE_BYTES,
-        .fd_limit_per_thread = 0, /* L11. */
+        .fd_limit_per_thread = 0, /* A limit would cause a linear search on every event. */
     };
     list_init(&t->ws.unread);
     context_create(t, &info);
@@ -402,6 +413,8 @@ void websockets_close(struct transport *t)
 
 void websockets_free(struct transport *t)
 {
-    if (t->ws.context != NULL) lws_context_destroy(t->ws.context); /* The second call frees it. */
+    /* On an external event loop, the context is freed only by a second lws_context_destroy. The
+     * first is in websockets_close. */
+    if (t->ws.context != NULL) lws_context_destroy(t->ws.context);
     CHECK(t->ws.context == NULL);
 }

@@ -1,13 +1,14 @@
-/* chatd/net/transport_ws_io.c -- the reads and writes of libwebsockets, with our TLS underneath.
+/* chatd/net/transport_ws_io.c -- intercepts the socket I/O of libwebsockets, to run it over our
+ * TLS.
  *
  * A client's TLS session begins before we know that it wants a WebSocket. The library can neither
- * adopt a session nor take I/O callbacks, and relaying through a socket pair would cost two more
- * descriptors per client. So the library gets the client's own socket, as a plain one, and this
- * file defines the recv() and send() that it calls. The linker prefers them to those of libc in the
- * whole process. They behave like those of libc, except on the calling thread's WebSockets.
+ * adopt a TLS session nor take I/O callbacks, and relaying through a socket pair would cost two
+ * more descriptors per client. So the library gets the client's socket as if it were unencrypted,
+ * and this file defines the recv() and send() that it calls. They override libc's functions in the
+ * whole process, but behave differently only for the calling thread's WebSockets.
  *
- * Invariant: the library never writes plaintext to a TLS client. A socket leaves the table only
- * when the library is done with it, or after ws_io_shutdown. */
+ * Invariant: the library never writes plaintext to a TLS client. A socket is removed from the
+ * `sockets` table only when the library is done with it, or after ws_io_shutdown. */
 #include <errno.h>
 #include <openssl/ssl.h>
 #include <stdlib.h>
@@ -16,11 +17,12 @@
 #include "chatd/net/transport_impl.h"
 
 enum {
-    MASKED = 0x80,                /* In the second byte of a frame. */
-    TLS_BUFFER_BYTES = 17 * 1024, /* OpenSSL holds one for each unfinished record. */
+    MASKED = 0x80,                /* The MASK bit, in the second byte of a frame. */
+    TLS_BUFFER_BYTES = 17 * 1024, /* The size of OpenSSL's buffer for an unfinished record. */
 };
 
-/* This is not part of a transport, because recv() and send() get only a descriptor. */
+/* This thread's WebSockets, indexed by descriptor. The table cannot be part of `struct transport`,
+ * because recv() and send() get only a descriptor. */
 static _Thread_local struct {
     struct ws_io **by_fd;
     size_t slots, count;
@@ -48,8 +50,9 @@ static ssize_t leave_tls(struct ws_io *io, ssize_t result)
     return -1;
 }
 
-/* A client masks all its frames or none, and one that does not must be closed (RFC 6455, section
- * 5.1). The library accepts both kinds. */
+/* Close the connection if the client's first frame is not masked. RFC 6455, section 5.1 requires
+ * that, but libwebsockets does not check it. One frame is enough, because a client masks either all
+ * of its frames or none. */
 static void check_first_frame(struct ws_io *io, const uint8_t *bytes, size_t count)
 {
     for (size_t i = 0; i < count && io->head_bytes < 2; i++)
@@ -76,7 +79,8 @@ ssize_t recv(int fd, void *buf, size_t n, int flags)
     return got;
 }
 
-/* The library offers the unsent bytes again before any others, as OpenSSL requires. */
+/* OpenSSL requires that a partial write is retried with the same bytes. That holds here, because
+ * libwebsockets always sends its unsent bytes first. */
 ssize_t send(int fd, const void *buf, size_t n, int flags)
 {
     struct ws_io *io = find(fd);

@@ -51,8 +51,8 @@ static struct slice id_of(const struct notice *notice, char out[UUID_BYTES + 1])
     return slice_str(out);
 }
 
-/* Write the alert. The loc-key is readable text, because apps without a translation show the
- * key. */
+/* Write the alert. The `loc-key` is plain English, because an app that has no translation for it
+ * shows the key itself. */
 static void alert_write(const struct news *news, struct buf *out)
 {
     out_key(out, "alert");
@@ -69,8 +69,8 @@ static void alert_write(const struct news *news, struct buf *out)
     out_key_string(out, "thread-id", news_chat(news));
 }
 
-/* Write the APNs payload. A withdrawal is silent: it sets the badge and wakes the app, which
- * removes its notifications. */
+/* Write the APNs payload. A withdrawal, which is sent once the user has read the chat, is silent.
+ * It updates the badge and wakes the mobile app, which removes the chat's notifications. */
 static void body_write(const struct notice *notice, struct buf *out)
 {
     const struct news *news = notice->news;
@@ -120,7 +120,7 @@ enum notification_result apns_end(int status, struct slice answer)
     const json_t *reason = json_object_get(tree, "reason");
     enum notification_result end = NOTICE_REQUEST;
     if (json_is_text(reason, "BadDeviceToken")) end = NOTICE_GONE;
-    /* A connection error, so retry. */
+    /* IdleTimeout is a problem with the connection and not the request, so retry. */
     if (json_is_text(reason, "IdleTimeout")) end = NOTICE_SERVER;
     json_decref(tree);
     return end;

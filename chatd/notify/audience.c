@@ -16,10 +16,11 @@ struct audience {
     UT_hash_handle hh;
     struct audiences *all;
     struct client_query query;
-    struct buf members;     /* Per member: a slice with the id, and a varint with the join's seq. */
+    /* Each member's id (a slice), and the seq at which they joined (a varint). */
+    struct buf members;
     struct buf subscribers; /* The members who are subscribers, encoded like `members`. */
     size_t subscribers_count;
-    uint64_t additions; /* subscribers->additions when `subscribers` was built. */
+    uint64_t additions; /* The value of all->subscribers->additions when `subscribers` was built. */
     struct buf title;
     bool group_dm;
     bool stale; /* The group changed while it was being read. */
@@ -44,8 +45,8 @@ static void audience_free(struct audience *audience)
     free(audience);
 }
 
-/* Filter the members down to subscribers. This takes a few ns per member, and is repeated only
- * after a user has subscribed. */
+/* Rebuild the list of members who subscribe to notifications, if any user has subscribed since it
+ * was last built. This takes a few ns per member. */
 static void pick_subscribers(struct audience *audience)
 {
     const struct subscribers *subscribers = audience->all->subscribers;
@@ -151,7 +152,8 @@ static void members_read(struct client_query *query, int err)
         read_page(audience, CHAT_TITLE, (struct slice){0}, title_read);
 }
 
-/* Answer for a direct chat without a read, since its id lists both members in sorted order. */
+/* Complete the lookup for a direct chat. No read is needed, because the chat's id lists both
+ * members in sorted order. */
 static void answer_direct(const struct audiences *all, const struct slice pair[2],
                           struct audience_ask *ask)
 {

@@ -1,10 +1,10 @@
-/* chatd/notify/audience.h -- a cache of which members of a group have asked for notifications.
+/* chatd/notify/audience.h -- a cache of which members of a group subscribe to notifications.
  *
- * The members are read when a message is sent, and kept until they change or are evicted. So a
- * message costs the same in a group of thousands as in a small one, except for the notifications
- * themselves.
- * Borrows: subscribers and client. Thread: the worker's.
- * Bounds: AUDIENCES_BYTES_MAX for all groups, plus one group. */
+ * A group's members are read when a message is sent there, and cached until they change or the
+ * group is evicted. A message therefore costs the same in a group of thousands as in a small one,
+ * except for the notifications themselves.
+ * Borrows: `subscribers` and `client`. Thread: the worker's.
+ * Bounds: AUDIENCES_BYTES_MAX in total, which may be exceeded by the size of one group. */
 #ifndef CHATD_NOTIFY_AUDIENCE_H_
 #define CHATD_NOTIFY_AUDIENCE_H_
 
@@ -15,7 +15,7 @@ enum { AUDIENCES_BYTES_MAX = 32 * 1024 * 1024 };
 struct audiences {
     struct subscribers *subscribers;
     struct client *client;
-    struct audience *by_chat; /* The least recently used is first. */
+    struct audience *by_chat; /* A hash table, ordered with the least recently used group first. */
     size_t bytes;
 };
 
@@ -32,7 +32,7 @@ struct audience_ask {
     struct audience_ask *next; /* Private. */
 };
 void audience_ask(struct audiences *all, struct slice chat, struct audience_ask *ask);
-/* Whether a message from `sender` certainly has nobody to notify, judging only by cached data. */
+/* Whether the cached data proves that a message from `sender` has nobody to notify. */
 bool audience_is_empty(struct audiences *all, struct slice chat, struct slice sender);
 /* Invalidate a cached group, because its members or title may have changed. */
 void audience_changed(struct audiences *all, struct slice chat);

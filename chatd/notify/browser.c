@@ -11,7 +11,8 @@ static struct slice origin_of(const char *address)
     return (struct slice){address, (size_t)(host - address) + strcspn(host, "/?#")};
 }
 
-/* RFC 8292 wants an https or mailto URL, and Apple rejects a token without one. */
+/* RFC 8292 asks for an https or mailto URL as the contact, and Apple rejects a VAPID token without
+ * one. */
 struct slice browser_contact(const struct front_config *config, struct slice site)
 {
     for (size_t i = 0; i < config->origins_count; i++)

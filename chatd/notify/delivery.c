@@ -15,19 +15,26 @@
 #include "raft/http/url.h"
 
 enum {
-    TURN_ATTEMPTS = 16, /* Attempts per turn of the loop: encrypting one takes about 0.2 ms. */
-    BACKLOG_MAX = 8,    /* Notifications per delivery. If full, the newest is replaced. */
-    TRIES_MAX = 8,      /* The last attempt comes after about 4 minutes. */
-    BACKOFF_MS = 2000,  /* The first retry delay, which doubles with each retry. */
-    BACKOFF_MS_MAX = 3600000, /* If a service asks for a longer pause, the delivery is dropped. */
+    /* Attempts to start per loop iteration. Encrypting one notification takes about 0.2 ms. */
+    TURN_ATTEMPTS = 16,
+    /* The most notifications that one delivery queues. When its backlog is full, a new notification
+     * replaces the last one. */
+    BACKLOG_MAX = 8,
+    TRIES_MAX = 8,     /* The last attempt comes after about 4 minutes. */
+    BACKOFF_MS = 2000, /* The first retry delay, which doubles with each retry. */
+    /* If a push service requests a longer delay than this, the delivery is dropped. */
+    BACKOFF_MS_MAX = 3600000,
     /* Fan-outs pause at this many deliveries, leaving room for withdrawals and for users with many
      * devices. */
     ROOM = DELIVERIES_MAX * 9 / 10,
-    /* Large chats pause at this many deliveries, below the limit for services that are down. */
+    /* Fan-outs for large chats pause at this many deliveries. This is below DELIVERIES_MAX / 2,
+     * where deliveries to a service that is down start to be dropped, so a short outage only delays
+     * them. */
     LARGE_ROOM = DELIVERIES_MAX * 4 / 10,
-    /* How long large chats wait for a provider to recover. After that they may fill up to
-     * LARGE_OUTAGE_ROOM. This exceeds the limit for services that are down, so the failed
-     * provider's notifications are dropped and the other providers are unblocked. */
+    /* How long the fan-outs of large chats stay paused at LARGE_ROOM, waiting for a provider to
+     * recover. After that, they continue up to LARGE_OUTAGE_ROOM. That is above DELIVERIES_MAX / 2,
+     * so new notifications for the failed provider are dropped, and no longer hold up the other
+     * providers. */
     OUTAGE_MS = 30000,
     LARGE_OUTAGE_ROOM = DELIVERIES_MAX * 7 / 10,
     LOG_PAUSE_MS = 60000,
@@ -48,14 +55,14 @@ struct delivery {
     uint64_t topic;
     struct deliveries *deliveries;
     struct user_share *share;
-    struct delivery *prev, *next; /* In for_token. */
+    struct delivery *prev, *next; /* Links in deliveries->for_token. */
     struct service_place place;
     enum notification_channel way;
     enum delivery_step step;
     unsigned tries; /* Attempts for the first notification in the backlog. */
     struct {
         struct news *news;
-        struct batch *batch; /* The batch that waits for this notification, or NULL. */
+        struct batch *batch; /* The feed batch that waits for this notification, or NULL. */
     } backlog[BACKLOG_MAX];
     unsigned count;
     struct env_timer pause;
@@ -82,7 +89,7 @@ static struct notices_way_stats *stats_of(const struct deliveries *deliveries,
     return &deliveries->worker->stats.notices.ways[way];
 }
 
-/* ---- the backlog ---- */
+/* ---- a delivery's backlog of notifications ---- */
 
 static void backlog_release(struct delivery *delivery, unsigned at)
 {
@@ -100,8 +107,9 @@ static void backlog_remove(struct delivery *delivery, unsigned at)
             (delivery->count - at) * sizeof(delivery->backlog[0]));
 }
 
-/* Report the newest notification to retries.h. Call this before releasing a batch, because the
- * release lets the feed advance. */
+/* Pass the newest notification to retries_note, so that it can be saved for another front-end to
+ * take over. Call this before releasing a batch, because the feed may then advance past the
+ * message. */
 static void note_latest(struct delivery *delivery, bool save)
 {
     const struct news *news = delivery->backlog[delivery->count - 1].news;
@@ -160,8 +168,8 @@ static void delivery_free(struct delivery *delivery)
 
 /* ---- after an attempt ---- */
 
-/* Drop the subscription, unless it has been renewed. If that fails, the next notification retries.
- */
+/* Delete the device's subscription, unless it has been renewed meanwhile. If the write fails, the
+ * next notification to the device triggers it again. */
 static void forget_device(const struct delivery *delivery)
 {
     const struct txn_check check = {
@@ -218,7 +226,8 @@ static void pause_for(struct delivery *delivery, uint64_t pause_ms)
     backlog_release(delivery, 0);
 }
 
-/* Retry the latest notification after a backoff of at least asked_ms. */
+/* Retry the latest notification after an exponential backoff, but no sooner than `asked_ms`, the
+ * delay that the provider requested. */
 static void back_off(struct delivery *delivery, uint64_t asked_ms)
 {
     uint64_t pause_ms = (uint64_t)BACKOFF_MS << delivery->tries;
@@ -293,7 +302,7 @@ static void provider_answered(struct outgoing_request *request)
     attempt_ended(delivery, end, asked_ms);
 }
 
-/* ---- an attempt ---- */
+/* ---- making a delivery attempt ---- */
 
 /* Build the provider's request. Returns ERR_BUSY while the FCM token is being fetched, or
  * ERR_NOT_FOUND if there is no key for the provider. */
@@ -392,8 +401,9 @@ static void permit_decided(struct permit *permit, int err)
         back_off(delivery, 0);
 }
 
-/* Start the access check for an attempt. A subscription is valid as long as the browser session
- * that created it, or as long as the tokens that were valid at its creation. */
+/* Start the access check for an attempt. A subscription that a browser session created is valid
+ * until that session ends. Any other is checked like a token that was issued when the subscription
+ * was created. */
 static void check_permit(struct delivery *delivery)
 {
     const struct news *news = delivery->backlog[0].news;
@@ -463,8 +473,9 @@ bool deliveries_have_room(const struct deliveries *deliveries, unsigned coming_c
     return !large || count < LARGE_ROOM || now_of(deliveries) - deliveries->roomy_ms >= OUTAGE_MS;
 }
 
-/* Hash the device and the chat into a topic. The browser's secret is included so that the push
- * service cannot guess the chat. */
+/* Hash the device and the chat into a topic, the key under which a new notification replaces an
+ * older one. The hash includes the browser's secret, so that the push service cannot guess the
+ * chat. */
 static uint64_t topic_of(const struct addressee *device, const struct subscription *to,
                          const struct news *news)
 {
@@ -525,8 +536,8 @@ static void inherit_backoff(struct delivery *delivery, const struct retry *saved
     pause_begin(delivery, wait_ms < BACKOFF_MS_MAX ? (uint64_t)wait_ms : BACKOFF_MS_MAX);
 }
 
-/* Whether the saved notification supersedes `news`. The feed may repeat messages after a
- * takeover. */
+/* Whether the saved notification supersedes `news`. This can happen because the feed may repeat
+ * messages after one front-end takes over from another. */
 static bool is_outdated(const struct news *news, const struct retry *saved)
 {
     return news->seq < saved->seq ||

@@ -1,18 +1,19 @@
-/* chatd/notify/delivery.h -- notifications on their way to providers: Web Push services, APNs, FCM.
+/* chatd/notify/delivery.h -- sends notifications to providers: Web Push services, APNs and FCM.
  *
  * A delivery carries the notifications of one chat to one device, in order and one at a time.
  *
  *     QUEUED --its turn--> SENDING --accepted or refused--> the next notification, or the end
- *        ^      `-> TOKEN ----^ |                           (TOKEN: FCM's is being fetched)
+ *        ^      `-> TOKEN ----^ |                           (TOKEN: waiting for an FCM token)
  *        `------- PAUSED <------' busy or unreachable: exponential backoff
  *
- * Every attempt begins with a permit (chatd/live/permit.h) for the device and the message, so a
- * retry never reaches someone who lost access meanwhile, and never carries a deleted message. A
+ * Every attempt begins with an access check (chatd/live/permit.h) for the device and the message,
+ * so a retry never reaches someone who has lost access, and never carries a deleted message. A
  * device needs only the latest notification of a chat, so a new notification replaces a paused one,
- * both here and at the provider (see `topic` in struct notice). The latest notification is reported
- * to retries.h, which saves it if delivery is slow. Thread: the worker's.
- * Bounds: DELIVERIES_MAX, half of that for services that are down, and DELIVERIES_USER_MAX for one
- *         user. Further ones are dropped, and counted. */
+ * both here and at the provider (see `topic` in struct notice). If delivery is slow, the latest
+ * notification is saved, so that another front-end can take it over (retries.h).
+ * Thread: the worker's.
+ * Bounds: DELIVERIES_MAX deliveries, half of that for services that are down, and
+ *         DELIVERIES_USER_MAX for one user. Any more are dropped and counted. */
 #ifndef CHATD_NOTIFY_DELIVERY_H_
 #define CHATD_NOTIFY_DELIVERY_H_
 
@@ -38,7 +39,7 @@ struct deliveries {
     const struct subscribers *subscribers;
     struct retries *retries;
     struct delivery *by_topic;
-    struct user_share *shares; /* By user. */
+    struct user_share *shares; /* Each user's usage of the limits, keyed by user id. */
     struct services services;
     struct apns apns;
     struct fcm_access fcm;
@@ -51,23 +52,25 @@ struct deliveries {
 
 void deliveries_open(struct deliveries *deliveries, struct worker *worker,
                      const struct subscribers *subscribers, struct retries *retries);
-void deliveries_stop(
-    struct deliveries *deliveries); /* Stops new requests. Call before outgoing_destroy. */
+/* Stop making new requests. Call this before outgoing_destroy. */
+void deliveries_stop(struct deliveries *deliveries);
 void deliveries_close(struct deliveries *deliveries); /* Call after outgoing_destroy. */
 
-/* Whether a fan-out may go on, given that coming_count more deliveries are about to start. A large
- * chat's fan-out stops earlier, which leaves room for other chats. */
+/* Whether there is capacity for a fan-out to continue, given that `coming_count` more deliveries
+ * are about to start. The limit is lower for a `large` chat, to leave capacity for other chats. */
 bool deliveries_have_room(const struct deliveries *deliveries, unsigned coming_count, bool large);
 
 /* The device to notify. delivery_send copies the slices. */
 struct addressee {
     struct slice user, device;
-    struct unread *unread; /* Retained, so that the badge is current at each attempt. */
-    struct slice value;    /* The encoded subscription, already validated. */
-    uint64_t version;      /* The subscription's version, for dropping it if the device is gone. */
+    /* The delivery keeps a reference to this, so that each attempt has the current badge count. */
+    struct unread *unread;
+    struct slice value; /* The encoded subscription, already validated. */
+    uint64_t version;   /* The subscription's version, for dropping it if the device is gone. */
 };
-/* Notify the device. news->batch stays open until the provider's first answer, unless the provider
- * is down. */
+/* Queue a notification for the device. The delivery holds a reference to news->batch, which keeps
+ * the feed from advancing, until the provider first responds. It takes none if the provider is
+ * down. */
 void delivery_send(struct deliveries *deliveries, const struct addressee *to, struct news *news);
 /* End a delivery that another front-end has taken over, unless an attempt is in progress. */
 void delivery_abandon(struct deliveries *deliveries, uint64_t topic);

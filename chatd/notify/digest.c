@@ -1,7 +1,7 @@
 /* chatd/notify/digest.c -- see digest.h.
  *
- * Invariant: every user in the queue has a timer, is parked, or has a task, which ends by
- * setting the timer. */
+ * Invariant: every user in the queue has a timer running, is parked (set aside because other
+ * front-ends are responsible), or has a running task, which restarts the timer when it ends. */
 #include "chatd/notify/digest.h"
 
 #include "chatd/accounts/email.h"
@@ -14,12 +14,16 @@
 
 enum {
     TRIES_MAX = 6,
-    CHATS_MAX = 20,       /* Chats shown with an excerpt. Further chats are only counted. */
-    CLAIM_MS = 5 * 60000, /* The maximum duration of a first claim. Each retry doubles it. */
-    RETRY_MS = 1000, /* The delay if data is still loading, or another front-end won the claim. */
+    CHATS_MAX = 20, /* Chats shown with an excerpt. Further chats are only counted. */
+    /* The maximum length of the lease that a front-end takes for its first attempt to send a
+     * digest. Each retry doubles the length. */
+    CLAIM_MS = 5 * 60000,
+    /* The retry delay if data is still loading, or another front-end got the lease. */
+    RETRY_MS = 1000,
     LOAD_POLL_MS = 5,
     LOAD_POLLS_MAX = 50,
-    WRITE_TRIES = 6, /* Attempts to record the result, each up to CLIENT_DEADLINE_MS. */
+    /* Attempts to store the result of sending. Each may take up to CLIENT_DEADLINE_MS. */
+    WRITE_TRIES = 6,
 };
 
 /* Send several digests at once, so that one slow email does not delay the others, but leave one
@@ -34,8 +38,8 @@ struct pending_digest {
     int64_t active_ms; /* When this worker last saw the user active. */
     struct digest_state state;
     struct task *task;
-    int64_t claim_ms;         /* How long this try's claim lasts. */
-    struct env_timer renewal; /* Renews the claim while the email is being sent. */
+    int64_t claim_ms;         /* The length of this attempt's lease. */
+    struct env_timer renewal; /* Renews the lease while the email is being sent. */
     bool email_ended;
     enum smtp_outcome outcome;
 };
@@ -47,7 +51,8 @@ static int64_t delay_ms(const struct worker *worker)
     return (int64_t)(after_s > 0 ? after_s : MAIL_AFTER_S_DEFAULT) * 1000;
 }
 
-/* Store the digest's progress. With `claim`, fail if the attribute changed since it was read. */
+/* Store the digest's progress. Set `claim` when taking or renewing the lease: the write then fails
+ * if the stored progress has changed since it was read. */
 static int write_progress(struct task *task, struct pending_digest *digest, bool claim)
 {
     struct slice key = slice_str(USER_DIGEST_SENT);
@@ -103,7 +108,8 @@ static uint64_t message_id(struct task *task, const struct digest_state *state)
     return hash64(buf_bytes(text));
 }
 
-/* Extend the claim if it is still ours. Any new claim or result would have changed `tries`. */
+/* Extend the lease on sending this digest, if this task still holds it. If another front-end had
+ * taken it over or finished the digest, the stored `tries` would differ. */
 static void renew_claim(struct task *task, struct pending_digest *digest)
 {
     struct digest_state *state = &digest->state;
@@ -115,7 +121,8 @@ static void renew_claim(struct task *task, struct pending_digest *digest)
         return;
     state->progress_version = stored.version;
     state->progress.claimed_ms = env_wall_ms(task->env) + digest->claim_ms;
-    (void)write_progress(task, digest, true); /* On failure, the next renewal is still in time. */
+    /* A failure is harmless, because the next renewal comes before the lease expires. */
+    (void)write_progress(task, digest, true);
 }
 
 static void renewal_due(struct env_timer *timer)
@@ -133,7 +140,8 @@ static void email_done(void *arg, enum smtp_outcome outcome)
     task_wake(digest->task, 0);
 }
 
-/* Wait until the email is sent. Keep renewing the claim, which a slow mail server could outlast. */
+/* Wait until the email is sent. Keep renewing the lease meanwhile, so that a slow mail server does
+ * not let it expire and another front-end send a duplicate. */
 static enum smtp_outcome await_email(struct task *task, struct pending_digest *digest)
 {
     for (const struct task_block *mark = task_mark(task); !digest->email_ended;
@@ -159,7 +167,7 @@ static bool send_digest(struct task *task, struct pending_digest *digest)
     struct buf *body = task_buf(task);
     struct permit permit = {.credential.kind = CREDENTIAL_ANY};
     int err = write_body(task, digest, site, link, body);
-    /* Access is checked last, just before the email leaves. */
+    /* Check the user's access last, so that the result is current when the email is sent. */
     if (err == 0) err = permit_await(task, &permit, worker, user);
     if (err == ERR_NOT_FOUND || err == ERR_PERM) finish(task, digest, false);
     if (err != 0 || task->scheduler->stopped || worker->front->config->mail.server == NULL)
@@ -181,8 +189,9 @@ static bool send_digest(struct task *task, struct pending_digest *digest)
     return outcome != SMTP_FAILED;
 }
 
-/* Wait until the user's last activity is known. Each task loads its own user. If all due users were
- * loaded at once, they could evict each other before their turn. */
+/* Load the time of the user's last activity, and return false if that takes too long. Users are
+ * loaded only when their task runs. If everyone with a digest due were loaded at once, some could
+ * be evicted from the cache before they were needed. */
 static bool await_activity(struct task *task, struct pending_digest *digest)
 {
     struct slice user = slice_str(digest->user);
@@ -193,7 +202,8 @@ static bool await_activity(struct task *task, struct pending_digest *digest)
     return false;
 }
 
-/* Send the digest if it is due. Returns when to check the user again, or 0 for after RETRY_MS. */
+/* Send the digest if it is due. Returns the time at which to check the user again, or 0 to check
+ * again after RETRY_MS. */
 static int64_t send_if_due(struct task *task, struct pending_digest *digest)
 {
     struct digest_state *state = &digest->state;
@@ -218,9 +228,9 @@ static int64_t send_if_due(struct task *task, struct pending_digest *digest)
     return send_digest(task, digest) ? 0 : state->progress.claimed_ms;
 }
 
-/* Park a user who is not assigned to this worker, and return whether they were parked. The standby
- * keeps the user too, so that it knows their last activity if the primary dies. The claim decides
- * which of the two sends. */
+/* If the user's digest is not assigned to this worker, set the user aside until the assignment
+ * changes, and return true. A standby counts as assigned, so that it knows the user's last activity
+ * if the primary dies. Whichever of the two gets the lease sends the digest. */
 static bool park_unassigned(struct digests *all, struct slice user)
 {
     if (assignment_role(all->worker->jobs.assignment, user, SKILL_MAIL) != ASSIGNED_NONE)

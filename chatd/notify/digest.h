@@ -1,11 +1,11 @@
-/* chatd/notify/digest.h -- email digests: one email with the unread messages of a user who has been
- * away for a while, and has asked for it.
+/* chatd/notify/digest.h -- email digests. A user who has opted in and has been away for a while
+ * gets one email that summarizes their unread messages.
  *
- * Two front-ends have a timer for each user in the queue (digest_queue.h): the user's primary and
- * standby (raft/client/assignment.h). The one that writes its claim first sends the email. It
- * renews the claim for as long as the mail server takes. If it dies, or the mail server refuses,
- * the claim expires and the digest is retried. An email that was accepted just before a crash is
- * sent twice, with the same Message-ID.
+ * Each user in the queue (digest_queue.h) has a timer on two front-ends, a primary and a standby
+ * (raft/client/assignment.h). Whichever first stores a lease (a "claim" in the code) sends the
+ * email, and renews the lease until the mail server has replied. If that front-end dies, or the
+ * mail server rejects the email, the lease expires and the digest is retried. An email that was
+ * accepted just before a crash is sent twice, with the same Message-ID.
  * Borrows: the worker and the recipients. Thread: the worker's. Bounds: two tasks at a time. */
 #ifndef CHATD_NOTIFY_DIGEST_H_
 #define CHATD_NOTIFY_DIGEST_H_
@@ -13,7 +13,7 @@
 #include "chatd/notify/recipient.h"
 #include "raft/client/assignment.h"
 
-/* Private. */
+/* The fields are private. */
 struct digests {
     struct worker *worker;
     struct recipients *recipients;
@@ -22,9 +22,10 @@ struct digests {
     unsigned tasks_count;
 };
 
-/* From now on, recipients adds users to digests->queue. */
+/* Start sending digests. After this call, `recipients` adds users to digests->queue. */
 void digests_open(struct digests *digests, struct worker *worker, struct recipients *recipients);
-/* Call it before client_destroy, which ends the tasks. No email may be on its way. */
+/* Stop scheduling digests. Call this once no email is being sent, and before client_destroy, which
+ * ends the remaining tasks. */
 void digests_stop(struct digests *digests);
 
 #endif /* CHATD_NOTIFY_DIGEST_H_ */

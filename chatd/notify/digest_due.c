@@ -5,7 +5,7 @@
 #include "chatd/accounts/login.h"
 #include "log/base/bytes.h"
 
-enum { QUIET_AGAIN_MS = 15 * 60000 }; /* During quiet hours, check again after this. */
+enum { QUIET_AGAIN_MS = 15 * 60000 }; /* How often to recheck during quiet hours. */
 
 void digest_progress_encode(const struct digest_progress *progress, struct buf *out)
 {
@@ -45,12 +45,12 @@ int digest_state_read(struct task *task, struct slice user, struct digest_state 
 {
     struct slice stream = db_name(task, USER_STREAM, user), unread, push, logins, name;
     struct item_view sent, seen, off, quiet;
-    /* This is read first, because the unread chats are compared with it. */
+    /* Read the digest's progress first, because the unread chats are compared with it. */
     int err = db_get(task, stream, slice_str(USER_DIGEST_SENT), &sent);
     if (err == 0)
         err = db_list(task, stream, slice_str(USER_UNREAD), 2 * UNREAD_CHATS_MAX, &unread);
-    if (err == 0)
-        err = db_list(task, stream, slice_str(USER_PUSH), 2, &push); /* And USER_DIGEST. */
+    /* The prefix USER_PUSH also matches USER_DIGEST, so this reads both. */
+    if (err == 0) err = db_list(task, stream, slice_str(USER_PUSH), 2, &push);
     if (err == 0) err = db_list(task, stream, slice_str(LOGIN_STREAMS), LOGIN_ROWS_MAX, &logins);
     if (err == 0) err = db_get(task, stream, slice_str(USER_SEEN), &seen);
     if (err == 0) err = db_get(task, stream, slice_str(USER_OFF), &off);
@@ -76,7 +76,8 @@ static int64_t later(int64_t a_ms, int64_t b_ms)
 
 int64_t digest_due_ms(const struct digest_state *state, int64_t after_ms, int64_t now_ms)
 {
-    /* An app that uses only HTTP is never online, but it does mark chats as read. */
+    /* Send no further digest until the user has been back. Reading the chats from the last digest
+     * counts too, because a client that uses only HTTP never appears online. */
     bool back = state->seen_ms >= state->progress.sent_ms || !state->earlier_unread;
     if (state->off || state->address.len == 0 || state->secret.len == 0) return DIGEST_NEVER;
     if (state->chats_count == 0 || !back) return DIGEST_NEVER;

@@ -1,9 +1,10 @@
-/* chatd/notify/digest_due.h -- whether a user's email digest is due, and when.
+/* chatd/notify/digest_due.h -- decides whether a user's email digest is due, and when.
  *
  * A digest is due when a chat has been unread (unread.h) for a while, and the user was away all
- * that time. It covers the chats whose unread attribute was written since the previous digest.
- * There is no further digest until the user has been back. Format: USER_DIGEST_SENT is varint
- * version, sent_ms, claimed_ms, tries. Readers ignore the rest. */
+ * that time. It covers the chats whose unread attribute was written since the previous digest. No
+ * further digest is sent until the user has been back.
+ * Format: USER_DIGEST_SENT holds four varints: `version`, `sent_ms`, `claimed_ms` and `tries`.
+ * Readers ignore any bytes after them. */
 #ifndef CHATD_NOTIFY_DIGEST_DUE_H_
 #define CHATD_NOTIFY_DIGEST_DUE_H_
 
@@ -18,10 +19,10 @@ struct digest_progress {
     uint64_t version;
     int64_t sent_ms;    /* When the last digest was sent, or 0. */
     int64_t claimed_ms; /* One worker has the exclusive right to send until this time. */
-    unsigned tries;     /* Attempts to send the next digest. */
+    unsigned tries;     /* Attempts made so far to send the pending digest. */
 };
 void digest_progress_encode(const struct digest_progress *progress, struct buf *out);
-/* Zeroed if `value` is corrupt. */
+/* Returns a zeroed struct if `value` is corrupt. */
 struct digest_progress digest_progress_decode(struct slice value);
 
 /* The user's state that determines their next digest. The slices are in the task's memory. */

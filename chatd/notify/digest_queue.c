@@ -11,7 +11,7 @@
 struct queued_user {
     UT_hash_handle hh;
     struct digest_queue *queue;
-    struct queued_user *prev, *next; /* In queue->due. Otherwise prev is NULL. */
+    struct queued_user *prev, *next; /* Links in queue->due. `prev` is NULL if not in that list. */
     uint64_t version;
     int64_t queued_ms;
     bool parked;
@@ -80,7 +80,7 @@ bool digest_queue_next(struct digest_queue *queue, char user[ID_BYTES_MAX + 1], 
     return true;
 }
 
-/* ---- writing ---- */
+/* ---- changing the stored list ---- */
 
 void digest_queue_add(struct digest_queue *queue, struct slice user, struct batch *batch)
 {
@@ -97,7 +97,7 @@ void digest_queue_drop(struct digest_queue *queue, struct slice user, uint64_t v
                 (struct txn_set){.key = user, .flags = TXN_SET_DROP});
 }
 
-/* ---- watching ---- */
+/* ---- watching the stored list ---- */
 
 static void entry_free(struct queued_user *entry)
 {

@@ -1,8 +1,9 @@
-/* chatd/notify/digest_queue.h -- the users for whom an email digest may become due: a list in the
- * cluster (WAITERS_STREAM), which every front-end watches, with a timer for each of its users.
+/* chatd/notify/digest_queue.h -- the list of users for whom an email digest may become due. It is
+ * stored in WAITERS_STREAM. Every front-end watches it, and keeps a timer for each user that it is
+ * responsible for.
  *
- * The list only says whom to check, and digest_due.h decides. So it does no harm if several
- * front-ends check a user, or if one checks too early.
+ * The list only says whom to check; digest_due.h decides whether to send. It is therefore harmless
+ * if several front-ends check a user, or if one checks too early.
  * Thread: the worker's. Bounds: 250 bytes for each user who wants digests and has unread chats. */
 #ifndef CHATD_NOTIFY_DIGEST_QUEUE_H_
 #define CHATD_NOTIFY_DIGEST_QUEUE_H_
@@ -16,7 +17,7 @@ struct digest_queue_handlers {
     void (*due)(void *arg); /* Called when digest_queue_next has a user to return. */
 };
 
-/* Private. */
+/* The fields are private. */
 struct digest_queue {
     struct db_watch watch;
     const struct digest_queue_handlers *handlers;
@@ -32,16 +33,17 @@ void digest_queue_stop(struct digest_queue *queue);
 
 /* Whether `user` is in the list, as far as this worker knows. */
 bool digest_queue_has(const struct digest_queue *queue, struct slice user);
-/* Add `user` to the list, or renew their entry. `batch` stays open until the write ends. A failed
- * write is retried with the user's next message. */
+/* Add `user` to the list, or renew their entry. The write holds a reference to `batch` until it
+ * ends. A failed write is retried when the user next receives a message. */
 void digest_queue_add(struct digest_queue *queue, struct slice user, struct batch *batch);
-/* Remove `user`, unless their entry is newer than `version`. The user's timer retries a failure. */
+/* Remove `user`, unless their entry is newer than `version`. A failed write is retried when the
+ * user's timer next fires. */
 void digest_queue_drop(struct digest_queue *queue, struct slice user, uint64_t version);
 
 /* Set the user's timer to a wall-clock time, if they are in the list. */
 void digest_queue_schedule(struct digest_queue *queue, struct slice user, int64_t at_ms);
-/* digest_queue_park leaves the user to other front-ends. digest_queue_unpark calls `added` again
- * for every parked user. */
+/* digest_queue_park sets aside a user for whom other front-ends are responsible.
+ * digest_queue_unpark calls the `added` handler again for every such user. */
 void digest_queue_park(struct digest_queue *queue, struct slice user);
 void digest_queue_unpark(struct digest_queue *queue);
 /* Take the next user whose timer has fired, and the version of their entry. Returns false if there

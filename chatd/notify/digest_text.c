@@ -25,7 +25,8 @@ static void put_quoted(struct buf *out, const struct news *news)
 void digest_write_chat(struct buf *out, const char *site, const struct news *news,
                        uint64_t unread_count)
 {
-    /* A chat's id may name users, so there is no link either when names are hidden. */
+    /* If names are hidden, omit the whole paragraph. Even the link could reveal them, because a
+     * direct chat's id contains user ids. */
     if (news->name.len == 0) return;
     put(out, "From ", buf_bytes(&news->name));
     if (news->title.len > 0) put(out, " in ", buf_bytes(&news->title));

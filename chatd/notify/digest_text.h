@@ -1,7 +1,8 @@
 /* chatd/notify/digest_text.h -- the wording of an email digest.
  *
- * Text from users appears only in the body, with each line of a message quoted.
- * site is where links lead: https://HOST. Thread: any; no state. */
+ * Text from users appears only in the email's body, with each line of a message quoted. The `site`
+ * parameters are the base URL for links, as in https://HOST.
+ * Thread: any; no state. */
 #ifndef CHATD_NOTIFY_DIGEST_TEXT_H_
 #define CHATD_NOTIFY_DIGEST_TEXT_H_
 

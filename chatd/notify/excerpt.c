@@ -62,7 +62,8 @@ int excerpt_news(struct task *task, struct slice chat, const struct record_view 
     return err;
 }
 
-/* Drop a late mention that is for others, was read, or is now hidden from the user. */
+/* Check a late mention (late_mention.h) in excerpt->news. Drop it if it is for other users, has
+ * been read, or refers to a message that the user cannot see. */
 static int check_late_mention(struct task *task, struct excerpt *excerpt)
 {
     struct item_view item;
@@ -105,7 +106,7 @@ static int search_page(struct task *task, struct excerpt *excerpt,
     struct store_query page = query_records(excerpt->chat, from, PAGE_RECORDS);
     page.hot_only = true;
     int err = db_query(task, &page);
-    if (err == ERR_COLD) { /* Skip cold messages, so the digest never waits for the bucket. */
+    if (err == ERR_COLD) { /* Skip cold history, so that a digest never waits for S3. */
         page.from = page.number + 1;
         err = db_query(task, &page);
     }

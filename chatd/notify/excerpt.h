@@ -1,5 +1,5 @@
-/* chatd/notify/excerpt.h -- what a digest shows of one chat: the first unread message, as it is
- * now. */
+/* chatd/notify/excerpt.h -- finds the message that a digest shows for one chat, which is the first
+ * unread message with its latest edit applied. */
 #ifndef CHATD_NOTIFY_EXCERPT_H_
 #define CHATD_NOTIFY_EXCERPT_H_
 
@@ -8,7 +8,7 @@
 
 struct excerpt {
     struct slice user, chat;
-    seq_t from; /* Earlier messages are ignored. */
+    seq_t from; /* Messages before this seq are ignored. */
     enum org_notices shown;
 
     /* Results. `news` is freed with the task, and is NULL if nothing is unread or the user is not a
@@ -20,8 +20,9 @@ MUST_CHECK int excerpt_read(struct task *task, struct excerpt *excerpt);
 /* Read the message at `from`, even if the user has read it. `news` is NULL if the message was
  * deleted. */
 MUST_CHECK int excerpt_read_exact(struct task *task, struct excerpt *excerpt);
-/* Like news_make, but also accepts a late mention and reads its message. The caller releases *news.
- * *news is NULL after an error, or if the message is deleted, expired or in cold history. */
+/* Like news_make, but `record` may also be a late mention (late_mention.h), in which case this
+ * reads the message that it refers to. The caller releases *news. *news is NULL after an error, or
+ * if the message is deleted, expired or in cold history. */
 MUST_CHECK int excerpt_news(struct task *task, struct slice chat, const struct record_view *record,
                             struct news **news);
 /* The sender's name, followed by "(bot)" or "(guest)" where that applies. */

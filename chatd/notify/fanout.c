@@ -1,7 +1,9 @@
 /* chatd/notify/fanout.c -- see fanout.h.
  *
- * A fan-out has at most one task, which runs one pass. A pass outlives its task until its lookups
- * and first attempts have ended, so a slow recipient does not delay the chat's next message.
+ * A fan-out has at most one task at a time, which runs one pass: it sends one page of messages to
+ * all subscribers. The task does not wait for the last user lookups and delivery attempts, so a
+ * slow recipient does not delay the chat's next message. The `struct pass` lives until those have
+ * ended.
  *
  * Invariant: a position is saved only after every earlier notification has been sent or saved. */
 #include "chatd/notify/fanout.h"
@@ -18,18 +20,20 @@
 
 enum {
     TASKS_MAX = 256,
-    LARGE_USERS = 1000, /* A chat with more subscribers is large. */
-    /* Concurrent tasks for large chats. Each copies the subscribers: about 2 MB for 100,000. */
+    LARGE_USERS = 1000, /* A chat with more subscribers than this counts as large. */
+    /* The limit on concurrent tasks for large chats. Each task copies the list of subscribers,
+     * which takes about 2 MB per 100,000 users. */
     LARGE_TASKS_MAX = 16,
     NEWS_MAX = 10000, /* No pass starts while this many messages are in memory. */
     PAGE_RECORDS = 256,
-    WINDOW =
-        4 * SERVICE_IN_FLIGHT_MAX, /* The most pending lookups, writes and deliveries per pass. */
-    TURN_CHECKS = 1000,            /* User-message pairs checked per loop iteration. */
+    /* The most user lookups, writes and deliveries that one pass may have in flight. */
+    WINDOW = 4 * SERVICE_IN_FLIGHT_MAX,
+    TURN_CHECKS = 1000, /* User-message pairs checked per loop iteration. */
     POLL_MS_MAX = 64,
-    TICK_MS = 1000,    /* The interval between saves, and the retry delay. */
-    LATE_MS = 2000,    /* Messages older than this are checked for edits. */
-    LOOKUP_MS = 10000, /* After this long, a lookup is abandoned if others need its slot. */
+    TICK_MS = 1000, /* How often a fan-out saves its position, and retries a failed pass. */
+    LATE_MS = 2000, /* Messages older than this are checked for edits. */
+    /* A user lookup that has waited this long is abandoned if capacity is running low. */
+    LOOKUP_MS = 10000,
 };
 
 struct pass {
@@ -38,7 +42,8 @@ struct pass {
     seq_t from, until;
     struct mailing mailing;
     unsigned stuck_count; /* Stalled operations, which no longer count toward WINDOW. */
-    bool outdated;        /* A message in this pass has changed, so a new pass must take over. */
+    /* One of the pass's messages was edited or deleted, so a new pass must read it again. */
+    bool outdated;
     bool counted;         /* The pass's messages were already counted as dropped. */
     uint64_t visiting_ms; /* When the pass reached its first user. */
     struct env_timer expiry;
@@ -48,20 +53,28 @@ struct fanout {
     UT_hash_handle hh;
     uint64_t topic;
     struct fanouts *all;
-    struct list link; /* In `ready`. */
+    struct list link; /* Link in fanouts->ready. */
     seq_t next, last; /* The range of seqs that remain to be sent. */
-    seq_t until;      /* If >= `next`, the messages up to here are partly delivered. */
-    struct buf user;  /* Users who sort before this id have the messages up to `until`. */
+    /* If `until` >= `next`, the messages from `next` to `until` have been sent to only some
+     * users. */
+    seq_t until;
+    /* Users whose ids sort before this one have already been sent the messages up to `until`. */
+    struct buf user;
     uint64_t added_ms;
-    struct batch *batch; /* The feed's batch, or NULL if the position is saved instead. */
+    /* The feed batch that waits for this fan-out. If NULL, the feed has moved on, and the fan-out
+     * saves its position instead. */
+    struct batch *batch;
     uint64_t saved_hash;
     struct pass *passes; /* The oldest is first. */
     struct env_timer tick;
     bool running;
     bool changed; /* A message was edited or deleted, so even recent ones are checked for edits. */
-    /* The feed has moved away, so the fan-out has a random topic and is not saved. */
+    /* Another front-end now reads the partition's feed. The fan-out is no longer saved, and has a
+     * random `topic` so that new messages are not added to it. */
     bool detached;
-    bool closed; /* Removed from the table; freed once the task and all passes end. */
+    /* The fan-out was removed from fanouts->by_topic. It is freed once its task and all its passes
+     * have ended. */
+    bool closed;
     struct slice chat;
     char chat_bytes[];
 };
@@ -152,7 +165,7 @@ static void tick(struct env_timer *timer)
     enqueue(fanout);
 }
 
-/* ---- the subscribers ---- */
+/* ---- looking up the chat's subscribers ---- */
 
 struct members {
     struct audience_ask ask;
@@ -182,7 +195,7 @@ static void audience_known(struct audience_ask *ask, int err, struct slice users
     task_wake(members->task, err);
 }
 
-/* ---- the messages ---- */
+/* ---- reading the messages ---- */
 
 static void pass_over(void *arg)
 {
@@ -208,8 +221,9 @@ static bool first_lookup_expired(const struct pass *pass)
     return crowded && env_now_ms(env) - mailing_waiting_since_ms(&pass->mailing) >= LOOKUP_MS;
 }
 
-/* Abandon expired lookups, so that users in a leaderless partition do not use up the capacity that
- * all chats share. A closed fan-out counts no drops, because its successor repeats the lookups. */
+/* Abandon user lookups that have waited too long, so that users in a leaderless partition do not
+ * use up the capacity that all chats share. For a closed fan-out this does not count as a drop,
+ * because the fan-out that takes over repeats the lookups. */
 static void expire_lookups(struct env_timer *timer)
 {
     struct pass *pass = CONTAINER_OF(timer, struct pass, expiry);
@@ -246,8 +260,8 @@ static struct pass *pass_create(struct fanout *fanout)
     return pass;
 }
 
-/* Read the pass's records, and shorten the pass to one page, or to the part that is expired or
- * cold. */
+/* Read the first page of the pass's records, and lower pass->until to the end of that page. If the
+ * range starts with expired or cold records, the pass covers only those, and so skips them. */
 static int read_page(struct task *task, struct pass *pass, struct store_query *page)
 {
     seq_t count = pass->until - pass->from + 1, end;
@@ -268,7 +282,8 @@ static int read_page(struct task *task, struct pass *pass, struct store_query *p
     return err;
 }
 
-/* Read the thread's followers if the reply has so many tags that some followers may be missing. */
+/* Read the thread's followers if the reply has at least FOLLOWERS_MAX tags, because then some
+ * followers may not have been tagged. */
 static int read_followers(struct task *task, struct news *news)
 {
     struct reader tags = reader_of(buf_bytes(&news->tags));
@@ -329,7 +344,9 @@ static void write_notifications(struct task *task, const struct mailing *mailing
     for (struct news *news = mailing->news; news != NULL; news = news->next, i++) {
         struct slice rows = errs[i] == 0 ? buf_bytes(&names[i].rows) : (struct slice){0};
         struct item_view name = find_item(rows, slice_str(USER_NAME));
-        bool guest = errs[i] == ERR_REJECTED; /* Only a guest costs a second read. */
+        /* The `no_guest` check rejects the query for a guest, so read a guest's name again without
+         * it. This way, all other senders need only one read. */
+        bool guest = errs[i] == ERR_REJECTED;
         if (guest) (void)!db_get(task, names[i].stream, slice_str(USER_NAME), &name);
         news->direct = members->ask.direct;
         news->legacy_tags = client_level(task->client) < LEVEL_THREAD_READS;
@@ -338,7 +355,7 @@ static void write_notifications(struct task *task, const struct mailing *mailing
     }
 }
 
-/* ---- a pass ---- */
+/* ---- notifying each subscriber ---- */
 
 static bool has_room(struct pass *pass, bool large)
 {
@@ -349,9 +366,9 @@ static bool has_room(struct pass *pass, bool large)
            deliveries_have_room(recipients->deliveries, recipients->waiting_count, large);
 }
 
-/* Stop counting the pending operations toward the window, so that a hung provider or partition does
- * not delay other users. If most partitions are down, pending lookups still count, because further
- * lookups would only be dropped. */
+/* Stop counting the currently pending operations toward WINDOW, so that a hung provider or
+ * partition does not delay other users. If most partitions are down, pending user lookups still
+ * count, because further lookups would only be dropped. */
 static void skip_stuck(struct pass *pass)
 {
     const struct client *client = pass->fanout->all->worker->client;
@@ -359,8 +376,8 @@ static void skip_stuck(struct pass *pass)
     if (!client_is_serving(client)) pass->stuck_count -= pass->mailing.waiting_count;
 }
 
-/* Whether the pass must stop. An outdated pass still runs for TICK_MS, so that constant edits
- * cannot starve a fan-out. */
+/* Whether the pass must stop. A pass whose messages have changed may still run for TICK_MS in
+ * total, so that constant edits cannot starve a fan-out. */
 static bool must_end(const struct pass *pass)
 {
     uint64_t now_ms = env_now_ms(pass->fanout->all->worker->env);
@@ -454,7 +471,7 @@ static void dispatch(struct env_timer *timer)
     }
 }
 
-/* ---- for the feed ---- */
+/* ---- starting and stopping fan-outs ---- */
 
 static struct fanout *fanout_find(const struct fanouts *all, uint64_t topic)
 {
@@ -489,8 +506,8 @@ static void extend(struct fanout *fanout, seq_t seq)
     enqueue(fanout);
 }
 
-/* If the saved position was loaded late, newer messages have started a fan-out already. The
- * inherited fan-out replaces the new one, and takes over its messages. */
+/* If the saved position was loaded late, newer messages may already have started a fan-out for this
+ * chat. The resumed fan-out then replaces that one, and takes over its messages. */
 bool fanout_resume(struct fanouts *all, struct slice chat)
 {
     struct retry saved;
@@ -511,7 +528,8 @@ bool fanout_resume(struct fanouts *all, struct slice chat)
 
 void fanout_add(struct fanouts *all, struct slice chat, seq_t seq, struct batch *batch)
 {
-    (void)fanout_resume(all, chat); /* Inherited messages come first. */
+    /* First resume any fan-out that another front-end saved, because its messages are older. */
+    (void)fanout_resume(all, chat);
     struct fanout *fanout = fanout_find(all, hash64(chat));
     if (fanout == NULL) {
         fanout = fanout_create(all, &(struct retry){.chat = chat, .from = seq});

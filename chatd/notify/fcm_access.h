@@ -17,7 +17,8 @@ struct fcm_access {
     /* Called when a fetch ends. `end` is NOTICE_SENT on success, or else the reason for failure. */
     void (*fetched)(struct fcm_access *access, enum notification_result end,
                     const struct outgoing_request *request);
-    const struct front_fcm *config; /* The token's settings. The fields from here on are private. */
+    /* The settings that the token was fetched with. This and the following fields are private. */
+    const struct front_fcm *config;
     bool fetching;
     struct outgoing_request request;
     struct buf form, token;

@@ -13,7 +13,8 @@ void keyword_text_free(struct keyword_text *text)
     buf_free(&text->boundaries);
 }
 
-/* Each keyword becomes two slices: its text, and its accents up to the last one. */
+/* Each keyword is stored as two slices: its normalized text, and its accent codes from
+ * normalize_phrase, without trailing zeroes. */
 void keywords_load(struct buf *keywords, struct slice json)
 {
     struct values values;
@@ -43,7 +44,9 @@ static bool accents_agree(struct slice wanted, const uint8_t *found)
     return true;
 }
 
-/* Scripts without spaces match anywhere, or a dictionary's mistake would lose a notification. */
+/* Whether a match starts and ends at word boundaries. In scripts without spaces, such as Chinese,
+ * any position counts as a boundary, because a dictionary could split words wrongly and lose a
+ * notification. */
 static bool is_whole(struct keyword_text *text, size_t at, size_t len)
 {
     if (text->boundaries.len == 0) segment(buf_bytes(&text->normalized), false, &text->boundaries);

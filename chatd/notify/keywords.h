@@ -1,6 +1,8 @@
-/* chatd/notify/keywords.h -- the words and phrases that notify a user as a mention does.
+/* chatd/notify/keywords.h -- matches messages against a user's keywords, which are words and
+ * phrases that notify the user like a mention.
  *
- * PROTOCOL.md has the rules, under "Keywords". chatd/js/base/words.js has them too.
+ * The matching rules are under "Keywords" in PROTOCOL.md. chatd/js/base/words.js implements the
+ * same rules.
  * Thread: any; no state. */
 #ifndef CHATD_NOTIFY_KEYWORDS_H_
 #define CHATD_NOTIFY_KEYWORDS_H_
@@ -13,14 +15,16 @@ enum {
     KEYWORDS_TEXT_BYTES_MAX = 8 * 1024, /* Only this much of a message is searched. */
 };
 
-/* A message's text. Its owner fills `raw`. The rest is derived once, when a recipient needs it. */
+/* A message's text, prepared for matching. The caller fills in `raw`, and keywords_match derives
+ * the other fields on first use. */
 struct keyword_text {
     struct buf raw;
     struct buf normalized, accents, boundaries; /* Private. */
 };
-void keyword_text_free(struct keyword_text *text); /* It is empty afterwards. */
+void keyword_text_free(struct keyword_text *text); /* Leaves *text empty and reusable. */
 
-/* Replace *keywords with those of a USER_KEYWORDS value, in the form that keywords_match reads. */
+/* Parse `json`, a USER_KEYWORDS value, into the form that keywords_match takes. The result replaces
+ * the contents of *keywords. */
 void keywords_load(struct buf *keywords, struct slice json);
 /* Whether the text contains one of the loaded keywords. */
 bool keywords_match(struct slice keywords, struct keyword_text *text);

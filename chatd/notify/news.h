@@ -1,5 +1,5 @@
-/* chatd/notify/news.h -- a message that users may be notified of, from the feed until the last
- * provider has accepted or refused it.
+/* chatd/notify/news.h -- `struct news`, the reference-counted content of a message's notifications.
+ * All recipients share it, until the last provider has accepted or rejected its notification.
  *
  * Thread: the worker's. */
 #ifndef CHATD_NOTIFY_NEWS_H_
@@ -17,8 +17,9 @@ enum {
     NEWS_NAME_BYTES_MAX = 256,  /* The limit for a sender's name or a group's title. */
 };
 
-/* Counts the unfinished work for some messages: a batch of the feed, or one pass of a fan-out.
- * `over` is called once the first attempt has been made for every recipient. */
+/* A reference count of the unfinished work for a set of messages, which is either a batch from the
+ * feed or one pass of a fan-out. The `over` callback runs when the count reaches 0, that is, once
+ * the first delivery attempt has been made for every recipient. */
 struct batch {
     unsigned uses;
     void (*over)(void *arg);
@@ -30,28 +31,34 @@ static inline void batch_use(struct batch *batch)
     batch->uses++;
 }
 void batch_release(struct batch *batch);
-/* Commit one change to `stream`, and ignore the result. `batch` stays open until the write ends.
- * `batch` and `check` may be NULL. All data is copied. */
+/* Commit one change to `stream` in the background. The write holds a reference to `batch` until it
+ * ends, and a failure is only counted there. `batch` and `check` may be NULL. All data is
+ * copied. */
 void batch_write(struct batch *batch, struct client *client, struct slice stream,
                  const struct txn_check *check, struct txn_set set);
 
 struct news {
     unsigned uses;
     struct batch *batch;
-    struct news *prev, *next; /* Links in the mailing's list (recipient.h). */
-    /* Withdraws notifications, because the chat was read up to `seq`. A withdrawal has no batch. */
+    struct news *prev, *next; /* Links in the list of a `struct mailing` (recipient.h). */
+    /* Instead of announcing a message, this tells devices to remove the chat's notifications,
+     * because the user has read up to `seq`. `batch` is then NULL. */
     bool withdrawal;
-    bool encrypted;   /* Only the recipient's device can read the text. */
-    bool direct;      /* The chat is a direct chat or a group direct message (audience.h). */
-    bool broadcast;   /* The message is a reply that was also sent to the channel. */
-    bool legacy_tags; /* Below LEVEL_THREAD_READS, tags do not tell mentions from followers. */
+    bool encrypted; /* Only the recipient's device can read the text. */
+    bool direct;    /* The chat is a direct chat or a group direct message (audience.h). */
+    bool broadcast; /* The message is a reply that was also sent to the channel. */
+    /* The cluster is below LEVEL_THREAD_READS, so mentioned users and followers have the same
+     * tags. */
+    bool legacy_tags;
     enum org_notices shown;
-    seq_t seq;     /* The triggering event, which orders a chat's notifications. */
-    seq_t message; /* Equal to seq, except for a late mention of an earlier message. */
+    seq_t seq;     /* The event that caused the notification. It orders a chat's notifications. */
+    seq_t message; /* The message to show. It differs from `seq` only if news_is_late. */
     seq_t thread;  /* The thread's root, if the message is a reply. */
     int64_t time_ms;
-    struct buf tags;      /* As in struct record_view. */
-    struct buf followers; /* Sorted hashes of follower ids, if the tags may be incomplete. */
+    struct buf tags; /* As in struct record_view. */
+    /* Sorted hashes of the ids of the thread's followers. Set only if `tags` may not include them
+     * all. */
+    struct buf followers;
     /* The sender's name, the group's title and the message's text. Each is empty if hidden. */
     struct buf name, title, text;
     /* A longer excerpt for keyword matching, kept even if the text is hidden. */
@@ -71,7 +78,8 @@ static inline struct slice news_by(const struct news *news)
     return slice_str(news->by);
 }
 
-/* See chatd/messages/late_mention.h. */
+/* Whether this is for a mention that was added after the message was sent
+ * (chatd/messages/late_mention.h). */
 static inline bool news_is_late(const struct news *news)
 {
     return news->message != news->seq;
@@ -79,7 +87,8 @@ static inline bool news_is_late(const struct news *news)
 
 /* Whether the record is a message that was neither erased nor imported. */
 bool news_is_message(const struct record_view *record);
-/* Returns NULL unless news_is_message accepts the record. */
+/* Create a `struct news` with one reference. Returns NULL unless news_is_message accepts the
+ * record. */
 struct news *news_make(struct slice chat, const struct record_view *record);
 /* Replace the text with that of an edit. Call it before news_write. */
 void news_edit(struct news *news, const struct record_view *edit);
@@ -98,7 +107,8 @@ bool news_mentions(const struct news *news, struct slice user);
 /* Build the notification from the sender's `name` and the group's `title`, which may both be empty.
  * Call this only once. */
 void news_write(struct news *news, enum org_notices shown, struct slice name, struct slice title);
-/* Remove what the organization has chosen to hide since news_write. */
+/* Remove the text or the names from the notification, if the organization's setting `shown` has
+ * become stricter since news_write. */
 void news_restrict(struct news *news, enum org_notices shown);
 
 #endif /* CHATD_NOTIFY_NEWS_H_ */

@@ -1,7 +1,7 @@
 /* chatd/notify/op_prefs.c -- me.prefs: the preferences that all of a user's devices share.
  *
- * Each is one attribute of the user's stream, as JSON that is written here from validated parts. A
- * preference that has its default value is not stored. */
+ * Each preference is one attribute of the user's stream. Its JSON is rebuilt from the validated
+ * values, not copied from the request. A preference that has its default value is not stored. */
 #include "chatd/notify/keywords.h"
 #include "chatd/notify/preferences.h"
 #include "chatd/rpc/rpc.h"
@@ -9,7 +9,8 @@
 
 enum { SECTIONS_MAX = 50, SECTION_NAME_BYTES_MAX = 200 };
 
-/* Text without control characters, which would also take six bytes each in JSON. */
+/* Whether `value` is a nonblank string of at most `bytes_max` bytes, without control characters,
+ * which would take six bytes each in JSON. */
 static bool is_line(const struct value *value, size_t bytes_max)
 {
     struct slice text = value_string(value);
@@ -69,7 +70,8 @@ static bool write_receipts(const struct value *on, struct buf *out)
 
 static const struct {
     const char *field, *key, *absent;
-    bool (*write)(const struct value *value, struct buf *out); /* False: it is invalid. */
+    /* Validate `value` and write it as JSON. Returns false if it is invalid. */
+    bool (*write)(const struct value *value, struct buf *out);
     const char *allowed;
 } PREFS[] = {
     {"keywords", USER_KEYWORDS, "[]", write_keywords,

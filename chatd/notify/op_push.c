@@ -170,7 +170,8 @@ static int parse_app(struct rpc *rpc, struct subscription *out)
                          "must be the app's token from the provider (in hex for APNs)");
 }
 
-/* Make room for the subscription under `key`, by dropping the oldest of the others. */
+/* Drop the user's oldest subscriptions as needed, so that there are at most SUBSCRIPTIONS_MAX once
+ * the one at `key` is stored. */
 static void drop_oldest(struct db_txn *txn, struct slice rows, struct slice key)
 {
     struct {
@@ -214,7 +215,8 @@ static int op_push_add(struct rpc *rpc)
     db_set(txn, key, buf_bytes(value));
     drop_oldest(txn, rows, key);
     err = db_commit(txn);
-    return err != 0 ? err : list_subscriber(rpc, app); /* Only apps show a badge. */
+    /* Count unread chats only for native apps, which show the count as a badge. */
+    return err != 0 ? err : list_subscriber(rpc, app);
 }
 
 /* ---- push.get and push.drop ---- */
@@ -233,7 +235,8 @@ static int read_public_key(struct task *task, struct buf *out)
         db_if_absent(txn, key);
         db_set(txn, key, buf_bytes(pair));
         err = db_commit(txn);
-        if (err != 0 && err != ERR_REJECTED) return err; /* Rejected: the key now exists. */
+        /* ERR_REJECTED means that another request has just created the key, so read it again. */
+        if (err != 0 && err != ERR_REJECTED) return err;
     }
     return ERR_CORRUPT;
 }

@@ -1,13 +1,14 @@
-/* chatd/notify/plain_text.c -- see plain_text.h. In doubt, a character is kept. */
+/* chatd/notify/plain_text.c -- see plain_text.h. If it is unclear whether a character is markup, it
+ * is kept. */
 #include "chatd/notify/plain_text.h"
 
 #include "chatd/slack/document.h"
 #include "chatd/slack/markdown.h"
 #include "log/base/bytes.h"
 
-enum { DEPTH_MAX = 8 }; /* Markup that is nested deeper is kept. */
+enum { DEPTH_MAX = 8 }; /* Markup that is nested deeper than this is left in the text. */
 
-/* Returns a space past the end of the line. */
+/* Return the character at offset `at`, or a space if that is past the end of the line. */
 static char char_at(struct slice line, size_t at)
 {
     return at < line.len ? ((const char *)line.data)[at] : ' ';
@@ -34,18 +35,21 @@ static size_t run_length(struct slice line, size_t at)
     return end - at;
 }
 
-/* Neither 2*3*4 nor snake_case_name has markup. */
+/* Whether `delimiter` can open or close a span, given the adjacent characters inside and outside
+ * the span. This keeps 2*3*4 and snake_case_name from being read as markup. */
 static bool can_delimit(char delimiter, char inside, char outside)
 {
     bool in_word = is_alnum(outside) || (delimiter == '_' && (uint8_t)outside >= 0x80);
     return delimiter == '`' || (inside != ' ' && inside != '\\' && !in_word);
 }
 
-/* Where the run of delimiters at `at` is closed, or 0. */
+/* Return the offset of the delimiters that close the `len` opening delimiters at `at`, or 0 if
+ * there are none. */
 static size_t find_closer(struct slice line, size_t at, size_t len)
 {
     char c = char_at(line, at), before = at > 0 ? char_at(line, at - 1) : ' ';
-    if ((c == '~' && len != 2) || (c == '_' && len > 1)) return 0; /* As in ~/src and __init__. */
+    /* Leave text such as ~/src and __init__ unchanged. */
+    if ((c == '~' && len != 2) || (c == '_' && len > 1)) return 0;
     if (!can_delimit(c, char_at(line, at + len), before)) return 0;
     for (at += len; (at = find(line, at, c)) < line.len; at += run_length(line, at))
         if (run_length(line, at) == len && (c == '`' || !is_escaped(line, at)) &&
@@ -54,11 +58,11 @@ static size_t find_closer(struct slice line, size_t at, size_t len)
     return 0;
 }
 
-/* The next piece of a line. Its text is from `from` to `to`, and its markup extends to `end`. */
+/* A span of a line. Its text is the range [from, to), and its closing markup ends at `end`. */
 struct piece {
     size_t from, to, end;
-    bool nested; /* Its text may have markup. */
-    bool label;  /* The address of a link follows, in parentheses. */
+    bool nested; /* The text may contain more markup. */
+    bool label;  /* The text is a link's label, and the URL follows in parentheses. */
 };
 
 static struct piece piece_at(struct slice line, size_t at)
@@ -106,7 +110,8 @@ static void put_inline(struct slice line, unsigned depth, struct buf *out)
     }
 }
 
-/* Any other word after a fence is kept, because it may be code. */
+/* Whether the word after an opening code fence names a common language, and so can be dropped. Any
+ * other word is kept, because it may be code. */
 static bool is_language(struct slice word)
 {
     static const char *const COMMON[] = {
@@ -120,7 +125,8 @@ static bool is_language(struct slice word)
     return false;
 }
 
-/* Where a code block starts or ends in a line, or the line's length. */
+/* Return the offset of the first code fence in `line`, or line.len if there is none. `code` is true
+ * inside a code block. */
 static size_t find_fence(struct slice line, bool code)
 {
     for (size_t at = 0, len; (at = find(line, at, '`')) < line.len; at += len) {
@@ -160,6 +166,7 @@ void plain_text(struct slice markdown, struct buf *out)
             if (!code && is_language(line)) line.len = 0;
         }
         put_text(line, code, out);
-        if (!blank && out->len == text_start) out->len = line_start; /* It had only a fence. */
+        /* Drop a line that contained only a code fence. */
+        if (!blank && out->len == text_start) out->len = line_start;
     }
 }

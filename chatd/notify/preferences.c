@@ -87,13 +87,14 @@ enum prefs_rule prefs_rule_in(const struct prefs *prefs, const struct org *org)
 
 bool prefs_paused(const struct prefs *prefs, int64_t dnd_ms, int64_t now_ms)
 {
-    int32_t offset_s = 0; /* Versions before 0.4 stored unknown zones too. They mean UTC. */
+    /* Fall back to UTC for an unknown time zone, which versions before 0.4 could store. */
+    int32_t offset_s = 0;
     if (dnd_ms > now_ms) return true;
     if (prefs->from == prefs->to) return false;
     (void)time_zone_offset(prefs->zone, now_ms, &offset_s);
     int64_t minute = (now_ms / 1000 + offset_s) / 60 % DAY_MINUTES;
     if (prefs->from < prefs->to) return minute >= prefs->from && minute < prefs->to;
-    return minute >= prefs->from || minute < prefs->to; /* Over midnight. */
+    return minute >= prefs->from || minute < prefs->to; /* The range spans midnight. */
 }
 
 void prefs_write(const struct prefs *prefs, const struct org *org, struct buf *out)

@@ -3,8 +3,8 @@
  *
  * USER_PUSH holds the preferences for all devices, and USER_PUSH_DEVICE the subscription of one
  * browser or native app. Users with a subscription are also listed in PUSH_STREAM, so that a
- * message to a group of thousands looks only at those users (chatd/db/schema.h). Thread: any; no
- * state.
+ * message to a group of thousands looks only at those users (chatd/db/schema.h).
+ * Thread: any; no state.
  * Format: see the structs. Readers ignore bytes after the last field. */
 #ifndef CHATD_NOTIFY_PREFERENCES_H_
 #define CHATD_NOTIFY_PREFERENCES_H_
@@ -21,7 +21,8 @@ enum {
     SUBSCRIPTION_ADDRESS_BYTES_MAX = 1024, /* Push service URLs are about 200 bytes. */
     SUBSCRIPTION_SITE_BYTES_MAX = 256,
     SUBSCRIPTION_KEYS_BYTES_MAX = 512,
-    SUBSCRIPTIONS_MAX = 50, /* The number of devices that chatd/live/access.h remembers. */
+    /* Per user. This matches the number of devices that chatd/live/access.h remembers. */
+    SUBSCRIPTIONS_MAX = 50,
 
     PREFS_ZONE_BYTES_MAX = 64,
     DAY_MINUTES = 24 * 60,
@@ -30,14 +31,16 @@ enum {
 /* Whether a front-end with these settings can use this provider. */
 bool provider_enabled(const struct front_apps *apps, enum notification_channel way);
 
-/* A push subscription. The stored format for a browser is: i64 made_ms, slices address, browser and
- * site, then point and auth. For an app: i64 made_ms, varint SUBSCRIPTION_ADDRESS_BYTES_MAX + way,
- * slices address and browser. A version that knows only browsers reads that varint as the length of
- * an address that is too long, and ignores the subscription. */
+/* A push subscription. It has two stored formats:
+ * - Browser: i64 `made_ms`; slices `address`, `browser` and `site`; keys.point; keys.auth.
+ * - Native app: i64 `made_ms`; varint (SUBSCRIPTION_ADDRESS_BYTES_MAX + `way`); slices `address`
+ *   and `browser`.
+ * An older version that supports only browsers reads the varint as the length of `address`, finds
+ * it too long, and ignores the subscription. */
 struct subscription {
     enum notification_channel way;
     int64_t made_ms;
-    struct slice address; /* The push service's URL, or the app's token. */
+    struct slice address; /* The push service's URL, or a native app's device token. */
     struct slice browser; /* The hash of the owning browser session, if any. */
     struct slice site;    /* The page's origin: https://HOST. */
     struct webpush_keys keys;
@@ -49,19 +52,22 @@ MUST_CHECK int subscription_decode(struct slice value, struct subscription *out)
 enum prefs_rule { PREFS_ALL, PREFS_MENTIONS, PREFS_NOTHING, PREFS_RULES };
 extern const char *const PREFS_RULE_NAMES[PREFS_RULES];
 
-/* Stored as u8 rule, u16 from, u16 to, slice zone. All zeroes are the defaults. */
+/* A user's notification preferences, stored as u8 `rule`, u16 `from`, u16 `to` and slice `zone`. A
+ * zeroed struct holds the defaults. */
 struct prefs {
-    bool stored; /* If false, the organization's default rule applies. */
+    /* The user has saved preferences. Otherwise the organization's default replaces `rule`. */
+    bool stored;
     enum prefs_rule rule;
-    /* Quiet hours, in minutes of the local day. Equal values disable them. */
+    /* The start and end of quiet hours, in minutes since local midnight. They are equal if there
+     * are no quiet hours. */
     uint16_t from, to;
-    char zone[PREFS_ZONE_BYTES_MAX + 1]; /* Such as "Europe/London". Empty: UTC. */
+    char zone[PREFS_ZONE_BYTES_MAX + 1]; /* Such as "Europe/London", or empty for UTC. */
 };
 void prefs_encode(const struct prefs *prefs, struct buf *out);
 MUST_CHECK int prefs_decode(struct slice value, struct prefs *out); /* May return ERR_CORRUPT. */
 struct prefs prefs_of(struct slice value); /* Returns the defaults for an empty or corrupt value. */
 
-/* The rule that applies to the user. */
+/* Return which messages notify the user: their own choice, or else the organization's default. */
 enum prefs_rule prefs_rule_in(const struct prefs *prefs, const struct org *org);
 /* Whether quiet hours or Do Not Disturb apply at the wall-clock time `now_ms`. `dnd_ms` is when Do
  * Not Disturb ends. */

@@ -1,8 +1,8 @@
 /* chatd/notify/push.c -- see push.h.
  *
- * The feed delivers messages in batches. A batch is over when every provider that is not down has
- * answered, or after HOLD_MS. Unfinished work is saved (retries.h) before the feed moves on, and
- * continues alongside the next batch. */
+ * The feed delivers messages in batches. A batch ends when the providers have responded to all its
+ * notifications, not counting providers that are down, or else after HOLD_MS. Unfinished work is
+ * saved (retries.h) before the feed advances, and continues alongside the next batch. */
 #include "chatd/notify/push.h"
 
 #include <stdlib.h>
@@ -16,8 +16,10 @@
 #include "raft/client/assignment.h"
 
 enum {
-    READY_POLL_MS = 50, /* The interval of the readiness check, which sends no request. */
-    /* The longest that a batch holds up the feed. A hung provider causes this delay only once. */
+    /* How often open_feeds checks whether it can start. The check is local, and therefore cheap. */
+    READY_POLL_MS = 50,
+    /* The longest that a batch may hold up the feed. A hung provider causes this delay only once,
+     * because it then counts as down. */
     HOLD_MS = 1000,
     SEEN_SLOTS = 1024, /* The size of the deduplication table: 16 KiB per partition. */
 };
@@ -34,7 +36,9 @@ struct push_part {
     struct push *push;
     part_t number;
     struct client_feed *feed;
-    struct buf messages; /* Received from the feed, and not started yet: slice chat, varint seq. */
+    /* Messages from the feed whose fan-out has not started yet. Each is encoded as the chat id (a
+     * slice) and the seq (a varint). */
+    struct buf messages;
     struct batch *batch; /* The batch in progress, or NULL. */
     struct env_timer hold;
     struct seen seen[SEEN_SLOTS];
@@ -64,7 +68,8 @@ static void part_held(void *arg, bool held)
     struct push_part *part = arg;
     /* Clear the member cache: changes may have been missed while another worker had the feed. */
     if (held) audiences_forget(&part->push->audiences);
-    /* Discard the pending messages; the feed delivers them again to its next holder. */
+    /* Discard the pending messages. The feed delivers them again to the worker that reads it
+     * next. */
     if (part->messages.len > 0) memset(part->seen, 0, sizeof(part->seen));
     part->messages.len = 0;
     retries_hold(&part->push->retries, part->number, held);
@@ -77,7 +82,9 @@ static bool part_wanted(void *arg, struct slice stream, const struct stream_head
     if (chat_parse(stream, NULL, NULL) == CHAT_INVALID) return false;
     reads_changed(&push->reads, stream, head->version);
     if (push->subscribers.users.count > 0) return true;
-    audience_changed(&push->audiences, stream); /* Skipped records may change the members. */
+    /* With no subscribers, the records are skipped. They may change the chat's members, so
+     * invalidate the cached list. */
+    audience_changed(&push->audiences, stream);
     return false;
 }
 
@@ -110,7 +117,8 @@ static void part_record(void *arg, struct slice stream, const struct record_view
     buf_varint(&part->messages, record->seq);
 }
 
-/* Cold records are too old to notify anyone, but may have changed the members. */
+/* Records in cold history are too old to notify anyone. They may have changed the chat's members,
+ * though, so invalidate the cached list. */
 static void part_cold(void *arg, struct slice stream, int64_t since_ms, seq_t last)
 {
     (void)since_ms;
@@ -154,7 +162,8 @@ static void batch_begin(void *arg)
     batch_release(batch);
 }
 
-/* Load the saved notifications first, so that none is sent after the message that replaces it. */
+/* Start the batch only once the partition's saved notifications are loaded. Otherwise an old
+ * notification could be sent after the newer one that replaces it. */
 static void part_batch(void *arg)
 {
     struct push_part *part = arg;
@@ -174,7 +183,7 @@ static void retry_due(struct retries *retries)
     resume_due(&CONTAINER_OF(retries, struct push, retries)->resumer);
 }
 
-/* If there is no room, resume_due tries again. */
+/* Resume a saved fan-out. If too many are running, resume_due tries again later. */
 static void retry_fanout_loaded(struct retries *retries, struct slice chat)
 {
     (void)fanout_resume(&CONTAINER_OF(retries, struct push, retries)->fanouts, chat);

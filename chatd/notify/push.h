@@ -1,15 +1,16 @@
 /* chatd/notify/push.h -- the background job that notifies users who have no active device.
  *
- * A feed gives each message to one worker of the cluster. That worker goes through the members
- * who have a subscription (fanout.h, audience.h), checks whether they want to be notified now
- * (recipient.h), and sends to their providers (delivery.h). Apps show the number of unread chats
- * (unread.h), and withdraw notifications that were read elsewhere (reads.h). What stays unread may
- * be emailed (digest.h).
+ * A feed gives each message to one worker in the cluster. That worker goes through the members who
+ * have a subscription (fanout.h, audience.h), checks whether they want to be notified now
+ * (recipient.h), and sends to their providers (delivery.h). Native apps show the number of unread
+ * chats (unread.h), and remove notifications for messages that were read on another device
+ * (reads.h). Messages that stay unread may be emailed (digest.h).
  *
- * The partitions are divided among the front-ends (raft/client/assignment.h). If one dies, others
- * take over, continue its unfinished notifications (retries.h), and may repeat some. Providers and
- * devices recognize those by their topic and seq.
- * Thread: the worker's. Bounds: those of the parts. Messages older than PUSH_OLD_MS are skipped. */
+ * The partitions are divided among the front-ends (raft/client/assignment.h). If a front-end dies,
+ * others take over its unfinished notifications (retries.h), and may send some of them twice.
+ * Providers and devices recognize duplicates by their topic and seq.
+ * Thread: the worker's. Bounds: see the headers above. Messages older than PUSH_OLD_MS are
+ * skipped. */
 #ifndef CHATD_NOTIFY_PUSH_H_
 #define CHATD_NOTIFY_PUSH_H_
 

@@ -1,6 +1,7 @@
 /* chatd/notify/reads.c -- see reads.h.
  *
- * Invariant: each chat is in one of the three lists, or has a task. */
+ * Invariant: each chat is either in one of the lists `idle`, `now` and `later`, or being polled by
+ * a task. */
 #include "chatd/notify/reads.h"
 
 #include <stdlib.h>
@@ -15,7 +16,9 @@ struct reads_chat {
     UT_hash_handle hh;
     struct reads *reads;
     struct reads_chat *prev, *next;
-    uint64_t version, known; /* The latest version from the feed, and the latest that was polled. */
+    /* `version` is the stream's latest version according to the feed, and `known` is the version up
+     * to which the chat has been polled. */
+    uint64_t version, known;
     bool idle;
     uint8_t len;
     char name[];
@@ -46,7 +49,8 @@ static int read_changes(struct task *task, struct reads_chat *chat)
     const struct task_block *mark = task_mark(task);
     bool cursors = false;
     do {
-        /* A position is a byte that says whether it is among the cursors, and then a key. */
+        /* The query resumes at `after`, which is one byte (0 for attributes, 1 for cursors)
+         * followed by a key. */
         char after[1 + CHAT_KEY_BYTES] = {(char)cursors};
         const char *prefix = cursors ? CHAT_READ : CHAT_THREAD_READS;
         query.after =
@@ -61,7 +65,8 @@ static int read_changes(struct task *task, struct reads_chat *chat)
             if (item.cursor && *(const char *)item.key.data > CHAT_READ[0]) return 0;
             bool wanted = key_strip(item.key, item.cursor ? CHAT_READ : CHAT_THREAD_READS, &user) &&
                           user.len <= ID_BYTES_MAX;
-            /* The next page skips whatever is between the thread positions and the read cursors. */
+            /* Any other key means that the thread positions have ended, so make the next page skip
+             * ahead to the read cursors. */
             cursors = !wanted || item.cursor;
             if (!wanted) user.len = 0;
             if (!wanted || !subscribers_count_unread(reads->subscribers, user)) continue;
@@ -106,7 +111,8 @@ static void round_begin(struct env_timer *timer)
     start_polls(reads);
 }
 
-/* NULL: the table is full of chats that are waiting to be polled. */
+/* Add a chat to the table, evicting an idle one if necessary. Returns NULL if the table is full of
+ * chats that are waiting to be polled. */
 static struct reads_chat *chat_make(struct reads *reads, struct slice name)
 {
     struct reads_chat *chat = reads->idle;

@@ -1,10 +1,12 @@
-/* chatd/notify/reads.h -- finds out which users have read further in a chat that has changed.
+/* chatd/notify/reads.h -- detects that users have read a chat, so that their notifications for it
+ * can be withdrawn.
  *
- * The feed delivers only records, and read receipts are not records. So this module polls the chat
- * for the cursors and thread positions that have moved, at most once per READS_ROUND_MS.
- * Borrows: subscribers and recipients. Thread: the worker's.
- * Bounds: READS_POLLS_MAX tasks. READS_CHATS_MAX chats are remembered; in any other, all cursors
- *         count as moved. */
+ * The feed delivers only records, and read receipts are not records. So when a chat changes, this
+ * module polls it for the read cursors and thread positions that have moved, at most once per
+ * READS_ROUND_MS.
+ * Borrows: `subscribers` and `recipients`. Thread: the worker's.
+ * Bounds: READS_POLLS_MAX tasks. The last polled version is remembered for READS_CHATS_MAX chats.
+ * For any other chat, a poll reads all cursors. */
 #ifndef CHATD_NOTIFY_READS_H_
 #define CHATD_NOTIFY_READS_H_
 
@@ -23,7 +25,7 @@ struct reads {
     const struct subscribers *subscribers;
     struct recipients *recipients;
     struct reads_chat *by_name;
-    struct reads_chat *idle;        /* Least recently changed first. */
+    struct reads_chat *idle;        /* Chats that need no poll, least recently changed first. */
     struct reads_chat *now, *later; /* `now` is polled in this round, and `later` in the next. */
     unsigned polls_count;
     struct env_timer round;

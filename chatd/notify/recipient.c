@@ -11,13 +11,14 @@
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 
-/* How long to wait for a user's sessions. A new leader takes 15 s to confirm that it knows all
- * sessions, but front-ends register theirs as soon as they find the leader. A slower front-end only
- * causes an unnecessary notification. */
+/* How long to wait for the list of a user's sessions, which shows whether they are active. A newly
+ * elected partition leader takes 15 s to confirm that the list is complete, but front-ends register
+ * their sessions as soon as they find the leader. If one is slower than this, the only harm is an
+ * unnecessary notification. */
 enum { SESSIONS_MS = 1000 };
 enum { EVICTION_TRIES = 64 };
 
-/* A subscription or a session, by the id of its device. */
+/* A push subscription or a connected session, keyed by device id. */
 struct device_entry {
     struct device_entry *next;
     struct buf key, value;
@@ -26,7 +27,7 @@ struct device_entry {
 
 struct waiting {
     struct waiting *prev, *next;
-    struct list link; /* In the mailing. */
+    struct list link; /* Link in mailing->waiting. */
     struct mailing *mailing;
     struct recipient *recipient;
     seq_t joined;
@@ -38,9 +39,9 @@ struct recipient {
     struct recipients *all;
     struct db_watch watch;
     struct env_timer sessions_timer;
-    struct env_task
-        settle; /* Handles changes at the end of the loop iteration, once they have all arrived. */
-    bool loaded, sessions_known; /* `loaded` means that the attributes are known. */
+    /* Handles changes at the end of the loop iteration, once they have all arrived. */
+    struct env_task settle;
+    bool loaded, sessions_known; /* `loaded` is set once the user's attributes have arrived. */
     struct device_entry *subscriptions;
     struct device_entry *sessions;
     struct unread *unread;
@@ -107,7 +108,7 @@ static bool is_active(const struct recipient *recipient)
     return false;
 }
 
-/* The user's general rules, without per-chat preferences. */
+/* Return the user's notification settings, without the per-chat preferences. */
 static struct rules rules_of(const struct recipient *recipient)
 {
     return (struct rules){.user = recipient->user,
@@ -117,7 +118,7 @@ static struct rules rules_of(const struct recipient *recipient)
                           .keywords = buf_bytes(&recipient->keywords)};
 }
 
-/* Return the first message, starting at `news`, that matches the rules, or NULL. */
+/* Return the first message, starting at `news`, that the user wants to be notified of, or NULL. */
 static struct news *next_wanted(const struct recipients *all, const struct rules *rules,
                                 struct news *news, seq_t joined)
 {
@@ -147,8 +148,8 @@ static bool has_app(struct recipient *recipient)
     return false;
 }
 
-/* Notify one device. Browsers get no withdrawals, because Safari ends a subscription whose pushes
- * show nothing. */
+/* Notify one device. Withdrawals, which silently remove earlier notifications, are not sent to
+ * browsers, because Safari cancels a subscription whose pushes show nothing. */
 static void send_one(struct recipient *recipient, const struct device_entry *entry,
                      struct news *news)
 {
@@ -192,8 +193,10 @@ static void notify(struct recipient *recipient, const struct mailing *mailing, s
         written |= counted && unread_add(recipient->unread, news);
         if (!quiet && (next == NULL || !mailing->large)) send_all(recipient, news);
     }
-    /* Queue a digest even if the chat was already unread. The worker that marked the chat may have
-     * died, or the user may not have been back online at that time. */
+    /* Marking a chat as unread queues a digest. If the chat was already marked, queue one here,
+     * because the user may still be missing from the queue: the worker that marked the chat may
+     * have died, or the user may have been removed for not having been online since their last
+     * digest. */
     if (!written && !digest_queue_has(recipient->all->digests, recipient->user))
         queue_digest(recipient, mailing->batch);
 }
@@ -261,7 +264,8 @@ static void recipient_head(void *watch, const struct stream_head *head)
     env_defer(recipient->watch.env, &recipient->settle);
 }
 
-/* The existing attributes arrive next, followed by a head. An empty stream sends no head. */
+/* The subscription has started. The existing attributes arrive next, followed by a call to
+ * recipient_head. That call does not come for an empty stream, so make it here. */
 static void recipient_started(void *watch, const struct stream_head *head)
 {
     struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
@@ -293,7 +297,7 @@ static void sessions_overdue(struct env_timer *timer)
     sessions_loaded(CONTAINER_OF(timer, struct recipient, sessions_timer));
 }
 
-/* The current sessions arrive next, in the same loop iteration. */
+/* Clear the list of sessions. The current ones arrive next, in the same loop iteration. */
 static void recipient_reset(void *watch)
 {
     struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
@@ -384,7 +388,7 @@ static bool make_room(struct recipients *all)
 }
 
 /* Find or start loading a recipient, for work that is less urgent than a new message. Returns NULL
- * if there is no room. */
+ * if too many users are loading, or the cache is full. */
 static struct recipient *recipient_of(struct recipients *all, struct slice user)
 {
     struct recipient *recipient = recipient_find(all, user);
@@ -393,7 +397,8 @@ static struct recipient *recipient_of(struct recipients *all, struct slice user)
     return recipient;
 }
 
-/* A recipient that is still loading checks all its chats once it is loaded. */
+/* If the recipient is still loading, the read position can be ignored, because all their unread
+ * chats are checked once they are loaded. */
 bool recipient_read(struct recipients *all, struct slice user, struct slice chat, seq_t seq)
 {
     if (!deliveries_have_room(all->deliveries, all->loading_count, true)) return false;
@@ -425,8 +430,8 @@ bool recipient_last_active(struct recipients *all, struct slice user, int64_t *a
     return recipient->loaded && recipient->sessions_known;
 }
 
-/* Whether the user may want any of the messages. If their rules are not cached, assume that they
- * want all but their own. */
+/* Whether the user may want a notification for any of the messages. If their settings are not
+ * cached, assume that they want one for every message except their own. */
 static bool may_want(const struct recipients *all, struct slice user, seq_t joined,
                      const struct mailing *mailing)
 {

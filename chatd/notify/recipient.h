@@ -1,10 +1,10 @@
-/* chatd/notify/recipient.h -- what this worker knows of a user with subscriptions: their devices,
+/* chatd/notify/recipient.h -- a cache of the users who subscribe to notifications: their devices,
  * their preferences, and whether they are active now.
  *
- * One tail on the user's stream provides all this state, from the user's first notification until
- * they are evicted. Messages wait until the state is loaded. A user with unfinished work is never
- * evicted.
- * Borrows: deliveries, with its worker, and the digest queue. Thread: the worker's.
+ * The state is kept current by a tail on the user's stream, which is open from the user's first
+ * notification until they are evicted. Messages wait until the state is loaded. A user with
+ * unfinished work is never evicted.
+ * Borrows: `deliveries`, its worker, and the digest queue. Thread: the worker's.
  * Bounds: RECIPIENTS_MAX users. When none can be evicted, callers have to try again. */
 #ifndef CHATD_NOTIFY_RECIPIENT_H_
 #define CHATD_NOTIFY_RECIPIENT_H_
@@ -16,38 +16,43 @@
 #include "chatd/notify/rules.h"
 
 enum {
-    RECIPIENTS_MAX = 10000,        /* Cached users. Each takes a few KB and one tail. */
-    RECIPIENTS_LOADING_MAX = 2000, /* Concurrent loads. Only new messages may exceed this. */
+    /* The most users to cache. Each takes a few KB, and one stream subscription. */
+    RECIPIENTS_MAX = 10000,
+    /* The most users to load concurrently. Loading a user for a new message ignores this limit. */
+    RECIPIENTS_LOADING_MAX = 2000,
 };
 
 struct recipients {
     struct deliveries *deliveries;
     struct digest_queue *digests;
     struct recipient *by_user; /* The least recently used is first. */
-    struct rules_cache rules;  /* The rules of evicted users. */
-    /* `loading_count` counts the users being loaded, and `waiting_count` the mailings queued for
-     * those users. */
+    struct rules_cache rules;  /* The notification settings of evicted users. */
+    /* The number of users being loaded, and the number of recipient_notify calls that wait for
+     * them. */
     unsigned loading_count, waiting_count;
     bool stopped;
 };
 
-/* Consecutive messages of one chat. The mailing must stay valid until its batch is over. */
+/* Consecutive messages of one chat that users are being notified of. The struct must stay valid
+ * until the last reference to `batch` is released. */
 struct mailing {
     struct batch *batch;
     struct news *news;
     unsigned news_count;
-    bool large;          /* The chat is large, so each user gets only their latest notification. */
-    bool rules_current;  /* rules_refresh has succeeded since the messages were sent. */
+    bool large; /* The chat is large, so each user gets only their latest notification. */
+    /* The cached settings of evicted users can be trusted, because rules_refresh has succeeded
+     * since the messages were sent. */
+    bool rules_current;
     struct list waiting; /* The users who are still being loaded, oldest first. */
     unsigned waiting_count;
 };
-/* These functions apply to the user who has waited longest. At least one must be waiting. */
+/* These functions apply to the first user in mailing->waiting, which must not be empty. */
 struct slice mailing_first_waiting(const struct mailing *mailing);
 uint64_t mailing_waiting_since_ms(const struct mailing *mailing);
 void mailing_drop_first(struct mailing *mailing);
 
-/* Notify `user` of the messages that match their rules, starting at seq `joined`. Returns false if
- * the cache is full. */
+/* Notify `user` of the messages that match their settings, ignoring any before seq `joined`.
+ * Returns false if the cache is full. */
 bool recipient_notify(struct recipients *recipients, struct slice user, seq_t joined,
                       struct mailing *mailing);
 /* Begin to load the user, if that has not happened yet. */

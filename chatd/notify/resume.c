@@ -9,7 +9,7 @@ static void release(void *news)
     news_release(news);
 }
 
-/* *news is NULL if the message was deleted. */
+/* Rebuild a saved notification in *news, which is NULL if the message was deleted. */
 static int read_news(struct task *task, const struct worker *worker, const struct retry *retry,
                      struct news **news)
 {
@@ -26,7 +26,7 @@ static int read_news(struct task *task, const struct worker *worker, const struc
     return err;
 }
 
-/* False: try again later. */
+/* Resume one saved notification or fan-out. Returns false if it must be tried again later. */
 static bool resume(struct task *task, struct resumer *resumer, const struct retry *retry)
 {
     struct news *news;
@@ -36,7 +36,8 @@ static bool resume(struct task *task, struct resumer *resumer, const struct retr
         return true;
     }
     if (!deliveries_have_room(resumer->recipients->deliveries, 0, false)) return false;
-    recipient_load(resumer->recipients, retry->user); /* It loads while the message is read. */
+    /* Start loading the user now, in parallel with reading the message. */
+    recipient_load(resumer->recipients, retry->user);
     if (read_news(task, resumer->worker, retry, &news) != 0) return false;
     return news == NULL || !retries_inherited(resumer->retries, retry) ||
            recipient_resend(resumer->recipients, retry, news);
@@ -49,7 +50,7 @@ static void resume_all(struct task *task, void *arg)
     for (struct retry retry; retries_next(resumer->retries, task, &retry);) {
         if (!resume(task, resumer, &retry))
             retries_postpone(resumer->retries, &retry);
-        else if (retries_inherited(resumer->retries, &retry)) /* No delivery has adopted it. */
+        else if (retries_inherited(resumer->retries, &retry)) /* No delivery was started. */
             retries_finish(resumer->retries, retry.chat, retry.topic, retry.seq);
         task_free_since(task, mark);
     }

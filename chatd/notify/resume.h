@@ -1,8 +1,8 @@
 /* chatd/notify/resume.h -- continues the notifications that another front-end left unfinished.
  *
- * Only the position of a message was saved (retries.h), so the notification is written again from
- * the message as it is now.
- * Borrows: retries and recipients. Thread: the worker's. Bounds: RESUME_TASKS_MAX tasks. */
+ * Only a message's chat and seq are saved (retries.h), so the notification is rebuilt from the
+ * message's current text.
+ * Borrows: `retries` and `recipients`. Thread: the worker's. Bounds: RESUME_TASKS_MAX tasks. */
 #ifndef CHATD_NOTIFY_RESUME_H_
 #define CHATD_NOTIFY_RESUME_H_
 
@@ -11,7 +11,7 @@
 
 enum { RESUME_TASKS_MAX = 64 };
 
-/* Its owner sets the pointers. */
+/* To initialize this struct, set the pointers and zero the rest. */
 struct resumer {
     struct worker *worker;
     struct retries *retries;
@@ -20,7 +20,7 @@ struct resumer {
     unsigned tasks_count;
 };
 
-/* An inherited notification is due. */
+/* Start a task that sends the saved notifications that are due (retries_next). */
 void resume_due(struct resumer *resumer);
 
 #endif /* CHATD_NOTIFY_RESUME_H_ */

@@ -1,10 +1,12 @@
 /* chatd/notify/retries.c -- see retries.h.
  *
- * Each partition has at most one task, which loads its stream and then writes the changed entries.
- * Every write checks and rewrites PUSH_RETRY_FENCE, so it succeeds only if this worker has seen the
- * stream's latest contents. After any failure the task loads the stream again.
+ * Each partition has at most one task, which loads the partition's stream of saved entries, and
+ * then writes the entries that have changed. Every write checks and rewrites the attribute
+ * PUSH_RETRY_FENCE, so it succeeds only if this worker has seen the stream's latest contents. After
+ * any failure, the task loads the stream again.
  *
- * Entries may be freed while the task waits, so the task refers to them by topic. */
+ * Entries may be freed while the task waits, so the task refers to them by topic instead of by
+ * pointer. */
 #include "chatd/notify/retries.h"
 
 #include <stdlib.h>
@@ -15,10 +17,11 @@
 
 enum {
     PAGE_ENTRIES = 512, /* Entries per transaction. Each takes up to 350 bytes. */
-    DEADLINE_MS = 2000, /* The request timeout; short, because the feed waits. */
+    /* The timeout for log store requests. It is short because they hold up the feed. */
+    DEADLINE_MS = 2000,
     PAUSE_MS = 1000,
-    /* Purge the tombstones of dropped attributes once there are this many. A purge costs a
-     * merge. */
+    /* Purge the tombstones of dropped attributes only once there are this many, because each purge
+     * causes a compaction. */
     TOMBSTONES_MAX = 10000,
 };
 
@@ -28,15 +31,16 @@ struct retry_entry {
     struct retry_part *part;
     struct buf value;
     seq_t seq;
-    uint64_t version;  /* The stored attribute's version, or 0 until a write succeeds. */
-    seq_t saved_seq;   /* The seq in the stored attribute. */
-    bool tracked;      /* Every change to the entry is written to the store. */
-    bool stored;       /* The entry's attribute may exist in the store. */
-    bool finished;     /* The entry's attribute must be dropped. */
-    bool fanout;       /* The entry is a fan-out's position. */
-    bool inherited;    /* The entry was loaded, and has no delivery on this worker yet. */
-    struct list link;  /* In the partition's `unsaved` or `dirty`, or in neither. */
-    struct list queue; /* In `due`. */
+    uint64_t version; /* The stored attribute's version, or 0 until a write succeeds. */
+    seq_t saved_seq;  /* The seq in the stored attribute. */
+    bool tracked;     /* Every change to the entry is written to the store. */
+    bool stored;      /* The entry's attribute may exist in the store. */
+    bool finished;    /* The entry's attribute must be dropped. */
+    bool fanout;      /* The entry is a fan-out's position. */
+    /* The entry was loaded from the store, and this worker has not resumed it yet. */
+    bool inherited;
+    struct list link;  /* Link in part->unsaved or part->dirty, if the entry is in either. */
+    struct list queue; /* Link in retries->due. */
     struct env_timer timer;
 };
 
@@ -44,16 +48,20 @@ struct retry_part {
     struct retries *all;
     part_t number;
     bool held, loading, loaded, running;
-    bool failing; /* The last request failed, so the feed does not wait for the next. */
+    /* The last log store request failed. Until one succeeds, the feed does not wait for loads or
+     * writes. */
+    bool failing;
     uint64_t fence_version, tombstones_count;
     struct retry_entry *by_topic;
-    struct list unsaved; /* Entries that need no write yet, since the feed waits for them. */
-    struct list dirty;   /* To be written, oldest first. */
+    /* Entries that need no write yet. The feed has not advanced past their messages, so it would
+     * repeat them after a crash. */
+    struct list unsaved;
+    struct list dirty; /* Entries that are waiting to be written, oldest first. */
     unsigned writing_count;
 
     void (*waiter)(void *arg);
     void *waiter_arg;
-    unsigned awaited_count; /* The waiter needs this many more entries written. */
+    unsigned awaited_count; /* How many more entries must be written before `waiter` is called. */
 };
 
 void retry_encode(const struct retry *retry, struct buf *out)
@@ -166,8 +174,9 @@ static struct slice stream_of(struct task *task, const struct retry_part *part)
     return task_format(task, "%s%u", PUSH_RETRY_STREAM, (unsigned)part->number);
 }
 
-/* Merge a stored entry into the local state. The local state wins, except for a fan-out that began
- * without its saved position. An entry that is skipped here is purged along with the tombstones. */
+/* Merge a stored entry into the local state. If both exist, the local entry wins, unless it is a
+ * fan-out that started before its saved position was loaded. A stored entry that is ignored here is
+ * deleted by the next purge of tombstones (add_fence). */
 static void load_entry(struct retry_part *part, uint64_t topic, const struct item_view *item)
 {
     struct retry retry;
@@ -200,14 +209,15 @@ static void load_entry(struct retry_part *part, uint64_t topic, const struct ite
         part->all->handlers->fanout_loaded(part->all, retry.chat);
 }
 
-/* Load the partition's saved entries. The fence is read first, so a write during the scan makes
- * this worker's next write fail. */
+/* Load the partition's saved entries. PUSH_RETRY_FENCE is read first, so if another worker writes
+ * during the scan, this worker's next write fails and it loads again. */
 static int load(struct task *task, struct retry_part *part)
 {
     struct db_scan *scan =
         db_scan(task, query_attributes(stream_of(task, part), slice_str(""), PAGE_ENTRIES));
     part->fence_version = part->tombstones_count = 0;
-    part->loading = true; /* retries_hold clears this flag if the feed moves meanwhile. */
+    /* retries_hold clears this flag if the feed changes hands during the scan. */
+    part->loading = true;
     for (struct item_view item; db_next_item(scan, &item) && part->loading;) {
         struct slice topic;
         if (slice_equal(item.key, slice_str(PUSH_RETRY_FENCE))) {
@@ -246,7 +256,7 @@ static void add_fence(struct task *task, struct retry_part *part, struct db_txn 
 
 struct written {
     uint64_t topic;
-    seq_t seq; /* 0: the attribute was dropped. */
+    seq_t seq; /* 0 if the attribute was dropped. */
 };
 
 static struct written add_entry(struct task *task, struct retry_entry *entry, struct db_txn *txn)
@@ -389,8 +399,8 @@ static void mark_dirty(struct retry_entry *entry)
 }
 
 /* Move a fan-out's entry to the end of the write queue, so that its position is written after the
- * deliveries that it covers. A waiter may have counted the entry, so make the waiter wait for the
- * whole queue. */
+ * deliveries that it covers. `awaited_count` may have included the entry at its old place, so raise
+ * it to cover the whole queue. */
 static void move_last(struct retry_entry *entry)
 {
     struct retry_part *part = entry->part;
@@ -441,7 +451,7 @@ void retries_finish(struct retries *retries, struct slice chat, uint64_t topic, 
     mark_dirty(entry);
 }
 
-/* ---- inherited notifications ---- */
+/* ---- notifications inherited from another front-end ---- */
 
 bool retries_next(struct retries *retries, struct task *task, struct retry *out)
 {

@@ -1,13 +1,15 @@
 /* chatd/notify/retries.h -- unfinished notifications, saved in the cluster so that they outlive the
  * front-end that sends them.
  *
- * The holder of a partition's feed saves the latest notification of each delivery that waits for a
- * retry, or that is still open when the feed moves on. The next holder inherits those. A delivery
- * that succeeds in time is never written. Nothing is saved below LEVEL_SCALE.
+ * The worker that reads a partition's feed saves the latest notification of each delivery that is
+ * waiting for a retry, or is still in progress when the feed advances. A worker that takes over the
+ * feed loads ("inherits") these notifications. A delivery that succeeds in time is never written.
+ * Nothing is saved while the cluster level is below LEVEL_SCALE.
  *
  * Borrows: the scheduler. Thread: the worker's. Tests: web_push_failover_test.
- * Bounds: one entry for each delivery and fan-out, and RETRIES_INHERITED_MAX inherited ones in each
- * partition. Format: PUSH_RETRY_STREAM in log/FORMAT.md. No message text is stored. */
+ * Bounds: one entry for each delivery and fan-out, and RETRIES_INHERITED_MAX inherited entries per
+ * partition.
+ * Format: PUSH_RETRY_STREAM in log/FORMAT.md. No message text is stored. */
 #ifndef CHATD_NOTIFY_RETRIES_H_
 #define CHATD_NOTIFY_RETRIES_H_
 
@@ -24,8 +26,9 @@ struct retry {
     bool withdrawal;
     unsigned tries; /* Failed attempts so far. */
     int64_t due_ms; /* The wall-clock time of the next attempt. */
-    /* Only for a fan-out, which has no device. Messages `from` to `seq` remain to be sent. Users
-     * who sort before `user` already have the messages up to `until`. */
+    /* These are set only for a fan-out, whose `device` is empty. The messages in [from, seq] remain
+     * to be sent, but users whose ids sort before `user` have already been sent those up to
+     * `until`. */
     seq_t from, until;
 };
 void retry_encode(const struct retry *retry, struct buf *out); /* The topic is not encoded. */
@@ -41,11 +44,11 @@ struct retries_handlers {
     void (*fanout_loaded)(struct retries *retries, struct slice chat);
     /* Called when another front-end takes over this delivery or fan-out. */
     void (*handed_over)(struct retries *retries, uint64_t topic);
-    /* Called when an inherited notification is dropped for lack of room. */
+    /* Called when a saved notification is dropped because RETRIES_INHERITED_MAX is reached. */
     void (*dropped)(struct retries *retries);
 };
 
-/* Private. */
+/* The fields are private. */
 struct retries {
     struct scheduler *scheduler;
     const struct retries_handlers *handlers;
@@ -57,7 +60,7 @@ struct retries {
 
 void retries_open(struct retries *retries, struct scheduler *scheduler,
                   const struct retries_handlers *handlers);
-/* Stop writing. The saved entries remain for the feed's next holder. */
+/* Stop writing. The saved entries remain for the worker that takes over the feed. */
 void retries_stop(struct retries *retries);
 void retries_close(struct retries *retries); /* Call after client_destroy. */
 
@@ -73,12 +76,14 @@ void retries_when_saved(struct retries *retries, part_t part, void (*done)(void 
 
 /* ---- for deliveries ---- */
 
-/* Find a topic's inherited notification, or return false. *out is valid until the next call. */
+/* Find the notification that another front-end saved for `topic`, or return false. *out is valid
+ * until the next call. */
 bool retries_find(struct retries *retries, struct slice chat, uint64_t topic, struct retry *out);
 /* Record a copy of `retry` as the delivery's latest notification. Set `save` to write it
  * immediately, which is needed if the feed does not wait for the delivery. */
 void retries_note(struct retries *retries, const struct retry *retry, bool save);
-/* Save the open deliveries of the chat's partition, before any change that follows. */
+/* Queue writes for all unsaved deliveries in the chat's partition, so that they are stored before
+ * any later change. */
 void retries_save_open(struct retries *retries, struct slice chat);
 /* Record that the topic's notifications up to `seq` were delivered or abandoned. */
 void retries_finish(struct retries *retries, struct slice chat, uint64_t topic, seq_t seq);

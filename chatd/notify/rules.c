@@ -10,21 +10,24 @@
 enum {
     TASKS_MAX = 16,
     POLL_MS = 5,
-    /* With fewer users per partition, skip the refresh, which costs one read per partition. */
+    /* A refresh costs one read per partition, so it is worthwhile only for a chat with at least
+     * this many subscribers per partition. */
     USERS_PER_PARTITION_MIN = 4,
-    WAIT_MS_MIN = 200, /* A refresh's timeout is this plus the time to load the users. */
+    /* A refresh times out after WAIT_MS_MIN + users_count * WAIT_MS_PER_USER. The second term
+     * estimates how long loading the users directly would take. */
+    WAIT_MS_MIN = 200,
     WAIT_MS_PER_USER = 1,
 };
 
 struct entry {
-    struct table_link link; /* By the hash of the user's id. */
+    struct table_link link; /* Keyed by the hash of the user's id. */
     uint64_t version;       /* The latest known version of the user's stream. */
     bool known;             /* The fields below are valid for `version`. */
     bool reachable, stored;
     uint8_t rule;
     uint32_t len;
-    /* A slice with the keywords. Then the u64 hash of a chat, u8 rule, u8 muted and varint until,
-     * for each chat that is muted or has its own rule. */
+    /* The keywords, encoded as a slice. Then, for each chat that is muted or has its own
+     * notification setting: the u64 hash of its id, u8 `rule`, u8 `muted` and varint `until_ms`. */
     uint8_t data[];
 };
 
@@ -37,7 +40,7 @@ static enum prefs_rule rule_of_chat(const struct rules *rules, bool direct, cons
     return direct && general == PREFS_MENTIONS ? PREFS_ALL : general;
 }
 
-/* Returns the offset of the user's hash, or list.len. */
+/* Return the offset of the user's hash in `list`, or list.len if it is not there. */
 static size_t blocked_find(struct slice list, struct slice user)
 {
     size_t at = 0;
@@ -154,7 +157,8 @@ void rules_close(struct rules_cache *cache)
 
 /* ---- refreshing ---- */
 
-/* Invalidate a changed user's rules. Keep the version, so rules_remember can reject stale rules. */
+/* Invalidate the cached settings of a user whose stream has changed. Record the new version, so
+ * that rules_remember can reject older settings. */
 static int stream_changed(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct rules_cache *cache = arg;
@@ -189,7 +193,8 @@ static void round_begin(struct rules_cache *cache, struct scheduler *scheduler)
         task_start(task_create(scheduler), check_partitions, cache);
 }
 
-/* A round that has already begun may miss a change, so callers share the next one. */
+/* A refresh that is already running may miss a recent change, so wait for the next one. Concurrent
+ * callers share that refresh. */
 bool rules_refresh(struct task *task, struct rules_cache *cache, size_t users_count)
 {
     uint64_t wanted = cache->round + 1;

@@ -1,12 +1,12 @@
-/* chatd/notify/rules.h -- whether a user's preferences let a message through, and a cache of those
- * preferences for the users whom recipient.h no longer watches.
+/* chatd/notify/rules.h -- decides whether a user's preferences call for a notification of a
+ * message. It also caches the preferences of users who were evicted from `struct recipients`.
  *
  * The cache lets a message to a large group skip the members who want no notification, without a
- * read for each. The cache has no tails: rules_refresh asks each partition which users have
- * changed.
+ * read for each. It does not subscribe to the users' streams. Instead, rules_refresh asks each
+ * partition which users have changed.
  * Borrows: the subscribers. Thread: the worker's.
  * Bounds: 64 bytes for each subscriber, and RULES_BYTES_MAX for keywords and per-chat preferences.
- *         A user who does not fit is never skipped. */
+ * A user who does not fit in the cache is never skipped. */
 #ifndef CHATD_NOTIFY_RULES_H_
 #define CHATD_NOTIFY_RULES_H_
 
@@ -23,7 +23,8 @@ struct rules {
     bool reachable; /* The user has a push subscription, or wants digests. */
     struct prefs prefs;
     struct slice keywords;
-    struct slice blocked; /* From rules_block. The cache leaves it empty. */
+    /* The users that this user has blocked, as built by rules_block. rules_find leaves it empty. */
+    struct slice blocked;
     struct chat_prefs mine;
 };
 /* Add a user to a list of blocked users, or remove them. Each entry takes 8 bytes. */
@@ -37,18 +38,20 @@ struct rules_cache {
     const struct subscribers *subscribers;
     struct table users;
     size_t bytes;
-    index_t checked[PARTITIONS_MAX]; /* The last applied log index of each partition. */
+    /* For each partition, the Raft index up to which changed users have been invalidated. */
+    index_t checked[PARTITIONS_MAX];
     /* `round` is the last refresh that began, and `good_round` is the last that succeeded. */
     uint64_t round, good_round;
-    unsigned next_part, parts_done, tasks_count; /* The current round's progress. */
+    unsigned next_part, parts_done, tasks_count; /* The progress of the current refresh. */
 };
 
 /* Cache the rules as of this `version` of the user's stream. The per-chat preferences come from
  * `mines`, and rules->mine is ignored. */
 void rules_remember(struct rules_cache *cache, const struct rules *rules, const struct mines *mines,
                     uint64_t version);
-/* Evict the users who changed before this call. Returns false if the cache must not be used: it is
- * empty, the refresh failed, or loading this many users directly is cheaper. */
+/* Invalidate the entries of all users whose streams changed before this call. Returns false if the
+ * cache must not be used, because it is empty, the refresh failed, or it is cheaper to load
+ * `users_count` users directly. */
 bool rules_refresh(struct task *task, struct rules_cache *cache, size_t users_count);
 /* Get the user's cached rules for a chat, or return false. *out is valid until the cache
  * changes. */

@@ -1,6 +1,7 @@
 /* chatd/notify/service.c -- see service.h.
  *
- * Invariant: a service is in the ring exactly when it has a queue, and room for a request. */
+ * Invariant: a service is in services->ring exactly when its queue is not empty and it has fewer
+ * than SERVICE_IN_FLIGHT_MAX requests in flight. */
 #include "chatd/notify/service.h"
 
 #include <stdlib.h>
@@ -11,13 +12,14 @@
 
 struct service {
     UT_hash_handle hh;
-    struct service *prev, *next; /* In the ring. */
+    struct service *prev, *next; /* Links in services->ring. */
     bool in_ring;
     struct service_place *queue;
     unsigned uses, asked_count;
     bool unanswered;
-    uint64_t heard_ms;             /* When it last answered, or stopped being idle. */
-    char name[1 + URL_HOST_BYTES]; /* A digit for the provider, and the host. */
+    /* When a request to the service last ended, or the service stopped being idle. */
+    uint64_t heard_ms;
+    char name[1 + URL_HOST_BYTES]; /* A digit for the provider, followed by the host name. */
 };
 
 static void service_settle(struct services *all, struct service *service)
@@ -79,7 +81,9 @@ struct service_place *service_next(struct services *all)
     DL_DELETE(all->ring, service);
     service->in_ring = false;
     service->asked_count++;
-    service_cancel(all, place); /* The service goes to the end of the ring. */
+    /* Dequeue the delivery. If the service can start another request, this also puts it back at the
+     * end of the ring. */
+    service_cancel(all, place);
     return place;
 }
 

@@ -1,10 +1,8 @@
-/* chatd/notify/service.h -- the servers that notifications go to, each with its own queue. They
- * take turns, so one that is slow or down delays only its own notifications.
+/* chatd/notify/service.h -- a queue of deliveries for each push service. The queues are served
+ * round-robin, so a service that is slow or down delays only its own notifications.
  *
- * A service is one host of a provider. It exists as long as a delivery uses it.
- * Thread: the worker's. Bounds: SERVICE_IN_FLIGHT_MAX requests to each; the others wait in its
- * queue.
- */
+ * A service is one host of a provider. Its state exists as long as a delivery uses it.
+ * Thread: the worker's. Bounds: SERVICE_IN_FLIGHT_MAX concurrent requests per service. */
 #ifndef CHATD_NOTIFY_SERVICE_H_
 #define CHATD_NOTIFY_SERVICE_H_
 
@@ -24,7 +22,7 @@ struct services {
     struct service *ring; /* Services that have queued deliveries and may start a request. */
 };
 
-/* A delivery's place at its service, embedded in the delivery. Private. */
+/* Links a delivery to its service and into that service's queue. The fields are private. */
 struct service_place {
     struct service *service;
     struct service_place *prev, *next;

@@ -16,7 +16,7 @@ bool subscribers_count_unread(const struct subscribers *all, struct slice user)
     return table_find(&all->counted, hash64(user)) != NULL;
 }
 
-/* Returns whether the user was added. */
+/* Add or remove `user`, depending on `present`. Returns true if the user was newly added. */
 static bool users_set(struct table *users, struct slice user, bool present)
 {
     struct table_link *link = table_find(users, hash64(user));
@@ -53,7 +53,7 @@ static void list_item(void *watch, const struct item_view *item)
     if (key_strip(item->key, PUSH_COUNTED, &user)) users_set(&all->counted, user, !item->dropped);
 }
 
-/* The first head follows all attributes that existed when the watch started. */
+/* The first `head` callback comes after all existing attributes, so the list is now complete. */
 static void list_head(void *watch, const struct stream_head *head)
 {
     (void)head;

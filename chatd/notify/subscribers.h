@@ -11,7 +11,7 @@
 
 struct subscribers {
     struct db_watch watch;
-    bool loaded;          /* The watch has caught up once. */
+    bool loaded;          /* The initial load has finished. */
     struct table users;   /* Hashes of the subscribers' ids. */
     uint64_t additions;   /* Counts insertions into `users`. */
     struct table counted; /* Subscribers whose unread chats are counted. */
@@ -22,7 +22,7 @@ void subscribers_open(struct subscribers *all, struct env *env, struct client *c
 void subscribers_stop(struct subscribers *all); /* Call before client_destroy. */
 void subscribers_close(struct subscribers *all);
 /* Whether the user is in `users` (subscribers_have) or in `counted` (subscribers_count_unread). A
- * hash collision gives a false positive, which the next lookup resolves. */
+ * hash collision gives a false positive, which only causes the user to be loaded needlessly. */
 bool subscribers_have(const struct subscribers *all, struct slice user);
 bool subscribers_count_unread(const struct subscribers *all, struct slice user);
 

@@ -1,8 +1,9 @@
 /* chatd/notify/unread.c -- see unread.h.
  *
- * A write takes effect locally at once, and is later echoed by the tail. Each chat from the tail is
- * checked once against its read cursor, because the user may have read it before the attribute was
- * written, or while no worker was watching. */
+ * A write updates the local list immediately, and is later reported back by the tail on the user's
+ * stream. Each unread chat that the tail reports is checked once against the user's read cursor,
+ * because the user may have read it before the attribute was written, or while no worker was
+ * watching. */
 #include "chatd/notify/unread.h"
 
 #include <stdlib.h>
@@ -31,7 +32,7 @@ struct unread {
     uint8_t user_len;
 };
 
-/* A request about one chat. */
+/* A pending log store read or write for one unread chat. */
 struct chat_request {
     struct unread *unread;
     struct batch *batch;
@@ -57,7 +58,7 @@ static struct slice user_of(const struct unread *unread)
     return (struct slice){unread->user, unread->user_len};
 }
 
-/* ---- the list ---- */
+/* ---- the list of unread chats ---- */
 
 static struct unread_chat *chat_find(const struct unread *unread, struct slice name)
 {
@@ -95,7 +96,7 @@ void unread_item(struct unread *unread, const struct item_view *item)
 {
     struct unread_value first;
     struct slice name;
-    if (key_strip(item->key, USER_CHAT, &name)) { /* The user may have left the chat. */
+    if (key_strip(item->key, USER_CHAT, &name)) { /* Recheck, in case the user left the chat. */
         struct unread_chat *chat = chat_find(unread, name);
         if (chat != NULL) chat->checked = false;
     } else if (key_strip(item->key, USER_UNREAD, &name) && name.len <= CHAT_BYTES_MAX) {
@@ -142,8 +143,8 @@ static void request_free(struct chat_request *request)
     free(request);
 }
 
-/* Set the chat's attribute to `first`. With `drop`, remove it instead if it still equals
- * `first`. */
+/* Set the chat's USER_UNREAD attribute to `first`. If `drop` is set, remove the attribute instead,
+ * provided that it still equals `first`. */
 static void request_write(struct chat_request *request, struct unread_value first, bool drop)
 {
     char stream[USER_STREAM_BYTES], key[CHAT_KEY_BYTES];
@@ -187,7 +188,8 @@ static void chat_write(struct unread *unread, struct unread_chat *chat, seq_t fi
     chat->first = (struct unread_value){first, chat->last_ms};
     if (chat->oldest.seq == 0) chat->oldest = chat->first;
     chat->held = false;
-    chat->checked = true; /* Cleared when the tail reports the write. */
+    /* The read position is checked later, when the tail reports this write and clears the flag. */
+    chat->checked = true;
     struct chat_request *request = request_create(unread, (struct slice){chat->name, chat->len});
     request->batch = batch;
     if (batch != NULL) batch_use(batch);
@@ -209,8 +211,9 @@ bool unread_add(struct unread *unread, struct news *news)
     return write;
 }
 
-/* Send a withdrawal after the attribute is dropped, unless the chat has become unread again. A
- * failed drop is detected when the tail restarts. */
+/* Once the USER_UNREAD attribute is dropped, withdraw the chat's notifications from the user's
+ * devices, unless the chat has become unread again. If the drop failed, the attribute is seen and
+ * checked again when the tail restarts. */
 static void dropped(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
@@ -251,7 +254,9 @@ seq_t unread_latest_reply(const struct replies_query *loaded)
     seq_t latest = 0;
     for (unsigned i = 0; i < loaded->replies.count; i++) {
         const struct unread_reply *reply = &loaded->replies.all[i];
-        bool mention = false; /* A mention is also listed as the latest reply of its thread. */
+        /* A reply with a mention can be listed twice, the second time as its thread's latest reply,
+         * so check all entries with this seq. */
+        bool mention = false;
         for (unsigned j = 0; j < loaded->replies.count && reply->seq > latest; j++)
             mention |= loaded->replies.all[j].mention && loaded->replies.all[j].seq == reply->seq;
         if (!mention && reply->seq > latest) latest = reply->seq;
@@ -260,7 +265,8 @@ seq_t unread_latest_reply(const struct replies_query *loaded)
 }
 
 /* Whether the last notification is past the read position, even though all messages in the main
- * chat are read. */
+ * chat are read. It was then for an event that is not counted as a message, such as a thread
+ * reply. */
 static bool is_uncounted(const struct unread_chat *chat, const struct replies_query *loaded)
 {
     return loaded->probe == chat->last && loaded->reads.channel < chat->last &&
@@ -268,8 +274,9 @@ static bool is_uncounted(const struct unread_chat *chat, const struct replies_qu
 }
 
 /* Whether the chat's last notification has been read, which normally means that the channel is read
- * that far. If nothing else is unread, reading a reply's thread is enough, and a late mention
- * counts as read once no kept mentions remain. */
+ * that far. Two exceptions apply if nothing else is unread. For a reply, reading its thread is
+ * enough. A mention from mention.send counts as read once the user's list of unread mentions
+ * (chatd/chat/kept.h) is empty. */
 static bool chat_is_read(const struct unread_chat *chat, const struct replies_query *loaded)
 {
     if (unread_thread_mention(loaded) != 0) return false;
@@ -294,7 +301,8 @@ static void checked(struct replies_query *query, int err)
         unread->arg == NULL ? NULL : chat_find(unread, request_chat(request));
     bool left = err == ERR_REJECTED || err == ERR_NO_STREAM;
     seq_t read = query->reads.channel;
-    /* A partial result omits kept mentions. */
+    /* A `brief` query may omit the user's list of unread mentions (chatd/chat/kept.h). If the
+     * decision depends on that list, repeat the query in full. */
     bool partial = err == 0 && query->brief && query->reads.since == 0;
     if (chat != NULL && partial && is_uncounted(chat, query))
         chat_check(unread, chat, false);

@@ -1,14 +1,15 @@
-/* chatd/notify/unread.h -- the chats with a notification that the user has not read. Their number
- * is the badge of the user's apps, and an email digest lists them.
+/* chatd/notify/unread.h -- tracks the chats in which a user has an unread notification. Native apps
+ * show the number of these chats as a badge, and an email digest lists them.
  *
- * Each such chat has a USER_UNREAD attribute. It is written for the first notification, and dropped
- * when the user has read the last one or has left the chat. Only the first notification is stored,
- * so other workers treat it as the last. The attribute is rewritten when its message is read and a
- * later one is not. An unread mention in a thread keeps the chat unread, and so does an unread
- * reply in a followed thread, unless the reply is older than the first notification.
- * Owns:   its requests. It is reference-counted. Thread: the worker's.
+ * Each such chat has a USER_UNREAD attribute in the user's stream. It is written for the first
+ * notification, and dropped when the user has read the last one or has left the chat. Later
+ * notifications are tracked only in memory, so other workers assume that the stored one is also the
+ * last. The attribute is rewritten when its message has been read but a later one has not. An
+ * unread mention in a thread keeps the chat unread. So does an unread reply in a followed thread,
+ * unless the reply is older than the first notification.
+ * Owns:   its pending requests. `struct unread` is reference-counted. Thread: the worker's.
  * Bounds: UNREAD_CHATS_MAX; further chats are not counted.
- * Format: varint seq and varint time of the first message. Readers ignore the rest. */
+ * Format: the first message's seq and time, as varints. Readers ignore any bytes after them. */
 #ifndef CHATD_NOTIFY_UNREAD_H_
 #define CHATD_NOTIFY_UNREAD_H_
 
@@ -18,8 +19,8 @@
 
 enum {
     UNREAD_CHATS_MAX = 99,
-    /* Mentions and replies older than this no longer keep a chat unread. A client without
-     * thread.mark has no other way to clear its badge. */
+    /* Mentions and replies in threads stop keeping a chat unread after this long. Otherwise a
+     * client that does not support thread.mark could never clear its badge. */
     UNREAD_THREAD_MS = 7 * 24 * 3600 * 1000,
 };
 /* Pass this to unread_read if a thread was read and the chat's read position is unknown. */
@@ -33,7 +34,8 @@ struct unread_value {
 MUST_CHECK int unread_decode(struct slice value, struct unread_value *out);
 
 struct unread_calls {
-    /* Called after a chat's attribute is written. `batch` is the message's open batch, or NULL. */
+    /* Called after a chat's USER_UNREAD attribute is written. `batch` is the batch of the message
+     * that caused the write, or NULL. */
     void (*added)(void *arg, struct batch *batch);
     /* Called, on only one worker of the cluster, when the user has read `chat` up to `seq`. */
     void (*withdrawn)(void *arg, struct slice chat, seq_t seq);
@@ -51,13 +53,15 @@ unsigned unread_count(const struct unread *unread);
 /* Whether a request is in progress. unread_close would suppress that request's callback. */
 bool unread_is_busy(const struct unread *unread);
 
-/* Callbacks for the tail on the user's stream: an attribute arrived, or the tail restarted. */
+/* Call unread_item for each attribute from the tail on the user's stream, and unread_reset when the
+ * tail restarts. */
 void unread_item(struct unread *unread, const struct item_view *item);
 void unread_reset(struct unread *unread);
 /* Check whether the newly loaded chats are already read. Call this once the tail has caught up. */
 void unread_check(struct unread *unread);
 
-/* Count `news` as unread, and return whether a write began. news->batch waits for the write. */
+/* Mark the chat of `news` as unread, and return whether that started a write. The write holds a
+ * reference to news->batch until it ends. */
 bool unread_add(struct unread *unread, struct news *news);
 /* Report that the user has read `chat` up to `seq`. */
 void unread_read(struct unread *unread, struct slice chat, seq_t seq);

@@ -10,7 +10,8 @@
     "<!doctype html><html lang=en><meta charset=utf-8><title>Parley</title>" \
     "<meta name=viewport content='width=device-width'><h1>Parley</h1>" words "\n"
 
-/* A form without an action is posted to the URL of its page, which includes the code. */
+/* The form has no `action`, so it is posted to the page's own URL, including the `code`
+ * parameter. */
 static const char CONFIRM[] = PAGE(
     "<form method=post><p>Stop receiving emails about unread "
     "messages?</p><button>Unsubscribe</button></form>");

@@ -11,7 +11,8 @@
 
 #define UNSUBSCRIBE_PATH "/v1/unsubscribe"
 
-/* site: https://HOST. user: the id of an account, which needs no escaping. */
+/* Build the unsubscribe link. `site` has the form https://HOST. `user` must be an account id, which
+ * needs no URL escaping. */
 static inline struct slice unsubscribe_link(struct task *task, const char *site, const char *user,
                                             struct slice secret)
 {

@@ -25,14 +25,14 @@ enum {
 
 struct vapid_token {
     UT_hash_handle hh;
-    struct buf name; /* The origin and the contact. */
+    struct buf name; /* The cache key: the push service's origin, and the contact URL. */
     struct buf header;
     int64_t made_ms;
 };
 
 struct vapid {
     EVP_PKEY *key;
-    struct vapid_token *tokens; /* By name, oldest first. */
+    struct vapid_token *tokens; /* Cached tokens, keyed by `name`, oldest first. */
 };
 
 /* Decode base64url with optional padding. Returns false unless the result is `bytes` long. */
@@ -95,7 +95,8 @@ void vapid_close(struct vapid *vapid)
     free(vapid);
 }
 
-/* An ECPrivateKey ends with its public key, as a DER bit string (RFC 5915, section 3). */
+/* No parsing is needed, because the stored ECPrivateKey ends with its public key, as a DER bit
+ * string (RFC 5915, section 3). */
 bool vapid_public_of(struct slice bytes, struct buf *out)
 {
     static const uint8_t BIT_STRING[] = {0x03, WEBPUSH_POINT_BYTES + 1, 0x00};

@@ -26,7 +26,7 @@ void vapid_make(struct buf *out);
 /* Load a stored key pair. Returns NULL if it is invalid. */
 struct vapid *vapid_open(struct slice bytes);
 void vapid_close(struct vapid *vapid); /* NULL is fine. */
-/* Append the public key in base64url: browsers subscribe with it. */
+/* Append the public key, which browsers need in order to subscribe, in base64url. */
 void vapid_public(const struct vapid *vapid, struct buf *out);
 /* Like vapid_public, but from the stored form, which saves the millisecond that vapid_open takes.
  * Returns false if the key is invalid. */
