@@ -1,13 +1,13 @@
 /* admin/backup/backup.c -- parley backup: copy all of a cluster's data to a folder.
  *
- * Happy path: verify the last backup's files -> get each partition's index from its leader -> fetch
- * the changed rows from another node's disk -> write one file per partition and read it back ->
- * write the manifest, which completes the backup. Partition 0 is copied first, so that its feed
- * positions are never ahead of the other partitions.
+ * The command first verifies the last backup's files. For each partition, it then gets the current
+ * Raft index from the leader, fetches the changed rows (from a follower if possible), writes them
+ * to a file, and reads that file back. Writing the manifest completes the backup. Partition 0 is
+ * copied first, so that the feed positions stored in it are never ahead of the other partitions.
  *
- * Failure modes: if a node fails, the partition is fetched from another. After an interruption, the
- * next backup reuses complete files and deletes partial ones. The data of a missing or damaged file
- * is copied again. */
+ * Failure modes: if a node fails, the partition is fetched from another node. After an
+ * interruption, the next backup reuses complete files and deletes partial ones. If an earlier file
+ * is missing or damaged, its data is copied again. */
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
@@ -31,13 +31,16 @@
 
 enum {
     ASK_MS = 10000,
-    ASK_AGAIN_MS_MIN = 10,  /* The first retry delay. Small partitions are ready at once. */
-    ASK_AGAIN_MS_MAX = 500, /* The delay doubles up to this. Large partitions take minutes. */
-    LAG_MS = 20 * 1000,     /* A follower that lags for longer is skipped. */
+    /* The first retry delay is short, because a node prepares a small partition almost at once. */
+    ASK_AGAIN_MS_MIN = 10,
+    /* The retry delay doubles up to this limit. Preparing a large partition takes minutes. */
+    ASK_AGAIN_MS_MAX = 500,
+    LAG_MS = 20 * 1000, /* How long to wait for a lagging follower before trying another node. */
     /* The timeout for preparing rows: enough for a node to merge about 100 GB of runs. */
     MAKE_MS = 2 * 3600 * 1000,
     RATE_MIB = 32, /* The default MiB per second. It leaves disk and network capacity for users. */
-    /* A node rejects uploads when its free space is below this plus an eighth of its data. */
+    /* Space to leave free on a disk that is shared with a node. A node rejects uploads when its
+     * free space falls below RESERVE_BYTES + (its data size / 8). */
     RESERVE_BYTES = 768 << 20,
     TURNS_MAX = 3, /* Attempts per node. */
     /* From this version of the backup protocol on, a node needs no free space to send rows. */
@@ -84,24 +87,28 @@ struct backing {
     struct backup backup;  /* The previous backup, updated in place to become the new one. */
     struct chain_reader reader;
     struct object_copy objects;
-    bool rolled_back; /* The folder's existing files cannot be reused. */
+    /* The cluster may have been rolled back, so the folder's existing files cannot be reused. */
+    bool rolled_back;
     unsigned written_count;
     uint64_t written_bytes;
-    uint64_t since_ms, sent_bytes; /* For rate limiting. */
+    /* For rate limiting: when the transfer began, and the bytes transferred since then. */
+    uint64_t since_ms, sent_bytes;
     uint64_t copied_bytes;
-    struct window windows[NODES_MAX]; /* Indexed like cli->nodes. */
-    const char *broken;     /* The path of a failed write. Trying another node would not help. */
-    bool quick;             /* Earlier files are not read. */
+    struct window windows[NODES_MAX]; /* Each node's transfer window, indexed like cli->nodes. */
+    /* Set to the folder's path if writing to it fails. This stops the retries, because fetching
+     * from another node would not help. */
+    const char *broken;
+    bool quick; /* Check only the sizes of earlier backups' files, without reading them. */
     uint64_t reserve_bytes; /* The space to leave free if a node has its data on the same disk. */
 };
 
 SYNC_FUNCTION(ask_point, client_point)
 SYNC_FUNCTION(ask_rows, client_rows)
 
-/* ---- the rows of a partition, from one node ---- */
+/* ---- copying a partition's rows from one node ---- */
 
-/* Open the rows, with retries. The node returns ERR_BUSY while it flushes its memtable and prepares
- * them. */
+/* Ask a node to prepare a partition's rows for reading, and retry until they are ready. The node
+ * returns ERR_BUSY while it flushes its memtable and prepares the rows. */
 static int rows_open(struct backing *backing, struct client_rows *rows)
 {
     uint64_t since_ms = env_now_ms(backing->link->env), again_ms = ASK_AGAIN_MS_MIN;
@@ -152,7 +159,8 @@ static int rows_copy(struct backing *backing, struct client_rows *rows,
     struct task *task = backing->link->task;
     int err = transfer_fetch(task, &backing->windows[rows->node], rows, chunk_write,
                              &(struct copying){backing, writer, rows->part});
-    if (err == 0) (void)ask_rows(task, client_rows_read, rows); /* Lets the node delete the rows. */
+    /* A final read at the end of the data tells the node that it can delete the prepared rows. */
+    if (err == 0) (void)ask_rows(task, client_rows_read, rows);
     return err;
 }
 
@@ -221,7 +229,7 @@ out:
     return err;
 }
 
-/* ---- from any node ---- */
+/* ---- choosing a node, and retrying on the others ---- */
 
 /* Returns the partition's leader, or 0 if no node reports one. */
 static uint64_t leader_of(const struct backing *backing, part_t part)
@@ -239,8 +247,8 @@ static bool node_serves(const struct backing *backing, unsigned place)
     return survey_number(backing->survey.nodes[place].tree, "backup") > 0;
 }
 
-/* Whether the node can send rows. Before 0.4, a node staged them on its own disk, so such a node
- * cannot send while its disk is full. */
+/* Whether the node can send rows. Nodes older than 0.4 first write the rows to their own disk, so
+ * they cannot send while the disk is full. */
 static bool node_can_send(const struct backing *backing, unsigned place)
 {
     const json_t *node = backing->survey.nodes[place].tree;
@@ -266,7 +274,7 @@ static unsigned node_choose(const struct backing *backing, part_t part, unsigned
     return order[try % found];
 }
 
-/* Read the new file back before a manifest refers to it. */
+/* Verify a new file by reading it back, and then add it to the partition's chain of files. */
 static int link_keep(struct backing *backing, part_t number, const struct backup_link *link)
 {
     char path[BACKUP_PATH_BYTES];
@@ -279,8 +287,10 @@ static int link_keep(struct backing *backing, part_t number, const struct backup
     return 0;
 }
 
-/* A full chain is shortened by merging increments. The merge starts at the oldest file that is no
- * larger than all later ones combined, so each byte is recopied only a few times. */
+/* Return the Raft index to copy from when a partition's chain has the maximum number of files. The
+ * new file replaces all files from that index on, which shortens the chain. Starting at the oldest
+ * file that is no larger than all later files combined means that each byte is recopied only a few
+ * times. */
 static index_t merge_start(const struct backup_part *part)
 {
     unsigned first = BACKUP_LINKS_MAX / 2;
@@ -324,9 +334,10 @@ static int back_up_partition(struct backing *backing, part_t number)
                     err_text(err));
 }
 
-/* ---- existing backups ---- */
+/* ---- checking the existing backups ---- */
 
-/* Keep only the files that are intact, and add those that an interrupted backup left. */
+/* Find the files that the new backup can build on: the intact files of the previous backup, and any
+ * complete files that an interrupted backup left. */
 static int chains_check(struct backing *backing)
 {
     struct backup *backup = &backing->backup;
@@ -369,7 +380,7 @@ static int last_load(struct backing *backing)
     return chains_check(backing);
 }
 
-/* ---- the whole backup ---- */
+/* ---- making the backup ---- */
 
 static int folder_take(struct backing *backing)
 {
@@ -398,7 +409,9 @@ static int folder_take(struct backing *backing)
 static int copy_rows(struct backing *backing)
 {
     int rv = 0;
-    /* After a rollback, write the marker only once the old files are superseded. */
+    /* Record in the cluster that this backup has started, except after a rollback. In that case the
+     * record must wait until all rows are copied, or else an interruption would let the next backup
+     * reuse the old files. */
     if (backing->rolled_back)
         fprintf(stderr,
                 "parley: warning: making a full backup, because the cluster has no record of the "
@@ -431,7 +444,7 @@ static int copy_objects(struct backing *backing)
     return object_copy_run(&backing->objects);
 }
 
-/* Whether this run has read every file that the backup needs. */
+/* Whether this command has read every file that the new backup needs. */
 static bool is_verified(const struct backing *backing)
 {
     for (unsigned i = 0; backing->quick && i < backing->backup.parts_count; i++)
@@ -451,9 +464,10 @@ static int record_success(struct backing *backing)
     return verified_record(backing->link, &backing->backup);
 }
 
-/* Revocations are saved first, so that every backup has them and a rollback is detected. They are
- * saved again before the manifest, which may be hours later. Unreadable settings or objects fail
- * the command, but only after the data is safe. */
+/* Make one backup. The revocations are saved first, so that every backup has them and a rollback is
+ * detected. They are saved again just before the manifest, because copying may take hours. If the
+ * settings or S3 objects cannot be read, the command fails, but only after it has saved the
+ * cluster's data. */
 static int backup_make(struct backing *backing)
 {
     char path[BACKUP_PATH_BYTES];
@@ -518,9 +532,10 @@ static int nodes_check(const struct backing *backing)
     char conflict[SURVEY_CONFLICT_BYTES];
     if (backing->survey.ambiguous && survey_conflict(&backing->survey, conflict))
         return cli_fail(EXIT_UNHEALTHY, "nothing was done: %s", conflict);
-    /* An unfinished restore may still contain messages and accounts that were revoked. */
+    /* Refuse to back up during a restore, because the cluster may still contain messages and
+     * accounts that were revoked. */
     if (backing->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
-    /* If the cluster were created while this command connects, the backup would lack its id. */
+    /* Refuse to start until the cluster has an id, because every backup records it. */
     if (survey_cluster(&backing->survey) == 0)
         return cli_fail(EXIT_UNHEALTHY,
                         "nothing to back up: none of the reachable nodes belongs to a cluster yet");

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-enum { YIELD_PIECES = 128 }; /* 8 MiB. */
+enum { YIELD_PIECES = 128 }; /* Run the event loop after reading this many blocks (8 MiB). */
 
 /* Run the event loop once, to update its clock and keep connections alive during long reads. */
 static void loop_yield(const struct chain_reader *reader)
@@ -63,7 +63,8 @@ int chain_last_entry(const struct chain_reader *reader, part_t part,
     return 0;
 }
 
-/* The position at which the file continues the chain; BACKUP_LINKS_MAX if it does not. */
+/* Return the position in `chain` at which the file `link` belongs, or BACKUP_LINKS_MAX if the file
+ * does not continue the chain. */
 static unsigned position_of(const struct backup_part *chain, const struct backup_link *link)
 {
     if (link->from == 0) return 0;

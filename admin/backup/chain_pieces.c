@@ -1,12 +1,12 @@
-/* admin/backup/chain_pieces.c -- see chain_pieces.h. The first version of a row that is seen is the
- * newest one, and supersedes the others. */
+/* admin/backup/chain_pieces.c -- see chain_pieces.h. Files are read newest first, so only the first
+ * version seen of each row counts. */
 #include "admin/backup/chain_pieces.h"
 
 #include <stdlib.h>
 #include <uthash.h>
 
 struct range {
-    seq_t first, last; /* The `last` fields of consecutive pieces. */
+    seq_t first, last; /* A range of consecutive pieces, each identified by its last seq. */
 };
 
 struct chain_stream {
@@ -14,7 +14,7 @@ struct chain_stream {
     struct buf name;
     struct stream_head head;
     bool has_head;
-    struct buf seen; /* An array of struct range. */
+    struct buf seen; /* The pieces seen so far, as an array of `struct range`. */
 };
 
 static struct chain_stream *stream_find(struct chain_pieces *pieces, struct slice name, bool make)
@@ -23,14 +23,15 @@ static struct chain_stream *stream_find(struct chain_pieces *pieces, struct slic
     HASH_FIND(hh, pieces->streams, name.data, name.len, stream);
     if (stream != NULL || !make) return stream;
     stream = mem_zero(sizeof(*stream));
-    /* A piece that is newer than the stream's head was rewritten, so it is in use. */
+    /* Treat every piece as live until the stream's head row is seen. A piece that appears in a
+     * newer file than the head row has been rewritten, so it must be in use. */
     stream->head = (struct stream_head){.first = 1, .cold = UINT64_MAX};
     buf_keep(&stream->name, name);
     HASH_ADD_KEYPTR(hh, pieces->streams, stream->name.data, name.len, stream);
     return stream;
 }
 
-/* Record the piece, and return whether it is new. */
+/* Mark the piece that ends at seq `last` as seen. Returns false if it was seen before. */
 static bool first_sight(struct chain_stream *stream, seq_t last)
 {
     struct range *ranges = (void *)stream->seen.data, range = {last, last};

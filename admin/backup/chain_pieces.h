@@ -1,7 +1,8 @@
-/* admin/backup/chain_pieces.h -- finds the pieces of cold history that a restore of one partition
- * would have, from the rows of its files. Those must be read newest file first.
+/* admin/backup/chain_pieces.h -- finds the pieces of cold history that a partition would refer to
+ * after a restore. The caller passes in the rows of the partition's backup files, newest file
+ * first.
  *
- * Owns: a few hundred bytes for each stream that has had pieces. Thread: any. */
+ * Owns: a few hundred bytes for each stream that has ever had cold history. Thread: any. */
 #ifndef ADMIN_BACKUP_CHAIN_PIECES_H_
 #define ADMIN_BACKUP_CHAIN_PIECES_H_
 
@@ -16,9 +17,9 @@ struct chain_pieces {
     struct chain_stream *streams; /* Private. */
 };
 
-/* Take the next row. arg: the chain_pieces. */
+/* Process the next row. `arg` points to the `struct chain_pieces`. */
 void chain_pieces_row(void *arg, const struct row *row);
-/* Free the memory, and start on another partition. */
+/* Free the per-stream state, so that `pieces` can be reused for another partition. */
 void chain_pieces_reset(struct chain_pieces *pieces);
 
 #endif /* ADMIN_BACKUP_CHAIN_PIECES_H_ */

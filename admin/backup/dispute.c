@@ -4,7 +4,7 @@
 #include "chatd/accounts/totp.h"
 #include "log/base/bytes.h"
 
-/* The names appear in the output of `parley restore`. */
+/* The key prefix of each credential, and its name in the output of `parley restore`. */
 static const struct {
     const char *prefix, *name;
 } CREDENTIALS[] = {
@@ -32,7 +32,8 @@ bool dispute_has_password(const json_t *dispute)
            json_object_get(dispute, "passkeys") != NULL;
 }
 
-/* The other fields change with every login. */
+/* Whether two TOTP values have the same secret and recovery codes. Their other fields are ignored,
+ * because they change with every login. */
 static bool is_same_app(struct slice first, struct slice second)
 {
     struct totp a, b;
@@ -42,8 +43,9 @@ static bool is_same_app(struct slice first, struct slice second)
            memcmp(a.recovery, b.recovery, a.recovery_count * sizeof(a.recovery[0])) == 0;
 }
 
-/* An app that only one cluster has is a restriction. A passkey or login is identified by its key.
- */
+/* Whether the attribute `ours` is consistent with the other cluster's attributes, `others`. An
+ * authenticator app that only one cluster has is not a conflict, because it only restricts access.
+ * Passkeys and logins are compared by attribute key only. */
 static bool agrees(const struct txn_set *ours, const struct buf *others)
 {
     struct txn_set theirs;
@@ -66,7 +68,8 @@ void disputes_find(json_t *disputes, const struct revocation *a, const struct re
 {
     struct slice user;
     if (!access_stream_is(a->stream, &user) || user.len == 0) return;
-    /* Different identities are left to identities_reconcile. */
+    /* If the user has a different encryption identity in each cluster, leave the conflict to
+     * identities_reconcile. */
     if (slice_starts(a->stream, KEYS_STREAM) && !identity_has_secrets_in(&a->bytes, &b->bytes) &&
         !identity_has_secrets_in(&b->bytes, &a->bytes))
         return;

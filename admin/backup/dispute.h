@@ -1,9 +1,10 @@
 /* admin/backup/dispute.h -- finds the accounts whose credentials differ between two clusters, when
- * neither cluster knew of the other's changes.
+ * neither cluster knew of the other's changes. Such a conflict is called a dispute.
  *
- * A restore must not give back access that any of the clusters revoked. But a credential that only
- * one of them has may have been added there, or removed in the other. So the restore deactivates
- * the account and lets the operator decide (admin/restore/returned.c).
+ * A restore must not give back access that either cluster revoked. But if only one cluster has a
+ * credential, there is no way to know whether that cluster added it or the other removed it. The
+ * restore therefore deactivates the account and lets the operator decide
+ * (admin/restore/returned.c).
  *
  * Thread: any. Tests: second_restore_test, ldap_test. */
 #ifndef ADMIN_BACKUP_DISPUTE_H_
@@ -11,13 +12,16 @@
 
 #include "admin/backup/revocations.h"
 
-/* In these functions, disputes maps user ids to objects whose keys name the credentials. */
+/* In these functions, `disputes` lists each user's conflicting credentials, for example {"alice":
+ * {"password": true}}. */
 
 /* Record a dispute about the attribute `key`, if it is a credential. */
 void dispute_add(json_t *disputes, struct slice user, struct slice key);
-/* Compare two entries of REVOKED_ACCESS for the same stream. */
+/* Compare two REVOKED_ACCESS entries for the same stream, and add the credentials that differ to
+ * `disputes`. */
 void disputes_find(json_t *disputes, const struct revocation *a, const struct revocation *b);
-/* Whether one user's object names the password or the passkeys. It may be NULL. */
+/* Whether a user's password or passkeys are disputed. `dispute` is the user's value in `disputes`,
+ * or NULL. */
 bool dispute_has_password(const json_t *dispute);
 
 #endif /* ADMIN_BACKUP_DISPUTE_H_ */

@@ -100,8 +100,9 @@ static int key_read(const char *path, struct sealed_key *out)
         path, SEALED_KEY_BYTES);
 }
 
-/* Choose the key for this folder. Version 0.2 included a byte order mark in the key. Folders
- * created by 0.2 keep that key, so that 0.2 can still restore from them after a downgrade. */
+/* Choose the key for this folder. Version 0.2 treated a byte order mark in the key file as part of
+ * the key. Folders created by 0.2 keep using that key, so that 0.2 can still restore from them
+ * after a downgrade. */
 static void key_choose(struct backup_folder *folder)
 {
     struct sealed_key older = {.given = true};
@@ -191,7 +192,9 @@ int folder_readable(const struct backup_folder *folder, int64_t until_ms, struct
         err = backup_load(folder->env, folder->path, &folder->key, numbers[count], out);
         if (err == 0 && until_ms != 0 && out->time_ms / 1000 > until_ms / 1000) {
             backup_free(out);
-            *damaged = 0; /* The damaged manifests seen so far are too new as well. */
+            /* Any damaged manifests seen so far are also newer than `until_ms`, so they do not
+             * matter. */
+            *damaged = 0;
         } else if (err != 0 && !folder_is_damage(folder, err)) {
             rv = folder_fail(folder, path, err);
         } else if (err != 0 && *damaged == 0) {

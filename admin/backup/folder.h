@@ -10,41 +10,45 @@
 /* How to reach and decrypt a folder. Every command that takes a folder includes FOLDER_OPTIONS. */
 struct folder_options {
     const char *key, *s3_endpoint, *s3_region, *s3_login, *proxy, *proxy_login;
-    /* Set by a command that takes a second folder, to which the S3 options may apply. */
+    /* Set if the command also takes a second folder. The S3 options are then allowed with a local
+     * folder, because they may be meant for the other one. */
     bool has_second;
 };
 extern const struct command_option FOLDER_OPTIONS[];
 
 struct backup_folder {
     char path[CLI_PATH_BYTES]; /* Absolute, or s3://BUCKET/NAME. */
-    size_t root_len;           /* Length of the user's part of path; folder_enter adds the rest. */
+    size_t root_len; /* The length of `path` without the subfolder that folder_enter appends. */
     struct sealed_key key;
-    struct sealed_key named_key; /* From --key. `key` may differ in a folder created by 0.2. */
-    struct cli_link *link;       /* Borrowed. */
-    struct env *env;             /* Used to access the files. */
-    struct remote *remote;       /* NULL for a local folder. */
+    /* The key derived from --key. In a folder created by version 0.2, `key` may differ from it. */
+    struct sealed_key named_key;
+    struct cli_link *link; /* Borrowed. */
+    struct env *env;       /* Used to access the files. */
+    struct remote *remote; /* NULL for a local folder. */
 };
 
-/* Resolve a folder name. The folder borrows the link until folder_close, but uses only its event
- * loop. Call folder_close even after a failure. */
+/* Set up *out for the folder `name`, which is a local path or an S3 URL. The folder borrows `link`
+ * until folder_close, but needs only the link's event loop. Call folder_close even after a
+ * failure. */
 MUST_CHECK int folder_find(const struct folder_options *options, struct cli_link *link,
                            const char *name, struct backup_folder *out);
 void folder_close(struct backup_folder *folder);
-/* Enter a subfolder of the root folder, or return to the root if subfolder is NULL. */
+/* Enter a subfolder of the root folder, or return to the root if `subfolder` is NULL. */
 void folder_enter(struct backup_folder *folder, const char *subfolder);
 
 /* Build the path of a numbered auxiliary file, such as dir/00000007.settings. */
 void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,
                       const char *suffix);
-/* The numbers of the files with one suffix, in ascending order. folder_list_files returns 0 or an
- * ERR_*, and the caller frees `numbers` even after an error. */
+/* The numbers of the files that have a given suffix, in ascending order. folder_list_files fills
+ * this in, and returns 0 or an ERR_*. The caller frees `numbers` even after an error. */
 struct folder_numbers {
     uint64_t *numbers;
     size_t count;
 };
 MUST_CHECK int folder_list_files(const struct backup_folder *folder, const char *dir,
                                  const char *suffix, struct folder_numbers *out);
-/* Set *number to the highest file number up to `last`, or to 0. Returns 0 or an ERR_*. */
+/* Set *number to the highest file number that is at most `last`, or to 0 if there is none. Returns
+ * 0 or an ERR_*. */
 MUST_CHECK int folder_newest_file(const struct backup_folder *folder, const char *dir,
                                   const char *suffix, uint64_t last, uint64_t *number);
 MUST_CHECK int folder_delete_files(const struct backup_folder *folder, const char *dir,
@@ -53,13 +57,15 @@ MUST_CHECK int folder_delete_files(const struct backup_folder *folder, const cha
 /* Whether err means that one file is missing or damaged, rather than that the key is wrong or the
  * store is unreachable. */
 bool folder_is_damage(const struct backup_folder *folder, int err);
-/* Whether err means that the file at path needs another key, or none. */
+/* Whether `err` means that the key does not match the file at `path`. That includes a missing key,
+ * and a key given for an unencrypted file. */
 bool folder_is_other_key(const struct backup_folder *folder, const char *path, int err);
-/* Report a damaged file on stderr, and what the command does about it. */
+/* Warn on stderr about a damaged file. `consequence` says what the command does about it. */
 void folder_warn(const char *path, int err, const char *consequence);
 
-/* Load the newest readable manifest no later than until_ms (0: any time); the caller frees it. out
- * is zeroed if there is none. *damaged is the newest skipped manifest, or 0. */
+/* Load the newest readable manifest made no later than `until_ms` (0 means no limit). The caller
+ * frees *out, which is zeroed if there is no such manifest. *damaged is set to the number of the
+ * newest manifest that was skipped as damaged, or to 0. */
 MUST_CHECK int folder_readable(const struct backup_folder *folder, int64_t until_ms,
                                struct backup *out, uint64_t *damaged);
 /* Load the manifest of the backup that --until and --salvage select. It fails if there is none, or
@@ -67,14 +73,15 @@ MUST_CHECK int folder_readable(const struct backup_folder *folder, int64_t until
  * --salvage, *out may be all zeroes. */
 MUST_CHECK int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool salvage,
                              struct backup *out);
-/* Print the error err for the file at path. Returns EXIT_FAILED. */
+/* Print the error `err` for the file at `path`. Returns EXIT_FAILED. */
 int folder_fail(const struct backup_folder *folder, const char *path, int err);
 /* Like folder_fail, but suggests --salvage if the file is damaged. */
 int folder_fail_salvage(const struct backup_folder *folder, const char *path, int err);
 /* Report that the folder belongs to another cluster, whose id is `cluster`. */
 int folder_foreign(const struct backup_folder *folder, uint64_t cluster);
 
-/* Add bytes to *total, and report that as progress. part counts from 0. */
+/* Add `bytes` to *total, and show the new total as progress. `part` is the current partition,
+ * counted from 0. */
 void folder_progress(uint64_t *total, uint64_t bytes, unsigned part, unsigned parts);
 
 #endif /* ADMIN_BACKUP_FOLDER_H_ */

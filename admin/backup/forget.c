@@ -1,8 +1,9 @@
-/* admin/backup/forget.c -- parley backup forget: delete the backups that no rule keeps.
+/* admin/backup/forget.c -- parley backup forget: delete the backups that no --keep-* rule selects.
  *
- * In a folder that is kept, manifests are deleted first, and then the files that no remaining
- * manifest needs. When a whole subfolder is deleted, its manifests go last. Either way, another run
- * finishes an interrupted one. Unrelated files are left alone. */
+ * If some of a folder's backups remain, the unwanted manifests are deleted first, and then the
+ * files that no remaining manifest needs. If a whole subfolder is deleted, its manifests are
+ * deleted last. Either way, running the command again finishes an interrupted deletion. Unrelated
+ * files are left alone. */
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -43,7 +44,7 @@ struct forgetting {
     struct series series;
     struct thinning_backup *backups; /* Oldest first. Owned. */
     size_t count;
-    uint64_t objects_count; /* Copies of S3 objects that were deleted. */
+    uint64_t objects_count; /* How many backup copies of S3 objects were deleted. */
 };
 
 /* ---- listing ---- */
@@ -181,8 +182,8 @@ static int empty_folder(const struct backup_folder *folder, const struct thinnin
     return rv;
 }
 
-/* Delete the backups that no rule keeps. If a kept manifest is damaged, leave all data files,
- * because it is unknown which ones it needs. */
+/* Delete the backups that are not marked `kept`. If a kept backup's manifest is damaged, delete no
+ * data files, because there is no way to know which of them that backup needs. */
 static int delete_dropped(const struct backup_folder *folder,
                           const struct thinning_backup backups[], size_t count)
 {
@@ -294,7 +295,9 @@ const struct command COMMAND_BACKUP_FORGET = {
         "across all monthly subfolders of FOLDER.",
     .example =
         "parley backup forget /var/backups/parley --keep-hourly 48 --keep-daily 30 --dry-run",
-    .shared = CLI_CLUSTER, /* Unused, but the timers give all their jobs the same options. */
+    /* The cluster options are accepted but unused, because the systemd timers pass the same options
+     * to every command. */
+    .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(forget_options, OPTIONS),
     .run = run,
 };

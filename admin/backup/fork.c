@@ -73,7 +73,9 @@ bool fork_has_applied(struct revocations *later, const struct revocations *earli
     return fork_applied_ms(later, earlier->cluster) >= earlier->time_ms;
 }
 
-/* The predecessor may have had fewer partitions. Each new one continues its parent's indexes. */
+/* Decode the position of partition `part` from `value`. The predecessor may have had fewer
+ * partitions. In that case, use partition `part % count`, whose Raft indexes the new partition
+ * continues. */
 static struct revocations_mark mark_of(struct slice value, unsigned part)
 {
     size_t count = value.len / MARK_BYTES;
@@ -82,7 +84,8 @@ static struct revocations_mark mark_of(struct slice value, unsigned part)
     return (struct revocations_mark){get_u64(at), (int64_t)get_u64(at + 8)};
 }
 
-/* Two descendants of a cluster share its history up to the earlier of their forks. */
+/* If both clusters were restored from the same predecessor, they share its history up to the
+ * earlier of their two fork points. */
 bool fork_find(struct revocations *own, struct revocations *later,
                struct revocations_mark out[PARTITIONS_MAX])
 {

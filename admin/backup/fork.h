@@ -1,21 +1,25 @@
-/* admin/backup/fork.h -- the fork point, where a restored cluster's history diverges from its
- * predecessor's.
+/* admin/backup/fork.h -- records the fork point: where the history of a restored cluster diverges
+ * from that of its predecessor, the cluster that was backed up.
  *
- * After that point, the two clusters use the same indexes and seqs for different writes. A restore
- * stores the fork point in the new cluster, which also inherits those of earlier restores. The
- * revocations file includes the fork points, so that it can be applied to a predecessor's backups.
+ * After that point, the two clusters use the same Raft indexes and seqs for different writes. A
+ * restore stores the fork point in the new cluster, which also inherits the fork points of earlier
+ * restores. The revocations file includes the fork points, so that the file can be applied to a
+ * predecessor's backups.
  *
- * Thread: the task's. Format: log/FORMAT.md, "Backup state in the cluster". Tests:
- * second_restore_test. */
+ * Thread: the thread that runs the task. Format: log/FORMAT.md, "Backup state in the cluster".
+ * Tests: second_restore_test. */
 #ifndef ADMIN_BACKUP_FORK_H_
 #define ADMIN_BACKUP_FORK_H_
 
 #include "admin/backup/revocations.h"
 
-#define RESTORE_FORK "fork/" /* In RESTORE_STREAM, followed by the predecessor's u64 id. */
-#define RESTORE_APPLIED \
-    "applied/" /* Followed by the id of a cluster whose revocations were applied. */
-/* Followed by a cluster id. Stores how far that cluster's applied revocations had read. */
+/* The key prefix of a fork point in RESTORE_STREAM. The predecessor's u64 id follows it. */
+#define RESTORE_FORK "fork/"
+/* A key prefix, followed by the id of a cluster whose revocations were applied. The value is the
+ * time of those revocations. */
+#define RESTORE_APPLIED "applied/"
+/* A key prefix, followed by the id of a cluster whose revocations were applied. The value has the
+ * last entry of each partition that those revocations cover. */
 #define RESTORE_SEEN "seen/"
 
 /* Store the fork point in the new cluster. `ends` holds the last restored entry of each of the
@@ -28,7 +32,8 @@ MUST_CHECK int fork_save(struct task *task, uint64_t predecessor,
  * `cluster`, or 0 if it has applied none. */
 int64_t fork_applied_ms(struct revocations *later, uint64_t cluster);
 
-/* Whether the cluster of `later` received all of the earlier revocations when it was restored. */
+/* Whether all the revocations in `earlier` were applied when the cluster that wrote `later` was
+ * restored. */
 bool fork_has_applied(struct revocations *later, const struct revocations *earlier);
 
 /* Whether the cluster that wrote `later` has the entry `one` from `earlier`, either because the
@@ -36,11 +41,13 @@ bool fork_has_applied(struct revocations *later, const struct revocations *earli
 bool fork_has_seen(struct revocations *later, struct revocations *earlier,
                    const struct revocation *one);
 
-/* Whether the revocations belong to a descendant of `cluster`. */
+/* Whether `revocations` was written by a cluster that was restored from `cluster`, directly or
+ * indirectly. */
 bool fork_descends(struct revocations *revocations, uint64_t cluster);
 
-/* For each partition of `own`, find the last entry that the two clusters share. Returns false if
- * `later` does not descend from `own` or from a predecessor of `own`. */
+/* For each partition of `own`, find the last Raft entry that the clusters that wrote `own` and
+ * `later` have in common. Returns false if the cluster of `later` descends neither from the cluster
+ * of `own` nor from one of that cluster's predecessors. */
 bool fork_find(struct revocations *own, struct revocations *later,
                struct revocations_mark out[PARTITIONS_MAX]);
 

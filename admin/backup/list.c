@@ -1,4 +1,4 @@
-/* admin/backup/list.c -- parley backup list: the complete backups in a folder. */
+/* admin/backup/list.c -- parley backup list: list the complete backups in a folder. */
 #include <stdlib.h>
 
 #include "admin/backup/series.h"

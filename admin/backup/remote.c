@@ -1,4 +1,4 @@
-/* admin/backup/remote.c -- see remote.h. Calls admin/data/s3_client.h. */
+/* admin/backup/remote.c -- see remote.h. Requests are sent with admin/data/s3_client.h. */
 #include "admin/backup/remote.h"
 
 #include <inttypes.h>
@@ -20,9 +20,12 @@ enum { NUMBER_DIGITS = 8, UPLOAD_ID_BYTES_MAX = 4096 };
 
 /* The file that is being written. */
 struct writing {
-    struct buf key;          /* Ends in HALF. Empty if no file is being written. */
-    struct buf part, upload; /* upload is the multipart upload id, or empty if there is none. */
-    uint64_t bytes, hash;    /* The hash covers the parts that were sent. */
+    struct buf key; /* The S3 key, which ends in ".new". Empty if no file is being written. */
+    /* `part` buffers the bytes that are not sent yet. `upload` is the multipart upload id, or is
+     * empty if no such upload has begun. */
+    struct buf part, upload;
+    /* The number of bytes written, and a hash of the parts that have been sent. */
+    uint64_t bytes, hash;
     size_t part_bytes;
     unsigned parts_count;
 };
@@ -36,7 +39,7 @@ struct remote {
     uint64_t expected_bytes; /* The size of the next file to be written. */
 };
 
-/* Callers see this as a struct env_file. */
+/* An open file or a lock. Callers receive a pointer to it as a `struct env_file *`. */
 struct object {
     struct buf key;
     uint64_t bytes;
@@ -55,7 +58,7 @@ static struct slice key_of(const struct remote *remote, const char *path)
     return slice_str(path + remote->root_len + (path[remote->root_len] == '/'));
 }
 
-/* ---- names ---- */
+/* ---- listing and locking folders ---- */
 
 struct folder_walk {
     struct buf prefix;
@@ -171,7 +174,8 @@ bool remote_forgive_refusal(struct remote *remote)
     return true;
 }
 
-/* Delete the object that stores the upload id. It is harmless if the bucket refuses. */
+/* Delete the ".new" object that stores the upload id. A refusal by the bucket is ignored, because
+ * the leftover object is harmless. */
 static int marker_delete(struct remote *remote, struct slice key)
 {
     bool failed_before = remote->s3.why[0] != '\0';
@@ -247,8 +251,9 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
     return 0;
 }
 
-/* Turn the file into an object. Some stores ignore create_only, so check for the object first. The
- * check uses GET, because an incorrect listing may have caused the name collision. */
+/* Store the finished file as an object. Some S3 servers ignore `create_only`, so first check that
+ * the object does not exist. The check uses GET rather than a listing, because an incomplete
+ * listing may be the reason that a name in use was chosen. */
 static int object_create(struct s3_session *session, const struct writing *writing)
 {
     struct s3_multipart upload = upload_of(writing);
@@ -261,14 +266,15 @@ static int object_create(struct s3_session *session, const struct writing *writi
                : s3_put(session, upload.key, buf_bytes(&writing->part), upload.create_only);
 }
 
-/* Whether the object has exactly the file's content. */
+/* Whether the stored object has exactly the content of the file being written. */
 static bool object_matches(struct s3_session *session, struct writing *writing)
 {
     struct buf *part = &writing->part;
     uint64_t wanted = writing->upload.len > 0 ? writing->hash : hash64_seed(buf_bytes(part), 0);
     uint64_t hash = 0;
     for (uint64_t at = 0; at < writing->bytes; at += writing->part_bytes) {
-        bool last = writing->bytes - at <= writing->part_bytes; /* Also check for trailing data. */
+        /* For the last part, request one extra byte to detect an object that is too long. */
+        bool last = writing->bytes - at <= writing->part_bytes;
         part->len = 0;
         if (s3_get(session, upload_of(writing).key, at, writing->part_bytes + last, part) != 0)
             return false;
@@ -277,9 +283,9 @@ static bool object_matches(struct s3_session *session, struct writing *writing)
     return hash == wanted;
 }
 
-/* Create the object. If the response to a successful attempt was lost, the store rejects the retry:
- * the object exists or is locked, or the upload is gone. So a rejection counts as success if the
- * object has the expected content. */
+/* Create the object. If an attempt succeeds but its response is lost, S3 rejects the retry, saying
+ * that the object exists, that it is locked, or that the upload is gone. A rejection therefore
+ * counts as success if the object has the expected content. */
 static int writing_commit(struct remote *remote)
 {
     struct s3_client *s3 = &remote->s3;
@@ -404,7 +410,8 @@ static int object_read(struct env *env, struct env_file *file, void *out, size_t
 
 /* ---- opening and closing ---- */
 
-/* Keys are not escaped in URLs, so they are limited to the characters of a bucket path. */
+/* Validate the endpoint and `path`, and configure the bucket. Object keys are not escaped in URLs,
+ * so the folder name may use only the characters that bucket_set_url accepts. */
 static int bucket_find(struct remote *remote, const struct folder_options *options,
                        const char *path)
 {
@@ -426,7 +433,7 @@ static int bucket_find(struct remote *remote, const struct folder_options *optio
                         "%s: expected s3://BUCKET/FOLDER, with only letters, digits, '-', '_' and "
                         "'.' between the slashes",
                         path);
-    remote->s3.bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
+    remote->s3.bucket.path[name_len + 2] = '\0'; /* Truncate the path to "/BUCKET/". */
     remote->root_len = strlen(REMOTE_SCHEME) + name_len;
     int rv = in_bucket_proxy(&remote->s3.proxy, options->proxy, options->proxy_login);
     return rv != 0 ? rv

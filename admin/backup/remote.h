@@ -1,14 +1,17 @@
-/* admin/backup/remote.h -- a backup folder in an S3 bucket, as an env whose files are objects.
+/* admin/backup/remote.h -- implements `struct env` on an S3 bucket, so that the backup code can
+ * treat objects as files.
  *
- * Only the file operations that log/store/backup.h needs are implemented. Paths are
+ * Only the file operations that log/store/backup.h needs are implemented. Paths have the form
  * s3://BUCKET/KEY. Files are read in ranges. They are written sequentially, one at a time, under a
- * name that ends in ".new", and become objects when renamed. A large file uses a multipart upload:
- * the ".new" object stores the upload id, and unlinking it aborts the upload. Locks exclude only
- * local processes, so a numbered file, such as 00000002.backup, is never replaced: renaming fails
- * instead.
+ * name that ends in ".new", and become objects when renamed. A large file uses a multipart upload.
+ * Its ".new" object stores the upload id, and unlinking that object aborts the upload.
  *
- * Owns: its connections. Borrows: the link, whose loop it runs. Bounds: one part (8 MiB, or 1/9,000
- * of a larger file) and one range in memory. Errors: as for env. Tests: backup_s3_test. */
+ * Locks exclude only processes on this machine. To protect against writers elsewhere, a rename
+ * fails rather than replace a numbered file such as 00000002.backup.
+ *
+ * Owns: its connections. Borrows: the `struct cli_link`, whose event loop it runs. Bounds: it
+ * buffers one upload part (8 MiB or 1/9,000 of the file, whichever is larger) and one downloaded
+ * range. Errors: as for `struct env`. Tests: backup_s3_test. */
 #ifndef ADMIN_BACKUP_REMOTE_H_
 #define ADMIN_BACKUP_REMOTE_H_
 
@@ -22,20 +25,20 @@ struct remote; /* Opaque. */
  * or prints an error and returns an exit code. */
 MUST_CHECK int remote_open(const struct folder_options *options, struct cli_link *link,
                            const char *path, struct remote **out);
-void remote_close(struct remote *remote); /* NULL is fine. */
+void remote_close(struct remote *remote); /* `remote` may be NULL. */
 
-/* Announce the approximate size of the next file that is written, which sets the size of its parts.
- * Otherwise a file is limited to 80 GB. remote may be NULL. */
+/* Set the approximate size of the next file to be written, which determines the part size of its
+ * multipart upload. Without this call, a file is limited to 80 GB. `remote` may be NULL. */
 void remote_expect(struct remote *remote, uint64_t bytes);
 
 /* List subfolders, which env_dir_list omits in a bucket. */
 MUST_CHECK int remote_subfolders(struct remote *remote, const char *path, env_name_cb each,
                                  void *arg);
-/* If the first ERR_IO was a refusal (for example, because of object locking), clear the error and
- * return true. `remote` may be NULL. */
+/* If the recorded ERR_IO means that S3 refused a request (for example, because of object locking),
+ * clear the error and return true. `remote` may be NULL. */
 bool remote_forgive_refusal(struct remote *remote);
 
-struct env *remote_env(struct remote *remote);       /* Lives as long as remote. */
+struct env *remote_env(struct remote *remote);       /* The result is valid until remote_close. */
 const char *remote_why(const struct remote *remote); /* The cause of the first ERR_IO. */
 
 #endif /* ADMIN_BACKUP_REMOTE_H_ */

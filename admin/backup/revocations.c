@@ -16,8 +16,9 @@ enum { VERSION_FIRST = 1, VERSION_POLICIES = 2 };
 
 /* ---- attributes ---- */
 
-/* Every key that grants or withdraws access needs a row here, and one in the manual's table. A name
- * that is empty or ends in a slash is a prefix. */
+/* How a restore treats each attribute. Every key that grants or withdraws access needs a row here,
+ * and one in the table in admin/docs/backup-reference.md. A stream or key name that is empty or
+ * ends in a slash matches as a prefix. */
 static const struct {
     const char *stream, *key;
     enum access_rule rule;
@@ -57,9 +58,10 @@ static const struct {
     {KEYS_STREAM, KEYS_REMOVED, ACCESS_LIST},
     {KEYS_STREAM, KEYS_EARLIER, ACCESS_LIST},
     {KEYS_STREAM, KEYS_IDENTITY, ACCESS_ORIGIN},
-    /* The value of an invitation says how many uses are left. */
+    /* An invitation needs its latest value, which says how many uses are left. */
     {INVITES_STREAM, "", ACCESS_SECRET},
-    /* The remaining streams need version 2. Undoing an issuer move would change all user ids. */
+    /* The streams below are recorded only in version 2 of the file. OIDC issuers are included
+     * because undoing a change of issuer URL would change all user ids. */
     {OIDC_ISSUERS_STREAM, "", ACCESS_BAR},
     {ORG_STREAM, ORG_PEOPLE, ACCESS_BAR},
     {ORG_STREAM, ORG_NOTICES, ACCESS_BAR},
@@ -130,9 +132,10 @@ bool pair_has(const struct buf *pairs, struct slice key)
     return pair_find(pairs, key, &(struct txn_set){0});
 }
 
-/* ---- the table ---- */
+/* ---- the hash table of entries ---- */
 
-/* Fails the reader if the stream or user is invalid for the entry's kind. */
+/* Decode an entry's kind, stream and user. Sets r->failed if the stream or user is invalid for that
+ * kind. */
 static void key_decode(struct reader *r, struct revocation *out)
 {
     struct slice owner;

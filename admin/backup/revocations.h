@@ -1,15 +1,15 @@
-/* admin/backup/revocations.h -- changes that a restore must not undo: deleted messages, erased
- * users, ended sessions and removed members.
+/* admin/backup/revocations.h -- revocations are the changes that a restore must not undo, such as
+ * deleted messages, erased users, ended sessions and removed members.
  *
  * Revocations are stored in one file next to the backups. revocations_note.c updates them from the
  * cluster, and revocations_redo.c reapplies them after a restore. They cover the cluster's whole
  * lifetime, so they apply to any of its backups. They identify messages by seq and contain no
- * message content.
+ * message content. Each `struct revocation` is called an entry.
  *
- * Owns: its entries, until revocations_free. Bounds: all are in memory; about 500 bytes per user,
- * 150 per member who left or changed roles, and 3 per deleted message. Thread: runs the link's
- * loop. Errors: 0 or an ERR_*, unless stated otherwise. Format: log/FORMAT.md, chapter "A backup".
- * Tests: web_restore_test, revocations_fuzz. */
+ * Owns: its entries, until revocations_free. Bounds: all entries are in memory, and take about 500
+ * bytes per user, 150 per member who left or changed roles, and 3 per deleted message. Thread:
+ * blocks, and runs the event loop. Errors: 0 or an ERR_*, unless stated otherwise. Format:
+ * log/FORMAT.md, chapter "A backup". Tests: web_restore_test, revocations_fuzz. */
 #ifndef ADMIN_BACKUP_REVOCATIONS_H_
 #define ADMIN_BACKUP_REVOCATIONS_H_
 
@@ -20,16 +20,18 @@
 
 /* These numbers are on disk: never change them. */
 enum revocation_kind {
-    REVOKED_MESSAGES = 1, /* A chat's messages, or their copies in reports. */
-    REVOKED_MEMBER,       /* One group member, or (with no user) all members without an entry. */
-    REVOKED_ACCESS,       /* The attributes of a stream that have an access_rule. */
-    REVOKED_POLICY,       /* The retention policy and the legal hold of a stream. */
-    REVOKED_GROUP,        /* What a group's settings allow, and whether it is archived. */
-    REVOKED_FORKS,        /* Not a revocation: see fork.h. */
+    REVOKED_MESSAGES = 1, /* The deleted messages of a chat, or the erased copies in reports. */
+    /* The role and ban status of one group member. If `user` is empty, the entry applies to all
+     * members who have no entry of their own. */
+    REVOKED_MEMBER,
+    REVOKED_ACCESS, /* A stream's attributes that control access (see `enum access_rule`). */
+    REVOKED_POLICY, /* The retention policy and the legal hold of a stream. */
+    REVOKED_GROUP,  /* What a group's settings allow, and whether it is archived. */
+    REVOKED_FORKS,  /* The cluster's fork points (fork.h), which are stored like a revocation. */
     REVOKED_KINDS_END
 };
 
-/* These bits are on disk too. */
+/* The restrictions that a group's settings impose. These bits are on disk: never change them. */
 enum group_limit {
     GROUP_LIMIT_JOIN = 1,
     GROUP_LIMIT_HISTORY = 2,
@@ -43,15 +45,17 @@ unsigned group_limits(struct chat_rules rules, bool archived); /* Returns group_
 struct revocation {
     UT_hash_handle hh;
     enum revocation_kind kind;
-    struct slice stream, user; /* Borrowed from key. user is set only for REVOKED_MEMBER. */
+    struct slice stream, user; /* Both point into `key`. `user` is set only for REVOKED_MEMBER. */
     struct buf key;
     index_t index; /* A backup that reaches this Raft index already includes the revocation. */
     /* For REVOKED_MESSAGES, the first seq that retention has kept. For REVOKED_MEMBER, the seq of
      * the join, or 0 if unknown. For REVOKED_GROUP, the group_limit bits. */
     seq_t first;
-    seq_t last;     /* MESSAGES: the seq of the last recorded deletion. */
-    enum role role; /* MEMBER: the current role, or ROLE_NONE for a former member. */
-    bool banned;    /* MEMBER: the user is banned or, if `user` is empty, the group is deleted. */
+    seq_t last;     /* For REVOKED_MESSAGES, the seq of the last recorded deletion. */
+    enum role role; /* For REVOKED_MEMBER, the current role, or ROLE_NONE for a former member. */
+    /* For REVOKED_MEMBER, whether the user is banned. If `user` is empty, whether the group is
+     * deleted. */
+    bool banned;
     /* For REVOKED_MESSAGES, a varint seq per deleted message. For REVOKED_MEMBER, the user who made
      * the change. For REVOKED_ACCESS and REVOKED_POLICY, a key slice and a value slice per recorded
      * attribute. */
@@ -63,37 +67,47 @@ struct revocations {
     int64_t time_ms; /* Every change acknowledged before this time is recorded. */
     unsigned parts_count;
     struct revocations_mark {
-        index_t index;   /* The last entry that was read from the partition. */
-        int64_t time_ms; /* The timestamp of that entry. */
+        index_t index;   /* The last Raft entry that was read from the partition. */
+        int64_t time_ms; /* The timestamp of the Raft entry at `index`. */
     } marks[PARTITIONS_MAX];
     bool has_policies;  /* The file is version 2, which records policies and the lineage. */
-    struct buf lineage; /* See lineage.h. */
+    struct buf lineage; /* The counters that detect a rollback; see lineage.h. */
     struct revocation *all;
-    /* During a restore, the revocations of this cluster's successor. Otherwise NULL. Owned. */
+    /* During a restore, the revocations of the next cluster that was restored after this one (its
+     * successor). Otherwise NULL. Owned. */
     struct revocations *next;
 };
 
 /* How a restore treats an attribute that controls access. */
 enum access_rule {
     ACCESS_NO_RULE,
-    ACCESS_GRANT,  /* Dropped if it has since been removed. Its value is not recorded. */
-    ACCESS_SECRET, /* Dropped if it has since been removed, or else set to its latest value. */
-    ACCESS_OWNER,  /* Set to its latest value, if recorded; older files lack it. */
-    ACCESS_BAR,    /* Set to its latest state, even if the backup lacks it. */
-    ACCESS_LOGIN,  /* Like ACCESS_BAR, but it is added only to an account that the backup has. */
-    ACCESS_LIST,   /* A list of revoked keys. The lists of all clusters are merged. */
-    ACCESS_ORIGIN, /* Never written. Only its hash is compared between histories. */
+    /* Drop the attribute if it was removed after the backup. Its value is not recorded. */
+    ACCESS_GRANT,
+    /* Drop the attribute if it was removed after the backup. Otherwise give it its latest value. */
+    ACCESS_SECRET,
+    /* Give the attribute its latest value, if one is recorded. Older revocations files have
+     * none. */
+    ACCESS_OWNER,
+    ACCESS_BAR, /* Add, update or drop the attribute to match its latest state. */
+    /* Like ACCESS_BAR, but add the attribute only if the backup contains the account. */
+    ACCESS_LOGIN,
+    ACCESS_LIST, /* The attribute lists revoked keys. Merge the lists from all clusters. */
+    /* Never write the attribute. Its hash only shows whether two clusters have the same account or
+     * encryption identity. */
+    ACCESS_ORIGIN,
 };
-/* A marker key in the entry for a user's stream. Entries from before 0.4 lack this key, and also
- * most ACCESS_LOGIN attributes. */
+/* If the entry for a user's stream has this key, it records all of the user's logins. Entries
+ * written before version 0.4 lack the key, and also lack most ACCESS_LOGIN attributes. */
 #define ACCESS_HAS_LOGINS LOGIN_STREAMS
 enum access_rule access_rule_of(struct slice stream, struct slice key);
-/* Whether the stream has access attributes. *user is its owner (borrowed), or empty. */
+/* Whether the stream can have attributes that control access. If it belongs to a user, *user is set
+ * to their id, which points into `stream`. Otherwise *user is empty. */
 bool access_stream_is(struct slice stream, struct slice *user);
 
 /* ---- revocations.c ---- */
 
-/* Read the keys and values in an entry's bytes. *out borrows from them. */
+/* Iterate over or search the key-value pairs in an entry's `bytes`. *out points into that
+ * buffer. */
 bool pair_next(struct reader *r, struct txn_set *out);
 bool pair_find(const struct buf *pairs, struct slice key, struct txn_set *out);
 bool pair_has(const struct buf *pairs, struct slice key);
@@ -102,36 +116,40 @@ bool pair_has(const struct buf *pairs, struct slice key);
  * `stream` and `user` are copied. */
 struct revocation *revocations_find(struct revocations *revocations, enum revocation_kind kind,
                                     struct slice stream, struct slice user, bool make);
-/* The bytes of the stream's REVOKED_ACCESS entry, or an empty buffer if there is none. */
+/* Return the key-value pairs of the stream's REVOKED_ACCESS entry, or an empty buffer if there is
+ * no such entry. */
 const struct buf *access_noted(struct revocations *revocations, struct slice stream);
 void revocations_free(struct revocations *revocations); /* Zeroes the struct. */
 
-/* Add an empty entry to `later` for each policy that only `earlier` has. This is needed because a
- * folder has no record of policies that were removed before it was created. */
+/* Mark each retention policy that only `earlier` has as removed, by adding an empty entry to
+ * `later`. A folder's revocations do not otherwise mention policies that were removed before the
+ * folder was created. */
 void revocations_note_removed_policies(struct revocations *later,
                                        const struct revocations *earlier);
 
-/* A hash of what is revoked, without the times and indexes at which it was noted. */
+/* Return a hash of the entries that ignores the times and indexes at which they were recorded. */
 uint64_t revocations_digest(const struct revocations *revocations);
 
-/* Encoding appends to out. Decoding needs a zeroed out, and may return ERR_CORRUPT or
- * ERR_VERSION. */
+/* revocations_encode appends to `out`. revocations_decode requires a zeroed `out`, and may return
+ * ERR_CORRUPT or ERR_VERSION. */
 void revocations_encode(const struct revocations *revocations, struct buf *out);
 MUST_CHECK int revocations_decode(struct slice bytes, struct revocations *out);
 
 /* ---- revocations_file.c: these return 0, or print an error and return an exit code ---- */
 
-/* Load the folder's revocations. Unless backup is NULL, they must belong to its cluster. out must
- * be zeroed; the caller frees it. */
+/* Load the folder's revocations. Unless `backup` is NULL, check that they belong to the same
+ * cluster as `backup`. *out must be zeroed, and the caller frees it. */
 MUST_CHECK int revocations_load(const struct backup_folder *folder, const struct backup *backup,
                                 struct revocations *out);
 /* Like revocations_load, but prints nothing and skips the cluster check. Returns 0 or an ERR_*. */
 MUST_CHECK int revocations_read(const struct backup_folder *folder, struct revocations *out);
 MUST_CHECK int revocations_delete(const struct backup_folder *folder);
 enum revocations_mode {
-    REVOCATIONS_TRY,     /* Fail if another process is updating them. */
-    REVOCATIONS_WAIT,    /* Wait for the other process. */
-    REVOCATIONS_REBUILD, /* Wait, and discard a version 1 file, which may predate a rollback. */
+    REVOCATIONS_TRY,  /* Fail if another process is updating the revocations. */
+    REVOCATIONS_WAIT, /* Wait if another process is updating the revocations. */
+    /* Like REVOCATIONS_WAIT, but also rebuild a version 1 file from scratch, because it may have
+     * been written before a rollback. */
+    REVOCATIONS_REBUILD,
 };
 /* Update or create the folder's revocations. Fails if the cluster was rolled back. */
 MUST_CHECK int revocations_update(const struct backup_folder *folder, enum revocations_mode mode,
@@ -139,29 +157,35 @@ MUST_CHECK int revocations_update(const struct backup_folder *folder, enum revoc
 
 /* ---- revocations_note.c ---- */
 
-/* Record the changes since `marks`, and advance `marks`. Returns ERR_RESET if the cluster is behind
- * them because it was rolled back. */
+/* Record the cluster's changes since the positions in revocations->marks, and advance those
+ * positions. Returns ERR_RESET if the cluster is behind them, which means that it was rolled
+ * back. */
 MUST_CHECK int revocations_note(struct cli_link *link, struct revocations *revocations);
-/* Append the stream's attributes that have a rule, in the format of revocation.bytes. */
+/* Append the stream's attributes that control access to `out`, in the format of
+ * revocation.bytes. */
 MUST_CHECK int access_gather(struct cli_link *link, struct slice stream, struct buf *out);
 /* Like access_gather, but appends the attributes of the stream's retention policy. */
 MUST_CHECK int policy_gather(struct cli_link *link, struct slice stream, struct buf *out);
 
 /* ---- revocations_access.c ---- */
 
-/* Describes the data that was missing from the cluster that wrote an entry. If `stale` or
- * `contested` is set, the entry's values are not known to be the newer ones. */
+/* Describes what the cluster that wrote a revocation entry did not know. If `stale` or `contested`
+ * is set, the entry's values may be older than the restored ones. */
 struct history {
-    bool diverged;  /* The cluster started from an older backup, so it lacked some restored data. */
-    bool stale;     /* The cluster diverged, and also lacked this backup's revocations. */
-    bool contested; /* The cluster lacked an earlier cluster's version of the same entry. */
+    /* The cluster started from an older backup, so it lacked some of the data being restored
+     * now. */
+    bool diverged;
+    /* In addition to `diverged`, the cluster never received this backup's revocations. */
+    bool stale;
+    bool contested; /* The cluster never received an earlier cluster's version of the same entry. */
 };
-/* Apply a REVOKED_ACCESS entry. Sets *changed if a user's own stream was written. */
+/* Apply a REVOKED_ACCESS entry. Sets *changed if this modified a user's stream (USER_STREAM). */
 MUST_CHECK int access_redo(struct cli_link *link, const struct revocation *one,
                            struct history history, bool *changed);
-/* Assign the entry's logins to its user, unless a newer cluster gave them to another user. Call
- * this after access_redo for all entries. `all` holds the revocations of the backup's cluster.
- * Collisions are added to `disputes` (dispute.h), which is NULL if the entry's cluster had all
+/* Assign the logins in the entry `one` to its user, unless a newer cluster gave them to another
+ * user. Call this only after access_redo has run for every entry. `all` holds the revocations of
+ * the backup's cluster and its successors. If two users have the same login, the conflict is added
+ * to `disputes` (dispute.h). Pass NULL for `disputes` if the entry's cluster had received all
  * earlier revocations. */
 MUST_CHECK int access_claim_logins(struct task *task, struct revocations *all,
                                    const struct backup *backup, const struct revocation *one,
@@ -171,22 +195,25 @@ MUST_CHECK int access_claim_logins(struct task *task, struct revocations *all,
 
 /* Return the master key recorded in a KEYS_STREAM entry, or an empty slice if there is none. */
 struct slice identity_noted(const struct buf *pairs);
-/* Whether `later` records the same identity as `pairs`, and has a recovery key or passkey. */
+/* Whether `later` records the same encryption identity as `pairs`, together with a recovery key or
+ * passkey for it. */
 bool identity_has_secrets_in(const struct buf *pairs, const struct buf *later);
-/* The union of two values of an ACCESS_LIST. If it is too long, the oldest entries are left out. */
+/* Return the union of two values of an ACCESS_LIST attribute. If the result would be too long, its
+ * oldest items are left out. */
 struct slice key_lists_merge(struct task *task, struct slice key, struct slice older,
                              struct slice newer);
-/* Mark all of the user's identities as replaced, except the one from their latest reset in any
- * cluster. Call this after access_redo for all entries. */
+/* Mark all of the user's encryption identities as replaced, except the one created by their latest
+ * identity reset in any cluster. Call this only after access_redo has run for every entry. */
 MUST_CHECK int identities_reconcile(struct task *task, struct revocations *all, struct slice user);
 
 /* ---- revocations_redo.c ---- */
 
 struct redone {
     uint64_t messages_count, members_count, accounts_count, erased_count;
-    uint64_t lost_count; /* The maximum, over all erasures, of unreadable cold records. */
-    bool had_stale;      /* Some entries were stale or contested. */
-    json_t *disputes;    /* See dispute.h. The caller frees it. */
+    /* The largest number of cold history records that any one user erasure could not read. */
+    uint64_t lost_count;
+    bool had_stale; /* Some entries were `stale` or `contested`, as defined in `struct history`. */
+    json_t *disputes; /* The conflicting credentials (see dispute.h). The caller frees this. */
 };
 /* Reapply the revocations made after the backup to the restored cluster. This is safe to repeat
  * until another client writes to the cluster. `certain` holds, per partition, the last index known

@@ -1,8 +1,9 @@
-/* admin/backup/revocations_access.c -- gives the attributes that control access their latest values
- * in a restored cluster; see revocations.h.
+/* admin/backup/revocations_access.c -- updates the attributes that control access to their latest
+ * values in a restored cluster; see revocations.h.
  *
- * Logins can move between users. So each user first gets their own attributes and releases the
- * logins that they have given up, and only then are logins assigned to their new users. */
+ * This takes two passes, because a login can move from one user to another. The first pass updates
+ * each user's attributes, and releases the logins that the user no longer has. The second pass
+ * assigns logins to their new users. */
 #include "admin/backup/dispute.h"
 #include "admin/backup/fork.h"
 #include "admin/backup/revocations.h"
@@ -19,16 +20,17 @@ struct merge {
     struct task *task;
     const struct revocation *one;
     struct slice user;
-    struct buf *restored; /* The attributes as the cluster had them before. */
+    struct buf *restored; /* The stream's attributes in the restored cluster, before this merge. */
     bool diverged;        /* See struct history. */
     bool unordered; /* The entry may be older than `restored`, so it may only restrict access. */
-    bool foreign;   /* The entry's cluster never had this account, bot or identity. */
+    /* The cluster that wrote the entry never had this account, bot or encryption identity. */
+    bool foreign;
     bool changed;
 };
 
-/* Write one attribute. Blocking and unblocking also append a record (chatd/db/schema.h). The direct
- * chat is updated here too, because front-ends accept messages before their repair feed has caught
- * up. */
+/* Write one attribute. If it blocks or unblocks a user, also append a record of that
+ * (chatd/db/schema.h), and update the two users' direct chat. A front-end's repair job would
+ * eventually update the chat, but front-ends accept messages before that job has caught up. */
 static int attribute_write(struct task *task, struct slice stream, const struct txn_set *set)
 {
     struct txn_record record = {.kind = set->flags & TXN_SET_DROP ? USER_UNBLOCKED : USER_BLOCKED};
@@ -51,18 +53,20 @@ static bool names_login_stream(struct slice key)
 
 /* ---- attributes ---- */
 
-/* Whether the key links the user to single sign-on or LDAP. Such a link is kept even if the account
- * is lost. The next login would otherwise get a new id, and escape the user's deactivation, bans
- * and second factor. */
+/* Whether the attribute `key` links the user to single sign-on or LDAP. Such a link is kept even if
+ * the backup lacks the account. Otherwise the user would get a new id at their next login, and so
+ * bypass their deactivation, bans and second factor. */
 static bool is_link(const struct merge *merge, struct slice key)
 {
-    if (slice_is(key, USER_PASSWORD)) /* A managed account has PASSWORD_MANAGED. */
-        return pair_has(&merge->one->bytes, slice_str(USER_MANAGED));
+    /* For an LDAP account, the password attribute is part of the link, because it only holds the
+     * marker PASSWORD_MANAGED. */
+    if (slice_is(key, USER_PASSWORD)) return pair_has(&merge->one->bytes, slice_str(USER_MANAGED));
     return slice_starts(key, LOGIN_OIDC) || slice_starts(key, LOGIN_MANAGED) ||
            slice_is(key, USER_MANAGED);
 }
 
-/* An account can be linked to only one directory entry. */
+/* Whether the link attribute `key` is compatible with the restored account. An account can have any
+ * single sign-on link, but can be linked to only one LDAP entry. */
 static bool link_fits(const struct merge *merge, struct slice key)
 {
     struct txn_set then, now;
@@ -73,7 +77,8 @@ static bool link_fits(const struct merge *merge, struct slice key)
 
 static bool is_foreign(const struct merge *merge)
 {
-    /* A device published the same identity again, and the user then saved a new secret. */
+    /* The entry does apply if a device republished the same encryption identity in the entry's
+     * cluster, and the user then saved a new recovery key or passkey for it. */
     if (identity_has_secrets_in(merge->restored, &merge->one->bytes)) return false;
     struct reader r = reader_of(buf_bytes(merge->restored));
     for (struct txn_set then, now; pair_next(&r, &then);) {
@@ -85,24 +90,26 @@ static bool is_foreign(const struct merge *merge)
     return false;
 }
 
-/* Whether to apply an attribute when it is unknown which cluster's value is newer. A grant is kept
- * if both clusters have it, and a link is kept if either has it. For a user's credentials, see
- * dispute.h. */
+/* Whether to apply an attribute when it is unknown which cluster's value is newer. An attribute
+ * that grants access is kept only if both clusters have it. A link to single sign-on or LDAP is
+ * kept if either cluster has it. For a user's credentials, see dispute.h. */
 static bool applies_unordered(const struct merge *merge, struct slice key, enum access_rule rule)
 {
     if (rule == ACCESS_LOGIN) return is_link(merge, key) && link_fits(merge, key);
     return rule == ACCESS_GRANT || (rule == ACCESS_SECRET && merge->user.len == 0);
 }
 
-/* Whether to apply a login attribute from a cluster that had lost the account. Links always apply,
- * because that cluster kept them. Other logins apply only if it recreated the account. */
+/* Whether to apply a login attribute from a cluster that had lost the account in an earlier
+ * restore. Links to single sign-on or LDAP always apply, because that cluster kept them. Other
+ * logins apply only if the account was recreated in that cluster. */
 static bool applies_foreign(const struct merge *merge, struct slice key)
 {
     return is_link(merge, key) || pair_has(&merge->one->bytes, slice_str(USER_ACCOUNT));
 }
 
-/* Return the rule to apply to a key. The result is ACCESS_NO_RULE if the entry cannot be trusted
- * for the key, because an older version did not record it or the entry's cluster never had it. */
+/* Return the rule to apply to the attribute `key`. Returns ACCESS_NO_RULE if the entry has no
+ * reliable information about the attribute, either because an older release did not record it or
+ * because the entry's cluster never had it. */
 static enum access_rule rule_for(const struct merge *merge, struct slice key)
 {
     enum access_rule rule = access_rule_of(merge->one->stream, key);
@@ -120,9 +127,10 @@ static enum access_rule rule_for(const struct merge *merge, struct slice key)
     return slice_is(key, USER_PASSWORD) ? ACCESS_SECRET : ACCESS_NO_RULE;
 }
 
-/* Whether to drop a restored attribute that the entry lacks. A diverged cluster may never have had
- * the attribute, so its entries never lift a user's restriction or delete an integration. If it did
- * remove an integration, that integration's bot is deactivated anyway. */
+/* Whether to drop a restored attribute that the entry lacks. If the entry's cluster started from an
+ * older backup (`diverged`), it may never have had the attribute. Such an entry therefore never
+ * lifts a user's restriction or deletes an integration. If that cluster really did remove an
+ * integration, the integration's bot is deactivated anyway. */
 static bool may_drop(const struct merge *merge, struct slice key, enum access_rule rule)
 {
     if (rule == ACCESS_OWNER || rule == ACCESS_LIST) return false;
@@ -134,8 +142,8 @@ static bool may_drop(const struct merge *merge, struct slice key, enum access_ru
     return rule != ACCESS_BAR || !restriction || slice_is(key, USER_FACTOR);
 }
 
-/* Whether to overwrite a restored value. If the entry may be older than the restored data, it can
- * change a restriction only by moving the timestamp forward. */
+/* Whether to overwrite the restored attribute `then` with `value`. If the entry may be older than
+ * the restored data, a restriction is overwritten only by one with a later timestamp. */
 static bool may_replace(const struct merge *merge, const struct txn_set *then, struct slice value)
 {
     if (!merge->unordered || rule_for(merge, then->key) != ACCESS_BAR)
@@ -175,7 +183,9 @@ static int attributes_merge(struct merge *merge)
             if (rule == ACCESS_LIST)
                 now.value = key_lists_merge(merge->task, then.key, then.value, now.value);
             if (rule == ACCESS_GRANT || !may_replace(merge, &then, now.value)) continue;
-            if (rule == ACCESS_SECRET && merge->unordered) /* Either value may be revoked. */
+            /* The two secrets differ and either one may have been revoked, so drop the
+             * attribute. */
+            if (rule == ACCESS_SECRET && merge->unordered)
                 now = (struct txn_set){.key = then.key, .flags = TXN_SET_DROP};
             err = merge_write(merge, &now);
         } else if (may_drop(merge, then.key, rule)) {
@@ -189,10 +199,10 @@ static int attributes_merge(struct merge *merge)
     return err;
 }
 
-/* Repeat what bot.adopt did to the chats of a bot that was adopted after the backup. This must come
- * before the new owner is written, or a restore that is interrupted and repeated would skip it.
- * From version 2 on, the bot's REVOKED_MEMBER entries also have this effect, regardless of its
- * current owner. */
+/* If a bot got a new owner after the backup, hide from the bot the messages that its new owner
+ * cannot read, as bot.adopt did. This must happen before the new owner is written, or a restore
+ * that is interrupted and repeated would skip it. In a version 2 revocations file, the bot's
+ * REVOKED_MEMBER entries also have this effect, whoever owns the bot now. */
 static int adoption_redo(struct task *task, const struct revocation *one,
                          const struct buf *restored, struct slice bot)
 {
@@ -253,12 +263,13 @@ struct claim {
     const struct backup *backup;
     json_t *disputes;
     struct slice login, user;
-    /* `linked`: the user's restored stream has the login. `has_account`: it has an account. */
+    /* Whether the user's restored stream lists `login`, and whether it contains an account. */
     bool linked, has_account;
 };
 
-/* Find the last successor cluster in which the user had the login, ignoring stale clusters. Returns
- * its position in the list, counting from 1, or 0 if there is none. */
+/* Find the newest successor cluster in which `user` had the login, ignoring clusters that never
+ * received the backup's revocations. Returns that cluster's position in the list of successors,
+ * counting from 1, or 0 if there is none. */
 static unsigned claim_recency(const struct claim *claim, struct slice user)
 {
     unsigned position = 1, last = 0;
@@ -269,8 +280,9 @@ static unsigned claim_recency(const struct claim *claim, struct slice user)
     return last;
 }
 
-/* Deactivate the account that lost a login collision. Both accounts may belong to one person, who
- * could otherwise use the older account to escape restrictions on the newer one. */
+/* Deactivate the losing account when two accounts have the same login. Both may belong to one
+ * person, who could otherwise use the older account to bypass restrictions on the newer one. With
+ * `unlink`, also remove the login from the account. */
 static int loser_deactivate(const struct claim *claim, struct slice user, bool unlink)
 {
     char confirm[LOGIN_STREAM_BYTES];
@@ -294,11 +306,13 @@ static int claim_write(const struct claim *claim)
                            &(struct txn_set){.key = slice_str(LOGIN_USER), .value = claim->user});
 }
 
-/* Resolve two claims to one login in favor of the newer claim. If the winner's account is lost, the
- * current holder is deactivated but keeps the login. */
+/* Both claim->user and `holder` have the same login, so give it to the user who had it most
+ * recently. If the backup lacks the winner's account, `holder` is deactivated but keeps the
+ * login. */
 static int collision_resolve(const struct claim *claim, struct slice holder)
 {
-    if (claim->disputes != NULL && claim->linked) { /* Neither claim is known to be newer. */
+    /* It is unknown which user had the login last, so report a dispute to the operator. */
+    if (claim->disputes != NULL && claim->linked) {
         dispute_add(claim->disputes, holder, claim->login);
         if (claim->has_account) dispute_add(claim->disputes, claim->user, claim->login);
         return loser_deactivate(claim, claim->user, true);

@@ -1,7 +1,8 @@
-/* admin/backup/revocations_file.c -- the revocations file; see revocations.h.
+/* admin/backup/revocations_file.c -- reads and updates the revocations file; see revocations.h.
  *
- * The file has its own folder and lock, so that it can be updated during a backup. It is named
- * `latest`. If a bucket refuses to overwrite it, numbered files are written instead. */
+ * The file is `revocations/latest`. It has its own subfolder and lock, so that it can be updated
+ * during a backup. If a bucket refuses to overwrite the file, numbered files are written
+ * instead. */
 #include "admin/backup/lineage.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
@@ -12,13 +13,14 @@
 
 enum {
     FILE_BYTES_MAX = 1 << 30, /* Enough for millions of users. */
-    LOCK_MS = 10 * 60 * 1000, /* The lock timeout. The first update reads all chats. */
+    /* How long to wait for the lock. The first update holds it while it reads every chat. */
+    LOCK_MS = 10 * 60 * 1000,
     LOCK_AGAIN_MS = 100,
 };
 
 struct place {
     char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
-    uint64_t number; /* 0 for `latest`. */
+    uint64_t number; /* The number in the file's name, or 0 if the file is `latest`. */
     bool exists;
 };
 
@@ -89,7 +91,9 @@ static int file_write(const struct backup_folder *folder, struct place *place, s
     folder_file_path(place->path, place->dir, ++place->number, SUFFIX);
     err = backup_file_save(folder->env, place->dir, place->path, &folder->key, bytes);
     if (err != 0 || place->number <= 2) return err;
-    char old[BACKUP_PATH_BYTES]; /* Keep the previous file: a restore may be reading it. */
+    /* Delete the file from two updates ago. Keep the previous one, as a restore may be reading
+     * it. */
+    char old[BACKUP_PATH_BYTES];
     folder_file_path(old, place->dir, place->number - 2, SUFFIX);
     if (env_unlink(folder->env, old) != 0) (void)remote_forgive_refusal(folder->remote);
     return 0;
@@ -125,7 +129,8 @@ static int owner_read(const struct backup_folder *folder, uint64_t *cluster)
     return 0;
 }
 
-/* A missing or damaged file is not an error, because it can be rebuilt from the cluster. */
+/* Load the existing revocations, and check that they belong to this cluster. A missing or damaged
+ * file is not an error, because it can be rebuilt from the cluster. */
 static int known_read(const struct backup_folder *folder, struct place *place,
                       struct revocations *out)
 {
@@ -164,16 +169,17 @@ static int changes_note(struct cli_link *link, enum revocations_mode mode,
     known->has_policies = client_level(link->client) >= LEVEL_HOLDS;
     err = revocations_note(link, known);
     if (err != 0 || !older || (mode != REVOCATIONS_REBUILD && !known->has_policies)) return err;
-    /* Read everything again: a version 1 file has no policies, and no lineage to prove that it
-     * belongs to this history. */
+    /* The file was version 1, so scan the whole cluster again. That version has no retention
+     * policies, and no lineage (lineage.h) to prove that the cluster was not rolled back. */
     if (mode == REVOCATIONS_REBUILD) revocations_free(known);
     memset(known->marks, 0, sizeof(known->marks));
     known->has_policies = client_level(link->client) >= LEVEL_HOLDS;
     return revocations_note(link, known);
 }
 
-/* Update `known` from the cluster. Advancing the marks requires advancing the lineage, which costs
- * a write to the cluster. So between backups, the marks advance only if something was revoked. */
+/* Update `known` from the cluster. Saving new read positions (`marks`) requires lineage_advance,
+ * which costs a write to the cluster. So in the frequent updates between backups, the positions
+ * advance only if something was revoked. */
 static int refresh(const struct backup_folder *folder, enum revocations_mode mode,
                    struct revocations *known, bool *changed)
 {
@@ -207,7 +213,8 @@ int revocations_update(const struct backup_folder *folder, enum revocations_mode
     if (rv != 0) return rv;
     rv = known_read(folder, &place, &known);
     if (rv == 0) rv = refresh(folder, mode, &known, &changed);
-    /* A bucket may keep every version, so skip the upload if only the time has changed. */
+    /* A bucket may keep every version of an object, so skip the upload if only the timestamp has
+     * changed. */
     if (rv == 0 && (changed || (folder->remote == NULL && place.number == 0))) {
         revocations_encode(&known, &bytes);
         int err = file_write(folder, &place, buf_bytes(&bytes));

@@ -1,15 +1,17 @@
-/* admin/backup/revocations_keys.c -- decides which encryption identities stay valid when several
- * clusters had different ones; see revocations.h.
+/* admin/backup/revocations_keys.c -- decides which of a user's encryption identities stay valid
+ * when several clusters had different ones; see revocations.h.
  *
- * A reset lists only the identity that its own cluster had as replaced. A restored cluster may have
- * had none, while devices still held one that the restore had lost. The reset replaces that too. */
+ * When a user resets their identity, the cluster marks only the identity that it knows as replaced.
+ * But a restore may have lost an identity that the user's devices still hold. A later reset must
+ * count as replacing that lost identity too. */
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
 #include "chatd/db/keys.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-/* Like KEYS_EARLIER, but for valid identities that a restore lost. Only restores use it. */
+/* An attribute that lists the valid identities that were lost in a restore. It has the format of
+ * KEYS_EARLIER, and only restores use it. */
 #define KEYS_LOST "lost"
 enum { LEVEL_LOST_IDENTITIES = LEVEL_HOLDS };
 
@@ -58,7 +60,9 @@ struct slice key_lists_merge(struct task *task, struct slice key, struct slice o
 {
     struct buf *both = task_buf(task);
     for (struct key_entry entry; keys_list_next(&older, &entry);) {
-        /* A lookup finds the first entry, so a removal takes precedence over an expiry. */
+        /* If both lists have an id, keep the older item only if it records a removal and the newer
+         * one an expiry. The removal then takes precedence, because lookups return the first
+         * match. */
         struct key_entry other = keys_list_find(newer, entry.id);
         if (other.id.len == 0 || (other.expired && !entry.expired)) list_add(both, entry);
     }
@@ -67,8 +71,10 @@ struct slice key_lists_merge(struct task *task, struct slice key, struct slice o
                      slice_is(key, KEYS_EARLIER) ? KEY_EARLIER_MAX : KEY_REMOVED_MAX);
 }
 
-/* Add each cluster's identity to known, and return that of the latest reset, if any. A device
- * creates a first identity without asking, so that one must not cost the user their history. */
+/* Add the user's identity from each cluster to `known`. Return the identity that their latest reset
+ * created, or an empty slice if there was no reset. A user's first identity in a cluster does not
+ * count as a reset: a device creates it automatically, so it must not lock the user out of their
+ * history. */
 static struct slice latest_reset(struct revocations *all, const struct user_keys *keys,
                                  struct buf *known)
 {
@@ -80,7 +86,9 @@ static struct slice latest_reset(struct revocations *all, const struct user_keys
         list_add(known, (struct key_entry){.id = id});
         if (!pair_has(noted, slice_str(KEYS_EARLIER))) continue;
         latest = id;
-        /* A surviving node may be ahead of its own cluster's revocations. */
+        /* A reset in a successor cluster also replaces the identity in the restored data. A reset
+         * in the original cluster may not, because data recovered from a surviving node can be
+         * newer than that cluster's revocations. */
         if (each != all) list_add(known, (struct key_entry){.id = keys->identity.id});
     }
     return latest;

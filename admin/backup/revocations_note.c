@@ -1,11 +1,12 @@
 /* admin/backup/revocations_note.c -- record new revocations; see revocations.h.
  *
- * Each partition reports the streams that changed after its mark. For a user's stream, the
- * attributes are reread. For a chat, the events since the mark's timestamp are read. Timestamps
- * never decrease, so no event is missed, and reading one twice is harmless.
+ * Each partition reports the streams that changed since the previous scan. For a user's stream, the
+ * attributes are read again. For a chat, the events from the timestamp of the previous scan onward
+ * are read. Timestamps never decrease, so no event is missed, and reading one twice is harmless.
  *
- * Events in the bucket are never read, so that a backup neither depends on it nor downloads it.
- * Their effect is taken from the pieces and the attributes, which are on local disks. */
+ * Events in cold history are never read, so that a backup does not depend on the S3 bucket or
+ * download from it. Their effect is derived from the metadata of the cold pieces and from the
+ * attributes, both of which are on the nodes' disks. */
 
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
@@ -25,10 +26,10 @@ struct noting {
     struct revocations *revocations;
 
     uint64_t streams_count;
-    int64_t since_ms;    /* The timestamp of the partition's mark. */
+    int64_t since_ms;    /* The timestamp at which the previous scan of this partition ended. */
     struct slice stream; /* The current stream. */
-    index_t index;       /* The index of the stream's last change. */
-    seq_t cold;          /* The last cold record whose effect is noted. */
+    index_t index;       /* The Raft index of the stream's last change. */
+    seq_t cold;          /* The seq of the last cold history record that has been accounted for. */
     bool limits_noted;   /* The stream's group_limits are already recorded. */
     bool admins_noted;   /* The stream's owner and admins are already recorded. */
 };
@@ -67,7 +68,8 @@ static int gather_prefix(struct task *task, struct slice stream, const char *pre
 
 int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
 {
-    /* Scan only these prefixes. A user's other keys have no rule, and change on every claim. */
+    /* In a user's encryption key stream, scan only these prefixes. The other attributes have no
+     * access rule, and change whenever a one-time key is claimed. */
     static const char *const KEYS[] = {KEYS_EARLIER, KEYS_IDENTITY, KEYS_REMOVED, KEYS_SECRET};
     if (!slice_starts(stream, KEYS_STREAM)) return gather_prefix(link->task, stream, "", out);
     int err = 0;
@@ -157,7 +159,8 @@ static bool join_matters(struct noting *noting, struct slice user)
            NULL;
 }
 
-/* Take the member's final state from the group's attributes. `by` made the change. */
+/* Record a user's current role and ban status, which are read from the group's attributes. `by` is
+ * the user who made the change. */
 static int member_note(struct noting *noting, struct slice user, struct slice by)
 {
     struct task *task = noting->link->task;
@@ -233,15 +236,17 @@ static int common_role(struct noting *noting, enum role *out)
     return scan->err;
 }
 
-/* Record every user who has or had an attribute with this prefix, except for members who have the
- * common role. The actor is unknown, so the change is attributed to the user. */
+/* Record every user who has or had an attribute with this prefix, except for members whose role is
+ * `common`. Attributes do not say who made a change, so each change is recorded as made by the
+ * affected user. */
 static int exceptions_note(struct noting *noting, const char *prefix, enum role common)
 {
     struct task *task = noting->link->task;
     struct buf *after = task_buf(task);
     const struct task_block *mark = task_mark(task);
     int err = 0;
-    buf_u8(after, 0); /* A position among the attributes, not the cursors. */
+    /* A leading 0 makes the query start among the stream's attributes, rather than its cursors. */
+    buf_u8(after, 0);
     buf_str(after, prefix);
     for (bool more = true; more && err == 0; task_free_since(task, mark)) {
         struct store_query query = query_page(STORE_CHANGES, noting->stream, SCAN_PAGE_ROWS);
@@ -265,8 +270,9 @@ static int exceptions_note(struct noting *noting, const char *prefix, enum role 
     return err;
 }
 
-/* Record a group's membership from its attributes instead of its events. Any member may have been
- * demoted, so one shared entry covers all members with the most common role. */
+/* Record a group's membership from its attributes, for when its events cannot be read. Any member
+ * may have been demoted, so every role must be recorded. To save space, the members with the most
+ * common role share one entry. */
 static int membership_note(struct noting *noting)
 {
     enum role common;
@@ -277,8 +283,9 @@ static int membership_note(struct noting *noting)
     return err != 0 ? err : limits_note(noting);
 }
 
-/* Keep only the deletions before `first`. These messages have expired, so no cold piece lists them,
- * but `parley chat restore` could bring them back. */
+/* Remove all seqs from the entry except those below `first`. Those messages have expired, so no
+ * cold piece lists them. Their deletion must stay on record, because `parley chat restore` could
+ * otherwise bring them back. */
 static void keep_expired_deletions(struct revocation *one, seq_t first)
 {
     struct buf kept = {0};
@@ -290,9 +297,10 @@ static void keep_expired_deletions(struct revocation *one, seq_t first)
     one->bytes = kept;
 }
 
-/* Record the erased messages of a cold piece. This covers every deletion event in cold history,
- * because a message always precedes its deletion. The first piece resets the entry, because later
- * deletion events are read again. */
+/* Record the erased messages in one piece of cold history. Together, the pieces account for every
+ * deletion event in cold history, because a message always precedes its deletion. At the first
+ * piece, the entry's list is cleared, because it is rebuilt from the pieces and the events after
+ * them. */
 static int piece_note(void *arg, const struct piece_view *view)
 {
     struct noting *noting = arg;
@@ -304,7 +312,8 @@ static int piece_note(void *arg, const struct piece_view *view)
     return 0;
 }
 
-/* Note the effect of all cold events, and continue the query after them. */
+/* Record the deletions and membership changes in the stream's cold history, and make `query`
+ * continue after the last cold record. */
 static int cold_note(struct noting *noting, struct store_query *query)
 {
     bool group = chat_parse(noting->stream, NULL, NULL) == CHAT_GROUP;
@@ -353,12 +362,14 @@ static int page_note(struct noting *noting, struct store_query *query)
     query->from = !query->more ? 0 : query->prefix.len > 0 ? query->number : seq + 1;
     if (err == ERR_COLD) return cold_note(noting, query);
     if (err != ERR_RESET) return err;
-    query->from = query->head.first; /* The stream was trimmed in the meantime. */
+    /* The stream was trimmed in the meantime, so continue at its new first record. */
+    query->from = query->head.first;
     return 0;
 }
 
-/* Record the chat's events since the mark. The first record is found by time. For the rest, the
- * nodes filter out messages, edits and reactions if the cluster level allows. */
+/* Record the revocations among the chat's events since the previous scan. The first query finds the
+ * starting record by its timestamp. In later queries, the nodes filter out messages, edits and
+ * reactions, if the cluster level supports that. */
 static int events_note(struct noting *noting, seq_t last)
 {
     uint8_t said[6];
@@ -380,7 +391,8 @@ static int events_note(struct noting *noting, seq_t last)
     return err;
 }
 
-/* A deleted group's events are trimmed, so only an attribute shows the deletion. */
+/* Record whether the group is deleted. This reads an attribute, because deleting a group trims all
+ * its events. */
 static int group_deletion_note(struct noting *noting, bool *deleted)
 {
     struct item_view item;
@@ -393,8 +405,8 @@ static int group_deletion_note(struct noting *noting, bool *deleted)
     return 0;
 }
 
-/* Record the whole membership if retention may have deleted a ban or removal before it was read.
- * That is always possible in a new backup folder. */
+/* Record the whole membership if retention may have deleted a ban or removal event before any scan
+ * read it. That is always possible on the first scan for a new backup folder. */
 static int expired_events_note(struct noting *noting)
 {
     struct record_view record;
@@ -403,7 +415,8 @@ static int expired_events_note(struct noting *noting)
     query.from = (uint64_t)noting->since_ms;
     query.hot_only = client_level(noting->link->client) >= LEVEL_COLD;
     int err = db_query(noting->link->task, &query);
-    if (err != 0) return err == ERR_COLD ? 0 : err; /* cold_note will record the membership. */
+    /* ERR_COLD is not an error here, because cold_note will then record the membership. */
+    if (err != 0) return err == ERR_COLD ? 0 : err;
     struct slice rows = buf_bytes(&query.rows);
     bool complete = next_record(&rows, &record) && record.seq > query.head.first;
     return complete ? 0 : membership_note(noting);
@@ -424,7 +437,8 @@ static int stream_note(void *arg, struct slice stream, const struct stream_head 
     bool reports = noting->revocations->has_policies && slice_is(stream, REPORTS_STREAM);
     if (err != 0 || (!reports && chat_parse(stream, NULL, NULL) == CHAT_INVALID)) return err;
     if (head->first > 1) entry_touch(noting, REVOKED_MESSAGES, slice_str(""))->first = head->first;
-    /* `ordinal` counts only messages, so if it equals `last`, there are no other events. */
+    /* Skip a chat that has no new events, or nothing but messages. `ordinal` counts only messages,
+     * so it equals `last` if there are no other events. */
     if (head->last == head->ordinal || head->time_ms < noting->since_ms) return 0;
     bool deleted = false;
     err = head->first > 1 ? group_deletion_note(noting, &deleted) : 0;

@@ -1,9 +1,10 @@
 /* admin/backup/revocations_redo.c -- reapply the revocations made after a backup; see
  * revocations.h.
  *
- * This writes the same events as a front-end would. Once the front-ends run, their feed updates
- * chat lists and removes unreferenced files. Each step reads what is left to do, and each
- * transaction checks that it has not been applied yet. */
+ * This code writes the same events as a front-end would. Once the front-ends start, they process
+ * those events, update users' chat lists and remove unreferenced files. The work is safe to repeat:
+ * each step reads what is left to do, and each transaction checks that it has not been applied
+ * yet. */
 #include <stdlib.h>
 
 #include "admin/backup/dispute.h"
@@ -27,23 +28,29 @@
 enum {
     PAGE_ROWS = 1000,
 
-    /* An erasure that began this long before a backup may still have been running during it. */
+    /* A user erasure that began up to this long before a backup is repeated, because it may not
+     * have finished when the backup was made. */
     ERASING_MS = 24 * 3600 * 1000,
 };
 
 struct redoing {
     struct cli_link *link;
-    struct revocations *own;         /* The revocations of the backup's cluster. */
-    struct revocations *revocations; /* The set being applied: own, or a later cluster's. */
+    struct revocations *own; /* The revocations of the backup's cluster. */
+    /* The revocations being applied: either `own` or those of a later cluster. */
+    struct revocations *revocations;
     const struct backup *backup;
-    struct task *task; /* The link's task. */
+    struct task *task; /* The same as link->task. */
     struct redone *redone;
     uint64_t entries_count;
-    struct history history; /* For the current entry. */
-    int64_t fork_ms;        /* The fork time. A diverged cluster never had the records after it. */
+    /* What the cluster that wrote the current revocation entry did not know. */
+    struct history history;
+    /* The time of the fork point (fork.h). If history.diverged is set, the cluster that wrote the
+     * current entry never had the restored records that are newer than this. */
+    int64_t fork_ms;
 };
 
-/* A failed check means that the change was already applied. */
+/* Commit `txn`. A failed precondition counts as success, because it means that the change was
+ * already applied. */
 static int checked_commit(struct db_txn *txn)
 {
     int err = sync_commit(txn);
@@ -64,8 +71,8 @@ static int record_erase(struct redoing *redoing, struct slice stream, seq_t seq)
     return checked_commit(txn);
 }
 
-/* A seq past the end of the backup may now hold an event that the restore appended, so only delete
- * events that users posted. */
+/* Delete a message again, and append the deletion event. Only events that users posted are deleted,
+ * because a seq past the end of the backup may now belong to an event that the restore appended. */
 static int message_delete(struct redoing *redoing, struct slice chat,
                           const struct record_view *record)
 {
@@ -112,7 +119,8 @@ static int seq_order(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
-/* Delete one page of the ascending seqs, starting at *at, and advance *at past it. */
+/* Delete up to PAGE_ROWS messages, starting at seqs[*at], and advance *at past them. `seqs` must be
+ * in ascending order. */
 static int page_delete(struct redoing *redoing, struct slice chat, const seq_t seqs[], size_t count,
                        size_t *at)
 {
@@ -135,7 +143,8 @@ static int page_delete(struct redoing *redoing, struct slice chat, const seq_t s
     return err;
 }
 
-/* Lower *seq to that of the first record that the entry's cluster never had. */
+/* Cap *seq at the chat's first record after the fork point, because the cluster that wrote the
+ * current entry never had that record. */
 static int limit_to_fork(struct redoing *redoing, struct slice chat, seq_t *seq)
 {
     struct record_view record;
@@ -175,7 +184,7 @@ static int messages_redo(struct redoing *redoing, const struct revocation *one)
 
 /* ---- members ---- */
 
-/* Commit txn together with the event that reports it. */
+/* Add a membership event of the given `kind` to `txn`, and commit it. */
 static int member_commit(struct redoing *redoing, const struct revocation *one,
                          enum event_kind kind, struct db_txn *txn)
 {
@@ -212,7 +221,7 @@ static int member_lower(struct redoing *redoing, const struct revocation *one)
     return member_commit(redoing, one, one->role == ROLE_NONE ? out : EVENT_ROLE, txn);
 }
 
-/* Lower every member who has no entry of their own to the role of the group's entry. */
+/* Demote to group->role every member who has a higher role and no revocation entry of their own. */
 static int group_lower(struct redoing *redoing, const struct revocation *group)
 {
     struct db_scan *scan = scan_attributes(redoing->task, group->stream, CHAT_MEMBER);
@@ -239,12 +248,14 @@ static int group_delete(struct redoing *redoing, struct slice chat)
     int err = group_state_read(redoing->task, chat, &state);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
     if (state.held && redoing->history.stale) return 0;
-    state.held = false; /* The policy was changed after the backup. */
+    /* Ignore the restored legal hold, which must have been lifted before the group was deleted. */
+    state.held = false;
     return group_act(redoing->task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
 }
 
-/* A member who rejoined after the backup had lost access to the earlier history, so repeat the
- * join. Encrypted groups are skipped, because a join there needs another member's proof. */
+/* Repeat the join of a member who rejoined after the backup, so that they lose access to the
+ * earlier history again. Encrypted groups are skipped, because a join there needs a cryptographic
+ * proof from another member. */
 static int member_rejoin(struct redoing *redoing, const struct revocation *one)
 {
     struct task *task = redoing->task;
@@ -292,7 +303,7 @@ static int member_redo(struct redoing *redoing, const struct revocation *one)
     return member_commit(redoing, one, EVENT_BAN, txn);
 }
 
-/* ---- a group's settings ---- */
+/* ---- group settings ---- */
 
 static int settings_narrow(struct task *task, const struct group_state *state, uint64_t limits)
 {
@@ -318,7 +329,7 @@ static int settings_narrow(struct task *task, const struct group_state *state, u
     return task_wait(task);
 }
 
-/* Reapply a group's restrictions. A restore never makes its settings more permissive. */
+/* Reapply a group's restrictions. This never makes the group's settings more permissive. */
 static int limits_redo(struct redoing *redoing, const struct revocation *one)
 {
     struct group_state state;
@@ -345,7 +356,8 @@ static int64_t erased_ms(const struct revocation *one)
     return (int64_t)read_u64(&r);
 }
 
-/* The earliest of the clusters that erased the stream's user, or NULL. */
+/* Return the revocations of the earliest cluster that erased the user who owns `stream`, or NULL if
+ * no cluster did. */
 static const struct revocations *erased_in(const struct redoing *redoing, struct slice stream)
 {
     struct slice user;
@@ -358,7 +370,8 @@ static const struct revocations *erased_in(const struct redoing *redoing, struct
     return NULL;
 }
 
-/* Whether an earlier restore has already compared the two clusters. */
+/* Whether a previous restore applied both sets of revocations, and so has already handled the
+ * conflicts between them. */
 static bool is_settled(const struct revocations *earlier, const struct revocations *later)
 {
     for (struct revocations *each = later->next; each != NULL; each = each->next)
@@ -397,7 +410,8 @@ static int account_redo(struct redoing *redoing, const struct revocation *one)
     return err;
 }
 
-/* Decide between the clusters where they disagree about a login or an identity. */
+/* Resolve conflicts between clusters about who has a login, or about which of a user's encryption
+ * identities is valid. */
 static int claims_redo(struct redoing *redoing, const struct revocation *one)
 {
     struct slice user;
@@ -431,8 +445,9 @@ static int policy_redo(struct redoing *redoing, const struct revocation *one)
     struct db_txn *txn = db_txn(redoing->task, one->stream);
     struct stream_head head;
     struct txn_set set, other;
-    /* Skip a removal that was only inferred from a missing entry: a diverged cluster may never have
-     * had the chat. */
+    /* An index of UINT64_MAX means that the policy's removal was only inferred from a missing
+     * entry. Skip it if the entry's cluster started from an older backup, because that cluster may
+     * never have had the chat. */
     if (redoing->history.diverged && one->index == UINT64_MAX) return 0;
     if (redoing->history.stale) return 0;
     int err = db_head(redoing->task, one->stream, &head);
@@ -450,7 +465,7 @@ static int policy_redo(struct redoing *redoing, const struct revocation *one)
     return err != 0 ? err : sync_commit(txn);
 }
 
-/* ---- all entries ---- */
+/* ---- applying all entries ---- */
 
 struct step {
     enum revocation_kind kind;
@@ -467,7 +482,8 @@ static bool is_contested(const struct redoing *redoing, const struct revocation 
     return false;
 }
 
-/* Apply a cluster's entries that are newer than the history it shares with the backup. */
+/* Apply one cluster's entries of the kind step->kind, except for those that the backup already
+ * includes. */
 static int step_run(struct redoing *redoing, const struct step *step, const index_t certain[])
 {
     const struct backup *backup = redoing->backup;
@@ -485,8 +501,8 @@ static int step_run(struct redoing *redoing, const struct step *step, const inde
         if (!later && !erasing) continue;
         bool diverged = forked && forks[part].index < backup_part_end(&backup->parts[part]);
         bool contested = is_contested(redoing, one);
-        /* Skip an entry that this cluster only inherited: an earlier cluster has a newer
-         * version. */
+        /* Skip an entry that this cluster inherited unchanged from a backup, if an earlier cluster
+         * has a newer version of it. */
         if (contested && one->index <= forks[part].index && erased_ms(one) == 0) continue;
         redoing->history = (struct history){diverged, diverged && stale, contested};
         redoing->redone->had_stale |= redoing->history.stale || contested;
@@ -501,8 +517,8 @@ static int step_run(struct redoing *redoing, const struct step *step, const inde
 int revocations_redo(struct cli_link *link, struct revocations *revocations,
                      const struct backup *backup, const index_t certain[], struct redone *out)
 {
-    /* Order matters: holds must precede deletions, and a trim would remove newly appended
-     * events. */
+    /* The order matters. Legal holds must be in place before messages are deleted. Chats must be
+     * trimmed before events are appended, or the trim could remove the new events. */
     static const struct step STEPS[] = {
         {REVOKED_POLICY, policy_redo},     {REVOKED_MESSAGES, messages_redo},
         {REVOKED_MEMBER, member_redo},     {REVOKED_GROUP, limits_redo},

@@ -15,8 +15,8 @@
 
 /* ---- names ---- */
 
-/* Return a subfolder's position in its month: 1 for 2026-12, 2 for 2026-12.2, and 0 for a folder
- * that was set aside, such as 2026-12.before-restore. */
+/* Return a subfolder's position in its month: 1 for 2026-12, 2 for 2026-12.2, and 0 for a renamed
+ * folder such as 2026-12.before-restore. */
 static unsigned long position_in_month(const char *name)
 {
     char *end;
@@ -49,7 +49,7 @@ void series_leave_month(struct backup_folder *folder)
     if (path[folder->root_len] != '\0') {
         path[folder->root_len] = '\0';
     } else {
-        /* The month may have been named as "." or through a link. */
+        /* Use the real path, because the user may have given the subfolder as "." or a symlink. */
         if (real != NULL && strlen(real) + SERIES_NAME_BYTES < sizeof(folder->path))
             memcpy(path, real, strlen(real) + 1);
         char *slash = strrchr(path, '/');
@@ -67,8 +67,9 @@ static void add_name(void *arg, const char *name)
     memcpy(series->names[series->count++], name, strlen(name) + 1);
 }
 
-/* Whether a subfolder's name may come from a wrong clock. Before LEVEL_HOLDS, the backup timers
- * named folders by the system clock instead of the cluster's trusted time. */
+/* Whether a subfolder's name may come from a wrong clock. Below cluster level LEVEL_HOLDS,
+ * scheduled backups took the month from the system clock instead of the cluster's trusted time
+ * (db_expiry_ms). */
 static bool may_be_misdated(const struct backup_folder *folder, const char *name)
 {
     struct backup_folder subfolder = *folder;
@@ -80,8 +81,9 @@ static bool may_be_misdated(const struct backup_folder *folder, const char *name
     return !trusted;
 }
 
-/* Count the folders whose month has begun. Folders named by trusted time always count, so that a
- * slow local clock cannot hide the newest one. */
+/* Count the subfolders that are not named after a future month. A subfolder whose name came from
+ * the cluster's trusted time always counts, so that a slow local clock cannot hide the newest
+ * one. */
 static size_t count_begun(const struct backup_folder *folder, const struct series *series)
 {
     char date[DATE_TEXT_BYTES];
@@ -141,7 +143,8 @@ int series_list(const struct backup_folder *folder, struct series *out)
 
 /* ---- reading ---- */
 
-/* Check for a backup. A damaged manifest counts as one, so that the damage gets reported. */
+/* Set *found if the folder has a backup from `until_ms` or earlier. A damaged manifest counts as a
+ * backup, so that the damage gets reported later. */
 static int has_backup(const struct backup_folder *folder, int64_t until_ms, bool *found)
 {
     struct backup backup;
@@ -169,8 +172,8 @@ int series_find(const struct folder_options *options, struct cli_link *link, con
     return rv;
 }
 
-/* Warn that a folder's revocations are skipped. Their seqs may refer to other messages, and nothing
- * records where the two histories diverged. */
+/* Warn that a folder's revocations are skipped because they come from a different history. Their
+ * seqs may refer to different messages, and nothing records where the two histories diverged. */
 static void warn_of_other_history(const struct backup_folder *folder)
 {
     fprintf(stderr,
@@ -183,11 +186,15 @@ static void warn_of_other_history(const struct backup_folder *folder)
 
 struct adoption {
     struct revocations *own;
-    bool searching;   /* All folders seen so far are older than `own`. */
-    bool rolled_back; /* A rollback was seen, so a later restore may be from either history. */
+    bool searching; /* All folders seen so far are older than `own`. */
+    /* A rollback was detected. A cluster that was restored later may descend from the history
+     * before or after it, so that cluster's revocations cannot be applied. */
+    bool rolled_back;
 };
 
-/* Move *later into the list, if it continues a listed cluster's history or is from a successor. */
+/* Move *later into the list that starts at adoption->own, and return true. This requires that
+ * *later either updates a listed cluster's revocations, or comes from a cluster that was restored
+ * from the same history. */
 static bool adopt(struct adoption *adoption, struct revocations *later)
 {
     struct revocations_mark forks[PARTITIONS_MAX];
@@ -220,7 +227,8 @@ static bool is_older(struct revocations *other, const struct revocations *own)
            !lineage_follows(buf_bytes(&other->lineage), buf_bytes(&own->lineage));
 }
 
-/* A subfolder without readable revocations is skipped: it may be empty, or another server's. */
+/* Read a subfolder's revocations, and add them to the list if they apply. A subfolder without
+ * readable revocations is skipped, because it may be empty or belong to another server. */
 static int adopt_revocations(const struct backup_folder *folder, bool second,
                              struct adoption *adoption)
 {
@@ -228,7 +236,8 @@ static int adopt_revocations(const struct backup_folder *folder, bool second,
     int err = revocations_read(folder, &later);
     if (err == 0 && adoption->searching) adoption->searching = is_older(&later, own);
     if (err == 0 && !adoption->searching) {
-        /* Without a lineage, the only sign of a rollback is a second folder in the same month. */
+        /* Older revocations files have no lineage (lineage.h). For them, the only sign of a
+         * rollback is a second subfolder in the same month. */
         bool same = later.cluster == own->cluster, unproven = same && own->lineage.len == 0;
         if (unproven && second) adoption->rolled_back = true;
         bool adopted = !(unproven && adoption->rolled_back) && adopt(adoption, &later);
@@ -248,7 +257,8 @@ static int adopt_revocations(const struct backup_folder *folder, bool second,
     return 0;
 }
 
-/* Adopt the revocations of the subfolders that follow `after`, or of all if it is NULL. */
+/* Collect the revocations of the subfolders that sort later than the name `after`, or of all
+ * subfolders if `after` is NULL. */
 static int adopt_series(const struct backup_folder *folder, const char *after,
                         struct adoption *adoption)
 {
@@ -314,9 +324,10 @@ static enum owner owner_of(const struct backup_folder *folder, struct slice line
     return owner;
 }
 
-/* Choose the month by the cluster's trusted time. A clock that has jumped ahead must not start a
- * new month, because an old month would then be deleted. For a day after a restore there is no
- * trusted time, so the newest month continues. */
+/* Choose the month for the next backup from the cluster's trusted time. A clock that has jumped
+ * ahead must not start a new month, because `parley backup forget` would then delete an old month
+ * too early. For a day after a restore there is no trusted time, so the newest existing month is
+ * used. */
 static void current_month(const struct backup_folder *folder, const struct series *series,
                           char month[DATE_TEXT_BYTES])
 {

@@ -1,11 +1,12 @@
-/* admin/backup/series.h -- a folder whose subfolders hold the backups of one month each.
+/* admin/backup/series.h -- a series is a backup folder with one subfolder for each month, as
+ * created by `parley backup --monthly`.
  *
- * Subfolders have names such as 2026-12. A month gets additional subfolders, 2026-12.2 and so on,
- * after a restore or a rollback. They are ordered by these names, not by the times inside, which a
- * wrong clock affects.
+ * Subfolders have names such as 2026-12. After a restore or a rollback, a month gets additional
+ * subfolders: 2026-12.2 and so on. Subfolders are ordered by name rather than by the timestamps of
+ * their backups, which may come from a wrong clock.
  *
- * Thread: runs the link's loop. Errors: 0, or an exit code after printing an error. Tests:
- * series_test. */
+ * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
+ * Tests: series_test. */
 #ifndef ADMIN_BACKUP_SERIES_H_
 #define ADMIN_BACKUP_SERIES_H_
 
@@ -13,25 +14,27 @@
 
 enum { SERIES_NAME_BYTES = 48, MONTH_BYTES = 7 };
 
-/* The caller frees names. */
+/* A list of monthly subfolders. The caller frees `names`. */
 struct series {
     char (*names)[SERIES_NAME_BYTES]; /* Oldest first. */
     size_t count;
 };
 
-/* List the monthly subfolders. The list is empty if the folder itself has newer backups. Future
- * months come from a wrong clock, and are omitted unless there are no others. */
+/* List the monthly subfolders. The list is empty if there are newer backups directly in `folder`.
+ * Subfolders that a wrong clock named after a future month are omitted, unless there are no
+ * others. */
 MUST_CHECK int series_list(const struct backup_folder *folder, struct series *out);
 /* List all monthly subfolders, without the filtering that series_list does. */
 MUST_CHECK int series_list_all(const struct backup_folder *folder, struct series *out);
 /* Move from a monthly subfolder to its parent, even if the user named the subfolder directly. */
 void series_leave_month(struct backup_folder *folder);
 
-/* Whether this subfolder was renamed, for example to 2026-12.keep, which makes it read-only. */
+/* Whether an operator renamed this subfolder, for example to 2026-12.keep. Such a subfolder is
+ * never written to or deleted. */
 bool series_is_set_aside(const char *name);
 
-/* Like folder_find, but if the folder is a series, enter the newest subfolder that has a backup
- * from until_ms or earlier (0: any). */
+/* Like folder_find, but if the folder has monthly subfolders, enter the newest one that has a
+ * backup from `until_ms` or earlier (0 means no limit). */
 MUST_CHECK int series_find(const struct folder_options *options, struct cli_link *link,
                            const char *name, int64_t until_ms, struct backup_folder *out);
 
@@ -39,13 +42,14 @@ MUST_CHECK int series_find(const struct folder_options *options, struct cli_link
 MUST_CHECK int series_enter_current(struct backup_folder *folder, bool fresh);
 
 struct revocations;
-/* `revocations` must come from `folder`, a monthly subfolder. Replace them with the newest
- * revocations in the series that continue the same history. Then append the revocations of the
- * clusters that were restored from that history. */
+/* Bring `revocations` up to date from later monthly subfolders. They must have been loaded from
+ * `folder`, which is itself a monthly subfolder. They are replaced by the newest revocations that
+ * continue the same history. The revocations of clusters that were restored from that history are
+ * linked through `next`. */
 MUST_CHECK int series_update_revocations(const struct backup_folder *folder,
                                          struct revocations *revocations);
-/* Like series_update_revocations, but `revocations` may come from anywhere. Searches `folder`, or
- * its whole series if it is a subfolder. */
+/* Like series_update_revocations, but `revocations` may have been loaded from any folder. Searches
+ * `folder` and, if it is a monthly subfolder, the other months too. */
 MUST_CHECK int series_add_successors(const struct backup_folder *folder,
                                      struct revocations *revocations);
 

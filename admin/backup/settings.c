@@ -1,4 +1,4 @@
-/* admin/backup/settings.c -- see settings.h. It also has the command parley backup settings. */
+/* admin/backup/settings.c -- implements settings.h, and `parley backup settings`. */
 #include "admin/backup/settings.h"
 
 #include <stdlib.h>
@@ -9,7 +9,8 @@
 
 #define SUFFIX ".settings"
 
-/* *number: that of the newest copy up to `last`, or 0 if there is none. */
+/* Load the newest settings file whose number is at most `last`. Sets *number to the file's number,
+ * or to 0 if there is no such file. */
 static int load(const struct backup_folder *folder, uint64_t last, uint64_t *number,
                 char path[BACKUP_PATH_BYTES], struct buf *out)
 {
@@ -53,7 +54,7 @@ int settings_verify(const struct backup_folder *folder, uint64_t number)
     return err == 0 ? 0 : load_fail(folder, path, err);
 }
 
-/* A copy serves the backups from its own number up to that of the next copy. */
+/* Settings file N is used by backup N and by all later backups, until the next settings file. */
 int settings_prune(const struct backup_folder *folder, const struct thinning_backup backups[],
                    size_t count)
 {

@@ -1,6 +1,7 @@
-/* admin/backup/settings.h -- a copy of a folder of settings and secrets, beside the backups.
+/* admin/backup/settings.h -- backs up a directory of settings and secrets, such as /etc/parley.
  *
- * It is always encrypted. A backup writes a new one only if something has changed.
+ * The copy is one encrypted file in the backup folder. A backup writes a new copy only if something
+ * has changed.
  * Thread: blocks. Errors: 0, or an exit code after printing an error.
  * Format: log/FORMAT.md, chapter "A backup". Tests: series_test. */
 #ifndef ADMIN_BACKUP_SETTINGS_H_
@@ -8,12 +9,12 @@
 
 #include "admin/backup/thinning.h"
 
-/* Save a copy of `dir` for backup `number`. The folder must have a key. */
+/* Save a copy of `dir` for backup `number`. `folder` must have an encryption key. */
 MUST_CHECK int settings_save(const struct backup_folder *folder, uint64_t number, const char *dir);
-/* Check that the copy which belongs to this backup can be read, if there is one. */
+/* Check that the saved settings of backup `number` can be read, if it has any. */
 MUST_CHECK int settings_verify(const struct backup_folder *folder, uint64_t number);
-/* Delete the copies that no kept backup uses. `backups` lists all of the folder's backups, oldest
- * first. */
+/* Delete the settings files that no kept backup uses. `backups` lists all of the folder's backups,
+ * oldest first. */
 MUST_CHECK int settings_prune(const struct backup_folder *folder,
                               const struct thinning_backup backups[], size_t count);
 

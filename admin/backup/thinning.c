@@ -27,7 +27,8 @@ static int64_t month_of(int64_t time_ms)
     return 12 * (int64_t)date.tm_year + date.tm_mon;
 }
 
-/* period_of: NULL if each backup is a period of its own. */
+/* Keep the newest backup in each of the last `periods` periods. `period_of` maps a time to its
+ * period. If it is NULL, each backup counts as one period. */
 static void keep_periods(struct thinning_backup backups[], size_t count, uint64_t periods,
                          int64_t (*period_of)(int64_t time_ms))
 {
@@ -36,7 +37,9 @@ static void keep_periods(struct thinning_backup backups[], size_t count, uint64_
         int64_t period = period_of != NULL ? period_of(backups[i].time_ms) : (int64_t)i;
         if (backups[i].damaged || period == previous) continue;
         backups[i].kept = true;
-        if (period > previous) continue; /* The clock was ahead, so this period does not count. */
+        /* This backup is dated later than a newer one, so the clock was wrong. Keep the backup, but
+         * do not count its period. */
+        if (period > previous) continue;
         previous = period;
         periods--;
     }
@@ -52,8 +55,8 @@ static void keep_whole_months(struct thinning_backup backups[], size_t count, ui
     }
 }
 
-/* After a restore or a rollback, the last subfolder of the old history has its final revocations,
- * which a restore of any older backup needs. */
+/* Keep the last backup before each restore or rollback, if any older backup is kept. Its subfolder
+ * has the final revocations of the old history, which are needed to restore those older backups. */
 static void keep_ends_of_histories(struct thinning_backup backups[], size_t count)
 {
     bool any_kept = false;

@@ -1,7 +1,8 @@
 /* admin/backup/thinning.h -- chooses the backups to keep.
  *
- * Each rule keeps the newest backup of each of the last N periods that have one. No rule looks at
- * the current time, so a long pause in the backups does not cause extra deletions.
+ * Each rule keeps the newest backup in each of the last N periods (hours, days and so on), counting
+ * only periods that have a backup. No rule looks at the current time, so a long pause in the
+ * backups does not cause extra deletions.
  *
  * Thread: any; no state. Tests: series_test. */
 #ifndef ADMIN_BACKUP_THINNING_H_
@@ -16,10 +17,10 @@ struct thinning_rules {
 };
 
 struct thinning_backup {
-    const char *subfolder; /* Borrowed. NULL if it is not in a series. */
+    const char *subfolder; /* The name of the backup's monthly subfolder, or NULL. Borrowed. */
     uint64_t number, cluster;
     int64_t time_ms;
-    bool damaged; /* Its manifest is damaged, so its time is unknown. */
+    bool damaged; /* The backup's manifest is damaged, so `time_ms` is unknown. */
     bool kept;
 };
 

@@ -1,7 +1,7 @@
 /* admin/backup/transfer.c -- see transfer.h.
  *
- * Chunks are finished in order. When the first one has to be repeated, the transfer waits for the
- * others, and then repeats them too. */
+ * Chunks are completed in order. If the oldest chunk in flight must be retried, the transfer waits
+ * for the later chunks to finish, and then retries them too. */
 #include "admin/backup/transfer.h"
 
 #include <stdlib.h>
@@ -90,7 +90,7 @@ static bool queue_has_room(const struct transfer_queue *queue, struct task *task
     return queue->count < TRANSFER_CHUNKS_MAX && window_has_room(window, task->env, bytes);
 }
 
-/* ---- from a node ---- */
+/* ---- reading from a node ---- */
 
 static void read_done(struct client_rows *read, int err)
 {
@@ -99,7 +99,7 @@ static void read_done(struct client_rows *read, int err)
     chunk_end(chunk, err);
 }
 
-/* Returns the offset of the chunk after it. */
+/* Start reading the chunk at `offset`. Returns the offset of the next chunk. */
 static uint64_t read_start(struct transfer_chunk *chunk, const struct client_rows *rows,
                            uint64_t offset)
 {
@@ -142,7 +142,7 @@ int transfer_fetch(struct task *task, struct window *window, struct client_rows 
     return err;
 }
 
-/* ---- to a node ---- */
+/* ---- sending to a node ---- */
 
 static void write_done(struct client_seed *write, int err)
 {
@@ -156,7 +156,8 @@ static void write_start(const struct transfer_sender *sender, struct transfer_ch
     client_seed(chunk->task->client, &chunk->write);
 }
 
-/* A node that refuses a chunk refuses the later ones too, because their offsets do not fit. */
+/* Resend all queued chunks after a short pause. A node that rejects one chunk also rejects the
+ * later ones, because they do not start at the offset that it expects. */
 static void writes_repeat(struct task *task, struct transfer_sender *sender)
 {
     for (struct transfer_chunk *chunk = sender->queue.first; chunk != NULL; chunk = chunk->next)
@@ -166,7 +167,8 @@ static void writes_repeat(struct task *task, struct transfer_sender *sender)
         write_start(sender, chunk);
 }
 
-/* The first chunk is repeated while the node is busy, so the node's disk sets the pace. */
+/* Wait until the node accepts the oldest chunk, and resend it for as long as the node is busy. This
+ * limits the transfer to the speed of the node's disk. */
 static int write_finish(struct task *task, struct transfer_sender *sender)
 {
     int err;

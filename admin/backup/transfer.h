@@ -1,10 +1,12 @@
-/* admin/backup/transfer.h -- moves the rows of a backup or a restore with several chunks in flight.
+/* admin/backup/transfer.h -- transfers rows from a node for a backup, or to a node for a restore,
+ * with several chunks in flight.
  *
  * A node of version 0.2 or earlier gets one request at a time.
  *
- * Borrows: the task, whose loop these functions run while they wait.
+ * Borrows: the task, whose event loop these functions run while they wait.
  * Errors:  those of the client library, or of the caller's callback.
- * Bounds:  a window (raft/wire/window.h), and TRANSFER_CHUNKS_MAX chunks. */
+ * Bounds:  a flow control window (raft/wire/window.h) limits the bytes in flight, and
+ * TRANSFER_CHUNKS_MAX limits the chunks. */
 #ifndef ADMIN_BACKUP_TRANSFER_H_
 #define ADMIN_BACKUP_TRANSFER_H_
 
@@ -14,8 +16,8 @@
 
 enum { TRANSFER_CHUNKS_MAX = WINDOW_BYTES_MAX / SEED_BYTES_MAX };
 
-/* Read an opened delta from rows->offset to its end, and pass the chunks to take in order.
- * window: the one for rows->node. */
+/* Read the rows that client_rows_open prepared, from rows->offset to the end, and pass the chunks
+ * in order to the callback `take`. `window` is the flow control window for rows->node. */
 MUST_CHECK int transfer_fetch(struct task *task, struct window *window, struct client_rows *rows,
                               int (*take)(void *arg, struct slice bytes), void *arg);
 
@@ -35,11 +37,13 @@ struct transfer_sender {
     enum { TRANSFER_UNKNOWN, TRANSFER_OFFSETS, TRANSFER_NO_OFFSETS } support;
 };
 
-/* Send the next bytes of a link (raft/wire/seed.h) to the node at this place in the client's list.
- * bytes: copied. The error may be that of an earlier chunk; no chunk is in flight after one. */
+/* Send the next bytes of a backup file's rows (see raft/wire/seed.h) to a node. `node` is an index
+ * into the client's list of nodes, and `bytes` is copied. An error may come from an earlier chunk.
+ * After an error, no chunks remain in flight. */
 MUST_CHECK int transfer_send(struct task *task, struct transfer_sender *sender, unsigned node,
                              struct slice bytes);
-/* Wait until the node has all bytes of the link. Call it also when giving up on a link. */
+/* Wait until the node has received everything that was sent. Call this at the end of each backup
+ * file, and also when abandoning one. */
 MUST_CHECK int transfer_flush(struct task *task, struct transfer_sender *sender);
 
 #endif /* ADMIN_BACKUP_TRANSFER_H_ */

@@ -63,13 +63,14 @@ static bool matches_any(const char *name, const char *const patterns[])
     return *patterns != NULL;
 }
 
-/* Whether dir is a data directory, a search index or a backup folder. A copy may lack the lock. */
+/* Whether `dir` is a data directory, a search index or a backup folder. This looks for data files
+ * as well as lock files, because a copy of such a directory may have no lock file. */
 static bool holds_data(const char *dir)
 {
     static const char *const SIGNS[] = {"LOCK", "lock", "part-[0-9][0-9][0-9]", "*.rows", NULL};
     DIR *list = opendir(dir);
     bool found = false;
-    if (list == NULL) return false; /* The walk reports it. */
+    if (list == NULL) return false; /* The directory walk in tree_pack reports the error. */
     for (const struct dirent *entry; !found && (entry = readdir(list)) != NULL;)
         found = matches_any(entry->d_name, SIGNS);
     closedir(list);
@@ -88,7 +89,7 @@ static int skip_data(FTS *walk, FTSENT *entry)
     return 0;
 }
 
-/* In a fixed order, the same folder gives the same bytes. */
+/* Sort entries by name, so that an unchanged folder always produces an identical archive. */
 static int name_order(const FTSENT **a, const FTSENT **b)
 {
     return strcmp((*a)->fts_name, (*b)->fts_name);
@@ -161,7 +162,8 @@ static bool set_owner(const struct entry *entry, const char *path)
            lchown(path, user != NULL ? user->pw_uid : 0, group != NULL ? group->gr_gid : 0) == 0;
 }
 
-/* The file appears whole or not at all, because another run would not replace it. */
+/* Create a file atomically. A partial file would never be repaired, because unpacking again does
+ * not overwrite existing files. */
 static bool create_file(const struct entry *entry)
 {
     char draft[sizeof(entry->path) + 8];

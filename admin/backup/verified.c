@@ -15,7 +15,8 @@ int verified_record(struct cli_link *link, const struct backup *backup)
                         backup->cluster);
     int err = db_get(link->task, slice_str(CLUSTER_STREAM), slice_str(CLUSTER_BACKUP), &old);
     int64_t old_ms = old.value.len == sizeof(time) ? (int64_t)get_u64(old.value.data) : 0;
-    /* A time in the future came from a wrong clock, and would silence the alert until then. */
+    /* Keep a newer recorded time, unless it is in the future. Such a time came from a wrong clock,
+     * and would suppress the alert about overdue backups. */
     if (old_ms >= backup->time_ms && old_ms <= env_wall_ms(link->env)) return 0;
     put_u64(time, (uint64_t)backup->time_ms);
     struct db_txn *txn = db_txn(link->task, slice_str(CLUSTER_STREAM));

@@ -1,7 +1,7 @@
 /* admin/backup/verified.h -- records in the cluster that a backup was verified, so that logd can
- * export its time as a metric.
+ * export the backup's time as a metric.
  *
- * Thread: runs the link's loop. Format: log/FORMAT.md, chapter "A backup". */
+ * Thread: blocks, and runs the event loop. Format: log/FORMAT.md, chapter "A backup". */
 #ifndef ADMIN_BACKUP_VERIFIED_H_
 #define ADMIN_BACKUP_VERIFIED_H_
 

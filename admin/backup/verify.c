@@ -20,7 +20,7 @@ struct verify_options {
     struct folder_options folder;
     int64_t until_ms;
     bool record;
-    bool rows_only, salvage; /* Not options: backup_verify sets them. */
+    bool rows_only, salvage; /* These are set by backup_verify, and have no command-line flags. */
     struct cold_options cold;
 };
 
@@ -39,7 +39,8 @@ static const struct command_option OPTIONS[] = {
 
 /* The cold history that a backup refers to. */
 struct cold {
-    bool checked; /* The bucket was named. Otherwise the records are only counted. */
+    /* Set if --cold-bucket was given. Otherwise cold records are counted, but not verified. */
+    bool checked;
     struct objects objects;
     struct cold_check check;
     struct chain_pieces pieces;
@@ -68,7 +69,7 @@ static int cold_finish(struct cold *cold, const struct backup *backup, int rv)
                     backup->number, PLURAL(cold->check.lost_records));
 }
 
-/* Read every byte that a restore would read, and name each damaged file. */
+/* Read every byte that a restore would read, and report each damaged file. */
 static int files_verify(struct chain_reader *reader, struct chain_pieces *pieces,
                         unsigned *files_count, uint64_t *bytes, bool *damaged)
 {
@@ -143,7 +144,8 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
                   int64_t revocations_ms, const struct verify_options *options, struct cold *cold,
                   bool *damaged)
 {
-    /* Ignore the manifest's cluster level, which may have been raised during the backup. */
+    /* Look for cold history whatever cluster level the manifest records, because the level may have
+     * been raised during the backup. */
     struct chain_reader reader = {
         .folder = folder, .backup = backup, .each_row = chain_pieces_row, .arg = &cold->pieces};
     char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];

@@ -1,14 +1,16 @@
-/* admin/backup/verify.h -- `parley backup verify`, for a command that is about to restore a backup.
+/* admin/backup/verify.h -- runs the checks of `parley backup verify` for a command that is about to
+ * restore a backup.
  *
- * Thread: runs an event loop of its own. Errors: 0, or an exit code after printing an error. */
+ * Thread: runs its own event loop. Errors: 0, or an exit code after printing an error. */
 #ifndef ADMIN_BACKUP_VERIFY_H_
 #define ADMIN_BACKUP_VERIFY_H_
 
 #include "admin/backup/folder.h"
 
-/* Read the latest backup up to until_ms (0: any) in the folder `name`, except its settings and S3
- * objects, and print the result. With salvage, read only its manifest and revocations. cli must not
- * be connected. out must be zeroed, and always needs backup_free. */
+/* Verify the newest backup made no later than `until_ms` (0 means no limit) in the folder `name`,
+ * and print the result. Settings and S3 objects are not checked. With `salvage`, only the manifest
+ * and the revocations are checked. `cli` must not be connected. *out must be zeroed, and receives
+ * the manifest. Call backup_free on it even after an error. */
 MUST_CHECK int backup_verify(struct cli *cli, const struct folder_options *options,
                              const char *name, int64_t until_ms, bool salvage, struct backup *out);
 

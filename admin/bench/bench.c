@@ -16,7 +16,8 @@ int bench_main(struct cli *cli, struct benchmark benchmark)
                             .options = *(const struct bench_options *)cli->options,
                             .crowd = {.told = benchmark.told, .lost = benchmark.lost}};
     struct front_options *front = &bench->options.front;
-    if (front->secret == NULL) command_options_init(FRONT_OPTIONS, front); /* Use the defaults. */
+    /* If the benchmark has no front-end options, use the defaults. */
+    if (front->secret == NULL) command_options_init(FRONT_OPTIONS, front);
     int rv = benchmark.told == NULL ? 0 : crowd_open(&bench->crowd, cli, front);
     if (rv == 0) rv = cli_connect_to_change(cli);
     if (rv == 0) {
@@ -25,7 +26,9 @@ int bench_main(struct cli *cli, struct benchmark benchmark)
         if (benchmark.told != NULL) crowd_begin(&bench->crowd, cli->link, bench->options.size);
         rv = benchmark.run(bench);
         if (benchmark.told != NULL) crowd_disconnect(&bench->crowd);
-        bench->until_us = 0; /* Canceled requests must not be followed by new ones. */
+        /* End the run first, so that the callbacks of canceled requests do not send new
+         * requests. */
+        bench->until_us = 0;
         cli_disconnect(cli);
     }
     crowd_close(&bench->crowd);

@@ -1,20 +1,22 @@
-/* admin/bench/bench.h -- what the benchmarks of a running cluster share: their options, their
- * connections, their memory and their clock.
+/* admin/bench/bench.h -- common code for the benchmarks that use a running cluster: options,
+ * connections, memory allocation and timing.
  *
- * Thread: one. Errors: 0, or an exit code after printing an error. */
+ * Thread: single-threaded. Errors: 0, or an exit code after printing an error. */
 #ifndef ADMIN_BENCH_BENCH_H_
 #define ADMIN_BENCH_BENCH_H_
 
 #include "admin/bench/load_clients.h"
 #include "admin/bench/measure.h"
 
-/* The size of the load. Each benchmark's option table sets only the fields that it uses. */
+/* The parameters of the workload. Each benchmark's option table sets only the fields that the
+ * benchmark uses. */
 struct bench_options {
     uint64_t users, rate, inflight, size, seconds, streams, rounds, records, per_chat;
     const char *fill_for;
     struct front_options front;
 };
-/* Option definitions with the default n. The ranges are the same in all benchmarks. */
+/* Each macro defines an option whose default is `n`. The allowed ranges are the same in all
+ * benchmarks. */
 #define BENCH_USERS(n) OPTION_NUMBER(bench_options, users, 2, 10000, "users", n)
 #define BENCH_RATE(n) OPTION_NUMBER(bench_options, rate, 1, 1000000, "per second", n)
 #define BENCH_INFLIGHT(n) OPTION_NUMBER(bench_options, inflight, 1, 100000, "at once", n)
@@ -25,27 +27,29 @@ struct bench_options {
 #define BENCH_FRONTS OPTION_GROUP(bench_options, front, FRONT_OPTIONS)
 extern const struct command_option BENCH_DEV_CLUSTER[]; /* --dir and --json. */
 
-/* The first member of a benchmark's own state. */
+/* State common to all benchmarks. It must be the first member of a benchmark's own struct. */
 struct bench {
     struct cli *cli;
     struct bench_options options;
     struct env *env;
     struct client *client;
-    /* The WebSocket users. A benchmark without any uses only the error count. */
+    /* The simulated WebSocket users. A benchmark that has none uses only crowd.errors. */
     struct crowd crowd;
     struct cpu cpu;
     uint64_t begin_us, until_us; /* Set by bench_start. */
-    bool done;                   /* Ends bench_wait. */
+    bool done;                   /* Set this to make bench_wait return. */
 };
 
 struct benchmark {
-    size_t bytes;                    /* The size of the benchmark's state. */
-    int (*run)(struct bench *bench); /* Stops its timers before it returns. */
-    /* The handlers for struct crowd, or NULL if the benchmark has no WebSocket users. */
+    size_t bytes; /* The size of the benchmark's state. */
+    /* Runs the benchmark. It must stop its timers before it returns. */
+    int (*run)(struct bench *bench);
+    /* Called when a simulated user receives a message or loses their connection. Both are NULL if
+     * the benchmark has no WebSocket users. */
     void (*told)(struct crowd_user *user, struct slice line);
     void (*lost)(struct crowd_user *user, int err, int code);
 };
-/* Connect, call run with zeroed state, and disconnect. */
+/* Connect to the cluster, call benchmark.run with zeroed state, and disconnect. */
 int bench_main(struct cli *cli, struct benchmark benchmark);
 
 /* Allocate zeroed memory or format text. The result is valid until all connections close. */

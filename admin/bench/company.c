@@ -1,10 +1,12 @@
-/* admin/bench/company.c -- parley bench company: a working day of web clients (web_page.h).
+/* admin/bench/company.c -- parley bench company: simulates a working day for a company whose users
+ * all use the web client (web_page.h).
  *
- * Everybody has a team of 10, a department of 100, the company's channel and two direct chats. They
- * log in at a steady rate and open their team. Then they open their other chats, which the web
- * client keeps following. Then they work: each acts at random moments, as often as ACTION_FACTS
- * says, and reads whatever arrives in the chat on the screen. An action is timed from when it was
- * due, so a slow cluster does not get a lighter load. */
+ * Each user is in a team channel of 10, a department channel of 100, a company-wide channel and two
+ * direct chats. Users log in at a steady rate and open their team channel. They then open their
+ * other chats, to which the web client stays subscribed. In the work phase, each user acts at
+ * random times, at the rates in ACTION_FACTS, and reads whatever arrives in the chat on their
+ * screen. An action's latency is measured from when it was scheduled, so a slow cluster does not
+ * get a lighter load. */
 
 #include "admin/bench/bench.h"
 #include "admin/bench/web_page.h"
@@ -12,9 +14,9 @@
 enum {
     TEAM = 10,
     DEPARTMENT = 100,
-    ADD_MAX = 500,     /* The protocol's limit of users in one request. */
-    JOINING_MAX = 100, /* Users who create their chats at once. */
-    OPENING_MAX = 10,  /* Users who open their other chats at once. */
+    ADD_MAX = 500,     /* The most users that the protocol allows one request to add. */
+    JOINING_MAX = 100, /* How many users create their chats concurrently. */
+    OPENING_MAX = 10,  /* How many users open their other chats concurrently. */
     TYPING_MS = 2 * 1000,
     AWAY_MS = 2 * 1000,
     /* The minimum interval between messages or reactions in the company-wide channel. */
@@ -37,12 +39,12 @@ enum action {
 };
 static const struct {
     const char *name;
-    unsigned hourly; /* Times per user and hour, or 0 if other actions trigger this one. */
+    unsigned hourly; /* Occurrences per user per hour, or 0 if other actions trigger this one. */
 } ACTION_FACTS[ACTIONS] = {{"login", 0}, {"write", 120}, {"read", 0},  {"turn", 60},
                            {"look", 30}, {"react", 20},  {"return", 3}};
 
 enum place { PLACE_TEAM, PLACE_DEPARTMENT, PLACE_COMPANY, PLACE_NEXT, PLACE_ACROSS, PLACES };
-enum { REQUEST_ADD = CROWD_HELLO + 1, REQUEST_CREATE /* + place */ };
+enum { REQUEST_ADD = CROWD_HELLO + 1, REQUEST_CREATE /* Plus an `enum place`. */ };
 enum phase { PHASE_CREATE, PHASE_LOGIN, PHASE_OPEN, PHASE_WORK };
 
 struct person {
@@ -61,13 +63,14 @@ struct company {
     struct bench bench;
     struct person *people;
     enum phase phase;
-    unsigned begun_count, done_count; /* The users who have begun and finished this phase. */
-    unsigned added_count;             /* The members of the company's channel so far. */
-    uint64_t pause_until_us;          /* See COMPANY_PAUSE_MS. */
+    unsigned begun_count, done_count; /* How many users have begun and finished this phase. */
+    unsigned added_count; /* How many users have been added to the company-wide channel so far. */
+    uint64_t pause_until_us; /* Nobody may post in the company-wide channel before this time. */
     struct env_timer end;
     uint64_t actions, deliveries;
-    unsigned open_count;              /* Actions under way. */
-    struct latency took[ACTIONS + 1]; /* The last is for deliveries. */
+    unsigned open_count; /* The number of actions in progress. */
+    /* The latency of each action. The extra last element is for message delivery. */
+    struct latency took[ACTIONS + 1];
 };
 
 static uint64_t now_us(const struct company *company)
@@ -90,7 +93,7 @@ static void failed(struct page *page, struct slice why)
                        (const char *)why.data);
 }
 
-/* ---- actions and their answers ---- */
+/* ---- user actions ---- */
 
 static void action_begin(struct person *person, enum action action, uint64_t due_us)
 {
@@ -142,7 +145,8 @@ static void turn(struct person *person)
     read_here(person);
 }
 
-/* Switch to the team's channel if the company's was written to within COMPANY_PAUSE_MS. */
+/* Limit posts in the company-wide channel. If anyone posted there in the last COMPANY_PAUSE_MS,
+ * switch this user to their team channel. */
 static void choose_audience(struct person *person)
 {
     struct company *company = person->company;
@@ -197,7 +201,7 @@ static void lose(struct person *person)
     ws_client_close(person->page.as.ws);
 }
 
-/* ---- a day ---- */
+/* ---- the work phase ---- */
 
 static void next_later(struct person *person, bool first)
 {
@@ -224,7 +228,8 @@ static enum action action_draw(struct person *person)
 
 static void action_do(struct person *person, enum action action, uint64_t due_us)
 {
-    if (person->begun_us[action] != 0) return; /* People do one thing at a time. */
+    /* Skip the action if the user's previous one of this kind has not finished. */
+    if (person->begun_us[action] != 0) return;
     if (action == ACTION_look) look(person, due_us);
     if (person->begun_us[ACTION_write] != 0) return;
     if (action == ACTION_write) begin_typing(person, due_us);
@@ -259,7 +264,7 @@ static void event(struct page *page, struct page_chat *chat, uint64_t due_us)
     if (chat == person->here && person->in) read_here(person);
 }
 
-/* ---- before the work ---- */
+/* ---- setup phases ---- */
 
 /* Start the next user, in a phase that limits how many users run concurrently. */
 static void phase_next(struct company *company)
@@ -289,7 +294,8 @@ static int phase_run(struct company *company, enum phase phase, unsigned at_once
                     options->users, what);
 }
 
-/* The members of the group that this user creates. There are none if another user creates it. */
+/* Describe the group that this user must create for `place`. Its member count is 0 if another user
+ * creates that group. */
 static struct crowd_group group_of(const struct person *person, enum place place)
 {
     static const char *const TITLES[] = {"team", "department", "company"};
@@ -304,7 +310,8 @@ static void make_group(struct person *person, enum place place)
 {
     struct crowd_group group = group_of(person, place);
     if (group.count == 0) return;
-    if (place == PLACE_COMPANY) group.count = 0; /* See add_members. */
+    /* Create the company-wide channel empty, because add_members fills it in batches. */
+    if (place == PLACE_COMPANY) group.count = 0;
     person->making++;
     crowd_group(&person->page.as, REQUEST_CREATE + place, group);
 }
@@ -329,7 +336,8 @@ static void make_direct(struct person *person, enum place place, unsigned with)
     crowd_message(&person->page.as, REQUEST_CREATE + place, chat->id, ++chat->n, 0);
 }
 
-/* Retry a group request whose outcome is unknown, as happens while a new cluster moves leaders. */
+/* Retry a request to create a group or add members, after its outcome was reported as unknown. That
+ * happens while a new cluster is rebalancing its leaders. */
 static void make_again(struct person *person, uint64_t id)
 {
     person->making--;

@@ -1,11 +1,11 @@
 /* admin/bench/count.c -- parley bench count: measure the cost of operations in counts that do not
  * depend on machine load.
  *
- * This program reruns itself under callgrind and executes each path once
- * (admin/bench/count_paths.h). It reads instructions, system calls and allocations from each path's
- * profile. Kernel instructions are not counted. Instructions in libcrypto are listed separately:
- * callgrind's CPU lacks SHA-256 instructions, so hashing would be half the total.
- */
+ * This program reruns itself under callgrind, and executes each code path in
+ * admin/bench/count_paths.h once. It then reads the numbers of instructions, system calls and
+ * allocations from each path's profile. Kernel instructions are not counted. Instructions in
+ * libcrypto are listed separately, because callgrind's emulated CPU has no SHA-256 instructions, so
+ * hashing would make up half of the total. */
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -36,10 +36,11 @@ static const char *const COLUMN_NAMES[COLUMNS] = {"instructions",  "in_libcrypto
                                                   "wake_ups"};
 
 static const char *const ALLOCATING[] = {"malloc", "calloc", "realloc", "aligned_alloc", NULL};
-/* Excluded: calls made by lockstep, and functions that are system calls only under valgrind. */
+/* Functions that are not counted. The lockstep scheduler calls poll, and the clock functions make
+ * system calls only under valgrind. */
 static const char *const NOT_OURS[] = {"poll", "clock_gettime", "gettimeofday", "time", NULL};
 
-/* Whether a callgrind symbol, such as "clock_gettime@@GLIBC_2.17", is one of names. */
+/* Whether a callgrind symbol, such as "clock_gettime@@GLIBC_2.17", is listed in `names`. */
 static bool is_among(const char *function, const char *const *names)
 {
     struct slice name = {function, strcspn(function, "@'\n")};
@@ -50,19 +51,23 @@ static bool is_among(const char *function, const char *const *names)
 
 /* The state of the profile parser. */
 struct place {
-    bool crypto, allocating, foreign; /* Properties of the current function. */
-    bool allocates;                   /* The callee is an allocator. */
-    bool call;                        /* The next line repeats a callee's costs. */
+    /* Whether the current function is in libcrypto, is an allocator, or is in NOT_OURS. */
+    bool crypto, allocating, foreign;
+    bool allocates; /* The callee is an allocator. */
+    /* The next line has a callee's costs, which are counted elsewhere and must be skipped. */
+    bool call;
 };
 
-/* Costs are "LINE INSTRUCTIONS SYSTEM-CALLS"; zeroes at the end are left out. */
+/* Parse one line of a callgrind profile. A cost line has the form "LINE INSTRUCTIONS SYSTEM-CALLS",
+ * with trailing zero fields omitted. */
 static void line_read(const char *line, struct place *at, double sums[COLUMNS])
 {
     char *end;
     if (starts_with(line, "ob=")) {
         at->crypto = strstr(line, "/libcrypto.") != NULL;
     } else if (starts_with(line, "fn=")) {
-        at->allocating = is_among(line + 3, ALLOCATING); /* realloc calls malloc. */
+        /* Calls from an allocator, such as realloc calling malloc, must not count again. */
+        at->allocating = is_among(line + 3, ALLOCATING);
         at->foreign = is_among(line + 3, NOT_OURS);
     } else if (starts_with(line, "cfn=")) {
         at->allocates = !at->allocating && is_among(line + 4, ALLOCATING);
@@ -77,7 +82,7 @@ static void line_read(const char *line, struct place *at, double sums[COLUMNS])
     }
 }
 
-/* Add a profile's counts to sums. Returns false if it is missing or empty. */
+/* Add a profile's counts to `sums`. Returns false if the profile is missing or empty. */
 static bool profile_read(const char *path, double sums[COLUMNS])
 {
     FILE *file = fopen(path, "re");
@@ -92,27 +97,16 @@ static bool profile_read(const char *path, double sums[COLUMNS])
     return sums[INSTRUCTIONS] > 0;
 }
 
-/* Run the paths, with output to dir/paths. Returns 0, or prints an error and returns an exit
- * code. */
+/* Run this program under callgrind, with its stdout redirected to the file `paths` in `dir`.
+ * Returns 0, or prints an error and returns an exit code. */
 static int callgrind_run(char *dir)
 {
     char self[PATH_BYTES] = "", profile[PATH_BYTES], lines[PATH_BYTES];
-    char *argv[] = {"valgrind",
-                    "--tool=callgrind",
-                    "--quiet",
-                    "--vgdb=no",
-                    "--collect-systime=yes",
-                    "--compress-strings=no",
-                    "--compress-pos=no",
-                    "--dump-before=lockstep_count_begin", /* --zero-before keeps syscall counts. */
-                    "--dump-before=lockstep_count_end",
-                    profile,
-                    self,
-                    "bench",
-                    "count",
-                    "--dir",
-                    dir,
-                    NULL};
+    char *argv[] = {"valgrind", "--tool=callgrind", "--quiet", "--vgdb=no", "--collect-systime=yes",
+                    "--compress-strings=no", "--compress-pos=no",
+                    /* Reset by dumping, because --zero-before does not reset the syscall counts. */
+                    "--dump-before=lockstep_count_begin", "--dump-before=lockstep_count_end",
+                    profile, self, "bench", "count", "--dir", dir, NULL};
     posix_spawn_file_actions_t actions;
     pid_t pid;
     int status;

@@ -21,12 +21,15 @@ enum {
     PAYLOAD_BYTES = 256,
     TEXT_BYTES = 100,
     USERS = 100,
-    GROUPS = 20, /* Chats per user, and also the number of users who log in. */
+    /* In the login path, the number of users who log in, and of chats that each one has. */
+    GROUPS = 20,
     CHAT_ROUNDS = 3,
-    TRICKLE_MS = 5, /* 200 messages a second. */
-    IDLE_S = 4,     /* The longest polling interval of a feed. */
+    TRICKLE_MS = 5, /* The pause between messages, for 200 messages per second. */
+    /* How long to measure the idle cluster. This covers the longest polling interval of a feed. */
+    IDLE_S = 4,
     FAN_MESSAGES = 20,
-    FILE_BYTES = 8 * 1024 * 1024, /* The WAL file size. All paths fit in one file. */
+    /* The WAL file size, which is large enough that the whole benchmark fits in one file. */
+    FILE_BYTES = 8 * 1024 * 1024,
     REST_MS = 2 * NODE_CALM_TICK_MS,
     CALM_MS = 2000,  /* Time for the feeds to catch up with the setup. */
     WAIT_MS = 60000, /* The timeout, on the lockstep clock. */
@@ -42,7 +45,7 @@ struct writer {
 struct user {
     struct crowd_user as;
     uint64_t n;                      /* The number of the user's last send in the direct chat. */
-    char direct[CHAT_BYTES_MAX + 1]; /* Shared by users 2k and 2k + 1. */
+    char direct[CHAT_BYTES_MAX + 1]; /* The id of the direct chat between users 2k and 2k + 1. */
 };
 
 struct count {
@@ -194,7 +197,7 @@ static void lost(struct crowd_user *user, int err, int code)
     came(CONTAINER_OF(user->crowd, struct count, crowd));
 }
 
-/* Everybody writes to their partner at once. */
+/* Make every user send one message in their direct chat, all at the same time. */
 static void all_write(struct count *count)
 {
     for (unsigned i = 0; i < USERS; i++)
@@ -283,7 +286,8 @@ static void path_login(struct count *count)
         ws_client_close(count->users[i].as.ws);
     await(count, USERS);
     rest(count, CALM_MS);
-    count->crowd.expires_ms += 1000; /* New tokens: each login writes its device's row. */
+    /* Change the tokens' expiry, so that each login has to update its device's row. */
+    count->crowd.expires_ms += 1000;
     lockstep_count_begin(count->lockstep);
     users_connect(count, GROUPS);
     for (unsigned i = 0; i < GROUPS; i++) {

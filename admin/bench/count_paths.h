@@ -7,9 +7,10 @@
 
 #include "admin/cli/cli.h"
 
-/* Run each path once between lockstep_count_begin and _end, with data in dir. Print a line per
- * path: name, operations, bytes written, work items and loop iterations. Nothing is freed, so the
- * process should then exit. Returns 0, or prints an error and returns an exit code. */
+/* Run each code path once, between lockstep_count_begin and lockstep_count_end. The nodes store
+ * their data in `dir`. Prints one line per path, with its name and its numbers of operations, bytes
+ * written, work items and loop iterations. Nothing is freed, so the process should exit afterward.
+ * Returns 0, or prints an error and returns an exit code. */
 MUST_CHECK int count_paths(const char *dir);
 
 #endif /* ADMIN_BENCH_COUNT_PATHS_H_ */

@@ -1,8 +1,8 @@
 /* admin/bench/files.c -- parley bench files: measure file throughput and its effect on messages.
  *
- * Messages are appended at a steady rate, first alone and then alongside files. Each file is a bulk
- * stream (log/base/bulk.h) with several chunks in flight. A message's latency is measured from when
- * it was due, so it includes queuing delay. */
+ * Messages are appended at a steady rate, first with no other load and then while files are being
+ * stored. Each file is a bulk stream (log/base/bulk.h) with several chunks in flight. A message's
+ * latency is measured from its scheduled send time, so it includes queuing delay. */
 
 #include "admin/bench/bench.h"
 #include "chatd/db/schema.h"
@@ -134,7 +134,8 @@ static void piece_go(struct piece *piece)
 
 /* ---- the command ---- */
 
-/* Returns false if some requests were not answered. */
+/* Run one phase: send messages for --seconds, while keeping `pieces_count` file chunks in flight.
+ * Returns false if some requests got no response. */
 static bool run_half(struct files *files, struct latency *latency, uint64_t pieces_count)
 {
     struct bench *bench = &files->bench;

@@ -23,7 +23,8 @@ bool target_kill(const struct kill_target *target)
 {
     char path[PATH_BYTES];
     process_path(target->dir, path, target->name, target->number, ".pid");
-    (void)unlink(path); /* Then `parley dev` does not restart it. */
+    /* Remove the pid file, so that `parley dev` does not restart the process. */
+    (void)unlink(path);
     return kill((pid_t)target->pid, SIGKILL) == 0;
 }
 

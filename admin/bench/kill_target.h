@@ -1,5 +1,5 @@
-/* admin/bench/kill_target.h -- a process of `parley dev` that a benchmark kills, and then starts
- * again with the same arguments. */
+/* admin/bench/kill_target.h -- lets a benchmark kill a process of a `parley dev` cluster, and
+ * restart it with the same arguments. */
 #ifndef ADMIN_BENCH_KILL_TARGET_H_
 #define ADMIN_BENCH_KILL_TARGET_H_
 

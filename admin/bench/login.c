@@ -1,15 +1,15 @@
 /* admin/bench/login.c -- parley bench login and bench reconnect: measure the cost of a login, and
  * how soon users reconnect after a front-end dies.
  *
- * Each user is in CHATS groups of CHATS members. All log in as fast as the server allows, and send
- * the web client's page load requests.
+ * Each user is in CHATS groups of CHATS members. All users log in as fast as the server allows, and
+ * send the requests that the web client sends on page load.
  *
- * login: all users then disconnect and log in again with their cached state, which is current.
+ * In `bench login`, all users then disconnect, and log in again with an up-to-date cache.
  *
- * reconnect: each round kills the front-end with the most users (SIGKILL). As the protocol
- * requires, they reconnect to another at a random time within BACK_MS, with their cached state. A
- * user is done once their chat list is current. This needs a `parley dev` cluster, because the
- * front-end is restarted afterward. */
+ * In `bench reconnect`, each round kills the front-end with the most users (SIGKILL). As the
+ * protocol requires, those users reconnect to another front-end at a random time within BACK_MS,
+ * with their cached state. A user is done once their chat list is up to date. This needs a `parley
+ * dev` cluster, because the benchmark restarts the front-end afterward. */
 
 #include "admin/bench/bench.h"
 #include "admin/bench/kill_target.h"
@@ -17,11 +17,12 @@
 
 enum {
     CHATS = 20,
-    COMING_DEFAULT = 100, /* Users who prepare their chats, or log in, at once. */
-    BACK_MS = 3000,       /* The back_ms that hello returns. */
-    AGAIN_MS = 500,       /* The retry delay after a refusal. */
-    CALM_MS = 5000,       /* Time for the cluster to settle before each kill. */
-    AWAY_MS = 500,        /* Time for front-ends to record disconnects before the logins. */
+    COMING_DEFAULT = 100, /* How many users create their chats, or log in, concurrently. */
+    /* Reconnections are spread over this time. It matches `back_ms` in the response to `hello`. */
+    BACK_MS = 3000,
+    AGAIN_MS = 500, /* The retry delay after an error response. */
+    CALM_MS = 5000, /* Time for the cluster to settle before each kill. */
+    AWAY_MS = 500,  /* Time for front-ends to record disconnects before the logins. */
     READY_MS = 300 * 1000,
     END_MS = 60 * 1000,
     REQUEST_GROUP = CROWD_HELLO + 1,
@@ -34,7 +35,7 @@ struct person {
     struct page_chat chats[CHATS];
     struct back *back;
     unsigned front;
-    uint64_t begin_us; /* 0 once the user has finished the phase. */
+    uint64_t begin_us; /* When the user began this phase, or 0 once they have finished it. */
     struct env_timer again;
 };
 
@@ -275,7 +276,7 @@ static int measure(struct bench *bench)
 {
     static const struct page_handlers HANDLERS = {.done = loaded, .failed = refused};
     struct back *back = CONTAINER_OF(bench, struct back, bench);
-    bool kills = bench->options.rounds > 0; /* Only `bench back` has --rounds. */
+    bool kills = bench->options.rounds > 0; /* Only `bench reconnect` has --rounds. */
     if (kills && bench->crowd.fronts.count < 2)
         return cli_fail(
             EXIT_USAGE,

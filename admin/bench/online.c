@@ -1,12 +1,13 @@
-/* admin/bench/online.c -- parley bench online: many connected users, in small groups.
+/* admin/bench/online.c -- parley bench online: measure latency and memory with many connected users
+ * in small groups.
  *
- * Every user logs in and follows one group. Then the groups get messages in turn, at a fixed rate,
- * and each member must receive every one once and in order. Latency counts from when a message was
- * due. A group's members are spread over the front-ends.
+ * Every user logs in and subscribes to one group. Messages are then sent to the groups round-robin,
+ * at a fixed rate, and each member must receive every message exactly once and in order. Latency is
+ * measured from a message's scheduled send time. A group's members are spread over the front-ends.
  *
- * One process may not have enough descriptors for all users, so the command forks. Each process
- * runs whole groups, and the first one reports for all. The processes communicate through shared
- * memory. */
+ * One process may not have enough file descriptors for all users, so the command forks. Each
+ * process simulates whole groups, and the parent reports the combined results. The processes
+ * communicate through shared memory. */
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -21,11 +22,14 @@
 enum {
     GROUP_USERS = 20,
     USERS_MAX = 1000000,
-    PROCESS_USERS_MAX = 20000, /* Fewer than the ephemeral ports for one front-end. */
-    OTHER_FILES = 100,         /* Descriptors that a process needs besides those of its users. */
-    JOINING_GROUPS = 10,       /* Groups that log in at once, in each process. */
-    STALL_MS = 60 * 1000,      /* Logging in fails if no group gets ready for this long. */
-    END_MS = 15 * 1000,        /* How long to wait at the end for messages in flight. */
+    /* Users per process. This is below the number of ephemeral ports that are available for
+     * connecting to one front-end. */
+    PROCESS_USERS_MAX = 20000,
+    /* File descriptors that a process needs in addition to its users' sockets. */
+    OTHER_FILES = 100,
+    JOINING_GROUPS = 10,  /* How many groups log in concurrently in each process. */
+    STALL_MS = 60 * 1000, /* The login phase fails if no group becomes ready for this long. */
+    END_MS = 15 * 1000,   /* How long to wait at the end for messages in flight. */
     POLL_MS = 10,
     TICK_US = 1000,
     REQUEST_GROUP = 2,
@@ -33,7 +37,7 @@ enum {
     REQUEST_SEND = 4,
 };
 
-/* What the processes share. */
+/* The state in shared memory, which all the benchmark's processes use. */
 struct shared {
     atomic_uint ready_groups, finished, released;
     atomic_bool failed;
@@ -43,12 +47,13 @@ struct shared {
     } tallies[BENCH_PROCESSES_MAX];
 };
 
-/* The options, followed by this process's part in the run. */
+/* The benchmark's options, extended with the number of this process and the shared state. */
 struct plan {
     struct bench_options options;
     struct shared *shared;
     unsigned process, processes_count;
-    pid_t children[BENCH_PROCESSES_MAX]; /* By process; known only to process 0. */
+    /* The pids, indexed by process number. Only valid in the parent, which is process 0. */
+    pid_t children[BENCH_PROCESSES_MAX];
 };
 
 struct user {
@@ -68,7 +73,8 @@ struct online {
     struct user *users;
     struct group *groups;
     unsigned groups_count, groups_begun;
-    uint64_t next; /* This process's next message. Messages are numbered across all processes. */
+    /* The number of the next message to consider sending. All processes use the same numbering. */
+    uint64_t next;
     struct env_timer tick;
 };
 
@@ -93,7 +99,8 @@ static void begin_group(struct online *online)
         crowd_join(&online->bench.crowd, &online->users[i].as, i);
 }
 
-/* Send REQUEST_GROUP or REQUEST_OPEN. Both can be repeated. */
+/* Create the user's group (REQUEST_GROUP) or subscribe to it (REQUEST_OPEN). Both requests are safe
+ * to retry. */
 static void request(struct online *online, unsigned number, uint64_t id)
 {
     struct crowd_user *user = &online->users[number].as;
@@ -179,7 +186,8 @@ static void told(struct crowd_user *as, struct slice line)
     if (ok != NULL) {
         answered(online, as->number, id, ok);
     } else if ((id == REQUEST_GROUP || id == REQUEST_OPEN) && temporary) {
-        request(online, as->number, id); /* Retry. Setup is untimed, and bounded by STALL_MS. */
+        /* Retry at once. Setup is not measured, and STALL_MS limits how long the retries go on. */
+        request(online, as->number, id);
     } else {
         if (!online->plan->shared->failed)
             (void)cli_fail(EXIT_FAILED, "a request of %s was refused: %.*s", as->name,
@@ -198,8 +206,8 @@ static void lost(struct crowd_user *user, int err, int code)
 
 /* ---- the run ---- */
 
-/* Run the loop until a shared counter reaches `goal`. Returns false if the run has failed, or the
- * counter did not move for stall_ms. */
+/* Run the event loop until a shared counter reaches `goal`. Returns false if the benchmark has
+ * failed, or if the counter does not change for `stall_ms`. */
 static bool await(struct online *online, const atomic_uint *counter, unsigned goal,
                   uint64_t stall_ms)
 {
@@ -283,7 +291,8 @@ static int measure(struct bench *bench)
     for (unsigned i = 1; i < plan->processes_count && plan->process == 0; i++)
         cpu_add(&bench->cpu, BENCH_TEXT(bench, "bench-%u", i + 1), plan->children[i]);
     send_all(online);
-    /* All users stay connected until the memory has been measured. */
+    /* A child process keeps its users connected until the parent has measured the servers'
+     * memory. */
     if (plan->process > 0)
         return await(online, &shared->released, 1, 3 * END_MS) ? EXIT_FINE : EXIT_FAILED;
     if (!await(online, &shared->finished, plan->processes_count, 2 * END_MS))

@@ -1,9 +1,10 @@
 /* admin/bench/search.c -- parley bench search: measure how fast messages are indexed and found.
  *
  * Chats are written directly to the log store, BATCH messages per transaction, while the indexer
- * runs. Word frequencies are skewed, as in a natural language. One user is a member of half of the
- * chats, up to 2,000, evenly spaced. Once that user's newest chats are indexed, the user runs
- * searches one at a time, and fetches the first page of each. */
+ * runs. Word frequencies are skewed, as in a natural language. The searching user is a member of
+ * half of the chats (at most 2,000), spread evenly among the others. Once that user's newest chats
+ * are indexed, the user runs searches one at a time, and fetches the first page of results for
+ * each. */
 #include <stdlib.h>
 
 #include "admin/bench/bench.h"
@@ -12,15 +13,19 @@
 
 enum {
     BATCH = 100,     /* Messages per transaction. */
-    MINE_MAX = 2000, /* The most chats that the user belongs to. */
+    MINE_MAX = 2000, /* The most chats that the searching user belongs to. */
     WORDS = 50000,   /* The vocabulary size. */
     WORDS_EACH = 10, /* Words per message. */
-    MARKED = 25,     /* Chats that end with a marker word: one page of results. */
-    PAGES = 200,     /* Searches of each kind. */
+    /* This many chats end with a marker word, which shows when indexing has finished. It is also
+     * the size of a page of results. */
+    MARKED = 25,
+    PAGES = 200, /* Searches of each kind. */
     FILL_MS = 3600 * 1000,
     JOIN_MS = 30 * 1000,
-    PAUSE_MS = 100, /* A user may search 100 times a second. */
-    /* Sleep this many times a search's duration, to stay within the user's work budget. */
+    /* The pause between searches that check whether indexing has finished. */
+    PAUSE_MS = 100,
+    /* After each search, sleep for REST_FACTOR * its duration, to stay within the server's limit on
+     * CPU time per user. */
     REST_FACTOR = 5,
     REQUEST_FIND = 2,
 };
@@ -32,18 +37,22 @@ static const char *const KIND_NAMES[KINDS] = {"common", "rare", "two words", "be
 struct search {
     struct bench bench;
     struct crowd_user user;
-    const char *member; /* The user who is in some of the chats. */
+    const char *member; /* The id of the searching user. */
     uint64_t random;
-    uint64_t batches;            /* Batches per chat. */
-    uint64_t chats_count, next;  /* `next` is the next transaction: chat * (1 + batches) + part. */
-    uint64_t mine_count, stride; /* The user is in the last chat, and every stride-th before it. */
+    uint64_t batches; /* Batches per chat. */
+    /* `next` numbers the next transaction, as chat * (1 + batches) + part. Part 0 creates the chat,
+     * and each other part appends a batch. */
+    uint64_t chats_count, next;
+    /* The searching user is in `mine_count` chats, numbered last, last - stride, last - 2 * stride
+     * and so on. */
+    uint64_t mine_count, stride;
     unsigned open_count;
 
     unsigned hits;
     struct latency times[KINDS];
 };
 
-/* A transaction under way. */
+/* A transaction in flight. */
 struct write {
     struct client_txn txn;
     struct search *search;
@@ -112,7 +121,7 @@ static void txn_send(struct search *search, const struct txn *txn)
     client_txn(search->bench.client, &write->txn);
 }
 
-/* Create the chat. If the user is a member, add it to their chat list. */
+/* Create a chat. If the searching user is a member, also add the chat to their chat list. */
 static void chat_begin(struct search *search, uint64_t chat)
 {
     char name[CHAT_BYTES_MAX], key[CHAT_KEY_BYTES], listed[CHAT_KEY_BYTES], list[USER_STREAM_BYTES];
@@ -232,7 +241,7 @@ static void page(struct search *search, enum kind kind)
 
 /* ---- the command ---- */
 
-/* Returns the number of messages. */
+/* Create all chats and their messages. Returns the number of messages. */
 static uint64_t write_chats(struct search *search, const char *member)
 {
     struct bench *bench = &search->bench;

@@ -1,13 +1,14 @@
 /* admin/bench/web_page.c -- see web_page.h.
  *
- * The generator shares the cores with the servers, so it parses only the lines that decide what it
- * sends next. A request's id says which action and chat it is for, and how to handle the reply. */
+ * The load generator shares the CPU with the servers, so it parses only the responses that
+ * determine what it sends next. Each request id encodes the action and the chat that the request is
+ * for, and how to handle the response. */
 #include "admin/bench/web_page.h"
 
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-/* These are the web client's values. */
+/* These page sizes, limits and delays match the web client's. */
 enum {
     INBOX_PAGE = 200,
     HISTORY_PAGE = 50,
@@ -16,10 +17,12 @@ enum {
     MARK_MS = 100,
 };
 
-enum { BACKGROUND = PAGE_ACTIONS }; /* In place of an action, when the user waits for nothing. */
+/* A pseudo-action for requests that the user does not wait for. */
+enum { BACKGROUND = PAGE_ACTIONS };
 enum reply { REPLY_IGNORED, REPLY_INBOX, REPLY_OPEN, REPLY_MEMBERS };
 
-/* A request's id has these three fields of ID_BITS each, below a serial number. */
+/* The fields that are packed into the low bits of a request id, ID_BITS bits each. The higher bits
+ * hold a serial number. */
 struct request {
     unsigned action;
     enum reply reply;
@@ -27,7 +30,7 @@ struct request {
 };
 enum { ID_BITS = 5, ID_MASK = (1 << ID_BITS) - 1, SERIALS = 60000 };
 
-/* The client requests these on each connection, if the server has them. */
+/* The web client sends these requests on every connection, if the server supports them. */
 static const char *const SETTINGS[] = {"org.get", "me.blocks", "me.prefs"};
 
 /* ---- requests ---- */
@@ -77,7 +80,8 @@ static bool is_direct(const struct page_chat *chat)
     return chat->id[0] == 'd';
 }
 
-/* The chat that a row or an event is about. NULL: the page has no space for another one. */
+/* Find the chat that an inbox row or an event refers to, and give it a free slot if it is new.
+ * Returns NULL if no slot is free. */
 static struct page_chat *chat_of(struct page *page, const struct value *object)
 {
     const char *id = value_string(value_member(object, "c")).data;
@@ -100,7 +104,8 @@ static void watch_add(struct page *page, const struct page_chat *chat, struct sl
         (struct page_watch){(uint16_t)user, (uint16_t)(chat - page->chats)};
 }
 
-/* Watches the users from this index on, with one request for each chat. */
+/* Subscribe to the presence of the users in page->watched, starting at index `at`. Sends one
+ * request per chat. */
 static void watch_from(struct page *page, unsigned action, unsigned at)
 {
     char name[CROWD_NAME_BYTES];
@@ -129,7 +134,9 @@ static void marks_fired(struct env_timer *timer)
         if (chat->recv_unsent) out_key_uint(&out, "recv", chat->recv);
         if (chat->read_unsent) out_key_uint(&out, "read", chat->read);
         crowd_send(&page->as, &out);
-        if (chat->read_awaited) page->waiting[PAGE_READ]--; /* The request counts instead. */
+        /* Undo the increment in page_mark_read, because request_begin has now counted the
+         * request. */
+        if (chat->read_awaited) page->waiting[PAGE_READ]--;
         chat->recv_unsent = chat->read_unsent = chat->read_awaited = false;
     }
 }
@@ -140,7 +147,8 @@ static void marks_soon(struct page *page)
         env_timer_start(page->as.crowd->env, &page->marks, MARK_MS);
 }
 
-/* Reports the delivery of another user's message, and of all events up to head. */
+/* If `event` is a new message from another user, queue a delivery receipt for all events up to
+ * `head`. */
 static void mark_received(struct page *page, struct page_chat *chat, const struct value *event,
                           uint64_t head)
 {
@@ -190,7 +198,7 @@ static void hello_take(struct page *page, const struct value *ok)
     page_load(page);
 }
 
-/* Requests what the sidebar shows about a chat besides its row. */
+/* Request the details that the sidebar shows for a chat but that its inbox row lacks. */
 static void row_show(struct page *page, unsigned action, struct page_chat *chat,
                      const struct value *row)
 {
@@ -202,7 +210,7 @@ static void row_show(struct page *page, unsigned action, struct page_chat *chat,
         watch_add(page, chat, peer);
         watch_from(page, action, at);
         profile_get(page, action, peer);
-    } else if (value_member(row, "title") == NULL) { /* Servers up to 0.3 send none. */
+    } else if (value_member(row, "title") == NULL) { /* Servers up to 0.3 omit the title. */
         request_send(page, "chat.get", (struct request){action, .chat = chat});
     }
 }
@@ -253,7 +261,8 @@ static void open_take(struct page *page, struct page_chat *chat, const struct va
     if (chat->seen != chat->head) history_get(page, chat, number_of(ok, "first"), chat->seen);
     if (is_direct(chat)) return;
     request_send(page, "chat.get", (struct request){PAGE_OPEN, .chat = chat});
-    /* A group that is too large for receipts shows no presence either. */
+    /* A response without receipts means that the group is large. The web client does not watch the
+     * presence of a large group's members. */
     chat->large = value_count(value_member(ok, "marks")) == 0;
     enum reply reply = chat->large ? REPLY_IGNORED : REPLY_MEMBERS;
     struct buf out = request_begin(page, "chat.members", (struct request){PAGE_OPEN, reply, chat});
@@ -298,7 +307,8 @@ void page_typing(struct page *page, const struct page_chat *chat)
     crowd_send(&page->as, &out);
 }
 
-/* After a reconnection, the first send to a chat asks whether it was encrypted meanwhile. */
+/* Before the first send to a chat after a reconnection, check whether the chat became encrypted in
+ * the meantime, as the web client does. */
 static void check_encryption(struct page *page, unsigned action, struct page_chat *chat)
 {
     if (chat->resumed) request_send(page, "chat.get", (struct request){action, .chat = chat});
@@ -330,7 +340,7 @@ void page_look(struct page *page, const char *user)
 
 /* ---- the connection ---- */
 
-/* The id of a reply {"i":ID,"ok":...}, or 0 for an error. */
+/* Return the id of a successful response, {"i":ID,"ok":...}, or 0 for an error response. */
 static uint64_t reply_id(struct slice line)
 {
     const char *text = line.data;

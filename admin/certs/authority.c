@@ -78,14 +78,17 @@ static void extend(X509 *x509, X509 *issuer, int what, const char *value)
     X509_EXTENSION_free(extension);
 }
 
-/* Create a certificate for key with a random serial number, backdated an hour for clock skew. */
+/* Create a certificate for `key` with a random serial number. Its validity starts an hour before
+ * `now_ms`, to allow for clock skew. */
 static X509 *certificate_new(EVP_PKEY *key, int64_t now_ms, int64_t until_ms)
 {
     uint8_t serial[SERIAL_BYTES];
     X509 *x509 = X509_new();
     CHECK(x509 != NULL && X509_set_version(x509, X509_VERSION_3) == 1);
     CHECK(RAND_bytes(serial, sizeof(serial)) == 1);
-    serial[0] = (uint8_t)(serial[0] % 127 + 1); /* Positive, and of full length. */
+    /* Keep the first byte in 1..127, so that the serial number is positive and has no leading
+     * zero. */
+    serial[0] = (uint8_t)(serial[0] % 127 + 1);
     BIGNUM *number = BN_bin2bn(serial, sizeof(serial), NULL);
     CHECK(BN_to_ASN1_INTEGER(number, X509_get_serialNumber(x509)) != NULL);
     BN_free(number);
@@ -95,7 +98,7 @@ static X509 *certificate_new(EVP_PKEY *key, int64_t now_ms, int64_t until_ms)
     return x509;
 }
 
-/* Set the common name. Returns false unless name is 1 to 64 characters of UTF-8. */
+/* Set the common name. Returns false unless `name` is 1 to 64 characters of UTF-8. */
 static bool set_name(X509 *x509, const char *name)
 {
     bool good = X509_NAME_add_entry_by_NID(X509_get_subject_name(x509), NID_commonName,
@@ -113,7 +116,8 @@ static EVP_PKEY *key_new(void)
 
 /* ---- the authority ---- */
 
-/* The name includes part of the serial number, so that operators can tell CAs apart. */
+/* Create the CA's self-signed certificate. Its name includes part of the serial number, so that
+ * operators can tell CAs apart. */
 static X509 *authority_make(EVP_PKEY *key, uint64_t days, int64_t now_ms)
 {
     char name[64];
@@ -154,7 +158,7 @@ int authority_create(const char *dir, uint64_t days, int64_t now_ms)
     return rv;
 }
 
-/* Returns the CA certificate that matches key, or NULL. */
+/* Returns the CA certificate that matches `key`, or NULL. */
 static X509 *authority_find(STACK_OF(X509) *all, EVP_PKEY *key)
 {
     for (int i = 0; i < sk_X509_num(all); i++)

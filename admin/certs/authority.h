@@ -1,9 +1,11 @@
-/* admin/certs/authority.h -- a cluster's certificate authority: ca.pem, which every machine gets,
- * and ca.key, which signs certificates and is not distributed.
+/* admin/certs/authority.h -- a cluster's certificate authority (CA). Every machine gets its
+ * certificate, ca.pem. Its key, ca.key, signs certificates and is not distributed.
  *
- * Thread: any; blocks on files. `now_ms` is the wall clock. dir must exist; "" is the current
- * directory. Errors: functions return 0, or print an error and return an exit code. Existing files
- * are never changed, and partially written ones are removed. Tests: authority_test. */
+ * In all functions, `now_ms` is the wall clock time, and `dir` is an existing directory ("" means
+ * the current one). Existing files are never changed, and partially written ones are removed.
+ *
+ * Thread: any; blocks on file I/O. Errors: functions return 0, or print an error and return an exit
+ * code. Tests: authority_test. */
 #ifndef ADMIN_CERTS_AUTHORITY_H_
 #define ADMIN_CERTS_AUTHORITY_H_
 
@@ -15,7 +17,7 @@ enum {
     ALT_BYTES = 2048,
 };
 
-/* Make ca.key and ca.pem in dir. */
+/* Create ca.key and ca.pem in `dir`. */
 MUST_CHECK int authority_create(const char *dir, uint64_t days, int64_t now_ms);
 
 struct authority {
@@ -29,8 +31,9 @@ void authority_close(struct authority *authority);
 
 struct certificate {
     const char *name; /* The common name. The file is NAME.pem. */
-    const char *alt;  /* The subject alternative names in OpenSSL syntax: "URI:parley:node/3". */
-    uint64_t days;    /* The lifetime, capped at the CA's expiration. */
+    /* The subject alternative names in OpenSSL syntax, such as "URI:parley:node/3". */
+    const char *alt;
+    uint64_t days; /* The lifetime, capped at the CA's expiration. */
 };
 
 /* Convert comma-separated host names and IP addresses to subject alternative names. */
@@ -39,7 +42,7 @@ MUST_CHECK int authority_hosts(const char *hosts, char alt[ALT_BYTES]);
 /* Format the alternative name that encodes a role. `node` is used only for CERT_NODE. */
 void authority_role(enum cert_role role, unsigned node, char alt[ALT_BYTES]);
 
-/* Make a key and a certificate for it, and write both into dir/NAME.pem. */
+/* Generate a key, issue a certificate for it, and write both to NAME.pem in `dir`. */
 MUST_CHECK int authority_sign(const struct authority *authority, const char *dir,
                               const struct certificate *wanted, int64_t now_ms);
 

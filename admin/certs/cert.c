@@ -1,5 +1,5 @@
-/* admin/certs/cert.c -- parley ca init, cert new and cert show: the certificates of a cluster's
- * machines and people. */
+/* admin/certs/cert.c -- parley ca init, cert new and cert show: create and inspect the certificates
+ * of a cluster's machines and operators. */
 #include <openssl/x509.h>
 #include <strings.h>
 #include <time.h>
@@ -14,7 +14,8 @@ static int64_t now_ms(void)
     return (int64_t)time(NULL) * 1000;
 }
 
-/* "FILE: node 3, until 2028-01-25 04:27 UTC (397 days), signed by Parley authority 0a1b2c3d" */
+/* Print a summary of a certificate, such as:
+ * FILE: node 3, valid until 2028-01-25 04:27 UTC (397 days), signed by Parley authority 0a1b2c3d */
 static void print_one(const char *path, const X509 *x509)
 {
     char who[CERT_TEXT_BYTES], issuer[CERT_TEXT_BYTES], date[CERT_DATE_BYTES];

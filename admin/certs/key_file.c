@@ -19,9 +19,13 @@
 enum { FILE_BYTES_MAX = 16 * 1024, WHY_BYTES = 1024 };
 
 struct edit {
-    char path[PATH_MAX]; /* Symbolic links are resolved, so that they stay links. */
-    int folder;          /* Locked, so that a concurrent edit cannot drop a key. */
-    struct stat status;  /* The owner and the permissions that the file gets. */
+    /* The file's real path. Resolving symbolic links keeps the final rename from replacing a
+     * link. */
+    char path[PATH_MAX];
+    /* The descriptor of the file's directory. It is locked, so that concurrent edits cannot lose a
+     * key. */
+    int folder;
+    struct stat status; /* The owner and the permissions that the file gets. */
     char memory[FILE_BYTES_MAX];
     struct slice old;
     struct buf text; /* The new content. */
@@ -32,7 +36,9 @@ static int failed(const char *verb, const char *path)
     return cli_fail(EXIT_FAILED, "cannot %s %s: %s", verb, path, strerror(errno));
 }
 
-/* In /etc/parley, the daemons can read a new file through their group, but cannot change it. */
+/* Choose the permissions of a new key file. Normally only its owner can read it. If root creates it
+ * in a directory of the group `parley`, such as /etc/parley, the daemons in that group get
+ * read-only access. */
 static void choose_owner(struct edit *edit)
 {
     struct stat folder;
@@ -52,7 +58,8 @@ static int edit_begin(struct edit *edit, const char *path)
     snprintf(folder, sizeof(folder), "%s", edit->path);
     edit->folder = open(dirname(folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (edit->folder < 0 || flock(edit->folder, LOCK_EX) != 0) return failed("write", path);
-    /* A dangling link counts as a file: its target may be on a disk that is not mounted. */
+    /* Use lstat, so that a dangling symlink is an error rather than being replaced by a new file.
+     * Its target may be on a disk that is not mounted. */
     if (lstat(edit->path, &edit->status) != 0) {
         if (errno != ENOENT) return failed("read", path);
         choose_owner(edit);
@@ -66,7 +73,8 @@ static int edit_begin(struct edit *edit, const char *path)
     return 0;
 }
 
-/* Copy the old lines, except those that have this key. KEY_ID_PLAIN stands for the line `none`. */
+/* Copy the old lines to edit->text, except those with the key `id`. KEY_ID_PLAIN matches the line
+ * `none`. */
 static void copy_without(struct edit *edit, key_id_t id)
 {
     for (struct slice rest = edit->old; rest.len > 0;) {
@@ -91,7 +99,7 @@ static int edit_commit(struct edit *edit)
     (void)unlink(path);
     int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0) return failed("create", path);
-    errno = ENOSPC; /* A short write does not set it. */
+    errno = ENOSPC; /* The error to report for a short write, which does not set errno. */
     bool done = write(fd, edit->text.data, edit->text.len) == (ssize_t)edit->text.len &&
                 fchown(fd, edit->status.st_uid, edit->status.st_gid) == 0 &&
                 fchmod(fd, edit->status.st_mode & 0777) == 0 && fsync(fd) == 0 &&

@@ -1,4 +1,5 @@
-/* admin/certs/key_file.h -- creates and edits the file that the data-key setting names.
+/* admin/certs/key_file.h -- creates and edits the key file for encryption at rest (the `data-key`
+ * setting).
  *
  * A change replaces the file atomically and durably, and keeps its owner, permissions and comments.
  * Errors: 0, or an exit code after printing an error. Tests: at_rest_test. */
@@ -9,7 +10,8 @@
 
 /* Insert a new random key before the existing keys. The file is created if it is missing. */
 MUST_CHECK int key_file_add(const char *path, key_id_t *id);
-/* Remove the key with this id. Another key, or `none`, must precede it in the file. */
+/* Remove the key with this id. It must not be the active key, so another key or the word `none`
+ * must precede it in the file. */
 MUST_CHECK int key_file_remove(const char *path, key_id_t id);
 
 #endif /* ADMIN_CERTS_KEY_FILE_H_ */

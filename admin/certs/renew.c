@@ -1,7 +1,7 @@
 /* admin/certs/renew.c -- parley cert renew: replace the cluster certificates in a folder.
  *
- * Each new file is written beside the old one and then renamed, so a daemon never reads half of
- * it. */
+ * Each new certificate is written to a temporary file and then renamed over the old one, so a
+ * daemon never reads a partial file. */
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
@@ -39,7 +39,8 @@ struct renewal {
     unsigned found_count, renewed_count;
 };
 
-/* The daemons must still be able to read it. */
+/* Replace `path` with the file `draft`. Keep the old owner and permissions, so that the daemons can
+ * still read the certificate. */
 static int install_like(const char *draft, const char *path)
 {
     struct stat old;
@@ -72,7 +73,8 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old)
     return 0;
 }
 
-/* Other files, such as the authority's or an HTTPS certificate, are left alone. */
+/* Renew the file `name` if it is a cluster certificate that expires soon. Other files, such as the
+ * CA certificate or an HTTPS certificate, are left alone. */
 static int renew_file(struct renewal *renewal, const char *name)
 {
     char path[PATH_BYTES], why[CERT_WHY_BYTES];

@@ -1,14 +1,15 @@
-/* admin/chat_restore/attachments.c -- the files of the restored messages.
+/* admin/chat_restore/attachments.c -- restores the files that are attached to restored messages.
  *
- * A file keeps its id, so the messages need no change. If the garbage collector has not removed it
- * yet, the copy only attaches it, as a forwarded message does. Otherwise it is uploaded again. */
+ * A file keeps its id, so the messages need no change. If the garbage collector has not removed the
+ * file yet, it is simply attached to the new group, as when a message is forwarded. Otherwise it is
+ * uploaded again from the backup. */
 #include "admin/chat_restore/chat_restore.h"
 #include "admin/cli/sync.h"
 #include "admin/data/file_transfer.h"
 #include "chatd/files/cluster_record.h"
 #include "log/base/bytes.h"
 
-/* The column `state` of `attached`. */
+/* Where a file's content can be found. Stored in the `state` column of the table `attached`. */
 enum { IN_CLUSTER, NEEDED, IN_BACKUP, IN_POOL, LOST };
 
 /* Reads a file's bytes from the backup. */
@@ -16,7 +17,8 @@ struct saved_file {
     struct chat_restore *restore;
     struct file file;
     uint64_t at;
-    seq_t seq; /* The last record that was read from the current part. */
+    /* The last record that was read from the stream that holds the file's current part. */
+    seq_t seq;
 };
 
 static void set_state(struct chat_restore *restore, struct slice id, int state)
@@ -25,7 +27,8 @@ static void set_state(struct chat_restore *restore, struct slice id, int state)
              id);
 }
 
-/* ERR_NOT_FOUND: the cluster does not have all of it. */
+/* Read a file's metadata from the cluster. Returns ERR_NOT_FOUND if the file is missing or not
+ * completely uploaded. */
 static int read_current(struct chat_restore *restore, struct slice id, struct file *file)
 {
     int err = file_read(restore->task, id, file);
@@ -46,7 +49,7 @@ static bool open_saved(struct chat_restore *restore, struct slice id, struct sav
            out->file.done;
 }
 
-/* A bytes_source. */
+/* A `bytes_source` that reads a file's content from the backup's rows. */
 static int64_t read_saved(void *arg, uint8_t *out, size_t bytes_max)
 {
     char name[FILE_STREAM_BYTES];
@@ -66,14 +69,15 @@ static int64_t read_saved(void *arg, uint8_t *out, size_t bytes_max)
     return got;
 }
 
-/* The file's object in S3. False: it cannot have one. */
+/* Set *out to the id that the file's S3 object would have. Returns false if the file's data id is
+ * not a valid object name. */
 static bool object_of(const struct file *file, struct object_id *out)
 {
     *out = (struct object_id){.kind = OBJECT_UPLOAD};
     return hex_decode(file->data, out->random, sizeof(out->random));
 }
 
-/* A bytes_source. */
+/* A `bytes_source` that reads from the backup's copy of an S3 object. */
 static int64_t read_pooled(void *reader, uint8_t *out, size_t bytes_max)
 {
     struct slice bytes;
@@ -83,7 +87,7 @@ static int64_t read_pooled(void *reader, uint8_t *out, size_t bytes_max)
     return (int64_t)bytes.len;
 }
 
-/* ---- finding ---- */
+/* ---- locating each file's content ---- */
 
 static int each_file(struct chat_restore *restore, int state,
                      int (*step)(struct chat_restore *restore, struct slice id))
@@ -156,7 +160,8 @@ int attachments_find(struct chat_restore *restore)
 
 /* ---- restoring ---- */
 
-/* Like an imported file, it is stored in the cluster even if uploads go to S3. */
+/* Restore a file from the backup's copy of its S3 object. Like an imported file, it is stored in
+ * the cluster even if uploads normally go to S3. */
 static int upload_pooled(struct chat_restore *restore, const struct file *file)
 {
     struct object_id object;
@@ -188,6 +193,8 @@ int attachments_restore(struct chat_restore *restore, struct slice id)
 {
     int err = attach(restore, id);
     if (err != ERR_NOT_FOUND && err != ERR_REJECTED) return chat_restore_check(restore, err);
-    int rv = attachments_find(restore); /* The garbage collector has removed it in the meantime. */
+    /* The garbage collector removed the file after it was located, so load it from the backup and
+     * try again. */
+    int rv = attachments_find(restore);
     return rv != 0 ? rv : chat_restore_check(restore, attach(restore, id));
 }

@@ -8,20 +8,21 @@
 #include "log/base/level.h"
 
 static const char TABLES[] =
-    /* search.c: the files that were read, and the groups that had the title. */
+    /* For search.c: the backup files already searched, and the groups whose title matched. */
     "CREATE TABLE searched(path TEXT PRIMARY KEY, first INT, deleted INT, damaged INT);"
     "CREATE TABLE titled(chat TEXT PRIMARY KEY, lost INT, time INT);"
-    /* extract.c: the streams to load next, and the content of those that were loaded. */
+    /* For extract.c: the streams to load next, and the content of the loaded streams. */
     "CREATE TABLE requested(stream TEXT PRIMARY KEY, part INT) WITHOUT ROWID;"
     "CREATE TABLE saved_rows(stream TEXT, class INT, key TEXT, dropped INT, value,"
     "    UNIQUE(stream, class, key));"
     "CREATE TABLE saved_records(stream TEXT, seq INT, value, UNIQUE(stream, seq));"
-    /* filter.c: what has changed since the backup. noted_roles is from the revocations. */
+    /* For filter.c: the messages deleted and users erased since the backup, and the members' roles
+     * according to the revocations. */
     "CREATE TABLE deleted(seq INTEGER PRIMARY KEY);"
     "CREATE TABLE users(id TEXT PRIMARY KEY, erased INT) WITHOUT ROWID;"
     "CREATE TABLE noted_roles(user TEXT PRIMARY KEY, role INT) WITHOUT ROWID;"
-    /* What the copy gets, with the original's seqs. A placeholder is the missing root of a thread.
-     */
+    /* The events, members and files to restore, identified by the original chat's seqs. A
+     * placeholder stands in for the missing first message of a thread. */
     "CREATE TABLE kept(seq INTEGER PRIMARY KEY, placeholder INT);"
     "CREATE TABLE joining(user TEXT PRIMARY KEY, role INT, joined INT) WITHOUT ROWID;"
     "CREATE INDEX joining_order ON joining(joined);"
@@ -186,7 +187,8 @@ static int restore_chat(struct chat_restore *restore)
     return rv != 0 ? rv : print_result(restore, written);
 }
 
-/* The nodes close a connection that stays silent during long local work. */
+/* Run the event loop periodically during long SQLite work, because the nodes close connections that
+ * stay silent. */
 static void run_loop(void *arg)
 {
     enum { STEPS = 4096 };

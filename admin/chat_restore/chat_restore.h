@@ -1,13 +1,16 @@
-/* admin/chat_restore/chat_restore.h -- what the files of `parley chat restore` share.
+/* admin/chat_restore/chat_restore.h -- the internal interface of `parley chat restore`.
  *
- *     search.c: find the chat and a backup -> extract.c: load its rows into a temporary database
- *         -> filter.c: decide which events and members come back -> attachments.c: find the files
- *         -> copy.c: create a group, and let replay.c write the events
+ * The command has these steps:
+ * 1. search.c finds the chat and a backup of it.
+ * 2. extract.c loads the chat's rows into a temporary SQLite database.
+ * 3. filter.c decides which events and members to restore.
+ * 4. attachments.c locates the attached files.
+ * 5. copy.c creates a new group, and replay.c writes the events to it.
  *
  * Only the last step writes to the cluster. The "original" is the chat as the cluster has it now,
- * and the "copy" is the new group. chat_restore.c describes the tables.
- * Thread: runs the link's loop. Errors: 0, or an exit code after printing an error, unless noted.
- * Tests: chat_restore_test. */
+ * and the "copy" is the new group. chat_restore.c describes the temporary tables.
+ * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error,
+ * unless stated otherwise. Tests: chat_restore_test. */
 #ifndef ADMIN_CHAT_RESTORE_CHAT_RESTORE_H_
 #define ADMIN_CHAT_RESTORE_CHAT_RESTORE_H_
 
@@ -29,31 +32,38 @@ struct chat_restore_options {
 struct chat_restore {
     struct cli *cli;
     const struct chat_restore_options *options;
-    struct task *task; /* The link's task. It owns the slices below, which are NUL-terminated. */
+    /* The same as cli->link->task. It owns the slices below, which are NUL-terminated. */
+    struct task *task;
     struct stage stage;
     uint64_t steps_count; /* Counts SQLite steps, so that the event loop can run periodically. */
     struct backup_folder folder;
     struct backup backup;
-    struct pool pool;      /* The copies that `parley backup --objects` has made, if any. */
-    struct objects bucket; /* For cold history. It is opened when it is first needed. */
+    struct pool pool;      /* The backup's copies of S3 objects, if it was made with --objects. */
+    struct objects bucket; /* The cold history bucket, which is opened on first use. */
     bool bucket_open;
 
     struct slice chat;
-    struct stream_head original, saved; /* The chat's head now, and in the backup. */
-    bool deleted;                       /* The original is a deleted group. */
-    bool history_all;                   /* Members can read what came before they joined. */
-    bool direct;   /* The original is a direct chat or a group direct message. */
-    bool diverged; /* The cluster was restored or rolled back after the backup. */
+    /* The chat's stream head in the cluster now, and in the backup. */
+    struct stream_head original, saved;
+    bool deleted;     /* The original chat is a group that has been deleted. */
+    bool history_all; /* Members can read messages from before they joined. */
+    bool direct;      /* The original chat is a direct chat or a group direct message. */
+    bool diverged;    /* The cluster was restored or rolled back after the backup. */
 
     struct slice copy, title;
-    bool archived, forever;    /* forever: the copy is exempt from retention. */
-    int64_t first_ms, last_ms; /* The times of the copy's first and last messages. */
+    /* Whether the new group is archived, and whether it is exempt from retention. */
+    bool archived, forever;
+    int64_t first_ms, last_ms; /* The times of the first and last restored messages. */
     struct {
         uint64_t messages, files, members;
-        uint64_t deleted;   /* Messages that were deleted or erased after the backup. */
-        uint64_t removed;   /* Users who are members only in the backup. */
-        uint64_t newcomers; /* Members who may never have had access to the messages. */
-        uint64_t unchecked; /* Later events that the cluster can no longer check for deletions. */
+        uint64_t deleted; /* Messages that were deleted or erased after the backup. */
+        uint64_t removed; /* Users who are members only in the backup. */
+        /* Members who are left out because they joined after the backup, and may never have had
+         * access to its messages. */
+        uint64_t newcomers;
+        /* Events after the backup that the cluster has lost. Any of them may have deleted a
+         * message. */
+        uint64_t unchecked;
         uint64_t lost_events, lost_files;
     } count;
 };
@@ -75,10 +85,10 @@ static inline int chat_restore_check(const struct chat_restore *restore, int err
  * `original`, `deleted` and `backup`. */
 MUST_CHECK int search_backups(struct chat_restore *restore, const char *typed);
 
-/* ---- extract.c: results are in the task's memory ---- */
+/* ---- extract.c: results are allocated from restore->task ---- */
 
-/* extract_request queues a stream. extract_load loads all queued streams, and reads each partition
- * at most once. */
+/* extract_request queues a stream. extract_load then loads all queued streams from the backup into
+ * the temporary database, reading each partition at most once. */
 void extract_request(struct chat_restore *restore, struct slice stream);
 MUST_CHECK int extract_load(struct chat_restore *restore);
 /* These return a zeroed struct if the backup lacks the stream or attribute. */
@@ -87,38 +97,43 @@ struct item_view extract_attribute(struct chat_restore *restore, struct slice st
                                    struct slice key);
 /* Return one record, encoded like a row of a query result. */
 struct slice extract_record(struct chat_restore *restore, struct slice stream, seq_t seq);
-/* Also load the chat's records that were in cold history. */
+/* Load the chat's records that were in cold history when the backup was made. */
 MUST_CHECK int extract_cold(struct chat_restore *restore);
 
 /* ---- filter.c ---- */
 
-/* Fill the tables `kept`, `joining` and `attached`, and update restore->count. */
+/* Decide what to restore. Fills the tables `kept` (events), `joining` (members) and `attached`
+ * (files), and updates restore->count. */
 MUST_CHECK int filter_chat(struct chat_restore *restore);
-/* Erase from the copy those users who were erased since filter_chat. Returns 0 or an ERR_*. */
+/* If any users were erased since filter_chat ran, erase them from the new group too. Returns 0 or
+ * an ERR_*. */
 MUST_CHECK int filter_late_erasures(struct chat_restore *restore);
 
 /* ---- attachments.c ---- */
 
-/* Load the files that the cluster no longer has, and update restore->count. */
+/* Load from the backup the attached files that the cluster no longer has, and update
+ * restore->count. */
 MUST_CHECK int attachments_find(struct chat_restore *restore);
-/* Make a file available to a message that is about to be written to the copy. */
+/* Attach a file to the new group, uploading it again if necessary. Call this before writing the
+ * message that refers to the file. */
 MUST_CHECK int attachments_restore(struct chat_restore *restore, struct slice id);
 
 /* ---- replay.c ---- */
 
-/* Write the events and members to the empty copy, and store its KEEP_TIMES value in `times`. */
+/* Write the events and members to the new group, which must be empty. `times` receives the events'
+ * original times, encoded for the attribute KEEP_TIMES. */
 MUST_CHECK int replay_events(struct chat_restore *restore, struct buf *times);
 
 /* ---- copy.c ---- */
 
-/* Find the copy's id and set restore->copy, without writing to the cluster. Sets *written if an
- * earlier run already made a copy from the same backup. */
+/* Set restore->copy to the new group's id, without writing to the cluster. Sets *written if an
+ * earlier run already restored the chat from the same backup. */
 MUST_CHECK int copy_locate(struct chat_restore *restore, bool *written);
-/* Choose the copy's `title`, `archived` and `forever` settings. */
+/* Choose the new group's `title`, `archived` and `forever` settings. */
 MUST_CHECK int copy_plan(struct chat_restore *restore);
-/* Delete what interrupted runs have left, and write the copy. */
+/* Delete any incomplete groups that interrupted runs left, then create and fill the new group. */
 MUST_CHECK int copy_write(struct chat_restore *restore);
-/* Put the copy in its members' chat lists. This may be repeated. */
+/* Add the new group to its members' chat lists. This is idempotent. */
 MUST_CHECK int copy_publish(struct chat_restore *restore);
 
 #endif /* ADMIN_CHAT_RESTORE_CHAT_RESTORE_H_ */

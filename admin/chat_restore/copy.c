@@ -1,10 +1,12 @@
-/* admin/chat_restore/copy.c -- the life of the new group.
+/* admin/chat_restore/copy.c -- creates the new group (the "copy") that a chat is restored into.
  *
- *     create -> events and members -> read receipts -> retention, COPY_SOURCE -> chat lists
+ * The group is created, and gets its events, members and read receipts. One transaction then sets
+ * its retention policy and COPY_SOURCE, which marks it complete. Finally it is added to the
+ * members' chat lists. Until it is complete, the group is archived, so nobody can write in it.
  *
- * Until it is complete, the group is archived, so nobody can write in it, and is in no chat list.
- * The ids of a chat's copies form a sequence, in which another run finds them. It deletes an
- * incomplete copy instead of continuing it, because more may have been deleted in the meantime. */
+ * The group's id is derived from the original chat's id and a counter, so a later run can find
+ * earlier copies. That run deletes an incomplete copy instead of resuming it, because more messages
+ * may have been deleted in the meantime. */
 #include "admin/chat_restore/chat_restore.h"
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
@@ -18,7 +20,8 @@
 
 #include <stdlib.h>
 
-#define COPY_SOURCE "restored" /* In a complete copy: text that identifies its backup. */
+/* The attribute that marks a restored group as complete. Its value identifies the backup. */
+#define COPY_SOURCE "restored"
 #define TITLE_SUFFIX " (restored)"
 
 static struct slice source_of(const struct chat_restore *restore)
@@ -28,8 +31,10 @@ static struct slice source_of(const struct chat_restore *restore)
                        backup->number, backup->time_ms);
 }
 
-/* Find this backup's copy, or the first unused id. If `clean` is set, delete incomplete copies. The
- * loop is bounded, because only operators can create these groups: no user id starts with ~. */
+/* Set restore->copy to the group that was already restored from this backup, or else to the first
+ * unused id. If `clean` is set, delete incomplete groups along the way. Users cannot prolong the
+ * loop by creating groups with these ids, which are derived from the creator "~restore": no user id
+ * starts with ~. */
 static int find_copy(struct chat_restore *restore, bool clean, bool *written)
 {
     struct task *task = restore->task;
@@ -75,9 +80,9 @@ static struct slice choose_title(struct chat_restore *restore)
                        (const char *)title.data);
 }
 
-/* A copy of a chat that still exists is archived, so that the conversation does not split, and
- * nobody gets around a block. A copy of an encrypted chat is archived too, so that members cannot
- * continue in plaintext. */
+/* If the original chat still exists, the new group is archived, so that the conversation does not
+ * split and nobody can use the group to reach a user who blocked them. It is also archived if the
+ * original is now encrypted, so that members cannot continue in plaintext. */
 int copy_plan(struct chat_restore *restore)
 {
     struct task *task = restore->task;
@@ -98,7 +103,7 @@ int copy_plan(struct chat_restore *restore)
 
 /* ---- writing ---- */
 
-/* Copy the bans from the original, which keeps them even if it was deleted. */
+/* Copy the current bans from the original chat. Even a deleted group keeps its bans. */
 static int copy_bans(struct chat_restore *restore)
 {
     struct db_scan *scan = scan_attributes(restore->task, restore->chat, CHAT_BAN);
@@ -112,8 +117,8 @@ static int copy_bans(struct chat_restore *restore)
     return err != 0 ? err : batch_flush(&batch);
 }
 
-/* Use the saved settings, but let only admins add members, because the original may have been made
- * private after the backup. */
+/* Return the new group's settings. They come from the backup, but the group is private and only
+ * admins can add members, because the original may have been made private after the backup. */
 static const char *choose_settings(struct chat_restore *restore)
 {
     static const char *const DROPPED[] = {"join", "preview", "add"};
@@ -130,8 +135,8 @@ static const char *choose_settings(struct chat_restore *restore)
     return settings.data;
 }
 
-/* Create the group and its description before any events, because the search indexer reads the
- * description only once, at the first event. */
+/* Create the group with its settings, title and topic before writing any events, because the search
+ * indexer reads a group's description only once, at its first event. */
 static int create_group(struct chat_restore *restore)
 {
     struct db_txn *txn = db_txn(restore->task, restore->copy);

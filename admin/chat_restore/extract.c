@@ -1,7 +1,7 @@
-/* admin/chat_restore/extract.c -- load single streams from a backup into the temporary database.
+/* admin/chat_restore/extract.c -- load selected streams from a backup into the temporary database.
  *
- * The files of a partition are read newest first, so the first version of a row is the one to keep.
- */
+ * The files of a partition are read newest first, so only the first version seen of each row is
+ * kept. */
 #include "admin/backup/chain.h"
 #include "admin/chat_restore/chat_restore.h"
 #include "admin/cold/reader.h"
@@ -55,8 +55,9 @@ void extract_request(struct chat_restore *restore, struct slice stream)
              (int64_t)partition_of(stream, restore->backup.parts_count));
 }
 
-/* Load the requested rows of one partition. Damage is fatal while loading the chat itself. For
- * attachments, --salvage may skip damaged files, because attachments are verified by hash. */
+/* Load the requested rows of one partition. A damaged backup file is fatal while loading the chat
+ * itself. While loading attachments, --salvage may skip such a file, because attachments are
+ * verified by their hashes. */
 static int load_partition(struct extraction *extraction, struct chain_reader *reader, part_t part)
 {
     char path[BACKUP_PATH_BYTES];
@@ -153,9 +154,9 @@ static int open_bucket(struct chat_restore *restore)
     return rv;
 }
 
-/* Record a cold piece's deletions, and return whether its object must be read. The object is not
- * needed if an older backup file still has the records. Neither that file nor the object shows
- * later deletions; only the piece does. */
+/* Record the deletions in a piece of cold history, and return whether its S3 object must be read.
+ * The object is not needed if an older backup file still has the records. Deletions must be taken
+ * from the piece's metadata, because neither that file nor the object reflects later ones. */
 static bool apply_piece(struct chat_restore *restore, const struct piece_view *view)
 {
     const struct task_block *mark = task_mark(restore->task);
@@ -170,7 +171,8 @@ static bool apply_piece(struct chat_restore *restore, const struct piece_view *v
     return needed;
 }
 
-/* The backup's copy of one object. Consecutive pieces are usually in the same one. */
+/* Caches the backup's copy of one S3 object, because consecutive pieces of cold history are usually
+ * in the same object. */
 struct pooled_object {
     struct object_id id;
     struct buf bytes, records;

@@ -1,8 +1,10 @@
-/* admin/chat_restore/filter.c -- decide which of the backup's events and members the copy gets.
+/* admin/chat_restore/filter.c -- decide which of the backup's events and members to restore.
  *
- * A deletion after the backup is known from the original's events, from its tombstone, or from the
- * revocations of any folder since. A folder that was begun after the loss does not know the earlier
- * deletions, so unlike in a full restore, the newest revocations are not enough. */
+ * Messages that were deleted after the backup must stay deleted. There are three sources for them:
+ * the original chat's later events, its tombstone if it was deleted, and the revocations in the
+ * backup's folder and all later folders. Unlike in a full restore, the newest revocations are not
+ * enough, because a folder that was created after the chat lost its events has no record of earlier
+ * deletions. */
 #include <stdlib.h>
 
 #include "admin/backup/lineage.h"
@@ -81,7 +83,8 @@ static void apply_revocations(struct chat_restore *restore, const struct revocat
     }
 }
 
-/* lineage: the cluster's. */
+/* Load the chat's deletions and role changes from one folder's revocations. `lineage` is the
+ * cluster's current lineage (admin/backup/lineage.h), which is used to detect a rollback. */
 static int read_revocations(struct chat_restore *restore, const struct backup_folder *folder,
                             struct slice lineage)
 {
@@ -96,7 +99,9 @@ static int read_revocations(struct chat_restore *restore, const struct backup_fo
     if (err == 0) return 0;
     const char *path = task_format(restore->task, "%s/revocations", folder->path).data;
     if (err != ERR_PERM && !folder_is_damage(folder, err)) return folder_fail(folder, path, err);
-    if (restore->count.unchecked == 0) return 0; /* The cluster knows all deletions. */
+    /* The unreadable revocations are not needed if the cluster still has a record of every
+     * deletion. */
+    if (restore->count.unchecked == 0) return 0;
     if (!restore->options->salvage)
         return cli_fail(
             EXIT_FAILED,
@@ -126,7 +131,8 @@ static int read_all_revocations(struct chat_restore *restore)
     return rv;
 }
 
-/* *first: the oldest event that members can read, or could when the group was deleted. */
+/* Load the deleted messages that a deleted group's tombstone lists. Sets *first to the seq of the
+ * oldest event that members can read now, or could read when the group was deleted. */
 static int read_tombstone(struct chat_restore *restore, seq_t *first)
 {
     int err = db_head(restore->task, restore->chat, &restore->original);
@@ -145,8 +151,9 @@ static int read_tombstone(struct chat_restore *restore, seq_t *first)
     return scan->err;
 }
 
-/* A cluster restore reapplies a group's deletion by trimming its events and deleting it again. The
- * new tombstone then covers none of the backup's events, and lacks the group's last changes. */
+/* Require --salvage if the group's tombstone may be incomplete. A restore of the whole cluster
+ * reapplies a group's deletion by trimming its events and deleting it again. The new tombstone then
+ * covers none of the backup's events, and lacks the group's last changes. */
 static int check_tombstone(const struct chat_restore *restore, seq_t first)
 {
     if (!restore->deleted || !restore->diverged || first <= restore->saved.last) return 0;
@@ -168,7 +175,8 @@ static struct member_value saved_member(struct chat_restore *restore, struct sli
     return member_decode(value, &member) == 0 ? member : (struct member_value){0};
 }
 
-/* A bot's webhooks and commands belong to the original, so bots are left out. */
+/* Add a user to the new group's planned members, unless they were erased. Bots are left out,
+ * because their webhooks and commands belong to the original chat. */
 static int add_member(struct chat_restore *restore, struct slice user, struct member_value member)
 {
     bool erased;
@@ -181,7 +189,9 @@ static int add_member(struct chat_restore *restore, struct slice user, struct me
     return err;
 }
 
-/* expired: the backup has events that a member who joined after it may never have had access to. */
+/* Add the members that the original chat lists under `prefix`. `expired` means that some of the
+ * backup's events have since expired, so a member who joined after the backup may never have had
+ * access to them. */
 static int read_members(struct chat_restore *restore, const char *prefix, bool expired)
 {
     struct db_scan *scan = scan_attributes(restore->task, restore->chat, prefix);
@@ -200,7 +210,9 @@ static int read_members(struct chat_restore *restore, const char *prefix, bool e
     return err != 0 ? err : scan->err;
 }
 
-/* Version 0.3 left no tombstone, only these events. read_members replaces what this adds. */
+/* Add the members listed in a kick event that was written while the group was being deleted.
+ * Version 0.3 wrote no tombstone, so these events are its only record of the last members. If there
+ * is a tombstone, read_members later overwrites the rows added here. */
 static int read_final_kick(struct chat_restore *restore, const struct record_view *record)
 {
     struct slice body = event_body(record);
@@ -239,7 +251,9 @@ static int read_later_events(struct chat_restore *restore)
     return err != 0 ? err : scan->err;
 }
 
-/* The backup may have a group direct message as version 0.3 stored it (chatd/db/group_dm.h). */
+/* Set restore->direct if the chat is a direct chat or a group direct message. The backup may have
+ * the latter in the format of version 0.3, which takes extra checks to recognize
+ * (chatd/db/group_dm.h). */
 static int read_direct(struct chat_restore *restore, struct item_view settings)
 {
     struct slice chat = restore->chat;
@@ -252,7 +266,8 @@ static int read_direct(struct chat_restore *restore, struct item_view settings)
     return group_dm_began_as(restore->task, chat, true, &restore->direct);
 }
 
-/* The stricter of the setting in the backup and the latest one applies. */
+/* Decide whether members may read messages from before they joined. Both the settings in the backup
+ * and the chat's latest settings must allow it. */
 static int read_history_rule(struct chat_restore *restore)
 {
     struct item_view then = extract_attribute(restore, restore->chat, slice_str(CHAT_SETTINGS)),
@@ -317,7 +332,9 @@ static void keep_event(struct chat_restore *restore, const struct record_view *r
             stage_do(stage, "INSERT OR IGNORE INTO attached(id) VALUES(?)", "b", id);
 }
 
-/* Other kinds of events would make front-ends and clients act: ring, or change chat lists. */
+/* Decide whether to restore the event at `seq`. Only messages, edits, reactions and pins are
+ * restored. Other events would have side effects, such as ringing devices or changing chat
+ * lists. */
 static int filter_event(struct chat_restore *restore, seq_t seq)
 {
     struct stage *stage = &restore->stage;
@@ -349,7 +366,8 @@ int filter_chat(struct chat_restore *restore)
     if (rv != 0) return rv;
     int err = read_history_rule(restore);
     if (err == 0) err = read_later_events(restore);
-    /* A deletion that is still under way moves members from the first list to the second. */
+    /* Read CHAT_MEMBER before TOMBSTONE_MEMBER, so that nobody is missed if a group deletion in
+     * progress is moving members to the tombstone. */
     if (err == 0) err = read_members(restore, CHAT_MEMBER, first > restore->saved.first);
     if (err == 0) err = read_members(restore, TOMBSTONE_MEMBER, first > restore->saved.first);
     count_members(restore);

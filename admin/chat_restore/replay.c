@@ -1,11 +1,12 @@
-/* admin/chat_restore/replay.c -- write the events and the members of the copy.
+/* admin/chat_restore/replay.c -- write the restored events and members to the new group.
  *
  * The records look like imported ones (chatd/db/imported.h), so they show their original times and
- * trigger no notifications or webhooks. Each commits only at the seq that was planned for it. A
- * member joins at the first event that they could read in the original.
+ * trigger no notifications or webhooks. Each record's transaction succeeds only at the seq that was
+ * planned for it. A member joins at the first event that they could read in the original chat.
  *
  * A leader change can reorder the transactions in flight, which are then rejected. The next attempt
- * continues after the last record, as a new device of the authors. */
+ * continues after the last committed record. It uses a new device id for the authors, so that their
+ * transaction numbers start again. */
 #include <stdlib.h>
 
 #include "admin/chat_restore/chat_restore.h"
@@ -21,23 +22,25 @@
 #include "log/base/level.h"
 
 #define OPERATOR "operator"
-#define CLOSING_SEQ INT64_MAX /* The place of the closing message among the original's events. */
+/* A fake seq that sorts the final "This chat was restored" message after all original events. */
+#define CLOSING_SEQ INT64_MAX
 
 enum {
     WINDOW = 128, /* Transactions in flight: at most 8 MiB. */
     JOINS_MAX = 500,
-    FAILURES_MAX = 5,     /* Consecutive attempts that write nothing. */
-    ADDED_BYTES_MAX = 96, /* The fields that a payload gains. */
+    FAILURES_MAX = 5,     /* Give up after this many consecutive attempts that write nothing. */
+    ADDED_BYTES_MAX = 96, /* The most that build_payload adds to a payload. */
 };
 
 struct replay {
     struct chat_restore *restore;
-    struct task *window;    /* Woken once for each answer. */
-    unsigned pending_count; /* Answers that have not been waited for. */
+    struct task *window;    /* Woken each time a transaction completes. */
+    unsigned pending_count; /* Transactions that were sent but not yet waited for. */
     int err;                /* The first error. */
-    seq_t last;             /* The copy's last record once all have committed. */
-    int64_t joined;         /* Members who joined the original up to this seq have been added. */
-    int64_t newest_ms;      /* The latest original time so far. */
+    seq_t last; /* The new group's last seq, once all transactions in flight have committed. */
+    /* Members who joined the original chat at or before this seq have been added. */
+    int64_t joined;
+    int64_t newest_ms; /* The latest original timestamp among the events written so far. */
     struct buf times;
     seq_t timed; /* The last record that `times` covers. */
     char device[32];
@@ -67,7 +70,9 @@ static void await_answers(struct replay *replay, unsigned count)
     replay->pending_count -= count;
 }
 
-/* The last seq alone does not show whose record it is, so an attribute repeats it. */
+/* Make `txn` succeed only directly after the last record that this restore wrote. Checking the
+ * stream's last seq is not enough, because another writer may have appended that record. So each
+ * append also stores its seq in CHAT_IMPORT_WRITER, which is checked too. */
 static void require_succession(struct replay *replay, struct db_txn *txn)
 {
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = replay->last});
@@ -99,7 +104,7 @@ static void append(struct replay *replay, struct slice user, struct txn_record r
     if (++replay->pending_count == WINDOW) await_answers(replay, WINDOW / 2);
 }
 
-/* Commit a batch after all records so far. */
+/* Wait for all transactions in flight, and then commit `batch`. */
 static void flush(struct replay *replay, struct batch *batch)
 {
     await_answers(replay, replay->pending_count);
@@ -107,7 +112,8 @@ static void flush(struct replay *replay, struct batch *batch)
     if (replay->err == 0) replay->err = batch_flush(batch);
 }
 
-/* Add the members who joined the original up to seq. They can read from the last record on. */
+/* Add the members who joined the original chat at or before `seq`. Their visible history starts at
+ * the last record written so far. */
 static void join_members(struct replay *replay, int64_t seq)
 {
     struct chat_restore *restore = replay->restore;
@@ -127,7 +133,8 @@ static void join_members(struct replay *replay, int64_t seq)
 
 /* ---- events ---- */
 
-/* The seq that an event has in the copy, or 0. */
+/* Map a seq in the original chat to the seq in the new group, or to 0 if the event is not
+ * restored. */
 static seq_t new_seq(struct chat_restore *restore, seq_t old)
 {
     struct stage *stage = &restore->stage;
@@ -135,7 +142,8 @@ static seq_t new_seq(struct chat_restore *restore, seq_t old)
         stage, stage_query(stage, "SELECT new FROM renumbered WHERE old = ?", "i", (int64_t)old));
 }
 
-/* A time in the future would be out of order with the next message that somebody sends. */
+/* Return `time_ms` capped at the current time, and update replay->newest_ms. A future timestamp
+ * would be out of order with the next message that a user sends. */
 static uint64_t note_time(struct replay *replay, int64_t time_ms)
 {
     int64_t now_ms = env_wall_ms(replay->window->env);
@@ -169,7 +177,8 @@ static struct slice build_payload(struct replay *replay, const struct record_vie
     return buf_bytes(out);
 }
 
-/* The tags of mentions are dropped, or old mentions would reappear in their users' activity. */
+/* Append one original event to the new group. Mention tags are dropped, or old mentions would
+ * reappear on users' Activity pages. */
 static int write_event(struct replay *replay, const struct record_view *old)
 {
     struct slice tags[RECORD_TAGS_MAX], id;
@@ -201,7 +210,9 @@ static void write_text(struct replay *replay, struct slice user, struct slice te
     append(replay, user, (struct txn_record){EVENT_MSG, RECORD_COUNTED, .payload = buf_bytes(out)});
 }
 
-/* The closing message is also where those members join who can read nothing else. */
+/* Write the event with the original seq `seq`, a placeholder for it, or the final "This chat was
+ * restored" message. Members who may read none of the restored events join at that final
+ * message. */
 static int write_kept(struct replay *replay, int64_t seq, bool placeholder)
 {
     char time[DATE_TEXT_BYTES];
@@ -219,7 +230,8 @@ static int write_kept(struct replay *replay, int64_t seq, bool placeholder)
     return 0;
 }
 
-/* A thread whose first message is gone starts with a deleted message, as it did before. */
+/* Erase the placeholder that was just written. A thread whose first message is gone then starts
+ * with a deleted message, as it did in the original chat. */
 static void erase_placeholder(struct replay *replay)
 {
     struct batch batch = batch_begin(replay->restore->task, replay->restore->copy);
@@ -227,9 +239,11 @@ static void erase_placeholder(struct replay *replay)
     flush(replay, &batch);
 }
 
-/* ---- attempts ---- */
+/* ---- writing with retries ---- */
 
-/* This starts with the steps that follow the last record, which may be repeated. */
+/* Write the events after replay->last. The loop starts at replay->last itself, because an earlier
+ * attempt may have written that record without erasing it (if it is a placeholder) or adding its
+ * members. Both steps are safe to repeat. */
 static int write_rest(struct replay *replay)
 {
     struct chat_restore *restore = replay->restore;

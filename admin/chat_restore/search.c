@@ -1,8 +1,8 @@
 /* admin/chat_restore/search.c -- find the chat, and the newest backup that has its lost messages.
  *
  * By the time somebody notices a loss, the latest backups usually lack the messages too. So both
- * searches go back in time. The backups of a folder share most of their files, and each file is
- * read once. */
+ * the search by title and the search by id go from the newest backup to older ones. The backups in
+ * a folder share most of their files, so each file's result is cached. */
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
@@ -18,15 +18,18 @@ enum { CANDIDATES_MAX = 10 }; /* The most groups that an error message lists. */
 struct backup_search {
     struct chat_restore *restore;
     struct chain_reader reader;
-    int (*visit)(struct backup_search *search); /* Looks at restore->backup. */
+    /* Called for each backup, which is in restore->backup. */
+    int (*visit)(struct backup_search *search);
     struct slice title;
-    bool found;  /* No older folder is needed. */
-    bool chosen; /* No older backup is needed. */
-    bool seen;   /* Some backup has the chat. */
+    bool found;  /* Stop searching after the current folder. */
+    bool chosen; /* Stop searching at the current backup, which is the one to restore from. */
+    bool seen;   /* At least one backup contains the chat. */
     unsigned backups_count;
-    uint64_t foreign; /* The cluster of a backup that was skipped. */
+    /* If a backup was skipped because it belongs to another cluster, that cluster's id. */
+    uint64_t foreign;
     struct file_facts {
-        seq_t first; /* The chat's first event, or 0 if the file does not have its head. */
+        /* The chat's first seq, or 0 if the file does not contain the chat's stream head. */
+        seq_t first;
         bool deleted, damaged;
     } file;
 };
@@ -59,8 +62,9 @@ static int read_file(struct backup_search *search, part_t part, const struct bac
     return chat_restore_check(search->restore, 0);
 }
 
-/* Skip backups that are too new or belong to another cluster. A restored cluster accepts any
- * cluster id, because its own id changed in the restore. */
+/* Call search->visit for the current backup, unless it is newer than --until or belongs to another
+ * cluster. If this cluster was itself restored, any cluster id is accepted, because the restore
+ * changed the id. */
 static int visit_backup(struct backup_search *search)
 {
     const struct chat_restore *restore = search->restore;
@@ -123,7 +127,7 @@ static int visit_all(struct backup_search *search, const struct series *series)
                     restore->folder.path, date_text(restore->options->until_ms, until));
 }
 
-/* ---- by title ---- */
+/* ---- finding a group by its title ---- */
 
 static void match_title(void *arg, const struct row *row)
 {
@@ -189,7 +193,7 @@ static int find_title(struct chat_restore *restore, const struct series *series,
                     (int)list->len, (const char *)list->data);
 }
 
-/* ---- by id ---- */
+/* ---- finding a backup of a given chat ---- */
 
 static void match_chat(void *arg, const struct row *row)
 {

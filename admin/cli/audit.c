@@ -22,7 +22,8 @@ static void find_from(char out[FROM_BYTES])
     snprintf(out, FROM_BYTES, "%.100s@%s", caller, machine);
 }
 
-/* Get the name from the certificate that cli_open has read, without the "operator " prefix. */
+/* Get the operator's name from the client certificate, without the "operator " prefix. Without a
+ * certificate, the name is "operator". */
 static void find_name(const struct cli *cli, char out[CERT_TEXT_BYTES])
 {
     static const char ROLE[] = "operator ";
@@ -40,7 +41,7 @@ static void ended(void *task)
     task_wake(task, 0);
 }
 
-/* Returns 0 or an ERR_*. */
+/* Write the audit record, and wait until it is stored. Returns 0 or an ERR_*. */
 static int write_record(const struct cli *cli, struct cli_link *link, const char *what,
                         const char *on, const char *how, struct audit **out)
 {

@@ -1,7 +1,7 @@
-/* admin/cli/audit.h -- record an operator's action in the audit log before it runs
- * (chatd/db/audit.h), with the certificate name, local user and host.
+/* admin/cli/audit.h -- records an operator's action in the audit log (chatd/db/audit.h) before the
+ * action runs. The record has the operator's certificate name, local user name and host.
  *
- * Thread: runs the link's loop until it is done. */
+ * Thread: the functions block, and run the event loop. */
 #ifndef ADMIN_CLI_AUDIT_H_
 #define ADMIN_CLI_AUDIT_H_
 
@@ -13,8 +13,9 @@
  * Otherwise it prints an error and returns an exit code, and the action must not run. */
 MUST_CHECK int record_begin(const struct cli *cli, struct cli_link *link, const char *what,
                             const char *on, const char *how, struct audit **out);
-/* Like record_begin, for a command that only copies data out. Such a command must work on a full
- * disk, so in that case this prints a warning, sets *out to NULL and returns 0. */
+/* Like record_begin, for a command that only reads data, such as a backup. Such a command must work
+ * even if the cluster's disks are full. In that case this function prints a warning, sets *out to
+ * NULL and returns 0. */
 MUST_CHECK int record_begin_copy(const struct cli *cli, struct cli_link *link, const char *what,
                                  const char *on, const char *how, struct audit **out);
 /* Record the action's result: 0 or an ERR_*. */

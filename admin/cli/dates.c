@@ -6,7 +6,8 @@
 #include <strings.h>
 #include <time.h>
 
-/* Return the seconds in a unit, or 0 if it is unknown. Case matters, because M may mean months. */
+/* Return the number of seconds in the unit `name`, or 0 for an unknown unit. The match is
+ * case-sensitive, because a user who types "M" may mean months rather than minutes. */
 static int64_t unit_seconds(const char *name, size_t len)
 {
     static const struct {
@@ -47,7 +48,8 @@ static bool ago_parse(const char *value, int64_t *ms)
 {
     int64_t ago_s, now_s = (int64_t)time(NULL);
     if (!seconds_parse(value, &ago_s)) return false;
-    *ms = now_s > ago_s ? (now_s - ago_s) * 1000 : 1; /* 0 means that no time was given. */
+    /* Clamp to 1 ms after the epoch, because 0 would mean that no time was given. */
+    *ms = now_s > ago_s ? (now_s - ago_s) * 1000 : 1;
     return true;
 }
 
@@ -87,7 +89,8 @@ int date_parse(void *field, const char *value, const char **why)
         long offset_s;
         if (end == NULL || !zone_parse(end, i > 0, &offset_s)) continue;
         int day = parts.tm_mday;
-        /* timegm turns February 30 into March 2, so the day is compared below. */
+        /* timegm normalizes invalid dates (February 30 becomes March 2), so check below that the
+         * day did not change. */
         *ms = ((int64_t)timegm(&parts) - offset_s) * 1000;
         *why = *ms > 0 ? "that month has no such day"
                        : "expected a date after 1970-01-01, with the year first";

@@ -1,16 +1,17 @@
-/* admin/cli/dates.h -- dates on the command line and in the output. All are in UTC. */
+/* admin/cli/dates.h -- parses and formats the CLI's dates and durations. Dates are in UTC. */
 #ifndef ADMIN_CLI_DATES_H_
 #define ADMIN_CLI_DATES_H_
 
 #include "chatd/proto/duration.h"
 #include "raft/program/command_options.h"
 
-/* Parse a date as it is printed or in ISO 8601, or a duration before now such as "12h", into an
- * int64_t of milliseconds since 1970. The result is never 0, which means that none was given. */
+/* Parse a date option into *field, an int64_t of milliseconds since 1970. Accepts the format of
+ * date_text, ISO 8601, or a duration before now such as "12h". The result is never 0, so callers
+ * can use 0 for an option that was not given. */
 int date_parse(void *field, const char *value, const char **why);
 #define OPTION_DATE(tag, field) .set = date_parse, OPTION_AT(tag, field, int64_t)
 
-/* "2026-12-24 18:30:00 UTC". Returns out. */
+/* Format a time as "2026-12-24 18:30:00 UTC". Returns `out`. */
 enum { DATE_TEXT_BYTES = 32 };
 const char *date_text(int64_t time_ms, char out[DATE_TEXT_BYTES]);
 

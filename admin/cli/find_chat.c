@@ -1,7 +1,8 @@
 /* admin/cli/find_chat.c -- see find_chat.h.
  *
- * The directory lists only open groups, so this reads the title of every group. A search that stops
- * early fails even if it found a match, because a second group could have the same title. */
+ * The channel directory lists only public groups, so a search by title has to read the title of
+ * every group. A search that reaches a limit fails even if it found a match, because an unread
+ * group could have the same title. */
 #include "admin/cli/find_chat.h"
 
 #include "admin/cli/sync.h"
@@ -14,13 +15,14 @@ enum {
     /* These limits end a search of a huge cluster within about a minute. */
     STREAMS_MAX = 2000000,
     GROUPS_MAX = 200000,
-    TOO_MANY = 1, /* Ends the search at a limit; it is not an ERR_*. */
+    TOO_MANY = 1, /* Returned when the search reaches a limit. It is positive, unlike an ERR_*. */
     CANDIDATES_MAX = 5,
 };
 
 struct candidates {
     unsigned count;
-    struct buf text; /* The first CANDIDATES_MAX of them, for the error message. */
+    /* The ids and titles of the first CANDIDATES_MAX matches, for the error message. */
+    struct buf text;
 };
 
 struct title_search {
@@ -31,7 +33,7 @@ struct title_search {
     char pending[DB_PARALLEL_MAX][CHAT_BYTES_MAX + 1]; /* Groups whose titles are read next. */
     size_t pending_count;
     struct candidates exact, similar;
-    char found[CHAT_BYTES_MAX + 1]; /* The latest exact match. */
+    char found[CHAT_BYTES_MAX + 1]; /* The id of the last group whose title matched exactly. */
 };
 
 static void add_candidate(struct candidates *list, const char *id, struct slice title)

@@ -1,8 +1,10 @@
-/* admin/cli/find_chat.h -- turn a chat argument, which is an id or a group's title, into an id.
+/* admin/cli/find_chat.h -- resolves a command's chat argument, which is a chat id or a group's
+ * title, to a chat id.
  *
- * An argument that starts with c/ or d/ is always an id, so a user cannot redirect a command by
- * choosing a title. A title must match exactly one group, byte for byte; nothing is guessed.
- * Thread: runs the link's loop. Errors: 0, or an exit code after printing an error. */
+ * An argument that starts with c/ or d/ is always treated as an id, so a user cannot hijack a
+ * command by giving a group a title that looks like an id. A title must match exactly one group,
+ * byte for byte.
+ * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error. */
 #ifndef ADMIN_CLI_FIND_CHAT_H_
 #define ADMIN_CLI_FIND_CHAT_H_
 
@@ -19,8 +21,9 @@ enum find_kind {
 
 /* Refuse an empty argument or a malformed id. This needs no connection. */
 MUST_CHECK int find_chat_check(const char *typed, enum find_kind kind);
-/* Validate the argument as find_chat_check does, and set *id, which is valid until the command
- * returns. The caller checks that a chat given by its id exists. */
+/* Validate the argument `typed` as find_chat_check does, and resolve it to *id, which is valid
+ * until the command returns. If the argument is already an id, the caller must check that the chat
+ * exists. */
 MUST_CHECK int find_chat(struct cli_link *link, const char *typed, enum find_kind kind,
                          const char **id);
 

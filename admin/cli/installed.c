@@ -1,4 +1,5 @@
-/* admin/cli/installed.c -- see installed.h. The build defines WEB_FROM_BIN, a relative path. */
+/* admin/cli/installed.c -- see installed.h. The build defines WEB_FROM_BIN as the web client's path
+ * relative to the directory of the executables. */
 #include "admin/cli/installed.h"
 
 #include <limits.h>

@@ -1,6 +1,6 @@
-/* admin/cli/key_option.h -- the option --data-key of the commands that read a stopped node's files.
+/* admin/cli/key_option.h -- the --data-key option of the commands that read a stopped node's files.
  *
- * It may be repeated, because each machine has its own keys. Thread: the main one. */
+ * The option may be repeated, because each machine has its own keys. Thread: the main thread. */
 #ifndef ADMIN_CLI_KEY_OPTION_H_
 #define ADMIN_CLI_KEY_OPTION_H_
 

@@ -94,7 +94,8 @@ void cli_close(struct cli_link *link)
         (void)cli_run(link, &link->closed, READY_MS);
     }
     scheduler_close(&link->scheduler);
-    env_uv_destroy(link->uv); /* First, because its timers may be in the task's memory. */
+    /* Destroy the loop before the task, because the loop's timers may be in the task's memory. */
+    env_uv_destroy(link->uv);
     task_destroy(link->task);
     tls_destroy(link->tls);
     tls_keys_close(link->keys);

@@ -1,4 +1,5 @@
-/* admin/cli/output.c -- messages and results; see output.h. It needs nothing from chatd/. */
+/* admin/cli/output.c -- prints messages and results; see output.h. Unlike output_table.c, this file
+ * does not depend on chatd/. */
 #include "admin/cli/output.h"
 
 #include <stdarg.h>
@@ -10,7 +11,8 @@
 enum { PROGRESS_INTERVAL_S = 3 };
 
 static bool json_mode;
-static time_t progress_s; /* When progress was last printed, or first reported. */
+/* When progress was last printed. Initially, the time of the first call to output_progress. */
+static time_t progress_s;
 
 void output_use_json(bool json)
 {

@@ -31,8 +31,9 @@ static void add_cell(struct output_table *table, uint8_t column, struct slice te
     buf_free(&shown);
 }
 
-/* A name may contain tabs too. The row is therefore formatted a second time, with spaces for the
- * tabs of the format: a cell ends where the two results differ. */
+/* The arguments may contain tabs, which must not split cells. So the row is formatted twice, the
+ * second time with the tabs in `format` replaced by spaces. A cell ends wherever the two results
+ * differ. */
 void output_row(struct output_table *table, json_t *json, const char *format, ...)
 {
     char *row, *spaced, *plain = mem_string(slice_str(format));
@@ -60,7 +61,8 @@ void output_row(struct output_table *table, json_t *json, const char *format, ..
 json_t *output_table_finish(struct output_table *table)
 {
     struct reader r = reader_of(buf_bytes(&table->cells));
-    size_t gap = 0; /* Spaces are printed before the next text, so that no line ends with them. */
+    /* Padding is held back until the next non-empty cell, so that no line has trailing spaces. */
+    size_t gap = 0;
     while (reader_left(&r) > 0) {
         uint8_t column = read_u8(&r);
         struct slice text = read_slice(&r, UINT32_MAX);

@@ -1,12 +1,12 @@
 /* admin/cli/prompt.h -- confirmation prompts for risky operations.
  *
- * Thread: the main one; it blocks. */
+ * Thread: the main thread. The functions block until the user answers. */
 #ifndef ADMIN_CLI_PROMPT_H_
 #define ADMIN_CLI_PROMPT_H_
 
 #include "admin/cli/cli.h"
 
-/* Whether a person at a terminal can answer. Scripts are never asked. */
+/* Whether the command is running interactively in a terminal. Scripts are never prompted. */
 bool prompt_possible(void);
 /* Ask "Continue? [y/N]" on stderr. Returns whether the answer is yes. Unless `link` is NULL, its
  * loop keeps running during the wait, so that the nodes do not close its connections. */

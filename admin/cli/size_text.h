@@ -1,4 +1,4 @@
-/* admin/cli/size_text.h -- formats a number of bytes for people, in decimal units.
+/* admin/cli/size_text.h -- formats a number of bytes as a human-readable size, in decimal units.
  *
  * Thread: any. Tests: output_test. */
 #ifndef ADMIN_CLI_SIZE_TEXT_H_
@@ -9,19 +9,20 @@
 
 enum { SIZE_TEXT_BYTES = 24 };
 
-/* Write a size such as "312 B", "4.1 kB" or "3.1 GB". Returns out. */
+/* Format a size such as "312 B", "4.1 kB" or "3.1 GB". Returns `out`. */
 static inline const char *size_text(uint64_t bytes, char out[SIZE_TEXT_BYTES])
 {
     static const char *const UNITS[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
     double value = (double)bytes;
     unsigned unit = 0;
-    for (; value >= 999.95; unit++) /* Anything larger would be rounded to 1000.0. */
+    for (; value >= 999.95; unit++) /* 999.95 would already be printed as 1000.0. */
         value /= 1000;
     snprintf(out, SIZE_TEXT_BYTES, "%.*f %s", unit == 0 ? 0 : 1, value, UNITS[unit]);
     return out;
 }
 
-/* The same, for an argument of printf. The text lasts until the end of the enclosing block. */
+/* Like size_text, but with a temporary buffer, for use as a printf argument. The text is valid
+ * until the end of the enclosing block. */
 #define SIZE_TEXT(bytes) size_text(bytes, (char[SIZE_TEXT_BYTES]){0})
 
 #endif /* ADMIN_CLI_SIZE_TEXT_H_ */

@@ -1,5 +1,5 @@
-/* admin/cli/survey_ask.c -- the functions of survey.h that run a loop until the nodes have
- * answered. */
+/* admin/cli/survey_ask.c -- the blocking functions of survey.h. They request the nodes' status, and
+ * run an event loop until the nodes have responded. */
 #include "admin/cli/survey.h"
 #include "raft/client/restored.h"
 
@@ -73,8 +73,9 @@ int survey_one_cluster(struct cli *cli, struct survey *survey)
     return 0;
 }
 
-/* The address at which node `number` responded, or NULL. The address may differ from the one in the
- * cluster map. If a rejected copy of the node responded too, the real member is preferred. */
+/* Return the address at which node `number` responded, or NULL. It may differ from the address in
+ * the cluster map. If two processes responded with that number, prefer the one that is a member of
+ * the cluster. */
 static const struct env_address *answered_at(const struct survey *survey, uint64_t number)
 {
     const struct env_address *found = NULL;
@@ -87,7 +88,8 @@ static const struct env_address *answered_at(const struct survey *survey, uint64
     return found;
 }
 
-/* Replace the list of nodes to poll with that of the newest map. Returns false if they match. */
+/* Replace cli->nodes with the nodes in the newest cluster map that any node reported. Returns
+ * whether the list changed. */
 static bool survey_learn(struct survey *survey)
 {
     const json_t *map = json_object_get(survey_newest(survey), "nodes");
@@ -110,7 +112,7 @@ static bool survey_learn(struct survey *survey)
     return !same;
 }
 
-/* The node's address according to its own map. */
+/* Find a node's client address in the cluster map that the node itself reported in `tree`. */
 static bool mapped_at(const json_t *tree, struct env_address *out)
 {
     size_t k;
@@ -145,8 +147,9 @@ int survey_ask_mapped(struct survey *survey)
     return 0;
 }
 
-/* Detect an unfinished restore. Early in a restore, the first node reports it in its status. Once
- * that node is running, the sign is that RESTORE_DONE, which front-ends wait for, is not set. */
+/* Detect an unfinished restore. In the early stages, the first node reports `restoring` in its
+ * status. Once that node is running normally, the restore is unfinished until the attribute
+ * RESTORE_DONE is set, which front-ends also wait for. */
 static int restoring_find(struct survey *survey)
 {
     struct cli_link link;

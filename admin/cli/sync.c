@@ -33,14 +33,15 @@ int sync_commit_removal(struct db_txn *txn, struct slice user)
     return err;
 }
 
-/* ---- all streams ---- */
+/* ---- iterating over all chats ---- */
 
 struct chats_walk {
     int (*each)(void *arg, struct slice chat);
     void *arg;
 };
 
-/* Streams are ordered by name length first, so chats are mixed in with the others. */
+/* Skip streams that are not chats. A prefix scan cannot do this, because streams are sorted by the
+ * length of their names first. */
 static int chat_take(void *arg, struct slice stream, const struct stream_head *head)
 {
     const struct chats_walk *chats = arg;

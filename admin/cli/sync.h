@@ -1,8 +1,9 @@
-/* admin/cli/sync.h -- blocking calls to the log store that commands need beyond chatd/db/db.h.
+/* admin/cli/sync.h -- blocking log store calls for CLI commands, in addition to chatd/db/db.h.
  *
- * Borrows: every argument until return; what a callback is given, until it returns. A callback ends
- *          the walk by returning an error, which is passed on.
- * Thread:  runs the task's loop. Errors: 0, or an ERR_*. */
+ * Borrows: every argument until the function returns. A callback's arguments are valid only during
+ * the callback.
+ * Thread: blocks, and runs the task's event loop.
+ * Errors: 0, or an ERR_*. If a callback returns an error, the iteration stops and returns it. */
 #ifndef ADMIN_CLI_SYNC_H_
 #define ADMIN_CLI_SYNC_H_
 
@@ -19,8 +20,9 @@ struct sync_write {
 void sync_written(struct client_txn *request, int err, const struct outcome *outcome,
                   uint32_t after_ms);
 
-/* For a request type whose callback gets only an error, this defines a function that submits one
- * and waits for it: int name(task, submit, request). */
+/* Define a blocking wrapper, int name(task, submit, request), which submits a request of type
+ * `struct tag` and waits for it. The request's `done` callback must take only the request and an
+ * error code. */
 #define SYNC_FUNCTION(name, tag)                                                      \
     struct name##_wait {                                                              \
         struct tag request;                                                           \
@@ -43,8 +45,8 @@ void sync_written(struct client_txn *request, int err, const struct outcome *out
 
 /* Commit an idempotent transaction, and retry a few times if its outcome is unknown. */
 MUST_CHECK int sync_commit(struct db_txn *txn);
-/* Like sync_commit, for a transaction that removes `user` from a chat. The chat may be encrypted
- * (chatd/db/roster.h). */
+/* Like sync_commit, for a transaction that removes `user` from a chat. This also handles end-to-end
+ * encrypted chats (chatd/db/roster.h). */
 MUST_CHECK int sync_commit_removal(struct db_txn *txn, struct slice user);
 
 /* Call `each` for every group and direct chat, partition by partition. */
@@ -54,8 +56,8 @@ MUST_CHECK int sync_chats(struct cli_link *link, int (*each)(void *arg, struct s
 MUST_CHECK int sync_chats_after(struct cli_link *link, struct slice after,
                                 int (*each)(void *arg, struct slice chat), void *arg);
 
-/* Build a stream name that maps to this partition, from prefix (at most 32 bytes) and a
- * deterministic number. The result points into out. */
+/* Build a stream name that maps to partition `part`, by appending a deterministic number to
+ * `prefix` (at most 32 bytes). The result points into `out`. */
 enum { SYNC_STREAM_BYTES = PARTITION_STREAM_BYTES };
 struct slice sync_stream_in(struct cli_link *link, part_t part, const char *prefix,
                             char out[SYNC_STREAM_BYTES]);

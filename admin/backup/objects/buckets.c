@@ -32,7 +32,8 @@ struct found_settings {
 static int setting_found(void *arg, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
 {
     struct found_settings *found = arg;
-    char name[32] = ""; /* The daemons also accept S3_LOGIN for s3-login. */
+    /* The normalized name of the setting. For example, the daemons accept S3_LOGIN for s3-login. */
+    char name[32] = "";
     for (size_t i = 0; i + 1 < sizeof(name) && setting->name[i] != '\0'; i++)
         name[i] = (char)(setting->name[i] == '_' ? '-' : tolower((unsigned char)setting->name[i]));
     for (unsigned i = 0; i < SETTINGS_COUNT; i++) {
@@ -45,7 +46,8 @@ static int setting_found(void *arg, const struct setting *setting, char fault[SE
     return 0;
 }
 
-/* The errors of objects_open would name flags instead of these settings. */
+/* Validate the bucket's URL and login before objects_open does, because its error messages would
+ * name command-line flags instead of the settings. */
 static int settings_check(const struct found_settings *found, const char *path)
 {
     const char *login = found->values[LOGIN];

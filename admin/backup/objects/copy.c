@@ -1,11 +1,13 @@
 /* admin/backup/objects/copy.c -- see copy.h.
  *
- * Cold objects are found in the backup's own rows, because the cluster may have rewritten a piece
- * since. Uploads are found in the cluster, after the rows were copied: a file's object never
- * changes, and is deleted with the file. An object is copied only once, so it is checked first.
+ * The list of cold history objects comes from the backup's own rows, because the cluster may have
+ * rewritten a piece since those rows were copied. The list of uploads comes from the running
+ * cluster, after the rows were copied. That is safe because a file's object never changes, and is
+ * deleted only with the file. Each object is copied only once, so it is verified before the copy is
+ * kept.
  *
- * The inventory also names the objects that could not be copied. So `verify` reports them, and the
- * next backup tries again. */
+ * The inventory also lists the objects that could not be copied, so that `parley backup verify`
+ * reports them and the next backup tries again. */
 #include "admin/backup/objects/copy.h"
 
 #include <stdlib.h>
@@ -25,8 +27,10 @@ struct copier {
     struct pool pool;
     struct buckets buckets;
     struct inventory needed;
-    struct backup previous;   /* Zeroed if no previous backup has an inventory. */
-    struct buf changed_files; /* The ids of changed files, as in inventory_entry.file. */
+    /* The previous backup's manifest. Zeroed if there is no such backup or it has no inventory. */
+    struct backup previous;
+    /* The ids of the files that changed since the previous backup, FILE_BYTES each. */
+    struct buf changed_files;
     struct piece_reader pieces;
     struct sealed_writer *writer;
     uint64_t lost_count;
@@ -40,7 +44,7 @@ static int cluster_fail(int err)
                     err_text(err));
 }
 
-/* ---- what the backup needs ---- */
+/* ---- listing the objects that the backup needs ---- */
 
 static index_t previous_end(const struct copier *copier, unsigned part)
 {
@@ -59,7 +63,8 @@ static int load_previous(struct copier *copier, struct inventory *out)
     return err == 0 || folder_is_damage(folder, err) ? 0 : pool_fail(&copier->pool, err);
 }
 
-/* `each` returns 0 or an exit code. */
+/* Call `each` for every piece of cold history in the backup's rows. With `only_new`, read only the
+ * files added since the previous backup. `each` returns 0 or an exit code. */
 static int visit_pieces(struct copier *copier, bool only_new, pieces_cb *each)
 {
     char path[BACKUP_PATH_BYTES];
@@ -141,7 +146,7 @@ static int list_needed(struct copier *copier)
     return rv;
 }
 
-/* ---- what the pool has ---- */
+/* ---- finding the objects that were already copied ---- */
 
 static int mark_stored(struct copier *copier)
 {
@@ -194,8 +199,9 @@ static void set_cold_dropped(struct inventory *inventory, bool dropped)
         inventory->entries[i].dropped = dropped;
 }
 
-/* Decrypt the pieces of the objects that are about to be copied. This reads all rows, so it also
- * drops the objects that quick backups carried over and that are no longer in use. */
+/* Verify the cold history objects that are about to be copied, by decrypting their pieces. Because
+ * this reads all rows, it also finds and drops the unused objects that --quick backups carried over
+ * from one inventory to the next. */
 static int check_cold(struct copier *copier)
 {
     bool any = false;
@@ -315,7 +321,8 @@ static int copy_and_save(struct copier *copier)
     return err != 0 ? pool_fail(&copier->pool, err) : rv;
 }
 
-/* The marker distinguishes a backup with a missing inventory from one without objects. */
+/* Write an empty marker file to show that this backup was made with --objects. Without it, a backup
+ * that lost its inventory would look like one that never had objects. */
 static int save_marker(const struct backup_folder *folder, uint64_t number)
 {
     char path[BACKUP_PATH_BYTES];

@@ -14,7 +14,7 @@ static_assert(ENTRY_BYTES == 41, "an entry has no padding");
 
 static const char *const SUFFIXES[OBJECT_KINDS] = {".cold", ".upload"};
 
-/* ---- names ---- */
+/* ---- S3 keys and file names ---- */
 
 struct object_id object_id_of_cold(const struct cold_name *name)
 {
@@ -57,9 +57,9 @@ bool object_file_name_parse(struct slice name, struct object_id *out, struct sli
            slice_after(name, object_file_name(out, expected), rest);
 }
 
-/* ---- the set ---- */
+/* ---- adding, sorting and finding entries ---- */
 
-/* An entry begins with its id. */
+/* Compare two object ids. This also works for inventory entries, whose first field is the id. */
 static int id_order(const void *a, const void *b)
 {
     return memcmp(a, b, sizeof(struct object_id));
@@ -93,7 +93,7 @@ struct inventory_entry *inventory_find(const struct inventory *inventory, struct
                    id_order);
 }
 
-/* ---- the file ---- */
+/* ---- encoding and decoding ---- */
 
 void inventory_encode(const struct inventory *inventory, struct buf *out)
 {

@@ -13,11 +13,11 @@ enum object_kind { OBJECT_COLD, OBJECT_UPLOAD, OBJECT_KINDS };
 /* All members are bytes, so the struct can be stored and compared directly. */
 struct object_id {
     uint8_t kind;
-    uint8_t cluster[8]; /* Big endian; zero for an upload. */
-    uint8_t random[16]; /* For an upload, its data id. */
+    uint8_t cluster[8]; /* For cold history, the big-endian cluster id. Zero for an upload. */
+    uint8_t random[16]; /* The random part of the S3 key. For an upload, this is its data id. */
 };
 struct object_id object_id_of_cold(const struct cold_name *name);
-/* Write the object's S3 key to out, and return out. */
+/* Write the object's S3 key to `out`, and return `out`. */
 const char *object_key(const struct object_id *id, char out[COLD_NAME_TEXT_BYTES]);
 
 /* Format and parse the file name of an object's copy in the pool. The parser returns any extra
@@ -29,10 +29,10 @@ bool object_file_name_parse(struct slice name, struct object_id *out, struct sli
 struct inventory_entry {
     struct object_id id;
     uint8_t file[16];              /* For an upload, its file id. */
-    bool stored, damaged, dropped; /* For the caller; not saved. */
+    bool stored, damaged, dropped; /* Flags for the caller's use. They are not saved. */
 };
 
-/* A zeroed inventory is empty. The caller frees entries. */
+/* A zeroed inventory is empty. The caller frees `entries`. */
 struct inventory {
     struct inventory_entry *entries;
     size_t count, capacity;
@@ -44,7 +44,8 @@ void inventory_sort(struct inventory *inventory);
 /* Find an entry in a sorted inventory, or return NULL. */
 struct inventory_entry *inventory_find(const struct inventory *inventory, struct object_id id);
 
-/* Append to out. Decoding may fail halfway, with ERR_CORRUPT or ERR_VERSION. */
+/* Both functions append to `out`. inventory_decode returns 0, ERR_CORRUPT or ERR_VERSION, and may
+ * have added some entries before it fails. */
 void inventory_encode(const struct inventory *inventory, struct buf *out);
 MUST_CHECK int inventory_decode(struct slice bytes, struct inventory *out);
 

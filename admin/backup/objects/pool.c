@@ -11,14 +11,15 @@
 #define HALF ".new"
 
 enum {
-    INVENTORY_BYTES_MAX = INT32_MAX, /* 50 million objects. */
+    INVENTORY_BYTES_MAX = INT32_MAX, /* Enough for about 50 million objects. */
     KEY_ID_BYTES = 8,
     LOCK_MS = 10 * 60 * 1000,
     LOCK_AGAIN_MS = 100,
-    YIELD_PIECES = 128, /* 8 MiB. Running the loop keeps its connections alive. */
+    /* Run the event loop after reading this many blocks (8 MiB), to keep connections alive. */
+    YIELD_PIECES = 128,
 };
 
-/* ---- the folder ---- */
+/* ---- locating, locking and listing the pool ---- */
 
 static void key_id(const struct sealed_key *key, char out[2 * KEY_ID_BYTES])
 {
@@ -117,7 +118,7 @@ int pool_delete(struct pool *pool, const struct object_id *id)
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
-/* ---- copies: each begins with its id, so that it cannot pass for another one ---- */
+/* ---- copies of objects (each starts with the object's id, to detect swapped files) ---- */
 
 int pool_create(struct pool *pool, const struct object_id *id, uint64_t bytes,
                 struct sealed_writer **out)

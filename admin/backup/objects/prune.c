@@ -33,7 +33,8 @@ int prune_inventories(const struct backup_folder *folder, const struct thinning_
     if (rv == 0) rv = delete_unused(folder, INVENTORY_SUFFIX, true, backups, count);
     for (size_t i = 0; i < count; i++)
         if (backups[i].kept) return rv;
-    /* A half-written file would keep the folder from being removed. */
+    /* No backup is kept, so also delete partly written files, which would prevent the folder from
+     * being removed. */
     if (rv == 0) rv = folder_delete_files(folder, folder->path, INVENTORY_MARKER_SUFFIX ".new");
     return rv != 0 ? rv : folder_delete_files(folder, folder->path, INVENTORY_SUFFIX ".new");
 }
@@ -80,7 +81,8 @@ static int keep_for_folder(struct pruning *pruning, const char *subfolder, bool 
     int rv = err == 0 || err == ERR_NOT_DIR ? 0 : folder_fail(&folder, folder.path, err);
     for (size_t i = found.count; rv == 0 && pruning->unused.count > 0 && i-- > 0;)
         rv = keep_named(pruning, &folder, found.numbers[i]);
-    /* keep_named treats a missing inventory as damaged. */
+    /* Look for backups that have a marker file but no inventory. For those, keep_named warns about
+     * the missing file and prevents all deletions. */
     for (size_t i = 0, k = 0; rv == 0 && pruning->unused.count > 0 && i < marked.count; i++) {
         while (k < found.count && found.numbers[k] < marked.numbers[i])
             k++;

@@ -1,4 +1,4 @@
-/* admin/backup/objects/refill.c -- see refill.h. It also has parley backup restore-objects. */
+/* admin/backup/objects/refill.c -- implements refill.h, and `parley backup restore-objects`. */
 #include "admin/backup/objects/refill.h"
 
 #include <stdlib.h>
@@ -11,7 +11,8 @@
 #include "admin/cold/reader.h"
 #include "chatd/files/remove.h"
 
-/* The walks below end with an ERR_* of the cluster, or with an exit code. */
+/* Convert the result of a scan of the cluster to an exit code. A negative `rv` is an ERR_* that has
+ * not been printed yet, and any other value is already an exit code. */
 static int walk_result(int rv)
 {
     if (rv >= 0) return rv;
@@ -21,13 +22,14 @@ static int walk_result(int rv)
         err_text(rv));
 }
 
-/* A test of a restore deliberately runs without the real buckets. */
+/* Whether to skip this kind of object. During a restore, an unconfigured bucket is not an error,
+ * because operators deliberately test restores without the real buckets. */
 static bool skips(const struct refill *refill, enum object_kind kind)
 {
     return !refill->active || (refill->restoring && !refill->buckets.has[kind]);
 }
 
-/* ---- one object ---- */
+/* ---- restoring one object ---- */
 
 struct copy_source {
     struct sealed_reader *reader;
@@ -43,7 +45,9 @@ static int next_bytes(void *arg, struct slice *out)
     return source->err;
 }
 
-/* problem: what is wrong with the object in its bucket. */
+/* Upload the backup's copy of an object to its bucket. `problem` says whether the original is
+ * missing (ERR_NOT_FOUND) or damaged (ERR_CORRUPT), for the warning if the backup has no intact
+ * copy either. */
 static int put_back(struct refill *refill, const struct object_id *id, const struct file *file,
                     int problem)
 {
@@ -75,7 +79,8 @@ static int put_back(struct refill *refill, const struct object_id *id, const str
 struct cold_walk {
     struct refill *refill;
     struct piece_reader reader;
-    struct inventory suspects; /* With `quick`, all objects; otherwise those with a bad piece. */
+    /* The objects with a missing or damaged piece. With `quick`, all objects are listed here. */
+    struct inventory suspects;
 };
 
 static void piece_checked(void *arg, const struct piece_view *view, enum piece_state state)
@@ -123,7 +128,8 @@ int refill_cold(struct refill *refill)
 
 /* ---- uploads ---- */
 
-/* If the file was removed during the upload, a front-end may have deleted its object too early. */
+/* Delete a newly restored object if its file was removed in the meantime. A front-end may have
+ * tried to delete the object before it was restored, which would leave it orphaned. */
 static int delete_if_removed(struct refill *refill, const struct inventory_entry *entry)
 {
     char key[COLD_NAME_TEXT_BYTES];
@@ -135,8 +141,10 @@ static int delete_if_removed(struct refill *refill, const struct inventory_entry
     return err == 0 ? 0 : buckets_fail(&refill->buckets, OBJECT_UPLOAD, err);
 }
 
-/* A file that was never attached may be in a draft. After a restore, though, it may have been sent
- * and deleted since the backup. Removing it makes a client upload the same content again. */
+/* Restore a lost upload if it is still needed. A file that was never attached to a message normally
+ * counts as needed, because it may be in a draft. During a cluster restore it does not, because it
+ * may have been sent and deleted since the backup. The restore removes the file's metadata instead,
+ * so that a client with the same content uploads it again. */
 static int refill_upload(struct refill *refill, const struct inventory_entry *entry,
                          const struct file *file, int problem)
 {
@@ -176,7 +184,7 @@ int refill_uploads(struct refill *refill)
     return walk_result(rv);
 }
 
-/* ---- for a restore ---- */
+/* ---- setup and reporting for `parley restore` ---- */
 
 static void warn_of_skipped(struct refill *refill, const char *dir, uint64_t number)
 {
@@ -204,7 +212,8 @@ int refill_open(struct refill *refill, const struct backup_folder *folder, const
     int err = folder_newest_file(folder, folder->path, INVENTORY_SUFFIX, UINT64_MAX, &number);
     if (err != 0) return folder_fail(folder, folder->path, err);
     pool_init(&refill->pool, folder);
-    /* A restore needs no inventory, and the copies that another month made serve as well. */
+    /* If this folder has no inventory, look in the pool anyway. A restore needs no inventory, and
+     * can use objects that another month's backups copied. */
     bool has_copies = number != 0;
     if (!has_copies && wanted) err = pool_has_copies(&refill->pool, &has_copies);
     if (err != 0) return pool_fail(&refill->pool, err);
@@ -287,7 +296,8 @@ static int run(struct cli *cli)
             "--objects is required: the folder with the buckets' settings, such as /etc/parley");
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = series_find(&options->folder, cli->link, cli->words[0], 0, &folder);
-    if (rv == 0) rv = folder_backup(&folder, 0, true, &backup); /* This checks the key. */
+    /* Load a manifest only to check that the key is correct. */
+    if (rv == 0) rv = folder_backup(&folder, 0, true, &backup);
     if (rv == 0) rv = buckets_open(&refill.buckets, cli->link, options->settings);
     if (rv == 0) pool_init(&refill.pool, &folder);
     if (rv == 0) rv = refill_all(cli, &refill);

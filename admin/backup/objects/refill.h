@@ -1,9 +1,10 @@
-/* admin/backup/objects/refill.h -- puts the objects that a cluster needs back into its buckets.
+/* admin/backup/objects/refill.h -- restores a cluster's lost S3 objects from a backup.
  *
  * The list of needed objects comes from the cluster rather than the backup, so deleted files do not
- * come back. Thread: runs the link's loop. Errors: 0, or an exit code after printing an error. An
- * object that is also missing from the backup is counted and causes a warning. Tests:
- * backup_objects_test. */
+ * come back. An object that the backup also lacks is counted and causes a warning.
+ *
+ * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
+ * Tests: backup_objects_test. */
 #ifndef ADMIN_BACKUP_OBJECTS_REFILL_H_
 #define ADMIN_BACKUP_OBJECTS_REFILL_H_
 
@@ -13,23 +14,24 @@
 /* The functions below do nothing if this struct is zeroed. */
 struct refill {
     uint64_t restored_count, restored_bytes, lost_count;
-    bool active; /* Objects are put back. */
+    bool active; /* If false, no objects are restored. */
     /* The remaining fields are private. `quick` skips reading objects that already exist. */
     bool quick;
-    bool restoring; /* No front-end is serving. */
+    bool restoring; /* The whole cluster is being restored, so no front-end is serving users yet. */
     struct pool pool;
     struct buckets buckets;
 };
 
-/* Prepare to restore objects from `folder`, whose env is NULL if there is no backup. `settings` is
- * the directory with logd.ini and chatd.ini, and may be empty or NULL. Both are borrowed. Always
- * call refill_close afterward. */
+/* Prepare to restore objects from `folder`. If there is no backup, folder->env is NULL. `settings`
+ * is the directory with logd.ini and chatd.ini, and may be empty or NULL. Both arguments are
+ * borrowed. Always call refill_close afterward. */
 MUST_CHECK int refill_open(struct refill *refill, const struct backup_folder *folder,
                            const char *settings);
 void refill_close(struct refill *refill);
 
-/* A restore calls refill_cold before it applies the revocations, which read cold history, and
- * refill_uploads afterward. Both are idempotent. */
+/* Restore the lost objects of cold history, or of uploads. A restore calls refill_cold before it
+ * applies the revocations, because applying them reads cold history. It calls refill_uploads
+ * afterward. Both functions are idempotent. */
 MUST_CHECK int refill_cold(struct refill *refill);
 MUST_CHECK int refill_uploads(struct refill *refill);
 

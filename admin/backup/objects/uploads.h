@@ -1,20 +1,23 @@
-/* admin/backup/objects/uploads.h -- what a running cluster knows about its uploads in S3.
+/* admin/backup/objects/uploads.h -- reads the metadata of uploads in S3 from a running cluster.
  *
- * Results are in the task's memory. Thread: the task's. Errors: those of chatd/db/db.h. */
+ * Results are allocated from the task. Thread: the thread that runs the task. Errors: as in
+ * chatd/db/db.h. */
 #ifndef ADMIN_BACKUP_OBJECTS_UPLOADS_H_
 #define ADMIN_BACKUP_OBJECTS_UPLOADS_H_
 
 #include "admin/backup/objects/inventory.h"
 #include "chatd/files/file.h"
 
-/* Whether the stream has a file's metadata. If so, out is an entry with only its file id. */
+/* Whether `stream` stores a file's metadata. If so, set out->file to the file's id, and zero the
+ * rest of *out. */
 bool upload_of_stream(struct slice stream, struct inventory_entry *out);
-/* Read the entry's file, and set entry->id. ERR_NOT_FOUND: it was removed, or is not in S3. */
+/* Read the metadata of the file entry->file, and set entry->id to its S3 object. Returns
+ * ERR_NOT_FOUND if the file was removed or is not stored in S3. */
 MUST_CHECK int upload_read(struct task *task, struct inventory_entry *entry, struct file *out);
-/* Whether a message or a legal hold keeps the file from the garbage collector. */
+/* Set *needed if a message or a legal hold protects the file from garbage collection. */
 MUST_CHECK int upload_is_needed(struct task *task, const struct file *file, bool *needed);
 
-/* Warn that neither the bucket nor the backup has this object. file is NULL for cold history. */
+/* Warn that neither the bucket nor the backup has this object. `file` is NULL for cold history. */
 void object_warn_lost(const struct object_id *id, const struct file *file, int err);
 
 #endif /* ADMIN_BACKUP_OBJECTS_UPLOADS_H_ */
