@@ -1,7 +1,8 @@
 /* raft/cold/monitor.c -- see monitor.h.
  *
- * The bucket counts as failing if the most recently completed read failed. A probe repeats that
- * read, or asks for an object that does not exist: "not found" shows that the bucket works. */
+ * The bucket counts as failing if the most recently completed read failed. A probe reads from the
+ * object that failed, or else requests an object that does not exist, since a "not found" response
+ * also shows that the bucket works. */
 #include "raft/cold/monitor.h"
 
 #include <pthread.h>
@@ -17,9 +18,11 @@ enum {
     PROBE_LOST_MS = 5000,
     /* The probe interval for a healthy bucket, to detect expired credentials before users do. */
     PROBE_HEALTHY_MS = 10 * 60 * 1000,
-    NO_BUCKET_MS = 3 * 60 * 1000, /* Without a bucket, an error is reported for this long. */
+    /* How long a failed request stays in the health report if no bucket is configured. */
+    NO_BUCKET_MS = 3 * 60 * 1000,
     LOST_MAX = 64,
-    /* A lost piece is forgotten after this long without a read, since it may have been trimmed. */
+    /* Forget a lost piece that has not been reported again for this long, since it may have been
+     * trimmed. */
     LOST_MS = 24 * 3600 * 1000,
 };
 
@@ -53,7 +56,7 @@ struct cold_monitor {
     uint64_t probed_ms, failed_ms;
 };
 
-/* ---- the wrapper, on workers ---- */
+/* ---- the bucket wrapper, which runs on worker threads ---- */
 
 static bool is_canceled(const struct cold_request *request)
 {
@@ -79,7 +82,8 @@ static int read_and_record(struct cold_monitor *monitor, const struct cold_reque
     if (err == 0 || err == ERR_NOT_FOUND) {
         outcomes->error[0] = '\0';
     } else if (is_canceled(request)) {
-        outcomes->wants_probe = true; /* The caller may have given up on a bucket that hangs. */
+        /* The caller may have canceled because the bucket hangs, so probe the bucket soon. */
+        outcomes->wants_probe = true;
     } else {
         snprintf(outcomes->error, sizeof(outcomes->error), "%s", request->why);
         outcomes->failed_object = request->object;
@@ -167,7 +171,8 @@ static void wrapper_lost(struct cold_bucket *wrapper, struct slice stream,
 struct probe {
     struct job job;
     struct cold_monitor *monitor;
-    struct lost_piece target; /* With an empty stream, only the first byte of an object is read. */
+    /* The piece to read. If it has no stream name, the probe reads only the object's first byte. */
+    struct lost_piece target;
     struct buf sealed, records;
     bool scrubbing; /* Started by monitor_check. */
     bool recovered, lost;
@@ -256,7 +261,7 @@ static void probe_tick(struct cold_monitor *monitor, const struct outcomes *seen
     job_start(monitor->env, &monitor->probe, &PROBE, &probe->job);
 }
 
-/* ---- the tick ---- */
+/* ---- periodic work ---- */
 
 static void health_update(struct cold_monitor *monitor, const struct outcomes *seen)
 {

@@ -1,4 +1,4 @@
-/* raft/cold/mover.c -- decides which pass gets the next round; see mover.h. */
+/* raft/cold/mover.c -- schedules the passes that move cold history; see mover.h. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,7 +43,7 @@ static term_t leading_term(const struct mover *mover, const struct partition *pa
     return leads && !mover->stopped ? part_term(partition->part) : 0;
 }
 
-/* Whether leadership or the rules have changed since partition_update. */
+/* Return whether leadership or the KEEP_HOT rules have changed since partition_update. */
 static bool partition_changed(const struct mover *mover, const struct partition *partition)
 {
     return partition->term != leading_term(mover, partition) ||
@@ -57,7 +57,8 @@ static void partition_update(struct mover *mover, struct partition *partition)
     partition->rules_version = rules.version;
     partition->term = leading_term(mover, partition);
     if (partition->term == 0) partition->due_ms = 0;
-    /* Most clusters have no cold history, so they get only the hourly check for due pieces. */
+    /* Most clusters do not use cold history, so start no pass for them now. They run only the
+     * hourly erase pass. */
     bool in_use = monitor_has_bucket(mover->config.monitor) || partition->rules_stream.len > 0;
     for (unsigned kind = 0; kind < PASS_KINDS; kind++) {
         pass_restart(mover, &partition->passes[kind]);
@@ -65,8 +66,8 @@ static void partition_update(struct mover *mover, struct partition *partition)
     }
 }
 
-/* Start the passes that are due. This uses wall-clock time, like the erasure deadline, so the clock
- * may also jump backward. */
+/* Start the passes that are due. Like the erasure deadline, the schedule uses wall-clock time. If
+ * the clock jumps back to before a pass began, the unsigned comparison makes that pass due. */
 static void partition_schedule(struct mover *mover, struct partition *partition)
 {
     int64_t now_ms = env_wall_ms(mover->config.env);
@@ -230,7 +231,7 @@ void round_work(struct mover *mover, void (*work)(struct mover *mover),
     job_start(mover->config.env, &mover->job, &kind, &job->job);
 }
 
-/* ---- the tick ---- */
+/* ---- periodic work ---- */
 
 /* Cancel all retry delays when the bucket recovers. */
 static void watch_bucket(struct mover *mover)

@@ -25,27 +25,29 @@ struct mover_config {
     struct env *env;
     struct diag *diag;
     const struct identity *identity;
-    const bool *is_partner; /* By node number: whether it shares a partition with this node. */
+    const bool *is_partner; /* Whether each node, by number, shares a partition with this node. */
     struct cold_monitor *monitor;
-    const bool *disk_scarce; /* While it is true, nothing is recalled. */
-    size_t memory_bytes;     /* The node's budget. */
-    /* Send a message to that node's mover_receive. It may be dropped. */
+    const bool *disk_scarce; /* While this is true, no records are moved back from the bucket. */
+    size_t memory_bytes;     /* The node's memory budget. */
+    /* Send a message to mover_receive on `node`. Delivery is not guaranteed. */
     void (*send)(void *arg, uint8_t node, struct slice message);
     void *arg;
 };
 
 struct mover *mover_create(const struct mover_config *config);
-void mover_add_part(struct mover *mover, struct part *part); /* part: borrowed. */
-void mover_stop(struct mover *mover);    /* Cancel requests to the bucket, and start no others. */
-void mover_abandon(struct mover *mover); /* env is gone; mover_destroy follows. */
-void mover_destroy(struct mover *mover); /* The partitions are closed. */
+void mover_add_part(struct mover *mover, struct part *part); /* Borrows `part`. */
+void mover_stop(struct mover *mover); /* Cancel requests to the bucket, and start no others. */
+/* Call this before mover_destroy if the env has already been destroyed. */
+void mover_abandon(struct mover *mover);
+void mover_destroy(struct mover *mover); /* Close the partitions first. */
 void mover_tick(struct mover *mover);
-/* ERR_CORRUPT: the message is invalid. */
+/* Handle a message from another node's mover. Returns ERR_CORRUPT if it is invalid. */
 MUST_CHECK int mover_receive(struct mover *mover, uint8_t from, struct slice message);
 
 struct mover_stats {
-    const char *error;         /* Why a pass cannot continue, or NULL. Valid until the next turn. */
-    uint64_t failing_since_ms; /* By env_now_ms. */
+    /* Why a pass cannot continue, or NULL. Valid until the next event loop iteration. */
+    const char *error;
+    uint64_t failing_since_ms; /* When the failures began, on the env_now_ms clock. */
     uint64_t overdue_ms;       /* The age of the oldest erasure that a pass could not complete. */
     bool sweeping;             /* A round is under way, or can start at once. */
     uint64_t moved_bytes;      /* The size of the pieces that were committed, rewrites included. */

@@ -11,7 +11,7 @@ enum {
     READBACK_BYTES = 4 * 1024 * 1024,
     TIMEOUT_MS = 10 * 1000,
     BYTES_PER_MS_MIN = 200,       /* A slower transfer times out. */
-    HOLD_MS_MAX = 10 * 60 * 1000, /* For how long an uploaded object is retried. */
+    HOLD_MS_MAX = 10 * 60 * 1000, /* How long to keep trying to verify an uploaded object. */
     RETRY_MS = 2000,
     ANSWER_POLL_MS = 10,
     BATCH_BYTES = 256 * 1024,
@@ -22,7 +22,8 @@ enum {
 
 static void batch_propose(struct mover *mover);
 
-/* A pause as long as the batch took leaves at least half of the time to other writes. */
+/* Handle a batch's results, then pause for as long as the batch took (up to BATCH_PAUSE_MS_MAX), so
+ * that other writes get half of the time. */
 static void batch_done(struct mover *mover)
 {
     struct commit *commit = &mover->commit;
@@ -79,7 +80,7 @@ static void batch_propose(struct mover *mover)
     }
 }
 
-/* ---- the object ---- */
+/* ---- uploading and verifying the object ---- */
 
 static void retry_or_fail(struct mover *mover, void (*step)(struct mover *mover))
 {
@@ -122,7 +123,8 @@ static struct cold_request request_for(struct mover *mover, size_t bytes)
                                  .why = mover->commit.why};
 }
 
-/* On a worker: compare the next range. ERR_CORRUPT: it differs. */
+/* Read back the next range of the uploaded object, on a worker thread. Sets commit->err to
+ * ERR_CORRUPT if the bytes differ from those uploaded. */
 static void readback(struct mover *mover)
 {
     struct commit *commit = &mover->commit;
@@ -163,7 +165,7 @@ static void readback_begin(struct mover *mover)
         agreement_ask(mover);
 }
 
-/* On a worker. */
+/* Runs on a worker thread. */
 static void upload(struct mover *mover)
 {
     struct cold_bucket *bucket = monitor_bucket(mover->config.monitor);
@@ -183,7 +185,7 @@ static void upload_done(struct mover *mover)
     readback_begin(mover);
 }
 
-/* Give the object its final name, and write that into the transactions of its pieces. */
+/* Give the object its final name, and write the name into the transaction of each piece. */
 static void object_finish(struct round *round)
 {
     struct buf encoded = {0};
@@ -201,7 +203,8 @@ static void object_finish(struct round *round)
         encoded.len = 0;
         cold_piece_encode(&piece, &encoded);
         CHECK(encoded.len == txn.cold.len);
-        memcpy((void *)txn.cold.data, encoded.data, encoded.len); /* It points into round->txns. */
+        /* txn.cold points into round->txns, so this updates the transaction in place. */
+        memcpy((void *)txn.cold.data, encoded.data, encoded.len);
         txn_free(&txn);
     }
     buf_free(&encoded);

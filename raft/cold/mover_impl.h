@@ -37,11 +37,12 @@ struct partition {
     term_t term; /* The term in which this node leads, or 0. */
     struct pass passes[PASS_KINDS];
     uint64_t rules_version;
-    struct buf rules_stream; /* The stream that holds the rules; empty if unknown. */
-    struct buf rules;        /* The rows of STORE_ATTRIBUTES. */
+    struct buf rules_stream; /* The stream that holds the KEEP_HOT rules; empty if unknown. */
+    struct buf rules;        /* The KEEP_HOT rules, as the rows of a STORE_ATTRIBUTES query. */
     uint64_t interval_ms;    /* The interval between move passes. */
-    index_t erased_up_to;    /* Every piece that became due up to this entry has been rewritten. */
-    int64_t due_ms;          /* The oldest due_ms of the pieces that were not rewritten, or 0. */
+    /* All pieces affected by an erase or trim up to this Raft index have been rewritten. */
+    index_t erased_up_to;
+    int64_t due_ms; /* The oldest due_ms of the pieces that were not rewritten, or 0. */
 };
 
 /* ---- mover.c ---- */
@@ -67,7 +68,8 @@ void round_succeed(struct mover *mover);
 /* round_report sets the error shown in the status. round_fail ends the round for a later retry. */
 void round_report(struct mover *mover, const char *format, ...) PRINTF_LIKE(2, 3);
 void round_fail(struct mover *mover, uint64_t backoff_ms_max);
-/* Record that this pass skipped work. due_ms is that of the skipped piece, or 0. */
+/* Record that the current pass skipped some work. `due_ms` is when the skipped piece became due for
+ * rewriting, or 0. */
 void round_skip(struct mover *mover, int64_t due_ms);
 /* Continue with `step` after a pause, unless the round has been interrupted by then. */
 void round_pause(struct mover *mover, uint64_t pause_ms, void (*step)(struct mover *mover));
@@ -87,9 +89,9 @@ static inline int64_t due_min(int64_t a_ms, int64_t b_ms)
 
 struct scan {
     struct store_find find;
-    bool searched; /* The partition has been searched for rules in this round. */
+    bool searched; /* This round has already searched the partition for KEEP_HOT rules. */
     struct store_changed page;
-    struct reader streams; /* What is left of the page. */
+    struct reader streams; /* The streams in `page` that have not been processed yet. */
     struct store_query query;
     struct stream_head head; /* The head of the cursor's stream. */
     seq_t end;               /* The last record to move or rewrite. */
@@ -97,7 +99,9 @@ struct scan {
     int64_t due_ms;          /* When the piece being rewritten became due. */
 };
 
-void scan_begin(struct mover *mover); /* Ends with commit_begin, or ends the round. */
+/* Start collecting records. The scan eventually calls commit_begin, unless the round fails or is
+ * interrupted. */
+void scan_begin(struct mover *mover);
 void scan_close(struct scan *scan);
 
 /* ---- mover_commit.c ---- */
@@ -124,7 +128,8 @@ struct commit {
     unsigned batch_count, open_count;
 };
 
-void commit_begin(struct mover *mover); /* Runs until the round ends. */
+/* Upload and verify the round's object, commit its transactions, and then end the round. */
+void commit_begin(struct mover *mover);
 
 /* ---- mover_peers.c ---- */
 
@@ -138,11 +143,14 @@ struct peers {
     } questions[NODES_MAX];
     unsigned questions_count;
     struct job_list lookup;
-    unsigned distant_at; /* The position in the map of the next distant node to ask. */
+    /* A rotating index into the cluster map, which selects the next node outside our group to
+     * ask. */
+    unsigned distant_at;
 };
 
 void peers_ask(struct mover *mover); /* Ask peers that have not found the round's object yet. */
-/* Return whether enough nodes found the object. If not, append the others' responses to `why`. */
+/* Return whether enough nodes found the object. If not, `why` receives the responses of the nodes
+ * that did not. */
 bool peers_agree(const struct mover *mover, struct buf *why);
 void peers_tick(struct mover *mover);
 

@@ -1,20 +1,24 @@
 /* raft/cold/mover_peers.c -- checks that other nodes can read an object; see mover_impl.h.
  *
  * A node with the wrong bucket would read its own objects back without error, and then delete the
- * only copies that the others can reach. Comparing URLs would not do: one bucket can have several,
- * and one URL can lead to several buckets.
+ * only copies that the other nodes can reach. Comparing URLs is not enough, because one bucket can
+ * have several URLs, and one URL can lead to several buckets.
  *
- * A majority of this node and its partners must find the object. In a large cluster one distant
- * node must find it too, because a whole node group may have been given the same wrong bucket.
- * Distant nodes that are drained or leaving do not count, because they may be switched off.
+ * Among this node and the nodes that share a partition with it, a majority must find the object. In
+ * a large cluster, one node outside the group (a distant node) must find it too, because a whole
+ * group may have been given the same wrong bucket. Distant nodes that are drained or leaving do not
+ * count, because they may be switched off.
  *
- * Format: u8 PEER_SILENT for a question, or the answer; u64 cluster; 16 bytes of the name. */
+ * Format: a u8 (PEER_SILENT in a request, or the result in a response), the u64 cluster id, and the
+ * 16 random bytes of the object's name. */
 #include "log/base/bytes.h"
 #include "raft/cold/mover_impl.h"
 
 enum {
     LOOKUP_MS = 10 * 1000,
-    DISTANT_ASKED = 2, /* Distant nodes that are asked at a time. Each retry asks the next ones. */
+    /* How many nodes outside our group are asked at a time. Each retry moves on to the next
+     * nodes. */
+    DISTANT_ASKED = 2,
 };
 
 static void message_send(struct mover *mover, uint8_t to, uint8_t what,
@@ -28,7 +32,7 @@ static void message_send(struct mover *mover, uint8_t to, uint8_t what,
     buf_free(&message);
 }
 
-/* ---- asking ---- */
+/* ---- sending lookup requests ---- */
 
 static bool is_distant_witness(const struct mover *mover, const struct identity_node *node)
 {
@@ -83,7 +87,7 @@ bool peers_agree(const struct mover *mover, struct buf *why)
     return false;
 }
 
-/* ---- answering ---- */
+/* ---- serving lookup requests ---- */
 
 struct lookup {
     struct job job;
@@ -134,7 +138,7 @@ static void question_add(struct peers *peers, struct peer_question question)
     unsigned i = 0;
     while (i < peers->questions_count && peers->questions[i].node != question.node)
         i++;
-    if (i == ARRAY_COUNT(peers->questions)) return; /* It will be asked again. */
+    if (i == ARRAY_COUNT(peers->questions)) return; /* The queue is full; the peer will retry. */
     peers->questions[i] = question;
     if (i == peers->questions_count) peers->questions_count++;
 }

@@ -13,17 +13,18 @@ enum {
     PAGE_STREAMS = 256,
     PAGE_RECORDS = 16 * COLD_PIECE_RECORDS,
     RULES_MAX = 64,
-    OBJECT_SHARE = 16, /* An object takes at most this fraction of the node's memory. */
+    OBJECT_SHARE = 16, /* An object's size is limited to memory_bytes / OBJECT_SHARE. */
     TXNS_BYTES_MAX = 2 * 1024 * 1024,
     ROUND_MS_MAX = 60 * 1000, /* A round's time limit, so that other passes get a turn. */
-    /* The interval between move passes is the rule's age divided by this. Moving makes every
-     * replica rewrite the runs that had the records, so it is done rarely: records stay hot for up
-     * to a twelfth longer than the rule says. */
+    /* A move pass runs every (age limit / INTERVAL_SHARE). Passes are rare because moving makes
+     * every replica rewrite the runs that held the records. With a limit of 12 days, for example, a
+     * record may stay on disk for 13. */
     INTERVAL_SHARE = 12,
     INTERVAL_MS_MIN = 10 * 1000,
     INTERVAL_MS_MAX = 7 * 24 * 3600 * 1000,
 };
-static const uint64_t RECALL = UINT64_MAX; /* The age value that stands for a recall rule. */
+/* A special age limit that means: move the records back from the bucket. */
+static const uint64_t RECALL = UINT64_MAX;
 
 static void stream_next(struct mover *mover);
 
@@ -61,7 +62,8 @@ static void stream_skip(struct mover *mover, int err)
     stream_finish(mover);
 }
 
-/* Return the query's mover, or NULL if the round has ended or an error made it skip the stream. */
+/* Begin a query callback, and return the mover. Returns NULL if the round was interrupted, or if
+ * the query failed, in which case the stream is skipped. */
 static struct mover *answered(struct store_query *query, int err)
 {
     struct mover *mover = CONTAINER_OF(query, struct mover, scan.query);
@@ -107,7 +109,7 @@ static void txn_add(struct mover *mover, enum txn_cold_kind kind, struct slice c
 static void pieces_read(struct mover *mover);
 static void due_find(struct mover *mover);
 
-/* On a worker: add the whole pieces among the query's records to the object. */
+/* Add the query's records to the object, in complete pieces only. Runs on a worker thread. */
 static void pack(struct mover *mover)
 {
     struct round *round = &mover->round;
@@ -203,7 +205,7 @@ static void due_find(struct mover *mover)
                                             .done = due_done});
 }
 
-/* ---- recalling ---- */
+/* ---- recalling records from the bucket ---- */
 
 static void recall_read(struct mover *mover);
 
@@ -235,7 +237,7 @@ static void recall_read(struct mover *mover)
                                             .done = recall_done});
 }
 
-/* ---- moving ---- */
+/* ---- moving records to the bucket ---- */
 
 /* Move the whole pieces before `young`, the first record that is not old enough. */
 static void move_before(struct mover *mover, seq_t young)
@@ -334,7 +336,9 @@ static step_fn stream_plan(struct mover *mover)
     if (age_ms == RECALL) {
         round->cursor.next = head->cold;
         if (resumed == 0 || head->cold <= resumed) return has_cold ? recall_read : NULL;
-        round_skip(mover, 0); /* The erase pass may have uploaded a half-recalled piece again. */
+        /* The previous round's recall did not last, perhaps because the erase pass uploaded a
+         * half-recalled piece again. Leave the stream for the next pass. */
+        round_skip(mover, 0);
         return NULL;
     }
     int64_t now_ms = part_time_ms(round->partition->part);
@@ -405,7 +409,7 @@ static void walk_begin(struct mover *mover)
         query_start(mover, (struct store_query){.kind = STORE_HEAD, .done = resume_done});
 }
 
-/* ---- rules ---- */
+/* ---- loading the KEEP_HOT rules ---- */
 
 static void rules_read(struct mover *mover);
 static void rules_search(struct mover *mover);

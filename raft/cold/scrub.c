@@ -11,14 +11,14 @@ struct cold_scrub {
     struct env *env;
     struct cold_monitor *monitor;
     uint64_t next_ms; /* Nothing happens before this time. */
-    bool waiting;     /* For the store. */
+    bool waiting;     /* A store request is in progress. */
     unsigned part;
     struct store_changed page;
-    struct reader streams; /* What is left of the page. */
-    struct buf stream;     /* The last one that was taken from it. */
+    struct reader streams; /* The streams in `page` that have not been processed yet. */
+    struct buf stream;     /* The name of the stream last read from `streams`. */
     struct store_query query;
-    struct reader pieces;     /* What is left of the query's rows. */
-    seq_t next;               /* The stream's next page of pieces starts here; 0: it has none. */
+    struct reader pieces; /* The rows of `query` that have not been processed yet. */
+    seq_t next; /* Where the stream's next page of pieces starts, or 0 if there are no more. */
     struct cold_name checked; /* The object of the stream's previous piece. */
 };
 

@@ -1,21 +1,21 @@
-/* raft/gate/gate_defer.c -- sends small entries at once only to the followers that a commit needs.
+/* raft/gate/gate_defer.c -- delays small entries for the followers that a commit does not need.
  *
- * At a low rate, each entry costs each follower a wake-up and a sync of its own. So a leader picks
- * just enough followers for a majority, the *preferred* ones. The other voters get their copies
- * with the next entry that any partition sends to their node, or at the next tick, and sync them
- * together. Raft sees nothing but a slow link.
+ * At a low write rate, every entry costs every follower a wakeup and a disk sync. To save that
+ * work, the leader sends an entry immediately to just enough followers for a majority, called the
+ * preferred followers. The other voters get it with the next entry that any partition sends to
+ * their node, or at the next tick, and sync both together. To Raft, this looks like a slow link.
  *
- * The preferred followers are those that would campaign first, so a failover does not wait for a
- * voter whose log is longer.
+ * The preferred followers are those that would campaign first. The first candidate after a failure
+ * therefore has the longest log, and can win.
  *
- * Entries are deferred only while the preferred followers keep answering within PROMPT_US. When one
- * answer is late, the deferred entries leave at once, so only one commit is delayed, by PROMPT_US.
- * Slow disks and distant nodes never qualify. */
+ * Entries are deferred only while the preferred followers keep responding within PROMPT_US. If a
+ * response is late, the deferred entries are sent immediately, so only one commit is delayed, by
+ * PROMPT_US. With slow disks or high network latency, nothing is ever deferred. */
 #include "raft/gate/gate_impl.h"
 
 enum {
     PROMPT_US = 3000,
-    PROMPT_COUNT = 8, /* Prompt answers in a row before entries are deferred. */
+    PROMPT_COUNT = 8, /* Deferring starts after this many consecutive responses within PROMPT_US. */
     LAG_MAX = 4,      /* A voter that lacks this many entries still counts as caught up. */
     /* The largest entry to defer. Beyond this size, the cost of a wakeup matters little. */
     DEFERRED_BYTES_MAX = 4 * 1024,
@@ -90,7 +90,8 @@ void gate_defer_init(struct gate *gate)
 void gate_defer_propose(struct gate *gate, size_t bytes)
 {
     struct gate_defer *defer = &gate->defer;
-    /* Do not defer with preferred zones, because the campaign order is then unknown here. */
+    /* Do not defer if preferred zones are configured (timing.turn != 0), because the gate then does
+     * not know the order in which the voters would campaign. */
     defer->proposing = defer->prompt_count == PROMPT_COUNT && bytes <= DEFERRED_BYTES_MAX &&
                        gate->timing.turn == 0 && !gate->change.busy && !gate->out.needs;
 }

@@ -1,23 +1,25 @@
 /* raft/gate/gate_follow.c -- the follower side: incoming entries and outgoing responses.
  *
- * The gate corrects a leader's message (F9, F10, F18). libraft checks and appends the entries, and
- * responds at once or when they are durable. The gate then corrects the response to state exactly
- * what this leader can rely on (F2, F6, F9).
+ * The gate corrects a leader's message (rules F9, F10 and F18 in gate_rules.h). libraft checks and
+ * appends the entries, and responds at once or when they are durable. The gate then corrects the
+ * response to state exactly what this leader can rely on (rules F2, F6 and F9).
  *
- * Invariant: up to `verified` our log equals that of the leader of `term`. */
+ * Invariant: our log matches the log of the leader of `term` up to the index `verified`. */
 #include "raft/gate/gate_impl.h"
 
-/* ---- in ---- */
+/* ---- incoming entries ---- */
 
-/* F18, receiver side: a message may commit only entries that it proves to match the leader's. */
+/* Rule F18, on the receiver: limit the commit index to the message's last entry, because any later
+ * entries in our log may not match the leader's. */
 static void bound_commit(const struct gate *gate, struct raft_append_entries *a)
 {
     index_t end = a->prev_log_index + a->n_entries;
     if (gate_on(gate, GATE_F18) && a->leader_commit > end) a->leader_commit = end;
 }
 
-/* F9: libraft rejects an append that follows an entry we have compacted, because it has no term to
- * compare. Convert the append to a heartbeat at our snapshot's index, which every leader has. */
+/* Rule F9: libraft rejects an append that follows an entry we have compacted, because it has no
+ * term to compare. Convert the append to a heartbeat at our snapshot's index, where our log matches
+ * every leader's. */
 static void lift_to_snapshot(struct gate *gate, struct raft_message *m)
 {
     const struct raft *r = &gate->raft;
@@ -83,12 +85,14 @@ void gate_follow_installed(struct gate *gate, index_t index)
     verify(gate, gate->raft.current_term, index);
 }
 
-/* ---- out ---- */
+/* ---- outgoing responses ---- */
 
-/* F2: libraft acknowledges last_stored, which may include entries of older terms that were never
- * compared with this leader's log. The leader would count them as replicated. F9: committed entries
- * are in every later leader's log, so always acknowledge them. Otherwise a leader that
- * underestimates our log, and has compacted the gap, would send snapshots forever. */
+/* Rule F2: acknowledge only verified entries. libraft acknowledges last_stored, which may include
+ * entries of older terms that were never compared with this leader's log. The leader would count
+ * them as replicated.
+ *
+ * Rule F9: committed entries are in every later leader's log, so always acknowledge them. Otherwise
+ * a leader that underestimates our log, and has compacted the gap, would send snapshots forever. */
 static void correct_acknowledgement(struct gate *gate, struct raft_append_entries_result *result)
 {
     index_t commit = gate->raft.commit_index;
@@ -102,8 +106,9 @@ static void correct_acknowledgement(struct gate *gate, struct raft_append_entrie
     }
 }
 
-/* F6: a rejection's last_log_index hints where to retry. Skip all our entries with a term above
- * prev_log_term, since they cannot be in the leader's log before the rejected index. */
+/* Rule F6: a rejection's last_log_index tells the leader where to retry. Skip all our entries with
+ * a term above prev_log_term, since they cannot be in the leader's log before the rejected
+ * index. */
 static void correct_rejection(const struct gate *gate, struct raft_append_entries_result *result)
 {
     const struct raft_message *m = gate->follow.current;

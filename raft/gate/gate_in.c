@@ -1,10 +1,10 @@
 /* raft/gate/gate_in.c -- decides which incoming messages libraft gets, and when.
  *
- * A message is held while F1 or F4 forbid it, or an earlier one from its sender is held (to
- * preserve order). Messages that no correct peer would send are rejected (F3, F15). The rest are
- * corrected by the responsible gate_*.c file and passed to libraft. For a snapshot, the data is
- * fetched first (gate_install.c). A corrected message is always one that a correct peer could have
- * sent. */
+ * A message is held while rule F1 or F4 (see gate_rules.h) forbids delivering it. To preserve
+ * order, later messages from the same sender are held too. Messages that no correct peer would send
+ * are rejected (F3, F15). The rest are corrected by the responsible gate_*.c file and passed to
+ * libraft. For a snapshot, the data is fetched first (gate_install.c). A corrected message is
+ * always one that a correct peer could have sent. */
 #include <stdlib.h>
 
 #include "raft/gate/gate_impl.h"
@@ -24,11 +24,11 @@ void gate_in_close(struct gate *gate)
     }
 }
 
-/* ---- what must wait ---- */
+/* ---- messages that must wait ---- */
 
-/* F1: hold acknowledgments until the leader has stored an entry of its own term. libraft commits
- * entries of any term by counting replicas (Figure 8 of the Raft paper). The barrier that starts a
- * term helps only if nothing is counted before the barrier is stored. */
+/* Rule F1: hold acknowledgments until the leader has stored an entry of its own term. libraft
+ * commits entries of any term by counting replicas (Figure 8 of the Raft paper). The barrier that
+ * starts a term helps only if nothing is counted before the barrier is stored. */
 static bool waits_for_own_term(const struct gate *gate, const struct raft_message *m)
 {
     const struct raft *r = &gate->raft;
@@ -38,8 +38,8 @@ static bool waits_for_own_term(const struct gate *gate, const struct raft_messag
            gate_term_of(gate, r->last_stored) != r->current_term;
 }
 
-/* F4: hold messages that would start a campaign, an install or a truncation while writes are in
- * flight. libraft would attribute those writes to the wrong log. */
+/* Rule F4: hold messages that would start a campaign, an install or a truncation while writes are
+ * in flight. libraft would attribute those writes to the wrong log. */
 static bool waits_for_disk(const struct gate *gate, const struct raft_message *m)
 {
     if (!gate_on(gate, GATE_F4)) return false;
@@ -48,7 +48,9 @@ static bool waits_for_disk(const struct gate *gate, const struct raft_message *m
     switch (m->type) {
         case RAFT_IO_TIMEOUT_NOW:
             return appending || installing;
-        case RAFT_IO_INSTALL_SNAPSHOT: /* Appends that F5 holds would count for the new log too. */
+        /* Also wait for the durable appends that rule F5 holds back, because libraft would count
+         * them toward the new log. */
+        case RAFT_IO_INSTALL_SNAPSHOT:
             return gate->log.count > 0 || installing;
         case RAFT_IO_REQUEST_VOTE:
             return installing && m->request_vote.disrupt_leader;
@@ -59,16 +61,16 @@ static bool waits_for_disk(const struct gate *gate, const struct raft_message *m
     }
 }
 
-/* A snapshot that has yet to be fetched does not touch libraft. It waits only for an earlier
- * install that the host has already reported ready. */
+/* Return whether to hold the message. A snapshot whose data is not fetched yet does not go to
+ * libraft, so it waits only while an earlier, fully fetched snapshot is being installed. */
 static bool must_wait(const struct gate *gate, const struct gate_arrival *arrival)
 {
     if (gate_install_new(gate, arrival)) return gate_install_busy(gate);
     return waits_for_own_term(gate, &arrival->message) || waits_for_disk(gate, &arrival->message);
 }
 
-/* Whether one of the messages before `end` is from the same sender. A held TimeoutNow blocks
- * nothing; otherwise the leader's heartbeats would go unanswered until our disk is done. */
+/* Return whether a message from `from` is held in the queue before `end`. A held TimeoutNow does
+ * not count, or the leader's heartbeats would go unanswered until our disk writes finish. */
 static bool sender_waits(const struct gate *gate, uint64_t from, const struct gate_arrival *end)
 {
     for (const struct gate_arrival *a = gate->in.first; a != end; a = a->next) {
@@ -77,7 +79,7 @@ static bool sender_waits(const struct gate *gate, uint64_t from, const struct ga
     return false;
 }
 
-/* ---- to libraft ---- */
+/* ---- delivery to libraft ---- */
 
 /* Whether the snapshot's last entry conflicts with a committed entry. */
 static bool snapshot_contradicts(const struct gate *gate, const struct raft_install_snapshot *s)
@@ -96,9 +98,9 @@ static bool entries_contradict(const struct gate *gate, const struct raft_append
     return conflict != 0 && conflict <= r->commit_index;
 }
 
-/* F15: libraft disables itself permanently (UNAVAILABLE) if entries conflict with committed ones,
- * rolls its state back for a conflicting snapshot, and partly accepts a second leader in its own
- * term. No correct peer sends such messages, so reject them. */
+/* Rule F15: libraft disables itself permanently (UNAVAILABLE) if entries conflict with committed
+ * ones, rolls its state back for a conflicting snapshot, and partly accepts a second leader in its
+ * own term. No correct peer sends such messages, so reject them. */
 bool gate_in_contradicts(const struct gate *gate, const struct raft_message *message)
 {
     const struct raft *r = &gate->raft;
@@ -106,13 +108,14 @@ bool gate_in_contradicts(const struct gate *gate, const struct raft_message *mes
     if (!gate_on(gate, GATE_F15)) return false;
     if (!install && message->type != RAFT_IO_APPEND_ENTRIES) return false;
     term_t term = install ? message->install_snapshot.term : message->append_entries.term;
-    if (term < r->current_term) return false; /* The response reports the newer term. */
+    /* Let libraft handle a stale message, so that the sender learns the newer term. */
+    if (term < r->current_term) return false;
     if (r->state == RAFT_LEADER && term == r->current_term) return true;
     return install ? snapshot_contradicts(gate, &message->install_snapshot)
                    : entries_contradict(gate, &message->append_entries);
 }
 
-/* Correct the message and hand it to libraft, which then owns what it points to. */
+/* Correct the message and pass it to libraft, which takes ownership of its buffers. */
 static void deliver(struct gate *gate, struct gate_arrival *arrival)
 {
     struct raft_message *m = &arrival->message;
@@ -192,12 +195,14 @@ bool gate_in_admit(struct gate *gate)
         in->bytes -= arrival->bytes;
         admit(gate, arrival);
         free(arrival);
-        return true; /* The list and libraft may have changed: look again. */
+        /* Delivery may have changed the queue and libraft's state, so the caller must scan
+         * again. */
+        return true;
     }
     return false;
 }
 
-/* ---- from the host ---- */
+/* ---- host API ---- */
 
 enum take { TAKE_ALL, TAKE_NEEDED, TAKE_NO_ENTRIES };
 

@@ -1,16 +1,16 @@
 /* raft/gate/gate_install.c -- replaces our log with a leader's snapshot.
  *
- * The leader's log does not go back far enough for this node, so it sends a snapshot. The host
- * fetches its data (host.install) -> gate_install_ready -> libraft gets the message -> it discards
- * its log and asks to persist the snapshot -> the host replaces its state (host.install_commit) ->
- * gate_install_done.
+ * A leader sends a snapshot when its log does not go back far enough for this node. Then:
+ * 1. The host fetches the snapshot's data (host.install) and calls gate_install_ready.
+ * 2. libraft gets the message, discards its log, and requests that the snapshot be persisted.
+ * 3. The host replaces its state (host.install_commit) and calls gate_install_done.
  *
  *     NONE -> WANTED -> FETCHING -> FETCHED -> GIVEN -> TAKEN -> COMMITTING -> NONE
  *
- * While the host fetches, a newer message replaces the first (back to WANTED). Until GIVEN an
- * install can end without effect (back to NONE): the host could not fetch it, the message queue was
- * full, or libraft ignored it. The leader sends it again. From TAKEN on, our log is discarded, and
- * only a restart would bring it back. */
+ * If a newer snapshot arrives during the fetch, the state returns to WANTED. Before TAKEN, an
+ * install ends without effect if the fetch fails, the message queue is full, or libraft ignores the
+ * message. The leader then sends the snapshot again. From TAKEN on, our log is discarded, and only
+ * a restart would bring it back. */
 #include "raft/gate/gate_impl.h"
 
 static void install_move(struct gate *gate, enum gate_install_state state)
@@ -88,9 +88,9 @@ void gate_install_ask(struct gate *gate)
     buf_free(&configuration);
 }
 
-/* The host fetched a newer state than the message describes, so update the message. Otherwise, if
- * all nodes with the entries in between were lost, no other leader could bring this node up to
- * date, or commit without it. */
+/* Update the message to describe `later`, the newer state that the host actually fetched. Otherwise
+ * this node would still need the entries between the two indexes. If all nodes with those entries
+ * were lost, no new leader could bring this node up to date, or commit without it. */
 static void raise_to(struct raft_message *message, const struct gate_snapshot *later)
 {
     struct raft_install_snapshot *m = &message->install_snapshot;
@@ -133,7 +133,9 @@ void gate_install_drop(struct gate *gate)
 void gate_install_give(struct gate *gate)
 {
     install_move(gate, GATE_INSTALL_GIVEN);
-    gate_log_dropping(gate, gate_commit(gate) + 1); /* libraft frees its log before it asks us. */
+    /* Report the uncommitted entries now, because libraft frees its log before it calls us
+     * again. */
+    gate_log_dropping(gate, gate_commit(gate) + 1);
 }
 
 void gate_install_given(struct gate *gate)
@@ -184,8 +186,8 @@ bool gate_install_replaces(const struct gate *gate)
     return gate->install.state >= GATE_INSTALL_TAKEN;
 }
 
-/* Return whether to tell peer `to` that an install is in progress. A fetch from another leader,
- * which may be dead, must not stop `to` from sending a snapshot. */
+/* Return whether to tell peer `to` that an install is in progress. A fetch from a different node
+ * does not count, because that node may be dead, and `to` must be free to send its own snapshot. */
 bool gate_install_from(const struct gate *gate, uint64_t to)
 {
     return gate_installing(gate) && !(is_fetching(gate) && gate->install.message.server_id != to);

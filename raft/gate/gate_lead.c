@@ -31,7 +31,7 @@ static bool barrier_busy(const struct gate *gate)
 
 /* ---- barriers ---- */
 
-/* Runs inside libraft, which may be tearing leadership down. */
+/* Called from inside libraft, possibly while it is stepping down as leader. */
 static void barrier_done(struct raft_barrier *barrier, int status)
 {
     struct gate *gate = barrier->data;
@@ -47,7 +47,8 @@ static void barrier_append(struct gate *gate, enum gate_lead_state state)
     CHECK(raft_barrier(&gate->raft, &gate->lead.barrier, barrier_done) == 0);
 }
 
-/* F1: detect a won election and append the barrier. libraft has no callback for becoming leader. */
+/* Rule F1: detect a won election and append the barrier. libraft has no callback for becoming
+ * leader. */
 bool gate_lead_begin(struct gate *gate)
 {
     const struct raft *r = &gate->raft;
@@ -80,22 +81,26 @@ void gate_lead_tick(struct gate *gate)
     uint64_t now_ms = env_now_ms(gate->config.env);
     unsigned own_ms = gate_durable_ms(gate->timing.own_sync_ms);
     unsigned peer_ms = gate_durable_ms(gate->timing.peer_sync_ms);
-    /* Until our first entry is durable, F1 holds back the answers that prove we have a quorum. */
+    /* Do not step down while our first entry is being synced, because rule F1 is holding back the
+     * responses that prove we have a quorum. */
     bool opening = gate_term_of(gate, r->last_stored) != r->current_term;
     if (opening && now_ms - gate->lead.elected_ms < own_ms) r->election_timer_start = now_ms;
-    /* The target of a transfer campaigns once its log is durable (F4). */
+    /* Extend a leadership transfer, because the target campaigns only once its log is durable (rule
+     * F4). */
     if (r->transfer != NULL && now_ms - gate->lead.transfer_ms < peer_ms)
         r->transfer->start = now_ms;
-    /* A standby becomes a voter once it acknowledges a round of entries in time. */
+    /* Extend a promotion, because the standby must sync and acknowledge a round of entries before
+     * it becomes a voter. */
     if (r->leader_state.promotee_id != 0 && now_ms - gate->change.begun_ms < peer_ms)
         r->leader_state.round_start = now_ms;
 }
 
-/* ---- followers' answers ---- */
+/* ---- responses from followers ---- */
 
-/* F5: libraft checks for a quorum only at its last stored index, so it never commits while appends
- * are constantly in flight. We therefore report an append as stored only once a quorum has its last
- * entry. This starts after our log ends in our own term, because F1 waits for that. */
+/* Rule F5: libraft checks for a quorum only at its last stored index, so it never commits while
+ * appends are constantly in flight. We therefore report an append as stored only once a quorum has
+ * its last entry. The rule applies only after an entry of our own term is stored, because until
+ * then rule F1 holds back all acknowledgments. */
 bool gate_lead_quorum(const struct gate *gate, index_t end)
 {
     const struct raft *r = &gate->raft;
@@ -136,7 +141,8 @@ uint64_t gate_quorum_ms(const struct gate *gate)
     return gate->lead.quorum_ms;
 }
 
-/* F6: after a rejection, let libraft probe again immediately instead of at the next heartbeat. */
+/* Rule F6: after a rejection, let libraft probe again immediately instead of at the next
+ * heartbeat. */
 void gate_lead_answered(struct gate *gate, const struct raft_message *message)
 {
     struct raft *r = &gate->raft;

@@ -65,10 +65,10 @@ bool gate_log_stored(struct gate *gate)
     return true;
 }
 
-/* ---- from libraft to the WAL ---- */
+/* ---- loading, appending and truncating ---- */
 
-/* Allocate each entry separately, not as a batch: libraft frees a batch by searching its whole log
- * for entries that still use the batch. */
+/* Allocate each entry separately, because freeing entries of a shared batch is slow: libraft
+ * searches its whole log for other entries that still use the batch. */
 struct raft_entry *gate_log_load(struct gate *gate, const struct gate_boot *boot)
 {
     struct gate_log *log = &gate->log;
@@ -139,7 +139,7 @@ void gate_log_truncate(struct gate *gate, index_t index)
     log->next_index = index;
 }
 
-/* ---- manifests ---- */
+/* ---- checkpoints and snapshots ---- */
 
 void gate_checkpointed(struct gate *gate, index_t index)
 {
@@ -175,7 +175,7 @@ void gate_log_replaced(struct gate *gate, index_t index)
 
 void gate_log_installed(struct gate *gate, index_t index)
 {
-    CHECK(gate->log.next_index == index + 1); /* Nothing was appended meanwhile. */
+    CHECK(gate->log.next_index == index + 1); /* Nothing was appended during the install. */
     gate->log.checkpointed = index;
     /* The manifest supersedes the entries up to `index`; let the WAL drop later ones too. */
     write_truncate(gate, index + 1);
@@ -199,8 +199,9 @@ size_t gate_uncommitted_bytes(const struct gate *gate)
     return gate_entries_bytes(gate, gate->raft.commit_index + 1, gate_last_index(gate));
 }
 
-/* Complete pending appends successfully: canceling two on a leader makes libraft truncate below the
- * start of its log. libraft is UNAVAILABLE by now, so it ignores the success. */
+/* Report pending appends as successful, because canceling two of them on a leader makes libraft
+ * truncate below the start of its log. This is safe: libraft is in state UNAVAILABLE by now, and
+ * does not act on them. */
 void gate_log_close(struct gate *gate)
 {
     while (gate->log.count > 0)

@@ -1,14 +1,15 @@
 /* raft/gate/gate_members.c -- membership changes, made one at a time by the leader, and their
  * rollback.
  *
- * libraft's configuration is the last one in its log, committed or not; the last committed one is
- * in gate_notify.c. */
+ * libraft uses the last configuration in its log, committed or not. gate_notify.c tracks the last
+ * committed configuration. */
 #include "raft/gate/gate_impl.h"
 
 /* ---- changes ---- */
 
-/* Rule 14: libraft only checks that it knows of no uncommitted change, and forgets that on restart.
- * So wait until an entry of our own term has committed everything before it. */
+/* Rule F14: allow a membership change only after an entry of our own term has committed everything
+ * before it. libraft's own check is not enough, because a restart makes it forget that an earlier
+ * change is uncommitted. */
 static int may_change(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;
@@ -22,7 +23,7 @@ static int may_change(const struct gate *gate)
 static void change_done(struct raft_change *req, int status)
 {
     struct gate *gate = req->data;
-    (void)status; /* gate_members shows the outcome. */
+    (void)status; /* The host learns the outcome from gate_members. */
     gate->change.busy = false;
 }
 
@@ -35,7 +36,7 @@ static struct raft_change *change_begin(struct gate *gate)
     return &gate->change.req;
 }
 
-/* rv is libraft's return code. */
+/* `rv` is libraft's return code. */
 static int change_end(struct gate *gate, int rv)
 {
     if (rv == 0) gate->change.busy = true;
@@ -99,11 +100,13 @@ static struct slice configuration_before(const struct gate *gate, index_t index,
     return buf_bytes(&gate->told.configuration);
 }
 
-/* F10: when libraft truncates a configuration entry, it rereads the committed one from its log, and
- * hits an unexpected NULL if that was compacted. After a restart it keeps an uncommitted
- * configuration instead. It also forgets the configuration's index once an older one commits, so we
- * search the log. We restore the previous configuration first, which leaves libraft nothing to roll
- * back. */
+/* Rule F10: if `a` will truncate a configuration entry, restore the previous configuration first,
+ * so that libraft has nothing to roll back.
+ *
+ * libraft's own rollback rereads the committed configuration from its log, and gets an unexpected
+ * NULL if that entry was compacted. After a restart, it wrongly keeps the uncommitted
+ * configuration. It also forgets that configuration's index once an older one commits, which is why
+ * we search the log. */
 void gate_members_roll_back(struct gate *gate, const struct raft_append_entries *a)
 {
     struct raft *r = &gate->raft;
@@ -121,8 +124,8 @@ void gate_members_roll_back(struct gate *gate, const struct raft_append_entries 
     r->configuration_index = at > r->commit_index ? gate->told.configuration_index : at;
 }
 
-/* F10: clear the uncommitted change after an install. libraft keeps the index of a change that the
- * snapshot superseded, and as a leader would wait forever for it to be committed. */
+/* Rule F10: clear the uncommitted change after an install. libraft keeps the index of a change that
+ * the snapshot superseded, and as a leader would wait forever for it to be committed. */
 void gate_members_installed(struct gate *gate)
 {
     if (gate_on(gate, GATE_F10)) gate->raft.configuration_uncommitted_index = 0;
@@ -159,7 +162,8 @@ size_t gate_members(const struct gate *gate, struct gate_member out[GATE_MEMBERS
 bool gate_changing(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;
-    /* After a restart, libraft assumes that its last configuration is committed (F10). */
+    /* Compare the indexes too, because after a restart libraft assumes that its last configuration
+     * is committed (rule F10). */
     return gate->change.busy || r->configuration_uncommitted_index != 0 ||
            r->configuration_index > r->commit_index;
 }

@@ -58,7 +58,8 @@ void gate_notify_command(struct gate *gate, const struct raft_buffer *data)
     tell_entry(gate, index, entry);
 }
 
-/* The snapshot covers all entries up to its index. */
+/* Have the host commit an installed snapshot. The entries that it covers are not reported
+ * individually. */
 void gate_notify_installed(struct gate *gate, const struct raft_snapshot *snapshot)
 {
     struct gate_told *told = &gate->told;
@@ -76,7 +77,7 @@ void gate_notify_installed(struct gate *gate, const struct raft_snapshot *snapsh
     host->install_commit(host->arg, &now);
 }
 
-/* ---- changes ---- */
+/* ---- state changes ---- */
 
 static bool seen_equal(const struct gate_seen *a, const struct gate_seen *b)
 {

@@ -1,14 +1,14 @@
 /* raft/gate/gate_out.c -- outgoing messages and libraft's send callbacks.
  *
- * Messages are corrected (F2, F6, F9, F12), split into pieces (F18), and held until the term and
- * vote that they depend on are durable (GATE_VOTE). Urgent ones are flagged for the links. A
- * corrected message is always one that a correct peer could have sent. */
+ * Messages are corrected (rules F2, F6, F9 and F12 in gate_rules.h), split into pieces (F18), and
+ * held until the term and vote that they depend on are durable (GATE_VOTE). Each gets a priority
+ * for the peer link. A corrected message is always one that a correct peer could have sent. */
 #include <stdlib.h>
 
 #include "raft/gate/gate_impl.h"
 
-/* Link buffer space that entries may not use, enough for a thousand heartbeats or votes. Dropping
- * one of those could cost an election. */
+/* Space in a link's buffer that entries may not use. It is enough for a thousand heartbeats or
+ * votes, whose loss could cause or delay an election. */
 enum { ROOM_RESERVE_BYTES = 64 * 1024 };
 
 /* A probe with at most this many bytes of entries is cheap enough to repeat with each heartbeat. */
@@ -114,8 +114,8 @@ static enum gate_priority priority_of(struct gate *gate, const struct raft_messa
 }
 
 /* Return whether the message must wait until our term and vote are durable. Most messages promise
- * something that a crash must not undo. A request for a vote does not: the candidate counts its own
- * vote only once that is durable (gate_vote_win). */
+ * something that a crash must not undo. A vote request can go at once, because the candidate does
+ * not count its own vote until the vote is durable (gate_vote_win). */
 static bool waits_for_ballot(const struct gate *gate, const struct raft_message *message)
 {
     if (message->type == RAFT_IO_REQUEST_VOTE && !message->request_vote.pre_vote) return false;
@@ -162,9 +162,10 @@ static unsigned piece_of(const struct raft_append_entries *all, unsigned from, s
     return count;
 }
 
-/* A follower acknowledges a probe only once its entries are durable, and libraft repeats the probe
- * with every heartbeat until then. With a slow disk, the copies would fill the link that all
- * partitions share. So a large probe is repeated only when its answer is overdue. */
+/* Return whether the same large probe was sent recently, and its response is not yet overdue. A
+ * follower acknowledges a probe only once its entries are durable, and libraft repeats the probe
+ * with every heartbeat until then. With a slow disk, the duplicates would fill the link that all
+ * partitions share. */
 static bool probe_is_pending(const struct gate *gate, unsigned at, const struct raft_message *m)
 {
     const struct gate_probe *last = &gate->out.probes[at];
@@ -174,10 +175,12 @@ static bool probe_is_pending(const struct gate *gate, unsigned at, const struct 
            env_now_ms(gate->config.env) - last->sent_ms < answer_ms;
 }
 
-/* F18: libraft puts everything from next_index on into one message, again with every heartbeat
- * while it probes. We send pieces, each with its own previous entry and a commit index capped at
- * its end (a follower would otherwise commit entries that it has not compared). While probing we
- * send only one piece, since libraft does not assume that the rest was sent. */
+/* Rule F18: split a large append into pieces. libraft puts everything from next_index on into one
+ * message, and repeats it with every heartbeat while probing.
+ *
+ * Each piece has its own prev_log_index, and a commit index capped at its last entry, or else a
+ * follower would commit entries that it has not compared. While probing we send only the first
+ * piece, since libraft does not assume that the rest was sent. */
 static void send_entries(struct gate *gate, const struct raft_message *message)
 {
     const struct raft_append_entries *all = &message->append_entries;
@@ -191,11 +194,13 @@ static void send_entries(struct gate *gate, const struct raft_message *message)
         unsigned count = piece_of(all, sent, &bytes);
         if (!gate_on(gate, GATE_F18)) count = all->n_entries;
         bool large_probe = probe && bytes > SMALL_PROBE_BYTES;
-        if (large_probe && probe_is_pending(gate, at, message)) count = 0; /* Only a heartbeat. */
+        /* Send only a heartbeat while the previous probe awaits its response. */
+        if (large_probe && probe_is_pending(gate, at, message)) count = 0;
         size_t room = gate->config.host.room(gate->config.host.arg, message->server_id);
         if (count > 0 && room < bytes + ROOM_RESERVE_BYTES) {
             gate->out.dropped_count++;
-            return; /* A rejection will tell libraft where to resume. */
+            /* The follower will reject the next append, which tells libraft where to resume. */
+            return;
         }
         if (large_probe && count > 0)
             gate->out.probes[at] = (struct gate_probe){
@@ -244,7 +249,7 @@ void gate_out_push(struct gate *gate, uint64_t to)
     dispatch(gate, &beat);
 }
 
-/* ---- from libraft and the host ---- */
+/* ---- entry points for libraft and the host ---- */
 
 void gate_out_send(struct gate *gate, const struct raft_message *message)
 {

@@ -1,13 +1,13 @@
 /* raft/gate/gate_snapshot_send.c -- sends a snapshot to peers whose next entry has been compacted.
  *
- * libraft asks for a snapshot -> the host makes one -> libraft sends it -> the request stays open
- * until libraft sees that the peer has it, or the peer says that it lost it (rule 17).
+ * libraft requests a snapshot, the host creates it, and libraft sends it. The send request stays
+ * open until the peer either has the snapshot or reports having lost it (rule F17).
  *
  *     NONE -> ASKED -> NONE
  *               |
  *               +-> REFUSED -> NONE    the host failed; retry after the next tick
  *
- * Only a leader waits for snapshots; requests from an earlier term are canceled. */
+ * Only a leader waits for snapshots. Pending requests are canceled when leadership is lost. */
 #include <stdlib.h>
 
 #include "raft/gate/gate_impl.h"
@@ -29,7 +29,8 @@ void gate_seed_get(struct gate *gate, struct raft_io_snapshot_get *req)
 {
     struct gate_seed *seed = &gate->seed;
     CHECK(gate->raft.state == RAFT_LEADER);
-    CHECK(seed->gets_count < ARRAY_COUNT(seed->gets)); /* One for each member at most. */
+    /* libraft has at most one snapshot request pending per member. */
+    CHECK(seed->gets_count < ARRAY_COUNT(seed->gets));
     seed->gets[seed->gets_count++] = req;
 }
 
@@ -129,7 +130,8 @@ bool gate_seed_end(struct gate *gate)
         shipment_end(gate, at, 0);
         return true;
     }
-    /* Requests must not pile up while the host cannot make a snapshot. */
+    /* Cancel pending requests once we no longer lead. Otherwise they would pile up from term to
+     * term while the host cannot create a snapshot. */
     if (seed->gets_count == 0 || gate->raft.state == RAFT_LEADER) return false;
     struct raft_io_snapshot_get *get = seed->gets[--seed->gets_count];
     get->cb(get, NULL, RAFT_CANCELED);
@@ -138,8 +140,8 @@ bool gate_seed_end(struct gate *gate)
 
 /* ---- peer responses ---- */
 
-/* Rule 17: libraft waits hours for an install to time out. If a peer rejects our heartbeats and
- * reports that it is not installing, it never got the snapshot, or lost it. */
+/* Rule F17: fail the send if the snapshot was lost, because libraft would wait hours for a timeout.
+ * We assume a loss when the peer rejects our heartbeats and reports that it is not installing. */
 static void watch_shipment(struct gate *gate, const struct gate_arrival *arrival)
 {
     const struct raft_message *m = &arrival->message;
@@ -154,9 +156,10 @@ static void watch_shipment(struct gate *gate, const struct gate_arrival *arrival
     if (lost) shipment_end(gate, at, RAFT_NOCONNECTION);
 }
 
-/* Rule 17, conversely: libraft abandons an install and requests a new snapshot whenever the peer
- * rejects the snapshot's last index, as it does for each heartbeat of an idle leader. Dozens of
- * requests would pile up while the host makes the first. Only watch_shipment may give up. */
+/* Rule F17: keep libraft from abandoning an install too early. It requests a new snapshot whenever
+ * the peer rejects the snapshot's last index, which happens on every heartbeat of an idle leader.
+ * Dozens of requests would pile up while the host creates the first snapshot. Only `watch_shipment`
+ * may abandon an install. */
 static void keep_installing(const struct gate *gate, struct raft_message *m)
 {
     if (!gate_on(gate, GATE_F17) || !is_installing(gate, m->server_id)) return;
@@ -178,7 +181,8 @@ void gate_seed_answered(struct gate *gate, struct gate_arrival *arrival)
 bool gate_seeding(const struct gate *gate)
 {
     for (const struct gate_shipment *s = gate->seed.shipments; s != NULL; s = s->next)
-        if (gate_out_room(gate, s->to)) return true; /* Ignore peers that died meanwhile. */
+        /* Ignore peers that are no longer reachable. */
+        if (gate_out_room(gate, s->to)) return true;
     return gate->seed.gets_count > 0;
 }
 

@@ -15,19 +15,22 @@ void gate_trim_aim(struct gate *gate)
     r->snapshot.threshold = UINT_MAX;
     size_t budget = gate->config.log_bytes;
     if (log->bytes <= budget || log->checkpointed <= r->log.offset) return;
-    /* An installing peer needs the entries after its snapshot, so allow up to twice the budget. */
+    /* A peer that is installing a snapshot will need the entries after it, so let the log grow to
+     * twice the budget. */
     if (gate->seed.shipments != NULL && log->bytes < 2 * budget) return;
     r->snapshot.threshold = 1;
 }
 
-/* Return the index to trim to. Aim for half the budget, but keep all entries after the manifest,
- * where a restart begins. Below twice the budget, also keep those that a responsive peer needs. */
+/* Return the index to trim to. Aim for half the budget, but keep all entries after the last
+ * checkpoint, where a restart begins. While the log is under twice the budget, also keep the
+ * entries that a responsive peer still needs. */
 static index_t trim_target(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;
     size_t budget = gate->config.log_bytes;
     index_t limit = gate->log.checkpointed;
-    /* Keep at least one entry: a snapshot with no trailing entries would mean an install. */
+    /* Keep at least one entry, because a snapshot with no trailing entries is treated as an
+     * install. */
     if (limit >= r->last_applied) limit = r->last_applied - 1;
     if (r->state == RAFT_LEADER && gate->log.bytes < 2 * budget) {
         for (unsigned i = 0; i < r->configuration.n; i++) {
@@ -49,11 +52,12 @@ bool gate_trim_begin(struct gate *gate)
 {
     struct raft *r = &gate->raft;
     index_t target = trim_target(gate);
-    r->snapshot.threshold = UINT_MAX; /* Once per gate_trim_aim. */
+    r->snapshot.threshold = UINT_MAX; /* No further snapshot until the next gate_trim_aim. */
     if (gate->closing || target <= r->log.offset) return false;
     CHECK(target < r->last_applied);
     CHECK(r->last_applied - target < UINT_MAX);
-    /* libraft's snapshot is of last_applied, and it keeps `trailing` entries before that. */
+    /* libraft takes its snapshot at last_applied, and keeps the `trailing` entries up to that
+     * index. */
     r->snapshot.trailing = (unsigned)(r->last_applied - target);
     gate->trim.index = target;
     return true;
@@ -76,7 +80,8 @@ bool gate_trim_end(struct gate *gate)
     return true;
 }
 
-/* Trimming needs an applied entry, so an idle leader appends an empty one to free memory. */
+/* libraft trims only when it applies an entry, so an idle leader appends an empty entry to free
+ * memory. */
 void gate_trim_tick(struct gate *gate)
 {
     if (gate->log.covered_bytes > 2 * gate->config.log_bytes) gate_lead_barrier(gate);

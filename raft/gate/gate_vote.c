@@ -30,7 +30,7 @@ static uint32_t voter_bit(const struct gate *gate, uint64_t id)
     return 0;
 }
 
-/* ---- on disk ---- */
+/* ---- persisting the term and vote ---- */
 
 void gate_vote_write(struct gate *gate, term_t term, uint64_t vote)
 {
@@ -51,7 +51,8 @@ void gate_vote_set_term(struct gate *gate, term_t term)
 void gate_vote_set_vote(struct gate *gate, uint64_t vote)
 {
     const struct gate_ballot *b = &gate->ballot;
-    if (gate_on(gate, GATE_F3)) CHECK(b->vote == 0 || b->vote == vote); /* One vote a term. */
+    /* A replica votes at most once per term. */
+    if (gate_on(gate, GATE_F3)) CHECK(b->vote == 0 || b->vote == vote);
     gate_vote_write(gate, b->term, vote);
     if (vote == gate->config.self) gate->ballot.granted = voter_bit(gate, vote);
 }
@@ -87,8 +88,8 @@ static bool boot_sole_voter(const struct gate_boot *boot, uint64_t self)
     return voters == 1 && mine == 1;
 }
 
-/* Adopt the last entry's term if it is newer than the recorded term. That happens only after an
- * install, and then we have promised nothing in that term. */
+/* Load the term and vote. If the last entry's term is newer than the recorded term, adopt it with
+ * no vote. That happens only after a snapshot install, so we cannot have voted in that term. */
 void gate_vote_load(struct gate *gate, const struct gate_boot *boot)
 {
     struct gate_ballot *b = &gate->ballot;
@@ -97,8 +98,8 @@ void gate_vote_load(struct gate *gate, const struct gate_boot *boot)
     bool behind = boot->term < last;
     b->term = behind ? last : boot->term;
     b->vote = behind ? 0 : boot->vote;
-    /* F8: start a new term for a sole voter. It would otherwise lead in its old term, although a
-     * standby may still hold an entry of that term that the voter sent and then lost. */
+    /* Rule F8: start a new term for a sole voter. It would otherwise lead in its old term, although
+     * a standby may still hold an entry of that term that the voter sent and then lost. */
     if (gate_on(gate, GATE_F8) && boot_sole_voter(boot, gate->config.self)) {
         gate_vote_write(gate, b->term + 1, gate->config.self);
     }
@@ -106,7 +107,7 @@ void gate_vote_load(struct gate *gate, const struct gate_boot *boot)
 
 /* ---- standing for election ---- */
 
-/* F8: start a new term when a sole voter times out. libraft would make the voter leader in the
+/* Rule F8: start a new term when a sole voter times out. libraft would make the voter leader in the
  * current term, which may already have had a leader. */
 static void raise_sole_voter(struct gate *gate)
 {
@@ -119,10 +120,11 @@ static void raise_sole_voter(struct gate *gate)
     r->voted_for = gate->ballot.vote;
 }
 
-/* F21: libraft runs a pre-vote only before a candidate's first election. A candidate that wins the
- * pre-vote but loses the election, because a voter died, then raises the term on every timeout.
- * That keeps disrupting a candidate with a longer log. So repeat the pre-vote. A leadership
- * transfer also counts for only one election. */
+/* Rule F21: repeat the pre-vote after each election timeout. libraft runs it only before a
+ * candidate's first election. A candidate that wins the pre-vote but loses the election, because a
+ * voter died, would then raise the term on every timeout, and keep disrupting a candidate with a
+ * longer log. Also clear disrupt_leader, so that a leadership transfer applies to only one
+ * election. */
 static void ask_again(struct gate *gate)
 {
     struct raft *r = &gate->raft;
@@ -133,9 +135,9 @@ static void ask_again(struct gate *gate)
     r->candidate_state.disrupt_leader = false;
 }
 
-/* Whether the election of this term may still be waiting for a disk: ours, or that of the candidate
- * we voted for. We give the candidate as long as our own disk needs. If its disk is much slower
- * than ours, another candidate should take over. */
+/* Return whether this term's election may still be waiting for a disk sync, either here or on the
+ * candidate that we voted for. We allow the candidate only as much time as our own disk needs,
+ * because a candidate with a much slower disk should be replaced. */
 static bool election_pending(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;
@@ -147,8 +149,8 @@ static bool election_pending(const struct gate *gate)
            waited_ms < gate_durable_ms(gate->timing.own_sync_ms);
 }
 
-/* A reluctant follower waits one more election timeout, so that every other voter campaigns first.
- */
+/* If timing.reluctant is set, a follower waits one extra election timeout, so that every other
+ * voter campaigns first. */
 static bool lets_others_campaign(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;
@@ -161,21 +163,24 @@ bool gate_vote_tick(struct gate *gate)
 {
     struct raft *r = &gate->raft;
     uint64_t now_ms = env_now_ms(gate->config.env);
-    /* A follower may get another configuration, and campaign again in the same term. */
+    /* Discard the tally once we stop campaigning. Its bits are positions in the configuration,
+     * which may change before we campaign again in the same term. */
     if (r->state != RAFT_CANDIDATE) gate->ballot.granted = 0;
     if (!gate_settled(gate)) gate->ballot.unsynced_ms = now_ms;
     if (election_pending(gate) && gate_leader(gate) == 0) r->election_timer_start = now_ms;
     if (r->state != RAFT_CANDIDATE ||
         now_ms - r->election_timer_start >= r->candidate_state.randomized_election_timeout)
-        gate->ballot.yields = false; /* The next round of pre-votes starts afresh. */
+        /* Yielding to a rival lasts for only one round of pre-votes. */
+        gate->ballot.yields = false;
     if (lets_others_campaign(gate)) return false;
     raise_sole_voter(gate);
     ask_again(gate);
     return true;
 }
 
-/* The random part of the timeout starts only when the disk is done. Otherwise, followers that
- * waited for the same slow sync would campaign at once and split the vote. */
+/* Hold the election timer so that the random part of the timeout starts only after our disk writes
+ * finish. Otherwise, followers that waited for the same slow sync would campaign simultaneously and
+ * split the vote. */
 void gate_vote_postpone(struct gate *gate)
 {
     struct raft *r = &gate->raft;
@@ -202,7 +207,8 @@ static unsigned voters_count_of(const struct gate *gate)
     unsigned count = 0;
     for (unsigned i = 0; i < c->n; i++)
         count += c->servers[i].role == RAFT_VOTER;
-    return count > 0 ? count : 1; /* No members may be known yet. */
+    /* Callers divide by the count, and the membership may still be unknown. */
+    return count > 0 ? count : 1;
 }
 
 unsigned gate_vote_turn(const struct gate *gate, uint64_t id)
@@ -229,9 +235,9 @@ int gate_vote_timeout(struct gate *gate, int min, int max)
            (int)env_random_below(gate->config.env, (uint64_t)share / 2 + 1);
 }
 
-/* ---- requests for a vote, and answers ---- */
+/* ---- vote requests and responses ---- */
 
-/* F3: detect a second vote in one term, which libraft would grant to a transfer's target. */
+/* Rule F3: detect a second vote in one term, which libraft would grant to a transfer's target. */
 bool gate_vote_twice(const struct gate *gate, const struct raft_message *message)
 {
     const struct raft *r = &gate->raft;
@@ -241,10 +247,11 @@ bool gate_vote_twice(const struct gate *gate, const struct raft_message *message
            r->voted_for != v->candidate_id;
 }
 
-/* Return whether to yield to a rival candidate. Two candidates with equal logs whose pre-vote
- * requests cross would grant each other's requests, and split the vote. With slow disks each such
- * term takes seconds, and with a slow peer it can recur. So the candidate with the higher id gives
- * up its round. The rival's request arrives before its answer. */
+/* Return whether to yield to a rival candidate. If two candidates with equal logs request pre-votes
+ * at the same time, each grants the other's request, and they split the vote. With slow disks that
+ * wastes seconds, and with a slow peer it can recur. So the candidate with the higher id gives up
+ * its round. It finds out in time, because the rival's request arrives before the rival's
+ * response. */
 static bool yields_to(const struct gate *gate, const struct raft_message *message)
 {
     const struct raft *r = &gate->raft;
@@ -299,10 +306,13 @@ bool gate_vote_win(struct gate *gate)
     return true;
 }
 
-/* F11: libraft refuses to vote unless its latest configuration, committed or not, makes it a voter,
- * though the candidate may need the vote. Candidates count only their own voters, so an extra vote
- * is harmless: we pose as a voter for this call.
- * F13: a follower that cannot campaign would never time out its leader. */
+/* Rule F11: pose as a voter while libraft handles a vote request. libraft refuses to vote unless
+ * its latest configuration, committed or not, makes it a voter, though the candidate may need the
+ * vote. An extra vote is harmless, because candidates count only the voters in their own
+ * configuration.
+ *
+ * Rule F13: forget a leader that has timed out. A follower that cannot campaign would otherwise
+ * believe in a dead leader forever. */
 void gate_vote_receive(struct gate *gate, struct raft_message *message)
 {
     struct raft *r = &gate->raft;
@@ -323,7 +333,7 @@ void gate_vote_receive(struct gate *gate, struct raft_message *message)
     r->configuration = real;
 }
 
-/* F12: put our current term in a pre-vote refusal. libraft echoes the candidate's term, so a
+/* Rule F12: put our current term in a pre-vote refusal. libraft echoes the candidate's term, so a
  * lagging candidate would never learn of the higher term that keeps it from winning. */
 void gate_vote_correct(struct gate *gate, struct raft_request_vote_result *result)
 {

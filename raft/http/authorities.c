@@ -1,7 +1,7 @@
 /* raft/http/authorities.c -- see authorities.h. Calls libcurl and OpenSSL.
  *
- * libcurl has a cache of its own, but only per multi handle, and only without the folder of
- * certificates that Debian's build also reads. */
+ * We cache the certificates ourselves, because libcurl's cache is per multi handle, and is disabled
+ * when a certificate directory is configured, as it is in Debian's build. */
 #include "raft/http/authorities.h"
 
 #include <curl/curl.h>
@@ -13,14 +13,16 @@
 #include "log/base/base.h"
 #include "raft/program/small_file.h"
 
-/* This is not passed as an argument, because there must be only one copy in the process. */
+/* The certificate store is global, because the whole process must share one copy. */
 static struct {
     pthread_mutex_t mutex;
     X509_STORE *store; /* NULL until it is first loaded. */
-    uint64_t version;  /* The version of the files that it was read from. */
+    /* A fingerprint of the files that `store` was read from, to detect changes. */
+    uint64_t version;
 } shared = {.mutex = PTHREAD_MUTEX_INITIALIZER};
 
-/* A file that cannot be read adds nothing, so the servers that depend on it fail verification. */
+/* Load the trusted certificates. An unreadable file is skipped, so servers that need its
+ * certificates fail verification. */
 static X509_STORE *store_load(const curl_version_info_data *system, const char *own)
 {
     X509_STORE *store = X509_STORE_new();

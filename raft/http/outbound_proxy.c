@@ -25,7 +25,7 @@ static bool put_part(CURLU *parts, CURLUPart which, struct buf *out)
     return found;
 }
 
-/* Move `text` into *field, as a string. */
+/* Replace *field with a NUL-terminated copy of `text`, and empty `text`. */
 static void replace(char **field, struct buf *text)
 {
     free(*field);

@@ -7,8 +7,8 @@
 #include "log/base/codec.h"
 
 enum url_place {
-    URL_NOWHERE, /* Invalid, has another scheme, or contains a username. */
-    URL_HERE,    /* This machine, so no encryption is needed. */
+    URL_NOWHERE, /* The URL is invalid, has the wrong scheme, or contains a username. */
+    URL_HERE,    /* The host is this machine, so no encryption is needed. */
     URL_AWAY,
 };
 /* Classify a URL. The `scheme` "http" also matches https, and "smtp" also matches smtps. */

@@ -1,6 +1,6 @@
-/* raft/node/folder_keys.h -- checks that a key ring opens every file in a node's data directory.
+/* raft/node/folder_keys.h -- checks that a key ring can decrypt a node's whole data directory.
  *
- * Thread: any; blocks. Nothing is written. */
+ * Thread: any. The functions block, and write nothing. */
 #ifndef RAFT_NODE_FOLDER_KEYS_H_
 #define RAFT_NODE_FOLDER_KEYS_H_
 
@@ -12,9 +12,10 @@
 MUST_CHECK int folder_list_parts(struct env *env, const char *dir, struct part_set *out, char *why,
                                  size_t why_bytes);
 
-/* Check the write-ahead log, the runs of all partitions and `overwritten`. `keys` may be NULL. On
- * ERR_DATA_KEY, `why` names a file and the key that it needs. Transient errors (err_passes) are
- * returned too. Missing and damaged files are left to the code that opens them. */
+/* Check that `keys`, which may be NULL, can decrypt the write-ahead log, the runs of all partitions
+ * and the file "overwritten". Returns ERR_DATA_KEY if not, and `why` names a file and the key that
+ * it needs. Transient errors (err_passes) are returned too. Missing and damaged files are left to
+ * the code that opens them. */
 MUST_CHECK int folder_keys_check(struct env *env, const char *dir, const struct data_keys *keys,
                                  char *why, size_t why_bytes);
 

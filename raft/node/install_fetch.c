@@ -1,15 +1,16 @@
 /* raft/node/install_fetch.c -- the receiving side of a snapshot: fetches and verifies a delta.
  *
- *     NONE -> WAITING -> OPENING -> READING -> FINISHING -> NONE, and done
- *     NONE ------------> OPENING -> READING -> FINISHING -> STAGED <-> REPAIRING -> NONE
+ *     Snapshot: NONE -> WAITING -> OPENING -> READING -> FINISHING -> NONE (calls host.done)
+ *     Repair:   NONE ------------> OPENING -> READING -> FINISHING -> STAGED <-> REPAIRING -> NONE
  *
- * The second line is a repair. A failure, cancellation or restart goes to NONE from any phase.
+ * A failure, cancellation or restart goes to NONE from any phase.
  *
- * Unanswered requests are retried. READ carries an id and an offset, so a transfer resumes on a new
- * connection. If the delta is gone or the source refuses, the fetch ends, and the leader's next
- * message restarts it.
- * Invariant: the open READs of a partition are for consecutive chunks from `offset` on. A chunk
- * that comes out of order is dropped, and requested again after the timeout. */
+ * Unanswered requests are retried. A READ carries an id and an offset, so a transfer can resume on
+ * a new connection. If the delta is gone or the source refuses, the fetch ends, and the leader's
+ * next message restarts it.
+ *
+ * Invariant: a partition's pending READs are for consecutive chunks, starting at `offset`. A chunk
+ * that arrives out of order is dropped, and requested again after the timeout. */
 #include <stdlib.h>
 
 #include "log/base/level.h"
@@ -17,7 +18,9 @@
 #include "raft/node/install_impl.h"
 
 enum {
-    OPEN_TRIES_MAX = 3, /* Unanswered OPENs before giving up. Even a busy source responds. */
+    /* Give up after this many unanswered OPENs. A few suffice, since even a busy source
+     * responds. */
+    OPEN_TRIES_MAX = 3,
     /* Unanswered READs before giving up. By then, the source's delta has expired. */
     READ_TRIES_MAX = INSTALL_LEND_MS / INSTALL_AGAIN_MS,
     /* The limit on bytes received but not yet written. */
@@ -29,9 +32,9 @@ enum fetch_phase {
     FETCH_WAITING,   /* Queued behind other fetches. */
     FETCH_OPENING,   /* The source is making a delta. */
     FETCH_READING,   /* Downloading the delta. */
-    FETCH_FINISHING, /* The store is verifying it. */
-    FETCH_STAGED,    /* Repair: waiting for the manifest to catch up with the delta. */
-    FETCH_REPAIRING, /* Repair: replacing the damaged run. */
+    FETCH_FINISHING, /* The store is verifying the delta. */
+    FETCH_STAGED,    /* A repair is waiting for our manifest to reach the delta's index. */
+    FETCH_REPAIRING, /* A repair is replacing the damaged run. */
     FETCH_PHASES
 };
 
@@ -46,12 +49,13 @@ struct fetch {
     index_t base;   /* Our manifest's index, where the delta starts. */
     uint64_t id;    /* The delta's id. */
     uint64_t bytes, offset;
-    struct store_install *staged; /* Owned. */
+    struct store_install *staged; /* The data received so far. Owned. */
     index_t staged_index;
-    struct window *window; /* READING: the source's flow control window. */
-    /* READING: an owned array of INSTALL_READS_MAX tickets, indexed by chunk number. */
+    struct window *window; /* The source's flow control window. Valid in FETCH_READING. */
+    /* The flow control tickets of pending READs, indexed by chunk number % INSTALL_READS_MAX.
+     * Owned, and valid in FETCH_READING. */
     struct window_ticket *tickets;
-    unsigned reads_count; /* Open READs. */
+    unsigned reads_count; /* The number of pending READs. */
     /* Chunks before this offset may have been requested twice, so their latency is not measured. */
     uint64_t repeated_end;
     uint64_t asked_ms; /* When the current wait for a response began. */
@@ -96,7 +100,7 @@ static void open_send(struct fetch *fetch)
     request_send(fetch, fetch->from, INSTALL_OPEN, fetch->base, fetch->wanted);
 }
 
-/* ---- open READs ---- */
+/* ---- pending READs ---- */
 
 /* Return the offset of the first chunk that has not been requested. */
 static uint64_t reads_end(const struct fetch *fetch)
@@ -142,7 +146,7 @@ static void read_answered(struct fetch *fetch, size_t bytes)
     fetch->asked_ms = env_now_ms(env);
 }
 
-/* ---- beginning and ending ---- */
+/* ---- starting and ending a fetch ---- */
 
 /* Tell the source to delete its delta, by sending a READ at the end offset. If that READ is lost,
  * the file stays for INSTALL_LEND_MS. */
@@ -211,7 +215,7 @@ void install_cancel(struct install *install, part_t part)
     fetch_reset(&install->fetches.all[part]);
 }
 
-/* ---- a damaged run ---- */
+/* ---- repairing a damaged run ---- */
 
 void install_repair(struct install *install, part_t part, uint64_t from, index_t index)
 {
@@ -233,7 +237,7 @@ static void fetch_repaired(void *arg, int err)
 {
     struct fetch *fetch = arg;
     if (err == ERR_BUSY || err_passes(err)) {
-        fetch_move(fetch, FETCH_STAGED); /* A tick retries. */
+        fetch_move(fetch, FETCH_STAGED); /* A later tick retries the repair. */
         return;
     }
     if (err == 0) fetch->staged = NULL;
@@ -243,8 +247,9 @@ static void fetch_repaired(void *arg, int err)
     fetch_reset(fetch);
 }
 
-/* If the delta is newer than the manifest, checkpoint first. A replica that is blocked on the
- * damaged rows cannot catch up that way, so it installs the delta's whole state. */
+/* Replace the damaged run once our manifest has reached the delta's index, which may take a
+ * checkpoint. A replica that is blocked on the damaged rows can never reach that index, so it
+ * installs the delta as a snapshot instead. */
 static void repair_tick(struct fetch *fetch)
 {
     const struct install_host *host = &fetch->install->host;
@@ -358,7 +363,7 @@ static int data_receive(struct fetch *fetch, struct reader *r)
     uint64_t offset = read_u64(r);
     size_t bytes = reader_left(r);
     if (r->failed || bytes == 0 || bytes > INSTALL_CHUNK_BYTES) return ERR_CORRUPT;
-    /* A retried request may be answered twice. */
+    /* Ignore chunks that we do not expect, such as the second response to a retried READ. */
     if (fetch->phase != FETCH_READING || id != fetch->id || offset != fetch->offset) return 0;
     if (bytes > fetch->bytes - fetch->offset) return ERR_CORRUPT;
     store_install_put(fetch->staged, read_bytes(r, bytes));
@@ -395,7 +400,7 @@ int fetch_receive(struct install *install, uint64_t from, part_t part, enum inst
     return refused_receive(fetch, r);
 }
 
-/* ---- all fetches ---- */
+/* ---- scheduling fetches ---- */
 
 static void reads_tick(struct fetch *fetch, uint64_t now_ms)
 {
@@ -419,7 +424,8 @@ static void fetch_tick(struct fetch *fetch, uint64_t now_ms)
 /* Start waiting fetches round-robin, up to the concurrency limit. */
 static void fetches_begin(struct install *install)
 {
-    unsigned open_counts[2] = {0}; /* Full copies and incremental ones. */
+    /* Running fetches: [0] counts full copies, [1] incremental ones. */
+    unsigned open_counts[2] = {0};
     for (unsigned i = 0; i < install->parts_count; i++)
         if (install->fetches.all[i].phase >= FETCH_OPENING)
             open_counts[install->fetches.all[i].base != 0]++;

@@ -11,9 +11,9 @@
 /* ---- install_fetch.c: the replica that needs rows ---- */
 
 struct install_fetches {
-    struct fetch *all;                    /* One for each partition. */
-    unsigned next;                        /* Round-robin position among waiting fetches. */
-    uint64_t tokens;                      /* Bytes that may be asked for until the next tick. */
+    struct fetch *all; /* The fetch state of each partition. */
+    unsigned next;     /* Round-robin position among waiting fetches. */
+    uint64_t tokens;   /* Rate limit: the bytes that may still be requested in this tick. */
     struct window windows[UINT8_MAX + 1]; /* Flow control, indexed by source node number. */
 };
 
@@ -24,16 +24,16 @@ void fetches_reset(struct install *install); /* Cancel all fetches without calli
 MUST_CHECK int fetch_receive(struct install *install, uint64_t from, part_t part,
                              enum install_item kind, struct reader *r);
 
-/* ---- install_source.c: the node that serves the rows ---- */
+/* ---- install_source.c: the node that sends the rows ---- */
 
 struct install_lends {
     struct lend *first;
 };
 
 void lends_tick(struct install *install, uint64_t now_ms);
-/* Release each served delta once its pending work is done. */
+/* Release each outgoing delta once its pending work is done. */
 void lends_end(struct install *install);
-void lends_abandon(struct install *install); /* Free all served deltas immediately. */
+void lends_abandon(struct install *install); /* Free all outgoing deltas immediately. */
 /* Handle an OPEN or READ request. */
 MUST_CHECK int lend_receive(struct install *install, uint64_t from, part_t part,
                             enum install_item kind, struct reader *r);
@@ -53,7 +53,7 @@ struct install {
     void *closed_arg;
 };
 
-/* Report that work on a served delta has ended, so that a pending close can finish. */
+/* Report that work on an outgoing delta has ended, so that a pending install_close can finish. */
 void install_rested(struct install *install);
 
 #endif /* RAFT_NODE_INSTALL_IMPL_H_ */

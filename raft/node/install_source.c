@@ -1,11 +1,11 @@
-/* raft/node/install_source.c -- the sending side of a snapshot: makes a delta and serves it.
+/* raft/node/install_source.c -- the sending side of a snapshot: builds a delta and serves it.
  *
- * OPEN makes the delta and is answered with OPENED. Each READ is answered with DATA, in order. A
- * READ at the end releases the delta; an unused delta expires.
+ * OPEN builds the delta and is answered with OPENED. Each READ is answered with DATA, in order. A
+ * READ at the end offset releases the delta, and an unused delta expires.
  *
  * The response is REFUSED if disk space is short, there are too many deltas, or the rows are
- * damaged or not yet in a run (which starts a checkpoint). A backup is served even on a full disk,
- * by a delta that has no file. */
+ * damaged or not yet in a run (which starts a checkpoint). Backups work even on a full disk,
+ * because their delta can be streamed without a temporary file. */
 #include <assert.h>
 #include <stdlib.h>
 
@@ -15,7 +15,7 @@
 static_assert(INSTALL_READS_MAX * INSTALL_CHUNK_BYTES <= DELTA_WINDOW_BYTES,
               "every open read can be repeated");
 
-/* A delta that this node serves. */
+/* A delta that a replica or a backup is downloading from this node. */
 struct lend {
     struct install *install;
     uint64_t to;
@@ -23,12 +23,12 @@ struct lend {
     uint64_t id;
     index_t base;
     uint64_t expected_bytes;   /* Disk space reserved while the delta is being built. */
-    struct store_delta *delta; /* NULL while it is being made. */
+    struct store_delta *delta; /* NULL while the delta is being built. */
     struct buf facts;
     uint64_t used_ms;
     unsigned busy_count; /* Pending operations: making the delta, or reads. */
-    bool streamed;       /* The delta has no file. */
-    bool over;           /* Free the lend once busy_count is 0. */
+    bool streamed;       /* The delta is generated as it is read, without a temporary file. */
+    bool over;           /* The transfer has ended. Free this struct once busy_count is 0. */
     /* The offsets of the READs that are not answered yet. A worker is reading the first. */
     uint64_t reads[INSTALL_READS_MAX];
     unsigned reads_count;
@@ -61,7 +61,7 @@ static void lend_end(struct lend *lend)
     if (lend->busy_count == 0) lend_free(lend);
 }
 
-/* Called when one of the lend's pending operations completes. */
+/* Called when a pending operation (a build or a read) on `lend` completes. */
 static void lend_rest(struct lend *lend)
 {
     struct install *install = lend->install;
@@ -147,7 +147,8 @@ static int lend_make(struct install *install, uint64_t to, part_t part, index_t 
     struct store *store = install->host.store(install->host.arg, part);
     uint64_t expected_bytes = streamed ? 0 : store_delta_estimate(store, base);
     uint64_t room = lend_room(install);
-    /* The estimate is reliable only for a full copy. */
+    /* Fail early if the delta cannot fit. Use the size estimate only for a full copy, because it is
+     * unreliable otherwise. */
     if (!streamed && (room == 0 || (base == 0 && expected_bytes > room))) return ERR_NO_SPACE;
     struct lend *lend = mem_zero(sizeof(*lend));
     *lend = (struct lend){.install = install,
@@ -204,7 +205,8 @@ static int open_receive(struct install *install, uint64_t from, part_t part, str
         lend != NULL ? lend->streamed : !install->closing && must_stream(install, from, part, base);
     int err = install->closing ? ERR_NOT_FOUND : rows_reach(install, part, at_least, streamed);
     if (err == 0 && lend != NULL && lend->delta != NULL)
-        opened_send(lend); /* The first response was lost, or crossed this retry. */
+        /* Respond again, because the first OPENED was lost or is still in flight. */
+        opened_send(lend);
     else if (err == 0 && (lend != NULL || lends_count(install) >= INSTALL_LENDS_MAX))
         err = ERR_BUSY;
     else if (err == 0)
@@ -268,7 +270,7 @@ static int read_receive(struct install *install, uint64_t from, part_t part, str
     }
     if (offset >= store_delta_bytes(lend->delta)) {
         lend_end(lend);
-        /* Nodes expect no response to this. */
+        /* Confirm the release to a client, such as `parley backup`. Nodes expect no response. */
         if (install_is_program(from)) refuse(install, from, part, id, ERR_CANCELED);
         return 0;
     }
@@ -288,7 +290,7 @@ int lend_receive(struct install *install, uint64_t from, part_t part, enum insta
                                 : read_receive(install, from, part, r);
 }
 
-/* ---- all lends ---- */
+/* ---- expiry and shutdown ---- */
 
 void lends_tick(struct install *install, uint64_t now_ms)
 {

@@ -1,16 +1,19 @@
 /* raft/node/links_out.c -- the connections that this node makes to its peers; see links.h.
  *
- * Happy path: connect -> HELLO -> WELCOME identifies the peer, and ALIVE reports its supported
- * level -> items may be sent once this node is participating.
+ * We connect and send HELLO. The peer identifies itself with WELCOME, and reports the cluster level
+ * that it supports with ALIVE. Items may then be sent, once the peers have accepted this node after
+ * its startup (links_met).
  *
  *     DOWN -> DIALING -> GREETING -> GREETED -> UP
  *
- * A connection that ends goes to DOWN from anywhere.
+ * A connection that ends goes to DOWN from any state.
  *
- * Failure modes: no response (retried with backoff up to LINK_BACKOFF_MS_MAX); the peer refuses
- * (REFUSED, logged by both nodes), has replaced this node (REPLACED) or lacks it in its map (MAP);
- * the peer is silent for LINK_SILENT_MS; DNS is slow; a connect that started while the peer's
- * machine was off would hang until it times out. */
+ * Failure modes:
+ * - The peer does not respond. We retry with a backoff of up to LINK_BACKOFF_MS_MAX.
+ * - The peer refuses the connection (REFUSED), which both nodes log.
+ * - The peer says that this node was replaced (REPLACED), or is not in its cluster map (MAP).
+ * - The peer is silent for LINK_SILENT_MS, or DNS is slow.
+ * - A connect that began while the peer's machine was off hangs, so we restart it. */
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 #include "raft/wire/identity.h"
@@ -55,10 +58,11 @@ void link_out_placed(struct link_peer *peer)
     }
 }
 
-/* ---- up and down ---- */
+/* ---- links coming up and going down ---- */
 
-/* Items may be sent once this node is participating and the peer has reported its level. The level
- * decides whether we send our WAL position, which must precede items that depend on it. */
+/* Bring the link up once the peers have accepted this node, and this peer has reported the cluster
+ * level that it supports. We need the level first, because it decides whether our WAL position is
+ * sent ahead of the items. */
 static void out_open(struct links *links, struct link_out *out)
 {
     if (!links_met(links) || out->state != OUT_GREETED) return;
@@ -148,7 +152,8 @@ static int out_welcomed(struct link_conn *c, struct slice body)
         out_say_refusal(c->links, peer, "not connected to", slice_str(objection));
         return ERR_FOREIGN;
     }
-    if (welcome.from < peer->who.id) { /* The peer learns why when it connects to us. */
+    /* Reject a replaced incarnation of the peer. It is told the reason when it connects to us. */
+    if (welcome.from < peer->who.id) {
         out->backoff_ms = LINK_BACKOFF_MS_MAX;
         return ERR_FOREIGN;
     }
@@ -156,7 +161,8 @@ static int out_welcomed(struct link_conn *c, struct slice body)
     out->peer_id = welcome.from;
     out->backoff_ms = LINK_BACKOFF_MS_MIN;
     peer->target.down_err = 0;
-    /* A level 1 build sends ALIVE only after it has received a frame. */
+    /* Send an empty frame, because a peer that supports only cluster level 1 sends ALIVE only in
+     * response to a frame. */
     link_send_state(c->links, out);
     return 0;
 }
@@ -188,7 +194,8 @@ static int out_replaced(struct link_conn *c, struct slice body)
     return ERR_CLOSED;
 }
 
-/* Handle a peer whose map lacks this node. Adopt the map last, because that may remove the peer. */
+/* Exchange cluster maps with a peer whose map lacks this node. Handle the peer's map last, because
+ * adopting it may remove the peer. */
 static int out_unknown(struct link_conn *c, struct slice map)
 {
     const struct links_handlers *handlers = &c->links->handlers;
@@ -217,7 +224,9 @@ static int out_alive(struct link_conn *c, struct slice body)
     struct seen_place last;
     if (out->said.start != 0 &&
         seen_beyond(links->seen, out->peer_id, out->said.start, out->said.boot, &last)) {
-        out->backoff_ms = LINK_BACKOFF_MS_MAX; /* The peer learns why when it connects to us. */
+        /* Reject a peer that was restored from an older copy of its data. It is told the reason
+         * when it connects to us. */
+        out->backoff_ms = LINK_BACKOFF_MS_MAX;
         return ERR_FOREIGN;
     }
     out_open(links, out);
@@ -307,7 +316,8 @@ void link_out_dial(struct links *links, struct link_out *out, uint64_t now_ms)
 
 /* ---- timeouts ---- */
 
-/* DNS time does not count as connect time. A dead name server costs 5 s per lookup. */
+/* Keep resetting the connect timer while DNS is resolving, and log a slow lookup. With a dead name
+ * server, each lookup takes 5 s. */
 static void out_looks_up(const struct link_conn *c, uint64_t now_ms)
 {
     const struct links *links = c->links;
@@ -322,7 +332,8 @@ static void out_looks_up(const struct link_conn *c, uint64_t now_ms)
                   (unsigned)node_of(who->id), who->address.host);
 }
 
-/* Whether this attempt started before the peer was seen to be back, and so would only time out. */
+/* Return whether to abandon a connection attempt that is still pending although the peer has since
+ * connected to us. The attempt probably began while the peer was down, and would only time out. */
 static bool out_is_vain(const struct link_out *out, uint64_t now_ms)
 {
     return out->peer->target.there_ms >= out->dial_ms && now_ms - out->dial_ms > LINK_GREET_MS;
@@ -344,7 +355,7 @@ void link_out_tick(struct link_conn *c, uint64_t now_ms)
     if (unwelcome || silent) link_conn_close(c);
 }
 
-/* ---- for the other files ---- */
+/* ---- peer status and events ---- */
 
 void link_out_moved(struct link_peer *peer)
 {
@@ -373,7 +384,7 @@ void link_out_ask(struct links *links, struct link_peer *peer)
 {
     struct link_out *out = &peer->out[LINK_MESSAGES];
     if (out->state == OUT_DOWN) out_connect(links, out);
-    /* The peer answers every frame, even an empty one. */
+    /* Send an empty frame, which makes the peer respond with ALIVE. */
     if (out->state >= OUT_GREETED && !out->conn->closing) link_send_state(links, out);
 }
 

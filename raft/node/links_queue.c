@@ -1,14 +1,14 @@
 /* raft/node/links_queue.c -- see links_queue.h.
  *
- * Invariant: no active lane starts before `now`. */
+ * Invariant: lane->start >= queue->now for every lane that has items. */
 #include "raft/node/links_queue.h"
 
-enum { KEEP_BYTES = 32 * 1024 }; /* An empty lane frees a larger buffer. */
+enum { KEEP_BYTES = 32 * 1024 }; /* An empty buffer is freed if it is larger than this. */
 
 struct link_lane {
     struct buf items;
     size_t at;      /* The items before this offset were sent. */
-    uint64_t start; /* The virtual time at which its next item is due. */
+    uint64_t start; /* The virtual time at which the lane's next item is due. */
 };
 
 static struct link_lane *lane_of(const struct link_queue *queue, size_t number)
@@ -60,7 +60,8 @@ void link_queue_added(struct link_queue *queue, size_t bytes)
     queue->bytes += bytes;
 }
 
-/* The lowest rank goes first. When lanes are due together, small items go before large ones. */
+/* Return the lane's sort key; the lowest is sent first. Among lanes that are due at the same time,
+ * small items go before large ones. */
 static uint64_t rank_of(const struct link_lane *lane)
 {
     return 2 * lane->start + (first_item(lane).len > LINK_PIECE_BYTES);
@@ -92,7 +93,9 @@ struct slice link_queue_front(struct link_queue *queue)
 static void lane_compact(struct link_lane *lane)
 {
     size_t left = lane->items.len - lane->at;
-    if (lane->at < left) return; /* On average, each byte is moved once at most. */
+    /* Compact only once half of the buffer is sent, so that on average a byte is moved at most
+     * once. */
+    if (lane->at < left) return;
     if (left > 0) memmove(lane->items.data, lane->items.data + lane->at, left);
     lane->items.len = left;
     lane->at = 0;
@@ -115,5 +118,7 @@ void link_queue_pop(struct link_queue *queue)
     uint8_t *gone = queue->active.data + place * sizeof(uint16_t);
     queue->active.len -= sizeof(uint16_t);
     memmove(gone, gone + sizeof(uint16_t), queue->active.len - place * sizeof(uint16_t));
-    if (queue->bytes == 0) queue->now = queue->latest; /* Earlier use no longer counts. */
+    /* When the queue empties, advance virtual time so that no lane is penalized for past
+     * traffic. */
+    if (queue->bytes == 0) queue->now = queue->latest;
 }

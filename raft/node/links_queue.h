@@ -1,11 +1,10 @@
-/* raft/node/links_queue.h -- one connection's queue of non-urgent ("patient") items.
+/* raft/node/links_queue.h -- one connection's queue of non-urgent items.
  *
- * Each item belongs to a lane, which is its partition. A lane keeps its order, and the lanes share
- * the connection equally by bytes, so a partition that catches up does not delay the others. This
- * is start-time fair queueing (Goyal, Vin and Cheng, 1996): the first item of a lane that was quiet
- * is the next to be sent.
+ * Each partition has its own FIFO, called a lane. The lanes get equal shares of the connection's
+ * bandwidth, so a partition that is catching up does not delay the others. This is start-time fair
+ * queueing (Goyal, Vin and Cheng, 1996): an item in a lane that was idle is the next to be sent.
  *
- * Owns: copies of the items. Thread: the loop's. Bounds: the caller limits `bytes`. */
+ * Owns: copies of the items. Thread: the event loop's. Bounds: the caller limits `bytes`. */
 #ifndef RAFT_NODE_LINKS_QUEUE_H_
 #define RAFT_NODE_LINKS_QUEUE_H_
 

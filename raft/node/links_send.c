@@ -1,10 +1,12 @@
-/* raft/node/links_send.c -- sends urgent and queued ("patient") items to peers; see links.h.
+/* raft/node/links_send.c -- sends urgent and queued items to peers; see links.h.
  *
- * Happy path: items are appended to one open frame at the end of the connection's buffer; the frame
- * is closed at the end of the turn. Patient items wait in a queue (links_queue.h), and follow while
- * the connection has less than LINK_PROMPT_BYTES to send. Invariants: no frame is open at the end
- * of a turn. While queued items wait and are not deferred, the connection has unsent data, so
- * drained() will be called. */
+ * Items are appended to one open frame at the end of the connection's buffer. Non-urgent items
+ * first wait in a queue (links_queue.h), and are added while the connection has at most
+ * LINK_PROMPT_BYTES left to send.
+ *
+ * Invariants: every frame is closed by the end of the event loop iteration. If items are still
+ * queued then, and are not deferred, the connection has unsent data, so drained() will be
+ * called. */
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 
@@ -212,7 +214,7 @@ bool links_send(struct links *links, uint64_t to, enum link_class class, uint8_t
     return true;
 }
 
-/* ---- patient items ---- */
+/* ---- non-urgent items, which are queued ---- */
 
 size_t links_patient_room(struct links *links, uint64_t to)
 {

@@ -1,9 +1,12 @@
 /* raft/node/node_bootstrap.c -- joins a new cluster, or replaces a lost node.
  *
- * A client sends the map -> save the identity (not formed) -> the next tick opens the member state
- * and writes each partition's first record -> once that is durable, save the identity (formed) ->
- * open links and serve clients.
- * Failures are retried after NODE_FORM_AGAIN_MS. After a crash, the next start resumes. */
+ * 1. A client sends the cluster map, and the node saves its identity with formed = false.
+ * 2. The next tick opens the WAL and the partitions, and writes each partition's first record.
+ * 3. Once those records are durable, the node saves its identity with formed = true.
+ * 4. The node connects to its peers and starts serving clients.
+ *
+ * Failures are retried after NODE_FORM_AGAIN_MS. After a crash, the next start resumes the
+ * process. */
 #include <stdio.h>
 
 #include "raft/node/node_impl.h"
@@ -18,7 +21,8 @@ static int map_admits(const struct node *node, struct identity *map, char *why, 
                  (unsigned)node->config.node);
         return ERR_INVAL;
     }
-    /* An incarnation is tied to one data directory, and ours may have been wiped again since. */
+    /* Check that the map was made for this data directory. An incarnation is tied to one directory,
+     * and ours may have been wiped again since the map was made. */
     if ((self->incarnation > 1 || self->folder != 0) && self->folder != node->map.folder) {
         snprintf(why, why_bytes, "the cluster map expects a different data directory on this node");
         return ERR_INVAL;
@@ -68,20 +72,22 @@ int form_asked(void *arg, struct slice map, struct buf *text)
         buf_put(text, why, strlen(why));
         return err;
     }
-    /* The next tick opens the member state. */
+    /* The next tick opens the WAL and the partitions. */
     node_identify(node, &identity);
     node_move(node, NODE_CHOSEN);
     return 0;
 }
 
-/* Retry later: the cause is transient, or an operator will fix it. */
+/* Log the failure and schedule a retry, since the cause may be transient or fixed by an
+ * operator. */
 static void form_later(struct node *node, const char *why)
 {
     form_after(node, NODE_FORM_AGAIN_MS);
     diag_error(node->diag, "node", "cannot join the cluster yet, retrying: %s", why);
 }
 
-/* Open the links only now. Any earlier, a crash could undo a promise made to a peer. */
+/* Finish joining, now that the first records are durable. The peer links must not open earlier,
+ * because a crash could then undo a promise made to a peer. */
 static void form_end(struct node *node)
 {
     char why[512];

@@ -1,11 +1,12 @@
-/* raft/node/node_clock.c -- keeps the node's trusted time (trusted_time.h).
+/* raft/node/node_clock.c -- maintains the trusted time, by which records expire (trusted_time.h).
  *
  * The time is saved in the file `peers`, so it survives a restart. Nodes also send it to each
- * other, so a node that was down learns from the others that this time has really passed.
+ * other, so a node that was down learns that the jump in its clock is real.
  *
- * A node without a saved time accepts its own clock until it hears from a peer. In a restored
- * cluster, it pauses instead, because the backup's retention policies may be out of date. It also
- * pauses if it joins an existing cluster: a wrong time would be saved, and spread to the others. */
+ * A node without a saved time trusts its own clock until it hears from a peer. In two cases it
+ * pauses expiry instead. In a restored cluster, the backup's retention policies may be out of date.
+ * And a node that joins an existing cluster could save a wrong time, and spread it to the
+ * others. */
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
@@ -47,7 +48,8 @@ static void share(struct node *node)
         node_clock_tell(node, links_peer_id(node->member.links, node->local.partners[i]));
 }
 
-/* Call it only without a saved time. False: the cluster is new, or may just have been upgraded. */
+/* For a node without a saved time, return whether it joined an existing cluster. Returns false if
+ * the cluster is new, or may have just been upgraded from a version without trusted time. */
 static bool has_joined(const struct identity *identity)
 {
     if (identity->incarnation > 1) return true;

@@ -28,9 +28,9 @@ void node_disk_space(void *arg, bool low)
     node->disk.wal_low = low; /* The next tick handles the change. */
 }
 
-/* Return the partition whose entries pin the oldest file of the write-ahead log, or NULL. After a
- * crash, the log may name a deleted replica that is no longer open, until that replica's truncation
- * is written. */
+/* Return the partition whose entries pin the oldest WAL file, or NULL. The result is also NULL if
+ * that replica was deleted and is no longer open, which can happen after a crash, until its
+ * truncation is written. */
 static struct part *oldest_pin(const struct node *node)
 {
     part_t pin;
@@ -67,7 +67,8 @@ static struct part *checkpoint_due(struct node *node)
         dirty_bytes += bytes;
         if (!checkpoint_may(node, part)) continue;
         bool old = stats.checkpoint_ms < node->disk.hour_ms;
-        /* A failed checkpoint blocks writes, so nothing else would trigger a retry. */
+        /* Always retry a failed checkpoint. The failure blocks writes, so no new data would trigger
+         * one. */
         bool failed = stats.checkpoint_err != 0;
         if (old || failed || store_wants_checkpoint(part_store(part))) return part;
         if (stats.uncovered_bytes > longest_bytes) {
@@ -96,7 +97,7 @@ static void checkpoints_tick(struct node *node)
     }
 }
 
-/* ---- merges, checks, repairs ---- */
+/* ---- compaction, scrubbing and repair ---- */
 
 /* The compactions of one tick. */
 struct compactions {
@@ -123,9 +124,10 @@ static void compact_step(struct node *node, struct compactions *tick, unsigned i
         tick->merging++;
 }
 
-/* Advance each compaction by one step, which uses a fraction of a core and of the disk. Running
- * compactions go first. Erasure, which can take hours, gets one slot; the other slot goes to the
- * partition with the most runs. Two merges run at once only if that partition has many runs. */
+/* Advance each compaction by one step, which uses a fraction of a core and of the disk's bandwidth.
+ * There are NODE_COMPACTIONS_MAX slots, and running compactions keep theirs. Erasure, which can
+ * take hours, gets at most one. A free slot goes to the partition with the most runs, but a second
+ * merge starts only if that partition has more than STORE_RUNS_MANY. */
 static void compact_tick(struct node *node)
 {
     struct compactions tick = {.room_bytes = node_disk_room(node)};
@@ -135,7 +137,8 @@ static void compact_tick(struct node *node)
     for (unsigned i = 0; i < count; i++) {
         const struct store *store = part_store(node->local.parts[i]);
         states[i] = store_compaction(store);
-        /* Add 1, so that a store with only bulk runs is merged too. */
+        /* Add 1, because 0 would skip a store whose only runs are bulk runs, which are not
+         * counted. */
         tick.runs[i] = store_runs_count(store) + 1;
     }
     for (unsigned i = 0; i < count && has_slot(&tick); i++)
@@ -154,7 +157,8 @@ static void compact_tick(struct node *node)
     }
 }
 
-/* Verify the next piece of this node's data. The more data there is, the shorter the pause. */
+/* Verify the checksums of the next piece of data. Steps are paced so that a full pass takes at most
+ * about NODE_SCRUB_MS. */
 static void scrub_tick(struct node *node)
 {
     uint64_t now_ms = env_now_ms(node->env), bytes = 0;
@@ -236,7 +240,8 @@ static void low_tick(struct node *node)
     if (node->member.links != NULL) links_set_flags(node->member.links, node_flags(node));
 }
 
-/* Reject files (log/base/bulk.h) well before the disk is full, to leave space for messages. */
+/* Reject file uploads (log/base/bulk.h) well before the disk is full, to leave space for
+ * messages. */
 static void scarce_tick(struct node *node)
 {
     uint64_t now_ms = env_now_ms(node->env), spare_bytes = 0;
@@ -265,8 +270,9 @@ static struct part *stopped_pin(const struct node *node)
     return stats.stopped != 0 ? pin : NULL;
 }
 
-/* A stopped replica writes no checkpoints. Keep its log entries, since a restart may revive it,
- * until the WAL grows long enough to hinder other partitions. */
+/* Discard a stopped replica's log entries if they make the WAL long enough to hinder other
+ * partitions. The replica writes no checkpoints, so it would pin them forever. Until then they are
+ * kept, because a restart may revive the replica. */
 static void stopped_tick(struct node *node)
 {
     struct part *part = stopped_pin(node);
@@ -286,9 +292,10 @@ static bool rows_full(const struct node *node)
     return bytes > node->budget.limit_bytes + NODE_BURST_BYTES;
 }
 
-/* Apply backpressure. On a full disk, the remaining space is for terms and votes. If the WAL is too
- * long or memory is full, checkpoints must catch up. Waiting does not help if the WAL is pinned by
- * a replica that has stopped, is installing a snapshot, or cannot commit its last entries. */
+/* Hold back writes while the disk is full, to save the remaining space for terms and votes. Also
+ * hold them back while the WAL is too long or memory is full, so that checkpoints can catch up. A
+ * long WAL is ignored if the replica that pins it cannot checkpoint, because it has stopped, is
+ * installing a snapshot, or cannot commit its last entries. */
 static void press_tick(struct node *node)
 {
     uint64_t live_max = NODE_WAL_FILES_MAX * node->config.wal_file_bytes;
@@ -306,7 +313,7 @@ static void press_tick(struct node *node)
         part_press(node->local.parts[i], pressed);
 }
 
-/* ---- the tick ---- */
+/* ---- periodic work ---- */
 
 void node_disk_tick(struct node *node)
 {

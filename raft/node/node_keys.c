@@ -1,8 +1,8 @@
-/* raft/node/node_keys.c -- which data keys a node uses, and replacing its key ring.
+/* raft/node/node_keys.c -- reports which data keys a node uses, and replaces its key ring.
  *
- * The log, the stores and `overwritten` borrow the node's ring. Each notices by itself when the key
- * for new files changes, and rewrites its files.
- * Invariant: the ring has every key that one of them counts. */
+ * The WAL, the stores and `struct overwritten` borrow the node's key ring. Each of them detects
+ * when the key for new files changes, and then rewrites its files.
+ * Invariant: the ring contains every key that node_key_usage reports. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -48,7 +48,8 @@ int node_check_data_keys(const struct node *node, const struct data_keys *keys, 
                          size_t why_bytes)
 {
     int err = usage_check(node, keys, why, why_bytes);
-    /* Before a node joins a cluster, it may have files that are not open, such as a restore's. */
+    /* Also check the files on disk if the node has not joined a cluster yet, because some may not
+     * be open, such as those of a restored backup. */
     if (err == 0 && node->member.parts == NULL)
         err = folder_keys_check(node->env, node->dir, keys, why, why_bytes);
     return err;

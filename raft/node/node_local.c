@@ -1,17 +1,20 @@
 /* raft/node/node_local.c -- the partitions and peers that a node works with.
  *
- * In a cluster of up to seven nodes without node groups, that is all of them. Any other cluster is
- * sparse: a node opens only the partitions that it has a replica of, and its partners are the nodes
- * that share one. So its work and memory do not grow with the cluster.
+ * In a cluster of up to seven nodes without node groups, a node works with all partitions and all
+ * peers. Any other cluster is sparse: a node opens only the partitions that it has a replica of,
+ * and its partners are the nodes that share a partition with it. This keeps its work and memory
+ * from growing with the cluster.
  *
- * Happy path: the map gives this node a replica -> a worker creates its directory -> the partition
- * opens with the term and vote from the write-ahead log. When the map takes the replica away, its
+ * When the cluster map gives this node a replica, a worker thread creates the directory, and the
+ * partition opens with the term and vote from the WAL. When the map takes the replica away, its
  * data is deleted (raft/part/part_move.c). Once the last file is gone, the partition becomes
- * dormant: it gets no ticks and no messages. It stays in memory until the next start, because
+ * dormant, and gets no ticks or messages. It stays in memory until the node restarts, because
  * clients may still refer to it.
- * Failure modes: the directory cannot be created, which is retried. After a crash, the next start
- * opens what the map lists.
- * Invariant: a partition that is not open has no data, and has a vote in the write-ahead log. */
+ *
+ * If the directory cannot be created, the node retries. After a crash, the next start opens the
+ * partitions that the map lists.
+ *
+ * Invariant: a partition that is not open has no data, but has a vote in the WAL. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -86,7 +89,7 @@ struct part *local_part(const struct node *node, part_t part)
     return node_part_active(node, part) ? node->member.parts[part] : NULL;
 }
 
-/* ---- opening ---- */
+/* ---- opening partitions ---- */
 
 static struct store_config store_config_of(struct node *node, unsigned part, char dir[PATH_BYTES])
 {
@@ -151,20 +154,20 @@ void local_close_dormant(struct node *node)
 
 struct opening {
     struct job job;
-    struct node *node; /* The worker reads only its env. */
+    struct node *node; /* The worker thread reads only node->env. */
     struct store_config store;
     char dir[PATH_BYTES];
     struct buf manifest;
     int err;
 };
 
-static void opening_run(struct job *job) /* On a worker. */
+static void opening_run(struct job *job) /* Runs on a worker thread. */
 {
     struct opening *opening = CONTAINER_OF(job, struct opening, job);
     opening->err = store_prepare(opening->node->env, &opening->store, &opening->manifest);
 }
 
-/* The replica starts as it would after a restart with the current map. */
+/* Start a newly created replica, in the same way as a restart with the current map would. */
 static void part_join(struct node *node, struct part *part)
 {
     struct wal_record vote = wal_last_vote(node->member.wal, part_number(part));
@@ -203,7 +206,8 @@ static void opening_release(struct job *job)
     buf_free(&CONTAINER_OF(job, struct opening, job)->manifest);
 }
 
-/* Partitions take turns, so that one damaged directory does not hold up the others. */
+/* Start creating the next missing partition. The order is round-robin, so that one damaged
+ * directory does not hold up the others. */
 static void opening_begin(struct node *node)
 {
     static const struct job_kind kind = {opening_run, opening_done, opening_release,

@@ -1,9 +1,9 @@
-/* raft/node/node_member.c -- opens and closes a cluster member's state: the write-ahead log, its
- * partitions, their helpers, and the links.
+/* raft/node/node_member.c -- opens and closes a cluster member's state: the write-ahead log, the
+ * partitions, their supporting modules, and the links to peers.
  *
- * Happy path: stores -> write-ahead log, whose records go to the partitions -> partitions start ->
- * links. While the cluster is being formed, links open later (node_bootstrap.c). On failure, `why`
- * gets a one-line message, and the caller closes whatever was opened. */
+ * The stores open first. Then the WAL is replayed into the partitions, the partitions start, and
+ * the links open. During bootstrap, the links open later (node_bootstrap.c). On failure, `why` gets
+ * a one-line message, and the caller closes whatever was opened. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -75,7 +75,8 @@ static int part_begin(struct node *node, unsigned number, bool blank)
         if (blank) node->member.formed_with = wal_append(wal, &vote);
         return 0;
     }
-    /* A partition restored from a backup already has its first member. */
+    /* Only an empty partition needs initial members. One that was restored from a backup already
+     * has its configuration. */
     bool fresh = blank && store_manifest(part_store(part))->index == 0;
     int err = part_start(part, wal, members, fresh ? first_members(node, number, members) : 0);
     /* The new records become durable with the current WAL batch. */

@@ -1,17 +1,21 @@
-/* raft/node/node_place.c -- makes this node's replicas, and the groups that it leads, follow the
- * cluster map (raft/wire/placement.h).
+/* raft/node/node_place.c -- makes this node's replicas, and the Raft groups that it leads, follow
+ * the cluster map (raft/wire/placement.h).
  *
- * Happy path: the map marks a replica as leaving -> the partition's leader changes its group -> it
- * tells the nodes of partition 0 that the group matches that map version -> the leader of partition
- * 0 writes a map without the replica -> its node deletes the data. This is automatic because a
- * replica outside its group would miss erasures and pin the write-ahead log.
- * Failure modes: the leader repeats its report, because it may be lost or be for another version of
- * the map. */
+ * When the map marks a replica as leaving:
+ * 1. The partition's leader removes the replica from the Raft group.
+ * 2. The leader reports to the nodes of partition 0 that the group matches that map version.
+ * 3. The leader of partition 0 writes a map without the replica.
+ * 4. The replica's node deletes the data.
+ *
+ * This is automatic, because a replica outside its group would miss erasures and pin the WAL. The
+ * leader repeats its report, in case it was lost or the map's version has changed. */
 #include "log/base/level.h"
 #include "raft/node/node_impl.h"
 #include "raft/wire/map_txn.h"
 
-enum { TELL_MS = 250 }; /* Report interval. Each new map costs a disk write on every node. */
+/* How often finished moves are reported and written to the cluster map. They are batched because
+ * each new map costs a disk write on every node. */
+enum { TELL_MS = 250 };
 
 static struct part_members members_of(const struct identity *map, unsigned part)
 {
@@ -71,7 +75,7 @@ static void left_tell(struct node *node, part_t part)
 static void put_done(struct part_txn *req, int err, const struct outcome *outcome,
                      uint32_t after_ms)
 {
-    (void)err; /* The result shows up in partition 0. */
+    (void)err; /* On failure, the leaders repeat their reports, which causes a retry. */
     (void)outcome;
     (void)after_ms;
     CONTAINER_OF(req, struct node, place.txn)->place.putting = false;
@@ -100,7 +104,7 @@ static void left_drop(struct node *node)
     buf_free(&map);
 }
 
-/* ---- the tick ---- */
+/* ---- periodic work ---- */
 
 /* Rotate the WAL once the node is drained. A drained node writes nothing more and may be stopped
  * soon, so its current WAL file would retain data that users erase later. */

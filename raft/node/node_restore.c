@@ -30,7 +30,8 @@ void seed_close(struct node *node)
 {
     struct seeding *seeding = &node->seeding;
     if (seeding->install != NULL) store_install_cancel(seeding->install);
-    /* Close the store first, because its background work may use the targets. */
+    /* Close the source store first, because its background work may use the repartition's target
+     * stores. */
     if (seeding->store != NULL) store_close(seeding->store);
     targets_close(seeding);
     buf_free(&seeding->entry);
@@ -92,7 +93,7 @@ static int part_begin(struct node *node, const struct seed *seed)
     return empty_store_open(node, seed->part, &seeding->store);
 }
 
-/* ---- rows ---- */
+/* ---- installing the backup's deltas ---- */
 
 static int link_begin(struct seeding *seeding, const struct seed *seed)
 {
@@ -227,7 +228,8 @@ static int rows_end(struct node *node, bool may_be_empty)
     if (seeding->store == NULL || seeding->install != NULL) return ERR_INVAL;
     bool empty = store_facts(seeding->store)->index == 0;
     if (empty && !may_be_empty) return ERR_INVAL;
-    if (empty) store_skip(seeding->store, 1, 1, NULL); /* Raft terms start at 1. */
+    /* Give an empty partition a no-op entry with index 1 and term 1, because Raft has no term 0. */
+    if (empty) store_skip(seeding->store, 1, 1, NULL);
     seeding->busy = true;
     if (seeding->part == 0)
         map_drop(node);
@@ -236,7 +238,7 @@ static int rows_end(struct node *node, bool may_be_empty)
     return 0;
 }
 
-/* ---- more partitions ---- */
+/* ---- splitting into more partitions ---- */
 
 static void repartition_done(void *arg, int err)
 {
@@ -267,7 +269,8 @@ static int repartition_begin(struct node *node, const struct seed *seed)
         struct store *store = seeding->store;
         int err = part == seeding->part ? 0 : empty_store_open(node, part, &store);
         if (err != 0) return err;
-        /* Forbid a repeat of this step, which would leave the other targets empty. */
+        /* The source store is also a target, so it loses the rows that move. Forbid a repeat of
+         * this step, which would leave the other targets empty. */
         if (part == seeding->part) seeding->whole = false;
         split->targets[split->targets_count++] = store;
     }

@@ -1,8 +1,8 @@
-/* raft/node/node_stop.c -- graceful shutdown, driven by the tick.
+/* raft/node/node_stop.c -- graceful shutdown, driven by the node's tick.
  *
- * Happy path: LEAVING: hand over leaderships -> ENDING: requests end -> CLOSING: links and installs
- * close -> node_closed. The node stops even if no other node takes over within
- * NODE_HAND_OVER_MS. */
+ * The node hands over its leaderships (LEAVING), ends pending requests (ENDING), closes links and
+ * snapshot transfers (CLOSING), and then calls node_closed. It stops even if no other node takes
+ * over within NODE_HAND_OVER_MS. */
 #include "raft/node/node_impl.h"
 
 void node_stop(struct node *node, void (*stopped)(void *arg), void *arg)
@@ -38,7 +38,8 @@ static bool leaderships_leave(struct node *node)
         leads |= part_awaits_successor(node->local.parts[i]);
         if (part_role(node->local.parts[i]) != PART_LEADER) continue;
         leads = true;
-        (void)part_hand_over_planned(node->local.parts[i]); /* Retried on the next tick. */
+        /* If the handover cannot start, the next tick retries. */
+        (void)part_hand_over_planned(node->local.parts[i]);
     }
     return leads;
 }

@@ -11,7 +11,7 @@
 enum { PATH_BYTES = 1200 };
 
 struct offline_log {
-    struct store_facts manifest; /* Only index, term and wal_from are set. */
+    struct store_facts manifest; /* Only `index`, `term` and `wal_from` are set. */
     struct part_boot *boot;
     int err; /* The error from reading the manifest or the entries. */
 };
@@ -84,7 +84,7 @@ static int logs_read(struct offline *offline, char *why, size_t why_bytes)
     logs_open(offline);
     int err = wal_look(offline->env, &config, &handlers, &offline->wal, why, why_bytes);
     if (err != ERR_CORRUPT) return err;
-    logs_close(offline); /* Some records may have been replayed already. */
+    logs_close(offline); /* Start over, because wal_look may have replayed some records already. */
     logs_open(offline);
     offline->salvaged = true;
     err = wal_salvage(offline->env, &config, &handlers, cause, sizeof(cause));
@@ -168,7 +168,8 @@ int offline_entries(struct offline *offline, unsigned part,
     if (err == ERR_CORRUPT && log->err == 0 && offline->salvaged) return 0;
     for (size_t i = 0; i < boot.entries_count && err == 0; i++) {
         const struct gate_boot_entry *entry = &boot.entries[i];
-        /* Stop at stale entries. The record that replaced them is beyond the damage. */
+        /* In a salvaged log, stop at an entry with an older term than the manifest's. It is stale,
+         * and the record that replaced it was lost in the damaged part of the WAL. */
         if (offline->salvaged && entry->term < log->manifest.term) break;
         err = each(arg, log->manifest.index + 1 + i, entry->term,
                    entry->type == GATE_NORMAL ? entry->data : (struct slice){NULL, 0});

@@ -1,8 +1,8 @@
 /* raft/node/offline.h -- reads a node's data directory while its logd is stopped.
  *
- * Owns: the WAL entries after the manifests, in memory; and the directory's lock, which keeps logd
- * from starting until offline_close. Thread: any; calls block. Only offline_retire changes the
- * directory.
+ * Owns: the directory's lock, which keeps logd from starting until offline_close, and an in-memory
+ * copy of the WAL entries that are newer than each partition's manifest.
+ * Thread: any; calls block. Only offline_retire changes the directory.
  *
  * Errors: ERR_LOCKED (logd is running), ERR_NOT_FOUND, ERR_CORRUPT, ERR_VERSION, ERR_IO. `why`
  * receives one line that names the file and the problem. */
@@ -21,7 +21,7 @@ struct offline {
     struct data_keys keys;
     struct identity identity;
     struct wal_look wal;
-    bool salvaged;            /* The log is damaged, and `wal` is empty. */
+    bool salvaged; /* The WAL is damaged and was read only up to the damage. `wal` is then empty. */
     struct offline_log *logs; /* Private: each partition's entries after its manifest. */
 };
 
@@ -40,8 +40,9 @@ MUST_CHECK int offline_part(struct offline *offline, unsigned part, bool verify,
 /* Visit the rows that a partition's manifest covers; see store_inspect_rows. */
 MUST_CHECK int offline_rows(struct offline *offline, unsigned part, struct slice only,
                             const struct store_rows *rows, char *why, size_t why_bytes);
-/* Visit the transactions after the manifest, in order; the last ones may be uncommitted. txn is
- * borrowed for the callback, which can return false to stop with ERR_CANCELED. */
+/* Visit the transactions that are newer than the manifest, in order. The last ones may be
+ * uncommitted. `txn` is valid only during the callback. If the callback returns false, the walk
+ * stops with ERR_CANCELED. */
 MUST_CHECK int offline_txns(struct offline *offline, unsigned part,
                             bool (*each)(void *arg, index_t index, int64_t time_ms,
                                          const struct txn *txn),
@@ -64,20 +65,21 @@ MUST_CHECK int offline_entries(struct offline *offline, unsigned part,
 
 /* The last entry of a replica, committed or not. */
 struct offline_end {
-    index_t index; /* 0: the folder has no replica of the partition. */
+    index_t index; /* 0 if the directory has no replica of the partition. */
     term_t term;
-    int64_t time_ms; /* When the last write happened; 0: never. */
+    int64_t time_ms; /* The time of the last write, or 0 if there was none. */
 };
 /* Find a replica's last entry. A replica that stopped and discarded its log is reported as
  * ERR_CORRUPT, because its rows may be wrong. */
 MUST_CHECK int offline_end(struct offline *offline, unsigned part, struct offline_end *out,
                            char *why, size_t why_bytes);
 
-/* Set members[N] for each node N in the Raft configuration of a stored partition, and return how
- * many there are. 0: the configuration is empty or invalid. */
+/* Set members[N] for each node N in a stored Raft configuration. Returns the number of members, or
+ * 0 if the configuration is empty or invalid. */
 unsigned offline_members(struct slice configuration, bool members[IDENTITY_NODE_MAX + 1]);
 
-/* Mark the folder as replaced, so that no logd starts on it again. It can still be read. */
+/* Mark the data directory as replaced, so that logd refuses to start on it. It can still be
+ * read. */
 MUST_CHECK int offline_retire(struct offline *offline);
 
 #endif /* RAFT_NODE_OFFLINE_H_ */

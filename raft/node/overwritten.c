@@ -24,8 +24,10 @@ struct overwritten {
     char new_path[PATH_BYTES + sizeof(OVERWRITTEN_FILE ".new")];
     const struct data_keys *keys;
     const unsigned *level;
-    key_id_t key_id;            /* The file's key. */
-    struct key_usage replacing; /* Other copies that may exist until a write is durable. */
+    key_id_t key_id; /* The file's key. */
+    /* The keys of other versions of the file, which may be on disk until a replacement is
+     * durable. */
+    struct key_usage replacing;
     bool reporting;
     /* The size and entry count of the file's intact part. file_bytes is 0 if there is no file. */
     uint64_t file_bytes, file_count;
@@ -34,7 +36,7 @@ struct overwritten {
     uint64_t pending_ms; /* When the oldest pending frame was added. */
     uint64_t check_ms; /* When the next job is due, if nothing is pending or the last one failed. */
     bool failing, overflowed;
-    uint8_t warned_of;        /* The node that a peer warned about. */
+    uint8_t warned_of;        /* The node that a peer reported as having lost part of its log. */
     uint64_t warned_until_ms; /* When the peer's warning expires. */
     struct job_list jobs;
 };
@@ -77,7 +79,8 @@ static int file_read(struct env *env, const char *path, const struct data_keys *
 {
     struct data_reader *file;
     struct frame_parser parser = {0};
-    uint8_t piece[DATA_PIECE_BYTES]; /* Small reads lose the least data to damage. */
+    /* Read one piece at a time, so that a damaged piece does not hide the intact data before it. */
+    uint8_t piece[DATA_PIECE_BYTES];
     uint64_t at = sizeof(head);
     size_t got = 0;
     struct file_key key;
@@ -150,7 +153,7 @@ static int copy_write(struct append *append)
     return err;
 }
 
-static void append_run(struct job *job) /* On a worker. */
+static void append_run(struct job *job) /* Runs on a worker thread. */
 {
     struct append *append = CONTAINER_OF(job, struct append, job);
     const struct overwritten *o = append->owner;

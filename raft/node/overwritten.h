@@ -1,13 +1,15 @@
-/* raft/node/overwritten.h -- log entries that may have been acknowledged, and were overwritten.
+/* raft/node/overwritten.h -- saves overwritten log entries that may have been acknowledged.
  *
- * Raft overwrites only entries that were never committed, unless a node has forgotten what it
- * acknowledged and voted anyway (raft/node/seen.h). A node that learns of this saves every entry it
- * has to drop in the file `overwritten`, and reports possible loss until the operator removes the
- * file. It may learn of it after the fact, so dropped entries stay in memory for a while.
+ * Raft overwrites only entries that were never committed, unless a node lost entries that it had
+ * acknowledged, and then voted (raft/node/seen.h). A node that learns of such a vote saves every
+ * entry that it has to drop in the file `overwritten`. It reports possible data loss until the
+ * operator removes the file. The news may arrive after the entries were dropped, so dropped entries
+ * always stay in memory for a while.
  *
- * Owns:   that file. Borrows: env, diag.
- * Thread: the loop's; it writes on a worker. overwritten_open and overwritten_read block.
- * Errors: a failed write is logged once and retried. Bounds: below; entries beyond them are logged.
+ * Owns:   the file. Borrows: `env`, `diag`.
+ * Thread: the event loop's, with writes on a worker. overwritten_open and overwritten_read block.
+ * Errors: a failed write is logged once and retried.
+ * Bounds: entries beyond the limits below are not saved. A full file is logged once.
  * Format: log/FORMAT.md, version 1. */
 #ifndef RAFT_NODE_OVERWRITTEN_H_
 #define RAFT_NODE_OVERWRITTEN_H_
@@ -19,10 +21,12 @@
 #define OVERWRITTEN_FILE "overwritten"
 
 enum {
-    OVERWRITTEN_BYTES_MAX = 64 * 1024 * 1024,      /* Limit for the file plus pending entries. */
-    OVERWRITTEN_SPARE_BYTES_MAX = 8 * 1024 * 1024, /* Memory limit while no loss is suspected. */
-    OVERWRITTEN_SPARE_MS = 10 * 60 * 1000,         /* Retention while no loss is suspected. */
-    OVERWRITTEN_CHECK_MS = 2000,                   /* How often to check that the file exists. */
+    OVERWRITTEN_BYTES_MAX = 64 * 1024 * 1024, /* Limit for the file plus pending entries. */
+    /* The limits on the size and age of dropped entries that are kept in memory while no loss is
+     * suspected. */
+    OVERWRITTEN_SPARE_BYTES_MAX = 8 * 1024 * 1024,
+    OVERWRITTEN_SPARE_MS = 10 * 60 * 1000,
+    OVERWRITTEN_CHECK_MS = 2000, /* How often to check that the file exists. */
 };
 
 struct overwritten; /* Opaque. */
@@ -31,7 +35,7 @@ struct overwritten_entry {
     part_t part;
     index_t index;
     term_t term;
-    struct slice data; /* As in log/stream/entry.h. */
+    struct slice data; /* The encoded entry; see log/stream/entry.h. */
 };
 
 /* Load the state from `dir`, the node's data directory. The path is copied. For `keys` and `level`,
@@ -52,7 +56,8 @@ void overwritten_suspect(struct overwritten *overwritten, uint8_t node);
 /* Like overwritten_suspect, but for a report from a peer. The report takes effect only if this node
  * drops entries at about the same time. */
 void overwritten_warn(struct overwritten *overwritten, uint8_t node);
-/* Whether acknowledged writes may be lost. *entries_count: how many entries the file has. */
+/* Return whether acknowledged writes may be lost. *entries_count receives the number of entries in
+ * the file. */
 bool overwritten_reports(const struct overwritten *overwritten, uint64_t *entries_count);
 
 /* Call `each` for every entry in the file at `path`. The entry is valid only during the call. A

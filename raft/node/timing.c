@@ -7,10 +7,12 @@
 
 enum {
     PING_MS = 250,
-    LOG_MS = 10 * 1000,      /* Minimum interval between election timeout log lines. */
-    CALM_BYTES = 128 * 1024, /* A calm node writes fewer bytes than this per tick. */
-    CALM_LAG_MS = 20,        /* A calm node's ticks are late by less than this. */
-    CALM_TRIP_MS = 10,       /* A calm node's round trips are shorter than this. */
+    LOG_MS = 10 * 1000, /* Minimum interval between election timeout log lines. */
+    /* A node slows its tick (timing_calm) only while the bytes written per tick, the lateness of
+     * its ticks and the round trip to its peers are all below these limits. */
+    CALM_BYTES = 128 * 1024,
+    CALM_LAG_MS = 20,
+    CALM_TRIP_MS = 10,
 };
 
 static uint64_t larger(uint64_t a, uint64_t b)
@@ -90,7 +92,7 @@ int timing_pong_received(struct node *node, uint64_t from, struct slice bytes)
     return 0;
 }
 
-/* ---- this node ---- */
+/* ---- this node's disk and state flags ---- */
 
 /* Update sync_ms, the slowest recent sync time. The latest sync is included regardless of its age,
  * because being idle does not make a disk faster. */
@@ -229,7 +231,8 @@ void timing_written(struct node *node)
     uint64_t passed_ms = env_now_ms(node->env) - timing->tick_ms;
     if (passed_ms > NODE_HEARTBEAT_MS) passed_ms = NODE_HEARTBEAT_MS;
     timing->calm = false;
-    timing->tick_ms = env_now_ms(node->env) - passed_ms; /* So that the tick does not seem late. */
+    /* Adjust tick_ms, so that the rescheduled tick is not measured as late. */
+    timing->tick_ms = env_now_ms(node->env) - passed_ms;
     env_timer_start(node->env, &node->tick, NODE_HEARTBEAT_MS - passed_ms);
 }
 

@@ -1,24 +1,26 @@
-/* raft/node/timing.h -- measures how fast this node and its peers are, and derives the timeouts of
- * its partitions and the flags that keep leaderships away from a slow node.
+/* raft/node/timing.h -- measures how fast this node and its peers are. The results determine the
+ * partitions' timeouts, and the flags that keep leadership away from a slow node.
  *
  * Network and disks are measured separately, because they delay different things:
- * - Heartbeats wait for the network and the event loops, but for no disk. So the election timeout
- *   follows the round-trip time only, and a dead leader is noticed as quickly on slow disks as on
- *   fast ones.
+ * - Heartbeats wait for the network and the event loops, but never for a disk. So the election
+ *   timeout depends only on the round-trip time, and a dead leader is noticed as quickly on slow
+ *   disks as on fast ones.
  * - Votes, a leader's first entry, transfers and promotions wait for syncs. The gate extends
  *   those timers by the measured sync times (struct gate_timing).
  *
- * The cluster map may give a lower bound for the round trip. It also covers the moments after a
- * start or a reconnect, when nothing has been measured.
+ * The cluster map may give a lower bound for the round trip. That bound also applies just after a
+ * start or a reconnect, when nothing has been measured yet.
  *
- * Ticks cost most of a quiet node's CPU time. So a node ticks half as often while it is calm: it
- * and its peers respond promptly, little is written, no partition has background work, and no
- * election timeout can run out before the next tick. Failover therefore takes no longer.
+ * Ticks use most of a quiet node's CPU time, so a node ticks half as often while it is "calm". That
+ * means that it and its peers respond promptly, little is written, no partition has background
+ * work, and no election timeout can expire before the next tick. The last condition ensures that
+ * failover is not delayed.
  *
- * Peers whose build knows LEVEL_PING are pinged; their reply includes their sync time.
+ * Peers that support LEVEL_PING are pinged, and their replies include their sync times.
  *
- * Thread: the loop's.
- * Format: a ping is u64 the sender's clock in ms; a pong is that u64, then u32 sync time in ms. */
+ * Thread: the event loop's.
+ * Format: a ping is the sender's clock in ms (u64). A pong echoes that value, followed by the sync
+ * time in ms (u32). */
 #ifndef RAFT_NODE_TIMING_H_
 #define RAFT_NODE_TIMING_H_
 
@@ -32,9 +34,11 @@ enum {
      * trigger an election. */
     TIMING_ROUND_TRIPS = 6,
     TIMING_ELECTION_MS_MAX = 3000,
-    TIMING_SAMPLES = 5,        /* Samples per median, which filters out a single pause. */
-    TIMING_SYNC_MS_MAX = 2500, /* Cap on measured sync times: 2 s plus a margin. */
-    TIMING_WINDOW_MS = 5000,   /* A slow sync is remembered for one to two such windows. */
+    TIMING_SAMPLES = 5, /* A median of this many samples filters out a single pause. */
+    /* Cap on measured sync times. It covers syncs of 2 s, with a margin. */
+    TIMING_SYNC_MS_MAX = 2500,
+    /* The window for tracking the slowest sync. The current and the previous window both count. */
+    TIMING_WINDOW_MS = 5000,
 };
 
 struct timing_samples {
@@ -59,27 +63,29 @@ struct timing {
     bool busy;                           /* At least CALM_BYTES were written in the last tick. */
     bool calm;                           /* The next tick comes after NODE_CALM_TICK_MS. */
     uint64_t batches_count, stall_us;    /* The WAL's statistics at the last tick. */
-    uint64_t window_ms;                  /* When the current window began. */
+    uint64_t window_ms;                  /* When the current TIMING_WINDOW_MS window began. */
     uint64_t peaks_us[2];                /* The slowest sync in the current and previous window. */
     uint32_t sync_ms;                    /* The slowest recent sync. */
     uint32_t measured_ms;                /* The measured round trip to the farthest peer. */
-    uint32_t round_trip_ms;              /* The larger of measured_ms and the map's round trip. */
-    uint8_t flags;                       /* LINK_STATE_STALLED, _SLOW and _BEHIND. */
-    unsigned election_ms;                /* The current election timeout. */
-    uint64_t logged_ms;                  /* When a timeout change was last logged. */
-    unsigned logged_election_ms;         /* The election timeout that was last logged. */
+    /* The larger of measured_ms and the cluster map's minimum round trip. */
+    uint32_t round_trip_ms;
+    uint8_t flags;               /* LINK_STATE_STALLED, _SLOW and _BEHIND. */
+    unsigned election_ms;        /* The current election timeout. */
+    uint64_t logged_ms;          /* When a timeout change was last logged. */
+    unsigned logged_election_ms; /* The election timeout that was last logged. */
 };
 
 /* Measure, and pass the results to the partitions and links. Call it before the partitions' tick,
  * and once as soon as the links exist. */
 void timing_tick(struct node *node);
-/* Decide whether the node is calm. Call it at the end of a tick. */
+/* Decide whether the node is idle enough to tick at half the rate. Call this at the end of a
+ * tick. */
 bool timing_calm(struct node *node);
 /* Call after each WAL sync. A burst of writes restores the normal tick rate at once, because only
  * ticks start the checkpoints that keep memory within its budget. */
 void timing_written(struct node *node);
-/* Call when a partition has received many entries. If the partition is now behind, peers are
- * notified before the entries are acknowledged. */
+/* Call when a partition has received many entries. If it has fallen behind in applying them, this
+ * sets LINK_STATE_BEHIND, so that peers see the flag before the acknowledgment. */
 void timing_entries_received(struct node *node, const struct part *part);
 /* Handle a ping or pong from the node with Raft id `from`. `bytes` is borrowed for the call.
  * Returns ERR_CORRUPT if the message is malformed. */

@@ -1,8 +1,9 @@
-/* raft/node/trusted_time.h -- a time that follows the clocks, but cannot jump ahead with them.
+/* raft/node/trusted_time.h -- a time that follows the wall clock, but never jumps ahead with it.
  *
- * All age-based deletion uses this time. After a start, a wrong clock looks just like a long
- * downtime, so this time catches up slowly in both cases: at twice the speed of real time for
- * TRUSTED_PATIENCE_MS, which lets somebody notice the warning, and then at a day per hour.
+ * All age-based deletion uses this time. At startup, a clock that is set too far ahead looks just
+ * like a long downtime, so the trusted time catches up slowly in both cases. It runs at twice the
+ * speed of real time for TRUSTED_PATIENCE_MS, so that an operator can notice the warning about the
+ * gap, and after that at one day per hour.
  *
  * Thread: any; the caller owns the state. Tests: trusted_time_test, grid_keep_test. */
 #ifndef RAFT_NODE_TRUSTED_TIME_H_
@@ -11,14 +12,15 @@
 #include <stdint.h>
 
 enum {
-    TRUSTED_PATIENCE_MS = 3 * 24 * 3600 * 1000, /* Slow catch-up lasts for a long weekend. */
+    /* How long the slow phase of catching up lasts. Three days cover a long weekend. */
+    TRUSTED_PATIENCE_MS = 3 * 24 * 3600 * 1000,
     TRUSTED_PAUSE_MS = 24 * 3600 * 1000,
 };
 
 /* With a zeroed struct, nothing expires for TRUSTED_PAUSE_MS. The wall time is then trusted. */
 struct trusted_time {
     int64_t ms;         /* Unix time; never decreases. */
-    uint64_t behind_ms; /* How long `ms` has lagged the clocks, excluding downtime. */
+    uint64_t behind_ms; /* How long `ms` has been behind the wall clock, excluding downtime. */
 };
 
 /* Advance the trusted time toward clocks_ms, the wall time. passed_ms is the independently measured

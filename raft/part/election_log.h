@@ -9,14 +9,15 @@
 
 enum {
     ELECTION_LOG_WINDOW_MS = 60 * 1000,
-    ELECTION_LOG_LINES_MAX = 200, /* In a window: several failovers of 16 partitions. */
+    /* Lines per window, enough for several failovers of 16 partitions. */
+    ELECTION_LOG_LINES_MAX = 200,
 };
 
 struct election_log {
     struct env *env;
     struct diag *diag;
     uint64_t window_ms;   /* Private: when the current window began. */
-    uint64_t lines_count; /* Private: lines in that window, suppressed ones included. */
+    uint64_t lines_count; /* Private: lines in the current window, including suppressed ones. */
 };
 
 /* Count one line. Returns the diag to write it to, or NULL if it is suppressed. */

@@ -1,17 +1,18 @@
 /* raft/part/part_clock.c -- timestamps for a partition's entries.
  *
  * An entry's time is the median of the voters' clocks, and never decreases. If all clocks jumped
- * ahead for a second, later entries would be stuck at that future time. So elapsed time is measured
- * independently (env_passed_ms), and if the clocks are further ahead than drift explains,
- * timestamps catch up with them gradually. */
+ * far ahead, even briefly, later entries would be stuck at that future time. To limit the damage,
+ * elapsed time is measured independently (env_passed_ms). If the clocks are further ahead than
+ * drift explains, timestamps catch up with them gradually. */
 #include <stdlib.h>
 
 #include "raft/part/part_impl.h"
 
 enum {
-    CATCH_UP_PACE = 60, /* Initial catch-up rate, in seconds per second. */
+    CATCH_UP_PACE = 60, /* Timestamps initially catch up at this multiple of real time. */
     ERROR_MS = 1000,    /* Tolerated difference between the clocks and elapsed time. */
-    /* How far the clocks may lag the trusted time, which a wrong clock may have advanced. */
+    /* The voters' clocks are ignored if they are further than this behind the trusted time. Some
+     * lag is tolerated, because a wrong clock may have advanced the trusted time. */
     BEHIND_MS_MAX = 3 * 24 * 3600 * 1000,
 };
 
@@ -26,8 +27,8 @@ static int compare_times(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
-/* Get the median of the voters' last reported clocks. One wrong clock can shift it only to a
- * neighboring value. Returns false if no clock is known. */
+/* Get the median of the voters' last reported clocks, which resists a single wrong clock. Returns
+ * false if no clock is known. */
 static bool clocks_median(const struct part *part, int64_t *median)
 {
     int64_t times[GATE_MEMBERS_MAX];
@@ -67,7 +68,7 @@ static int64_t expected_time(const struct clock *clock, uint64_t now_ms)
 /* Return how far the clocks may differ from the expected time, passed_ms after the last entry. */
 static int64_t error_max(uint64_t passed_ms)
 {
-    return ERROR_MS + (int64_t)passed_ms / 1000; /* Clocks drift. */
+    return ERROR_MS + (int64_t)passed_ms / 1000; /* Allow 0.1% for clock drift. */
 }
 
 /* Record the time of an applied entry. A node that is catching up applies old entries, so ignore a
@@ -90,7 +91,8 @@ void clock_applied(struct part *part, index_t index)
 static int64_t time_max(struct part *part, int64_t clocks_ms)
 {
     struct clock *clock = &part->clock;
-    if (!clock->known) return clocks_ms; /* This node's downtime is unknown. */
+    /* With no recent entry to measure elapsed time from, as after a restart, accept the clocks. */
+    if (!clock->known) return clocks_ms;
     uint64_t now_ms = env_passed_ms(part->env), passed_ms = now_ms - clock->seen_ms;
     int64_t expected_ms = expected_time(clock, now_ms);
     bool was_ahead = clock->ahead;

@@ -1,23 +1,25 @@
 /* raft/part/part_install.c -- replaces this replica's state with another node's.
  *
- * Install: the leader's log does not go back far enough for this replica, so it sends a snapshot.
- * The gate gives the source and index -> the node fetches the rows (host.fetch) -> part_staged ->
- * fetches and applying pause -> gate_install_ready -> the gate lets libraft have the message ->
- * installing_commit -> the store's state is replaced -> gate_install_done.
+ * A leader sends a snapshot when its log does not go back far enough for this replica. Then:
+ * 1. The gate reports the snapshot's source and index.
+ * 2. The node fetches the rows (host.fetch), and calls part_staged.
+ * 3. We stop applying entries and reading rows for them, and call gate_install_ready.
+ * 4. The gate passes the snapshot to libraft, which leads to installing_commit.
+ * 5. We replace the store's state, and call gate_install_done.
  *
  *     NONE -> WANTED -> FETCHING -> STAGED -> READY -> VOID <-> COMMITTING -> NONE
  *
- * The gate may restart the install until READY (back to WANTED), and until then an install can end
- * without effect (back to NONE). From VOID on, libraft relies on it, unless the replica ends.
+ * Up to READY, the gate may restart the install (back to WANTED), or the install may end without
+ * effect (back to NONE). From VOID on, libraft has discarded its log, so the install must complete
+ * unless the replica is closed.
  *
  * Repair: if the next entry needs damaged rows, the node fetches a peer's state in which that entry
- * is applied, and part_take adopts it. The gate sees only a checkpoint, because all those entries
- * are already committed here.
+ * is applied, and part_take adopts it. To the gate this looks like a checkpoint, because the
+ * skipped entries are already committed here.
  *
  * Failure modes: if the rows are unavailable or do not fit, we call gate_install_ready(false) and
- * the leader resends. Once libraft relies on the install, a failed commit is retried until it
- * works.
- * Invariant: from READY to the end no fetch and no checkpoint is under way. */
+ * the leader resends. From VOID on, a failed commit is retried until it succeeds.
+ * Invariant: from READY on, no rows are being read for entries, and no checkpoint is running. */
 #include "raft/part/part_impl.h"
 
 static void installing_move(struct part *part, enum install_state state)
@@ -60,7 +62,7 @@ static void install_refuse(struct part *part)
     gate_install_ready(part->gate, false, NULL);
 }
 
-/* ---- from the gate and the node ---- */
+/* ---- calls from the gate and the node ---- */
 
 void installing_begin(struct part *part, uint64_t from, index_t index)
 {
@@ -93,8 +95,9 @@ void installing_commit(struct part *part, index_t index)
 {
     struct installing *in = &part->installing;
     CHECK(in->staged != NULL);
-    CHECK(in->staged_index >= index); /* The rows cover all that libraft treats as applied. */
-    CHECK(!apply_fetches(part));      /* Fetches would read the discarded log. */
+    /* The fetched rows must include every entry that libraft now treats as applied. */
+    CHECK(in->staged_index >= index);
+    CHECK(!apply_fetches(part)); /* No worker may still be reading entries of the discarded log. */
     installing_move(part, INSTALL_VOID);
     /* This partition has no WAL writes in flight, so its new log starts at the current batch. */
     in->wal_from = wal_next(part->wal);
@@ -102,15 +105,16 @@ void installing_commit(struct part *part, index_t index)
     part_defer(part);
 }
 
-/* ---- the store's state is replaced ---- */
+/* ---- replacing the store's state ---- */
 
-/* libraft already relies on the install, so retry transient errors until it succeeds. */
+/* Schedule a retry after a transient error. The install cannot be abandoned, because libraft has
+ * already discarded its log. */
 static void commit_failed(struct part *part, int err)
 {
     if (disk_checkpoint_ended(part, err))
         diag_error(part->diag, "part", "cannot commit the snapshot yet part=%u reason=\"%s\"",
                    (unsigned)part->number, err_text(err));
-    installing_move(part, INSTALL_VOID); /* A tick retries. */
+    installing_move(part, INSTALL_VOID); /* A later tick retries the commit. */
 }
 
 static void commit_done(void *arg, int err)
@@ -121,9 +125,11 @@ static void commit_done(void *arg, int err)
         commit_failed(part, err);
         return;
     }
-    CHECK(err == 0); /* Only a restart can undo the install. */
+    /* Abort on a permanent error, since only a restart can restore libraft's log. */
+    CHECK(err == 0);
     in->staged = NULL;
-    CHECK(store_facts(part->store)->index == in->index); /* The index reported to the gate. */
+    /* The store must be at the index that we reported to the gate. */
+    CHECK(store_facts(part->store)->index == in->index);
     apply_installed(part, in->index);
     disk_replaced(part);
     disk_gate_knows(part, in->index);
@@ -182,19 +188,20 @@ void installing_run(struct part *part)
     if (in->state == INSTALL_VOID && wal_durable(part->wal) + 1 >= in->wal_from &&
         !disk_failed_lately(part)) {
         installing_move(part, INSTALL_COMMITTING);
-        /* The snapshot supersedes entries that we committed as leader but have not applied. */
+        /* Fail the requests that we committed as leader but have not applied. The snapshot skips
+         * their entries, so we will never learn their outcomes. */
         inflight_fail(part);
         store_install_commit(in->staged, in->wal_from, commit_done, part);
     }
 }
 
-/* ---- a peer's state in place of damaged rows ---- */
+/* ---- repairing damaged rows with a peer's state ---- */
 
 static void take_done(void *arg, int err)
 {
     struct part *part = arg;
     struct installing *in = &part->installing;
-    if (err != 0) store_install_cancel(in->taken); /* The rows are fetched again. */
+    if (err != 0) store_install_cancel(in->taken); /* A later repair fetches the rows again. */
     in->taken = NULL;
     part_defer(part);
     if (err != 0) {
@@ -203,7 +210,9 @@ static void take_done(void *arg, int err)
                   (unsigned)part->number, err_text(err));
         return;
     }
-    inflight_fail(part); /* The new state covers entries that we committed as leader. */
+    /* Fail the requests that we committed as leader, because the new state may skip their
+     * entries. */
+    inflight_fail(part);
     apply_renew(part);
     disk_replaced(part);
     agree_replaced(part);
@@ -267,7 +276,8 @@ void installing_tick(struct part *part)
         install_refuse(part);
     }
     enum install_state state = part->installing.state;
-    /* Poll, because a waiting install is not woken when a compaction has written the manifest. */
+    /* Run a waiting install on every tick. It may be waiting for a compaction to write the
+     * manifest, and nothing wakes it when that is done. */
     if (state != INSTALL_NONE && state != INSTALL_COMMITTING && !part->ended) part_defer(part);
     if (state == INSTALL_NONE || state >= INSTALL_VOID || gate_installing(part->gate)) return;
     part->host.fetch(part->host.arg, part->number, 0, 0);

@@ -1,12 +1,18 @@
-/* raft/part/part_lead.c -- whether this node leads the partition, and whether it should.
+/* raft/part/part_lead.c -- tracks whether this node leads the partition, and hands leadership over.
  *
- * When the gate reports a change, lead_settle runs first in the partition's turn. It fails requests
- * queued in an old term and records the new term. Once an entry of that term is applied, part_leads
- * is true and the observer is notified. Leadership is handed over when this node's disk is full or
- * stalled and a majority can commit without it, when a majority waits for its slow disk, when rows
- * are damaged here, and when the node asks for it. Elections and handovers are logged with their
- * reason. Invariant: while `changed` is set, nothing is proposed: the queues may belong to an old
- * term. */
+ * When the gate reports a change, lead_settle runs before the partition's other work. It fails
+ * requests queued in an old term and records the new term. Once an entry of that term is applied,
+ * part_leads is true and the observer is notified.
+ *
+ * Leadership is handed over when:
+ * - our disk is full or stalled, and a majority can commit without us;
+ * - a majority is waiting for our slow disk;
+ * - our rows are damaged;
+ * - the node requests it, for example to shut down or to balance leaders.
+ * Elections and handovers are logged with their reason.
+ *
+ * Invariant: nothing is proposed while `changed` is set, because the queued requests may belong to
+ * an old term. */
 #include "log/base/mutant.h"
 #include "raft/part/part_impl.h"
 
@@ -27,7 +33,9 @@ static void log_campaign(struct part *part)
     struct leading *leading = &part->leading;
     bool asked = gate_taking_over(part->gate);
     leading->campaign_ms = env_now_ms(part->env);
-    leading->campaign_term = gate_term(part->gate) + (asked ? 0 : 1); /* Pre-votes come first. */
+    /* Except in a handover, a campaign starts with a pre-vote, so the term has not been raised
+     * yet. */
+    leading->campaign_term = gate_term(part->gate) + (asked ? 0 : 1);
     const char *reason = asked                         ? "the leader handed over"
                          : leading->logged_leader != 0 ? "no heartbeat from a leader"
                                                        : "no leader since startup";
@@ -115,11 +123,14 @@ void lead_settle(struct part *part)
         leading->logged_state = GATE_FOLLOWER;
     }
     CHECK(term == 0 || term >= leading->term);
-    /* This also covers a leadership that began and ended within this turn. */
+    /* Fail the requests of a term that we no longer lead, even if that leadership began and ended
+     * within this event loop iteration. */
     if (term == 0 || (leading->term != 0 && leading->term != term)) lead_lost(part);
     if ((part_stopped(part) != 0 || part->gate == NULL) && leading->term == 0) inflight_fail(part);
     if (term == 0 || leading->term == term) return;
-    uncommitted_fail(part); /* New entries may reuse the indexes of truncated ones. */
+    /* Fail the uncommitted entries of our previous term, because they may have been truncated, and
+     * new entries may reuse their indexes. */
+    uncommitted_fail(part);
     leading->term = term;
     leading->elections_count++;
     leading->since_ms = leading->confirmed_ms = env_now_ms(part->env);
@@ -154,7 +165,7 @@ bool lead_told(const struct part *part)
     return part->leading.told;
 }
 
-/* ---- the observer ---- */
+/* ---- notifying the observer ---- */
 
 void lead_tell(struct part *part)
 {
@@ -190,8 +201,8 @@ static uint8_t flags_of(const struct part *part, uint64_t id)
     return part->host.heard(part->host.arg, id, &wall_ms, &flags) ? flags : 0;
 }
 
-/* Return the best successor that has none of the `refused` flags, or 0. libraft's own choice could
- * be a dead node. */
+/* Return the best successor that has none of the `refused` flags, or 0. We choose it ourselves,
+ * because libraft might pick a dead node. */
 static uint64_t heir_find(const struct part *part, uint8_t refused)
 {
     const struct leading *leading = &part->leading;
@@ -260,7 +271,9 @@ bool part_hand_over_planned(struct part *part)
 bool part_hand_to(struct part *part, uint64_t to, uint64_t calm_ms, index_t lag_max)
 {
     if (!part_leads(part) || env_now_ms(part->env) - part->leading.since_ms < calm_ms) return false;
-    if (gate_seeding(part->gate)) return false; /* The next leader would restart the snapshot. */
+    /* Do not hand over while sending a snapshot, because the next leader would have to start it
+     * again. */
+    if (gate_seeding(part->gate)) return false;
     index_t match = gate_match(part->gate, to);
     index_t expected = lead_is_far(part) ? lead_expected_match(part) : gate_last_index(part->gate);
     if (match == 0 || match + lag_max < expected) return false;
@@ -303,8 +316,9 @@ index_t lead_expected_match(const struct part *part)
     return slow && leading->lasts[0] < last ? leading->lasts[0] : last;
 }
 
-/* Whether only our disk delays commits: a majority with fast disks already has the entries, but
- * libraft commits nothing until the leader has synced it. */
+/* Return whether our disk is the only thing that delays commits. In that case a majority with fast
+ * disks already has the entries, but libraft commits an entry only after the leader has synced
+ * it. */
 static bool holds_up_majority(const struct part *part)
 {
     const struct leading *leading = &part->leading;
@@ -334,8 +348,8 @@ static bool is_stuck(struct part *part)
            part->config.election_ms + gate_durable_ms(leading->timing.peer_sync_ms);
 }
 
-/* Whether a voter is lagging or has stopped; false unless we lead. No lag is tolerated while writes
- * are rejected, because a working voter then catches up quickly. */
+/* Return whether a voter is lagging or has stopped. Always false unless we are the leader. No lag
+ * is tolerated while writes are rejected, because a working voter then catches up quickly. */
 static bool voter_behind(const struct part *part, uint64_t id, bool stuck)
 {
     if (id == part->config.self || gate_state(part->gate) != GATE_LEADER) return false;
@@ -374,10 +388,13 @@ static struct disks disks_count(struct part *part)
     return disks;
 }
 
-/* If one of three voters is down or lagging and another is full, nothing can commit. The leader
- * then rejects writes, and asks the full node to use its reserve: existing entries and the next
- * leader's first entry must commit, or reads would fail too. Without a connected majority, the
- * leader soon steps down, and clients get that error instead. */
+/* Reject writes if full disks prevent a majority, and hand over leadership if our disk is the
+ * problem.
+ *
+ * For example, if one of three voters is down or lagging and another is full, nothing can commit.
+ * The leader then rejects new writes, and asks the full node to use its reserved space, because
+ * reads would fail too unless the existing entries and the next leader's first entry commit. If no
+ * majority is even connected, the leader soon steps down, and clients see that error instead. */
 void lead_tick(struct part *part)
 {
     struct leading *leading = &part->leading;
@@ -400,7 +417,8 @@ void lead_tick(struct part *part)
         (void)hand_over(part, LINK_STATE_SLOW | LINK_STATE_BEHIND, "the disk is slow");
     last_index_note(part);
     if (was == leading->no_space || leading->term == 0) return;
-    part_defer(part); /* Rejects the queued writes. */
+    /* Schedule the partition's work, which rejects queued writes if space ran out. */
+    part_defer(part);
     diag_warn(part->diag, "part", "%s part=%u full=%u gone=%u stalled=%u behind=%u voters=%u",
               leading->no_space ? "rejecting writes, disks are full" : "accepting writes again",
               (unsigned)part->number, disks.full_count, leading->voters_count - disks.there_count,

@@ -5,14 +5,14 @@
  *
  *     NONE -> ENDING -> CLOSED <-> CLEARING -> NONE
  *
- * ENDING: the gate gets no more messages, and committed entries are applied. CLOSED: the gate is
- * gone; reads end. CLEARING: a new manifest discards the rows and the log atomically. Then a gate
- * opens under the new raft id. Term and vote are kept, since they must never go backward in the
- * write-ahead log.
+ * In ENDING, the gate gets no more messages, and committed entries are applied. In CLOSED, the gate
+ * is closed and pending reads finish. In CLEARING, a new manifest discards the rows and the log
+ * atomically. Then a gate opens under the new Raft id. The term and vote are kept, since they must
+ * never go backward in the write-ahead log.
  *
- * Failure modes: a manifest that cannot be written is tried again. After a crash the node starts
- * with the id from its map, and with the old replica's data or with none. Either is safe, because
- * the new id has promised nothing yet.
+ * Failure modes: a failed manifest write is retried. After a crash, the node starts with the Raft
+ * id from its cluster map, and with either the old replica's data or none. Both are safe, because
+ * the new id has not voted or acknowledged anything yet.
  * Invariant: nothing is deleted while a gate is open, and an id whose data was deleted is never
  * opened again (identity_follows). */
 #include "raft/part/part_impl.h"
@@ -100,8 +100,9 @@ static void clear_done(void *arg, int err)
     moving_move(part, MOVING_CLOSED);
 }
 
-/* Wait until all batches before wal_from are durable. A restart numbers batches from the last one
- * on disk, so new entries could otherwise fall below wal_from and be discarded. */
+/* Return whether the old replica's data may be deleted now. All WAL batches before wal_from must be
+ * durable first. A restart numbers batches from the last one on disk, so new entries could
+ * otherwise fall below wal_from and be discarded. */
 static bool may_clear(const struct part *part)
 {
     return wal_durable(part->wal) + 1 >= part->moving.wal_from && reads_idle(part) &&
@@ -112,7 +113,7 @@ void moving_tick(struct part *part)
 {
     const struct moving *moving = &part->moving;
     if (moving->state == MOVING_ENDING && part_stopped(part) != 0)
-        moving_move(part, MOVING_NONE); /* The move resumes after a restart. */
+        moving_move(part, MOVING_NONE); /* A stopped replica moves only after a restart. */
     if (moving->state == MOVING_ENDING && !apply_fetches(part) && !installing_commits(part))
         replica_close(part);
     if (moving->state == MOVING_CLOSED && may_clear(part) &&

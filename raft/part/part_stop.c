@@ -1,10 +1,10 @@
-/* raft/part/part_stop.c -- a replica that cannot be trusted stops serving.
+/* raft/part/part_stop.c -- stops a replica whose data cannot be trusted.
  *
- * Replicas exchange hashes of their applied entries (raft/part/history.h). One that differs from a
- * majority stops, and so does one whose rows are beyond repair: it hands leadership over and closes
- * its gate, so that it neither leads nor keeps a log that it never applies. Its part of the
- * write-ahead log stays, since a restart may revive it, until the node needs the space
- * (part_give_up). */
+ * Replicas exchange hashes of their applied entries (raft/part/history.h). A replica stops if its
+ * hash differs from the majority's, or if its rows are beyond repair. It hands leadership over and
+ * closes its gate, so that it neither leads nor accumulates entries that it will never apply. Its
+ * existing WAL entries are kept until the node needs the space (part_give_up), because a restart
+ * may revive the replica. */
 #include "raft/part/part_impl.h"
 
 enum {
@@ -12,7 +12,7 @@ enum {
     STEP_DOWN_MS = 2000, /* Time limit for a stopped leader's handover. */
 };
 
-/* ---- do the replicas agree? ---- */
+/* ---- detecting diverged replicas ---- */
 
 void agree_applied(struct part *part)
 {
@@ -61,7 +61,8 @@ void part_stop(struct part *part, int err)
 {
     struct stopping *stopping = &part->stopping;
     if (stopping->err != 0) return;
-    stopping->err = err == ERR_DIVERGED ? err : ERR_CORRUPT; /* Clients try another node. */
+    /* Use one of the two errors that make clients try another node. */
+    stopping->err = err == ERR_DIVERGED ? err : ERR_CORRUPT;
     stopping->since_ms = env_now_ms(part->env);
     store_halt(part->store);
     diag_error(part->diag, "part", "replica stopped serving part=%u index=%llu reason=\"%s\"",
@@ -77,16 +78,18 @@ bool stop_ends_gate(struct part *part)
     bool leader = gate_state(part->gate) == GATE_LEADER;
     if (stopping->err == 0) return false;
     if (leader && env_now_ms(part->env) - stopping->since_ms < STEP_DOWN_MS) return false;
-    /* Wait for fetches and install commits, which read the gate's memory. */
+    /* Wait for row prefetches and snapshot commits to finish, because they read the gate's
+     * memory. */
     if (apply_fetches(part) || installing_commits(part)) return false;
     apply_drop(part);
     stopping->last = gate_last_index(part->gate);
     return true;
 }
 
-/* Discard the log only after a majority has moved on and applied everything in it, so that no
- * acknowledged write depends on it. If other replicas stopped too (at the same entry, or because no
- * majority agrees), the log is kept: a restart or another version may revive them. */
+/* Discard a stopped replica's log, but only after a majority has applied everything in it, so that
+ * no acknowledged write depends on it. If other replicas stopped too (at the same entry, or because
+ * no majority agrees), the log is kept, since a restart or another version of logd may revive
+ * them. */
 void part_give_up(struct part *part)
 {
     struct stopping *stopping = &part->stopping;

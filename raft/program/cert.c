@@ -191,10 +191,11 @@ static int no_passphrase(char *out, int bytes, int writing, void *arg)
     (void)bytes;
     (void)writing;
     (void)arg;
-    return -1; /* Otherwise OpenSSL prompts on the terminal. */
+    return -1; /* Fail, instead of letting OpenSSL prompt for a passphrase on the terminal. */
 }
 
-/* Load a text file for OpenSSL, which accepts any line ending but no byte order mark. */
+/* Load a PEM file into a memory BIO. settings_text strips any byte order mark, which OpenSSL would
+ * reject. OpenSSL accepts any line ending. */
 static BIO *file_open(const char *path, struct buf *text, char why[CERT_WHY_BYTES])
 {
     if (settings_text(path, text, why) != 0) return NULL;

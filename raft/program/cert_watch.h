@@ -1,8 +1,8 @@
-/* raft/program/cert_watch.h -- warns before a certificate expires: once a day in its last month,
- * and as a metric.
+/* raft/program/cert_watch.h -- logs a daily warning in the last month before a certificate expires,
+ * and reports the remaining time as a metric.
  *
- * Owns:   a timer. Borrows: env, diag and the name of the setting, until cert_watch_stop.
- * Thread: the loop's. Tests: cert_watch_test. */
+ * Owns:   a timer. Borrows: `env`, `diag` and the name of the setting, until cert_watch_stop.
+ * Thread: the event loop's. Tests: cert_watch_test. */
 #ifndef RAFT_PROGRAM_CERT_WATCH_H_
 #define RAFT_PROGRAM_CERT_WATCH_H_
 
@@ -26,7 +26,7 @@ struct cert_watch {
     struct diag *diag;
     const char *setting; /* The setting's name, such as "cluster-cert". */
     int64_t from_ms;     /* Start of validity; optionally set before cert_watch_set. */
-    int64_t until_ms;    /* Expiry time; 0: no certificate. */
+    int64_t until_ms;    /* The expiry time, or 0 if there is no certificate. */
     struct env_timer timer;
 };
 

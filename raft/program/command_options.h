@@ -7,8 +7,9 @@
 
 #include "raft/program/options.h"
 
-enum { OPTION_TEXT_BYTES = 1024 }; /* Limit of a text option, terminator included. */
-#define OPTION_UNSET UINT64_MAX    /* Marks an unset number option for which 0 is valid. */
+enum { OPTION_TEXT_BYTES = 1024 }; /* Maximum size of a text option, including the NUL. */
+/* The default of a numeric option that must distinguish "not given" from 0. */
+#define OPTION_UNSET UINT64_MAX
 
 enum option_kind {
     OPTION_IS_CUSTOM,

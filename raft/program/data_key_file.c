@@ -23,9 +23,9 @@ static void path_sync(const char *path)
     close(fd);
 }
 
-/* A shell or scp does not sync the file that it writes, so a power cut could lose a new key but
- * keep the data that was encrypted with it. Errors are ignored, because pipes and some read-only
- * file systems cannot be synced. */
+/* Sync the key file and its directory. A shell or scp does not sync the file that it writes, so a
+ * power cut could lose a new key but keep the data that was encrypted with it. Errors are ignored,
+ * because pipes and some read-only file systems cannot be synced. */
 static void key_file_sync(const char *path)
 {
     char *target = realpath(path, NULL);

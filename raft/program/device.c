@@ -11,9 +11,11 @@
 
 #include "log/base/base.h"
 
-enum { LAYERS_MAX = 16 }; /* Device stack depth. Thin LVM on LUKS on md on partitions is 7. */
+/* Maximum depth of stacked block devices. For comparison, thin LVM on LUKS on md RAID on partitions
+ * has 7 layers. */
+enum { LAYERS_MAX = 16 };
 
-/* A device gets the lowest verdict of its underlying devices. */
+/* Whether a device is encrypted. A stacked device gets the lowest value of the devices below it. */
 enum verdict { VERDICT_NO, VERDICT_UNKNOWN, VERDICT_YES };
 
 /* Whether this is a dm-crypt device, judging by the type prefix that cryptsetup puts in the UUID.

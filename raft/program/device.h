@@ -1,6 +1,6 @@
-/* raft/program/device.h -- whether a folder is on a device that Linux encrypts (dm-crypt).
+/* raft/program/device.h -- detects whether a directory is on an encrypted (dm-crypt) device.
  *
- * Thread: any; reads a few small files of sysfs.
+ * Thread: any; reads a few small files in sysfs.
  * Tests:  encrypted_test. */
 #ifndef RAFT_PROGRAM_DEVICE_H_
 #define RAFT_PROGRAM_DEVICE_H_

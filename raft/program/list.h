@@ -1,6 +1,6 @@
 /* raft/program/list.h -- a circular, doubly linked list whose links are embedded in its items.
  *
- * A whole list moves to another one in constant time, so work can be queued without visiting it.
+ * One list can be spliced onto another in constant time, so many items can be queued at once.
  * Borrows: the links, while they are in a list. Thread: any, one at a time. Errors: none. */
 #ifndef RAFT_PROGRAM_LIST_H_
 #define RAFT_PROGRAM_LIST_H_

@@ -19,7 +19,8 @@ int logging_set_format(struct logging *logging, const char *value, const char **
     return logging->json || strcasecmp(value, "text") == 0 ? 0 : -1;
 }
 
-/* Add a member unless it exists. In invalid or truncated UTF-8, non-ASCII bytes become '?'. */
+/* Add a string to the JSON object, unless `key` exists. If `text` is not valid UTF-8, for example
+ * because it was truncated, its non-ASCII bytes become '?'. */
 static void member_add(json_t *object, const char *key, const char *text, size_t len)
 {
     if (json_object_get(object, key) != NULL) return;

@@ -1,8 +1,8 @@
 /* raft/program/logging.h -- a daemon's `log-level` and `log-format` settings.
  *
- * In JSON, each line is an object with time, level, area and msg (the plain message). Each
- * key=value pair in the message is also added as a string member. Thread: any; no state. Tests:
- * trace_test. */
+ * In JSON, each line is an object with `time`, `level`, `area` and `msg` (the plain message). Each
+ * key=value pair in the message is also added as a string member.
+ * Thread: any; no state. Tests: trace_test. */
 #ifndef RAFT_PROGRAM_LOGGING_H_
 #define RAFT_PROGRAM_LOGGING_H_
 
@@ -25,7 +25,7 @@ MUST_CHECK int logging_set_format(struct logging *logging, const char *value, co
         "log-format", "text|json", "set the log line format (default: text)", set_format    \
     }
 
-/* Set up diag to write to stderr with these settings. env is borrowed. */
+/* Set up `diag` to write to stderr with these settings. Borrows `env`. */
 void logging_open(const struct logging *logging, struct env *env, struct diag *diag);
 /* Convert a timestamped log line to JSON, and append the result to `out`. */
 void logging_json(struct slice line, struct buf *out);

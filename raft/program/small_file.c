@@ -56,7 +56,7 @@ void secret_warn_of_spaces(const char *path, struct slice secret)
 {
     const uint8_t *text = secret.data;
     for (size_t i = 0; i < secret.len; i++)
-        if (iscntrl(text[i]) && !isspace(text[i])) return; /* It is a key of random bytes. */
+        if (iscntrl(text[i]) && !isspace(text[i])) return; /* Do not warn about a binary key. */
     if (secret.len == 0 || (!isblank(text[0]) && !isblank(text[secret.len - 1]))) return;
     fprintf(stderr,
             "warning: the secret in %s %s with a space or tab, which counts as part of it\n", path,

@@ -6,23 +6,24 @@
 
 #include "log/base/base.h"
 
-/* Read up to size bytes into memory, and point *out at them. The rest of the file is ignored. */
+/* Read up to `size` bytes into `memory`, and point *out at them. The rest of the file is
+ * ignored. */
 MUST_CHECK bool small_file_read(const char *path, void *memory, size_t size, struct slice *out);
-/* The same, followed by secret_clean. */
+/* Call small_file_read, and then secret_clean on the result. */
 MUST_CHECK bool small_file_secret(const char *path, void *memory, size_t size, struct slice *out);
 
-/* Remove in place what an editor adds to a secret: final line breaks, a byte order mark, and the
- * UTF-16 encoding that PowerShell writes. The result starts at memory. */
+/* Undo, in place, what editors do to a secret: strip trailing line breaks and a byte order mark,
+ * and convert PowerShell's UTF-16 to UTF-8. The result starts at `memory`. */
 struct slice secret_clean(void *memory, size_t len);
-/* Remove only the final line breaks, as Parley 0.2 did. Backups and tokens that depend on a key in
- * that form must keep working. */
+/* Strip only the trailing line breaks, as Parley 0.2 did. Backups and tokens made with a key that
+ * was read that way must keep working. */
 struct slice secret_trim(struct slice secret);
-/* Warn on stderr if a line of text starts or ends with a space, which is usually a mistake. The
- * space stays, because passwords and existing keys may depend on it. */
+/* Warn on stderr if a text secret starts or ends with a space, which is usually a mistake. The
+ * space is not removed, because passwords and existing keys may depend on it. */
 void secret_warn_of_spaces(const char *path, struct slice secret);
 
-/* A number that changes whenever the file or folder at path does. 0: it is missing, or path is
- * NULL. */
+/* Return a number that changes whenever the file or directory at `path` changes. Returns 0 if it
+ * does not exist, or if `path` is NULL. */
 uint64_t small_file_version(const char *path);
 
 #endif /* RAFT_PROGRAM_SMALL_FILE_H_ */

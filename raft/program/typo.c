@@ -5,7 +5,9 @@
 
 enum {
     WORD_BYTES_MAX = 32,
-    SHORT_WORD_BYTES = 5, /* Two edits would turn such a word into an unrelated one. */
+    /* Words up to this length may have only one typo, since two edits would match unrelated
+     * words. */
+    SHORT_WORD_BYTES = 5,
     ABBREVIATION_BYTES_MIN = 3,
 };
 
@@ -14,10 +16,12 @@ static unsigned smaller(unsigned a, unsigned b)
     return a < b ? a : b;
 }
 
-/* The number of insertions, deletions, replacements and swaps of neighbors that turn a into b. */
+/* Return the edit distance from `a` to `b`, counting insertions, deletions, substitutions and swaps
+ * of adjacent characters. */
 static unsigned edits(const char *a, size_t a_len, const char *b, size_t b_len)
 {
-    unsigned cost[WORD_BYTES_MAX + 1][WORD_BYTES_MAX + 1]; /* For each pair of prefixes. */
+    /* cost[i][j] is the distance between the first i bytes of `a` and the first j bytes of `b`. */
+    unsigned cost[WORD_BYTES_MAX + 1][WORD_BYTES_MAX + 1];
     for (size_t i = 0; i <= a_len; i++) {
         for (size_t j = 0; j <= b_len; j++) {
             unsigned best = (unsigned)(i + j);

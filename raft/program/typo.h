@@ -6,10 +6,12 @@
 
 #include "log/base/codec.h"
 
-enum { TYPO_UNRELATED = 100 }; /* Greater than any sum of the distances of a few related words. */
+/* The distance of unrelated words. It is large enough that callers can add up the distances of
+ * several similar words without reaching it. */
+enum { TYPO_UNRELATED = 100 };
 
-/* Returns 0 if the words are equal, a small number if typed looks like a misspelling or an
- * abbreviation of known (lower is closer), and otherwise TYPO_UNRELATED. */
+/* Return 0 if the words are equal, a small number if `typed` looks like a misspelling or an
+ * abbreviation of `known` (lower is closer), and otherwise TYPO_UNRELATED. */
 unsigned typo_distance(struct slice typed, struct slice known);
 
 #endif /* RAFT_PROGRAM_TYPO_H_ */

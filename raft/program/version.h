@@ -1,7 +1,8 @@
 /* raft/program/version.h -- the version of the running program.
  *
  * admin/version generates the definitions, and programs get them by linking the parley_version
- * target. Everything else gets the defaults in version.c, so a commit does not relink the tests. */
+ * target. Everything else gets the defaults in version.c, so that a new Git commit does not force
+ * the tests to be relinked. */
 #ifndef RAFT_PROGRAM_VERSION_H_
 #define RAFT_PROGRAM_VERSION_H_
 

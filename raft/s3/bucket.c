@@ -114,7 +114,7 @@ void bucket_link_checksum(struct bucket_link *link, struct slice body)
         ERR_clear_error();
 }
 
-/* Headers must be added in byte order. */
+/* Add a header to the signature. Headers must be added in ASCII order of their names. */
 static void sign_header(struct signing *signing, const char *name, const char *value)
 {
     buf_printf(&signing->header_names, "%s%s", signing->header_names.len > 0 ? ";" : "", name);
@@ -134,7 +134,7 @@ static void sign_headers(const struct bucket *bucket, const struct bucket_link *
         sign_header(signing, BUCKET_GUARD, BUCKET_GUARD_VALUE);
 }
 
-/* Append the query parameters in byte order, as signing requires. */
+/* Append the query parameters, sorted by name as signing requires. */
 static void put_query(const struct bucket_link *link, const struct signing *signing,
                       struct buf *out)
 {

@@ -13,14 +13,14 @@ struct outbound_proxy;
 
 /* The struct owns every field except `proxy`. Release them with bucket_free. */
 struct bucket {
-    char *origin;              /* https://HOST, plus any non-default port. NULL: no bucket. */
-    char *path;                /* Object path prefix: "/", "/bucket/" or "/bucket/folder/". */
-    char *region;              /* NULL means us-east-1, which stores without regions accept. */
-    struct credentials *login; /* NULL if there are no credentials. */
-    const struct outbound_proxy *proxy; /* For our own requests. May be NULL. */
+    char *origin; /* https://HOST, plus any non-default port. NULL if no bucket is set. */
+    char *path;   /* Object path prefix: "/", "/bucket/" or "/bucket/folder/". */
+    char *region; /* NULL means us-east-1, which stores without regions accept. */
+    struct credentials *login;          /* NULL if there are no credentials. */
+    const struct outbound_proxy *proxy; /* The proxy for the server's own requests, or NULL. */
 };
 
-/* url is https://HOST/BUCKET[/FOLDER] or https://BUCKET.HOST. Returns -1 if it is invalid. */
+/* `url` is https://HOST/BUCKET[/FOLDER] or https://BUCKET.HOST. Returns -1 if it is invalid. */
 MUST_CHECK int bucket_set_url(struct bucket *bucket, const char *url);
 /* Read the credentials from the file at `path`. If `path` is NULL, read them from the environment,
  * along with the region if it is unset. Returns -1 if no credentials are found. */
@@ -32,9 +32,11 @@ enum { LINK_FIELDS_MAX = 5, BUCKET_MD5_BYTES = 25 };
 /* A request to presign. All pointers are borrowed for the duration of the call. */
 struct bucket_link {
     const char *method;
-    struct slice object; /* Letters, digits, and - . _ ~ / */
+    struct slice object; /* The object's name. It may contain letters, digits and "-._~/". */
     struct link_field {
-        const char *name; /* Starts in lowercase; sorted in byte order; NULL ends the list. */
+        /* A query parameter's name, or NULL to end the list. Names must be sorted and start with a
+         * lowercase letter, so that they sort after the X-Amz-* parameters. */
+        const char *name;
         struct slice value;
     } fields[LINK_FIELDS_MAX];
     uint64_t body_bytes;        /* If not 0, the required body size; see bucket_guards. */
@@ -46,10 +48,10 @@ struct bucket_link {
      * conditional writes replace the object anyway. */
     bool create_only;
 };
-/* Whether a request with body_bytes must have the header BUCKET_GUARD, with the value
- * BUCKET_GUARD_VALUE. Amazon refuses unsigned x-amz-* headers. MinIO does not: with
- * x-amz-copy-source, a link to write a part would read any object. The guard makes every copy
- * fail. */
+/* bucket_guards returns whether an upload (body_bytes > 0) must have the header BUCKET_GUARD with
+ * the value BUCKET_GUARD_VALUE. Unlike Amazon, MinIO accepts unsigned x-amz-* headers, so the
+ * holder of an upload URL could add x-amz-copy-source and copy any object. The signed guard header
+ * is a precondition that makes every such copy fail. */
 #define BUCKET_GUARD "x-amz-copy-source-if-match"
 #define BUCKET_GUARD_VALUE "never"
 bool bucket_guards(const struct bucket *bucket);
@@ -58,7 +60,7 @@ bool bucket_guards(const struct bucket *bucket);
  * checksum. The field stays empty if OpenSSL is configured to forbid MD5. */
 void bucket_link_checksum(struct bucket_link *link, struct slice body);
 
-/* Append the link, and a NUL that out->len does not count. */
+/* Append the presigned URL to `out`, followed by a NUL that out->len does not count. */
 void bucket_link(const struct bucket *bucket, const struct bucket_link *link, struct buf *out);
 
 #endif /* RAFT_S3_BUCKET_H_ */

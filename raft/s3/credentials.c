@@ -86,7 +86,8 @@ int access_key_parse(struct slice text, const char *profile, struct access_key *
     struct slice values[3] = {0};
     if (read_named(text, profile, values)) return key_make(values[0], values[1], values[2], out);
     struct slice line = slice_split(&text, '\n'), id = slice_split(&line, ':');
-    if (text.len > 0 && memchr(text.data, ':', text.len) != NULL) return -1; /* A second key. */
+    /* Reject a second ID:SECRET line, which would be mistaken for a session token. */
+    if (text.len > 0 && memchr(text.data, ':', text.len) != NULL) return -1;
     return key_make(trim(id), trim(line), trim(text), out);
 }
 
@@ -97,7 +98,7 @@ void access_key_free(struct access_key *key)
     free(key->token);
 }
 
-/* ---- sources ---- */
+/* ---- loading from a file or the environment ---- */
 
 static struct slice variable(const char *name)
 {

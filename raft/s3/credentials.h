@@ -1,7 +1,8 @@
-/* raft/s3/credentials.h -- the access key for a bucket, which may be temporary.
+/* raft/s3/credentials.h -- a bucket's access key, either permanent or temporary.
  *
- * Credentials from a file follow that file, so that another program can rotate them. If it becomes
- * unreadable or invalid, as it may be while it is written, the last good ones stay in use.
+ * Credentials from a file are reloaded when the file changes, so that another program can rotate
+ * them. If the file is unreadable or invalid, for example while it is being written, the last good
+ * credentials stay in use.
  * Thread: any. credentials_get reads the file if it has changed. Tests: s3_test.
  * Format: KEY-ID:SECRET, optionally with a session token on a second line. Or NAME=VALUE lines, as
  *         in an AWS credentials file or a file of environment variables. */
@@ -14,24 +15,26 @@
     "a readable file with KEY-ID:SECRET and an optional session token on a second line, or an " \
     "AWS credentials file"
 
-/* All three are owned strings. token is empty for a permanent key. */
+/* The struct owns its strings. `token` is empty for a permanent key. */
 struct access_key {
     char *id, *secret, *token;
 };
-/* -1: text has no key. profile names the section to use in an AWS credentials file. */
+/* Parse a key, or return -1 if `text` has none. `profile` names the section to use in an AWS
+ * credentials file. */
 MUST_CHECK int access_key_parse(struct slice text, const char *profile, struct access_key *out);
 void access_key_free(struct access_key *key);
 
 struct credentials; /* Opaque. */
 
-/* NULL: the file is unreadable or has no key. The variable AWS_PROFILE selects its section. */
+/* Load credentials from a file, using the section that the environment variable AWS_PROFILE names.
+ * Returns NULL if the file is unreadable or has no key. */
 struct credentials *credentials_from_file(const char *path);
-/* From AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or else from the file that
- * AWS_SHARED_CREDENTIALS_FILE names. NULL: neither has a key. */
+/* Load credentials from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or else
+ * from the file that AWS_SHARED_CREDENTIALS_FILE names. Returns NULL if neither has a key. */
 struct credentials *credentials_from_environment(void);
-void credentials_destroy(struct credentials *credentials); /* NULL is fine. */
+void credentials_destroy(struct credentials *credentials); /* Accepts NULL. */
 
-/* A copy of the current key, for the caller to free. */
+/* Return a copy of the current key. The caller frees it with access_key_free. */
 struct access_key credentials_get(struct credentials *credentials);
 
 #endif /* RAFT_S3_CREDENTIALS_H_ */

@@ -12,7 +12,8 @@ enum {
     /* Limit on consecutive empty pages. A page is empty if it covers only deleted objects. */
     EMPTY_PAGES_MAX = 100000,
     PART_BYTES_MIN = 8 * 1024 * 1024,
-    PARTS_EXPECTED_MAX = 9000, /* S3 allows 10,000 parts. */
+    /* S3 allows 10,000 parts. The margin lets an upload exceed its expected size. */
+    PARTS_EXPECTED_MAX = 9000,
     ETAG_BYTES_MAX = 160,
 };
 
@@ -104,7 +105,7 @@ static bool page_follow(struct listing *list, struct slice page)
     return true;
 }
 
-/* An incomplete list would make an old backup look like the newest, so it is an error. */
+/* An incomplete listing is an error, because it could make an old backup look like the newest. */
 int s3_list_keys(struct s3_session *session, struct slice prefix, bool folders, s3_list_cb *each,
                  void *arg)
 {
@@ -119,7 +120,8 @@ int s3_list_keys(struct s3_session *session, struct slice prefix, bool folders, 
         }
         list.key.len = 0;
         for (struct slice objects = page; folders && xml_next(&objects, "Contents", &entry);)
-            xml_text(entry, "Key", &list.key); /* The last key may be the next marker. */
+            /* Remember the last key, which a V1 listing may need as the next page's marker. */
+            xml_text(entry, "Key", &list.key);
         while (xml_next(&rest, folders ? "CommonPrefixes" : "Contents", &entry)) {
             const char *key = xml_text(entry, folders ? "Prefix" : "Key", &list.key);
             if (starts_with(key, session->bucket->path + list.root_len))
@@ -176,7 +178,8 @@ int s3_multipart_put(struct s3_session *session, struct s3_multipart upload, uns
     return s3_call(session, link, body);
 }
 
-/* Append the intact parts to the body that completes the upload, and set intact[number - 1]. */
+/* List the uploaded parts. For each part with the right size, set intact[number - 1], and append a
+ * <Part> element to `body` for CompleteMultipartUpload. */
 static int parts_list(struct s3_session *session, struct s3_multipart upload, struct buf *intact,
                       struct buf *body)
 {

@@ -44,7 +44,7 @@ MUST_CHECK int s3_multipart_put(struct s3_session *session, struct s3_multipart 
  * `missing` for each of them instead and return 0, or return an error if `missing` is NULL. */
 MUST_CHECK int s3_multipart_complete(struct s3_session *session, struct s3_multipart upload,
                                      void (*missing)(void *arg, unsigned number), void *arg);
-/* Discard the parts. The upload need not exist. */
+/* Abort a multipart upload and discard its parts. A missing upload is not an error. */
 MUST_CHECK int s3_multipart_abort(struct s3_session *session, struct slice key, struct slice id);
 
 #endif /* RAFT_S3_OPERATIONS_H_ */

@@ -8,11 +8,12 @@
 #include "raft/s3/xml.h"
 
 enum {
-    LINK_S = 15 * 60, /* The clock skew that stores allow. */
+    /* The lifetime of a presigned URL. It matches the clock skew that S3 stores allow. */
+    LINK_S = 15 * 60,
     ERROR_BYTES_MAX = 4096,
     TRIES_MIN = 4,
     RETRY_MS = 90 * 1000,
-    PAUSE_MS = 250, /* Doubled each time, with jitter. */
+    PAUSE_MS = 250, /* The first retry delay. It doubles on each retry, and has jitter. */
     PAUSE_MS_MAX = 8000,
 };
 
@@ -104,10 +105,12 @@ int s3_reject(struct s3_session *session, const char *message)
 
 static int outcome(struct s3_session *session, const struct s3_request *request)
 {
-    /* Any other 404 is about the bucket or the URL, and must not look like lost data. */
+    /* Only these two codes mean "not found". Any other 404 indicates a wrong bucket or URL, and
+     * must not look like lost data. */
     if (has_code(session, "NoSuchKey") || has_code(session, "NoSuchUpload")) return ERR_NOT_FOUND;
     if (session->status == 416 && request->to > 0) return 0; /* The object ends before the range. */
-    /* An upload that cannot be completed also gets a 200, with an error in the body. */
+    /* Check for an error code even with status 200, which is how a failed CompleteMultipartUpload
+     * can be reported. */
     if (session->status < 0 || session->code[0] != '\0') return fail(session);
     if (session->status / 100 != 2) return s3_reject(session, S3_UNEXPECTED);
     if (request->from > 0 && session->status != 206 && request->received_bytes > 0)
@@ -131,7 +134,9 @@ int s3_send(struct s3_session *session, struct bucket_link link, struct s3_reque
             return ERR_EXISTS;
         if (link.create_only && !is_transient(session) &&
             (session->status == 501 || session->status == 400)) {
-            session->unconditional = true; /* Stores differ in how they reject the header. */
+            /* Retry without If-None-Match. Stores that do not support it respond with either 400 or
+             * 501. */
+            session->unconditional = true;
             continue;
         }
         if (session->pause == NULL || !is_transient(session)) break;

@@ -1,10 +1,11 @@
 /* raft/s3/request.h -- one request to an S3 bucket: its headers, checksum, errors and retries.
  *
- * Each program supplies only a way to send HTTP. Most callers want raft/s3/operations.h.
+ * Each program supplies its own HTTP transport. Most callers want raft/s3/operations.h.
  * Thread: any. A session owns no memory, and makes one request at a time.
- * Errors: ERR_NOT_FOUND: there is no such object or upload. ERR_EXISTS: see create_only. ERR_IO:
- * the store refused or did not respond. Any other error is the transport's. Tests:  s3_store_test,
- * strict_s3_test, backup_strict_s3_test. */
+ * Errors: ERR_NOT_FOUND if there is no such object or upload, ERR_EXISTS if create_only is set and
+ *         the object exists, and ERR_IO if the store refused or did not respond. Other errors come
+ *         from the transport.
+ * Tests:  s3_store_test, strict_s3_test, backup_strict_s3_test. */
 #ifndef RAFT_S3_REQUEST_H_
 #define RAFT_S3_REQUEST_H_
 
@@ -14,7 +15,7 @@
 /* Maximum response size for a request without a range. A list of 1,000 of the longest keys fits. */
 enum { S3_RESPONSE_BYTES_MAX = 8 * 1024 * 1024 };
 
-/* Zero the struct, then set http.body and the first group of fields as needed. */
+/* Zero the struct, then set http.body, `from`, `to`, and `into` or `took` as needed. */
 struct s3_request {
     /* The byte range to get, unless `to` is 0. The range may extend past the object's end. */
     uint64_t from, to;
@@ -24,11 +25,11 @@ struct s3_request {
 
     struct s3_http {
         const char *method, *url, *const *headers; /* The headers end with NULL. */
-        struct slice body;                         /* Its data is NULL if there is none. */
-        int status;                                /* -1: there was no response. */
+        struct slice body;                         /* body.data is NULL if there is no body. */
+        int status;                                /* -1 if there was no response. */
     } http;
     uint64_t received_bytes; /* Bytes delivered to `into` or `took`. */
-    struct buf response;     /* A body that is not object data. The caller frees it. */
+    struct buf response;     /* Any response body other than object data. The caller frees it. */
 };
 
 struct s3_session {

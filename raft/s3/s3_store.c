@@ -1,7 +1,7 @@
 /* raft/s3/s3_store.c -- see s3_store.h. Calls libcurl.
  *
- * Each request borrows a multi handle, which keeps its connection open for the next one and lets
- * the request notice that it was canceled. */
+ * Each request borrows a libcurl multi handle from a pool. The handle keeps the connection open for
+ * later requests, and lets us poll for cancellation during the transfer. */
 #include "raft/s3/s3_store.h"
 
 #include <curl/curl.h>
@@ -26,7 +26,7 @@ struct s3_store {
     struct outbound_proxy proxy;
     bool proxied;
     pthread_mutex_t mutex;
-    CURLM *idle[IDLE_MAX]; /* Guarded by mutex, as is idle_count. */
+    CURLM *idle[IDLE_MAX]; /* `mutex` guards `idle` and `idle_count`. */
     unsigned idle_count;
 };
 
@@ -42,7 +42,8 @@ _Static_assert(sizeof((struct s3_session){0}.message) >= CURL_ERROR_SIZE, "libcu
 
 /* ---- requests ---- */
 
-/* Returning less than count makes libcurl give up, which bounds what a server can send. */
+/* libcurl's write callback. Returning less than `count` aborts the transfer, which limits how much
+ * a server can send. */
 static size_t received(char *bytes, size_t one, size_t count, void *arg)
 {
     struct transfer *transfer = arg;
@@ -72,7 +73,8 @@ static void transfer_open(struct transfer *transfer, const struct s3_http *http)
     if (store->proxied)
         outbound_proxy_use(&store->proxy, curl);
     else
-        curl_easy_setopt(curl, CURLOPT_PROXY, ""); /* Ignore the environment, as chatd does. */
+        /* Ignore proxy environment variables, as chatd does. */
+        curl_easy_setopt(curl, CURLOPT_PROXY, "");
     if (http->body.data == NULL) return;
     curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)http->body.len);
     curl_easy_setopt(curl, CURLOPT_POSTFIELDS, http->body.data);
@@ -109,7 +111,8 @@ static CURLcode perform(struct transfer *transfer)
     CURLcode code = message != NULL ? message->data.result : CURLE_ABORTED_BY_CALLBACK;
     curl_multi_remove_handle(multi, transfer->curl);
     multi_return(transfer->store, multi);
-    return code == CURLE_WRITE_ERROR ? CURLE_OK : code; /* The receiver stopped on purpose. */
+    /* A write error only means that s3_receive stopped the transfer at its size limit. */
+    return code == CURLE_WRITE_ERROR ? CURLE_OK : code;
 }
 
 static int transfer_send(struct s3_session *session, struct s3_request *request)
@@ -174,7 +177,8 @@ static int object_get(struct cold_bucket *bucket, const struct cold_request *req
 {
     struct transfer transfer = transfer_of(bucket, request);
     int err = s3_get(&transfer.session, slice_str(transfer.name), offset, bytes, out);
-    /* An empty page from some other server must not look like a truncated object. */
+    /* Reject an empty 200 response to a range request. It comes from a server that is not an S3
+     * store, and must not look like a truncated object. */
     if (err == 0 && offset > 0 && transfer.session.status < 206)
         err = s3_reject(&transfer.session, S3_UNEXPECTED);
     return explain(&transfer.session, err, request->why);
@@ -182,7 +186,7 @@ static int object_get(struct cold_bucket *bucket, const struct cold_request *req
 
 /* ---- settings ---- */
 
-/* Returns an error message, or NULL. */
+/* Apply the settings. Returns an error message, or NULL on success. */
 static const char *configure(struct s3_store *store)
 {
     const struct s3_settings *settings = &store->settings;

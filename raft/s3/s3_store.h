@@ -1,7 +1,7 @@
-/* raft/s3/s3_store.h -- the bucket of cold history (log/cold/bucket.h) in an S3-compatible store.
+/* raft/s3/s3_store.h -- implements the cold history bucket (log/cold/bucket.h) on S3.
  *
- * Owns:   its settings and connections. Borrows: env, only for its wall clock.
- * Thread: requests may be made on any, several at a time. Tests: s3_store_test. */
+ * Owns:   its settings and connections. Borrows: `env`, only for its wall clock.
+ * Thread: any, and requests may run concurrently. Tests: s3_store_test. */
 #ifndef RAFT_S3_S3_STORE_H_
 #define RAFT_S3_S3_STORE_H_
 
@@ -14,10 +14,10 @@ struct s3_settings {
     char proxy[512], proxy_login[512];
 };
 
-/* This makes no request. *out is NULL if no bucket is configured. ERR_INVAL: why names the option
- * that is wrong. */
+/* Create the client without contacting the bucket. *out is NULL if no bucket is configured. Returns
+ * ERR_INVAL if an option is wrong, and names the option in `why`. */
 MUST_CHECK int s3_store_open(struct env *env, const struct s3_settings *settings,
                              struct cold_bucket **out, char why[OPTIONS_WHY_BYTES]);
-void s3_store_close(struct cold_bucket *bucket); /* No request is running. NULL is fine. */
+void s3_store_close(struct cold_bucket *bucket); /* No request may be running. Accepts NULL. */
 
 #endif /* RAFT_S3_S3_STORE_H_ */

@@ -5,7 +5,7 @@
 
 #include "log/base/bytes.h"
 
-/* Advance past the next tag, and return its name. That of an end tag starts with a slash. */
+/* Advance past the next tag, and return its name. An end tag's name includes the leading slash. */
 static struct slice next_tag(struct slice *xml)
 {
     (void)slice_split(xml, '<');

@@ -4,7 +4,8 @@
 #include "raft/client/restored.h"
 
 enum {
-    COMMAND = 1 << CERT_OPERATOR | 1 << CERT_NODE, /* A node can change anything anyway. */
+    /* Nodes have operator rights, because they could change any data through replication anyway. */
+    COMMAND = 1 << CERT_OPERATOR | 1 << CERT_NODE,
     WORK = COMMAND | 1 << CERT_FRONT_END,
     LOOK = WORK | 1 << CERT_VIEWER,
 };
@@ -17,7 +18,8 @@ static const struct right {
     [WIRE_PROBE] = {.any = LOOK},
     [WIRE_STATUS] = {.any = LOOK},
     [WIRE_FORM] = {.any = COMMAND},
-    [WIRE_ROWS] = {.any = COMMAND}, /* Exposes all data, including hashes of secrets. */
+    /* WIRE_ROWS is restricted because it exposes all data, including hashes of secrets. */
+    [WIRE_ROWS] = {.any = COMMAND},
     [WIRE_SEED] = {.any = COMMAND},
     [WIRE_TXN] = {.any = WORK, .map = COMMAND},
     [WIRE_QUERY] = {.any = WORK, .map = LOOK},
@@ -39,8 +41,9 @@ bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
     return ((map ? right->map : right->any) >> role & 1) != 0;
 }
 
-/* Querying cold history pieces needs the same rights as a backup, because the pieces contain the
- * keys to objects that outlive an erasure. */
+/* Listing the pieces of cold history needs the same rights as a backup. The pieces contain
+ * encryption keys, with which a client could still read records from the bucket after they are
+ * erased. */
 bool rights_allow_query(enum cert_role role, enum store_query_kind kind)
 {
     return kind != STORE_PIECES || (COMMAND >> role & 1) != 0;

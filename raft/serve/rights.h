@@ -12,7 +12,7 @@
 /* Whether `role` may make this request. `stream` is the request's target, or empty if it has
  * none. */
 bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream);
-/* An additional check for WIRE_QUERY. */
+/* Whether `role` may run this kind of WIRE_QUERY. Check this in addition to rights_allow. */
 bool rights_allow_query(enum cert_role role, enum store_query_kind kind);
 
 #endif /* RAFT_SERVE_RIGHTS_H_ */

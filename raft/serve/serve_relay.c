@@ -1,14 +1,16 @@
-/* raft/serve/serve_relay.c -- forwards a client's connection to a node that it cannot reach.
+/* raft/serve/serve_relay.c -- relays a connection to a node that the client cannot reach directly.
  *
  * The client sends WIRE_RELAY. This node connects to the target's peer address, sends LINK_RELAY,
  * and from then on copies bytes in both directions. The target serves the connection like any other
- * (serve_adopt), so requests, tails and sessions need no special handling, and no leader moves.
+ * (serve_adopt), so requests, subscriptions and sessions need no special handling, and leadership
+ * does not have to move.
  *
  * Both connections are struct serve_conn in state CONN_RELAY, so the limit on connections and the
  * idle timeout apply to them. When one closes, the other is closed too. */
 #include "raft/serve/serve_impl.h"
 
-enum { RELAY_BACKLOG_BYTES = 128 * 1024 }; /* Pause reading at this backlog on the partner. */
+/* Stop reading from one side of a relay when the other side has this many unsent bytes. */
+enum { RELAY_BACKLOG_BYTES = 128 * 1024 };
 
 int serve_take_relay(struct serve_conn *c, const struct wire_relay *m)
 {

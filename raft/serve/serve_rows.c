@@ -7,7 +7,9 @@
 
 #include "log/base/cost.h"
 
-enum { KEY_BYTES = 2 + 8 + 8, OPEN_BYTES = KEY_BYTES + 8 }; /* The key, and the request's id. */
+/* A pending request is stored as a key (u16 partition, u64 delta id, u64 offset), followed by the
+ * u64 request id. */
+enum { KEY_BYTES = 2 + 8 + 8, OPEN_BYTES = KEY_BYTES + 8 };
 
 /* Return the offset of the open request with this key, or rows_open.len if there is none. */
 static size_t open_find(const struct serve_conn *c, const void *key)

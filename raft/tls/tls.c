@@ -4,15 +4,16 @@
  *        ^-----------'  ^       ^
  *     LOOKING ----------'-------'
  *
- * After the TCP connection opens, the handshake ("greeting") runs on a worker while reads are
- * paused. Output is then encrypted at the end of each loop iteration, and input is decrypted on
- * arrival. On an accepted connection, the first bytes show whether the peer uses TLS.
+ * After the TCP connection opens, the handshake (GREETING) runs on a worker while reads are paused.
+ * Output is then encrypted at the end of each loop iteration, and input is decrypted on arrival. An
+ * accepted connection starts in LOOKING, until its first bytes show whether the peer uses TLS.
  *
  * A peer without TLS answers our handshake with other data, or closes. Unless TLS is required, we
  * then reconnect in plaintext.
  *
  * A connection is closed by conn_end or by the peer, and freed only in the underlying closed().
- * Invariant: one thread at a time calls OpenSSL for a connection; in the handshake, a worker. */
+ * Invariant: only one thread at a time calls OpenSSL for a connection. During the handshake, that
+ * thread is a worker. */
 #include "raft/tls/tls.h"
 
 #include <openssl/err.h>
@@ -24,8 +25,8 @@ enum {
     TEXT_BYTES = 320 * 1024, /* Holds the plaintext of one socket read. */
     KEEP_BYTES = 256 * 1024, /* Empty buffers larger than this are freed. */
     LOG_MS = 5000,           /* Minimum interval between logged TLS failures. */
-    /* Records sent before rekeying, which costs 20 us. AES-GCM is safe for 2^24 records under one
-     * key (RFC 8446, 5.5). */
+    /* Rekey after this many records. Rekeying costs only 20 us, so we stay far below the 2^24
+     * records for which one AES-GCM key is safe (RFC 8446, 5.5). */
     KEY_RECORDS = 4096,
     RECORD_BYTES = 16 * 1024,
     /* A TLS connection starts with a handshake or alert record. */
@@ -38,11 +39,12 @@ enum conn_state { CONN_DIALING, CONN_LOOKING, CONN_GREETING, CONN_OPEN, CONN_CLO
 
 struct tls_conn {
     struct tls *tls;
-    struct env_conn *wire;          /* The underlying connection. */
-    const struct env_conn_ops *ops; /* NULL if just accepted, or closed before being set. */
+    struct env_conn *wire; /* The underlying connection. */
+    /* The user's callbacks. NULL on an accepted connection until tls_conn_accept sets them. */
+    const struct env_conn_ops *ops;
     void *arg;
     enum conn_state state;
-    int err;        /* CLOSING: the error to pass to closed(). */
+    int err;        /* In CONN_CLOSING, the error to pass to closed(). */
     bool plain;     /* Unencrypted, because the peer does not use TLS. */
     bool knows_tls; /* The peer's first bytes were TLS. */
     SSL *ssl;       /* NULL before the handshake, and in plaintext mode. */
@@ -61,12 +63,12 @@ struct tls_conn {
     struct greeting {
         struct env_work work;
         bool under_way;
-        int rv;        /* 1: done, 0: the peer's turn, -1: failed. */
+        int rv;        /* 1 when done, 0 while waiting for the peer, or -1 on failure. */
         struct buf in; /* Bytes received during the handshake. */
         struct buf out;
     } greeting;
 
-    struct tls_conn *next, **link; /* tls->conns. */
+    struct tls_conn *next, **link; /* Links in the list tls->conns. */
 };
 
 struct tls_listener {
@@ -74,7 +76,7 @@ struct tls_listener {
     struct env_listener *wire;
     void (*accepted)(void *arg, struct env_conn *conn);
     void *arg;
-    struct tls_listener *next, **link; /* tls->listeners. */
+    struct tls_listener *next, **link; /* Links in the list tls->listeners. */
 };
 
 struct tls {
@@ -179,7 +181,7 @@ static void greeting_stop(struct tls_conn *conn)
     conn->greeting.under_way = false;
 }
 
-/* Any final alert from OpenSSL is flushed by the close. */
+/* Start closing the connection. Closing the socket flushes any final alert from OpenSSL. */
 static void conn_end(struct tls_conn *conn, int err)
 {
     struct env *env = conn->tls->env;
@@ -300,12 +302,13 @@ static void conn_open(struct tls_conn *conn)
     env_timer_stop(env, &conn->limit);
     if (conn->out.len > 0) env_defer(env, &conn->send);
     if (conn->dialed) conn->ops->opened(conn_face(conn), conn->arg);
-    if (conn->state == CONN_OPEN) conn_take(conn, conn->in); /* Data after the handshake. */
+    /* Deliver any data that arrived together with the end of the handshake. */
+    if (conn->state == CONN_OPEN) conn_take(conn, conn->in);
     buf_free(&conn->greeting.in);
     buf_free(&conn->greeting.out);
 }
 
-/* Runs on a worker, like greeting_work, because even this setup takes about 50 us. */
+/* Create the TLS session. This runs on a worker, because even the setup takes about 50 us. */
 static void greeting_begin(struct tls_conn *conn)
 {
     BIO *bio = BIO_new(conn->tls->bio);
@@ -379,7 +382,7 @@ static void conn_dial_plain(struct tls_conn *conn)
         return;
     }
     greeting_stop(conn);
-    env_conn_close(conn->tls->env, conn->wire); /* wire_closed connects again. */
+    env_conn_close(conn->tls->env, conn->wire); /* wire_closed then reconnects in plaintext. */
 }
 
 static void limit_fired(struct env_timer *timer)
@@ -388,7 +391,9 @@ static void limit_fired(struct env_timer *timer)
     if (conn->knows_tls || tls_required(conn->tls->keys))
         conn_end(conn, ERR_TIMEOUT);
     else
-        conn_dial_plain(conn); /* The peer may have mistaken our hello for a partial frame. */
+        /* Try plaintext, because a peer without TLS may have mistaken our ClientHello for the start
+         * of a frame, and be waiting for the rest. */
+        conn_dial_plain(conn);
 }
 
 /* Detect TLS from the first bytes received. */
@@ -523,7 +528,8 @@ static void tls_conn_close(struct env *env, struct env_conn *face)
 {
     struct tls_conn *conn = conn_of(face);
     if (conn->ops == NULL && conn->state == CONN_LOOKING)
-        env_conn_accept(tls_of(env)->env, conn->wire, wire_ops(conn), conn); /* To get closed(). */
+        /* Register our callbacks first, so that wire_closed runs and frees the connection. */
+        env_conn_accept(tls_of(env)->env, conn->wire, wire_ops(conn), conn);
     conn_flush(conn);
     if (conn->state == CONN_OPEN && !conn->plain) (void)SSL_shutdown(conn->ssl);
     conn_end(conn, 0);

@@ -6,9 +6,9 @@
 
 #include "raft/tls/tls.h"
 
-/* tls_keys.c */
-bool tls_required(const struct tls_keys *keys); /* Plaintext connections are refused. */
-/* Whether connections for which env_uv_conn_own is true may use plaintext anyway. */
+/* ---- tls_keys.c ---- */
+bool tls_required(const struct tls_keys *keys); /* Whether plaintext connections are refused. */
+/* Whether local processes of our own user or root may connect in plaintext (env_uv_conn_own). */
 bool tls_exempts_local(const struct tls_keys *keys);
 /* Create a TLS session, which the caller frees. `host` is the server, or NULL when accepting. */
 SSL *tls_session(struct tls_keys *keys, const char *host);
@@ -16,7 +16,7 @@ SSL *tls_session(struct tls_keys *keys, const char *host);
 /* tls_error.c: error codes and messages for TLS failures. */
 struct tls_fault {
     struct env *env; /* Provides the clock. */
-    int err;         /* 0: none yet. */
+    int err;         /* The first error, or 0. */
     char why[CERT_WHY_BYTES];
 };
 /* Record this connection's errors in `fault`, which must outlive ssl. */

@@ -21,7 +21,7 @@ struct tls_keys {
     unsigned node;       /* The node number that the certificate must have, or 0. */
     bool web;            /* Created by tls_keys_open_web. */
     pthread_mutex_t mutex;
-    SSL_CTX *context; /* Under the mutex. */
+    SSL_CTX *context; /* Guarded by `mutex`. */
 };
 
 /* ---- settings ---- */
@@ -85,7 +85,8 @@ static SSL_CTX *context_make(const struct cert *cert)
     CHECK(SSL_CTX_use_PrivateKey(context, cert->key) == 1);
     SSL_CTX_set1_cert_store(context, cert->authorities);
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, tls_verify_peer);
-    /* Disable session resumption, so that withdrawn trust applies to every new connection. */
+    /* Disable session resumption, so that every new connection is verified against the current
+     * CAs. */
     CHECK(SSL_CTX_set_num_tickets(context, 0) == 1);
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
     return context;
@@ -95,7 +96,8 @@ int tls_keys_renew(struct tls_keys *keys, const struct tls_settings *settings, i
                    char why[CERT_WHY_BYTES])
 {
     struct cert cert;
-    if (keys == NULL || settings->mode == TLS_OFF) return 0; /* Toggling TLS needs a restart. */
+    /* Turning TLS on or off needs a restart, so a reload ignores that change. */
+    if (keys == NULL || settings->mode == TLS_OFF) return 0;
     int rv = cert_load(settings->cert, settings->ca, now_ms, &cert, why);
     if (rv != 0) return rv;
     rv = role_check(keys, settings->cert, &cert, why);
@@ -163,7 +165,7 @@ void tls_keys_close(struct tls_keys *keys)
     free(keys);
 }
 
-/* ---- for connections ---- */
+/* ---- functions for tls.c ---- */
 
 bool tls_required(const struct tls_keys *keys)
 {

@@ -14,8 +14,8 @@ struct slice map_piece_key(unsigned piece)
     return slice_str(keys[piece]);
 }
 
-/* Returns the number of sets. The last piece takes all that is left, so the transaction of a map
- * that is too long fails to encode. */
+/* Split the map into attribute writes in `sets`, and return their number. The last piece takes all
+ * remaining bytes, so an oversized map makes txn_encode fail instead of being truncated. */
 static unsigned pieces_set(struct txn_set *sets, struct slice map)
 {
     unsigned count = map.len < VALUE_BYTES_MAX ? 1 : MAP_PIECES_MAX;

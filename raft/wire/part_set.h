@@ -1,4 +1,4 @@
-/* raft/wire/part_set.h -- a set of partition numbers, for loops that should skip the many others.
+/* raft/wire/part_set.h -- a bitset of partition numbers. Iterate over it like this:
  *
  *     for (unsigned p = part_set_next(set, 0); p < PARTITIONS_MAX; p = part_set_next(set, p + 1))
  *
@@ -9,7 +9,7 @@
 #include "log/base/base.h"
 #include "log/base/limits.h"
 
-/* All zeroes is the empty set. */
+/* A zeroed struct is the empty set. */
 struct part_set {
     uint64_t words[PARTITIONS_MAX / 64];
 };

@@ -32,7 +32,7 @@ void replicas_settle(struct replicas *row)
     row->count = kept;
 }
 
-/* ---- text ---- */
+/* ---- parsing and formatting ---- */
 
 static bool skip(const char **text, char c)
 {

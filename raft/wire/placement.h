@@ -1,20 +1,19 @@
-/* raft/wire/placement.h -- which nodes have a replica of a partition: a part of the cluster map.
+/* raft/wire/placement.h -- the part of the cluster map that lists each partition's replicas.
  *
  * A replica has a generation: the version of the map that placed it, or 0 if it dates from the
  * cluster's creation. Its Raft id is the node's id with the generation in the high bits. A node
  * that gives up a partition and gets it back thus has a new id, and never votes under an id whose
  * log it deleted.
  *
- * A replica moves in two changes of the map. The first lists the new one and marks the old one as
- * leaving; the partition's leader updates the Raft group (raft/part/part_members.c). The second,
- * once the group has done so, drops the old one, whose node then deletes its data
- * (raft/node/node_place.c). Until then a leaving replica retains its data, and may be kept after
- * all.
+ * Moving a replica takes two changes of the map. The first adds the new replica and marks the old
+ * one as leaving, and the partition's leader updates the Raft group (raft/part/part_members.c). The
+ * second change then removes the old replica, whose node deletes the data (raft/node/node_place.c).
+ * Until then, a leaving replica keeps its data, so the move can still be undone.
  *
  * Thread: any. Tests: identity_test, grid_place_test.
- * Format: a row is text such as "2 4.17 1 -3": node numbers, each with its generation unless that
- *         is 0, and a minus if it is leaving. The first is the preferred leader, and is not
- *         leaving. */
+ * Format: each partition has a row of text such as "2 4.17 1 -3". An item is a node number,
+ * followed by ".GENERATION" unless the generation is 0, and preceded by "-" if the replica is
+ * leaving. The first item is the preferred leader, and is never leaving. */
 #ifndef RAFT_WIRE_PLACEMENT_H_
 #define RAFT_WIRE_PLACEMENT_H_
 
@@ -23,7 +22,8 @@
 
 enum {
     REPLICA_GENERATION_SHIFT = 40, /* The lower bits hold the node and incarnation. */
-    /* Marks a partition with no replica on this node. No group member has this generation. */
+    /* The generation of a partition that has no replica on this node. No Raft member ever has
+     * it. */
     REPLICA_VACANT = (1 << 23) - 1,
     REPLICAS_TEXT_BYTES = REPLICAS_MOVING_MAX * sizeof("-255.8388606"),
     ZONE_BYTES = 33, /* Size of a zone (failure domain) name, including the NUL. */
@@ -35,18 +35,21 @@ struct placed {
     bool leaving;
 };
 
-/* A partition's replicas, each on a different node. At most REPLICAS_MAX of them are staying. */
+/* A partition's replicas, each on a different node. There are at most REPLICAS_MAX, not counting
+ * those that are leaving. */
 struct replicas {
     unsigned count;
     struct placed at[REPLICAS_MOVING_MAX];
 };
 
 struct placement {
-    bool listed; /* The map lists the rows. Otherwise every node has every partition. */
+    /* The cluster map lists the replicas explicitly. Otherwise every node has every partition. */
+    bool listed;
     struct replicas parts[PARTITIONS_MAX];
 };
 
-/* Build a replica's Raft id from its node's Raft id (raft/wire/identity.h), which the links use. */
+/* Build a replica's Raft id. `node_id` is the id by which the peer links address the replica's node
+ * (raft/wire/identity.h). */
 static inline uint64_t replica_id(uint64_t node_id, uint32_t generation)
 {
     return (uint64_t)generation << REPLICA_GENERATION_SHIFT | node_id;

@@ -1,18 +1,18 @@
-/* raft/wire/window.h -- how many bytes of a bulk transfer may be in flight.
+/* raft/wire/window.h -- limits how many bytes of a bulk transfer may be in flight.
  *
- * A high-latency link needs a large window, but on a slow link the same window only builds a queue
- * in which other requests wait. So the window follows the delay, as in FAST TCP and LEDBAT: it
- * grows while responses take little longer than the fastest one did, and shrinks when they take
- * longer.
+ * A high-latency link needs a large window, but on a low-bandwidth link the same window only builds
+ * a queue in which other requests wait. So the window follows the delay, as in FAST TCP and LEDBAT:
+ * it grows while response times stay close to the fastest seen, and shrinks when they rise.
  *
- * The window starts empty. Each user therefore sends a small amount without asking, which is enough
- * within a data center, and calls window_has_room for anything beyond that.
+ * The window starts at size 0. Callers therefore send a small fixed amount unconditionally, which
+ * is enough within a data center, and call window_has_room before sending more.
  *
- * A transfer that measures while another keeps a queue would mistake the queuing delay for latency,
- * and the two would drive each other up. To prevent that, all windows start again at the same
+ * If one transfer has built up a queue, a second would mistake the queuing delay for the base
+ * latency, and both windows would keep growing. To prevent that, all windows reset together, at
  * multiples of WINDOW_PERIOD_MS on the wall clock. Wrong clocks affect only speed.
  *
- * Owns: nothing. All zeroes is an empty window. Thread: the loop's. Tests: window_test. */
+ * Owns: nothing. A zeroed struct is an empty window. Thread: the event loop's. Tests:
+ * window_test. */
 #ifndef RAFT_WIRE_WINDOW_H_
 #define RAFT_WIRE_WINDOW_H_
 
@@ -21,14 +21,15 @@
 enum {
     WINDOW_BYTES_MAX = 5 * 1024 * 1024, /* Stays below a connection's limit of 8 MiB. */
     WINDOW_PERIOD_MS = 30000,
-    WINDOW_SLACK_PERCENT = 25, /* The usual delay that a transfer may add to a round trip. */
+    /* The usual slack_percent: by how much a transfer may lengthen the round trip. */
+    WINDOW_SLACK_PERCENT = 25,
 };
 
 struct window {
     size_t in_flight_bytes; /* Read-only. The other fields are private. */
     size_t size_bytes;
     size_t peak_bytes; /* The highest in_flight_bytes in this period. */
-    uint64_t base_us;  /* The response time without a queue; 0: unknown. */
+    uint64_t base_us;  /* The response time without queuing, or 0 if unknown. */
     bool base_stale;   /* base_us was measured in an earlier period. */
     bool settled;      /* A response was late in this period, so the window grows more slowly. */
     int64_t period;
@@ -38,16 +39,16 @@ struct window {
 struct window_ticket {
     uint64_t sent_us;
     uint32_t bytes;
-    bool alone; /* Nothing else was in flight. */
+    bool alone; /* Nothing else was in flight when the request was sent. */
 };
 
 bool window_has_room(struct window *window, struct env *env, size_t bytes);
 /* Record a request that sends or fetches `bytes` bytes, even if the window is full. */
 struct window_ticket window_send(struct window *window, struct env *env, size_t bytes);
-/* The request succeeded just now: adjust the window. Call this before window_release. */
+/* Adjust the window when a request succeeds. Call this immediately, and before window_release. */
 void window_measure(struct window *window, struct env *env, const struct window_ticket *ticket,
                     unsigned slack_percent);
-/* The request is no longer in flight. Zeroes the ticket, so a second call does nothing. */
+/* Stop counting a request as in flight. This zeroes the ticket, so a second call does nothing. */
 void window_release(struct window *window, struct window_ticket *ticket);
 
 #endif /* RAFT_WIRE_WINDOW_H_ */

@@ -1,9 +1,10 @@
-/* tests/bench/feed_load.c -- the feed of tests/bench/throughput.py.
+/* tests/bench/feed_load.c -- measures feed throughput for tests/bench/throughput.py.
  *
  *     feed-load HOST PORT COUNT
  *
- * It writes a message to each of COUNT streams of one partition, opens a feed there, and prints how
- * many streams per second the feed delivers, counted from the moment it holds the lease. */
+ * The program writes a message to each of COUNT streams of one partition, and opens a feed on that
+ * partition. It prints how many streams per second the feed delivers, timed from when the feed
+ * acquires its lease. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,11 +1,13 @@
-/* tests/bench/history_load.c -- the load of tests/bench/storage, straight to the log store.
+/* tests/bench/history_load.c -- the load generator of tests/bench/storage. It talks directly to the
+ * log store.
  *
  *     history-load PORT fill MESSAGES CHATS
  *     history-load PORT read MESSAGES CHATS PAGES
  *
- * `fill` writes the groups c/history1, c/history2 and so on. The size of the k-th is proportional
- * to 1/k, and the first nine tenths of each count as a year old, as if they had been imported.
- * `read` reads random pages of those groups. The same arguments always give the same records. */
+ * `fill` writes the channels c/history1, c/history2 and so on. The size of channel k is
+ * proportional to 1/k. The first 90% of each channel's messages are dated a year back, as if they
+ * had been imported. `read` reads random pages of those channels. The same arguments always give
+ * the same records. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,11 +20,11 @@
 
 enum {
     TASKS = 64,
-    MEMBERS = 8,      /* Each group has user0, user1 and so on. */
+    MEMBERS = 8,      /* Members per channel, named user0, user1 and so on. */
     BATCH = 50,       /* Messages in one transaction. They have the same sender and time. */
-    WORDS = 50000,    /* In the vocabulary. */
-    REACTION_IN = 20, /* One in this many messages gets a reaction, */
-    EDIT_IN = 50,     /* and one in this many an edit. */
+    WORDS = 50000,    /* The size of the vocabulary. */
+    REACTION_IN = 20, /* One in this many messages gets a reaction. */
+    EDIT_IN = 50,     /* One in this many messages is edited. */
     PAGE_RECORDS = 50,
     DEADLINE_MS = 120000,
 };
@@ -31,12 +33,12 @@ static const uint64_t YEAR_MS = 365ULL * 24 * 3600 * 1000;
 static struct load {
     struct scheduler scheduler;
     uint64_t messages, chats, pages;
-    uint64_t next;   /* The next chat, or page. */
+    uint64_t next;   /* Chats (for `fill`) or pages (for `read`) started so far. */
     double harmonic; /* The sum of 1/k over all chats. */
     unsigned running;
 } load;
 
-/* SplitMix64. */
+/* Return the next random number (SplitMix64). */
 static uint64_t draw(uint64_t *state)
 {
     uint64_t z = *state += 0x9e3779b97f4a7c15;
@@ -50,7 +52,7 @@ static double draw_fraction(uint64_t *state)
     return (double)(draw(state) >> 11) / (double)(1ULL << 53);
 }
 
-/* From 1 to max, where k has a probability that is about proportional to 1/k (Zipf's law). */
+/* Return a random k from 1 to `max`, with probability roughly proportional to 1/k (Zipf's law). */
 static uint64_t draw_zipf(uint64_t *state, uint64_t max)
 {
     return (uint64_t)exp(draw_fraction(state) * log((double)max + 1));
@@ -75,7 +77,8 @@ static uint64_t chat_messages(uint64_t chat)
 
 /* ---- filling ---- */
 
-/* Most messages have a few words, and some have 40. Common words are short, as in a language. */
+/* Generate a message body. Most have a few words, and some have about 40. Common words are short,
+ * as in a natural language. */
 static struct slice draw_body(struct task *task, uint64_t *random)
 {
     char text[512] = "{\"text\":\"";
@@ -107,10 +110,11 @@ struct writer {
     struct slice chat;
     uint64_t random, numbers[MEMBERS];
     seq_t last;
-    seq_t previous[BATCH]; /* The messages of the previous transaction; 0: none. */
+    seq_t previous[BATCH]; /* The sequence numbers of the previous transaction's messages, or 0. */
 };
 
-/* A record cannot depend on one of its own transaction, so changes are to the previous messages. */
+/* Add `count` messages, and some reactions and edits. These refer to the previous transaction's
+ * messages, because a record cannot depend on a record in the same transaction. */
 static void add_messages(struct db_txn *txn, struct writer *writer, uint64_t count)
 {
     uint64_t *random = &writer->random;
@@ -184,7 +188,8 @@ static void feed_skipped(struct client_txn *txn, int err, const struct outcome *
     task_wake(CONTAINER_OF(txn, struct skip, txn)->task, err != 0 ? err : outcome->status);
 }
 
-/* In a real cluster, the front-ends' feeds passed these records when they were new. */
+/* Advance the front-ends' feeds past the generated history, which a real cluster would have
+ * processed long ago. */
 static void skip_feeds(struct task *task)
 {
     static const char *const FEEDS[] = {LISTS_FEED, PUSH_FEED};

@@ -1,10 +1,12 @@
-/* tests/bench/other_append.c -- the load of `parley bench append`, for NATS JetStream or RabbitMQ.
+/* tests/bench/other_append.c -- runs the workload of `parley bench append` against NATS JetStream
+ * or RabbitMQ.
  *
  * Usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID
  *
- * Three servers listen on 127.0.0.1, PORT + 1 to 3. Each of the 16 logs is written through its
- * leader. The NATS library either waits a millisecond or writes each message separately, so it is
- * not used. Like Parley's client, this program makes one write per loop iteration. */
+ * Three servers listen on 127.0.0.1, on ports PORT + 1 to PORT + 3. Each of the 16 logs is written
+ * through its leader. We speak the NATS protocol directly, with one write per loop iteration like
+ * Parley's client, because the NATS library either waits a millisecond or writes each message
+ * separately. */
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
 #include <arpa/inet.h>
@@ -22,7 +24,7 @@ enum {
     PAYLOAD_BYTES = 256,
     READ_BYTES = 256 * 1024,
     ANSWER_MS = 30000,
-    TRIES_MAX = 30, /* Creating a stream fails until JetStream has a leader. */
+    TRIES_MAX = 30, /* Attempts to create a stream, which fails until JetStream has a leader. */
     TRY_MS = 1000,
 };
 
@@ -30,8 +32,9 @@ struct server {
     int fd;
     struct buf in, out;           /* Used for NATS only. */
     amqp_connection_state_t amqp; /* This and the fields below are for RabbitMQ. */
-    struct buf tags;              /* A u32 per message: its writer + 1, or 0 once confirmed. */
-    size_t confirmed_count;       /* The length of the confirmed prefix of tags. */
+    /* One u32 per message sent: its writer's number + 1, or 0 once it is confirmed. */
+    struct buf tags;
+    size_t confirmed_count; /* How many leading entries of `tags` are confirmed. */
 };
 
 struct bench {
@@ -42,7 +45,7 @@ struct bench {
     uint64_t *begin_us; /* Each writer's send time. NULL while logs are created. */
     uint64_t until_us, chance;
     unsigned open_count;
-    int leader; /* The newest stream's leader, or -1 if unknown. */
+    int leader; /* The leader of the most recently created NATS stream, or -1 if unknown. */
     struct latency latency;
 };
 
@@ -69,7 +72,7 @@ static void acknowledged(struct bench *bench, unsigned writer)
     writer_go(bench, writer);
 }
 
-/* Flush the output and process the input. Returns false if nothing arrives within ms. */
+/* Flush the output and process the input. Returns false if nothing arrives within `ms`. */
 static bool turn(struct bench *bench, int ms)
 {
     struct pollfd events[SERVERS];
@@ -229,7 +232,8 @@ static void rabbit_receive(struct bench *bench, struct server *server)
     amqp_maybe_release_buffers(server->amqp);
 }
 
-/* A queue's leader is the server on which it was declared. */
+/* Connect, and declare the queues round-robin. That spreads their leaders, because a queue is led
+ * by the server on which it was declared. */
 static void rabbit_open(struct bench *bench, uint16_t port)
 {
     char name[16];

@@ -1,10 +1,10 @@
-/* tests/bench/tail_load.c -- the load of tests/bench/tails: what one worker of a front-end holds.
+/* tests/bench/tail_load.c -- simulates one front-end worker's subscriptions for tests/bench/tails.
  *
  *     tail-load PORT NAME COUNT
  *
- * It writes a record to each of COUNT streams, follows them, and claims a session on every 21st, as
- * for a user with 20 chats. It prints how many tails have started whenever that changes, and runs
- * until it is killed. */
+ * The program writes a record to each of COUNT streams, and subscribes to them. It registers a
+ * session on every 21st stream, to model users who each have their own stream and 20 chats. It
+ * prints the number of started subscriptions whenever that changes, and runs until it is killed. */
 #include <stdio.h>
 #include <stdlib.h>
 

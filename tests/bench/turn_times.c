@@ -1,8 +1,7 @@
-/* tests/bench/turn_times.c -- preloaded into a program, it reports the long turns of its event
- * loops.
+/* tests/bench/turn_times.c -- an LD_PRELOAD library that reports slow event loop iterations.
  *
- * A turn is the CPU time of a thread between two waits for events, so other load on the machine
- * hardly changes it. Each one above a millisecond is a line "turn_us N" on stderr. */
+ * It measures a thread's CPU time between two calls of epoll_wait, so other load on the machine has
+ * little effect. For each iteration above a millisecond, it prints "turn_us N" on stderr. */
 #include <stdio.h>
 #include <sys/epoll.h>
 #include <time.h>

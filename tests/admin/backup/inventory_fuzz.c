@@ -1,5 +1,5 @@
-/* tests/admin/backup/inventory_fuzz.c -- any bytes as an inventory, and as the name of a copy: they
- * are refused, or survive being written and read again. */
+/* tests/admin/backup/inventory_fuzz.c -- fuzzes the parsers of a backup's object inventory and
+ * object file names. Every input must either be rejected or survive a round trip. */
 #include <stdlib.h>
 
 #include "admin/backup/objects/inventory.h"

@@ -1,7 +1,8 @@
-/* tests/admin/certs/authority_test.c -- `parley ca` and `parley cert` keep existing files and
- * report every mistake.
+/* tests/admin/certs/authority_test.c -- `parley ca` and `parley cert` never overwrite files, and
+ * report invalid arguments.
  *
- * Method: run the real commands. Wrong clocks are tested on the underlying functions. */
+ * Method: run the real commands. The tests that need a wrong clock call the underlying
+ * functions. */
 #include <criterion/criterion.h>
 #include <criterion/redirect.h>
 #include <openssl/x509.h>
@@ -28,7 +29,7 @@ static void tear_down(void)
 }
 TestSuite(authority, .init = set_up, .fini = tear_down, .timeout = 60);
 
-/* Run `parley ARGS` in dir, and check its exit code and that its output contains `words`. */
+/* Run `parley ARGS` in the test directory. Expect exit code `code`, and `words` in the output. */
 static void want(int code, const char *words, const char *args)
 {
     char command[512], said[2048];

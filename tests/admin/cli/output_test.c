@@ -7,7 +7,8 @@
 
 TestSuite(output, .init = cr_redirect_stdout, .timeout = 10);
 
-/* Names come from users, and may contain the tab that separates cells. */
+/* Print a sample table. One name contains a tab, which is also the cell separator, because users
+ * can put anything in their names. */
 static void print_users(void)
 {
     static const char *const NAMES[] = {"Zo\u00eb", "a\tb"};

@@ -52,7 +52,9 @@ Test(slow, a_slow_disk_is_told_at_its_own_node)
     nodes[0].commit_us = 204800;
     nodes[1].sync_us = 102400;
     expect_why(1, "102 ms");
-    expect_why(0, "the network"); /* Node 0 has a majority without the slow disk. */
+    /* Node 0 has a majority without node 1's slow disk, so the network is blamed for its slow
+     * commits. */
+    expect_why(0, "the network");
     nodes[2].known = false;
     expect_why(0, NULL);
     expect_why(2, "is not serving");

@@ -1,5 +1,7 @@
-/* tests/admin/import/import_fuzz.c -- any bytes as a CSV file, a JSON file and a zip file.
- * Cells are valid UTF-8, and a valid array yields exactly its objects, whatever its layout. */
+/* tests/admin/import/import_fuzz.c -- fuzzes the importer's CSV, JSON and zip parsers.
+ *
+ * CSV cells must be valid UTF-8. Splitting a valid JSON array must yield exactly its objects,
+ * however the array is formatted. */
 #include "admin/import/csv.h"
 #include "admin/import/json_split.h"
 #include "admin/import/zip.h"
@@ -59,7 +61,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     CHECK(json_split_feed(&split, (struct slice){data, bytes}) == 0);
     CHECK(json_split_end(&split) == 0);
     json_split_close(&split);
-    /* Jansson drops a NUL byte that follows a number or a literal. */
+    /* Compare with Jansson, unless the input has a NUL byte, which Jansson ignores after a number
+     * or a literal. */
     json_t *whole = memchr(data, 0, bytes) ? NULL : json_loadb((const char *)data, bytes, 0, NULL);
     CHECK(!is_array_of_objects(whole) || json_equal(whole, objects));
     json_decref(whole);

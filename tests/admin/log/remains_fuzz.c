@@ -1,5 +1,5 @@
-/* tests/admin/log/remains_fuzz.c -- fuzzes the parser of search index leaves, which `parley log
- * search` scans for the words of deleted messages.
+/* tests/admin/log/remains_fuzz.c -- fuzzes the parser of the search index's FTS5 leaf pages, which
+ * `parley log search` scans for the words of deleted messages.
  *
  * Method: store the input in a real, empty index as an extra page that SQLite does not
  * reference. */

@@ -122,8 +122,9 @@ Test(account, of_log_in_names_set_at_once_one_counts)
     cr_expect_eq(good, 1);
 }
 
-/* A login with the old password may be in progress when the password changes. Method: logins wait
- * for hashing on one front-end while the other changes the password. */
+/* A login with the old password that is in progress when the password changes must not leave a
+ * session. Method: logins queue for password hashing on one front-end while the other front-end
+ * changes the password. */
 Test(account, nobody_comes_in_by_the_old_password_while_it_changes)
 {
     enum { LOGINS = 8 };
@@ -204,7 +205,7 @@ Test(account, fifty_browsers_are_signed_in_and_the_one_used_longest_ago_goes)
     free(code);
 }
 
-/* Return the id of the invitation to a group. The caller frees the id. */
+/* Return the id of the first invitation that is for a channel. The caller frees the id. */
 static char *group_invite(void)
 {
     size_t i;
@@ -255,7 +256,7 @@ Test(account, administrators_invite_to_their_groups_while_they_are_some)
     free(group);
 }
 
-/* ---- links that set a password ---- */
+/* ---- password reset links ---- */
 
 /* Extract the user id from a cookie or a reset code. The result is in static memory. */
 static const char *user_of(const char *cookie)
@@ -347,7 +348,7 @@ Test(account, an_administrators_link_is_for_members_and_ends_with_the_rank)
     free(invitation);
 }
 
-/* ---- what operators do ---- */
+/* ---- operator commands ---- */
 
 /* Run `parley user ...`, and expect this exit code and text. */
 static void operate(int code, const char *args, const char *text)
@@ -416,7 +417,8 @@ Test(account, who_is_deactivated_is_out_at_once_and_back_when_that_is_taken_back
     free(invitation);
 }
 
-/* Method: the administrator's id is a prefix of the id of the group's only member. */
+/* The administrator's id (alice) is a prefix of the only member's id (alice2), to catch a
+ * membership check that matches by prefix. */
 Test(account, who_is_no_member_of_a_group_invites_nobody_to_it)
 {
     static const char *const USERS[] = {"alice", "alice2"};

@@ -1,6 +1,6 @@
-/* tests/chatd/accounts/challenge_test.c -- a challenge from any client is valid for five minutes.
+/* tests/chatd/accounts/challenge_test.c -- a passkey challenge is valid for five minutes.
  *
- * Method: two clients of a simulated cluster, in virtual time, from a seed (GRID_SEED). */
+ * Method: run tasks against a simulated cluster in virtual time, seeded by GRID_SEED. */
 #include "chatd/accounts/challenge.h"
 
 #include <criterion/criterion.h>

@@ -101,7 +101,8 @@ Test(device, all_tokens_of_before_end_at_once)
     cr_expect_eq(come_and_go(mine, "phone", 2), 4501);
     cr_expect_eq(come_and_go(bob, "phone", 2), 0, "that is somebody else");
     int code = 4501;
-    while (code == 4501) { /* Tokens issued in the same second as the revocation are refused. */
+    /* Retry, because tokens issued in the same second as the revocation are refused. */
+    while (code == 4501) {
         char *fresh = cluster_token(&cluster, "alice");
         code = come_and_go(fresh, "phone", 2);
         free(fresh);
@@ -132,7 +133,8 @@ Test(device, a_renewed_token_is_refused_with_its_device)
     ws_close(&phone.ws);
 }
 
-/* Alice's tokens are issued by another application. */
+/* Deactivation also applies to a user without an account, whose tokens another application
+ * issues. */
 Test(device, who_is_deactivated_is_out_with_every_token_until_that_is_taken_back)
 {
     char *token = cluster_token(&cluster, "alice"), *out = NULL;

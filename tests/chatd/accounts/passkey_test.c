@@ -1,6 +1,7 @@
 /* tests/chatd/accounts/passkey_test.c -- only a valid passkey logs its user in, once per challenge.
  *
- * Method: one node, two front-ends; the phone is tests/chatd/lib/authenticator.h. */
+ * Method: one node and two front-ends. `phone` is a simulated WebAuthn authenticator
+ * (tests/chatd/lib/authenticator.h). */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -69,7 +70,7 @@ static void add_phone(void)
     cr_assert_eq(add(&new), 200);
 }
 
-/* Build the user's login request from the given front-end's page. */
+/* Build a passkey login request, as a page served by front-end `front` would send it. */
 static void put_signing(struct buf *out, const char *user, const struct ceremony *ceremony,
                         unsigned front)
 {
@@ -263,8 +264,8 @@ Test(passkey_page, one_of_a_name_below_its_host_cannot_use_it)
     buf_free(&memory);
 }
 
-/* Method: use rows that version 0.2 stored with libfido2. They cover ES256 and RS256, the only
- * algorithms that 0.2 accepted. */
+/* Method: use passkey records that Parley 0.2 stored with libfido2. They cover ES256 and RS256, the
+ * only algorithms that 0.2 accepted. */
 Test(passkey_row, those_that_version_0_2_stored_still_verify_signatures)
 {
     static const char CLIENT[] = "eyJvcmlnaW4iOiJodHRwOi8vMTI3LjAuMC4xOjIyMDExIn0";

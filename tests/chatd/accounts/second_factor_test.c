@@ -1,8 +1,8 @@
-/* tests/chatd/accounts/second_factor_test.c -- no login gets around a second factor, and the
+/* tests/chatd/accounts/second_factor_test.c -- no login bypasses a second factor, and the
  * organization can require one.
  *
- * Method: one node and two front-ends. The authenticator app is oathtool. A test sets it up with
- * the current code and logs in with the next one, which is valid for at least a minute. */
+ * Method: one node and two front-ends, with oathtool as the authenticator app. A test enables TOTP
+ * with the current code and logs in with the next code, which is valid for at least a minute. */
 #include <criterion/criterion.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -29,7 +29,8 @@ static struct cluster cluster;
 static struct browser b = {.cluster = &cluster};
 static struct authenticator phone;
 static char zoe[COOKIE_BYTES], *invitation;
-static struct app_code app[2]; /* The code that set up the app, and the next one. */
+/* The TOTP code that was used to enable the authenticator app, and the next code. */
+static struct app_code app[2];
 static char recovery[RECOVERY_CODES][RECOVERY_TEXT_BYTES + 1];
 
 /* Send a request, alternating between the front-ends, and return "ok" or the error's name. `fields`
@@ -100,7 +101,7 @@ static const char *set_up_app(const char *more)
     return result;
 }
 
-/* Run a parley command on Zoe, and return its output. */
+/* Run a `parley` command with Zoe as the target user, and return its output. */
 static const char *parley(const char *command, const char *more)
 {
     static char copy[4096];
@@ -232,7 +233,8 @@ static void a_requirement_shuts_out_sessions_until_the_user_has_an_app(void)
     (void)parley("user role", "member");
     expect_shut_out(FACTOR_EVERYONE, NULL);
     say(&bob, "{\"i\":2,\"me.get\":{}}");
-    expect_ok(&bob, 2); /* A token's issuer is responsible for its users' logins. */
+    /* Bob is exempt, because the application that issued his token is responsible for his login. */
+    expect_ok(&bob, 2);
     ws_close(&bob.ws);
 
     EXPECT("ok", zoe, "factor", " ");
@@ -245,7 +247,7 @@ static void a_requirement_shuts_out_sessions_until_the_user_has_an_app(void)
 
     const char *code = reset_code("");
     EXPECT("OTP", "", "reset", "'code':'%s','password':'battery staple'", code);
-    EXPECT("ok", zoe, "me.get", " "); /* The link alone has changed nothing. */
+    EXPECT("ok", zoe, "me.get", " "); /* The reset without a TOTP code did not end her session. */
     EXPECT("ok", "", "reset", "'code':'%s','password':'" PASSWORD "','otp':'%s'", code,
            app[1].text);
     EXPECT("OTP", "", "login", LOGIN);
@@ -313,7 +315,8 @@ static void every_change_was_audited(void)
     free(out);
 }
 
-/* Changes have a quota, because each one is audited and no password check slows this user down. */
+/* Changes to the second factor have a quota, because each one is audited. This user has no
+ * password, so no password check slows the requests down. */
 static void one_user_cannot_fill_the_audit_log(void)
 {
     unsigned count = 0;

@@ -42,7 +42,8 @@ Test(signin, a_stranger_gets_nowhere)
     cr_expect_eq(post(&b, 1, "join", "{\"name\":\"Eve\"}"), 422);
 }
 
-/* Wait until front-end 1 reports this count. It updates its metrics once a second. */
+/* Wait until front-end 1 reports `count` refused logins with these labels. It updates its metrics
+ * only once a second. */
 static bool logins_refused_is(const char *labels, int count)
 {
     char line[128];
@@ -253,7 +254,7 @@ Test(signin, a_name_is_one_name_however_it_is_typed)
 }
 
 #define AS(login) ",\"login\":\"" login "\",\"password\":\"correct horse\""
-#define THAI "กขคงจฉชซญฐณดตถทนบปผพ" /* Three of these take 180 bytes. */
+#define THAI "กขคงจฉชซญฐณดตถทนบปผพ" /* 20 letters of 3 bytes each in UTF-8. */
 
 Test(signin, an_international_domain_is_one_login_in_both_spellings)
 {
@@ -261,7 +262,7 @@ Test(signin, an_international_domain_is_one_login_in_both_spellings)
     cr_expect_eq(join(&b, code, THAI THAI THAI, AS("info@пример.рф")), 200);
     cr_expect_eq(login(&b, 2, "Info@XN--e1afmkfd.xn--p1ai", "correct horse"), 200);
     cr_expect_eq(join(&b, code, "Eve", AS("info@xn--e1afmkfd.рф")), 409);
-    /* The second domain is straße.example, which has another owner. */
+    /* The Punycode domain below is straße.example, which must not be treated as strasse.example. */
     cr_expect_eq(join(&b, code, "Sam", AS("info@strasse.example")), 200);
     cr_expect_eq(login(&b, 2, "info@xn--strae-oqa.example", "correct horse"), 401);
     cr_expect_eq(join(&b, code, "Eve", AS("info@ex\u0430mple.org")), 422, "a Cyrillic a");
@@ -279,7 +280,7 @@ static int try_from(const char *address, const char *cookie, const char *passwor
     return post_with(&b, 1, "login", fields, body);
 }
 
-/* Method: use one worker, because each has its own counters for addresses. */
+/* Method: use one worker, because each worker counts failed logins per IP address separately. */
 Test(signin, whoever_guesses_passwords_waits_and_the_owner_does_not)
 {
     char *code = invite(&b, ""), cookie[256];
@@ -297,8 +298,8 @@ Test(signin, whoever_guesses_passwords_waits_and_the_owner_does_not)
     free(code);
 }
 
-/* Method: exhaust the account's login attempts for unknown browsers. The attempts are dated an hour
- * in the future. */
+/* A throttled account must respond like an unknown one. Method: use up the account's login attempts
+ * for unknown browsers, and date them an hour ahead so that they do not expire during the test. */
 Test(signin, nobody_learns_by_guessing_who_exists)
 {
     char *code = invite(&b, ""), cookie[256], stream[64];
@@ -350,7 +351,8 @@ Test(signin, who_tries_while_a_front_end_stops_has_an_answer)
     }
 }
 
-/* Attackers get half a million guesses a year, however many addresses they have. */
+/* All unknown browsers share one limit, so attackers get about half a million guesses a year,
+ * however many addresses they have. */
 Test(tries, strangers_count_together_and_each_browser_for_itself)
 {
     const int64_t begin_ms = 1790000000000;

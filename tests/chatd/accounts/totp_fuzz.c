@@ -1,8 +1,8 @@
-/* tests/chatd/accounts/totp_fuzz.c -- any bytes as a secret, a code or a stored state cause no
- * crash. No input is accepted twice, and every state can be stored and read again. */
+/* tests/chatd/accounts/totp_fuzz.c -- fuzzes TOTP secrets, codes and stored states. No input may
+ * cause a crash or be accepted twice, and every state must survive a round trip. */
 #include "chatd/accounts/totp.h"
 
-enum { NOW_MS = 59 * 1000 }; /* The seeds have the code of RFC 6238 for this time. */
+enum { NOW_MS = 59 * 1000 }; /* The seed corpus contains RFC 6238's test code for this time. */
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 

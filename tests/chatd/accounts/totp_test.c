@@ -1,5 +1,5 @@
-/* tests/chatd/accounts/totp_test.c -- which codes are accepted, and how often one may guess. The
- * right codes come from oathtool. */
+/* tests/chatd/accounts/totp_test.c -- which TOTP codes are accepted, and how guessing is throttled.
+ * The expected codes come from oathtool. */
 #include "chatd/accounts/totp.h"
 
 #include <criterion/criterion.h>
@@ -18,7 +18,7 @@ static void set_up(void)
 }
 TestSuite(totp, .init = set_up, .timeout = 60);
 
-/* Each try goes through the stored form, as it does on a front-end. */
+/* Verify a code, then encode and decode the state, as a front-end does between attempts. */
 static enum totp_result try(const char *input, int64_t now_ms)
 {
     struct buf value = {0};
@@ -46,7 +46,9 @@ Test(totp, the_codes_of_oathtool_are_accepted_for_any_secret_and_time)
         cr_assert(totp_init(&totp, slice_str(secret)));
         oathtool_codes(secret, STARTS_S[i] * 1000, codes, ARRAY_COUNT(codes));
         for (size_t step = 0; step < ARRAY_COUNT(codes); step++) {
-            totp.used_step = 0; /* Two steps in a row can have the same code. */
+            /* Turn off replay detection, because two consecutive time steps can have the same
+             * code. */
+            totp.used_step = 0;
             cr_assert_eq(try(codes[step].text, STARTS_S[i] * 1000 + (int64_t)step * TOTP_STEP_MS),
                          TOTP_ACCEPTED, "%s, step %zu", secret, step);
         }

@@ -147,7 +147,8 @@ Test(welcome, an_existing_organization_changes_only_when_an_administrator_asks)
     cr_expect_str_eq(said(&b, "title"), "news");
 }
 
-/* Upload an image of this size, which differs from part to part. */
+/* Upload a fake image of `bytes` bytes that begins with `start`, and keep it in `image`. The filler
+ * has a period of 251 bytes, so that misordered chunks would be detected. */
 static int upload(const struct user *user, const char *start, size_t bytes, struct buf *image)
 {
     struct buf text = {0};
@@ -161,7 +162,7 @@ static int upload(const struct user *user, const char *start, size_t bytes, stru
     return status;
 }
 
-/* image: NULL if there must be none. */
+/* Expect `path` to serve `image`, or to return 404 if `image` is NULL. */
 static void expect_photo(const char *path, const struct buf *image)
 {
     struct buf got = {0};
