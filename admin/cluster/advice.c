@@ -5,8 +5,8 @@
 
 enum { NUMBERS_BYTES = 8 + 5 * NODES_MAX };
 
-/* Whether the node responds and has data. An outdated copy counts, because `parley status` has
- * better advice for that case. */
+/* Whether the node responds and has data. A node that was restored from an older copy counts as
+ * having data, because `parley status` has more specific advice for that case. */
 static bool has_data(const struct said *said)
 {
     return json_object_get(said->tree, "partitions") != NULL ||
@@ -90,8 +90,8 @@ bool advice_majority_lost(const struct survey *survey)
     return lost_count(survey) > 0;
 }
 
-/* List the nodes that have data (or, unless with_data, that lack it) as "node 3" or "nodes 1,
- * 2". */
+/* Format a list such as "node 3" or "nodes 1, 2". It names the nodes that have data if `with_data`
+ * is set, and otherwise the nodes that have none. */
 static const char *numbers_text(const struct survey *survey, bool with_data,
                                 char out[NUMBERS_BYTES])
 {

@@ -1,8 +1,8 @@
-/* admin/cluster/advice.h -- what to do about a cluster that cannot heal by itself: its majority is
- * lost, its restore is unfinished, or it shares its addresses with another cluster. `status`,
- * `init` and `replace` all give this same advice.
+/* admin/cluster/advice.h -- advice for the operator of a cluster that cannot heal by itself,
+ * because it has lost its majority, has an unfinished restore, or shares its addresses with another
+ * cluster. The commands `status`, `init` and `replace` all print this advice.
  *
- * Tests: recover_test follows it literally. */
+ * Tests: recover_test follows the printed instructions literally. */
 #ifndef ADMIN_CLUSTER_ADVICE_H_
 #define ADMIN_CLUSTER_ADVICE_H_
 
@@ -14,12 +14,13 @@
 
 enum { ADVICE_BYTES = SURVEY_CONFLICT_BYTES + NODES_MAX * IDENTITY_ADDRESS_BYTES };
 
-/* Whether any log has more than the one entry that an interrupted `parley cluster init` leaves. */
+/* Whether the cluster has ever been in use, meaning that some Raft log has more than one entry. An
+ * interrupted `parley cluster init` leaves only one. */
 bool advice_was_in_use(const struct survey *survey);
-/* Whether the cluster has been in use, and too few voters of some partition answer to elect a
- * leader. */
+/* Whether the cluster has been in use and now has a partition that cannot elect a leader, because
+ * too few of its voters respond. */
 bool advice_majority_lost(const struct survey *survey);
-/* The advice as one line; empty if none of these cases applies. Returns out. */
+/* Write the advice to `out` as one line, or "" if the cluster needs none. Returns `out`. */
 const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES]);
 
 #endif /* ADMIN_CLUSTER_ADVICE_H_ */

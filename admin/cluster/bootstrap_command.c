@@ -1,17 +1,19 @@
 /* admin/cluster/bootstrap_command.c -- parley cluster bootstrap: bring the listed nodes into one
  * working cluster, whatever state they start in.
  *
- * The command polls the nodes and takes one step at a time. It keeps no plan, so it can be killed
+ * The command polls the nodes and takes one step at a time. It stores no plan, so it can be killed
  * at any point, and any number of copies can run at once.
  *
- * There is never a second cluster. One is created only if every node answers and is empty, and
- * --id-file does not record an earlier one. The map goes to the nodes in the order of their
- * numbers, and a node accepts only one map, so the first node decides between concurrent commands.
+ * The command never creates a second cluster. It creates a cluster only if every node responds and
+ * is empty, and --id-file does not record an earlier cluster. It sends the cluster map to the nodes
+ * in numerical order, and a node accepts only one map. So if several commands race, the one that
+ * reaches the first node first wins.
  *
- * A node that lost its disk never votes under its old Raft id. An empty node gets the first map
- * only if it is the same process that was empty before the cluster existed (form_bind), or if no
- * member has ever taken part in an election, so that it cannot have forgotten a vote. Otherwise it
- * joins as a new incarnation, which requires a majority of the other nodes. */
+ * A node that lost its disk must never vote under its old Raft id, because it has forgotten its
+ * earlier votes. An empty node therefore gets the initial map in only two cases: it is the same
+ * process that was empty before the cluster existed (see form_bind), or no member has ever taken
+ * part in an election. Otherwise the node joins as a new incarnation, which requires a majority of
+ * the other nodes. */
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -27,8 +29,10 @@
 
 enum {
     POLL_MS = 200,
-    POLL_MS_MAX = 5000,       /* The pause grows to this while nothing changes. */
-    AFTER_FAILURE_MS = 60000, /* With --watch. Each attempt to rebuild a node is an audit event. */
+    POLL_MS_MAX = 5000, /* The poll interval grows to this limit while nothing changes. */
+    /* How long --watch pauses after a failed step. The pause is long because each attempt to
+     * rebuild a node adds an event to the audit log. */
+    AFTER_FAILURE_MS = 60000,
     FORM_MS = 10000,
     TIMEOUT_S_DEFAULT = 300,
 };
@@ -56,20 +60,20 @@ static const struct command_option OPTIONS[] = {
 enum step {
     STEP_READY,
     STEP_WAIT,   /* Poll again; `why` says what is missing. */
-    STEP_REFUSE, /* Only the operator can help; `why` says how. */
-    STEP_FAILED, /* The message has been printed. */
+    STEP_REFUSE, /* The operator must intervene; `why` says what to do. */
+    STEP_FAILED, /* The step failed, and has already printed an error. */
 };
 
 struct bootstrap {
     struct cli *cli;
     const struct bootstrap_options *options;
     bool existed;      /* A cluster is known to have been in use. */
-    uint64_t recorded; /* The id that this command last wrote to --id-file. */
-    bool created;      /* By this command. */
-    int exit_code;     /* If the command ends after this step. */
+    uint64_t recorded; /* The cluster id that this command last wrote to --id-file. */
+    bool created;      /* This command created the cluster. */
+    int exit_code;     /* The exit code to use if the command ends after the current step. */
     char why[ADVICE_BYTES];
 
-    /* The latest poll. */
+    /* The results of the latest status poll. */
     struct survey survey;
     uint64_t cluster;
     unsigned members_count;
@@ -99,7 +103,8 @@ static enum step failed(struct bootstrap *b, int exit_code)
 
 /* ---- the id file ---- */
 
-/* Only the file's existence matters, so a write that was cut short still counts. */
+/* Set `b->existed` if the id file exists. Its contents are ignored, so a partly written file also
+ * counts. If it does not exist, check that it can be created. */
 static int id_file_read(struct bootstrap *b)
 {
     const char *path = b->options->id_file;
@@ -143,7 +148,8 @@ static unsigned number_of(const struct bootstrap *b, unsigned place)
     return (unsigned)survey_number(status_of(b, place), "node");
 }
 
-/* The object is a node's status or its entry in a map. 0: it has none. */
+/* Return the random "folder" id in `object`, or 0 if it has none. `object` is either a node's
+ * status report or the node's entry in a cluster map. */
 static uint64_t folder_of(const json_t *object)
 {
     const char *text = json_string_value(json_object_get(object, "folder"));
@@ -155,7 +161,8 @@ static const json_t *part_of(const struct bootstrap *b, unsigned place, unsigned
     return json_array_get(json_object_get(status_of(b, place), "partitions"), part);
 }
 
-/* Find the node that reported status in the map that holder reported; NULL if it is not there. */
+/* Return a node's entry in another node's cluster map, or NULL if it has none. `status` is the
+ * status report of the node to look up, and `holder` is the report that contains the map. */
 static const json_t *entry_in(const json_t *holder, const json_t *status)
 {
     const json_t *entry;
@@ -167,7 +174,8 @@ static const json_t *entry_in(const json_t *holder, const json_t *status)
     return NULL;
 }
 
-/* Whether any member has seen an election. A pre-vote does not raise the term. */
+/* Whether any member has seen an election, as shown by a term above 1. Pre-votes do not count,
+ * because they do not raise the term. */
 static bool has_voted(const struct bootstrap *b)
 {
     for (unsigned i = 0; i < b->cli->nodes_count; i++)
@@ -220,7 +228,8 @@ static void note_answers(struct bootstrap *b)
     }
 }
 
-/* Conditions under which no node may be touched. */
+/* Check for problems that make it unsafe to change any node. Returns STEP_READY if there are
+ * none. */
 static enum step check_list(struct bootstrap *b)
 {
     const struct env_address *at = b->cli->nodes;
@@ -229,7 +238,8 @@ static enum step check_list(struct bootstrap *b)
             return REFUSE(b, "the nodes belong to different clusters: see `parley status`");
         if (json_is_true(json_object_get(status_of(b, i), "restoring")))
             return WAIT(b, "a restore is in progress");
-        /* This also happens briefly while a DNS record is stale. */
+        /* If two addresses report the same node number, wait rather than fail. A stale DNS record
+         * can cause this briefly. */
         for (unsigned k = 0; k < i && status_of(b, i) != NULL; k++)
             if (number_of(b, k) == number_of(b, i))
                 return WAIT(b, "%s and %s are both node %u: each needs a unique number",
@@ -238,7 +248,7 @@ static enum step check_list(struct bootstrap *b)
     return STEP_READY;
 }
 
-/* STEP_READY if every node is either a member or empty. */
+/* Return STEP_READY if every node responds and is either a cluster member or empty. */
 static enum step check_answers(struct bootstrap *b)
 {
     for (unsigned i = 0; i < b->cli->nodes_count; i++) {
@@ -261,8 +271,9 @@ static enum step check_answers(struct bootstrap *b)
 
 /* ---- steps ---- */
 
-/* Send a first map to the empty nodes for which it was made, and stop at the first refusal: another
- * command was faster, and the next poll shows its map. Takes map. */
+/* Send the initial cluster map to the empty nodes for which it was made. Stop if a node rejects it,
+ * which happens when a concurrent command was faster. The next poll then shows that command's map.
+ * Takes ownership of `map`. */
 static enum step send_map(struct bootstrap *b, struct cli_link *link, json_t *map)
 {
     const json_t *entry;
@@ -315,7 +326,8 @@ static enum step create(struct bootstrap *b)
     return step;
 }
 
-/* Continue an interrupted creation with this member's map. rebind: include restarted nodes. */
+/* Finish creating the cluster after an interruption, using the map that `member` reported. If
+ * `rebind` is set, also send the map to empty nodes that have restarted since it was made. */
 static enum step resume(struct bootstrap *b, const json_t *member, bool rebind)
 {
     struct cli_link link;
@@ -341,7 +353,8 @@ static enum step rebuild(struct bootstrap *b, unsigned place)
     return rv == 0 ? WAIT(b, "the nodes are joining") : failed(b, rv);
 }
 
-/* A member whose first map was made for the process at this place; NULL if there is none. */
+/* Return the status of a member whose initial cluster map lists the empty logd process at index
+ * `place`, or NULL if there is no such member. */
 static const json_t *expected_by(const struct bootstrap *b, unsigned place)
 {
     for (unsigned i = 0; i < b->cli->nodes_count && b->survey.map.version == 1; i++)
@@ -350,7 +363,7 @@ static const json_t *expected_by(const struct bootstrap *b, unsigned place)
     return NULL;
 }
 
-/* The cluster exists, and the node at this place is empty. */
+/* Bring the empty node at index `place` into the existing cluster. */
 static enum step admit(struct bootstrap *b, unsigned place)
 {
     const json_t *status = status_of(b, place), *newest = survey_newest(&b->survey);
@@ -363,7 +376,8 @@ static enum step admit(struct bootstrap *b, unsigned place)
         return REFUSE(b,
                       "node %u is not in the cluster: run `parley cluster add`, or stop listing it",
                       number);
-    /* It may be another machine that was given this number by mistake. */
+    /* Refuse a node whose addresses differ from the map. It may be another machine that was given
+     * this node number by mistake. */
     if (!survey_same(entry, status, "client") || !survey_same(entry, status, "peer"))
         return REFUSE(b,
                       "node %u is empty, and its addresses differ from the cluster map; if that is "
@@ -373,7 +387,8 @@ static enum step admit(struct bootstrap *b, unsigned place)
         return restored ? WAIT(b, "a restore is in progress") : resume(b, member, false);
     for (unsigned i = 0; i < map->nodes_count; i++)
         all_answer &= b->survey.answers[map->nodes[i].number];
-    /* With a majority of members, the rebuild below is possible, and must be the only way in. */
+    /* Resend the initial map only while the members lack a majority. Once they have one, an empty
+     * node can be rebuilt (see below), and must not be able to join in any other way. */
     if (all_answer && !b->existed && !restored && 2 * b->members_count <= map->nodes_count &&
         check_answers(b) == STEP_READY)
         return resume(b, newest, true);
@@ -396,14 +411,15 @@ static enum step decide(struct bootstrap *b)
         int rv = id_file_write(b);
         if (rv != 0) return failed(b, rv);
     }
-    /* A poll is not atomic. The second one reads the members after the empty nodes were seen, so it
-     * reflects every vote that those nodes cast before they lost their disks. */
+    /* A poll is not atomic, so act only after two polls have found the same empty nodes. The
+     * members' replies to the second poll then reflect every vote that those nodes cast before they
+     * lost their disks. */
     if (!b->steady) return WAIT(b, "the nodes are joining");
     if (b->members_count == 0) {
         step = check_answers(b);
         return step == STEP_READY ? create(b) : step;
     }
-    /* A node that needs the operator does not hold up the ones after it. */
+    /* Admit the empty nodes. If one needs the operator's help, go on to the next. */
     for (unsigned i = 0; i < b->cli->nodes_count; i++) {
         if (b->folders[i] == 0) continue;
         step = admit(b, i);
@@ -417,7 +433,8 @@ static enum step decide(struct bootstrap *b)
     return step;
 }
 
-/* The id file is read first, because a concurrent command may write it after this poll. */
+/* Poll the nodes and take one step. Check the id file before polling, because a concurrent command
+ * may create the cluster and write the file right after the poll. */
 static enum step step_once(struct bootstrap *b)
 {
     int rv = id_file_read(b);
@@ -485,7 +502,8 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     if (cli->guessed)
         return cli_fail(EXIT_USAGE, "list every node in --nodes, PARLEY_NODES or " CLI_FILE);
-    /* A container's first process ignores the signals that it has no handler for. */
+    /* Install handlers so that the command can be stopped when it runs as PID 1 in a container. PID
+     * 1 ignores signals that have no handler. */
     if (options->watch) {
         signal(SIGTERM, terminated);
         signal(SIGINT, terminated);

@@ -12,17 +12,21 @@ enum { CHANGE_WORDS_BYTES = 200 };
 struct change {
     enum { CHANGE_NONE, CHANGE_JOINING, CHANGE_LEAVING } kind;
     unsigned node;
-    unsigned voting_count, partitions_count; /* Both count only partitions that have a leader. */
+    /* The node is a voter in `voting_count` of `partitions_count` partitions. Partitions without a
+     * leader are not counted. */
+    unsigned voting_count, partitions_count;
 };
 
-/* Return whether a polled node is joining or leaving, even if it did not respond. A replacement for
- * a lost node does not count as joining. */
+/* Return whether a polled node is joining or leaving. This works even if the node did not respond.
+ * A replacement for a lost node does not count as joining. */
 struct change change_of(const struct said *said);
-/* Describe the change in one line. Returns false if none is in progress. */
+/* Describe the progress of a joining or leaving node in one line. Returns false for other nodes. */
 bool change_describe(const struct said *said, char out[CHANGE_WORDS_BYTES]);
-/* The change as JSON, or JSON null. The caller owns the result. */
+/* Return the progress of a joining or leaving node as JSON, or JSON null for other nodes. The
+ * caller owns the result. */
 json_t *change_json(const struct said *said);
-/* Describe the replica moves in the cluster map in one line. Returns false if there are none. */
+/* Write one line that says how many partitions have replicas moving to other nodes. Returns false
+ * if none are moving. */
 bool change_moves(const struct survey *survey, char out[CHANGE_WORDS_BYTES]);
 
 #endif /* ADMIN_CLUSTER_CHANGE_H_ */

@@ -70,7 +70,8 @@ void cold_nodes_print(const struct survey *survey)
     json_array_foreach(problems, i, problem)
     {
         output_text("  node %" PRIu64 " ", survey_number(problem, "node"));
-        output_escaped(json_member_slice(problem, "text")); /* It may quote the bucket. */
+        /* Escape the text, because it may quote a response from the S3 server. */
+        output_escaped(json_member_slice(problem, "text"));
         output_text("\n");
     }
     json_decref(problems);
@@ -78,7 +79,7 @@ void cold_nodes_print(const struct survey *survey)
 
 /* ---- preconditions ---- */
 
-/* A drained node never leads, so it may be down. */
+/* Whether the node is down but can be ignored, because it is drained and so is never a leader. */
 static bool may_be_down(const struct survey *survey, unsigned place)
 {
     return survey->nodes[place].tree == NULL && survey_drained(survey, survey_node(survey, place));
@@ -109,8 +110,9 @@ int cold_nodes_require(const struct survey *survey)
     return rv;
 }
 
-/* A node reports `sweeping` from before an upload until its transactions are decided. So it is
- * enough to see each node idle once. */
+/* A node reports "sweeping" from the start of an upload until the upload's transactions have
+ * committed or failed. So once a node has been seen idle, its earlier uploads are finished, and the
+ * nodes need not all be idle at the same time. */
 int cold_nodes_settle(struct cli *cli, unsigned *node)
 {
     bool idle[NODES_MAX] = {false};

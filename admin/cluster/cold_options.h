@@ -13,7 +13,7 @@ struct cold_options {
 };
 extern const struct command_option COLD_OPTIONS[];
 
-/* Fill in a zeroed bucket and proxy, which the caller frees in any case. */
+/* Fill in `bucket` and `proxy`, which must be zeroed. The caller frees both, even on failure. */
 MUST_CHECK int cold_options_parse(const struct cold_options *options, struct bucket *bucket,
                                   struct outbound_proxy *proxy);
 /* Validate the options, all of which may be absent. The bucket is not contacted. */
@@ -22,9 +22,10 @@ MUST_CHECK int cold_options_check(const struct cold_options *options);
 enum { COLD_SETTINGS = 5 };
 struct cold_setting {
     const char *name, *value; /* Borrowed. The value is empty if the option is absent. */
-    const char *copy;         /* For a file, the name of its copy in /etc/parley. */
+    /* If the value names a file, this is the name of that file's copy in /etc/parley. */
+    const char *copy;
 };
-/* List the options in their order, under the names of logd's settings. */
+/* Convert the options to the corresponding logd settings, in the order of COLD_OPTIONS. */
 void cold_options_list(const struct cold_options *options, struct cold_setting out[COLD_SETTINGS]);
 
 #endif /* ADMIN_CLUSTER_COLD_OPTIONS_H_ */

@@ -1,5 +1,7 @@
-/* admin/cluster/conditions.c -- see conditions.h. A report that cannot be stored is dropped: the
- * command's own result matters more, and an unreachable cluster is noticed anyway. */
+/* admin/cluster/conditions.c -- see conditions.h.
+ *
+ * Errors from storing a health report are ignored. The command's own result matters more, and an
+ * unreachable cluster is noticed without a report. */
 #include "admin/cluster/conditions.h"
 
 #include <openssl/x509.h>
@@ -40,8 +42,9 @@ void conditions_read_stored(const struct cli *cli, struct cli_link *link,
     json_t *own = db_json(link->task, operator_json(cli));
     const json_t *reported = json_object_get(facts->reports, REPORT_OPERATOR);
     if (own == NULL || facts->reports == NULL) return;
-    /* Use whichever certificate expires first. If the names match, use the local one, because it
-     * may have been renewed since the last backup reported it. */
+    /* Choose between the local operator certificate and the one that the last backup reported. Use
+     * whichever expires first. If they have the same name, use the local certificate, because it
+     * may have been renewed since that backup. */
     if (reported == NULL || survey_same(own, reported, "name") ||
         health_number(own, "until_ms") < health_number(reported, "until_ms"))
         json_object_set(facts->reports, REPORT_OPERATOR, own);
@@ -69,7 +72,8 @@ int conditions_report_job(struct cli *cli, const char *kind, int rv)
 {
     if (cli->link == NULL || cli->link->client == NULL || rv == EXIT_NO_NODE) return rv;
     if (rv == 0) conditions_clear(cli->link, kind);
-    /* An unhealthy cluster is reported separately. */
+    /* Do not store a failure that an unhealthy cluster caused, because cluster health is reported
+     * separately. Also skip a failure that the operator has seen at a terminal. */
     if (rv == 0 || rv == EXIT_UNHEALTHY || isatty(fileno(stderr))) return rv;
     return conditions_report_failure(cli->link, kind, "", rv);
 }

@@ -1,34 +1,37 @@
-/* admin/cluster/conditions.h -- the health conditions (chatd/health/conditions.h), for commands.
+/* admin/cluster/conditions.h -- lets commands check and report the health conditions that
+ * chatd/health/conditions.h defines.
  *
- * Borrows: the survey. Thread: the main one. */
+ * Borrows: the `survey` argument. Thread: main thread only. */
 #ifndef ADMIN_CLUSTER_CONDITIONS_H_
 #define ADMIN_CLUSTER_CONDITIONS_H_
 
 #include "admin/cli/survey.h"
 #include "chatd/health/conditions.h"
 
-/* Fill in the nodes' status reports. */
+/* Initialize `out` with the current time and the nodes' status reports. */
 void conditions_of_survey(const struct survey *survey, struct health_facts *out);
-/* Add the facts stored in the cluster, and this operator's certificate. The added data is valid
- * until the link is closed. */
+/* Add to `facts` the health data that is stored in the cluster, and the local operator certificate.
+ * The added data is valid until `link` is closed. */
 void conditions_read_stored(const struct cli *cli, struct cli_link *link,
                             struct health_facts *facts);
 
-/* Report the result of a job that may run unattended. rv is its exit code: 0 clears the report, and
- * any other stores the message of the last failure. Failures at a terminal are not stored, because
- * the operator has already seen them. Returns rv. */
+/* Record in the cluster the result of a job that may run unattended. `rv` is the job's exit code.
+ * If it is 0, the job's failure report is cleared, and otherwise the last error message is stored.
+ * Failures at a terminal are not stored, because the operator has already seen them. Returns
+ * `rv`. */
 int conditions_report_job(struct cli *cli, const char *kind, int rv);
-/* Report what the last cli_fail said about the data at `where`. Returns rv. */
+/* Store the last cli_fail message as a health report about the data at `where`. Returns `rv`. */
 int conditions_report_failure(struct cli_link *link, const char *kind, const char *where, int rv);
 /* Whether the last report of this kind is about the path `where` or a path below it. */
 bool conditions_reported(struct cli_link *link, const char *kind, const char *where);
 void conditions_clear(struct cli_link *link, const char *kind);
-/* Report when this operator's certificate expires, since the backups will fail then. */
+/* Record in the cluster when the local operator certificate expires, so that health checks can warn
+ * before backups start to fail. */
 void conditions_report_operator(struct cli *cli);
 
-/* Fail if the cluster uses encryption at rest or a cold history bucket, and the empty node at this
- * address does not. A node that does not respond passes. Returns 0, or an exit code after printing
- * an error. */
+/* Check the settings of the empty node at address `at` before it joins. Fails if the cluster uses
+ * encryption at rest or a cold history bucket and the node does not. The check is skipped if the
+ * node does not respond. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int conditions_check_newcomer(const struct cli *cli, const struct env_address *at);
 
 #endif /* ADMIN_CLUSTER_CONDITIONS_H_ */

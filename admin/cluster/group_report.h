@@ -1,20 +1,23 @@
-/* admin/cluster/group_report.h -- what the commands say about node groups and shared machines.
+/* admin/cluster/group_report.h -- command output about node groups and nodes that share a machine.
  *
- * All functions print to stdout, and print nothing for a cluster that has neither. Thread: any. */
+ * The print functions write to stdout. They print nothing if the cluster has no groups and no
+ * shared machines. Thread: any. */
 #ifndef ADMIN_CLUSTER_GROUP_REPORT_H_
 #define ADMIN_CLUSTER_GROUP_REPORT_H_
 
 #include "admin/cli/survey.h"
 #include "raft/client/layout.h"
 
-/* The number of groups, and which nodes are spares and why. */
+/* Print the number of node groups, and which nodes are spares and why. */
 void group_report_print(const struct spread *spread);
-/* The same for a cluster map, and a warning if a partition has two replicas on one machine. */
+/* Print the node groups and spares of a cluster map. Also print a warning if a partition has two
+ * replicas on one machine. */
 void group_report_print_map(const struct identity *map);
-/* Only that warning, for the rows of a plan. */
+/* Print a warning if the placement `rows` puts two replicas of a partition on one machine. */
 void group_report_print_clash(const struct spread *spread, const struct placement *rows);
 
-/* Append "node 4" or "nodes 1-3, 7" to out. numbers: true at each node's number. */
+/* Append a list such as "node 4" or "nodes 1-3, 7" to `out`. Node n is listed if `numbers[n]` is
+ * true. */
 void group_report_nodes(const bool numbers[IDENTITY_NODE_MAX + 1], struct buf *out);
 
 #endif /* ADMIN_CLUSTER_GROUP_REPORT_H_ */

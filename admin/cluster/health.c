@@ -6,9 +6,13 @@
 #include "chatd/health/conditions.h"
 
 enum {
-    STALLED_MS = 5000,  /* A longer commit is stalled. This allows for two slow syncs. */
-    HUNG_US = 3000000,  /* A longer sync means a hung disk. Syncs of up to 2 s are tolerated. */
-    SLOW_US = 500000,   /* A longer sync is reported as slow, as a write can wait for six. */
+    /* A commit that takes longer than this counts as stalled. The limit allows for two slow
+     * syncs. */
+    STALLED_MS = 5000,
+    /* A sync that takes longer than this means a hung disk. Syncs of up to 2 s are tolerated. */
+    HUNG_US = 3000000,
+    /* A sync that takes this long is reported as slow, because one write can wait for six syncs. */
+    SLOW_US = 500000,
     CONNECT_MS = 10000, /* Nodes should be connected after this much uptime. */
 };
 
@@ -32,7 +36,8 @@ static void part_add(struct part_view *view, const json_t *part)
     view->voters = json_object_get(part, "voters");
 }
 
-/* Count the voters that responded. A replaced node responds before it has its data and a vote. */
+/* Count the voters that responded. Match them by Raft id rather than by node number, because a
+ * replacement node responds before it has its data and becomes a voter. */
 static unsigned voters_up(const struct survey *survey, const json_t *voters)
 {
     unsigned up = 0;
@@ -114,9 +119,9 @@ static unsigned needed_count(const struct survey *survey)
     return count;
 }
 
-/* Whether so many nodes were restored from older copies that a partition has no majority to replace
- * them. One such node is never enough, because it may be a stray copy that was polled on its
- * own. */
+/* Whether so many nodes were restored from older copies that some partition lacks the majority
+ * needed to rebuild them. Returns false if only one node was restored, because it may be a stray
+ * copy that was polled without the rest of the cluster. */
 static bool most_are_past(const struct survey *survey)
 {
     unsigned count = 0;
@@ -166,7 +171,8 @@ static bool any_store(const json_t *tree, const char *flag)
     return false;
 }
 
-/* Describe a condition that depends only on this node. Returns false if it does not apply. */
+/* Describe the health condition `id`, which must depend only on this node's status. Returns false
+ * if the node does not have the condition. */
 static bool condition_words(const struct said *said, enum condition_id id,
                             char out[HEALTH_TEXT_BYTES])
 {
@@ -185,7 +191,8 @@ static bool is_long_up(const json_t *tree)
            survey_number(tree, "uptime_ms") > CONNECT_MS;
 }
 
-/* Returns a responding node to which this one has no connection, or 0. */
+/* Return the number of a node that responded to the poll, but to which the node `said` has no
+ * connection. Returns 0 if there is none. */
 static uint64_t node_missed(const struct said *said)
 {
     size_t k;
@@ -212,7 +219,7 @@ static bool is_shut_out(const struct said *said)
     return count > 1 && !survey_connected(said->survey, number);
 }
 
-/* Another node has a newer cluster map. */
+/* Whether another node has a newer cluster map than this node. */
 static bool is_behind(const struct said *said)
 {
     const json_t *own = json_object_get(said->tree, "map");
@@ -271,14 +278,17 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
                  json_string_value(json_object_get(said->mapped, "client")));
     else if (condition_words(said, CONDITION_POSSIBLE_LOSS, out))
         return out;
-    else if (json_is_true(json_object_get(said->tree, "disk_low"))) /* This also stalls the WAL. */
+    /* Check for a full disk before a hung disk, because a full disk also stalls the WAL. */
+    else if (json_is_true(json_object_get(said->tree, "disk_low")))
         snprintf(out, HEALTH_TEXT_BYTES, "disk full");
     else if (stall_us > HUNG_US)
         snprintf(out, HEALTH_TEXT_BYTES, "its disk has not responded for %llu s",
                  (unsigned long long)stall_us / 1000000);
     else if (condition_words(said, CONDITION_DAMAGE, out))
         return out;
-    else if (stall_us > 0 && sync_us >= SLOW_US) /* An idle disk's last sync may be old. */
+    /* Report a slow disk only while it is busy, because an idle disk's last sync may be long
+     * past. */
+    else if (stall_us > 0 && sync_us >= SLOW_US)
         snprintf(out, HEALTH_TEXT_BYTES, "its disk takes %.1f s per write", (double)sync_us / 1e6);
     else if (json_is_true(json_object_get(said->tree, "disk_tight")))
         snprintf(out, HEALTH_TEXT_BYTES, "disk nearly full");
@@ -301,7 +311,8 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (node_missed(said) != 0)
         snprintf(out, HEALTH_TEXT_BYTES, "has no connection to node %llu",
                  (unsigned long long)node_missed(said));
-    else if (relayed_from != NULL && is_long_up(said->tree)) /* Relays linger after a restart. */
+    /* Ignore a node that has just restarted, because clients keep using relays for a while. */
+    else if (relayed_from != NULL && is_long_up(said->tree))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "%s can reach it only through another node: open its client port in the firewall",
                  relayed_from);

@@ -1,4 +1,5 @@
-/* admin/cluster/init.c -- parley cluster init: form a cluster from nodes on empty folders. */
+/* admin/cluster/init.c -- parley cluster init: create a cluster from nodes whose data directories
+ * are empty. */
 #include "admin/cluster/init.h"
 
 #include <strings.h>
@@ -39,8 +40,8 @@ static bool named_with_others(const struct env_address *node)
 }
 
 /* Guard against creating a single-node cluster by accident. Other commands need only one address,
- * so operators may pass just one here by mistake. Scripts that create a single node without
- * --single-node keep working. */
+ * so operators may pass just one here by mistake. Scripts are not prompted, so they can still
+ * create a single node without --single-node. */
 static int lone_check(const struct cli *cli)
 {
     static const char HOW[] =

@@ -7,11 +7,12 @@
 
 struct init_options {
     bool alone;
-    uint64_t partitions, replicas; /* 0: not given. */
+    uint64_t partitions, replicas; /* Each is 0 if its option was not given. */
 };
 extern const struct command_option INIT_OPTIONS[];
 
-/* The options, completed with the defaults for the number of nodes in cli. */
+/* Return the partition and replica counts from `options`. The default number of partitions depends
+ * on the number of nodes in `cli`. */
 struct form_shape init_shape(const struct cli *cli, const struct init_options *options);
 
 #endif /* ADMIN_CLUSTER_INIT_H_ */

@@ -28,7 +28,8 @@ void key_report_make(const struct survey *survey, struct key_report *out)
     bool supported = false;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         supported |= json_object_get(survey->nodes[i].tree, "data_keys") != NULL;
-    /* Without a leader, the request would only time out. */
+    /* List the front-ends only if INDEX_STREAM's partition has a leader. Otherwise the request
+     * would just time out. */
     bool led = count > 0 && views[partition_of(slice_str(INDEX_STREAM), count)].leader != 0;
     *out = (struct key_report){survey, supported && led ? list_front_ends(survey->cli) : NULL};
 }
@@ -38,16 +39,19 @@ void key_report_free(struct key_report *report)
     json_decref(report->front_ends);
 }
 
-/* ---- one node or front-end ---- */
+/* ---- key usage of one node or front-end ---- */
 
 struct holder {
     char name[96];
     bool down;
-    bool uncounted;      /* A node that is not a member has its files closed, and reports none. */
-    const json_t *keys;  /* The array of its keys. */
-    const char *current; /* The id of the first one. Empty if it writes plain files. */
-    const char *error;   /* Empty if there is none. */
-    const char *reload_error; /* Why it rejected its key file, or empty. */
+    /* The node is not a cluster member, so it has not opened its files and cannot say which keys
+     * they use. */
+    bool uncounted;
+    const json_t *keys; /* An array of the keys that the process has loaded. */
+    /* The id of the key for new data, or empty if new data is not encrypted. */
+    const char *current;
+    const char *error;        /* Why a front-end cannot rewrite its search index, or empty. */
+    const char *reload_error; /* Why the process rejected its key file, or empty. */
     uint64_t plain_bytes, old_bytes;
 };
 
@@ -56,7 +60,8 @@ static size_t holders_count(const struct key_report *report)
     return report->survey->cli->nodes_count + json_array_size(report->front_ends);
 }
 
-/* The nodes come first. */
+/* Return the key usage of the process at index `place`. The nodes are numbered first, followed by
+ * the front-ends. */
 static struct holder holder_at(const struct key_report *report, size_t place)
 {
     size_t nodes_count = report->survey->cli->nodes_count, k;
@@ -130,7 +135,8 @@ bool key_report_deletable(const struct key_report *report, const char *id,
     return loaded && report->front_ends != NULL;
 }
 
-/* An object with their ids as keys, because several holders may share one. */
+/* Return a JSON object whose member names are the ids of the deletable keys. Using an object
+ * removes duplicates, since several processes may have the same key. */
 static json_t *deletable_keys(const struct key_report *report)
 {
     char why[KEY_REPORT_WHY_BYTES];

@@ -1,4 +1,6 @@
-/* admin/cluster/node_version.c -- see node_version.h. admin/version defines the format. */
+/* admin/cluster/node_version.c -- see node_version.h.
+ *
+ * The script admin/version defines the format of version strings. */
 #include "admin/cluster/node_version.h"
 
 #include <stdio.h>
@@ -13,7 +15,8 @@ const char *node_version(const struct said *said)
     const char *version = json_string_value(json_object_get(said->tree, "version"));
     if (version == NULL || strcmp(version, "0.1.0") != 0) return version;
 
-    /* Everything before 0.3 reports 0.1.0, but the highest supported cluster level differs. */
+    /* All versions before 0.3 report 0.1.0, so tell them apart by the highest cluster level that
+     * the node supports. */
     unsigned level = survey_knows(said);
     if (level == LEVEL_FIRST) return "0.1.0";
     return level <= LEVEL_MAX_OF_0_2 ? "0.2.0" : "0.3.0~dev";

@@ -6,9 +6,10 @@
 
 enum { NODE_VERSION_BYTES = 48 };
 
-/* Returns the full version, borrowed from said, or NULL if the node did not report one. */
+/* Returns the full version, borrowed from `said`, or NULL if the node did not report one. */
 const char *node_version(const struct said *said);
-/* Writes the release and the commit, as in "0.3.0 (2c63ba50)", or "-". Returns out. */
+/* Writes the release and the commit, as in "0.3.0 (2c63ba50)", or "-" if the version is unknown.
+ * Returns `out`. */
 const char *node_version_short(const struct said *said, char out[NODE_VERSION_BYTES]);
 
 #endif /* ADMIN_CLUSTER_NODE_VERSION_H_ */

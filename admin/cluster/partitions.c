@@ -9,7 +9,8 @@ static bool parts_healthy(const struct part_view *views, unsigned count)
     return count > 0;
 }
 
-/* Format "; on nodes 1 4 2", unless every node has the partition. */
+/* Format the partition's nodes, as in "; on nodes 1 4 2". Returns "" if every node has a replica
+ * and no replica is moving. */
 static const char *row_words(const struct replicas *row, unsigned nodes_count,
                              char out[HEALTH_TEXT_BYTES])
 {

@@ -4,12 +4,12 @@
 #include "admin/cluster/group_report.h"
 #include "admin/cluster/region_report.h"
 
-/* output_row splits cells only at tabs in the format string, so the optional last column is
- * appended to these formats. */
+/* These formats are macros so that the optional GROUP column can be appended to them. It cannot be
+ * passed as an argument, because output_row splits cells only at tabs in the format string. */
 #define COLUMNS "NODE\tZONE\tTO COPY\tTO DELETE\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS"
 #define ROW "%u\t%s\t%s\t%u\t%u\t%" PRIu64 " MiB\t%" PRIu64 "\t%u"
 
-/* One node's share after the change. */
+/* The partitions, data and load that one node will have after the change. */
 struct share {
     unsigned count, leads_count;
     unsigned gets_count, gives_count;

@@ -6,7 +6,7 @@
 #include "admin/cli/output.h"
 #include "raft/client/regions.h"
 
-/* The nodes of one zone that answered. */
+/* Totals for one zone, counting only the nodes that responded. */
 struct zone {
     unsigned nodes_count, leads_count;
     uint64_t round_trip_ms;
@@ -86,7 +86,8 @@ void region_report_table(const struct survey *survey)
 
 /* ---- parley status ---- */
 
-/* A node's zone has changed since the replicas were ordered. */
+/* Whether some partition's replicas are no longer listed in order of zone preference. This happens
+ * when a node's zone changes. */
 static bool order_is_outdated(const struct survey *survey)
 {
     const struct identity *map = &survey->map;

@@ -1,5 +1,5 @@
-/* admin/cluster/region_report.h -- which zones the leaders are in, for `parley cluster regions`,
- * `parley status` and plans.
+/* admin/cluster/region_report.h -- prints which zones the leaders are in. Used by `parley cluster
+ * regions`, by `parley status`, and when printing the plan for a cluster change.
  *
  * Borrows: all arguments, until return. Thread: any. */
 #ifndef ADMIN_CLUSTER_REGION_REPORT_H_
@@ -8,13 +8,16 @@
 #include "admin/cli/survey.h"
 #include "raft/client/resize.h"
 
-/* The node's zone, borrowed from its answer; "": it has none, or did not answer. */
+/* Return the node's zone, borrowed from `said`, or "" if the node has no zone or did not
+ * respond. */
 const char *region_of(const struct said *said);
 
-/* Print a row for each zone and the settings, or with --json the same as an object. */
+/* Print a table of the zones, followed by the region settings. With --json, print one JSON object
+ * instead. */
 void region_report_table(const struct survey *survey);
 
-/* These two print nothing unless the cluster has preferred zones. */
+/* Print how many leaders are in the preferred zones, either now or after `plan` is carried out.
+ * Both functions print nothing if the cluster has no preferred zones. */
 void region_report_status(const struct survey *survey);
 void region_report_plan(const struct resize_plan *plan);
 

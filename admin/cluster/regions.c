@@ -1,5 +1,5 @@
-/* admin/cluster/regions.c -- parley cluster regions: show or set the zones in which leaders should
- * be, and the round trip between nodes. */
+/* admin/cluster/regions.c -- parley cluster regions: show or set the preferred zones for leaders,
+ * and the assumed round-trip time between nodes. */
 #include <ctype.h>
 #include <strings.h>
 
@@ -25,7 +25,7 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-/* Reads up to the next comma, and normalizes the name as logd does with its `zone` setting. */
+/* Read a zone name up to the next comma, and normalize it as logd does its `zone` setting. */
 static bool zone_take(const char **text, char zone[ZONE_BYTES])
 {
     size_t len = 0;
@@ -61,7 +61,8 @@ static int lead_parse(const char *list, struct resize_regions *out)
     return 0;
 }
 
-/* A node that does not answer may be in any zone. The change is refused for that reason later. */
+/* Check that every preferred zone has a node. A node that does not respond could be in any zone, so
+ * it satisfies this check. A later step refuses the change because that node is down. */
 static int zones_check(const struct survey *survey, const struct resize_regions *regions)
 {
     for (unsigned z = 0; z < regions->lead_zones_count; z++) {

@@ -1,8 +1,10 @@
 /* admin/cluster/resize.c -- parley cluster add, remove, drain, undrain, replicas, balance.
  *
- * Happy path: request a dry run (raft/client/resize.h) -> print the plan -> write the audit record
- * -> request steps until the change is complete. Failure modes: a refusal during planning changes
- * nothing. Later, transient errors are retried. Running the command again resumes it. */
+ * Each command requests a dry run (see raft/client/resize.h), prints the plan and writes an audit
+ * record. It then requests one step after another until the change is complete.
+ *
+ * If the dry run is rejected, nothing changes. Transient errors in later steps are retried. Running
+ * the command again resumes an interrupted change. */
 #include "admin/cluster/resize.h"
 
 #include <strings.h>
@@ -16,11 +18,12 @@
 enum {
     STEP_MS = 2000,
     LOOK_MS = 100,
-    NODE_LOOK_MS = 15,     /* The poll interval per node in a large cluster. */
-    PLAN_MS = 3000,        /* Retry planning this long, in case a leader is changing. */
-    QUIET_MS = 1000,       /* Shorter waits are not reported. */
-    KEPT_MS = 60000,       /* How long to wait for a node that is down. */
-    STUCK_MS = 30 * 60000, /* The timeout per partition: 100 GB at full speed. */
+    NODE_LOOK_MS = 15, /* In a large cluster, the poll interval is this times the node count. */
+    PLAN_MS = 3000,    /* Retry planning this long, in case a leader is changing. */
+    QUIET_MS = 1000,   /* Print the reason for a wait only after it has lasted this long. */
+    KEPT_MS = 60000,   /* How long to wait for a node that is down. */
+    /* The timeout for moving one partition, which allows for 100 GB at full speed. */
+    STUCK_MS = 30 * 60000,
     WORDS_BYTES = 256,
 };
 
@@ -108,7 +111,7 @@ static void print_resize_plan(const struct resizing *r)
     fflush(stdout);
 }
 
-/* Warn if the plan takes the cluster past what versions 0.1 and 0.2 support. */
+/* Warn if the cluster will grow to more nodes than clients of versions 0.1 and 0.2 support. */
 static int old_clients_check(const struct resizing *r, bool dry_run)
 {
     const struct client_resize *request = &r->request;
@@ -137,7 +140,9 @@ static void why_print(const struct resizing *r, char told[WORDS_BYTES])
 static int carry_out(struct resizing *r)
 {
     uint64_t moved_ms = env_now_ms(r->link->env);
-    unsigned done_count = 0; /* A high-water mark: the count dips during a leader change. */
+    /* The most partitions seen in place so far. The reported count can dip during a leader
+     * change. */
+    unsigned done_count = 0;
     char told[WORDS_BYTES] = "";
     unsigned look_ms = r->request.plan.spread.nodes_count > REPLICAS_MAX
                            ? NODE_LOOK_MS * r->request.plan.spread.nodes_count
@@ -322,7 +327,8 @@ const struct command COMMAND_CLUSTER_UNDRAIN = {
     .run = run_undrain,
 };
 
-/* An even number of replicas tolerates no more failures than the odd number below it. */
+/* Accept only 3, 5 or "all". An even count gains nothing: 4 replicas tolerate one failure, just as
+ * 3 do. */
 static int run_replicas(struct cli *cli)
 {
     struct resizing r = {.request = {.kind = RESIZE_REPLICAS}};

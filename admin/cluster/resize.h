@@ -1,6 +1,6 @@
-/* admin/cluster/resize.h -- plans a change of the cluster, prints the plan, and carries it out.
+/* admin/cluster/resize.h -- plans a change to the cluster, prints the plan, and carries it out.
  *
- * Thread: runs the link's loop until it is done. */
+ * Thread: resize_run blocks, running the event loop of cli->link. */
 #ifndef ADMIN_CLUSTER_RESIZE_H_
 #define ADMIN_CLUSTER_RESIZE_H_
 

@@ -6,7 +6,7 @@
 
 enum {
     POLL_MS = 500,
-    ABSENT_MS = 20000, /* A front-end that is missing for this long is no longer waited for. */
+    ABSENT_MS = 20000, /* Stop waiting for a front-end that has been missing for this long. */
 };
 
 struct rebuild_flags {
@@ -69,7 +69,8 @@ static int run_status(struct cli *cli)
     return rv != 0 ? rv : print_status(cli->link->task, fronts);
 }
 
-/* Returns whether all of these front-ends have finished. */
+/* Print the progress of rebuild number `request`. Returns true if all of `fronts` have finished
+ * it. */
 static bool show_progress(const json_t *fronts, int request)
 {
     int64_t indexed = 0, total = 0;
@@ -92,7 +93,8 @@ static bool show_progress(const json_t *fronts, int request)
     return done == count;
 }
 
-/* After an election, the list of front-ends is incomplete for a few seconds. */
+/* Wait until all front-ends have rebuilt their indexes. If a front-end drops off the list, give it
+ * ABSENT_MS to return, because the list is incomplete for a few seconds after an election. */
 static int await_rebuild(struct cli_link *link, int request, size_t fronts_count)
 {
     const struct task_block *mark = task_mark(link->task);

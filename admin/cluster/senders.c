@@ -14,11 +14,13 @@ enum {
     PAGE_EVENTS = 1000,
 };
 
-/* One user's counts. A tally is a hash table of these, and is NULL when empty. */
+/* One user's event counts. A tally is a uthash table of these structs, and is NULL when empty. */
 struct sender {
     UT_hash_handle hh;
     char id[ID_BYTES_MAX + 1];
-    double count, most; /* The user's events in all chats, and in their busiest one, `chat`. */
+    /* `count` is the user's number of events in all chats, and `most` is the number in `chat`,
+     * where the user was most active. */
+    double count, most;
     char chat[CHAT_BYTES_MAX + 1];
 };
 
@@ -34,7 +36,7 @@ struct counting {
     int (*count)(struct scan *scan);
     const struct survey *before; /* `before` and `ms` are for senders_find. */
     uint64_t ms;
-    int64_t since_ms, until_ms; /* For senders_since. */
+    int64_t since_ms, until_ms; /* The period to count. Only senders_since uses it. */
     struct sender *tally;
     unsigned running_count;
     bool done;
@@ -104,7 +106,7 @@ static void tally_report(struct sender **all, struct cli_link *link, struct send
         out->err = people_read(link->task, out->people, out->count);
 }
 
-/* ---- all partitions at once ---- */
+/* ---- scanning all partitions concurrently ---- */
 
 static void scan_run(struct task *task, void *arg)
 {
@@ -116,7 +118,8 @@ static void scan_run(struct task *task, void *arg)
     counting->done = --counting->running_count == 0;
 }
 
-/* Count in all partitions for up to `ms`, then close the link, which cancels unfinished tasks. */
+/* Count events in all partitions for up to `ms` milliseconds. Then close the connection, which
+ * cancels unfinished tasks. */
 static void count_all(struct counting *counting, uint64_t ms)
 {
     struct cli_link *link = &counting->link;
@@ -143,7 +146,7 @@ static bool has_events(struct slice stream, const struct stream_head *head, int6
 
 /* ---- recent activity ---- */
 
-/* The last entry that any node had applied. */
+/* Return the highest applied Raft index that any node reported for the partition. */
 static index_t part_applied(const struct survey *survey, unsigned part)
 {
     index_t last = 0;
@@ -181,7 +184,7 @@ static int count_recent(struct scan *scan)
     *task_buf(task) = page.streams;
     if (err != 0) return err;
     counting->out->more |= page.more;
-    /* The time is the partition's, so the clock of this machine does not matter. */
+    /* Use the time that the partition reported, so that this machine's clock does not matter. */
     int64_t since_ms = page.time_ms - (int64_t)counting->ms;
     struct store_query *queries = task_alloc(task, limit * sizeof(*queries));
     int *errs = task_alloc(task, limit * sizeof(*errs));
@@ -262,6 +265,7 @@ int senders_since(struct cli *cli, int64_t since_ms, int64_t until_ms, struct se
                                 .until_ms = until_ms != 0 ? until_ms : INT64_MAX};
     *out = (struct senders){0};
     int rv = cli_open(cli, &counting.link, true);
-    if (rv == 0) count_all(&counting, UINT32_MAX); /* Each request has its own deadline. */
+    /* No overall timeout is needed, because each request has its own deadline. */
+    if (rv == 0) count_all(&counting, UINT32_MAX);
     return rv;
 }

@@ -1,9 +1,13 @@
 /* admin/cluster/senders.h -- find the top senders, either right now or in a given period.
  *
- * The servers keep no counters for this. Instead, changed chats are read on demand, with the
- * operator's certificate. So sending has no overhead, and the ops port exposes no names. Thread:
- * runs its own loop. Bounds: senders_find reads SENDERS_CHATS_MAX chats, and extrapolates from the
- * first events of a busy one. Tests: command_test. */
+ * The servers keep no per-sender counters. Instead, these functions read the changed chats on
+ * demand, using the operator's certificate. This adds no cost to sending a message, and keeps user
+ * names off the ops port.
+ *
+ * Thread: each function runs its own event loop.
+ * Bounds: senders_find reads at most SENDERS_CHATS_MAX chats. In a busy chat, it reads only the
+ * first events and extrapolates from them.
+ * Tests: command_test. */
 #ifndef ADMIN_CLUSTER_SENDERS_H_
 #define ADMIN_CLUSTER_SENDERS_H_
 
@@ -24,11 +28,11 @@ struct senders {
     } sent[SENDERS_MAX];
 };
 
-/* Estimate the top senders of the last `ms` milliseconds, since the status poll `before`. The
- * caller frees out->people with people_free. */
+/* Estimate the top senders of the last `ms` milliseconds. `before` is a status poll from the start
+ * of that period. The caller frees out->people with people_free. */
 void senders_find(const struct survey *before, uint64_t ms, struct senders *out);
-/* Count exactly, from since_ms to until_ms (0: now). Returns 0, or prints an error and returns an
- * exit code. */
+/* Find the top senders by counting every event from `since_ms` to `until_ms` (0 means now). Returns
+ * 0, or prints an error and returns an exit code. */
 MUST_CHECK int senders_since(struct cli *cli, int64_t since_ms, int64_t until_ms,
                              struct senders *out);
 

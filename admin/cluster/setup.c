@@ -25,9 +25,10 @@
 enum {
     MACHINES_MAX = NODES_MAX,
     MACHINES_SHARED_MIN = 3, /* The fewest machines that --nodes-per-machine needs. */
-    SEEDS_MAX = 7,           /* Addresses in a `nodes` setting; clients discover the others. */
+    /* The most addresses to list in a front-end's `nodes` setting. It discovers the other nodes. */
+    SEEDS_MAX = 7,
     PATH_BYTES = CLI_PATH_BYTES + 64,
-    CLIENT_PORT = 7001, /* For a machine's first node. Further nodes count up from it. */
+    CLIENT_PORT = 7001, /* The port of a machine's first node. The second uses 7002, and so on. */
     PEER_PORT = 7101,
     LOGD_OPS_PORT = 7201,
     CHATD_PORT = 8001,
@@ -81,14 +82,16 @@ static void address(const char *host, unsigned port, char out[80])
     snprintf(out, 80, "%s%s%s:%u", ipv6 ? "[" : "", host, ipv6 ? "]" : "", port);
 }
 
-/* A machine is given without a port, because the ports are fixed. */
+/* Parse one MACHINE argument and add it to `setup`. It must have no port, because the ports are
+ * fixed. */
 static int take_machine(struct setup *setup, const char *word)
 {
     char text[80];
     const char *why;
     struct env_address *machine = &setup->machines[setup->count];
     bool bracketed = word[0] == '[' && word[strlen(word) - 1] == ']';
-    bool bare = strchr(word, ':') != strrchr(word, ':') && word[0] != '['; /* fe80::1 */
+    /* An IPv6 address without brackets, such as fe80::1. */
+    bool bare = strchr(word, ':') != strrchr(word, ':') && word[0] != '[';
     int bytes = snprintf(text, sizeof(text), bare ? "[%s]:%u" : "%s:%u", word, CLIENT_PORT);
     if ((strchr(word, ':') != NULL && !bare && !bracketed) || strpbrk(word, "/, ") != NULL)
         return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word, ALONE);
@@ -147,7 +150,8 @@ static int check_zones(const struct setup *setup)
             first++;
         distinct += first == i;
     }
-    /* With `--zones a b c`, the shell passes b and c as machines. */
+    /* Reject a single zone, which is probably a mistake: in `--zones a b c`, b and c are parsed as
+     * machines. */
     if (distinct == 1 && setup->count > 1)
         return cli_fail(EXIT_USAGE,
                         "--zones puts all machines into one zone: separate the zones with commas, "
@@ -226,7 +230,8 @@ static int write_file(const struct setup *setup, unsigned machine, const char *n
 static int write_settings(const struct setup *setup, unsigned i)
 {
     char web[CLI_PATH_BYTES];
-    /* Assume that the machines have the web client where this one does, or at the packaged path. */
+    /* Assume that the web client is installed at the same path on every machine. If it is not found
+     * on this machine, use the Debian package's path. */
     if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
     const char *people = setup->host;
     const char *any = strchr(setup->machines[i - 1].host, ':') != NULL ? "[::]" : "0.0.0.0";
@@ -306,7 +311,7 @@ static int write_node_settings(const struct setup *setup, unsigned i, unsigned k
     return rv;
 }
 
-/* Sign DIR/i/NAME.pem. */
+/* Create and sign the certificate `name`.pem in machine i's folder. */
 static int sign(const struct setup *setup, const struct authority *authority, unsigned i,
                 const char *name, const char *alt)
 {
@@ -389,11 +394,12 @@ static void tell(const struct setup *setup)
     for (unsigned i = 1; i <= setup->count; i++) {
         const char *machine = setup->machines[i - 1].host;
         bool ipv6 = strchr(machine, ':') != NULL;
-        /* Replacing the key of a machine that is in use would make its data unreadable. */
+        /* Copy the files only if the machine has no data key yet. Overwriting a key that is in use
+         * would make the machine's data unreadable. */
         printf("  ssh root@%s 'test ! -e " KEY_FILE_DEFAULT "' && ", machine);
         printf("scp %s%s%s/%u/* root@%s%s%s:%s/\n", quote, setup->dir, quote, i, ipv6 ? "[" : "",
                machine, ipv6 ? "]" : "", ETC);
-        /* The daemons' user must not have the operator's rights. */
+        /* Leave the operator's certificate owned by root, so that the daemons cannot use it. */
         printf(
             "  ssh root@%s 'cd %s && chown -R parley: . && chown root . operator.pem parley.ini && "
             "systemctl enable --now",

@@ -67,7 +67,8 @@ struct slow_node slow_measure(const json_t *before, const json_t *after)
         node.elections_count += field_growth(old, part, "elections");
         if (json_is_true(json_object_get(json_object_get(part, "store"), "slowed")))
             node.merges_late = true;
-        if (!json_is_true(json_object_get(part, "leads"))) continue; /* Counted at the leader. */
+        /* Count writes only at the partition's leader. */
+        if (!json_is_true(json_object_get(part, "leads"))) continue;
         uint64_t txns = field_growth(old, part, "txns");
         writes += txns;
         if (txns * 1000 / ms <= node.busiest_per_s) continue;
@@ -76,7 +77,8 @@ struct slow_node slow_measure(const json_t *before, const json_t *after)
     }
     node.writes_per_s = writes * 1000 / ms;
     node.reads_per_s = reads * 1000 / ms;
-    node.refused_per_s = (refused * 1000 + ms - 1) / ms; /* Round up, so one refusal shows. */
+    /* Round up, so that even a single refusal is visible. */
+    node.refused_per_s = (refused * 1000 + ms - 1) / ms;
     return node;
 }
 
@@ -87,7 +89,8 @@ static uint64_t disk_us(const struct slow_node *node)
     return node->stall_us > node->sync_us ? node->stall_us : node->sync_us;
 }
 
-/* Whether slow disks delay this node's commits, which need its own disk and a majority of disks. */
+/* Whether slow disks delay the commits of nodes[place]. A commit waits for the node's own disk and
+ * for a majority of all the nodes' disks. */
 static bool waits_for_disks(const struct slow_node nodes[], unsigned count, unsigned place)
 {
     unsigned quick_count = 0, known_count = 0;
@@ -104,7 +107,9 @@ bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
 {
     const struct slow_node *node = &nodes[place];
     bool disks = waits_for_disks(nodes, count, place);
-    uint64_t slow_us = SLOW_US + 2 * node->round_trip_us; /* Percentiles are rounded up. */
+    /* Allow for twice the round trip, because percentiles are rounded up by as much as a factor of
+     * two. */
+    uint64_t slow_us = SLOW_US + 2 * node->round_trip_us;
     if (!node->known)
         snprintf(why, SLOW_WHY_BYTES,
                  "it is not serving requests, or has just started: see `parley status`");

@@ -13,21 +13,22 @@ enum { SLOW_WHY_BYTES = 160 };
 
 struct slow_node {
     bool known; /* The node responded twice as a member, with no restart in between. */
-    uint64_t writes_per_s, reads_per_s, refused_per_s; /* For the partitions that it leads. */
+    /* Request rates for the partitions that the node leads. */
+    uint64_t writes_per_s, reads_per_s, refused_per_s;
     /* The 99th percentiles, rounded up by at most a factor of two, or 0 without samples. */
     uint64_t queue_us, commit_us, sync_us;
-    uint64_t stall_us;      /* How long the current write has taken so far. */
+    uint64_t stall_us;      /* How long the current disk write has taken so far. */
     uint64_t round_trip_us; /* As configured with `parley cluster regions`. */
     uint64_t elections_count;
     unsigned busiest;       /* The partition with the most writes. */
-    uint64_t busiest_per_s; /* That partition's write rate. */
+    uint64_t busiest_per_s; /* Writes per second in the `busiest` partition. */
     bool full, merges_late;
 };
 
 /* Compare two status responses of one node. Either is NULL if the node did not respond. */
 struct slow_node slow_measure(const json_t *before, const json_t *after);
-/* Explain in `why` what makes nodes[place] slow, or return false if it is not. A slow disk is
- * reported only for its own node, not for the leaders that wait for it. */
+/* Write to `why` what makes nodes[place] slow. Returns false if the node is not slow. A slow disk
+ * is reported only for the node that has it, not for the leaders that wait for that node. */
 bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
               char why[SLOW_WHY_BYTES]);
 

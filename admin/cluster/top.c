@@ -112,7 +112,8 @@ static int top_since(struct cli *cli, int64_t since_ms, int64_t until_ms)
     if (since_ms == 0) return cli_fail(EXIT_USAGE, "--until requires --since");
     if (until_ms != 0 && until_ms <= since_ms)
         return cli_fail(EXIT_USAGE, "--until must be later than --since");
-    /* Catch a local time east of UTC, which would otherwise give an empty result. */
+    /* Reject a start time in the future, which would give an empty result. This happens when an
+     * operator east of UTC passes a local time. */
     if (since_ms / 1000 > (int64_t)time(NULL) + 1)
         return cli_fail(
             EXIT_USAGE,

@@ -1,14 +1,15 @@
 /* admin/cluster/upgrade_check.c -- parley upgrade-check: whether any one node may be stopped now.
  *
- * A cluster is healthy as soon as a restarted node responds. This check is stricter: the node must
- * be connected, caught up and leading its partitions again. Stopping the next node then leaves a
- * majority and a target for leadership transfers. The command checks once; the caller repeats
- * it. */
+ * A cluster counts as healthy as soon as a restarted node responds. This check is stricter: the
+ * node must be connected, caught up and leading its partitions again. That ensures that when the
+ * next node stops, a majority remains and another node can take over as leader. The command checks
+ * only once, so run it in a loop to wait. */
 
 #include "admin/cluster/change.h"
 #include "admin/cluster/health.h"
 
-enum { LAG_MAX = 32 }; /* In entries. Under load, a follower is always slightly behind. */
+/* The tolerated lag, in Raft entries. Under load, a follower is always slightly behind. */
+enum { LAG_MAX = 32 };
 
 static bool is_unconnected(const struct survey *survey, unsigned place, char why[STATUS_WHY_BYTES])
 {
@@ -25,8 +26,9 @@ static bool is_unconnected(const struct survey *survey, unsigned place, char why
     return false;
 }
 
-/* Returns a node that lags according to one replica, or 0. A leader omits `lag` for a voter that
- * has not responded yet. */
+/* Return the number of a node that is lagging according to the replica status `part`, or 0. A voter
+ * counts as lagging if the leader reports no "lag" for it, which means that it has not responded
+ * yet. */
 static uint64_t node_lagging(const json_t *said, const json_t *part)
 {
     const json_t *voter;
@@ -34,7 +36,8 @@ static uint64_t node_lagging(const json_t *said, const json_t *part)
     uint64_t own = survey_number(said, "node");
     if (survey_number(part, "applied") + LAG_MAX < survey_number(part, "commit")) return own;
     if (!json_is_true(json_object_get(part, "leads"))) return 0;
-    /* A distant voter also lacks the entries in flight: at most one per millisecond. */
+    /* Allow extra lag for entries that are in flight to a distant voter. There is at most one per
+     * millisecond of round-trip time. */
     uint64_t lag_max = LAG_MAX + survey_number(said, "round_trip_ms");
     json_array_foreach(json_object_get(part, "voters"), k, voter)
     {

@@ -4,7 +4,8 @@
 #include "admin/cluster/cold_nodes.h"
 #include "log/base/bytes.h"
 
-/* The nodes' credentials need not allow multipart uploads, so a cold object goes in one request. */
+/* Objects up to this size are uploaded in one request. That covers all cold history objects,
+ * because the nodes' credentials may not allow multipart uploads. */
 enum { SINGLE_PUT_BYTES = 2 * COLD_OBJECT_BYTES };
 
 static int set_bucket(struct objects *objects, struct cold_options options,
@@ -54,7 +55,8 @@ struct part_source {
     int (*next)(void *arg, struct slice *out);
     void *arg;
     struct buf part;
-    struct slice rest; /* What follows the part; empty at the end. */
+    /* Data from `next` that did not fit into `part`. Empty at the end of the input. */
+    struct slice rest;
 };
 
 static int next_part(struct part_source *source, size_t bytes)
@@ -69,7 +71,7 @@ static int next_part(struct part_source *source, size_t bytes)
     }
 }
 
-/* source has the first part. */
+/* Store an object with a multipart upload. The first part must already be in source->part. */
 static int write_parts(struct s3_session *session, struct slice key, struct part_source *source)
 {
     struct buf id = {0};

@@ -1,8 +1,7 @@
-/* admin/cold/objects.h -- direct access to the bucket that holds cold history, or to that of
- * uploads.
+/* admin/cold/objects.h -- direct access to an S3 bucket that holds cold history or uploaded files.
  *
- * Owns:   its connections. Borrows: the link, whose loop it runs.
- * Errors: ERR_IO: the bucket is unusable, and objects_why has the cause. */
+ * Owns: its S3 connections. Borrows: `link`, whose event loop it runs.
+ * Errors: functions return ERR_IO if the bucket is unusable, and objects_why gives the cause. */
 #ifndef ADMIN_COLD_OBJECTS_H_
 #define ADMIN_COLD_OBJECTS_H_
 
@@ -36,7 +35,7 @@ MUST_CHECK int objects_write(struct objects *objects, const char *key, uint64_t 
 MUST_CHECK int objects_list(struct objects *objects, uint64_t cluster,
                             void (*each)(void *arg, const struct cold_name *name, uint64_t bytes),
                             void *arg);
-/* Deleting a missing object succeeds. */
+/* Delete an object. This also succeeds if the object does not exist. */
 MUST_CHECK int objects_delete(struct objects *objects, const char *key);
 
 #endif /* ADMIN_COLD_OBJECTS_H_ */

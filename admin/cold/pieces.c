@@ -16,8 +16,9 @@ struct piece_view piece_view_of(struct slice stream, const struct stream_head *h
                                .piece = *piece};
 }
 
-/* Visit one page, and move query->from past it. `cold sweep` deletes what is not listed, so the
- * pieces are checked against the head instead of trusting the list to be complete. */
+/* Call `each` for one page of pieces, and advance query->from past the page. Check against the
+ * stream's head that no piece is missing from the list, because `parley cold sweep` deletes the
+ * objects that no listed piece uses. */
 static int visit_page(struct store_query *query, pieces_cb *each, void *arg)
 {
     struct stream_head head = query->head;
@@ -46,7 +47,8 @@ int pieces_of_stream(struct task *task, struct slice stream, pieces_cb *each, vo
     int err = 0;
     for (bool more = client_level(task->client) >= LEVEL_COLD; more && err == 0;) {
         err = db_query(task, &query);
-        if (err == ERR_RESET && query.from < query.head.first) { /* Retention overtook the walk. */
+        /* Retention removed records during the listing, so skip past them. */
+        if (err == ERR_RESET && query.from < query.head.first) {
             query.from = query.head.first;
             err = 0;
         } else if (err == 0) {
@@ -85,7 +87,7 @@ int pieces_of_cluster(struct cli_link *link, pieces_cb *each, void *arg)
 struct counter {
     struct client *client;
     struct pieces_total *total;
-    struct buf stream; /* The previous piece's. */
+    struct buf stream; /* The stream of the previous piece. */
 };
 
 static int count_piece(void *arg, const struct piece_view *view)

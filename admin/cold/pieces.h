@@ -1,15 +1,19 @@
-/* admin/cold/pieces.h -- lists the pieces of a running cluster. This never needs the bucket.
+/* admin/cold/pieces.h -- lists the pieces of cold history in a running cluster. The lists come from
+ * the nodes, so the bucket is never contacted.
  *
- * A walk that returns 0 has visited every piece that existed throughout the walk. Borrows: a
- * callback's arguments, until it returns. A callback's error ends the walk. Thread:  runs the
- * link's loop. Errors: 0, or an ERR_*; ERR_CORRUPT if a list has a gap. */
+ * A listing that returns 0 has visited every piece that existed from its start to its end. A
+ * callback borrows its arguments until it returns, and can stop the listing by returning an error.
+ *
+ * Thread: the functions block, running the connection's event loop.
+ * Errors: they return 0 or an ERR_*. ERR_CORRUPT means that a node's list has a gap. */
 #ifndef ADMIN_COLD_PIECES_H_
 #define ADMIN_COLD_PIECES_H_
 
 #include "admin/cli/cli.h"
 #include "log/cold/object.h"
 
-/* A piece, and the range of its records that retention and recall have not removed. */
+/* A piece of cold history. `first` to `last` are its records that are still in use, meaning neither
+ * expired nor recalled to local disks. */
 struct piece_view {
     struct slice stream;
     seq_t first, last;

@@ -8,13 +8,17 @@
 
 enum {
     BATCH_PIECES = 65536,
-    GAP_BYTES_MAX = 256 * 1024, /* Reading this much takes less time than another request. */
+    /* Read across a gap of up to this size between two pieces, which is faster than making another
+     * request. */
+    GAP_BYTES_MAX = 256 * 1024,
 };
 static_assert((long)COLD_PIECE_BYTES_MAX <= (long)S3_RANGE_BYTES, "a piece fits into a request");
 
 struct entry {
     struct piece_view view;
-    size_t stream_at; /* In reader->streams, which may move until the batch is complete. */
+    /* The offset of the stream's name in reader->streams. A pointer would not work, because that
+     * buffer may be reallocated as the batch grows. */
+    size_t stream_at;
     enum piece_state state;
 };
 
@@ -32,7 +36,8 @@ static int place_order(const void *a, const void *b)
     return order != 0 ? order : (x->offset > y->offset) - (x->offset < y->offset);
 }
 
-/* How many of the sorted entries one request can serve. *end is where that request ends. */
+/* Return how many entries from the start of `sorted` can be fetched with one range request. Sets
+ * `*end` to the offset at which that range ends. */
 static size_t neighbors_count(struct entry *const sorted[], size_t count, uint64_t *end)
 {
     const struct cold_piece *first = &sorted[0]->view.piece;
@@ -49,7 +54,7 @@ static size_t neighbors_count(struct entry *const sorted[], size_t count, uint64
     return taken;
 }
 
-/* reader->range has the object's bytes from `offset` on. */
+/* Decrypt one piece from reader->range, which holds the object's bytes starting at `offset`. */
 static enum piece_state open_piece(struct piece_reader *reader, const struct piece_view *view,
                                    uint64_t offset)
 {

@@ -1,10 +1,11 @@
-/* admin/cold/reader.h -- reads and decrypts many pieces with few requests.
+/* admin/cold/reader.h -- reads and decrypts many pieces of cold history with few S3 requests.
  *
- * Pieces are collected into batches and sorted by their place in the bucket, so that one request
- * serves all neighbors. A missing or damaged piece is a result, not an error.
+ * Pieces are collected into batches and sorted by object and offset, so that one request fetches
+ * several adjacent pieces. A missing or damaged piece is reported to the `done` callback, and does
+ * not cause an error.
  *
- * Owns:   one batch, some 20 MB. Borrows: the objects.
- * Thread: runs the link's loop. Errors: those of objects.h. */
+ * Owns: one batch, about 20 MB. Borrows: `objects`.
+ * Thread: the functions block, running the connection's event loop. Errors: see objects.h. */
 #ifndef ADMIN_COLD_READER_H_
 #define ADMIN_COLD_READER_H_
 
@@ -17,9 +18,10 @@ enum piece_state { PIECE_INTACT, PIECE_MISSING, PIECE_DAMAGED };
  * and each may be NULL. */
 struct piece_reader {
     struct objects *objects;
-    /* Gets the records of each intact piece as cold_piece_open returns them, in any order. */
+    /* Called with the records of each intact piece, in the format that cold_piece_open returns. The
+     * pieces arrive in no particular order. */
     void (*records)(void *arg, const struct piece_view *view, struct slice records);
-    /* Gets every piece, in the order in which they were added. */
+    /* Called with the result for every piece, in the order in which the pieces were added. */
     void (*done)(void *arg, const struct piece_view *view, enum piece_state state);
     void *arg;
     struct buf batch, streams, range, plain;
@@ -27,7 +29,7 @@ struct piece_reader {
 
 /* Copy the piece into the batch, and read the batch if it is full. */
 MUST_CHECK int piece_reader_add(struct piece_reader *reader, const struct piece_view *view);
-/* Read the pieces that have been added. The batch is empty afterward, also after an error. */
+/* Read the pieces that have been added. The batch is empty afterward, even after an error. */
 MUST_CHECK int piece_reader_flush(struct piece_reader *reader);
 void piece_reader_close(struct piece_reader *reader);
 

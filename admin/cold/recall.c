@@ -1,7 +1,8 @@
 /* admin/cold/recall.c -- parley cold recall: bring all cold history back to local disks.
  *
- * The command sets a rule, and the leaders do the work, so it can be interrupted and run again. It
- * watches their progress, and removes the rule once no piece is left. */
+ * The command only sets the cold history policy to HOT_RECALL, and the partition leaders move the
+ * data. It can therefore be interrupted and run again. It watches the leaders' progress, and
+ * removes the policy once no cold history is left. */
 #include "admin/cli/audit.h"
 #include "admin/cli/size_text.h"
 #include "admin/cluster/cold_nodes.h"
@@ -9,10 +10,14 @@
 #include "admin/data/hot_rule.h"
 
 enum {
-    SPACE_FACTOR = 2, /* Compaction holds the old and the new copy of a run for a while. */
+    /* Require free space of twice the recalled size, because compaction keeps both the old and the
+     * new copy of the data for a while. */
+    SPACE_FACTOR = 2,
     POLL_MS = 250,
-    FAILING_MS = 10 * 1000,      /* Give up after this long without progress if a node says why, */
-    STALLED_MS = 15 * 60 * 1000, /* and after this long in any case. */
+    /* Give up after this long without progress if a node reports a problem. */
+    FAILING_MS = 10 * 1000,
+    /* Give up after this long without progress even if no node reports a problem. */
+    STALLED_MS = 15 * 60 * 1000,
 };
 
 struct recall_options {
@@ -82,7 +87,8 @@ static int check_progress(struct cli *cli, const struct pieces_total *left, uint
     return rv;
 }
 
-/* A move that began before the rule changed may add pieces after the count reached zero. */
+/* Count the pieces that are still in the bucket. If there are none, wait for uploads in progress
+ * and count again, because an upload that began before the recall can still add pieces. */
 static int count_left(struct cli *cli, struct pieces_total *left)
 {
     struct hot_rule rules[HOT_KINDS];
@@ -115,7 +121,8 @@ static int watch(struct cli *cli, uint64_t records)
         if (rv != 0) return rv;
         output_progress("recalling: %" PRIu64 " of %" PRIu64 " record%s left, %s", left.records,
                         PLURAL(records), SIZE_TEXT(left.bytes));
-        /* Counting loads the leaders, so it gets a quarter of the time at most. */
+        /* Counting puts load on the leaders, so sleep at least three times as long as the count
+         * took. */
         cli_sleep(cli->link, POLL_MS + 3 * (env_now_ms(env) - began_ms));
     }
 }
@@ -140,7 +147,8 @@ static int run(struct cli *cli)
     struct hot_rule rules[HOT_KINDS];
     struct pieces_total total;
     struct survey survey;
-    int rv = survey_make(cli, &survey); /* This finds the nodes that were not named. */
+    /* Poll the cluster only to discover the nodes that --nodes does not list. */
+    int rv = survey_make(cli, &survey);
     if (rv != 0) return rv;
     survey_free(&survey);
     rv = cli_connect_to_change(cli);

@@ -1,5 +1,5 @@
-/* admin/cold/status.c -- parley cold status: the rules, the amount of cold history, and problems.
- */
+/* admin/cold/status.c -- parley cold status: show the cold history policy, how much history is in
+ * the bucket, and any problems. */
 #include "admin/cli/size_text.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cold/pieces.h"

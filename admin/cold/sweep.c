@@ -1,11 +1,13 @@
 /* admin/cold/sweep.c -- parley cold sweep: delete objects that have long been unused.
  *
- * For each batch of this cluster's objects, in this order:
+ * When a sweep first finds an object unused, it stores the time in an attribute of COLD_STREAM,
+ * called the object's note. Losing a note only postpones the object's deletion.
+ *
+ * The cluster's objects are processed in batches, with these steps in this order:
  *   1. List the objects.
  *   2. Wait for uploads in progress. From then on, an unused object can never become used.
  *   3. List all pieces. Any error ends the command, because a piece may have been missed.
- *   4. Delete the unused objects whose note is old enough, and note the time for the others.
- * Notes are attributes of COLD_STREAM. Losing one only postpones a deletion. */
+ *   4. Delete the unused objects whose note is old enough. Add notes for those that have none. */
 #include <stdlib.h>
 
 #include "admin/cli/audit.h"
@@ -19,7 +21,7 @@
 #include "admin/data/batch.h"
 #include "log/base/bytes.h"
 
-enum { NOTES_MAX = 500 }; /* In one transaction. */
+enum { NOTES_MAX = 500 }; /* The most attributes to change in one transaction. */
 
 struct sweep_options {
     int64_t after_ms;
@@ -46,7 +48,7 @@ static const struct command_option OPTIONS[] = {
 struct object {
     struct cold_name name;
     uint64_t bytes;
-    int64_t noted_ms; /* It has been unused since this time, or longer; 0: there is no note. */
+    int64_t noted_ms; /* When a sweep first found the object unused, or 0 if none has. */
     bool used;
 };
 
@@ -60,7 +62,7 @@ struct sweep {
     const struct sweep_options *options;
     struct objects objects;
     struct buf batch;                 /* An array of struct object. */
-    char after[COLD_NAME_TEXT_BYTES]; /* The last name of the previous batch. */
+    char after[COLD_NAME_TEXT_BYTES]; /* The name of the last object in the previous batch. */
     int rv;
     struct tally used, waiting, deleted;
 };
@@ -90,10 +92,11 @@ static int mark_used(void *arg, const struct piece_view *view)
     return 0;
 }
 
-/* ---- notes ---- */
+/* ---- recording when objects became unused ---- */
 
-/* Read the notes for the names after sweep->after, up to `last` unless that is empty. Notes for
- * objects that are gone are dropped. */
+/* Load `noted_ms` for the objects in the batch. Their names come after sweep->after, up to and
+ * including `last` (no limit if it is empty). Delete the stored times of objects that no longer
+ * exist or are in use. */
 static int read_notes(struct sweep *sweep, const char *last)
 {
     struct db_scan *scan = scan_attributes(sweep->task, slice_str(COLD_STREAM), COLD_UNUSED);
@@ -116,8 +119,9 @@ static int read_notes(struct sweep *sweep, const char *last)
     return err != 0 ? err : batch_flush(&batch);
 }
 
-/* One wrong clock must not cause an early deletion. So an age is measured from the later of this
- * machine's and the cluster's time when the note was written, to the trusted time now. */
+/* Read both this machine's clock and the cluster's, so that one wrong clock cannot cause an early
+ * deletion. Use `*later_ms` to record when an object became unused, and `*earlier_ms` as the
+ * current time when computing its age. */
 static int read_clocks(struct sweep *sweep, int64_t *earlier_ms, int64_t *later_ms)
 {
     *earlier_ms = db_expiry_ms(sweep->task);
@@ -131,7 +135,7 @@ static int read_clocks(struct sweep *sweep, int64_t *earlier_ms, int64_t *later_
     return err;
 }
 
-/* ---- one batch ---- */
+/* ---- sweeping one batch ---- */
 
 static int delete_or_note(struct sweep *sweep)
 {
@@ -188,7 +192,8 @@ static int sweep_batch(struct sweep *sweep, bool final)
     return err == 0 ? 0 : fail(sweep, err);
 }
 
-/* The binary search needs strictly ascending names: a duplicate would be left unmarked. */
+/* Add an object to the batch. Names must be strictly ascending for the binary search in batch_find.
+ * If a name appeared twice, only one of its entries would be marked as used. */
 static void object_listed(void *arg, const struct cold_name *name, uint64_t bytes)
 {
     struct sweep *sweep = arg;
@@ -203,7 +208,8 @@ static void object_listed(void *arg, const struct cold_name *name, uint64_t byte
 
 /* ---- the command ---- */
 
-/* The cluster knows only its latest backup. If even that is too old, --after is certainly wrong. */
+/* Fail if the latest backup is older than --after. The option must exceed the age of the oldest
+ * backup, but the cluster records only the latest. */
 static int check_backup(const struct sweep *sweep)
 {
     char age[DATE_TEXT_BYTES];

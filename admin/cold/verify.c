@@ -1,10 +1,12 @@
-/* admin/cold/verify.c -- parley cold verify: read every piece from the bucket. The nodes only list
- * the pieces, so that their caches cannot hide a loss. */
+/* admin/cold/verify.c -- parley cold verify: check that all cold history is readable. The nodes
+ * supply only the list of pieces. The data is read directly from the bucket, so that a node's cache
+ * cannot hide a lost object. */
 #include "admin/cli/size_text.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cold/check.h"
 
-/* own: it is the nodes' bucket, not a replica, so the result goes into the cluster's health. */
+/* Check every piece. `own` is true if `objects` is the bucket that the nodes use, rather than a
+ * replica of it. Only then is the result stored as a health report in the cluster. */
 static int verify(struct cli_link *link, struct objects *objects, bool own)
 {
     struct cold_check check;

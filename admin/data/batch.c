@@ -25,7 +25,8 @@ bool scan_next_record(struct db_scan *scan, struct record_view *record)
     return false;
 }
 
-/* A page fails if any of its pieces is lost, so it is read again one piece at a time. */
+/* Reading a page of records fails if any piece of cold history in it is lost. In that case, retry
+ * one piece at a time, so that only the lost pieces are skipped. */
 bool scan_next_readable(struct db_scan *scan, struct record_view *record, uint64_t *lost)
 {
     struct store_query *query = &scan->query;

@@ -18,21 +18,21 @@ static inline struct db_scan *scan_records(struct task *task, struct slice strea
 {
     return db_scan(task, query_records(stream, 0, SCAN_PAGE_ROWS));
 }
-/* Like db_next_record, but it skips what retention removes during the scan, and it ends at the
- * record that was the last when the scan began. It retries a few times while the bucket is down. */
+/* Like db_next_record, but skips records that retention removes during the scan, and ignores
+ * records appended after the scan began. Retries a few times if the cold history bucket is down. */
 bool scan_next_record(struct db_scan *scan, struct record_view *record);
-/* The same, but it also skips cold records whose object is lost, and adds their number to *lost.
- * The caller must report that. */
+/* Like scan_next_record, but also skips cold records whose S3 object is lost, and adds their count
+ * to `*lost`. The caller must report the loss. */
 bool scan_next_readable(struct db_scan *scan, struct record_view *record, uint64_t *lost);
 
 /* A series of transactions on one stream, each of which may safely be applied twice. */
 struct batch {
-    struct db_txn *txn;            /* The one that is being built. */
+    struct db_txn *txn;            /* The transaction that is being built. */
     const struct task_block *mark; /* Private. */
 };
 struct batch batch_begin(struct task *task, struct slice stream);
-/* Commit txn unless it neither sets nor erases anything, and start the next one. This frees all
- * that the task has allocated since batch_begin. */
+/* Commit batch->txn if it sets or erases anything, and start the next transaction. This frees
+ * everything that the task has allocated since batch_begin. */
 MUST_CHECK int batch_flush(struct batch *batch);
 
 #endif /* ADMIN_DATA_BATCH_H_ */

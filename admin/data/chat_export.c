@@ -1,4 +1,4 @@
-/* admin/data/chat_export.c -- parley chat export: one chat, or all of them (export.h). */
+/* admin/data/chat_export.c -- parley chat export: export one chat or all chats. See export.h. */
 #include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/sync.h"

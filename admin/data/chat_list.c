@@ -1,6 +1,7 @@
 /* admin/data/chat_list.c -- parley chat list: find the id of a chat.
  *
- * No index has the titles of all chats, so they are read one by one until the page is full. */
+ * There is no index of all chat titles, so the command reads the chats one by one until it has a
+ * full page of results. */
 #include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/sync.h"
@@ -9,7 +10,7 @@
 #include "admin/users/people.h"
 #include "chatd/db/roster.h"
 
-enum { PAGE_FULL = 1 }; /* Ends the walk, and is not an error. */
+enum { PAGE_FULL = 1 }; /* list_chat returns this to stop the listing. It is not an error. */
 
 struct chat_list_options {
     const char *who, *after;
@@ -98,7 +99,7 @@ static int run(struct cli *cli)
     int rv = cli_connect(cli);
     if (rv == 0 && options->who[0] != '\0')
         rv = people_find(cli->link, options->who, false, &person);
-    people_free(&person, 1); /* Only the id is needed. */
+    people_free(&person, 1); /* Only person.id is used below, and it stays valid. */
     if (rv != 0) return rv;
 
     struct chat_list list = {.options = options, .task = cli->link->task, .names.link = cli->link};

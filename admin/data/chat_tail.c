@@ -50,11 +50,12 @@ static void print_record(void *arg, const struct record_view *record)
     } else if (event_write(&line, tail->chat, record, true)) {
         output_json_text(buf_bytes(&line));
     }
-    if (fflush(stdout) != 0) tail->done = true; /* The reader is gone. */
+    if (fflush(stdout) != 0) tail->done = true; /* Stop if the output pipe was closed. */
     buf_free(&line);
 }
 
-/* Append the last `limit` records, up to the head that is returned, to rows. */
+/* Read the chat's head into `*head`, and append the last `limit` records as of that head to
+ * `rows`. */
 static int read_latest(struct task *task, struct slice chat, uint64_t limit,
                        struct stream_head *head, struct buf *rows)
 {

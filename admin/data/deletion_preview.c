@@ -8,8 +8,8 @@
 #include "chatd/files/file.h"
 
 enum {
-    COUNT_MS_MAX = 10 * 1000, /* The longest delay before the confirmation prompt. */
-    OUT_OF_TIME = 1,          /* Ends the count, and is not an ERR_*. */
+    COUNT_MS_MAX = 10 * 1000, /* Stop counting after this long, and show the confirmation prompt. */
+    OUT_OF_TIME = 1,          /* count_chat returns this to stop counting. It is not an error. */
 };
 
 const struct command_option DELETION_OPTIONS[] = {
@@ -22,7 +22,7 @@ struct deletion_count {
     struct cli_link *link;
     bool dry_run;
     uint64_t start_ms;
-    const struct erasure *erasure; /* Selects one user's events, or all if NULL. */
+    const struct erasure *erasure; /* Count only this user's events. If NULL, count all events. */
     uint64_t messages, reactions, attachments, chats, lost;
 };
 

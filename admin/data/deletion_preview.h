@@ -1,8 +1,11 @@
 /* admin/data/deletion_preview.h -- shows how much `chat delete` and `user erase` would delete.
  *
- * With dry_run, these functions print the amount. Otherwise they ask for confirmation at a
- * terminal, and do nothing in a script. `name` is already escaped for the terminal. Thread: runs
- * the link's loop. Errors: 0, or an exit code after printing an error. Tests: deletion_test. */
+ * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation
+ * at a terminal, and do nothing in a script. `name` must already be escaped for the terminal.
+ *
+ * Thread: the functions block, running the event loop of `link`.
+ * Errors: they return 0, or an exit code after printing an error.
+ * Tests: deletion_test. */
 #ifndef ADMIN_DATA_DELETION_PREVIEW_H_
 #define ADMIN_DATA_DELETION_PREVIEW_H_
 

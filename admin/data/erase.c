@@ -26,8 +26,8 @@ static int deactivate(struct task *task, struct slice own)
     return sync_commit(txn);
 }
 
-/* A report is erased if the user wrote it, or if it has a copy of their message, forwarded or not.
- */
+/* Whether a message report must be erased. It must if the user filed it, or if it contains one of
+ * the user's messages, even as a forwarded copy. */
 static bool is_their_report(const struct erasure *erasure, const struct record_view *record)
 {
     struct slice report = record->payload, event, origin;
@@ -87,7 +87,8 @@ static int erase_files(struct erasure *erasure)
     return err != 0 ? err : scan->err;
 }
 
-/* Make the login available to others, unless somebody else has it by now. */
+/* Make the login name available to other users. Leave it assigned if another user has already taken
+ * it. */
 static int release_login(struct task *task, struct slice login, struct slice user)
 {
     struct db_txn *txn = db_txn(task, login);
@@ -100,12 +101,14 @@ static int release_login(struct task *task, struct slice login, struct slice use
                : err;
 }
 
-/* Release all of the user's logins. Reading the stream's changes also finds former logins. */
+/* Release all of the user's login names. Read the stream's changes rather than its current
+ * attributes, so that former login names are found too. */
 static int release_logins(struct task *task, struct slice own, struct slice user)
 {
     struct buf *after = task_buf(task);
     const struct task_block *mark = task_mark(task);
-    buf_u8(after, 0); /* A position among the attributes, not the cursors. */
+    /* A leading 0 means that the position is an attribute key, not a cursor name. */
+    buf_u8(after, 0);
     buf_str(after, LOGIN_STREAMS);
     for (;; task_free_since(task, mark)) {
         struct store_query query = query_page(STORE_CHANGES, own, 1);
@@ -122,7 +125,8 @@ static int release_logins(struct task *task, struct slice own, struct slice user
     }
 }
 
-/* Keep the attributes that lock the user out, and the profile version, which is rewritten. */
+/* The user's attributes that survive erasure. The first two lock the user out, and publish_profile
+ * rewrites the third. */
 static const char *const USER_KEPT[] = {USER_OFF, USER_ERASED, USER_PROFILE_VERSION, NULL};
 /* Keep the public master keys, so that others can still verify the messages they received. */
 static const char *const KEYS_KEPT[] = {KEYS_EARLIER, KEYS_VERSION, NULL};
@@ -231,7 +235,7 @@ static int erase_in_streams(struct erasure *erasure)
     return err;
 }
 
-/* Make other users' devices read the profile again, and update the directory. */
+/* Make other users' devices reload the erased profile, and update the people directory. */
 static int publish_profile(struct task *task, struct slice own)
 {
     struct db_txn *txn = db_txn(task, own);
@@ -260,7 +264,8 @@ int erase_all(struct erasure *erasure)
         err = drop_attributes(task, db_name(task, FOLLOWED_STREAM, erasure->user), NONE_KEPT);
     if (err == 0)
         err = drop_attributes(task, db_name(task, SAVED_STREAM, erasure->user), NONE_KEPT);
-    if (err == 0) err = erase_records(erasure, own, NULL); /* The records name blocked users. */
+    /* Erase the records in the user's own stream, because they show whom the user blocked. */
+    if (err == 0) err = erase_records(erasure, own, NULL);
     if (err == 0) err = release_logins(task, own, erasure->user);
     if (err == 0) err = drop_attributes(task, own, USER_KEPT);
     if (err == 0) err = drop_attributes(task, photo_stream(task, own), NONE_KEPT);

@@ -1,11 +1,13 @@
 /* admin/data/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
  *
- *     deactivate -> encryption keys -> each chat (erase_chat.c) and key queue -> reports -> files
- *         -> the user's own streams
+ * The account is deactivated first. Then the data is erased in this order: encryption keys, each
+ * chat (see erase_chat.c) and key queue, message reports, files, and the user's own streams.
  *
- * Each step finds out what is left to do, so another run continues an interrupted one. The name is
- * erased last, because the operator finds the user by it.
- * Thread: runs the link's loop. Errors: 0, or an ERR_*. */
+ * Each step checks what is left to do, so running again resumes an interrupted erasure. The user's
+ * name is erased last, so that the operator can still find the user for another run.
+ *
+ * Thread: the functions block, running the event loop of `link`.
+ * Errors: they return 0 or an ERR_*. */
 #ifndef ADMIN_DATA_ERASE_H_
 #define ADMIN_DATA_ERASE_H_
 
@@ -18,17 +20,19 @@ struct erasure {
     uint64_t messages_count, reactions_count, files_count;
     uint64_t held_count; /* Events that a legal hold preserves. */
     uint64_t pins_left;  /* Pins that cannot be deleted at this cluster level. */
-    uint64_t lost_count; /* Cold records that could not be checked, because their object is lost. */
+    /* Cold records that could not be checked, because their S3 object is lost. */
+    uint64_t lost_count;
 };
 
-/* Run all steps. The caller sets link and user. */
+/* Erase all of a user's data. The caller sets erasure->link and erasure->user. */
 MUST_CHECK int erase_all(struct erasure *erasure);
 
 /* Remove the user from the chat if it is a group. Delete their messages, calls, reactions and pins,
  * and the copies of their messages that others forwarded there. `arg` is the struct erasure. */
 MUST_CHECK int erase_chat(void *arg, struct slice chat);
 
-/* Whether the event is the user's, or a forwarded copy of their message, and is not erased yet. */
+/* Whether the event still has to be erased. This covers the user's own events, and forwarded copies
+ * of the user's messages. */
 bool erase_covers(const struct erasure *erasure, const struct record_view *record);
 /* Whether the member `key` of a JSON object is the user's id. */
 bool erase_names(const struct erasure *erasure, struct slice object, const char *key);

@@ -1,7 +1,7 @@
 /* admin/data/erase_chat.c -- erase one user's data from one chat: see erase.h.
  *
- * Each of the user's events gets a `del`, as if they had deleted it. That makes clients and search
- * indexes drop their copies. */
+ * A `del` event is appended for each of the user's events, as if the user had deleted it. That
+ * makes clients and search indexes drop their copies. */
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/data/erase.h"
@@ -12,9 +12,11 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-enum { DELETIONS_MAX = 100 }; /* In one transaction, which then takes a replica a few ms. */
+/* The most deletions per transaction. A replica takes a few milliseconds to apply that many. */
+enum { DELETIONS_MAX = 100 };
 
-/* No id has a character that JSON escapes. */
+/* Comparing the raw JSON string is enough, because user ids contain no characters that JSON
+ * escapes. */
 bool erase_names(const struct erasure *erasure, struct slice object, const char *key)
 {
     struct slice value;
@@ -66,8 +68,9 @@ bool erase_covers(const struct erasure *erasure, const struct record_view *recor
             erase_names(erasure, origin, "u"));
 }
 
-/* All records from `first` on have been read. An edit is erased together with its message, so it
- * needs a `del` of its own only if that has expired or is lost. */
+/* Whether `record` needs its own `del` event. An edit normally does not, because it is erased with
+ * its message. The exception is an edit whose message the scan may have missed, because the message
+ * has expired or is lost. The scan has read every record from `first` on. */
 static bool needs_deletion(const struct erasure *erasure, const struct record_view *record,
                            seq_t first)
 {
@@ -88,7 +91,8 @@ static int delete_events(struct erasure *erasure, struct slice chat)
         if (record.seq != next) first = record.seq;
         next = record.seq + 1;
         if (!needs_deletion(erasure, &record, first)) continue;
-        /* An older front-end treats a message as deleted if its pin is erased. */
+        /* Skip pins below this cluster level, because older front-ends treat a message as deleted
+         * if its pin is erased. */
         if (record.kind == EVENT_PIN && client_level(erasure->link->client) < LEVEL_DELETE_ANY) {
             erasure->pins_left++;
             continue;
@@ -105,7 +109,8 @@ static int delete_events(struct erasure *erasure, struct slice chat)
     return err != 0 ? err : batch_flush(&batch);
 }
 
-/* The user leaves first, so that they cannot add events after the ones that are read. */
+/* Remove the user from a group first, so that the user cannot add events that the scan would
+ * miss. */
 int erase_chat(void *arg, struct slice chat)
 {
     struct erasure *erasure = arg;

@@ -4,7 +4,8 @@
 #include "admin/cli/prompt.h"
 #include "chatd/admin/expiry.h"
 
-enum { COUNT_MS_MAX = 10 * 1000 }; /* The longest delay before the confirmation prompt. */
+/* Stop counting after this long, and show the confirmation prompt. */
+enum { COUNT_MS_MAX = 10 * 1000 };
 
 #define EXPIRY_TEXT "This policy would delete %s%" PRIu64 " record%s in %" PRIu64 " chat%s now."
 

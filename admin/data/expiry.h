@@ -1,15 +1,19 @@
-/* admin/data/expiry.h -- shows how much history a new retention policy would delete at once.
+/* admin/data/expiry.h -- shows how much history a new retention policy would delete immediately.
  *
- * With dry_run, these functions print the amount. Otherwise they ask for confirmation at a terminal
- * before anything is deleted, and do nothing in a script. Thread: runs the link's loop. Errors: 0,
- * or an exit code after printing an error. Tests: deletion_test. */
+ * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation
+ * at a terminal if anything would be deleted, and do nothing in a script.
+ *
+ * Thread: the functions block, running the event loop of `link`.
+ * Errors: they return 0, or an exit code after printing an error.
+ * Tests: deletion_test. */
 #ifndef ADMIN_DATA_EXPIRY_H_
 #define ADMIN_DATA_EXPIRY_H_
 
 #include "admin/cli/cli.h"
 #include "chatd/admin/retention.h"
 
-/* Preview a new default for one or both kinds of chat. If `days` is 0, nothing expires. */
+/* Preview a new default retention for groups, direct chats or both. If `days` is 0, nothing
+ * expires. */
 MUST_CHECK int expiry_review_default(struct cli_link *link, enum retention_kind kind, uint64_t days,
                                      bool dry_run);
 /* Preview a new policy for one stream, which must exist. */

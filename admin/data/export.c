@@ -1,4 +1,4 @@
-/* admin/data/export.c -- the folder of an export, and its top-level files: see export.h. */
+/* admin/data/export.c -- creates the export folder and its top-level files. See export.h. */
 #include "admin/data/export.h"
 
 #include "admin/cli/audit.h"

@@ -10,7 +10,7 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-enum { ALREADY_EXPORTED = 1 }; /* Ends bytes_get early, and is not an error. */
+enum { ALREADY_EXPORTED = 1 }; /* file_begin returns this to skip a download. It is not an error. */
 
 struct chat_out {
     struct export *export;
@@ -19,9 +19,9 @@ struct chat_out {
     struct buf *title, *line, *html;
     FILE *events, *page, *file;
     unsigned long long page_number;
-    seq_t first; /* The first event that was written. */
+    seq_t first; /* The first event that was exported. */
     uint64_t count;
-    int64_t time_ms; /* When the current event was written. */
+    int64_t time_ms; /* When the current event was originally sent. */
 };
 
 static int chat_err(const struct chat_out *chat)
@@ -124,8 +124,8 @@ static void turn_page(struct chat_out *chat, unsigned long long number)
         page_link(page_name(chat, "", previous), slice_str("Earlier"), "", chat->html);
 }
 
-/* Return when an event was originally written. Erasing an imported event removes its timestamp, so
- * such an event gets the time of the previous one. */
+/* Return when an event was originally sent. An imported event loses its original timestamp when it
+ * is erased. In that case, return `previous_ms`, the time of the preceding event. */
 static int64_t written_ms(const struct record_view *record, int64_t previous_ms)
 {
     struct slice at;
@@ -146,10 +146,12 @@ static int write_event(struct chat_out *chat, const struct record_view *record)
         .linked = export->user.len > 0 ? UINT64_MAX : chat->first};
     if (page_of(record->seq) != chat->page_number) turn_page(chat, page_of(record->seq));
     page_event(&export->names, &event, chat->html);
-    line->len--; /* Reopen the object to add the files. */
+    line->len--; /* Remove the JSON object's closing brace, so that the files can be added. */
     err = write_files(chat, record);
     out_object_end(line);
-    for (size_t i = 0; i < line->len; i++) /* A body is stored as sent, and may span lines. */
+    /* JSON Lines needs one event per line, but a body is stored as the client sent it and may
+     * contain line breaks. */
+    for (size_t i = 0; i < line->len; i++)
         if (line->data[i] == '\n' || line->data[i] == '\r') line->data[i] = ' ';
     buf_u8(line, '\n');
     outdir_write_json(&export->outdir, chat->events, line);
@@ -162,7 +164,8 @@ static int write_event(struct chat_out *chat, const struct record_view *record)
 static int write_events(struct chat_out *chat)
 {
     struct export *export = chat->export;
-    bool held = false; /* A user's own export omits what a legal hold preserves. */
+    /* Include deleted events that a legal hold preserves, except when exporting one user's data. */
+    bool held = false;
     int err = export->user.len == 0 ? hold_read(export->task, chat->id, &held) : 0;
     struct db_scan *scan = scan_records(export->task, chat->id);
     const struct task_block *mark = task_mark(export->task);
@@ -175,7 +178,8 @@ static int write_events(struct chat_out *chat)
             err = hold_recover(export->task, chat->id, &record);
         if (err != 0) break;
         chat->time_ms = written_ms(&record, chat->time_ms);
-        /* Do not stop at until_ms, because an import may have appended older events later. */
+        /* Keep scanning past `until_ms`, because an import may have appended older events after
+         * this one. */
         if (export->until_ms != 0 && chat->time_ms >= export->until_ms) continue;
         if (chat->time_ms < export->since_ms) continue;
         if (export->user.len > 0 && !slice_equal(event_user(&record), export->user) &&
@@ -186,7 +190,7 @@ static int write_events(struct chat_out *chat)
     return err != 0 ? err : scan->err;
 }
 
-/* ---- the chat ---- */
+/* ---- chat metadata ---- */
 
 static int write_members(struct chat_out *chat)
 {

@@ -1,8 +1,8 @@
 /* admin/data/file_transfer.c -- see file_transfer.h.
  *
- * An imported file takes the same steps as one uploaded to a front-end: it is queued for the
- * garbage collector, created, counted, uploaded and attached. So the file is removed if its message
- * is never written. */
+ * An imported file goes through the same steps as one uploaded to a front-end. It is queued for the
+ * garbage collector, created, charged to a quota, uploaded and attached. The garbage collector
+ * therefore removes the file if its message is never written. */
 #include "admin/data/file_transfer.h"
 
 #include "admin/cli/sync.h"
@@ -13,8 +13,8 @@
 
 /* ---- uploading ---- */
 
-/* Read the file into *stored, after creating it if needed. An interrupted removal is finished
- * first. */
+/* Read the file's metadata into `*stored`, creating the file if needed. If an earlier removal of
+ * the file was interrupted, finish that removal first. */
 static int find_or_create(struct task *task, struct file file, struct file *stored)
 {
     int err = file_read(task, file.id, stored);

@@ -1,12 +1,14 @@
-/* admin/data/file_transfer.h -- upload and download file contents (chatd/files/).
+/* admin/data/file_transfer.h -- upload and download file contents (see chatd/files/).
  *
- * Borrows: every argument until return. Thread: runs the link's loop. Errors: 0, or an ERR_*. */
+ * Borrows: every argument until return.
+ * Thread: the functions block, running the connection's event loop.
+ * Errors: they return 0 or an ERR_*. */
 #ifndef ADMIN_DATA_FILE_TRANSFER_H_
 #define ADMIN_DATA_FILE_TRANSFER_H_
 
 #include "admin/data/in_bucket.h"
 
-/* Reads the file sequentially into out. Returns the byte count, 0 at the end, or an ERR_*. */
+/* Reads the next bytes of a file into `out`. Returns the byte count, 0 at the end, or an ERR_*. */
 typedef int64_t (*bytes_source)(void *arg, uint8_t *out, size_t bytes_max);
 
 /* Store a file for a message that is about to be written. The caller sets the file's chat, user,

@@ -1,20 +1,28 @@
 /* admin/data/forget.c -- see forget.h.
  *
- * An attribute that is not newer than the stream's version at the start has been there all along,
- * so a scan finds it. It is rewritten on condition that it has not changed. If it has, it is newer
- * already, and the others of its batch are left for the next scan. */
+ * Before the history is purged, every attribute must be newer than the version that the stream had
+ * when the purge began. An attribute that is not newer has been unchanged since then, so a scan
+ * cannot miss it.
+ *
+ * Such attributes are rewritten in batches, each conditional on its attributes being unchanged. If
+ * another writer changes one, that attribute is new enough already. Its batch fails, and the next
+ * scan retries the other attributes. */
 #include "admin/data/forget.h"
 
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 
 enum {
-    BATCH_MAX = 200, /* Attributes in one transaction; each has a check and a set. */
+    /* The most attributes per transaction. Each takes one version check and one write. */
+    BATCH_MAX = 200,
     BATCH_BYTES = TXN_BYTES_MAX / 8,
-    SCANS_MAX = 20, /* Each leaves only the batches that met a concurrent write. */
+    /* The most scans to try. Each retries only the batches that conflicted with a concurrent
+     * write. */
+    SCANS_MAX = 20,
 };
 
-/* Rewrite the attributes up to this version. ERR_REJECTED: some are left. */
+/* Rewrite the attributes whose version is at most `version`. Returns ERR_REJECTED if some were not
+ * rewritten because of a concurrent write. */
 static int rewrite_attributes(struct task *task, struct slice stream, uint64_t version)
 {
     struct db_scan *scan = scan_attributes(task, stream, "");

@@ -133,7 +133,8 @@ void hot_rules_print(const struct hot_rule rules[HOT_KINDS])
 
 /* ---- setting a rule ---- */
 
-/* A node that cannot use the bucket would fail every read of what the others move. */
+/* Check that every node can use the bucket. A node that cannot would fail to read the history that
+ * other nodes move there. */
 static int check_nodes(struct cli *cli)
 {
     struct survey survey;
@@ -162,7 +163,9 @@ int hot_rules_set(struct cli *cli, enum hot_kind kind, struct hot_rule rule)
                         "cold history requires cluster level %d: "
                         "upgrade all nodes, then run `parley cluster upgrade`",
                         LEVEL_COLD);
-    int rv = rule.mode == HOT_MOVE ? check_nodes(cli) : 0; /* Pausing must always be possible. */
+    /* Check the nodes only when history is to be moved, so that pausing works even if the bucket is
+     * down. */
+    int rv = rule.mode == HOT_MOVE ? check_nodes(cli) : 0;
     snprintf(how, sizeof(how), "%s (%s)", rule_text(rule, text),
              kind == HOT_KINDS ? "all chats" : KINDS[kind].name);
     if (rv == 0) rv = record_begin(cli, cli->link, "cold.rule", "", how, &audit);

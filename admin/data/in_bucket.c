@@ -71,7 +71,8 @@ int in_bucket_read(struct in_bucket *in, const struct file *file, uint64_t from,
     out->len = 0;
     in->why[0] = in->client->why[0] = '\0';
     int err = s3_get(&in->client->session, file->data, from, bytes, out);
-    /* To the caller, ERR_NOT_FOUND would mean that the file was deleted on purpose. */
+    /* Report a missing object as ERR_IO. The caller would take ERR_NOT_FOUND to mean that the file
+     * was deleted on purpose. */
     if (err == ERR_NOT_FOUND || (err == 0 && out->len != bytes))
         err = s3_reject(&in->client->session, "the object is missing or too short");
     if (err == ERR_IO)

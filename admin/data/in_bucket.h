@@ -1,7 +1,8 @@
-/* admin/data/in_bucket.h -- read files stored in an S3 bucket (chatd/files/s3_upload.h).
+/* admin/data/in_bucket.h -- read files stored in an S3 bucket (see chatd/files/s3_upload.h).
  *
- * Owns: the bucket's settings and the request thread. Borrows: the link. Thread: runs the link's
- * loop. Errors: 0, or an ERR_*, unless stated otherwise. */
+ * Owns: the bucket's settings and the thread that makes the requests. Borrows: `link`.
+ * Thread: the functions block, running the event loop of `link`.
+ * Errors: they return 0 or an ERR_*, unless noted. */
 #ifndef ADMIN_DATA_IN_BUCKET_H_
 #define ADMIN_DATA_IN_BUCKET_H_
 
@@ -12,7 +13,7 @@
 
 struct in_bucket {
     struct cli_link *link;
-    struct bucket bucket; /* origin is NULL if no bucket was given. */
+    struct bucket bucket; /* bucket.origin is NULL if no bucket was given. */
     struct outbound_proxy proxy;
     struct s3_client *client;
     char why[600]; /* Explains an ERR_IO to the operator. */
@@ -28,12 +29,12 @@ extern const struct command_option IN_BUCKET_OPTIONS[];
 MUST_CHECK int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options,
                               struct cli_link *link);
 void in_bucket_close(struct in_bucket *in);
-/* Apply --s3-region and --s3-login. 0, or an exit code after printing an error. */
+/* Apply --s3-region and --s3-login. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int in_bucket_login(struct bucket *bucket, const char *region, const char *login);
 /* Apply --outbound-proxy and --outbound-proxy-login. The caller frees `proxy` even on failure. */
 MUST_CHECK int in_bucket_proxy(struct outbound_proxy *proxy, const char *url, const char *login);
 
-/* Read a range of the file, starting at `from`. Replaces the contents of out. */
+/* Read up to S3_RANGE_BYTES of the file, starting at `from`. Replaces the contents of `out`. */
 MUST_CHECK int in_bucket_read(struct in_bucket *in, const struct file *file, uint64_t from,
                               struct buf *out);
 

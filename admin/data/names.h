@@ -1,7 +1,8 @@
 /* admin/data/names.h -- a cache of user names for exports and lists.
  *
- * Owns: the names. Borrows: the link. Thread: runs the link's loop. Errors: the first one is stored
- * in names->err. */
+ * Owns: the cached names. Borrows: `link`.
+ * Thread: lookups block, running the event loop of `link`.
+ * Errors: the first error is stored in names->err. */
 #ifndef ADMIN_DATA_NAMES_H_
 #define ADMIN_DATA_NAMES_H_
 
@@ -9,14 +10,14 @@
 
 struct names {
     struct cli_link *link;
-    struct named *by_id; /* NULL at first. */
+    struct named *by_id; /* A uthash table. Initialize it to NULL. */
     int err;
 };
 
 /* The user's name, or their id if they have none. Valid until names_end. */
 struct slice names_of(struct names *names, struct slice user);
-/* Store the chat's title in `title`. A direct chat uses its two users' names, and an untitled group
- * its id. Returns 0 or an ERR_*. */
+/* Store the chat's title in `title`. For a direct chat, this is the two users' names, and for an
+ * untitled group, it is the group's id. Returns 0 or an ERR_*. */
 MUST_CHECK int names_of_chat(struct names *names, struct slice chat, struct buf *title);
 /* Free the cache. Unless `out` is NULL, first append one line of JSON to it per cached user. */
 void names_end(struct names *names, struct buf *out);

@@ -1,8 +1,8 @@
 /* admin/data/outdir.h -- create an output folder atomically and durably, by writing it under a
  * temporary name and renaming it. Only its owner can read it.
  *
- * Borrows: path, until outdir_end. Thread: one. Errors: the first write error is stored in
- * outdir->error, and later writes are skipped. */
+ * Borrows: `path`, until outdir_end. Thread: not thread-safe.
+ * Errors: the first write error is stored in outdir->error, and later writes are skipped. */
 #ifndef ADMIN_DATA_OUTDIR_H_
 #define ADMIN_DATA_OUTDIR_H_
 
@@ -14,13 +14,14 @@ struct outdir {
     const char *path;
     char partial[CLI_PATH_BYTES]; /* The temporary name. */
     int fd;
-    int error; /* An errno. */
+    int error; /* The errno of the first failure, or 0. */
 };
 
 /* Create the temporary folder. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int outdir_begin(struct outdir *outdir, const char *path);
-/* Rename the folder if `keep` is set and all writes succeeded; otherwise remove it. Close its files
- * first. Returns 0, or prints outdir->error and returns an exit code. */
+/* Give the folder its final name if `keep` is set and all writes succeeded. Otherwise remove it.
+ * The caller must close all files first. Returns 0, or prints outdir->error and returns an exit
+ * code. */
 MUST_CHECK int outdir_end(struct outdir *outdir, bool keep);
 
 /* Create a file and its parent folders. `name` must be trusted or come from outdir_name. Returns
@@ -30,13 +31,14 @@ bool outdir_has(const struct outdir *outdir, const char *name);
 void outdir_append(struct outdir *outdir, FILE *file, struct slice bytes);
 /* Append `text` to a file, and empty `text`. */
 void outdir_write(struct outdir *outdir, FILE *file, struct buf *text);
-/* Like outdir_write, for newline-terminated JSON Lines, which it escapes for terminals. */
+/* Like outdir_write, but for JSON Lines. Each line must end with a newline. Characters that are
+ * unsafe to print on a terminal are escaped. */
 void outdir_write_json(struct outdir *outdir, FILE *file, struct buf *lines);
 void outdir_close(struct outdir *outdir, FILE *file);
 /* Create a file, call outdir_write_json, and close it. */
 void outdir_save_json(struct outdir *outdir, const char *name, struct buf *lines);
 
-/* Sanitize a user-supplied file name into one portable path component, and append it. */
+/* Sanitize a user-supplied file name into one portable path component, and append it to `out`. */
 void outdir_name(struct slice called, struct buf *out);
 
 #endif /* ADMIN_DATA_OUTDIR_H_ */

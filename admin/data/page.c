@@ -107,8 +107,9 @@ static void put_users(struct buf *out, struct names *names, const json_t *body)
     }
 }
 
-/* Write the action between the name and the time. User lists are trusted only in events that the
- * server wrote. */
+/* Write what the user did, such as "edited #12", which appears between the name and the time. Users
+ * listed in `body` are shown only if the server wrote the event, because a client could list
+ * anyone. */
 static void put_action(struct buf *out, struct names *names, const struct page_event *event,
                        const json_t *body)
 {
@@ -134,7 +135,8 @@ static void put_action(struct buf *out, struct names *names, const struct page_e
     buf_str(out, "</span>");
 }
 
-/* A message without text, as another client may send, is shown as JSON. */
+/* Write the event's text. A custom client may send a message without a "text" field, and its body
+ * is then shown as JSON. */
 static void put_said(struct buf *out, const struct record_view *record, const json_t *body)
 {
     static const char *const KEYS[] = {"text", "e", "title", "topic", "role"};

@@ -15,7 +15,7 @@ static int session_send(struct s3_session *session, struct s3_request *request)
 
 static void session_pause(struct s3_session *session, uint64_t ms, bool slow)
 {
-    if (slow) /* Otherwise the command would seem to hang. */
+    if (slow) /* Report a slow retry, so that the command does not seem to hang. */
         output_note("parley: %s is %s; trying again\n", session->bucket->origin,
                     session->status < 0 ? "not responding" : "busy or failing");
     cli_sleep(CONTAINER_OF(session, struct s3_client, session)->link, ms);

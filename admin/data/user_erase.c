@@ -8,7 +8,8 @@
 #include "admin/users/people.h"
 #include "log/base/level.h"
 
-enum { PURGE_MS = 24 * 3600 * 1000 }; /* Erased payloads leave the disks within this time. */
+/* Nodes remove erased payloads from their disks within this time. */
+enum { PURGE_MS = 24 * 3600 * 1000 };
 
 static void print_result(const struct erasure *erasure, const struct person_view *person)
 {

@@ -1,5 +1,5 @@
-/* admin/data/user_export.c -- parley user export: a user's account data and all their events
- * (export.h). Secrets are left out: keys, and the hashes of passwords and cookies. */
+/* admin/data/user_export.c -- parley user export: export a user's account data and all their events
+ * (see export.h). Secrets are left out, namely keys and the hashes of passwords and cookies. */
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/data/export.h"
@@ -12,7 +12,8 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-/* Each of these writes one attribute. name is its key without the prefix. */
+/* Each write_* function below writes one attribute as JSON. `name` is the attribute's key without
+ * its prefix. */
 
 static void write_field(struct buf *out, struct slice name, struct slice value)
 {
@@ -39,7 +40,7 @@ static void write_device(struct buf *out, struct slice name, struct slice value)
     out_object_end(out);
 }
 
-/* Only the time of the setup is exported: the secret is a credential. */
+/* Export only the time when the authenticator app was set up. Its secret is a credential. */
 static void write_authenticator(struct buf *out, struct slice name, struct slice value)
 {
     struct reader r = reader_of(value);
@@ -74,7 +75,7 @@ static void write_preference(struct buf *out, struct slice name, struct slice va
 static const struct {
     const char *key, *prefix;
     void (*write)(struct buf *out, struct slice name, struct slice value);
-    bool object; /* Otherwise it is an array. */
+    bool object; /* Write the section as a JSON object rather than an array. */
 } SECTIONS[] = {
     {"profile", USER_PROFILE, write_field, true},
     {"logins", LOGIN_NAMES, write_login, false},
@@ -114,7 +115,7 @@ static int export_timers(struct export *export, struct buf *out)
         if (timer->version == 0) continue;
         err = timer_read_content(export->task, timers, timer);
         if (err == 0) timer_write(timer, out);
-        if (err == ERR_REJECTED) err = 0; /* It has just fired or changed. */
+        if (err == ERR_REJECTED) err = 0; /* Skip a timer that has just fired or changed. */
     }
     out_array_end(out);
     return err;
@@ -182,7 +183,8 @@ static int export_user(struct export *export)
     outdir_save_json(&export->outdir, "person.json", out);
     err = export_photo(export, stream);
     if (err != 0) return err;
-    /* Read all chats: an import can put a user's messages into chats that they never were in. */
+    /* Search all chats, because an import can put a user's messages into chats that the user never
+     * joined. */
     return sync_chats(export->cli->link, export_chat, export);
 }
 

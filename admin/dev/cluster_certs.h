@@ -1,13 +1,14 @@
 /* admin/dev/cluster_certs.h -- the TLS certificates for the internal traffic of a `parley dev`
- * cluster: D/certs/{ca,node-<i>,front-end,operator}.pem and ca.key.
+ * cluster. They are stored in DIR/certs as ca.pem, ca.key, node-N.pem, front-end.pem and
+ * operator.pem.
  *
- * Errors: 0, or an exit code after printing an error. */
+ * Errors: returns 0, or an exit code after printing an error. */
 #ifndef ADMIN_DEV_CLUSTER_CERTS_H_
 #define ADMIN_DEV_CLUSTER_CERTS_H_
 
 #include "log/base/base.h"
 
-/* Regenerate all certificates, so that none expires. The cluster in dir must be stopped. */
+/* Regenerate all certificates, so that they do not expire. The cluster in `dir` must be stopped. */
 MUST_CHECK int dev_certs_make(const char *dir, uint64_t nodes_count);
 
 #endif /* ADMIN_DEV_CLUSTER_CERTS_H_ */

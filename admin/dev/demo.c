@@ -1,7 +1,8 @@
 /* admin/dev/demo.c -- see demo.h.
  *
- * ORG_SAMPLE is written first and the default channels last. A run that was interrupted in between
- * imports the same archive again, which adds only what is missing. */
+ * ORG_SAMPLE is written first and the default channels last, which makes an interrupted run
+ * recognizable. The next run then imports the same archive again, and that adds only what is
+ * missing. */
 #include "admin/dev/demo.h"
 
 #include <errno.h>
@@ -27,7 +28,8 @@ static int mark_as_sample(struct task *task, int64_t now_ms)
     return failed(db_commit(txn));
 }
 
-/* The import is a process of its own, so its summary goes to import-1.log. */
+/* Write the sample archive and import it. The import runs as a separate process, so that its
+ * summary goes to import-1.log instead of the terminal. */
 static int import_archive(struct cli *cli, const char *bin, int64_t now_ms)
 {
     char path[PATH_BYTES], program[PATH_BYTES], line[LINE_BYTES];
@@ -125,7 +127,8 @@ int demo_fill(struct cli *cli, const char *bin, bool is_new)
     if (org.sample_ms != 0 && (org.name.len > 0 || org.channels_count > 0)) return 0;
     int64_t now_ms = org.sample_ms != 0 ? org.sample_ms : env_wall_ms(cli->link->env);
     rv = mark_as_sample(cli->link->task, now_ms);
-    cli_disconnect(cli); /* Its loop would stand still during the import. */
+    /* Disconnect, because the connection's event loop does not run while we wait for the import. */
+    cli_disconnect(cli);
     if (rv == 0) rv = import_archive(cli, bin, now_ms);
     if (rv == 0) rv = cli_connect(cli);
     return rv != 0 ? rv : complete_company(cli->link);

@@ -18,7 +18,7 @@ const struct demo_person DEMO_PEOPLE[] = {
     {"omar", "Omar", "Haddad", "Fleet Operations"},
     {"tom", "Tom", "Lindqvist", "Marketing Manager"},
 };
-enum { PRIVATE_MEMBERS = 3 }; /* The private channel has the first three people. */
+enum { PRIVATE_MEMBERS = 3 }; /* The private channel contains the first three DEMO_PEOPLE. */
 
 const struct demo_channel DEMO_CHANNELS[] = {
     {"general", "Sample data: Fernway Bikes and its people are fictional", DEMO_DEFAULT},
@@ -31,13 +31,16 @@ const struct demo_channel DEMO_CHANNELS[] = {
 };
 
 enum { HOUR = 60, DAY = 24 * HOUR };
-#define REPLY NULL /* Instead of a chat: a reply in the thread of the last message. */
+/* As the `chat` of a post, this marks a reply in the preceding message's thread. */
+#define REPLY NULL
 
 static const struct post {
-    const char *chat; /* A channel, or @ and the user with whom the first person is talking. */
+    /* A channel name, or "@user" for that user's direct chat with DEMO_PEOPLE[0]. */
+    const char *chat;
     int minutes_ago;
     const char *user, *text;
-    const char *reactions; /* Optional: an emoji and its users; a comma precedes the next emoji. */
+    /* Emoji and the users who reacted with each, as in "tada tom lena,bike kenji". May be NULL. */
+    const char *reactions;
     bool pinned;
 } POSTS[] = {
     {"general", 3 * DAY, "marcus",
@@ -124,7 +127,7 @@ static const struct post {
     {"@amara", 61, "priya", "Sure, right after the review.", NULL, false},
 };
 
-/* Takes fields. */
+/* Write one line of the archive. Takes ownership of `fields`. */
 static void write_line(FILE *file, const char *type, json_t *fields)
 {
     json_t *line = json_pack("{s:s, s:o}", "type", type, type, fields);

@@ -4,9 +4,9 @@
 
 #include "log/base/base.h"
 
-/* Call use with the command line of the first front-end of the cluster in dir, and return its
- * result. The flags for the web client, for tokens and of `parley dev --origin` are left out. If
- * the cluster has never run, it has the default ports. */
+/* Build the command line of the first front-end of the cluster in `dir`, pass it to `use`, and
+ * return the result of `use`. The command line omits --web, --key, and the flags that `parley dev
+ * --origin` adds. If the cluster has never run, the default ports are assumed. */
 MUST_CHECK int dev_front_end_arguments(const char *dir,
                                        int (*use)(int argc, char **argv, void *data), void *data);
 

@@ -44,8 +44,8 @@ static int print_test_users(const struct dev *dev)
     return rv;
 }
 
-/* Whoever opens it first administers the organisation. A new one each time: the last one may be
- * used up, or lost. */
+/* Print a single-use invitation for an administrator. Every start creates a new invitation, because
+ * the previous one may have been used or lost. */
 static int print_invitation(const struct dev *dev)
 {
     const struct invite_options options = {.uses = 1, .admin = true, .group = ""};

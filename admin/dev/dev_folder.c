@@ -1,4 +1,5 @@
-/* admin/dev/dev_folder.c -- the cluster's folder: its description, credentials and settings. */
+/* admin/dev/dev_folder.c -- manages the folder of a `parley dev` cluster, which holds dev.json, the
+ * credentials and the settings. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -39,14 +40,15 @@ static int folder_secret(struct dev *dev)
     return file_write(path, dev->secret, 0600);
 }
 
-/* Credentials may be left from an earlier cluster, and settings may be written before the first. */
+/* Whether `dir` is empty apart from credentials and settings. Credentials may be left over from an
+ * earlier cluster, and the user may write settings before the first start. */
 static bool folder_empty(const char *dir)
 {
     static const char *const IGNORED[] = {".",     "..",       "secret",    "https",
                                           "certs", "logd.ini", "chatd.ini", "data.key"};
     bool empty = true;
     DIR *entries = opendir(dir);
-    if (entries == NULL) return true; /* What cannot be read is told when it is written to. */
+    if (entries == NULL) return true; /* The first write to the folder will report the error. */
     for (struct dirent *entry = readdir(entries); entry != NULL && empty;
          entry = readdir(entries)) {
         empty = false;
@@ -57,7 +59,8 @@ static bool folder_empty(const char *dir)
     return empty;
 }
 
-/* Data of an earlier cluster is found again as it was; flags that say otherwise are refused. */
+/* If the folder already holds a cluster, reuse its node count, partition count and port, and reject
+ * options that conflict with them. */
 int dev_folder_open(struct dev *dev)
 {
     const struct cli *cli = dev->cli;
@@ -142,8 +145,8 @@ bool dev_folder_has_settings(const struct dev *dev)
     return lstat(logd, &status) == 0 || lstat(chatd, &status) == 0;
 }
 
-/* Have each daemon check its flags and settings. The check reads the secret and the certificates,
- * which may be missing or still in use, so it gets its own in a scratch folder. */
+/* Have each daemon check its flags and settings. The check needs a secret and certificates, but the
+ * real ones may be missing or still in use, so create temporary ones in a scratch folder. */
 int dev_check_configuration(const struct dev *dev)
 {
     char scratch[PATH_BYTES];
@@ -160,8 +163,8 @@ int dev_check_configuration(const struct dev *dev)
     return rv;
 }
 
-/* Remove the data that dev made, and nothing else. dev.json stays until it is overwritten, so that
- * the folder is still recognized if this fails. */
+/* Remove only the data that `parley dev` created. Keep dev.json, which is overwritten later, so
+ * that the folder is still recognized as a cluster if the removal fails. */
 int dev_folder_fresh(const struct dev *dev)
 {
     static const char *const FILES[][2] = {{"logd", ""},   {"logd", ".log"},  {"logd", ".pid"},

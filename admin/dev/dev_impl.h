@@ -1,6 +1,7 @@
 /* admin/dev/dev_impl.h -- the state and functions that the files of `parley dev` share.
  *
- * Thread: one; blocks. Errors: 0, or an exit code after its message. */
+ * Thread: single-threaded, and the functions block.
+ * Errors: they return 0, or an exit code after printing an error. */
 #ifndef ADMIN_DEV_DEV_IMPL_H_
 #define ADMIN_DEV_DEV_IMPL_H_
 
@@ -11,11 +12,11 @@
 enum { KEY_BYTES = 32 };
 
 struct dev_options {
-    uint64_t nodes, fronts, partitions; /* 0: not given. */
+    uint64_t nodes, fronts, partitions; /* Each is 0 if its option was not given. */
     bool detach, stop, fresh, demo, https, no_search, no_encryption, encrypt_at_rest;
     const char *host, *web, *origin;
-    const char *restore;          /* The backup to start from, */
-    struct folder_options backup; /* and how to read it. */
+    const char *restore;          /* The backup to restore the cluster from. */
+    struct folder_options backup; /* Options for reading the `restore` backup. */
     int64_t until_ms;
     bool salvage;
     struct cold_options cold;
@@ -25,22 +26,22 @@ struct dev {
     struct cli *cli;
     const struct dev_options *options;
     const char *dir;
-    bool is_new; /* dir had no cluster, or its data is deleted. */
-    bool trial;  /* dir is a scratch folder, and the daemons only check their configuration. */
+    bool is_new; /* `dir` had no cluster, or --fresh deletes its data. */
+    bool trial;  /* `dir` is a scratch folder, and the daemons only check their configuration. */
     uint64_t partitions_count; /* Used only if the cluster is new. */
     struct cli_cluster cluster;
-    char bin[CLI_PATH_BYTES]; /* Where parley, logd and chatd are. */
+    char bin[CLI_PATH_BYTES]; /* The folder that contains parley, logd and chatd. */
     char web[CLI_PATH_BYTES + 32];
     char secret[2 * KEY_BYTES + 1];
 };
 
 /* ---- dev_spawn.c ---- */
 
-/* Write the path of data.key, and return whether that file exists. */
+/* Store the path of data.key in `path`, and return whether that file exists. */
 bool dev_data_key_exists(const struct dev *dev, char path[PATH_BYTES]);
 /* Start node i, counting from 1. */
 MUST_CHECK int dev_spawn_logd(const struct dev *dev, uint64_t i);
-/* The value of --host, or local if there is none. */
+/* Return the value of --host, or `local` if the option was not given. */
 const char *dev_host_or(const struct dev *dev, const char *local);
 /* The port on which front-end j serves clients. */
 unsigned long long dev_front_port(const struct dev *dev, uint64_t j);
@@ -51,13 +52,13 @@ MUST_CHECK int dev_spawn_chatd(const struct dev *dev, uint64_t j);
 
 /* ---- dev_folder.c ---- */
 
-/* Create the folder if needed, and set cluster and is_new. */
+/* Create the cluster's folder if needed, and set dev->cluster and dev->is_new. */
 MUST_CHECK int dev_folder_open(struct dev *dev);
 /* Write dev.json. */
 MUST_CHECK int dev_folder_write(struct dev *dev);
-/* Load or create the secret and the certificates. */
+/* Load or create the token signing secret and the certificates. */
 MUST_CHECK int dev_folder_credentials(struct dev *dev);
-/* Create data.key if --encrypt-at-rest needs one. */
+/* Create data.key if --encrypt-at-rest was given and the file does not exist. */
 MUST_CHECK int dev_folder_data_key(const struct dev *dev);
 /* Whether logd.ini or chatd.ini exists. */
 bool dev_folder_has_settings(const struct dev *dev);
@@ -77,7 +78,7 @@ MUST_CHECK int dev_start_fronts(struct dev *dev);
 
 /* ---- dev_banner.c ---- */
 
-/* Create an invitation, and print it with the other links. */
+/* Create an invitation, and print the startup banner with the cluster's links and commands. */
 MUST_CHECK int dev_print_where(const struct dev *dev);
 
 /* ---- dev_supervise.c ---- */

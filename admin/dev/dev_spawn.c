@@ -7,15 +7,16 @@
 #include "admin/dev/dev_impl.h"
 #include "log/base/bytes.h"
 
-enum { ARGS_MAX = 46 + 10 * CLI_FRONTS_MAX }; /* Each chatd gets the addresses of all. */
+/* Each chatd needs up to 10 arguments for every front-end in the cluster (see `arg_fronts`). */
+enum { ARGS_MAX = 46 + 10 * CLI_FRONTS_MAX };
 
-/* A command line. All zeroes is an empty one. */
+/* A command line under construction. A zeroed struct is empty. */
 struct args {
     char *argv[ARGS_MAX + 1];
     int count;
 };
 
-/* Add the flag, unless it is NULL, and a value. */
+/* Append `flag`, unless it is NULL, and then the formatted value. */
 PRINTF_LIKE(3, 4) static void arg(struct args *args, const char *flag, const char *format, ...)
 {
     va_list list;
@@ -26,14 +27,16 @@ PRINTF_LIKE(3, 4) static void arg(struct args *args, const char *flag, const cha
     va_end(list);
 }
 
-/* Wait for a daemon that was started with --check. settings is the file that it reads, or NULL. */
+/* Wait for a daemon that was started with --check, and print its error if it fails. `settings` is
+ * the path of its settings file, or NULL. */
 static int check_result(const struct dev *dev, const char *name, uint64_t number,
                         const char *settings)
 {
     char line[LINE_BYTES];
     if (process_succeeds(dev->dir, name, number)) return 0;
     process_last_line(dev->dir, name, number, line);
-    /* A conflict between settings has no line number, so the daemon does not name the file. */
+    /* Name the settings file if the daemon's message does not. That happens for a conflict between
+     * two settings, which has no line number. */
     if (settings != NULL && strstr(line, settings) == NULL)
         return cli_fail(EXIT_USAGE, "%s (the settings are in %s)", line, settings);
     return cli_fail(EXIT_USAGE, "%s", line);
@@ -45,13 +48,15 @@ static void args_free(struct args *args)
         free(args->argv[--args->count]);
 }
 
-/* Add the daemon's settings file in dir, and return whether there is one. */
+/* If `dir` has a settings file for the daemon `name`, add --config for it and return true. */
 static bool arg_settings(struct args *args, const char *dir, const char *name,
                          char path[PATH_BYTES])
 {
     struct stat status;
     snprintf(path, PATH_BYTES, "%s/%s.ini", dir, name);
-    bool exists = lstat(path, &status) == 0; /* A dangling link is reported, not ignored. */
+    /* Use lstat, so that the daemon reports a dangling symlink instead of starting without its
+     * settings. */
+    bool exists = lstat(path, &status) == 0;
     if (exists) arg(args, "--config", "%s", path);
     return exists;
 }
@@ -63,7 +68,7 @@ bool dev_data_key_exists(const struct dev *dev, char path[PATH_BYTES])
     return lstat(path, &status) == 0;
 }
 
-/* Start a daemon, with its settings file if there is one. Frees args. */
+/* Start a daemon, with its settings file if there is one. Frees `args`. */
 static int spawn(const struct dev *dev, const char *name, uint64_t number, struct args *args)
 {
     char settings[PATH_BYTES], key[PATH_BYTES];
@@ -88,8 +93,8 @@ int dev_spawn_logd(const struct dev *dev, uint64_t i)
     arg(&args, "--ops", "127.0.0.1:%" PRIu64, port + CLI_OPS_OFFSET);
     arg(&args, "--cluster-cert", "%s/certs/node-%" PRIu64 ".pem", dev->dir, i);
     arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);
-    /* Whoever made the cluster may reach it without a certificate, as programs do that know none;
-     * other people of this machine may not. */
+    /* Let the Unix user who started the cluster connect without a certificate, for programs that
+     * have none. Other local users still need a certificate. */
     arg(&args, "--cluster-tls", "own");
     struct cold_setting cold[COLD_SETTINGS];
     cold_options_list(&dev->options->cold, cold);
@@ -98,10 +103,10 @@ int dev_spawn_logd(const struct dev *dev, uint64_t i)
     return spawn(dev, "logd", i, &args);
 }
 
-/* ---- where people reach it ---- */
+/* ---- front-end addresses ---- */
 
-/* Without a --host, by name or by number: pages of the name make passkeys, and programs know links
- * with the number. */
+/* Callers pass "localhost" or "127.0.0.1" as `local`. The web client's URL uses the name, because
+ * passkeys need a host name. Other links use the IP address, which existing programs expect. */
 const char *dev_host_or(const struct dev *dev, const char *local)
 {
     return dev->options->host[0] != '\0' ? dev->options->host : local;
@@ -112,15 +117,16 @@ unsigned long long dev_front_port(const struct dev *dev, uint64_t j)
     return dev->cluster.port + CLI_FRONT_OFFSET + j;
 }
 
-/* DNS has no names beyond 253 bytes. */
+/* The host is cut off at 253 bytes, the maximum length of a DNS name. */
 void dev_page_set(struct dev *dev)
 {
     snprintf(dev->cluster.page, sizeof(dev->cluster.page), "http%s://%.253s:%llu",
              dev->options->https ? "s" : "", dev_host_or(dev, "localhost"), dev_front_port(dev, 1));
 }
 
-/* A page may move between front-ends. So each one allows the others' pages, and announces them by
- * the host name that the page has, because its cookie goes to no other. */
+/* Add the flags that let the web client switch between front-ends. Each front-end allows the
+ * origins of all of them (--origin), and advertises the others (--alt). It advertises them under
+ * the same host name as the page, because the browser sends the cookie to no other host. */
 static void arg_fronts(struct args *args, const struct dev *dev, uint64_t j)
 {
     const char *host = dev->options->host, *s = dev->options->https ? "s" : "";
@@ -152,7 +158,8 @@ static struct args chatd_args(const struct dev *dev, uint64_t j)
     if (!options->no_search) arg(&args, "--index", "%s/search-%" PRIu64, dev->dir, j);
     arg(&args, "--cluster-cert", "%s/certs/front-end.pem", dev->dir);
     arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);
-    /* Nobody else can log in, so webhooks may call the developer's own programs. */
+    /* Let webhooks call the developer's programs on localhost. This is safe without --host, because
+     * nobody else can log in. */
     if (local) arg(&args, "--reach", "127.0.0.1");
     if (options->origin[0] != '\0') {
         arg(&args, "--origin", "%s", options->origin);
@@ -178,7 +185,7 @@ int dev_front_end_arguments(const char *dir, int (*use)(int argc, char **argv, v
     struct dev dev = {.options = &options,
                       .dir = dir,
                       .cluster = {.port = CLI_PORT_DEFAULT, .nodes_count = 3, .fronts_count = 2}};
-    /* The address of the page shows how --tls and --host were set. */
+    /* Infer --tls and --host from the web client's URL, which is saved in dev.json. */
     if (cli_cluster_read(dir, &dev.cluster) == 0) {
         options.https = starts_with(dev.cluster.page, "https:");
         (void)sscanf(dev.cluster.page, "%*[a-z]://%253[^:]", host);

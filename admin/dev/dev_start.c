@@ -11,7 +11,7 @@
 #include "admin/restore/restore.h"
 #include "chatd/db/roster.h"
 
-enum { UP_MS = 20000 }; /* A node that has a WAL to read takes a while. */
+enum { UP_MS = 20000 }; /* The startup timeout. It allows time for a node to replay its WAL. */
 
 static int died(const struct dev *dev, const char *name, uint64_t number)
 {
@@ -22,7 +22,7 @@ static int died(const struct dev *dev, const char *name, uint64_t number)
     return cli_fail(EXIT_FAILED, "%s %llu exited: %s", name, (unsigned long long)number, line);
 }
 
-/* 0, or an exit code after its message: a logd ended. */
+/* Return 0 if every logd is still running. Otherwise print an error and return an exit code. */
 static int some_died(const void *arg)
 {
     const struct dev *dev = arg;
@@ -32,7 +32,7 @@ static int some_died(const void *arg)
     return rv;
 }
 
-/* Every logd answers. */
+/* Wait until every logd responds. */
 static int wait_nodes(const struct dev *dev, struct cli_link *link)
 {
     uint64_t until = env_now_ms(link->env) + UP_MS;
@@ -93,7 +93,7 @@ int dev_start_nodes(struct dev *dev)
     return rv;
 }
 
-/* A connection to the port tells that somebody listens. */
+/* Check whether any process is listening on a loopback port, by connecting to it. */
 static bool listens(uint64_t port)
 {
     struct sockaddr_in address = {.sin_family = AF_INET,
@@ -112,7 +112,8 @@ static int port_free(uint64_t port)
                     (unsigned long long)port);
 }
 
-/* Before anything starts: what answers at our ports later would be another cluster. */
+/* Call this before starting the daemons. Otherwise another cluster on the same ports could be
+ * mistaken for ours. */
 int dev_ports_free(const struct dev *dev)
 {
     uint64_t port = dev->cluster.port;

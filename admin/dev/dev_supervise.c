@@ -6,8 +6,10 @@
 #include "admin/dev/dev_impl.h"
 
 enum {
-    AGAIN_FIRST_MS = 1000, /* Before what ended is started again; each time twice as long, */
-    AGAIN_LAST_MS = 30000, /* up to this, unless it ran for longer than that. */
+    /* The delay before a daemon's first restart. It doubles with each further restart. */
+    AGAIN_FIRST_MS = 1000,
+    /* The longest restart delay. The delay is reset once a daemon has run for longer than this. */
+    AGAIN_LAST_MS = 30000,
 };
 
 bool dev_anything_runs(const struct dev *dev)
@@ -19,20 +21,22 @@ bool dev_anything_runs(const struct dev *dev)
     return false;
 }
 
-/* Front-ends first: they drain to nobody, but their clients hear it. */
+/* Stop the front-ends first, so that they can notify their clients. There is no other front-end for
+ * those clients to move to. */
 void dev_stop_all(const struct dev *dev)
 {
     process_stop(dev->dir, "chatd", dev->cluster.fronts_count);
     process_stop(dev->dir, "logd", dev->cluster.nodes_count);
 }
 
-/* ---- what ends is started again ---- */
+/* ---- restarting daemons ---- */
 
 struct life {
     const char *name;
     uint64_t number;
-    int64_t began_ms, again_ms; /* again_ms: when it is to be started; 0: it runs. */
-    int64_t pause_ms;           /* Before that, the last time. */
+    /* When the daemon was last started, and when to restart it (0 while it is running). */
+    int64_t began_ms, again_ms;
+    int64_t pause_ms; /* The most recent restart delay. */
 };
 
 static int64_t now_ms(void)
@@ -63,11 +67,11 @@ static void life_again(const struct dev *dev, struct life *life)
     int rv = life->name[0] == 'l' ? dev_spawn_logd(dev, life->number)
                                   : dev_spawn_chatd(dev, life->number);
     if (rv == 0) return;
-    life->pause_ms = AGAIN_LAST_MS; /* It said why. */
+    life->pause_ms = AGAIN_LAST_MS; /* The spawn failed and printed an error. Try again later. */
     life->again_ms = now_ms() + AGAIN_LAST_MS;
 }
 
-/* Until a signal ends us. */
+/* Restart daemons that exit, until a signal other than SIGCHLD arrives. */
 static void keep_alive(const struct dev *dev, const sigset_t *set)
 {
     struct life lives[NODES_MAX + CLI_FRONTS_MAX] = {{.name = NULL}};
@@ -102,7 +106,8 @@ int dev_wait_for_end(const struct dev *dev)
     sigset_t set;
     char path[PATH_BYTES];
     process_signals(SIG_BLOCK, &set);
-    int rv = process_note(dev->dir, "parley", 1, getpid()); /* For --stop in another terminal. */
+    /* Write a pid file, so that `parley dev --stop` in another terminal can find this process. */
+    int rv = process_note(dev->dir, "parley", 1, getpid());
     process_path(dev->dir, path, "parley", 1, ".pid");
     printf("press Ctrl-C to stop\n");
     fflush(stdout);
@@ -114,7 +119,8 @@ int dev_wait_for_end(const struct dev *dev)
     return rv;
 }
 
-/* What runs in the foreground elsewhere is asked to end, and ends the others itself. */
+/* If `parley dev` is running in another terminal, send it SIGTERM and wait. It stops its own
+ * daemons. */
 static void stop_foreground(const struct dev *dev)
 {
     pid_t pid = process_running(dev->dir, "parley", 1);
@@ -123,8 +129,8 @@ static void stop_foreground(const struct dev *dev)
     (void)process_wait_gone(dev->dir, "parley", 1, 2 * STOP_MS);
 }
 
-/* Stop the cluster that the folder has now, which may differ from the requested one. Returns
- * whether it was running. */
+/* Stop the cluster that dev.json describes, which may differ from the one that the options request.
+ * Returns whether it was running. */
 bool dev_stop(const struct dev *dev)
 {
     struct dev old = *dev;

@@ -18,7 +18,8 @@
 
 enum {
     PATH_BYTES = CLI_PATH_BYTES + 32,
-    ADDRESSES_MAX = 16, /* Any further addresses are unlikely to be used. */
+    /* The most IP addresses to put in the certificate. Any others are unlikely to be used. */
+    ADDRESSES_MAX = 16,
 };
 
 static void add(struct buf *hosts, const char *host)
@@ -27,7 +28,8 @@ static void add(struct buf *hosts, const char *host)
     buf_u8(hosts, ',');
 }
 
-/* Add the addresses that other machines can reach, which excludes loopback and scoped ones. */
+/* Add this machine's IP addresses to `hosts`. Skip loopback and scoped (link-local) addresses,
+ * which other machines cannot use. */
 static void add_addresses(struct buf *hosts)
 {
     struct ifaddrs *all = NULL;

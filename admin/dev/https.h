@@ -1,8 +1,8 @@
-/* admin/dev/https.h -- the HTTPS certificate of a `parley dev` cluster:
- * D/https/{ca.pem,ca.key,page.pem}.
+/* admin/dev/https.h -- the HTTPS certificate of a `parley dev` cluster. The folder DIR/https holds
+ * the certificate, page.pem, and its CA, ca.pem and ca.key.
  *
- * Users configure their browsers to trust ca.pem, so it is never regenerated. Errors: 0, or an exit
- * code after printing an error. */
+ * Users configure their browsers to trust ca.pem, so it is never regenerated.
+ * Errors: returns 0, or an exit code after printing an error. */
 #ifndef ADMIN_DEV_HTTPS_H_
 #define ADMIN_DEV_HTTPS_H_
 

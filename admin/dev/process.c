@@ -41,9 +41,9 @@ long process_pid(const char *dir, const char *name, uint64_t number)
     return pid;
 }
 
-/* A process counts as alive until its last thread exits, which releases its locks and ports. An
- * exited process can stay a zombie for seconds if init reaps slowly, and a killed one survives
- * while a thread waits for the disk. */
+/* A process counts as alive until its last thread exits, because only then are its locks and ports
+ * released. So a zombie counts as dead, since init may take seconds to reap it. The exception is a
+ * zombie that still has other threads, as happens when a killed process is waiting for the disk. */
 bool process_alive(long pid, const char *name)
 {
     char path[64], program[64] = "", state = 'R';
@@ -85,7 +85,7 @@ bool process_wait_gone(const char *dir, const char *name, uint64_t count, long m
 {
     for (long waited = 0;; waited += POLL_MS) {
         bool left = false;
-        /* In the foreground, the processes are our children. */
+        /* Reap exited daemons, which are our children if `parley dev` runs in the foreground. */
         while (waitpid(-1, NULL, WNOHANG) > 0)
             ;
         for (uint64_t i = 1; i <= count; i++)
@@ -104,7 +104,8 @@ void process_stop(const char *dir, const char *name, uint64_t count)
     (void)process_wait_gone(dir, name, count, STOP_MS);
 }
 
-/* Runs in the child and never returns. A successful exec closes `report`. */
+/* Runs in the child and never returns. If exec fails, errno is written to the pipe `report`. A
+ * successful exec closes that pipe. */
 static void spawn_child(int log, int report, char *const argv[])
 {
     int null = open("/dev/null", O_RDONLY | O_CLOEXEC);

@@ -1,8 +1,9 @@
-/* admin/dev/process.h -- the processes of a `parley dev` cluster, identified by two files in the
+/* admin/dev/process.h -- the processes of a `parley dev` cluster. Each has two files in the
  * cluster's folder: NAME-NUMBER.pid and NAME-NUMBER.log. NAME is the program name, and NUMBER
  * counts from 1.
  *
- * Thread: one; blocks. Errors: 0, or an exit code after printing an error. */
+ * Thread: single-threaded, and the functions block.
+ * Errors: they return 0, or an exit code after printing an error. */
 #ifndef ADMIN_DEV_PROCESS_H_
 #define ADMIN_DEV_PROCESS_H_
 
@@ -12,7 +13,8 @@
 
 enum {
     PATH_BYTES = CLI_PATH_BYTES + 64,
-    STOP_MS = 15000, /* Time for handover and draining before SIGKILL. */
+    /* How long a daemon gets to hand over leadership and drain its connections before SIGKILL. */
+    STOP_MS = 15000,
     POLL_MS = 20,
     LINE_BYTES = 1024, /* Enough for an error about a setting, with its path and value. */
 };
@@ -25,7 +27,8 @@ MUST_CHECK int process_note(const char *dir, const char *name, uint64_t number, 
 long process_pid(const char *dir, const char *name, uint64_t number);
 /* Whether the process is running. The name is checked because the pid may have been reused. */
 bool process_alive(long pid, const char *name);
-pid_t process_running(const char *dir, const char *name, uint64_t number); /* The pid, or 0. */
+/* Return the daemon's pid, or 0 if it is not running. */
+pid_t process_running(const char *dir, const char *name, uint64_t number);
 
 /* Start argv[0] in a new session, and redirect its output to the log file. */
 int process_spawn(const char *dir, const char *name, uint64_t number, char *const argv[]);

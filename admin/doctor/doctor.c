@@ -1,7 +1,8 @@
 /* admin/doctor/doctor.c -- parley doctor: test the connections that a front-end depends on.
  *
- * Each check runs in a child process, and writes its result to a pipe. So the checks can block,
- * they run at the same time, and an alarm ends one that hangs, whatever it is waiting for. */
+ * Each check runs in a child process, and writes its result to a pipe. This lets the checks use
+ * blocking calls and still run concurrently. It also lets SIGALRM end a check that hangs, whatever
+ * the check is waiting for. */
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -51,18 +52,21 @@ struct child {
     int pipe;
 };
 
-/* The client uses the front-end's addresses and certificate. */
+/* Start an event loop. If `with_cluster` is set, also create a cluster client that uses the
+ * front-end's node addresses and certificate. */
 static int open_loop(struct cli *cli, const struct front_config *config, bool with_cluster)
 {
     if (!with_cluster) return cli_start_loop(cli);
     memcpy(cli->nodes, config->nodes, sizeof(cli->nodes));
     cli->nodes_count = config->nodes_count;
     cli->tls = config->tls;
-    cli->port = CLI_PORT_DEFAULT; /* So that the operator's CLI_FILE is not read. */
+    /* Setting a port keeps cli_open from reading the operator's settings in CLI_FILE. */
+    cli->port = CLI_PORT_DEFAULT;
     cli->link = mem_alloc(sizeof(*cli->link));
     if (cli_open(cli, cli->link, false) == 0) return 0;
     free(cli->link);
-    return cli_start_loop(cli); /* The check reports that it has no client. */
+    /* Continue without a cluster client. The check reports that as a problem. */
+    return cli_start_loop(cli);
 }
 
 static int child_main(struct cli *cli, const struct doctor_options *options,
@@ -78,8 +82,8 @@ static int child_main(struct cli *cli, const struct doctor_options *options,
     return rv;
 }
 
-/* If each child parsed the certificate authorities during its handshake, a busy machine would make
- * working servers time out. */
+/* Load the trusted CA certificates before forking. If every child parsed them during its TLS
+ * handshake, checks of working servers could time out on a busy machine. */
 static void prepare_tls(const struct doctor_job *job)
 {
     static const char *const SCHEMES[] = {"https:", "turns:", "smtps:", "smtp:"};
@@ -147,7 +151,8 @@ static int run_jobs(struct cli *cli, const struct doctor_options *options,
                     const struct doctor_job jobs[], size_t count)
 {
     struct child children[DOCTOR_JOBS_MAX] = {{0}};
-    (void)signal(SIGPIPE, SIG_IGN); /* For the report, and for the children's sockets. */
+    /* Survive a closed stdout. The children inherit this setting, and need it for their sockets. */
+    (void)signal(SIGPIPE, SIG_IGN);
     for (size_t i = 0; i < count; i++)
         if (jobs[i].configured) children[i] = child_start(cli, options, &jobs[i]);
     json_t *results = json_array();
@@ -165,7 +170,7 @@ static int run_jobs(struct cli *cli, const struct doctor_options *options,
 
 /* ---- the command ---- */
 
-/* Keep only the jobs that the arguments name, if there are any. */
+/* If the command line names any checks, keep only the jobs for those checks. */
 static int select_jobs(const struct cli *cli, struct doctor_job jobs[], size_t *count)
 {
     bool selected[DOCTOR_JOBS_MAX] = {false};

@@ -23,7 +23,8 @@ static int read_file(const char *path, struct front_config *config)
     return read_arguments(3, (char *[]){program, flag, file, NULL}, config);
 }
 
-/* As in chatd.service. Root could read a secret that the service cannot. */
+/* If running as root, switch to the user and working directory of chatd.service. Otherwise a check
+ * could pass by reading a secret that the service cannot read. */
 static int act_as_service(void)
 {
     const struct passwd *user = getpwnam("parley");
@@ -67,7 +68,8 @@ int doctor_settings_read(const char *path, const char *dir, bool as_service,
     return dev_front_end_arguments(folder, read_arguments, config);
 }
 
-/* With --help, no other setting is required. */
+/* Pass --help along with --origin, so that chatd's option parser does not require any other
+ * setting. */
 int doctor_settings_origin(const char *origin, struct front_config *config)
 {
     char program[] = "chatd", help[] = "--help", flag[OPTION_TEXT_BYTES + 16];

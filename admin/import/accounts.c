@@ -1,12 +1,13 @@
 /* admin/import/accounts.c -- match the users of an archive to accounts: see import.h.
  *
- * A user's id is derived from the archive. If an earlier run has created or linked that id, the
- * user keeps that account. Otherwise an account whose login is the same email address belongs to
- * the same user. Other users get an account without a password, with their address as its login.
- * Bots get only a name.
+ * Each user gets an id that is derived from the archive. If an earlier import created an account
+ * with that id, or linked the id to an account, the user keeps that account. Otherwise the user is
+ * matched to the account whose login is the user's email address. The remaining users get new
+ * accounts without a password, with their address as the login. Bots get only a name.
  *
- * An existing account gets an address only if nobody can log in to it yet, because whoever reads
- * that mailbox can set its password. Until then, the --emails file can also correct its address. */
+ * The import adds an address to an existing account only if nobody can log in to that account yet,
+ * because anyone who can read the mailbox could set the password. The --emails file can also
+ * correct the address of such an account. */
 #include "admin/cli/sync.h"
 #include "admin/import/emails.h"
 #include "admin/import/import.h"
@@ -42,14 +43,18 @@ enum {
     " (SELECT path FROM places WHERE places.id = file), line,"                           \
     " (SELECT path FROM places WHERE places.id = supplied_file), supplied_line FROM people"
 
-/* The result of matching a user. The slices are C strings in the task's memory, or empty. */
+/* The result of matching an archive user to an account. Each slice is either empty, or
+ * NUL-terminated and owned by the task. */
 struct match {
     struct slice id;
-    struct slice login; /* The address that this run gives the account. */
-    struct slice link;  /* The derived id, if this run matches the user to an existing account. */
+    struct slice login; /* The email address that this import makes the account's login. */
+    /* The user's derived id, if this import must link that id to an existing account. */
+    struct slice link;
     bool exists;
-    bool replace; /* The new address may replace that of an unclaimed account. */
-    bool known;   /* The account was not created by an import. */
+    /* `login` may replace the account's current address, if nobody can log in to the account
+     * yet. */
+    bool replace;
+    bool known; /* The account was not created by an import. */
 };
 
 /* Derive a user's id. The seed includes their email address, because two source servers may have
@@ -65,9 +70,10 @@ static struct slice derive_id(struct import *import, sqlite3_stmt *person, struc
     return db_name(import->task, sqlite3_column_int(person, BOT) ? BOT_ID : "", slice_str(id));
 }
 
-/* Derive an id that does not depend on the email address, which may change between archives. The id
- * includes the username, because converters to Slack's format reuse keys for different people. For
- * deactivated users the username is omitted, because Slack may have replaced it. */
+/* Derive a second id that does not depend on the email address, which may change between archives.
+ * It normally depends on the username, because tools that convert to Slack's format reuse the same
+ * user key for different people. For deactivated users, pass false as `with_username`, because
+ * Slack may have replaced their usernames. */
 static struct slice derive_alias(struct import *import, sqlite3_stmt *person, bool with_username)
 {
     return derive_id(import, person,
@@ -75,8 +81,8 @@ static struct slice derive_alias(struct import *import, sqlite3_stmt *person, bo
                                    : slice_str("@"));
 }
 
-/* Add a remark to the report, citing the user's line in the archive (PLACE) or the --emails
- * file. */
+/* Add a remark about a user to the import report. If `place` is PLACE, cite the user's line in the
+ * archive. If it is SUPPLIED_PLACE, cite the line in the --emails file. */
 static void remark(struct import *import, sqlite3_stmt *person, int place, const char *how,
                    const char *reason)
 {
@@ -101,7 +107,9 @@ static int find_owner(struct task *task, struct slice email, struct slice *id)
     if (err == 0) err = login_find(task, login, &user);
     if (err != 0) return err;
     struct slice stream = db_name(task, USER_STREAM, user);
-    err = db_get(task, stream, login, &item); /* A claim alone is not an account. */
+    /* Check that the user's stream has the login too. A login can be reserved without an account
+     * having been created. */
+    err = db_get(task, stream, login, &item);
     if (err != 0 || item.version == 0) return err != 0 ? err : ERR_NOT_FOUND;
     *id = task_copy(task, user);
     err = db_get(task, stream, login_confirm(login, email, confirm).key, &item);
@@ -122,13 +130,15 @@ static int find_earlier(struct task *task, struct slice id, struct match *match)
     return 0;
 }
 
-/* An account with any of these attributes is never given an address. The last two show that an
- * administrator may have removed its password, or has set its login. */
+/* The import never sets the email address of an account that has any of these attributes. USER_CUT
+ * means that an administrator may have removed the password, and USER_LOGIN_NOTICE means that one
+ * has set the login. */
 static const char *const CLAIMED[] = {USER_PASSWORD, USER_PASSKEYS, USER_TOTP,
                                       USER_ERASED,   USER_CUT,      USER_LOGIN_NOTICE};
 
-/* Set *open if nobody can log in to the account and it was not erased. Unless `replace` is set, the
- * account must also have no address. */
+/* Set `*open` if the import may set the account's email address, which requires that nobody can log
+ * in to the account and that it was not erased. Unless `replace` is set, the account must also have
+ * no address yet. */
 static int check_unclaimed(struct task *task, struct slice user, bool replace, bool *open)
 {
     struct slice stream = db_name(task, USER_STREAM, user), logins;
@@ -144,8 +154,9 @@ static int check_unclaimed(struct task *task, struct slice user, bool replace, b
     return err;
 }
 
-/* Reserve an address, first come, first served. If another user already has it, return false, and
- * set *known to whether this run matched that user to an existing account. */
+/* Reserve an email address for the current user of the archive, and record `*known` with it. If
+ * another user reserved the address first, return false, and set `*known` to whether that user was
+ * matched to an existing account. */
 static bool reserve(struct stage *stage, struct slice email, bool *known)
 {
     char name[LOGIN_STREAM_BYTES];
@@ -166,8 +177,9 @@ static int offer_to_new(struct import *import, struct slice email, struct match 
     int found = find_owner(import->task, email, &owner);
     bool known = found == 0 || found == ERR_PERM;
     if (!known && found != ERR_NOT_FOUND) return found;
-    /* Version 0.2 gave an existing account to all users with its address, and recorded no link. A
-     * repeated import must do the same, or their chats would be imported twice. */
+    /* If several users had the address of an existing account, version 0.2 matched them all to that
+     * account, without recording the match. A repeated import must do the same, or their chats
+     * would be imported twice. */
     bool shared = known;
     if (!reserve(&import->stage, email, &shared) && !(known && shared && import->repeated))
         return ERR_EXISTS;
@@ -178,8 +190,8 @@ static int offer_to_new(struct import *import, struct slice email, struct match 
     return known ? found : 0;
 }
 
-/* Like offer_to_new, for an account from an earlier run. Returns ERR_REJECTED if the account is
- * already in use with another login. */
+/* Like offer_to_new, but for a user who got an account in an earlier import. Returns ERR_REJECTED
+ * if the account is already in use with another login. */
 static int offer_to_earlier(struct import *import, struct slice email, struct match *match)
 {
     struct slice owner;
@@ -197,7 +209,8 @@ static int offer_to_earlier(struct import *import, struct slice email, struct ma
     return 0;
 }
 
-/* Try the address from the archive, then the one from --emails. For ERR_PERM, see offer_to_new. */
+/* Choose the user's email address, trying the archive first and then the --emails file. Returns
+ * ERR_PERM if the address matches an account that has not confirmed it. */
 static int choose_address(struct import *import, sqlite3_stmt *person, struct match *match)
 {
     int (*offer)(struct import *, struct slice, struct match *) =
@@ -230,7 +243,8 @@ static int choose_address(struct import *import, sqlite3_stmt *person, struct ma
     return err == ERR_NOT_FOUND || err == ERR_EXISTS || err == ERR_REJECTED ? 0 : err;
 }
 
-/* Report whether a guest keeps that role. The import never changes an existing account's role. */
+/* Report whether a guest in the archive is also a guest in Parley. The import never changes an
+ * existing account's role. */
 static int report_guest(struct import *import, sqlite3_stmt *person, const struct match *match)
 {
     struct item_view guest = {.version = client_level(import->link->client) >= LEVEL_GUESTS};
@@ -247,9 +261,9 @@ static int report_guest(struct import *import, sqlite3_stmt *person, const struc
     return err;
 }
 
-/* Find an account that was imported without an address, as happens if the Slack workspace hid
- * addresses. An active user never matches a deactivated account, which may be only a placeholder
- * for an author from another workspace. */
+/* Find an account that was imported without an email address, as happens if the Slack workspace hid
+ * addresses. Never match an active user to a deactivated account, because that account may be only
+ * a placeholder for an author from another workspace. */
 static int find_without_address(struct import *import, sqlite3_stmt *person, struct match *match)
 {
     struct slice id = derive_id(import, person, slice_str(""));
@@ -270,7 +284,8 @@ static int find_by_alias(struct import *import, sqlite3_stmt *person, struct mat
     return err;
 }
 
-/* The account from an earlier run takes precedence, even if its address has changed since. */
+/* Match one user to an account. An account from an earlier import takes precedence, even if the
+ * user's email address has changed since. */
 static int match_person(struct import *import, sqlite3_stmt *person)
 {
     struct match match = {.id = derive_id(import, person, sql_text(person, MAIL))};
@@ -298,7 +313,8 @@ int accounts_match(struct import *import, bool unconfirmed)
     struct buf *refused = task_buf(import->task);
     const struct task_block *mark = task_mark(import->task);
     uint64_t refused_count = 0;
-    /* If two users have the same address, the first one gets it. */
+    /* Process active members first, because if two users have the same address, the first one gets
+     * it. */
     sqlite3_stmt *person =
         stage_query(&import->stage, SELECT_PEOPLE " ORDER BY gone, guest, key", "");
     for (; stage_row(&import->stage, person); task_free_since(import->task, mark)) {
@@ -325,8 +341,8 @@ int accounts_match(struct import *import, bool unconfirmed)
 
 /* ---- new accounts ---- */
 
-/* Claim the address that the user is to get. *login is empty if there is none, or if somebody else
- * has taken it since accounts_match. */
+/* Reserve the user's email address as a login in the cluster. `*login` is left empty if the user
+ * has no address, or if someone else has taken it since accounts_match ran. */
 static int claim_login(struct import *import, sqlite3_stmt *person, struct slice *login)
 {
     char *name = task_alloc(import->task, LOGIN_STREAM_BYTES);
@@ -351,7 +367,8 @@ static int create_account(struct import *import, sqlite3_stmt *person)
     return err != 0 ? err : account_create(import->task, &account);
 }
 
-/* Give an existing account its address, unless the account was claimed since accounts_match. */
+/* Make the user's email address the login of their existing account, unless someone has started to
+ * use the account since accounts_match ran. */
 static int add_login(struct import *import, sqlite3_stmt *person)
 {
     struct slice login;
@@ -377,7 +394,7 @@ static int add_login(struct import *import, sqlite3_stmt *person)
     return 0;
 }
 
-/* Create a bot, or set its name if an earlier run knew only its key. */
+/* Create a bot. If an earlier import had to use the bot's key as its name, set the real name. */
 static int write_bot(struct task *task, struct slice stream, sqlite3_stmt *person, bool exists)
 {
     if (exists && slice_equal(sql_text(person, NAME), sql_text(person, KEY))) return 0;

@@ -24,7 +24,8 @@ int archive_fail(const struct archive *archive, const char *path, const char *wh
 
 /* ---- paths ---- */
 
-/* Convert text to another encoding, as a C string in out. Returns false if that is impossible. */
+/* Convert `text` to another encoding, and store it in `out` as a C string. Returns false on
+ * failure. */
 static bool convert(const char *text, const char *from, const char *to, struct buf *out)
 {
     iconv_t converter = iconv_open(to, from);
@@ -65,8 +66,8 @@ static bool try_path(struct archive *archive, const char *path, struct buf *out,
                                  "s", (const char *)out->data + from));
 }
 
-/* Try both directions: the name may be stored in a legacy code page, or its UTF-8 may have been
- * misread as a code page during unpacking. */
+/* Try converting the path both to and from each code page. The archive may store the name in a
+ * legacy code page, or an unzip tool may have misread a UTF-8 name as being in that code page. */
 void archive_find(struct archive *archive, const char *path, struct buf *out)
 {
     static const char *const CODE_PAGES[] = {"CP437", "CP850", "CP852", "CP866",  "CP932",
@@ -90,8 +91,8 @@ void archive_find(struct archive *archive, const char *path, struct buf *out)
 
 /* ---- listing ---- */
 
-/* Add an entry. `place` is its position in the zip directory, or -1 for a file at the path `disk`.
- * Folders and macOS metadata files are not listed. */
+/* Add a file to the `entries` table. `place` is its position in the zip directory, or -1 for a
+ * plain file at the path `disk`. Folders and macOS metadata files are skipped. */
 static void list(struct archive *archive, const char *name, int64_t place, const char *disk)
 {
     struct buf path = {0};
@@ -115,7 +116,8 @@ static void list(struct archive *archive, const char *name, int64_t place, const
 }
 
 /* List a folder recursively. `path` is NUL-terminated, and its first `root_bytes` bytes are omitted
- * from entry names. Returns 0 or an errno. Unlike fts, this does not load a whole folder. */
+ * from entry names. Returns 0 or an errno. This avoids fts(3), which loads a folder's whole listing
+ * into memory. */
 static int walk(struct archive *archive, struct buf *path, size_t root_bytes, unsigned depth)
 {
     size_t len = path->len - 1;
@@ -197,7 +199,7 @@ void archive_close(struct archive *archive)
 
 /* ---- reading ---- */
 
-enum { PLACE, DISK, SIZE, SHA }; /* The columns of entry_find. */
+enum { PLACE, DISK, SIZE, SHA }; /* The columns of the row that entry_find returns. */
 
 static sqlite3_stmt *entry_find(struct archive *archive, const char *path)
 {
@@ -259,7 +261,8 @@ const char *archive_verify(struct archive *archive, const char *path)
     return got < 0 ? entry.why : NULL;
 }
 
-/* A file that cannot be read gets the size -1. */
+/* Store a file's size and SHA-256 in the `entries` table. The size is -1 if the file cannot be
+ * read. */
 static void measure(struct archive *archive, const char *path)
 {
     uint8_t chunk[FILE_CHUNK_BYTES], digest[SHA_BYTES];

@@ -1,13 +1,17 @@
 /* admin/import/chats.c -- import the chats of an archive, one at a time: see import.h and chat.h.
  *
- *     create, with CHAT_IMPORT -> members -> events -> read receipts -> CHAT_IMPORT_WHOLE
- *         -> chat lists and directory -> CHAT_IMPORT_LISTED
+ * A new chat is written in this order:
+ *   1. Create its stream, with CHAT_IMPORT.
+ *   2. Write the members, then the events, then the read receipts.
+ *   3. Set CHAT_IMPORT_WHOLE, which makes the chat complete.
+ *   4. Add the chat to its members' chat lists and the directory, and set CHAT_IMPORT_LISTED.
  *
- * Until a chat is complete, it is in nobody's list, has no kind and is not open. A direct chat,
- * whose id its two users know, has no members until then. So nobody sees half of a chat, or writes
- * to it during its first import. A complete chat gets what it lacks while it is in use:
+ * Until a chat is complete, it is in nobody's list, has no CHAT_KIND and is not public. A direct
+ * chat also has no members until then, because its two users can work out its id. So nobody can see
+ * a half-imported chat, or write to it.
  *
- *     members -> events -> read receipts -> KEEP_TIMES */
+ * A later import adds what is missing to a complete chat while the chat is in use. It repeats step
+ * 2, and then updates KEEP_TIMES. */
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
 #include "admin/import/report.h"
@@ -38,7 +42,8 @@ static int create_chat(struct imported_chat *chat)
     return err != 0 ? err : sync_commit(txn);
 }
 
-/* Creation is rejected if another import, or a user of a direct chat, was faster. */
+/* Find or create the chat's stream. If the creation is rejected, look again, because another import
+ * or a user starting the direct chat has just created the stream. */
 static int open_chat(struct imported_chat *chat)
 {
     enum { ATTEMPTS_MAX = 4 };
@@ -61,8 +66,9 @@ static int open_chat(struct imported_chat *chat)
 
 /* ---- writing the chat ---- */
 
-/* A channel gets the settings that it has in Slack and Mattermost, as far as the cluster has them.
- * Before LEVEL_WORKPLACE, the nearest thing to an archived group is one where only admins write. */
+/* Give a channel the settings that match Slack's and Mattermost's behavior, as far as the cluster
+ * level allows. Below LEVEL_WORKPLACE, channels cannot be archived, so an archived channel becomes
+ * one where only admins can post. */
 static void describe_channel(const struct imported_chat *chat, struct db_txn *txn)
 {
     bool upgraded = client_level(chat->task->client) >= LEVEL_WORKPLACE;
@@ -76,7 +82,9 @@ static void describe_channel(const struct imported_chat *chat, struct db_txn *tx
     if (chat->topic.len > 0 && upgraded) db_set(txn, slice_str(CHAT_TOPIC), chat->topic);
 }
 
-/* The members of a direct chat join only now. A stamp of zeroes lets them read from the start. */
+/* Mark the chat as complete, which makes it usable. The two members of a direct chat are added only
+ * now. Their values start with 16 zero bytes as the point at which they joined, which lets them
+ * read the whole history. */
 static int complete_chat(struct imported_chat *chat, struct plan *plan)
 {
     static const char MEMBER[] = "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0member";
@@ -98,7 +106,8 @@ static int complete_chat(struct imported_chat *chat, struct plan *plan)
     return chat->stage->err != 0 ? chat->stage->err : sync_commit(txn);
 }
 
-/* KEEP_TIMES is written last, so the next run repeats this step if it is interrupted. */
+/* Update the read receipts and KEEP_TIMES after adding events to a chat that was already complete.
+ * KEEP_TIMES is written last, so that the next import repeats this step if it is interrupted. */
 static int complete_late_events(struct imported_chat *chat, struct plan *plan)
 {
     int err = stored_sync(plan);
@@ -129,7 +138,8 @@ static int list_chat(struct imported_chat *chat)
     return sync_commit(txn);
 }
 
-/* A rejection means that another import has completed the chat in the meantime. */
+/* Finish the chat after its events are written. If complete_chat returns ERR_REJECTED, another
+ * import has completed the chat first, so treat it as a chat that was already in use. */
 static int finish_chat(struct imported_chat *chat, struct plan *plan)
 {
     int err = plan->live ? 0 : members_mark_read(chat);
@@ -139,7 +149,8 @@ static int finish_chat(struct imported_chat *chat, struct plan *plan)
     return err != 0 ? err : replace_finish(chat);
 }
 
-/* The files of this run's messages are written with them. Those of earlier ones follow. */
+/* Write the new events together with their attachments. Then, in a second pass, add missing
+ * attachments to messages from earlier imports. */
 static int write_events(struct plan *plan)
 {
     int err = events_write(plan);
@@ -148,8 +159,9 @@ static int write_events(struct plan *plan)
     return err != 0 ? err : events_write(plan);
 }
 
-/* Two Mattermost servers can have channels of the same name, which must not be merged. ERR_FOREIGN:
- * the stored chat has no message in common with this one, which would bring in other members. */
+/* Compare the archive's chat with the stored one. Returns ERR_FOREIGN if they have no message in
+ * common and the import would add other members. This keeps channels of the same name from two
+ * different Mattermost servers from being merged. */
 static int compare_chat(struct imported_chat *chat, struct plan *plan)
 {
     bool related;
@@ -222,7 +234,7 @@ static int import_chat(struct imported_chat *chat)
     return skip_chat(chat, &plan, "chats that exist already, with other messages");
 }
 
-/* A reader may stage members of a chat that it never stages. */
+/* Report as skipped any staged members whose chat is not in the archive. */
 static void skip_unlisted(struct stage *stage)
 {
     sqlite3_stmt *row = stage_query(

@@ -23,7 +23,8 @@ bool csv_is_unicode(struct slice bytes)
 static bool convert(struct slice bytes, const char *code_page, struct buf *out)
 {
     char *from = (char *)(uintptr_t)bytes.data;
-    size_t free_bytes = 3 * bytes.len; /* One byte can be a euro sign. */
+    /* One input byte can become three in UTF-8, as the euro sign does. */
+    size_t free_bytes = 3 * bytes.len;
     iconv_t codes = iconv_open("UTF-8", encoding_of(bytes, code_page));
     if (codes == (iconv_t)-1) return false;
     char *to = (char *)buf_grow(out, free_bytes + 1);
@@ -33,7 +34,8 @@ static bool convert(struct slice bytes, const char *code_page, struct buf *out)
     return good && memchr(out->data, '\0', out->len) == NULL;
 }
 
-/* Append the file as a C string in UTF-8, with \n after each line. False: it is not text. */
+/* Append the file to `out` as a UTF-8 C string in which every line ends with LF. Returns false if
+ * the file is not text. */
 static bool decode(struct slice bytes, const char *code_page, struct buf *out)
 {
     struct buf text = {0};
@@ -61,8 +63,8 @@ static char separator_of(const char *text)
     return tabs > semicolons ? '\t' : ';';
 }
 
-/* Move *at to the separator or newline that ends the cell, and return the cell, which is unquoted
- * in place. Its data is NULL if a quote is not closed. */
+/* Return the cell at `*at`, removing its quotes in place, and advance `*at` to the separator or
+ * newline that ends it. The result's data is NULL if a quote is not closed. */
 static struct slice read_cell(char **at, char separator, uint64_t *line)
 {
     char *from = *at + strspn(*at, " "), *begin = from, *to = from;

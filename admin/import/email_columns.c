@@ -10,8 +10,9 @@ _Static_assert(CSV_CELLS_MAX <= 64, "a set of columns is a uint64_t");
 
 enum match { EQUALS, CONTAINS };
 
-/* The columns whose heading matches one of these words, ignoring case, ASCII punctuation and
- * spaces. Digits and other alphabets count, because they may say whose address it is. */
+/* Return a bitmask of the columns whose heading matches one of the space-separated `words`. The
+ * match ignores case, ASCII punctuation and spaces. It does not ignore digits or non-ASCII letters,
+ * because a heading such as "email 2" may be for someone else's address. */
 static uint64_t find_columns(const struct csv_row *row, enum match match, const char *words)
 {
     uint64_t found = 0;

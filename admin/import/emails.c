@@ -18,9 +18,11 @@ struct mapping {
     struct stage *stage;
     const char *path;
     struct email_columns columns;
-    bool any_address;      /* The rows before the first address may be titles or the header. */
-    const char *ambiguity; /* Why the whole file is refused, */
-    uint64_t line;         /* and where. */
+    /* An email address has been seen. Until then, a row may be a title or the header. */
+    bool any_address;
+    /* If not NULL, the reason why the whole file is rejected as ambiguous. */
+    const char *ambiguity;
+    uint64_t line; /* The line on which `ambiguity` was found. */
 };
 
 /* ---- cells ---- */
@@ -31,7 +33,8 @@ static bool is_address(const char *text)
            strstr(text, "@.") == NULL && strstr(strchr(text, '@'), "..") == NULL;
 }
 
-/* Remove what comes with an address that was copied from a mail program or a sentence. */
+/* Extract the bare address from a cell. This strips "Name <...>", "mailto:" and trailing periods,
+ * which come from copying an address out of an email client or a sentence. */
 static void clean_address(const char *cell, char out[ADDRESS_BYTES])
 {
     const char *end = cell + strlen(cell), *bracket = strchr(cell, '<');
@@ -52,7 +55,8 @@ static const char *cell_at(const struct csv_row *row, int column)
 
 /* ---- rows ---- */
 
-/* A row of key, bot, supplied and username; NULL unless exactly one user matches. */
+/* Look up a staged user by id or username. Returns a row with the columns `key`, `bot`, `supplied`
+ * and `username`, or NULL unless exactly one user matches. */
 static sqlite3_stmt *find_user(struct stage *stage, const char *user)
 {
     if (user[0] == '\0') return NULL;
@@ -67,13 +71,15 @@ static sqlite3_stmt *find_user(struct stage *stage, const char *user)
     return stage_row(stage, row) ? row : NULL;
 }
 
-/* Check a cell that no heading calls an id or a username. Returns why it is ambiguous, or NULL. */
+/* Check a `user` cell whose column is not labeled as ids or usernames. Returns the reason why the
+ * cell is ambiguous, or NULL. */
 static const char *check_unlabeled(const struct mapping *mapping, const struct csv_row *row,
                                    const char *user)
 {
     sqlite3_stmt *person = find_user(mapping->stage, user);
     if (person == NULL) return NULL;
-    /* The heading may say "name" in another language, and "Dan" need not be the user dan. */
+    /* If there is a header, require an exact match. The heading may be "name" in another language,
+     * and the display name "Dan" may not belong to the user "dan". */
     if (mapping->columns.headed != 0) {
         bool exact = user[0] == '@' || slice_is(sql_text(person, 0), user) ||
                      slice_is(sql_text(person, 3), user);
@@ -89,12 +95,13 @@ static const char *check_unlabeled(const struct mapping *mapping, const struct c
     return another ? "the row names several users" : NULL;
 }
 
-/* Returns why the row cannot be used, or NULL. */
+/* Record `address` for `user`. Returns NULL, or the reason why the row cannot be used. */
 static const char *supply(struct stage *stage, const char *user, const char *address)
 {
     sqlite3_stmt *person = find_user(stage, user);
     if (person == NULL) return "rows of the --emails file that match no user id or username";
-    if (sqlite3_column_int(person, 1)) return NULL; /* Slack's member list includes the bots. */
+    /* Ignore bots silently, because Slack's member list includes them. */
+    if (sqlite3_column_int(person, 1)) return NULL;
     if (!is_address(address)) return "rows of the --emails file without a valid email address";
     if (sql_text(person, 2).len > 0)
         return strcasecmp(stage_text(person, 2), address) == 0 ? NULL : EMAILS_UNUSED;
@@ -115,7 +122,7 @@ static const char *supply(struct stage *stage, const char *user, const char *add
     return NULL;
 }
 
-/* Returns whether the row is a title or the header. */
+/* Return whether the row is a title or the header. If it is the header, remember its columns. */
 static bool take_heading(struct mapping *mapping, const struct csv_row *row)
 {
     struct email_columns columns = email_columns_of(row);
@@ -171,7 +178,8 @@ static void score_row(void *arg, const struct csv_row *row)
     }
 }
 
-/* A file does not name its code page, so take the first in which the most usernames match. */
+/* Guess the file's code page, by choosing the one in which the most non-ASCII usernames match. On a
+ * tie, the earlier one in the list wins. */
 static const char *choose_code_page(struct stage *stage, struct slice bytes)
 {
     static const char *const PAGES[] = {"CP1252", "ISO-8859-1", "CP1250", "CP1251", "CP1253",

@@ -1,16 +1,16 @@
-/* admin/import/emails.h -- the file of `parley import --emails`: a CSV file that gives the
- * users of the archive their email addresses.
+/* admin/import/emails.h -- reads the CSV file of `parley import --emails`, which supplies email
+ * addresses for the archive's users.
  *
- * A row names its user by id or username. Display names never match, because anyone can choose
- * theirs. email_columns.h says which cells are used.
- * Thread: one. */
+ * Each row identifies a user by id or username. Display names are never matched, because users can
+ * choose any display name. See email_columns.h for how the columns are chosen.
+ * Thread: not thread-safe. */
 #ifndef ADMIN_IMPORT_EMAILS_H_
 #define ADMIN_IMPORT_EMAILS_H_
 
 #include "admin/import/stage.h"
 
-/* Set `supplied` for the staged users that the file lists, and report the rows that cannot be used.
- * Returns 0, or an exit code after printing an error. */
+/* Store the file's addresses in the `supplied` column of the staged users, and report the rows that
+ * cannot be used. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int emails_read(struct stage *stage, const char *path);
 
 /* The reason reported for a row that is ignored because the user already has another address. */

@@ -28,7 +28,7 @@ static const char *read_image(struct import *import, const char *path, struct sl
     return custom_emoji_type(*image) ? NULL : "custom emoji that are not PNG, JPEG, GIF or WebP";
 }
 
-/* list: the cluster's emoji before this run. */
+/* Import one custom emoji. `list` holds the emoji that the cluster had before this import. */
 static int write_one(struct import *import, const struct store_query *list, const char *text,
                      const char *path)
 {

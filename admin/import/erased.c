@@ -1,14 +1,14 @@
 /* admin/import/erased.c -- keep erased users out of an import: see import.h.
  *
- * Version 0.2 did not record which existing account it had matched a user to. If that account has
- * been erased since, all that is left is a login without an owner. A user with such an address is
- * therefore not created again by an archive that was imported before. */
+ * Version 0.2 did not record which existing account it matched a user to. If that account was
+ * erased later, the only trace is a login that has no owner. So when an archive is imported again,
+ * a user whose email address is such a login is treated as erased, and gets no new account. */
 #include "admin/import/chat.h"
 #include "chatd/accounts/login.h"
 
 enum { KEY, ID, LOGIN, BOT, PLACE };
 
-/* *released: the address was the login of an account, and is nobody's now. */
+/* Set `*released` if the address was once an account's login, but now belongs to no account. */
 static int check_login(struct task *task, struct slice email, bool *released)
 {
     char name[LOGIN_STREAM_BYTES];

@@ -1,10 +1,11 @@
 /* admin/import/events.c -- write the pending events of a chat as records: see plan.h.
  *
- * Many transactions are in flight. Each commits only as the direct successor of the one before it,
- * and the first commits only if the chat is unchanged since stored_sync. So the seq of every event
- * is known in advance, and nothing is written twice or after its deletion. When anybody else
- * writes, the rest of the attempt is rejected, and the next attempt starts from the chat's new
- * state. Each attempt uses a new device id. */
+ * Many transactions are in flight at once. The first commits only if the chat is unchanged since
+ * stored_sync, and each later one commits only directly after its predecessor. So the seq of every
+ * event is known in advance, no event is written twice, and no deleted event is written again.
+ *
+ * If anyone else writes to the chat, the remaining transactions are rejected, and a new attempt
+ * starts from the chat's new state. Each attempt uses a new device id. */
 #include <stdlib.h>
 
 #include "admin/data/file_transfer.h"
@@ -15,8 +16,9 @@
 #include "log/base/bytes.h"
 
 enum {
-    WINDOW = 128, /* Transactions in flight: at most 4 MiB. */
-    /* Limits on consecutive attempts without progress: after errors, and after write conflicts. */
+    WINDOW = 128, /* The most transactions in flight. They total at most 4 MiB. */
+    /* Give up after this many attempts in a row without progress. Attempts that end in errors and
+     * in write conflicts are counted separately. */
     FAILURES_MAX = 5,
     CONFLICTS_MAX = 10000,
 };
@@ -25,12 +27,13 @@ struct import_attempt {
     struct plan *plan;
     char device[32];
     seq_t last;        /* The chat's last seq once all sent transactions have committed. */
-    int64_t newest_ms; /* The latest original time up to `last`. */
-    /* Woken once per response. This is separate from the import's task, which waits for uploads. */
+    int64_t newest_ms; /* The latest original timestamp among the records up to `last`. */
+    /* A task that is woken once per response. The import's own task cannot be used, because it also
+     * waits for uploads. */
     struct task *window;
-    unsigned pending_count; /* Answers that have not been waited for. */
+    unsigned pending_count; /* The number of responses that have not been waited for yet. */
     int err;                /* The first error. */
-    int64_t refused;        /* The plan row whose record the log store rejected, or 0. */
+    int64_t refused; /* The row in the `plan` table whose record the log store rejected, or 0. */
 };
 
 struct event_request {
@@ -59,7 +62,8 @@ static void add_tag(struct event_draft *draft, struct slice tag)
 
 /* ---- files ---- */
 
-/* Return the MIME type from the source. If it has no valid one, guess from the file extension. */
+/* Return the file's MIME type from the archive. If that is missing or invalid, guess from the file
+ * extension. */
 static struct slice mime_of(const json_t *file)
 {
     static const char *const TYPES[][2] = {
@@ -133,9 +137,9 @@ static json_t *list_of(sqlite3_stmt *event, int column)
     return sql_text(event, column).len == 0 ? NULL : json_loads(stage_text(event, column), 0, NULL);
 }
 
-/* Add the mentions, and tag them as `send` does: no tag for the author, and no MENTION_ALL in a
- * thread. Chats that are already in use get no tags, because they would count as unread
- * mentions. */
+/* Add the message's mentions, and tag the record for each as the `send` operation does. The author
+ * gets no tag, and neither does MENTION_ALL in a thread. Add no tags in a chat that is already in
+ * use, because they would show up as unread mentions. */
 static void add_mentions(struct plan *plan, sqlite3_stmt *event, bool threaded,
                          struct event_draft *draft)
 {
@@ -246,15 +250,18 @@ static void await_answers(struct import_attempt *attempt, unsigned count)
     attempt->pending_count -= count;
 }
 
-/* Make `txn` commit only directly after this attempt's previous transaction. The last seq does not
- * identify its writer, so each transaction also stores its device and seq in an attribute. */
+/* Make `txn` commit only directly after this attempt's previous transaction. Checking the chat's
+ * last seq is not enough, because another writer could have appended that record. So each
+ * transaction also stores its device and seq in CHAT_IMPORT_WRITER, and the next one checks that
+ * value. */
 static void require_succession(struct import_attempt *attempt, struct db_txn *txn)
 {
     struct plan *plan = attempt->plan;
     struct slice writer = slice_str(CHAT_IMPORT_WRITER);
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = attempt->last});
     db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), plan->replaced_version);
-    /* Only a live chat needs the encryption check: an incomplete one cannot be encrypted. */
+    /* A chat that is in use must not have become encrypted (CHAT_ROSTER). An incomplete chat cannot
+     * be encrypted, so just check that it is still incomplete. */
     db_if_absent(txn, slice_str(plan->live ? CHAT_ROSTER : CHAT_IMPORT_WHOLE));
     if (attempt->last > plan->scanned)
         db_if_equals(txn, writer,
@@ -262,7 +269,8 @@ static void require_succession(struct import_attempt *attempt, struct db_txn *tx
     db_set(txn, writer, task_format(txn->task, "%s %" PRIu64, attempt->device, attempt->last + 1));
 }
 
-/* Unlike db_commit, this does not wait, so the next events are built while the cluster works. */
+/* Submit an event's transaction. Unlike db_commit, this does not wait for the result, so the next
+ * events can be built in the meantime. */
 static void send_record(struct import_attempt *attempt, sqlite3_stmt *event,
                         const struct plan_step *step, const struct event_draft *draft)
 {
@@ -315,7 +323,8 @@ static int send_event(struct import_attempt *attempt, sqlite3_stmt *event,
     return err;
 }
 
-/* Send pending events until one fails. A retry waits for its first event before sending more. */
+/* Send pending events until one fails. If `retry` is set, wait for the first event to commit before
+ * sending more. */
 static int send_events(struct plan *plan, bool retry)
 {
     struct import_attempt attempt = {.plan = plan,

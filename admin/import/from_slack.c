@@ -1,8 +1,9 @@
-/* admin/import/from_slack.c -- read Slack's export.
+/* admin/import/from_slack.c -- read a Slack export.
  *
- * The export has users.json, a list for each kind of chat, and a folder per chat with one message
- * file per day. It has only the URLs of attachments. Separately downloaded files are found by their
- * id, which must be a folder name or the start of the file name. */
+ * The export has users.json, a list file for each kind of chat, and a folder per chat with one
+ * message file per day. It contains the URLs of attachments, but not their contents. Attachments
+ * that were downloaded separately are found by their Slack file id, which must be a folder name or
+ * the start of the file name. */
 #include <stdlib.h>
 
 #include "admin/import/owners.h"
@@ -138,8 +139,8 @@ static void files_by_id(struct stage *stage)
 
 /* ---- messages ---- */
 
-/* Collect the pins from a chat's list entry, which is the only place where older exports have them.
- * The caller releases the result. */
+/* Collect a chat's pins from its entry in channels.json or another list file. Older exports record
+ * pins nowhere else. The caller releases the result. */
 static json_t *pins_of(const json_t *chat)
 {
     json_t *pins = json_object(), *pin;
@@ -149,7 +150,8 @@ static json_t *pins_of(const json_t *chat)
     return pins;
 }
 
-/* Day files are removed from `entries` once read, so any that remain belong to no chat. */
+/* Stage the messages in a chat's daily files. Each file is then removed from the `entries` table,
+ * so that the files left at the end can be reported as belonging to no chat. */
 static int days_take(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
@@ -235,8 +237,8 @@ static int lists_each(struct slack *slack, int (*each)(void *arg, json_t *chat))
     return rv;
 }
 
-/* Report leftover JSON files, which may be renamed day files. Skip attachments, which have a file
- * id in their path. */
+/* Report JSON files that were not read, because they may be daily message files that were renamed.
+ * Skip attachments, which have a Slack file id in their path. */
 static void strays_report(struct stage *stage)
 {
     sqlite3_stmt *row =

@@ -61,7 +61,8 @@ static void interrupted_writing(int number)
                 "be imported twice\n");
 }
 
-/* Signals that the shell ignores stay ignored. */
+/* Install `handler` for SIGINT and SIGTERM. A signal that the parent process set to be ignored
+ * stays ignored. */
 static void on_interrupt(void (*handler)(int number))
 {
     static const int SIGNALS[] = {SIGINT, SIGTERM};
@@ -142,13 +143,13 @@ static int rehearse(struct import *import)
 }
 
 struct heartbeat {
-    struct task *task; /* A separate task, because the link's may already be waiting. */
+    struct task *task; /* A separate task, because link->task may already be waiting. */
     int64_t last_ms;
 };
 
 /* Run the event loop during long local work, such as comparing a large chat, which takes minutes.
- * Otherwise the connections would time out. So would the next request, because its deadline counts
- * from the last loop iteration. */
+ * Otherwise the connections would time out. The next request would time out too, because its
+ * deadline counts from the last loop iteration. */
 static void run_loop(void *arg)
 {
     enum { INTERVAL_MS = 100 };
@@ -157,7 +158,7 @@ static void run_loop(void *arg)
     if (llabs(now_ms - heartbeat->last_ms) < INTERVAL_MS) return;
     heartbeat->last_ms = now_ms;
     int err = task_sleep(heartbeat->task, 0);
-    (void)err; /* The next request fails in the same way. */
+    (void)err; /* Safe to ignore, because the next request fails with the same error. */
 }
 
 /* Fail if part of the archive could not be imported, so that scripts notice. */

@@ -1,13 +1,15 @@
 /* admin/import/json_split.c -- see json_split.h.
  *
- * Brackets and quotes show where an object ends, and jansson validates what is in it. If damage has
- * unbalanced them, the layout shows where the next object begins. */
+ * The end of each object is found by tracking brackets and quotes, and jansson then parses the
+ * object. If the brackets or quotes of a damaged file are unbalanced, the indentation is used to
+ * find the start of the next object. */
 #include "admin/import/json_split.h"
 
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 
-/* What jansson allocates, rounded up. A text is in memory three times while it is parsed. */
+/* Rounded-up estimates of the memory that jansson allocates. During parsing, an object's text is in
+ * memory three times. */
 enum { OBJECT_BYTES = 256, MEMBER_BYTES = 112, ITEM_BYTES = 64, TEXT_COPIES = 3, JUNK_BYTES = 8 };
 
 static int report(struct json_split *split, uint64_t line, const char *why)
@@ -39,7 +41,8 @@ static int take_inside(struct json_split *split, uint8_t c)
     split->memory += TEXT_COPIES;
     if (split->memory <= JSON_SPLIT_MEMORY_MAX) buf_u8(&split->text, c);
     if (split->quoted) {
-        split->quoted = c != '\n' && (c != '"' || split->escaped); /* No string spans lines. */
+        /* A newline ends an unclosed string, because JSON strings cannot span lines. */
+        split->quoted = c != '\n' && (c != '"' || split->escaped);
         split->escaped = split->quoted && c == '\\' && !split->escaped;
         return 0;
     }
@@ -51,14 +54,18 @@ static int take_inside(struct json_split *split, uint8_t c)
         split->arrays = split->arrays << 1 | (c == '[');
         split->depth++;
     } else if (c == '}' || c == ']') {
-        split->arrays = split->arrays >> 1 | 1ULL << 63; /* Beyond 64 levels, assume arrays. */
+        /* The bitmask holds only 64 nesting levels. Treat the levels that were shifted out as
+         * arrays. */
+        split->arrays = split->arrays >> 1 | 1ULL << 63;
         if (--split->depth == 0) return object_end(split);
     }
     return 0;
 }
 
-/* Whether a { here begins the next object although the current one has not ended. In an array it
- * must also be a syntax error, because valid JSON can have any layout. */
+/* Whether a { at this position starts the next top-level object, even though the current object is
+ * not closed. The { must begin its line, and be indented no further than the current object. If the
+ * file is one array, the { must also be a syntax error here, because valid JSON can be indented in
+ * any way. */
 static bool begins_next(const struct json_split *split)
 {
     if (split->past_indent || split->indent > split->text_indent) return false;
@@ -80,8 +87,9 @@ static int junk_end(struct json_split *split)
     return report(split, split->text_line, wide ? "the file is UTF-16; save it as UTF-8" : why);
 }
 
-/* Junk ends with its line. In an array it ends with its item, and in a file that does not begin as
- * JSON it never ends, so that the file is reported once. */
+/* Handle a character between objects. Unexpected text (junk) is reported as one error per line, or
+ * per item if the file is an array. A file that does not start as JSON is treated as a single piece
+ * of junk, so that it is reported only once. */
 static int take_between(struct json_split *split, uint8_t c)
 {
     bool first = !split->begun, in_array = split->is_array && !split->array_closed;

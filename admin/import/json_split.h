@@ -1,10 +1,12 @@
-/* admin/import/json_split.h -- split a file into its JSON objects, one in memory at a time.
+/* admin/import/json_split.h -- split a file into its JSON objects, keeping only one in memory at a
+ * time.
  *
- * Format: an array of objects, or objects one after the other (JSON Lines); with or without a byte
- * order mark. A file that is just `null` is an empty list. Half a surrogate pair, which is left
- * where a program cut a text, becomes U+FFFD.
- * Errors: what cannot be parsed is reported, and reading continues with the next object.
- * Thread: any; no I/O. Bounds: JSON_SPLIT_MEMORY_MAX for an object's text and its parsed form. */
+ * Format: the file is an array of objects, or a sequence of objects (JSON Lines). It may start with
+ * a byte order mark. A file that contains just `null` is an empty list. An unpaired surrogate,
+ * which results when a program truncates a string, becomes U+FFFD.
+ * Errors: parse errors are reported to the callback, and reading continues with the next object.
+ * Thread: any. There is no I/O.
+ * Bounds: an object's text and its parsed form take at most JSON_SPLIT_MEMORY_MAX bytes. */
 #ifndef ADMIN_IMPORT_JSON_SPLIT_H_
 #define ADMIN_IMPORT_JSON_SPLIT_H_
 
@@ -12,26 +14,30 @@
 
 #include "log/base/codec.h"
 
-/* Mattermost writes a whole thread as one object. This is enough for about 50,000 replies. */
+/* The memory limit per object. Mattermost writes a whole thread as one object, and this is enough
+ * for about 50,000 replies. */
 enum { JSON_SPLIT_MEMORY_MAX = 160 << 20 };
 
-/* What is wrong with an item of an array that is not an object, such as null. */
+/* The error message for an array item that is not an object, such as null. */
 #define JSON_SPLIT_ODD_ITEM "an item of the list is not an object"
-/* What is wrong with a file that ends inside an object or an array. */
+/* The error message for a file that ends inside an object or an array. */
 #define JSON_SPLIT_TRUNCATED "unexpected end of file"
 
 struct json_split {
-    /* Gets an object, which is borrowed, or else NULL and what is wrong. line: where the object or
-     * the error is. A result other than 0 ends the reading, and is passed on. */
+    /* Called with each object, which is borrowed. On a parse error, `object` is NULL and `why`
+     * describes the error. `line` is the line of the object or the error. A nonzero result stops
+     * the parsing, and is returned to the caller. */
     int (*each)(void *arg, uint64_t line, json_t *object, const char *why);
     void *arg;
 
-    /* The rest is private, and starts as zeroes. */
-    struct buf text; /* The current object so far, or the junk between two objects. */
-    size_t memory;   /* An estimate for the object so far. */
+    /* The remaining fields are private, and must be zeroed at first. */
+    struct buf text; /* The current object so far, or unexpected text between two objects. */
+    size_t memory;   /* The estimated memory needed to parse the current object so far. */
     uint64_t newlines, text_line;
-    uint64_t indent, text_indent; /* The blanks at the start of the line. */
-    uint64_t arrays;              /* One bit for each open bracket, the innermost one lowest. */
+    /* The indentation of the current line, and of the current object's first line. */
+    uint64_t indent, text_indent;
+    /* A stack with one bit per open bracket: 1 for [ and 0 for {. Bit 0 is the innermost. */
+    uint64_t arrays;
     uint64_t depth;
     uint8_t previous; /* The last character in the object that is not blank. */
     bool past_indent, quoted, escaped;

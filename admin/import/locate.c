@@ -31,7 +31,8 @@ struct imported_chat chat_of(struct import *import, sqlite3_stmt *row)
     return chat;
 }
 
-/* No user id starts with ~, so no user can create this group. */
+/* The id is derived as if the user "~import" had created the group. No real user id starts with ~,
+ * so no user can create a group with the same id. */
 struct slice chat_group_id(const struct imported_chat *chat, uint64_t generation)
 {
     char id[GROUP_BYTES];
@@ -42,8 +43,8 @@ struct slice chat_group_id(const struct imported_chat *chat, uint64_t generation
                                             (struct slice){key, generation == 0 ? 8 : 16}, id));
 }
 
-/* Set chat->id to `id`, and read that stream's import state. Sets *foreign if the stream exists but
- * was not imported from this chat. */
+/* Set chat->id to `id`, and read that stream's import state. Sets `*foreign` if the stream exists
+ * but is not an import of this chat. */
 static int inspect(struct imported_chat *chat, struct slice id, bool *foreign)
 {
     struct store_query query = query_attributes(id, slice_str(CHAT_IMPORT), CHAT_IMPORT_KEYS_MAX);
@@ -58,7 +59,8 @@ static int inspect(struct imported_chat *chat, struct slice id, bool *foreign)
     return err == ERR_NO_STREAM ? 0 : err;
 }
 
-/* A dry run creates nothing, so it has to remember the direct chats that it would have created. */
+/* Whether this dry run has already used chat->id for another direct chat. A dry run creates nothing
+ * in the cluster, so it tracks such ids in the `created` table. */
 static bool taken_in_this_run(struct imported_chat *chat)
 {
     return stage_row(chat->stage,
@@ -79,7 +81,8 @@ static int find_adopted(struct imported_chat *chat)
     return err;
 }
 
-/* If two users already have a direct chat, their imported one becomes a group. */
+/* If the two users of a direct chat already have one in Parley, the imported chat becomes a
+ * group. */
 int chat_locate(struct imported_chat *chat)
 {
     bool foreign = false, any_erased = false;
@@ -90,7 +93,8 @@ int chat_locate(struct imported_chat *chat)
     if (err != 0 || (direct.len > 0 && !foreign && (chat->exists || !any_erased))) return err;
     chat->regrouped |= foreign;
     if (chat->kind == STAGED_DIRECT) chat->kind = STAGED_PRIVATE;
-    /* The loop terminates: each iteration finds another group that an operator has replaced. */
+    /* Find the first generation of the group that was not replaced with --replace. The loop ends,
+     * because there have been only finitely many replacements. */
     for (chat->generation = 0;; chat->generation++) {
         err = inspect(chat, chat_group_id(chat, chat->generation), &foreign);
         if (err != 0 || chat->replaced_version == 0) break;

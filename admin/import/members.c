@@ -1,7 +1,7 @@
 /* admin/import/members.c -- the members of an imported chat: see chat.h.
  *
  * The members of a new group join before its first event, so that they can read all events. A later
- * archive adds only users who have never been members. */
+ * import adds only users who have never been members. */
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/import/chat.h"
@@ -16,7 +16,7 @@ enum {
     ATTEMPTS_MAX = 20,
 };
 
-/* The column `state` of `roster`. */
+/* The values of the `state` column in the `roster` table. */
 enum { MISSING, ADDED, PRESENT, FORMER, ERASED, BOT, UNNEEDED };
 
 struct member_batch {
@@ -27,7 +27,8 @@ struct member_batch {
 
 /* ---- the archive's members ---- */
 
-/* The first member in this order becomes the channel's owner. Only direct chats keep bots. */
+/* The sort order matters, because the first row becomes the channel's owner. Bots are kept as
+ * members only in direct chats. */
 void members_plan(struct imported_chat *chat)
 {
     stage_do(chat->stage, "DELETE FROM roster", "");
@@ -98,7 +99,8 @@ bool members_tally(struct imported_chat *chat, bool chat_skipped)
         int state = chat_skipped ? MISSING : sqlite3_column_int(row, STATE);
         bool named = state == FORMER || state == BOT || state == UNNEEDED;
         stage_place_from(chat->stage, row, PLACE);
-        /* Several users of the archive can have the same account. */
+        /* Count each archive user separately, because several of them can map to the same
+         * account. */
         for (int64_t i = 0; i < sqlite3_column_int64(row, COPIES); i++) {
             if (state == ADDED || state == PRESENT)
                 *(state == ADDED && i == 0 ? &tally->imported : &tally->present) += 1;
@@ -110,7 +112,7 @@ bool members_tally(struct imported_chat *chat, bool chat_skipped)
     return tally->imported > before;
 }
 
-/* ---- comparing ---- */
+/* ---- comparing with the stored members ---- */
 
 static struct db_scan *scan_read_cursors(struct imported_chat *chat)
 {
@@ -131,8 +133,9 @@ static int mark_users(struct imported_chat *chat, struct db_scan *scan, int stat
     return scan->err;
 }
 
-/* Find former members by their own chat lists, which keep the chat after they leave. This is needed
- * for chats without events, which have no read cursors. */
+/* Find former members by reading each user's chat list, which keeps an entry for a chat that the
+ * user has left. This is needed for chats without events, which have no read cursors to identify
+ * former members. */
 static int mark_listed(struct imported_chat *chat)
 {
     struct task *task = chat->task;
@@ -152,7 +155,7 @@ static int mark_listed(struct imported_chat *chat)
     return err;
 }
 
-/* Read cursors remain after a member leaves, so they identify former members. */
+/* Former members are recognized by their read cursors, which remain after a member leaves. */
 int members_compare(struct imported_chat *chat, const struct plan *plan, bool *related)
 {
     struct task *task = chat->task;
@@ -169,8 +172,8 @@ int members_compare(struct imported_chat *chat, const struct plan *plan, bool *r
         stage_query(chat->stage, "SELECT 1 FROM stored WHERE message AND NOT erased", ""));
     *related = count == 0 || roster_count(chat, MISSING) == 0 ||
                (empty && roster_count(chat, PRESENT) + roster_count(chat, FORMER) > 0);
-    /* Skip a guessed owner if the chat already has one. The archive does not list that user as a
-     * member, so they must not get the history. */
+    /* If the chat already has an owner, do not add the owner that owners.c guessed. The archive
+     * does not list that user as a member, so they should not get access to the history. */
     if (chat->owned)
         stage_do(chat->stage,
                  "UPDATE roster SET state = ? WHERE state = ?"
@@ -179,7 +182,7 @@ int members_compare(struct imported_chat *chat, const struct plan *plan, bool *r
     return err;
 }
 
-/* ---- adding ---- */
+/* ---- adding members ---- */
 
 void members_event(struct db_txn *txn, enum event_kind kind, const struct list_entry users[],
                    unsigned count)
@@ -280,7 +283,8 @@ static int add_batch(struct imported_chat *chat, bool live, int64_t *after)
     return 0;
 }
 
-/* Retry after ERR_REJECTED, which means that somebody changed the members or completed the chat. */
+/* Retries after ERR_REJECTED, which means that someone changed the members, or that another import
+ * completed the chat. */
 int members_add(struct imported_chat *chat, struct plan *plan)
 {
     const struct task_block *mark = task_mark(chat->task);
@@ -296,7 +300,7 @@ int members_add(struct imported_chat *chat, struct plan *plan)
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
-/* ---- all current members ---- */
+/* ---- updating all current members ---- */
 
 static int each_batch(struct imported_chat *chat,
                       int (*write)(struct imported_chat *chat, struct member_batch *batch))
@@ -309,7 +313,8 @@ static int each_batch(struct imported_chat *chat,
         struct slice user = task_copy(chat->task, slice_from(item.key, strlen(CHAT_MEMBER)));
         struct member_value member;
         if (member_decode(item.value, &member) != 0) return ERR_CORRUPT;
-        /* The listing's seq is the first message that the member can find in search. */
+        /* Store the seq at which the member joined, because it determines the first message that
+         * they can find in search. */
         batch.entries[batch.count++] = (struct list_entry){user, {true, member.joined}};
         if (batch.count < BATCH_MAX) continue;
         err = write(chat, &batch);

@@ -1,7 +1,9 @@
-/* admin/import/name_conflict.c -- a public channel of the archive whose name is in use: see chat.h.
+/* admin/import/name_conflict.c -- handles a public channel in the archive whose name is already in
+ * use: see chat.h.
  *
- * Only a default channel is adopted. An administrator has chosen it, whereas any user could create
- * an empty channel in order to own the imported one. */
+ * The import reuses (adopts) the existing channel only if it is an unused default channel, because
+ * an administrator chooses those. Otherwise any user could take over an imported channel by first
+ * creating an empty one with its name. */
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/import/chat.h"
@@ -15,11 +17,13 @@
 
 enum {
     LEVEL_ADOPTED_CHANNELS = LEVEL_HOLDS,
-    STEM_BYTES_MAX = 240, /* With a suffix, a title has at most 256 bytes. */
+    /* Cut a title to this length, so that it still fits in 256 bytes with a suffix such as "-2". */
+    STEM_BYTES_MAX = 240,
     SUFFIXES_MAX = 100,
 };
 
-/* An outgoing webhook would be sent the whole archive, so a channel with a bot is in use too. */
+/* Set `*unused` if nothing has been posted or imported in the channel, and it has no bots. A bot
+ * could be an outgoing webhook, which would be sent every imported message. */
 static int is_unused(struct task *task, struct slice id, bool *unused)
 {
     struct slice bots;
@@ -50,7 +54,9 @@ static int may_adopt(const struct imported_chat *chat, struct slice id, bool *ma
     return is_unused(chat->task, id, may);
 }
 
-/* The link counts only once the channel has this origin, so a crash in between does no harm. */
+/* Make the existing channel `id` the target of this chat's import. First record its id in
+ * IMPORT_STREAM, then set CHAT_IMPORT on the channel. A crash in between is harmless, because
+ * find_adopted ignores the recorded id until CHAT_IMPORT matches. */
 static int adopt(struct imported_chat *chat, struct slice id)
 {
     uint8_t origin[ORIGIN_BYTES] = {0};
@@ -97,7 +103,8 @@ int name_conflict_resolve(struct imported_chat *chat)
     if (chat->kind != STAGED_OPEN || !chat->titled) return 0;
     int err = 0;
     if (chat->generation > 0 && !chat->import->dry_run) {
-        /* An interrupted --replace may have left the predecessor in the directory. */
+        /* An interrupted --replace may have left the old group in the channel directory. Remove it,
+         * so that its title does not count as a conflict. */
         directory_update(chat->task->client, chat_group_id(chat, chat->generation - 1), task_wake,
                          chat->task);
         err = task_wait(chat->task);

@@ -15,7 +15,7 @@ void original_times_add(struct buf *all, size_t old_bytes, struct keep_time piec
     buf_put(all, &piece, sizeof(piece));
 }
 
-/* Keep the last piece of every width_ms. */
+/* Encode `all` into `out`, keeping only the last entry in each interval of `width_ms`. */
 static void pieces_encode(const struct buf *all, uint64_t width_ms, struct buf *out)
 {
     const struct keep_time *pieces = (const void *)all->data;

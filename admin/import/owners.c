@@ -16,8 +16,9 @@ void owners_note_departure(struct stage *stage, const char *chat, const char *pe
              "ssi", chat, person, at_ms);
 }
 
-/* A user who left gets the channel only if everybody did, and then it is the last one. Otherwise
- * prefer a user who can log in, then the creator, and then the latest author. */
+/* Choose an owner for a channel that has no members. Among the users who have not left, prefer one
+ * who can log in, then the creator, and then the most recent author. If everyone has left, choose
+ * the user who left last. */
 static void assign_owner(struct stage *stage, const char *chat, const char *title)
 {
     char detail[512];
@@ -43,8 +44,9 @@ static void assign_owner(struct stage *stage, const char *chat, const char *titl
              stage_text(owner, 0));
 }
 
-/* Nobody is removed from a direct chat, so its authors are its members. It becomes a group, because
- * a member who never wrote is unknown. */
+/* Make the authors of a direct chat its members. This is safe because nobody is ever removed from a
+ * direct chat. Import it as a group, because it may have had another member who never wrote
+ * anything. */
 static void assign_authors(struct stage *stage, const char *chat)
 {
     stage_do(stage, "UPDATE chats SET kind = ? WHERE key = ?", "is", (int64_t)STAGED_PRIVATE, chat);

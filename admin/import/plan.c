@@ -9,13 +9,15 @@
 /* The columns of plan_pending that only this file reads. */
 enum {
     ERASED_USER = PLAN_COLUMNS,
-    HAS_TARGET, /* It names a thread's root, or a message that it changes. */
+    /* The event refers to a target message: its thread's root, or the message that it changes. */
+    HAS_TARGET,
     ROOT_AT,
     HASH,
     TARGET_SEQ,
     TARGET_STATE,
     TARGET_THREADED,
-    STORED_ERASED, /* These describe the target if it is in `stored`. */
+    /* The STORED_* columns describe the target message, if it is in the `stored` table. */
+    STORED_ERASED,
     STORED_ROOT,
     STORED_USER,
     STORED_HASH,
@@ -49,7 +51,7 @@ int64_t plan_make(struct plan *plan, const char *key)
     return stage_number(stage, stage_query(stage, "SELECT max(n) FROM plan", ""));
 }
 
-/* ---- deciding ---- */
+/* ---- deciding which events to write ---- */
 
 sqlite3_stmt *plan_pending(struct plan *plan)
 {
@@ -66,7 +68,9 @@ sqlite3_stmt *plan_pending(struct plan *plan)
         "i", plan->settled);
 }
 
-/* An export of a date range has replies whose root is only in an earlier archive. */
+/* Return the seq of a reply's thread root, or 0. If the root is not in this archive, look for a
+ * stored message with its timestamp. An export of a date range can have replies to messages from an
+ * earlier archive. */
 static seq_t find_root(struct plan *plan, sqlite3_stmt *event)
 {
     if (sqlite3_column_type(event, TARGET_STATE) != SQLITE_NULL) {
@@ -96,7 +100,8 @@ bool plan_has_file(struct plan *plan, int64_t at_ms, const char *name_or_id)
                     at_ms, name_or_id));
 }
 
-/* A file's id depends only on its chat and its bytes. False: the archive does not have the file. */
+/* Compute the id that a staged file has in Parley, which depends only on its chat and its contents.
+ * Returns false, and sets `*why`, if the file is missing from the archive or unreadable. */
 static bool file_id_of(struct plan *plan, const json_t *staged, char id[FILE_ID_BYTES + 1],
                        const char **why)
 {
@@ -106,7 +111,8 @@ static bool file_id_of(struct plan *plan, const json_t *staged, char id[FILE_ID_
     return *why == NULL;
 }
 
-/* Another import may have added the file since plan_files looked. */
+/* Decide how to write a PLAN_LATE_FILE event. Check again whether the file is stored, because
+ * another import may have added it since plan_files ran. */
 static struct plan_step decide_file(struct plan *plan, sqlite3_stmt *event, seq_t message)
 {
     char id[FILE_ID_BYTES + 1];
@@ -123,8 +129,9 @@ static struct plan_step decide_file(struct plan *plan, sqlite3_stmt *event, seq_
                               .to = root != 0 ? message : 0};
 }
 
-/* An edit from the archive never replaces a later one, or one that was made here. It also cannot
- * change a message that is stored in pieces or under another author. */
+/* Decide whether to import an edit. It never overrides a later edit, or an edit that was made in
+ * Parley. It also cannot change a message that was split into pieces, or that is stored under
+ * another author. */
 static enum plan_state decide_edit(struct plan *plan, sqlite3_stmt *event, seq_t message)
 {
     struct stage *stage = plan->stage;
@@ -144,15 +151,17 @@ static enum plan_state decide_edit(struct plan *plan, sqlite3_stmt *event, seq_t
     return long_text && changed ? PLAN_CONFLICT : PLAN_SENT;
 }
 
-/* A reaction or pin that somebody has set or removed here counts as present, so it stays as they
- * left it. An erased reaction has lost its emoji, and stands for all of that user's. */
+/* Decide whether to import an edit, reaction or pin. If the same reaction or pin was ever added or
+ * removed in Parley, it counts as present, so the import does not undo a user's change. An erased
+ * reaction no longer has its emoji, so it matches any reaction by that user to the message. */
 static enum plan_state decide_change(struct plan *plan, sqlite3_stmt *event, seq_t message)
 {
     int64_t kind = sqlite3_column_int(event, PLAN_KIND);
     if (sqlite3_column_int(event, TARGET_STATE) == PLAN_SENT && message > plan->scanned)
         return PLAN_SENT;
     if (kind == EVENT_EDIT) return decide_edit(plan, event, message);
-    struct slice emoji = sql_text(event, PLAN_TEXT); /* Version 0.3 stored it trimmed. */
+    /* Also match the trimmed emoji, which is what version 0.3 stored. */
+    struct slice emoji = sql_text(event, PLAN_TEXT);
     sqlite3_stmt *row =
         stage_query(plan->stage,
                     "SELECT 1 FROM stored WHERE ref = ? AND ref != 0 AND kind = ? AND"
@@ -203,7 +212,8 @@ void plan_set_state(struct plan *plan, int64_t row, enum plan_state state)
 
 enum { FILES_ROW, FILES_STATE, FILES_LIST, FILES_AT, FILES_FILE, FILES_LINE };
 
-/* Returns whether it added an event. */
+/* Count one attachment, and plan a PLAN_LATE_FILE event if its message is stored without it.
+ * Returns whether an event was added. */
 static bool plan_file(struct plan *plan, sqlite3_stmt *message, const json_t *file, size_t index)
 {
     struct tally *tally = &plan->import->tally[STAGED_FILE];
@@ -253,7 +263,8 @@ bool plan_files(struct plan *plan)
     return added;
 }
 
-/* An edit, and every piece of a long message but the first, is a part of a record. */
+/* Add an event to the totals. Edits, and the pieces of a long message after the first, are not
+ * counted as archive records, because they belong to a message that is already counted. */
 static void tally_event(struct plan *plan, enum plan_state state, int kind, bool first_piece)
 {
     enum staged_type type = kind == EVENT_MSG        ? STAGED_MESSAGE

@@ -1,10 +1,13 @@
-/* admin/import/plan.h -- decide which events of the archive one chat still lacks.
+/* admin/import/plan.h -- decide which of a chat's events in the archive are still missing from the
+ * cluster.
  *
- * The table `plan` has the chat's events from the archive in order of time, each with a state. The
- * table `stored` has what the chat's stream holds. The stream is the only record of earlier
- * imports, so the same comparison resumes an interrupted import, applies a later archive, and
- * follows another import that runs at the same time.
- * Thread: runs the link's loop. Errors: 0, or an ERR_*. */
+ * The staging table `plan` holds the chat's events from the archive in time order, each with a
+ * state. The table `stored` holds the events that are already in the chat's stream. No other record
+ * of earlier imports is kept. Comparing the two tables is enough to resume an interrupted import,
+ * to apply a later archive, and to cope with a concurrent import.
+ *
+ * Thread: the functions block, running the event loop of import->link.
+ * Errors: they return 0 or an ERR_*. */
 #ifndef ADMIN_IMPORT_PLAN_H_
 #define ADMIN_IMPORT_PLAN_H_
 
@@ -26,7 +29,8 @@ enum plan_state {
     PLAN_NO_CHAT,     /* The whole chat is skipped. */
 };
 
-/* The event kind of an extra message that carries a file that an earlier import lacked. */
+/* A pseudo event kind for an attachment that was missing when its message was imported. The
+ * attachment is posted as a separate message. */
 enum { PLAN_LATE_FILE = EVENT_NONE };
 
 /* In a message's text, these surround the name of a missing file. */
@@ -38,21 +42,22 @@ struct plan {
     struct stage *stage;
     struct task *task;
     struct slice chat;
-    bool ignore_stream;        /* A dry run pretends that the chat is empty. */
-    bool live;                 /* The chat is complete, so users can write in it. */
-    uint64_t replaced_version; /* The version of CHAT_IMPORT_REPLACED at chat_locate. */
+    bool ignore_stream; /* Treat the chat as empty. Set in a dry run for a new or replaced chat. */
+    bool live;          /* The chat's first import is complete, so users can write in it. */
+    uint64_t replaced_version; /* The version of CHAT_IMPORT_REPLACED that chat_locate read. */
     struct buf *times;         /* The value of KEEP_TIMES. */
-    seq_t scanned;             /* The last record in `stored`. */
+    seq_t scanned;             /* The last record that was read into the `stored` table. */
     seq_t acknowledged;        /* The last record that this run is known to have written. */
     int64_t newest_ms;         /* The latest original time of the records up to `scanned`. */
     int64_t expired_ms;        /* Retention has removed records up to this original time. */
-    int64_t settled;           /* All rows of `plan` up to this number are done. */
-    int64_t sent;              /* The last row of `plan` that was sent. */
+    int64_t settled;           /* All rows of the `plan` table up to this number are done. */
+    int64_t sent;              /* The last row of the `plan` table that was sent. */
 };
 
 /* ---- plan.c ---- */
 
-/* Fill the tables for the staged chat with this key. Returns how many events it has. */
+/* Fill the `plan` table with the events of the staged chat `key`, and clear `stored`. Returns the
+ * number of events. */
 int64_t plan_make(struct plan *plan, const char *key);
 
 /* The columns of plan_pending. */
@@ -76,15 +81,16 @@ struct plan_step {
     enum plan_state state; /* PLAN_SENT means that the event should be written. */
     seq_t ref;
     bool threaded; /* `ref` is the root of the event's thread. */
-    seq_t to;      /* For a late file in a thread, the message that the file belongs to. */
+    seq_t to;      /* For a PLAN_LATE_FILE in a thread, the message that the file belongs to. */
 };
 /* Decide whether and how to write the current row of plan_pending as record `seq`. */
 struct plan_step plan_decide(struct plan *plan, sqlite3_stmt *event, seq_t seq);
-/* Reset the sent events after row `settled` to pending. */
+/* After a failed write, reset the PLAN_SENT events after row plan->settled to PLAN_PENDING. */
 void plan_unsend(struct plan *plan);
 void plan_set_state(struct plan *plan, int64_t row, enum plan_state state);
 
-/* Whether the message that was written at at_ms has a file with this name or id. */
+/* Whether the stored message with the original timestamp `at_ms` has a file with this name or
+ * id. */
 bool plan_has_file(struct plan *plan, int64_t at_ms, const char *name_or_id);
 /* Count and report the files of all messages, and plan an event for each file that an earlier
  * import left out. Call this once no message is pending. Returns whether any event was added. */
@@ -99,7 +105,8 @@ bool plan_tally(struct plan *plan);
 MUST_CHECK int stored_sync(struct plan *plan);
 /* The last record that plan->times covers. */
 seq_t stored_times_last(const struct plan *plan);
-/* Return plan->times extended to all records read or written, in the task's memory. */
+/* Return a new KEEP_TIMES value that extends plan->times to cover all records read or written so
+ * far. The task owns the result. */
 struct slice stored_times_extend(struct plan *plan);
 
 /* ---- events.c ---- */

@@ -1,8 +1,9 @@
 /* admin/import/recognize.c -- find the export in an archive, and detect its format: see source.h.
  *
- * The names of the archive and of the folders around the export do not matter. Slack's format
- * prescribes the names of its lists. Mattermost's is a file of any name that begins with a version
- * line. An attachment can look like either, so the export that is nearest to the top is chosen. */
+ * The names of the archive and of the folders around the export do not matter. A Slack export is
+ * recognized by its file names, such as users.json. A Mattermost export is a file with any name
+ * that begins with a version line. An attachment can look like either kind of export, so the least
+ * deeply nested candidate is chosen. */
 #include <stdlib.h>
 
 #include "admin/import/source.h"
@@ -10,7 +11,7 @@
 
 enum {
     HEAD_BYTES = 4096,
-    SNIFFED_MAX = 10000, /* The most files to open in search of a version line. */
+    SNIFFED_MAX = 10000, /* The most files to open when looking for a Mattermost export. */
 };
 
 struct head {
@@ -29,7 +30,8 @@ static const char *read_head(struct archive *archive, const char *path, struct h
     return got < 0 ? entry.why : NULL;
 }
 
-/* Ignore zero bytes, so that a UTF-16 export is recognized and gets a specific error later. */
+/* Whether the file starts with Mattermost's version line. Zero bytes are ignored, so that a UTF-16
+ * export is recognized and gets a specific error later. */
 static bool has_version_line(const struct head *head)
 {
     char text[HEAD_BYTES + 1];

@@ -1,15 +1,16 @@
 /* admin/import/replace.c -- parley import --replace: see chat.h and import.h.
  *
- * A group is replaced by one with another id:
+ * A group is replaced by a new group with another id:
+ *   1. Set CHAT_IMPORT_REPLACED on the old group, and remove its members.
+ *   2. Import the new group.
+ *   3. Trim the old group's records, and set CHAT_IMPORT_ERASED on it.
  *
- *     CHAT_IMPORT_REPLACED, members removed -> the new group is imported -> the old records are
- *         trimmed -> CHAT_IMPORT_ERASED
+ * Step 1 commits only if nothing was appended to the old group since replace_check. Once it has
+ * committed, any import sees CHAT_IMPORT_REPLACED, moves on to the new group, and does the
+ * remaining steps.
  *
- * The first step commits only if the group has no record beyond those that were checked. From then
- * on, every import follows CHAT_IMPORT_REPLACED to the new group and does the remaining steps.
- *
- * The id of a direct chat is fixed. Its records are trimmed under the same condition, and the
- * archive's messages are then appended to it as to any chat that lacks them. */
+ * A direct chat cannot get another id. Instead, its records are trimmed, again only if nothing was
+ * appended since the check. The archive's messages are then appended like any missing messages. */
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/import/chat.h"
@@ -19,11 +20,13 @@
 #include "log/base/bytes.h"
 #include "raft/part/keep.h"
 
-enum { KICKS_MAX = 500 }; /* In one event, which is as many as the repair job handles. */
+/* The most members to remove in one event, which is the most that the repair job handles. */
+enum { KICKS_MAX = 500 };
 
 /* ---- finding and checking the chat ---- */
 
-/* *unfinished: the predecessor of the located chat has not been erased yet. */
+/* Set `*unfinished` if the group of the previous generation (`generation` - 1) is not erased
+ * yet. */
 static int is_unfinished(struct imported_chat *chat, uint64_t generation, bool *unfinished)
 {
     struct item_view erased = {.version = 1};
@@ -34,7 +37,8 @@ static int is_unfinished(struct imported_chat *chat, uint64_t generation, bool *
     return err;
 }
 
-/* *replaced: typed is the id of a predecessor. */
+/* Whether `typed`, the value of --replace, names this chat. Sets `*replaced` if it is the id of an
+ * earlier group that this chat has already replaced. */
 static bool is_named(struct imported_chat *chat, const char *typed, bool *replaced)
 {
     *replaced = false;
@@ -58,7 +62,8 @@ static int read_failed(const struct imported_chat *chat, int err)
     return cli_fail(EXIT_FAILED, "cannot read %s: %s", (const char *)chat->id.data, err_text(err));
 }
 
-/* Check that the import wrote every record, and note the last one. Returns an exit code. */
+/* Check that every record in the chat came from an import, and store the last seq in
+ * import->replace_last. Returns 0 or an exit code. */
 static int check_chat(struct imported_chat *chat)
 {
     struct task *task = chat->task;
@@ -89,7 +94,8 @@ static int check_chat(struct imported_chat *chat)
     return 0;
 }
 
-/* A replacement that was begun before is only continued. Returns an exit code. */
+/* Select this chat for replacement. If an earlier run has already begun to replace it, let the
+ * import finish that replacement instead of starting another. Returns 0 or an exit code. */
 static int choose_chat(struct imported_chat *chat, bool replaced)
 {
     bool unfinished;
@@ -133,10 +139,11 @@ int replace_check(struct import *import, const char *typed)
                     typed);
 }
 
-/* ---- retiring it ---- */
+/* ---- closing the old chat ---- */
 
-/* Remove up to KICKS_MAX members in txn, and commit it. Those who may write in a quiet group go
- * first. ERR_NOT_FOUND: it has committed, and the group had no members left. */
+/* Remove up to KICKS_MAX members in `txn`, and commit it. The owner and admins are removed first,
+ * because only they can still post in the closed group. Returns ERR_NOT_FOUND if the group had no
+ * members left, in which case `txn` is still committed. */
 static int kick_members(struct db_txn *txn)
 {
     struct task *task = txn->task;
@@ -206,7 +213,8 @@ int replace_begin(struct imported_chat *chat)
         chat->exists = chat->listed = chat->emptied;
         return 0;
     }
-    /* A transaction that was sent twice is rejected the second time, so the result decides. */
+    /* ERR_REJECTED does not prove failure, because a transaction that is sent twice is rejected the
+     * second time. Read the chat again to see whether it was replaced. */
     int err = retire(chat);
     if (err == 0 || err == ERR_REJECTED) err = chat_locate(chat);
     if (err != 0) return err;
@@ -226,9 +234,10 @@ int replace_inherit(struct imported_chat *chat, struct db_txn *txn)
     return err;
 }
 
-/* ---- erasing it ---- */
+/* ---- erasing the old chat ---- */
 
-/* The garbage collector removes the files, as it does after retention. */
+/* Trim a replaced group's records. The garbage collector then removes their files, as it does when
+ * messages expire. */
 static int erase_group(struct task *task, struct slice id)
 {
     struct item_view replaced;

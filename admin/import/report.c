@@ -1,8 +1,8 @@
 /* admin/import/report.c -- see report.h.
  *
  * Records are counted once in the staging database, and again by outcome as they are written. The
- * two counts are independent, so a record that gets lost in between shows as a row that does not
- * add up. */
+ * two counts are independent, so if a record gets lost in between, the numbers in the summary do
+ * not add up. */
 #include "admin/import/report.h"
 
 #include <errno.h>
@@ -28,7 +28,8 @@ static const struct {
     [STAGED_OTHER] = {"other", "other"},
 };
 
-/* Translate a stable --json value into readable text. */
+/* Return clearer wording for a remark. The original wording appears in --json output, so it cannot
+ * change. */
 static const char *remark_text(const char *value)
 {
     static const char *const TEXTS[][2] = {
@@ -115,7 +116,8 @@ static json_t *print_tally(const struct import *import)
     return records;
 }
 
-/* Print one line for each reason, with a count and examples. Returns the same as JSON. */
+/* Print one line for each kind of remark, with a count and examples. Returns the same information
+ * as JSON. */
 static json_t *print_remarks(struct stage *stage)
 {
     json_t *remarks = json_array();
@@ -160,11 +162,11 @@ static json_t *print_summary(struct import *import)
         json_of_uint(import->count.people_known), "records", records, "remarks", remarks);
 }
 
-/* ---- the file ---- */
+/* ---- the CSV report ---- */
 
-/* Write a CSV cell, guarding against formula injection. Spreadsheets run cells that start with = +
- * - or @. Those that use a semicolon as the separator ignore the quotes, so the text after each
- * semicolon is guarded too. */
+/* Write a CSV cell, guarding against formula injection. Spreadsheets evaluate cells that start with
+ * =, +, - or @, so prefix those with an apostrophe. Do the same after each semicolon, because a
+ * spreadsheet that splits cells at semicolons ignores our quotes. */
 static void put_cell(struct buf *line, struct slice text, char end)
 {
     struct buf escaped = {0};
@@ -233,7 +235,8 @@ int report_check(const struct import *import, const char *path)
     return 0;
 }
 
-/* Create a file with a new name in the current folder, or else in the temporary one. */
+/* Create a report file with a unique name in the current folder, or in the temporary folder if that
+ * fails. */
 static int create_default(char path[PATH_MAX])
 {
     const char *temporary = getenv("TMPDIR");

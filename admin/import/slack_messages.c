@@ -1,4 +1,6 @@
-/* admin/import/slack_messages.c -- see slack_messages.h. A message's key is its `ts`. */
+/* admin/import/slack_messages.c -- see slack_messages.h.
+ *
+ * Each message is staged with its Slack timestamp, `ts`, as its key. */
 #include "admin/import/slack_messages.h"
 
 #include <stdlib.h>
@@ -18,7 +20,8 @@ static bool has_subtype(const json_t *message, const char *subtype)
     return json_is_text(json_object_get(message, "subtype"), subtype);
 }
 
-/* Parse a timestamp of seconds with six decimals. Returns 0 if it is invalid. */
+/* Convert a Slack timestamp such as "1700000000.123456" to milliseconds. Returns 0 if it is
+ * invalid. */
 static int64_t time_of(const char *ts)
 {
     char *end;
@@ -134,7 +137,8 @@ static void integration_take(struct stage *stage, const json_t *message)
 
 /* ---- reactions and pins ---- */
 
-/* Until 2018, reactions belonged to the file or the comment. */
+/* Return a message's reactions. Until 2018, Slack stored reactions to a file or a comment in the
+ * nested "file" or "comment" object. */
 static const json_t *reactions_of(const json_t *message)
 {
     const json_t *reactions = json_object_get(message, "reactions");
@@ -205,8 +209,9 @@ static const char *reason_to_skip(const json_t *message)
     return time_of(json_member_text(message, "ts")) == 0 ? LEFT_UNDATED : NULL;
 }
 
-/* Stage a copy in the channel for a reply that was also sent there. No copy is needed if the
- * thread's root is not in the archive, because the reply itself then goes to the channel. */
+/* If a thread reply was also sent to the channel, stage a second copy for the channel. No copy is
+ * needed if the thread's root is not in the archive, because the reply itself then goes to the
+ * channel. */
 static void broadcast_take(struct stage *stage, const json_t *message, struct staged_message copy)
 {
     char key[TS_BYTES_MAX + sizeof("/channel")];
@@ -229,7 +234,8 @@ static void message_stage(struct slack_chat *chat, json_t *message)
     const char *ts = json_member_text(message, "ts");
     const char *root = json_member_text(message, "thread_ts");
     const char *edited = json_member_text(json_object_get(message, "edited"), "ts");
-    bool huddle = has_subtype(message, "huddle_thread"); /* Ending a huddle counts as an edit. */
+    /* Slack records the end of a huddle as an edit, which should not be imported as one. */
+    bool huddle = has_subtype(message, "huddle_thread");
     struct staged_message staged = {.chat = chat->key,
                                     .key = ts,
                                     .person = author_take(stage, message),

@@ -1,13 +1,15 @@
-/* admin/import/slack_messages.h -- stage the entries of a Slack export's day files: messages with
- * their authors, files, reactions and pins.
+/* admin/import/slack_messages.h -- stage the messages in a Slack export's daily files, with their
+ * authors, attachments, reactions and pins.
  *
- * Thread: one. */
+ * Thread: not thread-safe. */
 #ifndef ADMIN_IMPORT_SLACK_MESSAGES_H_
 #define ADMIN_IMPORT_SLACK_MESSAGES_H_
 
 #include "admin/import/archive.h"
 
-#define SLACK_FILE_BY_ID "/file/" /* With a file id appended, an alias path in `entries`. */
+/* Each attachment is also listed in the `entries` table under this prefix plus its Slack file
+ * id. */
+#define SLACK_FILE_BY_ID "/file/"
 
 struct slack_chat {
     struct archive *archive;

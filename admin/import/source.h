@@ -1,6 +1,6 @@
-/* admin/import/source.h -- the programs whose exports are read.
+/* admin/import/source.h -- the interface to the readers of Slack and Mattermost exports.
  *
- * Thread: one. */
+ * Thread: not thread-safe. */
 #ifndef ADMIN_IMPORT_SOURCE_H_
 #define ADMIN_IMPORT_SOURCE_H_
 
@@ -8,7 +8,8 @@
 
 struct source {
     const char *name; /* User and chat ids are derived from this, so never change it. */
-    bool unique_keys; /* Keys are globally unique, not just within one server. */
+    /* The keys of users and chats are globally unique, not just unique within one server. */
+    bool unique_keys;
     /* Stage the whole archive. Returns 0, or prints an error and returns an exit code. */
     int (*read)(struct archive *archive);
 };

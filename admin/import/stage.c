@@ -16,7 +16,9 @@
 enum {
     TITLE_BYTES_MAX = 256, /* The same limit as in chat.new. */
     FILES_MAX = 10,        /* Per message, as `send` allows. */
-    REACTIONS_MAX = 900,   /* Per message. Leaves room within the limit of 1,000 changes. */
+    /* The most reactions to import per message. Below cluster level 10, a message can have only
+     * 1,000 reactions, edits and pins in total, so leave some room. */
+    REACTIONS_MAX = 900,
     EMOJI_BYTES_MAX = 64,
 };
 
@@ -26,12 +28,13 @@ _Static_assert(EVENT_MSG == 1 && EVENT_CALL == 20, "the index stored_native has 
 
 static const char TABLES[] =
     "PRAGMA journal_mode=OFF; PRAGMA cache_size=-16384; PRAGMA temp_store=FILE; BEGIN;"
-    /* The archive's files (archive.h). sha is set only for attachments. */
+    /* The archive's files (see archive.h). `sha` is set only for attachments. */
     "CREATE TABLE entries(path TEXT PRIMARY KEY, place INT, disk TEXT, size INT, sha BLOB)"
     "    WITHOUT ROWID;"
-    /* `id` is the Parley user id. `known` is set if the user already had an account. `supplied` is
-     * the address from --emails. `login` is the address that this run gives the account. `link` is
-     * a derived id to link to the account (accounts.c). */
+    /* The archive's users (see accounts.c). `id` is the Parley user id. `known` is set if the user
+     * already had an account. `supplied` is the address from --emails. `login` is the address that
+     * this import makes the account's login. `link` is an id derived from the archive that must be
+     * linked to the existing account. */
     "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT, guest INT,"
     "    id TEXT, known INT DEFAULT 0, username TEXT, file INT, line INT, supplied TEXT,"
     "    supplied_file INT, supplied_line INT, login TEXT, link TEXT) WITHOUT ROWID;"
@@ -40,10 +43,12 @@ static const char TABLES[] =
     /* Who created or left a chat (owners.c). */
     "CREATE TABLE candidates(chat TEXT, person TEXT, creator INT, left_at INT,"
     "    PRIMARY KEY(chat, person)) WITHOUT ROWID;"
-    /* The archive's authors, and those of them who were erased here (erased.c). */
+    /* The Parley ids of the archive's users, and of those who were erased in Parley (see
+     * erased.c). */
     "CREATE TABLE authors(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     "CREATE TABLE erased(id TEXT PRIMARY KEY) WITHOUT ROWID;"
-    "CREATE TABLE exports(top TEXT, depth INT, lines TEXT, UNIQUE(top, lines));" /* recognize.c */
+    /* The candidate exports that were found in the archive (see recognize.c). */
+    "CREATE TABLE exports(top TEXT, depth INT, lines TEXT, UNIQUE(top, lines));"
     "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT, file INT,"
     "    line INT, topic TEXT);"
     "CREATE TABLE members(chat TEXT, person TEXT, leads INT, file INT, line INT, guessed INT,"
@@ -55,16 +60,17 @@ static const char TABLES[] =
     "    text TEXT);"
     "CREATE UNIQUE INDEX events_key ON events(chat, key);"
     "CREATE TABLE emoji(name TEXT UNIQUE, path TEXT, file INT, line INT);"
-    /* The next tables describe the chat that is being written (plan.h). `seq` is the event's
-     * record. `loose` marks a reply that is written outside a thread. `parent` and `file` are used
-     * by PLAN_LATE_FILE. */
+    /* The next tables describe the chat that is being written (see plan.h). In `plan`, `seq` is the
+     * seq of the event's record. `loose` marks a reply that is written outside its thread. For a
+     * PLAN_LATE_FILE, `parent` is the message's row and `file` is the attachment's index. */
     "CREATE TABLE plan(n INTEGER PRIMARY KEY, event INT, at INT, kind INT, key TEXT, threaded INT,"
     "    user TEXT, state INT DEFAULT 0, seq INT, loose INT, parent INT, file INT);"
     "CREATE INDEX plan_key ON plan(key) WHERE key IS NOT NULL;"
     "CREATE INDEX plan_at ON plan(at);"
-    /* `message` marks an imported message, and `unmatched` one that has no row in `plan` yet.
-     * `newest` is the latest time up to this record. `earliest` and `latest` bound the time of a
-     * deleted message (stored.c). */
+    /* The records that are already in the chat (see stored.c). `message` marks an imported message,
+     * and `unmatched` marks one that is not yet matched to a row of `plan`. `newest` is the latest
+     * original time up to this record. For a deleted message, `earliest` and `latest` are the
+     * bounds of its original time. */
     "CREATE TABLE stored(seq INTEGER PRIMARY KEY, ordinal INT, kind INT, user TEXT, ref INT,"
     "    listed INT, erased INT, imported INT, message INT, unmatched INT, at INT, newest INT,"
     "    clamped INT, hash INT, edited INT, earliest INT, latest INT);"
@@ -82,10 +88,12 @@ static const char TABLES[] =
     "CREATE TABLE roster(n INTEGER PRIMARY KEY, id TEXT UNIQUE, name TEXT, leads INT, state INT,"
     "    copies INT, file INT, line INT);"
     "CREATE TABLE cursors(id TEXT PRIMARY KEY, seq INT) WITHOUT ROWID;"
-    /* Each author's last producer number, and the chats that a dry run would have created. */
+    /* `numbers` holds each author's last transaction number. `created` holds the chats that a dry
+     * run would have created. */
     "CREATE TABLE numbers(id TEXT PRIMARY KEY, n INT) WITHOUT ROWID;"
     "CREATE TABLE created(id TEXT PRIMARY KEY) WITHOUT ROWID;"
-    /* The report. `type` is the skipped record's type, or NULL. `file` is a row of `places`. */
+    /* The rows of the import report. `type` is the skipped record's type, or NULL. `file` is an id
+     * in `places`. */
     "CREATE TABLE places(id INTEGER PRIMARY KEY, path TEXT UNIQUE);"
     "CREATE TABLE remarks(how TEXT, what TEXT, which TEXT, type INT, file INT, line INT);";
 
@@ -168,7 +176,7 @@ static int show_progress(void *arg)
 
 bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *doing)
 {
-    enum { INSTRUCTIONS = 1000000 }; /* A few milliseconds. */
+    enum { INSTRUCTIONS = 1000000 }; /* SQLite takes a few milliseconds for this many. */
     if (stage->err != 0) return false;
     struct slow_step step = {stage, doing};
     sqlite3_progress_handler(stage->db, INSTRUCTIONS, show_progress, &step);
@@ -338,7 +346,8 @@ int64_t stage_hash(struct slice text)
 static bool piece_add(struct stage *stage, const struct staged_message *message, size_t number,
                       struct slice text)
 {
-    enum { MENTIONS_MAX = RECORD_TAGS_MAX - FILES_MAX - 1 }; /* One tag is for the time. */
+    /* Reserve a tag for each file, and one for the original timestamp. */
+    enum { MENTIONS_MAX = RECORD_TAGS_MAX - FILES_MAX - 1 };
     char *files = some_of(message->files, number * FILES_MAX, FILES_MAX);
     char *mentions = number > 0 ? NULL : some_of(message->mentions, 0, MENTIONS_MAX);
     stage_do(stage,
@@ -360,7 +369,8 @@ static bool piece_add(struct stage *stage, const struct staged_message *message,
 
 bool stage_message(struct stage *stage, const struct staged_message *message)
 {
-    struct buf plain = {0}; /* Without control characters, which take six bytes each in JSON. */
+    /* The text without control characters, which would take six bytes each in JSON. */
+    struct buf plain = {0};
     const uint8_t *said = message->text.data;
     size_t number = 0;
     bool added = true;

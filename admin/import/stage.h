@@ -1,10 +1,11 @@
-/* admin/import/stage.h -- a temporary SQLite database that stages an archive in a common format
- * before anything is written. As a result, a broken archive changes nothing, messages may come in
- * any order, and memory does not grow with their number.
+/* admin/import/stage.h -- a temporary SQLite database that holds the parsed archive before anything
+ * is written to the cluster. Its format is the same for Slack and Mattermost. Staging means that a
+ * broken archive changes nothing, that messages may come in any order, and that memory use does not
+ * grow with the number of messages.
  *
- * Owns: its statements and the database, whose unnamed file disappears with the process. Borrows:
- * every argument until return. Thread: one. Errors: the first one is stored in stage->err, and
- * later queries return no rows. */
+ * Owns: its prepared statements and the database, whose unnamed file disappears with the process.
+ * Borrows: every argument until return. Thread: not thread-safe.
+ * Errors: the first error is stored in stage->err, and later queries return no rows. */
 #ifndef ADMIN_IMPORT_STAGE_H_
 #define ADMIN_IMPORT_STAGE_H_
 
@@ -21,7 +22,8 @@ struct stage {
     /* An optional callback for stage_yield. It must not use the database. */
     void (*yield)(void *arg);
     void *yield_arg;
-    int64_t file, line;        /* The current source location. `file` is a row of `places`. */
+    /* The current location in the archive. `file` is an id in the `places` table. */
+    int64_t file, line;
     unsigned statements_count; /* Private from here on. */
     struct {
         const char *text;
@@ -41,27 +43,29 @@ bool stage_row(struct stage *stage, sqlite3_stmt *statement);
 /* Call the `yield` callback. stage_row does this after each step, and other slow work should
  * too. */
 void stage_yield(struct stage *stage);
-/* Like stage_row, for a step that may take long. Meanwhile `doing` is shown as the progress. */
+/* Like stage_row, but for a slow query. `doing` is shown as the progress message while it runs. */
 bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *doing);
 /* Run the statement, and return the first column of the first row, or 0 if there is no row. */
 int64_t stage_number(struct stage *stage, sqlite3_stmt *statement);
 /* Run a statement that returns no rows. */
 #define stage_do(stage, ...) (void)stage_row(stage, stage_query(stage, __VA_ARGS__))
-/* A column of the row, borrowed until the next step; "" for NULL. */
+/* Return a text column of the current row, or "" if it is NULL. Valid until the next step. */
 const char *stage_text(sqlite3_stmt *statement, int column);
-/* The next producer number of this user's device, from the table `numbers`. */
+/* Return the next transaction number for writing as this user. The `numbers` table holds the
+ * counters. */
 uint64_t stage_next_number(struct stage *stage, struct slice user);
 
-/* ---- staging records, under the source's own keys ---- */
+/* ---- staging records; a key is an id or name from Slack or Mattermost ---- */
 
 struct staged_person {
     const char *key, *name, *mail;
     const char *username;  /* Optional; the --emails file may use it instead of the key. */
-    bool bot, guest, gone; /* gone: deactivated in the source. */
+    bool bot, guest, gone; /* `gone` means deactivated in Slack or Mattermost. */
 };
 /* Stage a user. Duplicate keys are ignored. */
 void stage_person(struct stage *stage, const struct staged_person *person);
-/* Name a user who is known only by key, and may be staged later. The first name wins. */
+/* Supply a display name for a user who has none. The user may be staged before or after this call.
+ * If several names are supplied, the earliest is used. */
 void stage_name(struct stage *stage, const char *key, const char *name);
 /* Append "@NAME" to `text`, and the key to `mentions`. Returns false for an unknown key. */
 bool stage_mention(struct stage *stage, const char *key, struct buf *text, json_t *mentions);
@@ -81,19 +85,21 @@ void stage_member(struct stage *stage, const char *chat, const char *person, boo
 
 struct staged_message {
     const char *chat, *key, *person;
-    const char *root;   /* The key of the thread's root, or NULL. */
-    int64_t root_at_ms; /* The root's time, if the root may be only in an earlier archive. */
+    const char *root; /* The key of the thread's root, or NULL. */
+    /* The root's timestamp, for finding a root that was in an earlier archive. */
+    int64_t root_at_ms;
     int64_t at_ms;
-    int64_t edited_ms; /* When it was last edited; 0: never. */
+    int64_t edited_ms; /* When the message was last edited, or 0 if never. */
     struct slice text; /* In Parley's Markdown. */
     const char *as;    /* The name that a bot posted under, or "". */
-    json_t *mentions;  /* Keys of people, and "@all". */
+    json_t *mentions;  /* An array of the mentioned users' keys. It may include "@all". */
     json_t *files;     /* Objects with "path" and "name", and optionally "mime", "w" and "h". */
 };
 /* Stage a message, splitting it if it is too long. Returns false, and reports it as skipped, if it
  * is empty or a duplicate. */
 bool stage_message(struct stage *stage, const struct staged_message *message);
-/* These apply to the message that was just staged. `emoji` is a Unicode emoji or :name:. */
+/* Stage a reaction or a pin for `message`, which must be the last message staged. `emoji` is a
+ * Unicode emoji or :name:. */
 void stage_reaction(struct stage *stage, const struct staged_message *message, const char *person,
                     const char *emoji);
 void stage_pin(struct stage *stage, const struct staged_message *message, const char *person);
@@ -101,16 +107,19 @@ void stage_pin(struct stage *stage, const struct staged_message *message, const 
 /* Stage a custom emoji whose image is at `path` in the archive. Duplicate names are skipped. */
 void stage_emoji(struct stage *stage, const char *name, const char *path);
 
-enum { STAGE_TEXT_BYTES_MAX = 12000 }; /* Leaves room in a body for escapes and file names. */
-/* The length of the next piece of text, split at a line or word boundary if possible. */
+/* Longer texts are split into several messages. The limit leaves room in a message body for JSON
+ * escapes and file names. */
+enum { STAGE_TEXT_BYTES_MAX = 12000 };
+/* Return how many bytes of `text` go into the next message. A long text is split at a line or word
+ * boundary if possible. */
 size_t stage_piece(struct slice text);
 
-/* A hash for recognizing a text. It ignores white space and emoji variation selectors. */
+/* Hash a text for comparison, ignoring white space and emoji variation selectors. */
 int64_t stage_hash(struct slice text);
 
-/* ---- the report: everything that is not imported as it is in the archive ---- */
+/* ---- the report of what was skipped or changed ---- */
 
-/* The records that the summary counts. */
+/* The types of record that the summary counts. */
 enum staged_type {
     STAGED_USER,
     STAGED_CHAT,
@@ -123,16 +132,18 @@ enum staged_type {
     STAGED_TYPES,
 };
 
-/* Set the source location of everything that is staged or reported from now on. Lines count from 1,
- * and line 0 stands for the whole file. */
+/* Set the location in the archive to cite for everything that is staged or reported from now on.
+ * Lines count from 1, and line 0 means the whole file. */
 void stage_place(struct stage *stage, const char *file, uint64_t line);
-/* Set the source location from a row whose columns `file` and `line` start at `column`. */
+/* Like stage_place, but takes the file id from `column` of `row`, and the line from the next
+ * column. */
 void stage_place_from(struct stage *stage, sqlite3_stmt *row, int column);
 
 /* Report a record that is not imported. Call this instead of staging the record. The summary groups
  * by `reason`, a plural such as "messages without a timestamp". `detail` identifies this record. */
 void stage_skip(struct stage *stage, enum staged_type type, const char *reason, const char *detail);
-/* Report that a part of a record, or something that is not a record, is not imported. */
+/* Report something that is not imported but is not counted as a skipped record, such as a user's
+ * profile photo. */
 void stage_left_out(struct stage *stage, const char *reason, const char *detail);
 /* Report something else that the operator should know. The summary prints "how: reason: count". */
 void stage_remark(struct stage *stage, const char *how, const char *reason, const char *detail);

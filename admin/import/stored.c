@@ -1,14 +1,15 @@
 /* admin/import/stored.c -- read a chat's stream, and find the archive's messages in it: see plan.h.
  *
- * A message is identified by its original time and its author, not by its text, which may have been
- * edited in the source or converted differently by another version. Each record matches one
- * message.
+ * A message is identified by its original time and its author. Its text is not reliable, because it
+ * may have been edited in the source, or converted differently by another version of Parley. Each
+ * record matches one message.
  *
- * Deleting a message erases its time along with its payload, so that time has to be inferred:
- * - A first import writes in order of time. A deleted record is therefore from between its
- *   neighbors, and KEEP_TIMES has the exact time of the last record of each piece.
- * - Every record that is written out of that order has its time in a tag, and tags are not erased.
- * A pending message that could be a deleted one is never written. */
+ * Deleting a message erases its original time along with its payload, so that time is inferred:
+ * - A first import writes records in time order, so a deleted record's time lies between those of
+ *   its neighbors. KEEP_TIMES also gives the exact time of the last record in each of its ranges.
+ * - A record that is written out of order has its time in a tag, and tags are not erased.
+ *
+ * A message in the archive is never imported if it could be one that was deleted. */
 #include "admin/data/batch.h"
 #include "admin/import/original_times.h"
 #include "admin/import/plan.h"
@@ -18,8 +19,9 @@
 #include "log/stream/times.h"
 
 enum {
-    /* Version 0.2 stored a time in the future as the time of the import, without a tag. Its devices
-     * have this length, and its clock is assumed to have been this close to the cluster's. */
+    /* Version 0.2 replaced a timestamp in the future with the time of the import, and added no tag.
+     * To recognize such a record, check that its device id has the length that 0.2 used, and that
+     * its timestamp is within CLOCK_SKEW_MS of when the cluster stored it. */
     DEVICE_0_2_BYTES = sizeof(IMPORTED_DEVICE) - 1 + 12,
     CLOCK_SKEW_MS = 60 * 1000,
 };
@@ -36,7 +38,7 @@ static struct pieces pieces_of(const struct plan *plan)
     return (struct pieces){.reader = reader_of(buf_bytes(plan->times))};
 }
 
-/* Move to the piece that contains seq. False: none does. */
+/* Advance to the KEEP_TIMES entry that covers `seq`. Returns false if there is none. */
 static bool pieces_seek(struct pieces *pieces, seq_t seq)
 {
     while (pieces->at.last < seq && keep_time_next(&pieces->reader, &pieces->at)) {
@@ -87,8 +89,8 @@ struct slice stored_times_extend(struct plan *plan)
 struct reading {
     struct plan *plan;
     struct pieces pieces;
-    int64_t ordered_ms; /* The time of the last record that was written in order. */
-    seq_t gap;          /* The first deleted message since then, or 0. */
+    int64_t ordered_ms; /* The original time of the last record that was imported in time order. */
+    seq_t gap; /* The first deleted message of unknown time after the `ordered_ms` record, or 0. */
 };
 
 /* Find the next tag with this prefix. */
@@ -112,7 +114,7 @@ static int64_t number_beside(const struct record_view *record, const char *name)
     return event_beside(record, name, &value) ? slice_integer(value) : 0;
 }
 
-/* The time that an imported record has in the archive, or 0 if that is lost. */
+/* Return an imported record's original timestamp, or 0 if deletion has erased it. */
 static int64_t original_time(struct reading *reading, const struct record_view *record)
 {
     struct reader tags = tags_of(record);
@@ -133,7 +135,7 @@ static int64_t original_time(struct reading *reading, const struct record_view *
     return at_ms;
 }
 
-/* The hash of a message's text without the names of its missing files, or of a reaction's emoji. */
+/* Hash a message's text or a reaction's emoji. The placeholders for missing files are left out. */
 static int64_t body_hash(const struct record_view *record)
 {
     struct slice body = event_body(record);
@@ -164,13 +166,14 @@ static void add_files(struct stage *stage, const struct record_view *record, int
     json_decref(files);
 }
 
-/* Note the range of times that a deleted message can be from. */
+/* Record the earliest and latest possible original time of a deleted message. */
 static void add_deleted(struct reading *reading, seq_t seq, int64_t at_ms)
 {
     bool covered = pieces_seek(&reading->pieces, seq);
     int64_t latest_ms = covered ? (int64_t)reading->pieces.at.time_ms : INT64_MAX;
     if (at_ms == 0 && reading->gap == 0) reading->gap = seq;
-    /* An author who is not in the archive was erased or has another id now, so may be anybody. */
+    /* If the record's author is not in the archive, that user was erased or now has another id.
+     * Store '' as the author, which matches any user. */
     stage_do(reading->plan->stage,
              "UPDATE stored SET earliest = ?, latest = ?,"
              " user = iif(user IN (SELECT id FROM authors), user, '') WHERE seq = ?",
@@ -178,8 +181,10 @@ static void add_deleted(struct reading *reading, seq_t seq, int64_t at_ms)
              (int64_t)seq);
 }
 
-/* The message of a late file has the time and the author of the message that it replies to. In a
- * thread, that is named by the field "to", which event_body leaves out. */
+/* Whether the record was written for a PLAN_LATE_FILE. Such a record has the same time and author
+ * as the message that the file belongs to, so it must not be matched as that message. Outside a
+ * thread, it is recognized by its `ref`. In a thread, it has a "to" field, which event_body leaves
+ * out, so its body is shorter than its payload. */
 static bool is_late_file(const struct record_view *record)
 {
     if (record->flags & RECORD_LISTED) return event_body(record).len < record->payload.len;
@@ -214,7 +219,8 @@ static void add_record(struct reading *reading, const struct record_view *record
                  (int64_t)record->ref);
 }
 
-/* Retention has removed the records before `first`, which are not newer than time_ms. */
+/* Record that retention has removed the records before `first`. None of them was newer than
+ * `time_ms`. */
 static void note_expired(struct plan *plan, seq_t first, int64_t time_ms)
 {
     struct pieces pieces = pieces_of(plan);
@@ -224,7 +230,8 @@ static void note_expired(struct plan *plan, seq_t first, int64_t time_ms)
     if (plan->newest_ms < time_ms) plan->newest_ms = time_ms;
 }
 
-/* The records up to `replaced` were erased by --replace, so their messages are imported again. */
+/* Read the chat's new records into the `stored` table. Records up to seq `replaced` were removed by
+ * --replace, so they do not count as expired, and their messages are imported again. */
 static int read_records(struct plan *plan, seq_t replaced)
 {
     struct reading reading = {.plan = plan, .pieces = pieces_of(plan)};
@@ -247,12 +254,16 @@ static int read_records(struct plan *plan, seq_t replaced)
     return 0;
 }
 
-/* ---- matching ---- */
+/* ---- matching archive messages to records ---- */
 
-/* Each of these finds the record of a pending message: ?1 is its time, ?2 its author, ?3 the hash
- * of its text, and ?4 whether it is a reply, which tells it from its copy in the channel. All
- * messages try one rule before any tries the next, which is less exact. The author changes if the
- * user got another id, or if 0.2 attributed a webhook's post to a user. */
+/* Queries that find the stored record for a pending message, from most to least exact. Each query
+ * is tried for all messages before the next one is used.
+ *
+ * ?1 is the message's time, ?2 its author, and ?3 the hash of its text. ?4 says whether it is a
+ * thread reply, which distinguishes a reply from its copy in the channel.
+ *
+ * Some queries accept a different author, because the user may have another id now, or version 0.2
+ * may have attributed a webhook's post to a user. */
 static const char *const RULES[] = {
     "SELECT seq, erased FROM stored WHERE unmatched AND at = ?1 AND user = ?2 AND hash = ?3"
     " AND listed = ?4 ORDER BY seq",
@@ -261,8 +272,9 @@ static const char *const RULES[] = {
     " WHERE hash = ?3 AND NOT erased OR user = '' OR ?2 GLOB '" BOT_ID "*'",
     "SELECT seq, erased FROM stored WHERE unmatched AND clamped AND user = ?2 AND hash = ?3"
     " AND at < ?1",
-    /* The rest compare with the times of deleted messages. The first pairs them in order. Ranges
-     * follow each other, so only the first one that ends late enough can contain the time. */
+    /* The remaining queries match deleted records by their range of possible times. The first of
+     * these queries pairs messages with records one to one, in order. The ranges are consecutive,
+     * so only the first range that ends at or after ?1 can contain it. */
     "SELECT seq, 1 FROM (SELECT * FROM stored WHERE unmatched AND user = ?2 AND latest >= ?1"
     " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
     "SELECT -seq, 1 FROM stored WHERE user IN (?2, '') AND latest = ?1",
@@ -274,8 +286,9 @@ static const char *const RULES[] = {
     " AND ?2 GLOB '" BOT_ID "*' ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
 };
 
-/* A rule returns a negative seq for a record that can stand for any number of messages. Returns
- * whether a message is left without a record. */
+/* Match the pending messages between `from_ms` and `to_ms` with one query from RULES. The query
+ * returns a negative seq if the record may match any number of messages. Returns whether any
+ * message is still unmatched. */
 static bool apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int64_t to_ms)
 {
     enum { ROW, AT, USER, HASH, THREADED };
@@ -306,7 +319,8 @@ static bool apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int
     return left;
 }
 
-/* Only messages from the period of the new records are compared, so catching up costs little. */
+/* Match the records after seq `after` to pending messages. Only messages in those records' time
+ * range are compared, so this is cheap when there are few new records. */
 static void match(struct plan *plan, seq_t after)
 {
     sqlite3_stmt *row = stage_query(plan->stage,

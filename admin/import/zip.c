@@ -1,7 +1,7 @@
 /* admin/import/zip.c -- see zip.h. Section numbers refer to APPNOTE.TXT.
  *
- * Sizes and checksums come from the directory, because archivers that write to a pipe leave them
- * out of the local headers. */
+ * Sizes and checksums come from the central directory, because archivers that write to a pipe leave
+ * them out of the local headers. */
 #include "admin/import/zip.h"
 
 #include <bzlib.h>
@@ -11,7 +11,7 @@
 #include <zlib.h>
 
 enum {
-    /* The fixed parts of the records. */
+    /* The size of the fixed-length part of each zip record. */
     LOCAL_BYTES = 30,
     ENTRY_BYTES = 46,
     END64_BYTES = 56,
@@ -31,8 +31,8 @@ enum {
 #define DAMAGED "the file is damaged"
 
 struct zip_entry {
-    uint64_t size, compressed, offset; /* offset: of its local header. */
-    uint64_t next;                     /* The place of the next entry. */
+    uint64_t size, compressed, offset; /* `offset` is the position of the local header. */
+    uint64_t next;                     /* The position of the next central directory entry. */
     uint32_t crc;
     uint16_t flags, method;
     bool link;
@@ -49,10 +49,11 @@ static bool read_record(FILE *file, uint64_t offset, const char *magic, uint8_t 
     return read_at(file, offset, out, bytes) && memcmp(out, magic, strlen(magic)) == 0;
 }
 
-/* ---- the directory ---- */
+/* ---- the central directory ---- */
 
-/* Section 4.5.3 has the numbers that do not fit into 32 bits. Section 4.6.9 repeats the name in
- * UTF-8, and is stale if its checksum is not that of the name. */
+/* Apply an entry's extra fields. The zip64 field (section 4.5.3) holds the sizes and offset that do
+ * not fit into 32 bits. The Unicode path field (section 4.6.9) repeats the name in UTF-8, and is
+ * ignored as stale if its checksum does not match the entry's name. */
 static void apply_extras(struct slice extras, struct zip_entry *entry, struct slice *name)
 {
     uint64_t *numbers[] = {&entry->size, &entry->compressed, &entry->offset};
@@ -68,7 +69,8 @@ static void apply_extras(struct slice extras, struct zip_entry *entry, struct sl
     }
 }
 
-/* Section 4.3.12. If name is not NULL, the caller frees *name after a success. */
+/* Read the central directory entry at offset `place` (section 4.3.12). If `name` is not NULL, the
+ * caller frees `*name` on success. */
 static bool read_entry(FILE *file, uint64_t place, struct zip_entry *entry, char **name)
 {
     uint8_t head[ENTRY_BYTES];
@@ -93,8 +95,9 @@ static bool read_entry(FILE *file, uint64_t place, struct zip_entry *entry, char
     return whole;
 }
 
-/* Sections 4.3.14 to 4.3.16. False: there is no end record at `at`, or it belongs to a zip file
- * inside this one, or is text in the comment. */
+/* Read the end of central directory record at offset `at` (sections 4.3.14 to 4.3.16), which gives
+ * the directory's offset and size. Returns false if there is no valid record there. That includes a
+ * signature that belongs to a nested zip file, or that is just text in the archive comment. */
 static bool read_end(FILE *file, uint64_t at, uint64_t *first, uint64_t *bytes)
 {
     uint8_t record[END64_BYTES];
@@ -110,7 +113,8 @@ static bool read_end(FILE *file, uint64_t at, uint64_t *first, uint64_t *bytes)
            read_record(file, *first, "PK\1\2", record, ENTRY_BYTES);
 }
 
-/* The number of entries is ignored, because some archivers let it overflow at 65,536. */
+/* Use the directory's size rather than its entry count, because some archivers let the count
+ * overflow at 65,536. */
 bool zip_list(FILE *file, void (*each)(void *arg, const char *name, int64_t place), void *arg)
 {
     uint64_t place = 0, bytes = 0;
@@ -128,13 +132,15 @@ bool zip_list(FILE *file, void (*each)(void *arg, const char *name, int64_t plac
     return found;
 }
 
-/* ---- an entry's bytes ---- */
+/* ---- reading an entry ---- */
 
 struct zip_reader {
     FILE *file;
-    struct zip_entry left; /* Its offset and sizes are those of what has not been read. */
+    /* The entry, with its offset and sizes updated to describe the unread part. */
+    struct zip_entry left;
     uLong crc;
-    z_stream stream; /* Its input and output are used for all methods. */
+    /* Tracks the input and output buffers for all compression methods, not just Deflate. */
+    z_stream stream;
     bz_stream bzip2;
     uint8_t input[16 * 1024];
 };
@@ -182,7 +188,7 @@ static bool refill(struct zip_reader *reader)
     return true;
 }
 
-/* Turn some input into output. False: the input is invalid, or has ended. */
+/* Decompress some of the buffered input. Returns false if the input is invalid or has ended. */
 static bool decompress(struct zip_reader *reader)
 {
     z_stream *stream = &reader->stream;
