@@ -6,14 +6,15 @@
 #include "chatd/proto/secret.h"
 #include "log/base/bytes.h"
 
-enum { ATTEMPTS_MAX = 3 }; /* Each may take 10 s, and clients wait 30 s at most. */
+enum { ATTEMPTS_MAX = 3 }; /* Each attempt may take 10 s, and clients wait 30 s at most. */
 
 struct name_lookup {
     struct task *task;
     struct slice chat;
 };
 
-/* Only members are looked up, because the bot may not be allowed to see other users. */
+/* Append the display name of a mentioned user to `name`. Only members of the chat are looked up,
+ * because the bot may not be allowed to see other users. */
 static bool member_name(void *arg, struct slice user, struct buf *name)
 {
     const struct name_lookup *lookup = arg;
@@ -44,7 +45,8 @@ struct slice app_reply_body(struct task *task, const struct app_reply *reply)
     return buf_bytes(body);
 }
 
-/* An app cannot mention everybody. */
+/* Write the mentions of users and user groups. Mentions such as @channel are left out, because an
+ * app is not allowed to notify the whole chat. */
 static void write_mentions(const json_t *mentions, struct buf *out)
 {
     out_key(out, "ment");
@@ -75,7 +77,8 @@ struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply)
     struct reply first = rpc_call(rpc->task, rpc->worker, reply->bot, "send", buf_bytes(fields));
     for (unsigned i = 1; first.status == fault_code(FAULT_UNKNOWN) && i < ATTEMPTS_MAX; i++) {
         struct reply next = rpc_call(rpc->task, rpc->worker, reply->bot, "send", buf_bytes(fields));
-        if (next.status == 200) return next; /* A refusal says nothing about the first attempt. */
+        /* Ignore a failed retry, because the first attempt may still have succeeded. */
+        if (next.status == 200) return next;
     }
     return first;
 }

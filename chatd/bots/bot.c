@@ -40,7 +40,8 @@ static void put_owner(struct db_txn *txn, struct slice owner)
     db_set(txn, slice_str(USER_BOT), buf_bytes(value));
 }
 
-/* An error is ignored, because the directory is also updated when the bot logs in. */
+/* Update the bot's entry in the user directory. Errors are ignored, because the entry is also
+ * updated when the bot logs in. */
 static void update_directory(const struct db_txn *txn)
 {
     directory_update(txn->task->client, txn->txn.stream, task_wake, txn->task);
@@ -54,7 +55,8 @@ int bot_create(struct task *task, struct bot *bot)
     bot->id = task_format(task, BOT_ID "%s", random + 1);
 
     struct db_txn *txn = db_txn(task, db_name(task, USER_STREAM, bot->id));
-    txn->txn.producer = bot->id; /* Numbering lets the log client retry safely. */
+    /* Number the transaction, so that the log client can safely retry it. */
+    txn->txn.producer = bot->id;
     txn->txn.n = 1;
     db_if_absent(txn, slice_str(USER_BOT));
     put_owner(txn, bot->owner);

@@ -19,20 +19,24 @@ enum {
 
 struct slash {
     struct slice bot, url;
-    struct slice key;  /* Signs the command's requests, and selects their format (signature.h). */
+    /* The key that signs the command's requests. Its type also selects the request format: ours or
+     * Slack's (signature.h). */
+    struct slice key;
     struct slice help; /* Help text: the command's arguments, and what it does. */
     struct slice site; /* Slack format only: the URL at which the app reaches this cluster. */
 };
 void command_encode(const struct slash *command, struct buf *out);
-/* The result borrows from value. Returns 0 or ERR_CORRUPT. */
+/* Decode a stored command. *out points into `value`. Returns 0 or ERR_CORRUPT. */
 MUST_CHECK int command_decode(struct slice value, struct slash *out);
 /* Whether name is valid: a lowercase letter, followed by lowercase letters, digits, - and _. */
 bool command_name_valid(struct slice name);
-/* Return a command's key. If `name` is empty, return the prefix of all the group's commands. */
+/* Return the attribute key under which a command is stored. If `name` is empty, return the prefix
+ * of all the group's commands. */
 struct slice command_key(struct task *task, struct slice chat, struct slice name);
 
-/* Make sure that the group can take another command. At the limit, this deletes one whose bot has
- * left the group. ERR_TOO_BIG: the group is full and none can be deleted. */
+/* Make sure that another command can be added to the group. If the group is at the limit, this
+ * deletes a command whose bot has left the group, or returns ERR_TOO_BIG if there is no such
+ * command. */
 MUST_CHECK int command_make_room(struct task *task, struct slice chat);
 
 #endif /* CHATD_BOTS_COMMAND_H_ */

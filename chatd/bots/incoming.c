@@ -22,7 +22,7 @@
 enum {
     ATTEMPTS_MAX = 3, /* Each attempt may take 10 s, and tools wait 30 s at most. */
     RETRY_MS = 250,
-    SHORT_WAIT_MS = 5000, /* Up to this wait, the transport's default Retry-After is enough. */
+    SHORT_WAIT_MS = 5000, /* Shorter waits use the transport's default Retry-After header. */
 };
 
 static void put_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,

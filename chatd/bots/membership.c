@@ -9,7 +9,7 @@
 
 enum { PAGE_GROUPS = 100, SEARCHED_GROUPS_MAX = 1000 };
 
-/* Add the event to txn, commit it, and update the bot's chat list. */
+/* Append a join or kick event to `txn`, commit it, and update the bot's chat list. */
 static int commit_change(struct db_txn *txn, enum event_kind kind, struct slice id, struct slice by)
 {
     struct buf *body = task_buf(txn->task), *payload = task_buf(txn->task);
@@ -71,7 +71,8 @@ static int leave_group(struct task *task, struct slice chat, struct slice id, st
     return txn->outcome.status == ERR_REJECTED ? 0 : err;
 }
 
-/* Call `visit` for each of the bot's chats whose key in its chat list has this prefix. */
+/* Call `visit` for each chat that the bot is a member of. Only the entries of its chat list that
+ * start with `prefix` are scanned. */
 static int each_chat(struct task *task, struct slice id, struct slice by, const char *prefix,
                      int (*visit)(struct task *task, struct slice chat, struct slice id,
                                   struct slice by))
@@ -124,7 +125,7 @@ int bot_find_group(struct task *task, struct slice id, struct slice title, struc
     return scan->err == 0 && found->len == 0 ? ERR_NOT_FOUND : scan->err;
 }
 
-/* ---- adoption ---- */
+/* ---- transferring a bot to a new owner ---- */
 
 static int read_member(struct task *task, struct slice chat, struct slice user,
                        struct member_value *out)
@@ -135,10 +136,12 @@ static int read_member(struct task *task, struct slice chat, struct slice user,
     return err != 0 || item.version == 0 ? err : member_decode(item.value, out);
 }
 
-/* Hide the history that `adopter` could otherwise read through the bot. The bot rejoins a direct
- * chat, which cannot be left; rejoining hides the earlier messages. It also rejoins a group that
- * the adopter can access but cannot read as far back. It leaves other groups, and also encrypted
- * groups, where rejoining would need a member's proof. */
+/* Hide the chat history that `adopter` could otherwise read through the bot.
+ *
+ * Rejoining a chat hides its earlier messages. The bot therefore rejoins a direct chat, which it
+ * cannot leave, and a group in which the adopter can read less history than the bot. The bot leaves
+ * a group that the adopter cannot access. It also leaves an encrypted group instead of rejoining,
+ * because joining one requires a proof from a member. */
 static int withhold_chat(struct task *task, struct slice chat, struct slice id,
                          struct slice adopter)
 {

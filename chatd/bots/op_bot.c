@@ -1,7 +1,8 @@
 /* chatd/bots/op_bot.c -- bot.add, bot.remove and bot.adopt: administrators manage bots.
  *
- * A bot's token gives access to its chats. So only operators can renew one, and only a suspended
- * bot can be adopted. Tests: hooks_test, web_permit_test. */
+ * Anyone who obtains a bot's token can read the bot's chats. For that reason only operators can
+ * renew a token, and a bot can be adopted (taken over by a new owner) only while it is suspended.
+ * Tests: hooks_test, web_permit_test. */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
@@ -81,7 +82,8 @@ static int op_bot_adopt(struct rpc *rpc)
     if (err == 0) err = rpc_audit(rpc, bot.id, bot.chat);
     if (err == 0 && bot.chat.len == 0) err = bot_withhold_history(rpc->task, bot.id, rpc->user);
     if (err == 0) err = bot_adopt(rpc->task, &bot);
-    if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* It was removed just now. */
+    /* ERR_NOT_FOUND means that the bot was removed after the checks above. */
+    if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err;
     out_key_string(rpc->reply, "u", bot.id);
     if (bot.chat.len > 0)
         out_key_string(rpc->reply, "path", db_name(rpc->task, HOOK_PATH, bot.token));

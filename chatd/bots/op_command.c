@@ -1,8 +1,9 @@
-/* chatd/bots/op_command.c -- command and commands: slash commands, which other servers answer.
+/* chatd/bots/op_command.c -- the operations `command` and `commands`, which run and list slash
+ * commands. An external server handles each command.
  *
- * The request to the command's server is signed (chatd/bots/signature.h). Its answer has Slack's
- * format, and goes either to the user or, as a message of the command's bot, to the group. Each
- * command has the rate limit of a webhook. Tests: hooks_test, web_bolt_test. */
+ * The request to that server is signed (chatd/bots/signature.h). The response is in Slack's format,
+ * and is either shown only to the user or posted to the group by the command's bot. Each command
+ * has the same rate limit as a webhook. Tests: hooks_test, web_bolt_test. */
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/response_url.h"
@@ -15,8 +16,10 @@
 #include "log/base/bytes.h"
 
 enum {
-    QUEUED_MAX = 128, /* Commands of one user that run or wait. */
-    ANSWER_MS = 3000, /* A server that needs longer uses its webhook or its response_url. */
+    QUEUED_MAX = 128, /* The most commands that one user can have running or queued. */
+    /* The timeout for the command's server. A slower server must reply later, through its webhook
+     * or response_url. */
+    ANSWER_MS = 3000,
 };
 
 static const char NO_COMMAND[] = "no such command in this chat";
@@ -35,12 +38,14 @@ static int command_precheck(struct rpc *rpc)
     return rpc_enter_chat(rpc, arg_text(rpc->args, "c"));
 }
 
-/* The request may have waited long for its pool, so everything is checked again now. */
+/* Check that the user may still run commands in this chat. The request may have been queued in
+ * POOL_OUTGOING for a long time since the precheck. */
 static int check_user(struct rpc *rpc)
 {
     struct fault fault = {0};
     struct room *room;
-    struct stream_head head; /* The room may not know yet that the group is encrypted. */
+    /* Wait for the cached chat state to catch up, in case encryption was just turned on. */
+    struct stream_head head;
     int err = db_head(rpc->task, arg_text(rpc->args, "c"), &head);
     if (err == 0) err = rpc_await_room(rpc, head.version, &room);
     if (err != 0) return err;
@@ -64,7 +69,7 @@ static int find_command(struct rpc *rpc, struct slice chat, struct slash *comman
         return command_fail(rpc, FAULT_FIELD, NO_COMMAND, "");
     if (!rate_hook(rpc->worker, command->bot, &fault)) return rpc_refuse(rpc, fault);
     err = permit_await(rpc->task, &permit, rpc->worker, command->bot);
-    /* A refusal means that its bot was removed or deactivated. */
+    /* If access is refused, the command's bot was removed or deactivated. */
     return permit.refusal != REFUSAL_NONE ? command_fail(rpc, FAULT_FIELD, NO_COMMAND, "") : err;
 }
 
@@ -96,7 +101,8 @@ static int slack_request_body(struct rpc *rpc, const struct slash *command, stru
     struct slice path;
     int err = db_get(task, invocation.chat, slice_str(CHAT_TITLE), &title);
     if (err == 0) err = response_url_create(task, &invocation, &path);
-    if (err != 0) return err == ERR_UNKNOWN ? ERR_NO_LEADER : err; /* The command has not run. */
+    /* The command has not run yet, so report a definite failure instead of an unknown outcome. */
+    if (err != 0) return err == ERR_UNKNOWN ? ERR_NO_LEADER : err;
     secret_make(trigger);
     const struct {
         const char *name;
@@ -108,7 +114,8 @@ static int slack_request_body(struct rpc *rpc, const struct slash *command, stru
         {"channel_id", invocation.chat},
         {"channel_name", title.value},
         {"user_id", rpc->user},
-        /* Handlers authorize users by this field, and anyone can take any display name. */
+        /* Send the user id here too. Apps use this field for authorization, and a display name
+         * could be spoofed. */
         {"user_name", rpc->user},
         {"command", db_name(task, "/", invocation.name)},
         {"text", arg_text(rpc->args, "text")},
@@ -205,7 +212,8 @@ static int op_commands(struct rpc *rpc)
     for (struct item_view item; room->about.roster.since == 0 && next_item(&rows, &item);) {
         struct slash command;
         if (command_decode(item.value, &command) != 0) continue;
-        if (room_role(room, command.bot) == ROLE_NONE) continue; /* Its bot was removed. */
+        /* Skip a command whose bot was removed from the group. */
+        if (room_role(room, command.bot) == ROLE_NONE) continue;
         out_object(rpc->reply);
         out_key_string(rpc->reply, "name", slice_from(item.key, prefix.len));
         out_key_string(rpc->reply, "help", command.help);

@@ -84,8 +84,8 @@ static int op_hook_new(struct rpc *rpc)
 
 /* ---- outgoing webhooks and slash commands ---- */
 
-/* Validate the URL and require LEVEL_WORKPLACE. Below that level, a front-end might keep calling
- * the URL after the bot's owner has lost their role. */
+/* Validate the URL, and require cluster level LEVEL_WORKPLACE. Below that level, an older front-end
+ * might keep calling the URL after the bot's owner has lost their role. */
 static int check_server(struct rpc *rpc)
 {
     struct slice url = arg_text(rpc->args, "url"), rest = {0};
@@ -113,8 +113,8 @@ static int refuse_limit(struct rpc *rpc, const struct entry *entry)
 }
 
 /* Store the entry, then count the entries again, because concurrent requests may all have passed
- * the limit check. After an error the bot is removed, which also disables an entry that could not
- * be deleted. */
+ * the limit check. On failure, delete the entry and remove its bot. Removing the bot disables the
+ * entry even if the deletion fails. */
 static int store_entry(struct rpc *rpc, const struct entry *entry, const struct bot *bot)
 {
     struct db_txn *txn = db_txn(rpc->task, slice_str(HOOKS_STREAM));

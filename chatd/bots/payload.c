@@ -18,8 +18,8 @@ enum {
 
 /* ---- encodings ---- */
 
-/* Append the longest prefix of text that is valid in the encoding. Returns true if all of it was
- * valid. */
+/* Convert the longest valid prefix of `text` with `decoder`, and append it to `out`. Returns true
+ * if all of `text` was valid. */
 static bool recode(iconv_t decoder, struct slice text, struct buf *out)
 {
     char *in = (char *)(uintptr_t)text.data;
@@ -63,7 +63,7 @@ static struct slice without_byte_order_mark(struct slice body, struct buf *scrat
 
 /* ---- JSON ---- */
 
-/* The value of the \uXXXX at i, or -1. */
+/* Return the value of the \uXXXX escape at offset `i`, or -1 if there is none. */
 static int code_unit(struct slice text, size_t i)
 {
     uint8_t bytes[2];
@@ -71,7 +71,8 @@ static int code_unit(struct slice text, size_t i)
     return hex_decode(slice_range(text, i + 2, i + 6), bytes, 2) ? bytes[0] << 8 | bytes[1] : -1;
 }
 
-/* Copy the escape at i, and return its length. A backslash that starts no escape is literal. */
+/* Copy the escape sequence at offset `i` as valid JSON, and return the number of bytes consumed. A
+ * backslash that does not start a valid escape is treated as a literal backslash. */
 static size_t repair_escape(struct slice text, size_t i, char quote, struct buf *out)
 {
     int unit = code_unit(text, i);
@@ -89,7 +90,7 @@ static size_t repair_escape(struct slice text, size_t i, char quote, struct buf 
     return bytes;
 }
 
-/* Copy the string that starts at i, and return where it ends. */
+/* Copy the quoted string at offset `i` as valid JSON, and return the offset just past it. */
 static size_t repair_string(struct slice text, size_t i, struct buf *out)
 {
     char quote = byte_at(text, i++);
@@ -108,11 +109,12 @@ static size_t repair_string(struct slice text, size_t i, struct buf *out)
     return i + 1;
 }
 
-/* Copy the first object of text, and return where it ends. */
+/* Copy the first JSON object in `text`, repairing its syntax. Returns the offset just past it. */
 static size_t repair(struct slice text, struct buf *out, bool *incomplete)
 {
     size_t i = 0, depth = 0, values = 0;
-    size_t dropped_depth = 0, dropped_at = 0; /* These locate the container being truncated. */
+    /* The depth of the container that is being truncated, and the offset in `out` to cut it at. */
+    size_t dropped_depth = 0, dropped_at = 0;
     do {
         char c = byte_at(text, i);
         if (c == '"' || c == '\'') {
@@ -168,9 +170,10 @@ static json_t *parse_object(struct slice text, bool in_form, bool *incomplete)
 
 /* ---- forms ---- */
 
-/* Decode a URL-encoded value. `curl -d` does no encoding, so a % that starts no escape is literal.
- * Encoders never leave spaces, so if there is a space, + is literal too. `value` includes the
- * form's later fields, and curl may have encoded only the first. */
+/* Decode a URL-encoded value, allowing for `curl -d`, which does no encoding. A % that does not
+ * start an escape is literal. A raw space shows that the value was not encoded, so + is then
+ * literal too. The exception is a value that starts with % or +: it is encoded, and the space
+ * belongs to a later form field, which `value` also includes. */
 static void form_decode(struct slice value, struct buf *out)
 {
     bool encoded = is_one_of(byte_at(value, 0), "%+") || memchr(value.data, ' ', value.len) == NULL;

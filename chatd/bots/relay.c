@@ -1,15 +1,16 @@
 /* chatd/bots/relay.c -- see relay.h.
  *
- * A relay does one thing at a time, and relay_step picks the next:
+ * A relay delivers the events of one webhook. It runs one action at a time, which relay_step picks
+ * from the first condition that holds:
  *
- *     it is assigned to others           release the lease after the current page
- *     nothing is new                     wait for the group's tail
+ *     assigned to another front-end      release the lease after the current page
+ *     no new events                      wait for the subscription to report one
  *     another front-end holds the lease  wait until it expires, or that front-end is gone
  *     no lease, or it expires soon       write the lease and the progress
  *     no events in memory                read a page
  *     otherwise                          post the first event; on failure, record it and back off
  *
- * Progress is written only if nobody else has written it meanwhile, so it never moves back. */
+ * The delivery position is written with a version check, so it never moves backward. */
 #include "chatd/bots/relay.h"
 
 #include <stdio.h>
@@ -26,9 +27,10 @@
 #include "raft/client/assignment.h"
 
 enum {
-    LEASE_MS = 30 * 1000,    /* The lease duration, which is longer than any request. */
-    RENEW_MS = 15 * 1000,    /* How long before its expiry a lease is renewed. */
-    STANDBY_MS = 10 * 1000,  /* The standby leaves a free lease to the primary for this long. */
+    LEASE_MS = 30 * 1000, /* The lease duration, which is longer than any request. */
+    RENEW_MS = 15 * 1000, /* How long before its expiry a lease is renewed. */
+    /* How long the standby front-end waits for the primary to take a free lease. */
+    STANDBY_MS = 10 * 1000,
     BACKOFF_FIRST_MS = 1000, /* The first retry delay; doubles with each failure. */
     BACKOFF_MAX_MS = 10 * 60000,
     RETRY_MS = 1000, /* The delay after a failed log store request. */
@@ -48,13 +50,13 @@ struct lease {
 };
 
 struct relay {
-    UT_hash_handle hh; /* By id. */
+    UT_hash_handle hh; /* In relays.by_id. */
     struct relays *all;
     struct worker *worker;
     char id[ID_BYTES_MAX + 1];
     struct buf stored_target;
-    struct relay_to to;       /* Borrows from stored_target; its bot is always set. */
-    char *url;                /* NULL: the target is not known yet. */
+    struct relay_to to;       /* Points into `stored_target`. to.bot is always set. */
+    char *url;                /* NULL until the webhook's HOOKS_TARGET attribute has been read. */
     struct client_tail *tail; /* The subscription to the group. */
     seq_t head;
     bool busy; /* A request or a task is under way. */
@@ -62,8 +64,9 @@ struct relay {
     struct lease lease;
     struct client_txn lease_txn;
     enum assignment_role role;
-    int64_t noticed_ms; /* When the standby found waiting events, or 0 if there are none. */
-    int64_t keep_ms;    /* A standby that took over keeps the lease until this time. */
+    /* When this front-end, as the standby, first saw undelivered events, or 0. */
+    int64_t noticed_ms;
+    int64_t keep_ms; /* A standby front-end that took over keeps the lease until this time. */
     unsigned failures_count;
     int64_t backoff_until_ms;
     struct env_timer timer;
@@ -78,9 +81,10 @@ struct relay {
     struct buf body;
     seq_t posted; /* The event being posted by `request`. */
 
-    /* In Slack's format, a message that mentions the bot takes a second request. */
-    bool mention_follows; /* The request is the first of two. */
-    seq_t mention_due;    /* The event whose first request was delivered. */
+    /* In Slack's format, a message that mentions the bot is posted twice: first as `message`, then
+     * as `app_mention`. */
+    bool mention_follows; /* The current request is the `message` of such a pair. */
+    seq_t mention_due;    /* The event whose `app_mention` is to be posted next. */
 };
 
 struct relays {
@@ -89,7 +93,7 @@ struct relays {
     struct db_watch watch;
     struct assignment_watch assignment_watch;
     struct relay *by_id;
-    bool loaded; /* The watch has caught up. */
+    bool loaded; /* `watch` has delivered all the existing webhooks. */
     bool stopped;
 };
 
@@ -144,7 +148,7 @@ static void start_task(struct relay *relay, void (*run)(struct task *task, void 
     task_start(task_create(&relay->worker->scheduler), run, relay);
 }
 
-/* ---- the lease and the progress ---- */
+/* ---- storing the lease and the delivery position ---- */
 
 static void lease_written(struct client_txn *txn, int err, const struct outcome *outcome,
                           uint32_t after_ms)
@@ -154,16 +158,19 @@ static void lease_written(struct client_txn *txn, int err, const struct outcome 
     bool written = err == 0 && outcome->status == 0;
     if (written) {
         if (relay->lease.version < outcome->version) relay->lease.version = outcome->version;
-        relay->lease.written = relay->lease.done; /* Nothing was posted meanwhile. */
+        /* `done` is still the value that was stored, because no event is posted during a write. */
+        relay->lease.written = relay->lease.done;
     } else if (relay->lease.owner == relay->all->self || relay->lease.owner == ASSIGNMENT_NOBODY) {
-        relay->lease.owner = relay->all->self; /* A release that failed is repeated. */
-        relay->lease.until_ms = 0; /* The watch reports the holder, if it has not done so yet. */
+        /* If this write was a release, keep the lease so that relay_step releases it again. */
+        relay->lease.owner = relay->all->self;
+        /* Treat the lease as expired. If another front-end took it, the watch will report that. */
+        relay->lease.until_ms = 0;
     }
     relay_idle(relay, written ? 0 : RETRY_MS);
 }
 
-/* Write the lease for `owner`, to expire after pause_ms + LEASE_MS. The next holder derives the
- * backoff pause from the expiry time. */
+/* Write the lease for `owner`, to expire after pause_ms + LEASE_MS. The next holder subtracts
+ * LEASE_MS from the expiry time to find out when the current backoff ends. */
 static void lease_write_as(struct relay *relay, uint64_t owner, int64_t pause_ms)
 {
     struct lease *lease = &relay->lease;
@@ -221,7 +228,8 @@ static void lease_take(struct relay *relay)
     }
     if (relay->role == ASSIGNED_STANDBY)
         relay->keep_ms = now_of(relay) + ASSIGNMENT_STANDBY_HOLD_MS;
-    /* A standby that later releases the lease must wait for the primary again. */
+    /* Reset the standby's delay, so that the primary again gets the first chance after the lease is
+     * released. */
     relay->noticed_ms = 0;
     lease_write(relay, 0);
 }
@@ -234,7 +242,8 @@ static void lease_changed(struct relay *relay, const struct item_view *item)
     lease.done = read_varint(&r);
     lease.failing_ms = (int64_t)read_u64(&r);
     if (r.failed || item->dropped || item->version <= relay->lease.version) return;
-    if (lease.owner == relay->all->self) { /* Our own write, whose answer may have been lost. */
+    /* For our own write, only record the version, in case the response to the write was lost. */
+    if (lease.owner == relay->all->self) {
         relay->lease.version = item->version;
         return;
     }
@@ -253,12 +262,12 @@ static void delete_webhook(struct task *task, struct relay *relay)
     struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
     db_drop(txn, db_name(task, HOOKS_PROGRESS, slice_str(relay->id)));
     db_drop(txn, db_name(task, HOOKS_TARGET, slice_str(relay->id)));
-    /* After a success, the watch reports that the webhook is gone. */
+    /* On success, just wait. The watch will report the deletion, which frees the relay. */
     relay_idle(relay, db_commit(txn) == 0 ? BACKOFF_MAX_MS : RETRY_MS);
 }
 
-/* Delete a failing webhook, after posting a message to its group so that its creator finds out. The
- * message may fail, since the bot may have been removed. */
+/* Delete a webhook that keeps failing. First post a message to the group, so that the webhook's
+ * creator finds out. An error in posting is ignored, since the bot may have been removed. */
 static void give_up(struct task *task, void *arg)
 {
     struct relay *relay = arg;
@@ -288,7 +297,8 @@ static void post_done(struct outgoing_request *request)
     buf_free(&request->answer);
     if (relay->all->stopped) return;
     if (lease->owner != relay->all->self) {
-        /* The lease moved during the request, and its new holder may be further along. */
+        /* Ignore the result. Another front-end took the lease during the request, and may already
+         * have delivered later events. */
         relay_idle(relay, 0);
         return;
     }
@@ -319,7 +329,8 @@ static void post_done(struct outgoing_request *request)
     lease_write(relay, pause_ms);
 }
 
-/* Returns false if the event is to be skipped, for example because the bot itself sent it. */
+/* Write the event into relay->body. Returns false if the event should be skipped, for example
+ * because the bot itself sent it. */
 static bool write_body(struct relay *relay, const struct record_view *record)
 {
     struct buf event = {0}, *body = &relay->body;
@@ -358,7 +369,8 @@ static void post_body(struct relay *relay, seq_t seq, size_t bytes_max)
                                                .done = post_done};
     relay->busy = true;
     if (outgoing_submit(relay->worker->jobs.outgoing, &relay->request) == 0) return;
-    relay->unsent.len = 0; /* Too many requests are waiting, so the event is read again later. */
+    /* The outgoing queue is full. Discard the page, and read it again later. */
+    relay->unsent.len = 0;
     relay_idle(relay, RETRY_MS);
 }
 
@@ -524,7 +536,8 @@ static void chat_ended(void *relay, int err)
 static void relay_free(struct relay *relay)
 {
     HASH_DEL(relay->all->by_id, relay);
-    env_timer_stop(relay->worker->env, &relay->timer); /* The last task may have started it. */
+    /* The last task may have started the timer. */
+    env_timer_stop(relay->worker->env, &relay->timer);
     buf_free(&relay->stored_target);
     buf_free(&relay->page);
     buf_free(&relay->body);
@@ -634,7 +647,8 @@ static void assignment_changed(struct assignment_watch *watch)
     step_all(CONTAINER_OF(watch, struct relays, assignment_watch));
 }
 
-/* Start the relays at the first head, which arrives after all the existing attributes. */
+/* Start the relays on the first `head` callback, which means that the watch has delivered all the
+ * existing webhooks. */
 static void hooks_head(void *watch, const struct stream_head *head)
 {
     struct relays *relays = CONTAINER_OF(watch, struct relays, watch);

@@ -25,7 +25,8 @@ struct response_url {
     struct invocation invocation;
     int64_t until_ms;
     unsigned uses_count;
-    struct slice key; /* The attribute's key. `version` is its version when read. */
+    /* The key of the attribute that stores this URL, and the version that was read. */
+    struct slice key;
     uint64_t version;
 };
 
@@ -48,7 +49,7 @@ static void put_url(struct db_txn *txn, const struct response_url *url)
     db_set(txn, url->key, buf_bytes(value));
 }
 
-/* ERR_NOT_FOUND: there is no such URL, or it has expired. */
+/* Load the URL stored under url->key. Returns ERR_NOT_FOUND if it is missing or has expired. */
 static int get_url(struct task *task, struct response_url *url)
 {
     struct item_view item;
@@ -86,7 +87,8 @@ int response_url_create(struct task *task, const struct invocation *invocation, 
     return db_commit(txn);
 }
 
-/* ERR_PERM: the command was removed or replaced, or its bot has lost access to the group. */
+/* Return ERR_PERM if the command was removed or replaced, or its bot has lost access to the
+ * group. */
 static int check_command(struct rpc *rpc, const struct invocation *invocation)
 {
     struct permit permit = {.chat = invocation->chat};
@@ -100,7 +102,7 @@ static int check_command(struct rpc *rpc, const struct invocation *invocation)
     return permit_await(rpc->task, &permit, rpc->worker, invocation->bot);
 }
 
-/* ERR_PERM: the user may no longer write in the group. */
+/* Return ERR_PERM if the user who ran the command may no longer write in the group. */
 static int check_user(struct rpc *rpc, const struct invocation *invocation)
 {
     struct permit permit = {.chat = invocation->chat};
@@ -115,8 +117,8 @@ static int check_user(struct rpc *rpc, const struct invocation *invocation)
     return permit.member.role < needed || silenced || archived ? ERR_PERM : 0;
 }
 
-/* Count one use of the URL. ERR_TOO_BIG: no uses are left. Retries are bounded, because each
- * conflict consumes a use. */
+/* Count one use of the URL. Returns ERR_TOO_BIG if no uses are left. The loop is bounded, because
+ * each version conflict means that another request consumed a use. */
 static int take_use(struct task *task, struct response_url *url)
 {
     while (url->uses_count < USES_MAX) {
@@ -132,8 +134,8 @@ static int take_use(struct task *task, struct response_url *url)
     return ERR_TOO_BIG;
 }
 
-/* Deliver the response. An ephemeral response is sent as a note, so only the devices that are
- * connected now get it. */
+/* Deliver the response. A response that is only for `user` is sent as a `note`, which is not
+ * stored, so only the devices that are currently connected receive it. */
 static int deliver(struct rpc *rpc, struct slice user, const struct app_reply *reply)
 {
     if (reply->message->all) {

@@ -1,8 +1,8 @@
-/* chatd/bots/response_url.h -- the URL through which a slash command in Slack's format responds
- * later: POST /hooks/commands/<secret>.
+/* chatd/bots/response_url.h -- the URL to which a Slack app posts delayed responses to a slash
+ * command: POST /hooks/commands/<secret>.
  *
- * As at Slack, it can be used five times within 30 minutes. Its state is in the log store, so every
- * front-end accepts it. It works only while the user could run the command again.
+ * As in Slack, the URL can be used five times within 30 minutes. Its state is in the log store, so
+ * every front-end accepts it. It works only while the user is still allowed to run the command.
  * Format: see RESPONSES_STREAM in chatd/db/schema.h.
  * Thread: the worker's. Tests: web_bolt_test. */
 #ifndef CHATD_BOTS_RESPONSE_URL_H_
@@ -15,7 +15,8 @@ struct invocation {
     struct slice chat, name, bot, user;
 };
 
-/* Store the invocation, and set *path, which is in the task's memory. Errors: those of db.h. */
+/* Create a response URL for the invocation. *path receives the URL's path, in the task's memory.
+ * Returns the errors of db.h. */
 MUST_CHECK int response_url_create(struct task *task, const struct invocation *invocation,
                                    struct slice *path);
 

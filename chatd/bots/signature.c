@@ -28,7 +28,8 @@ void slack_key_make(char out[SLACK_KEY_BYTES + 1])
 {
     char random[SECRET_BYTES + 1];
     secret_make(random);
-    secret_hmac(slice_str(random), slice_str(""), out); /* Slack's keys are hex digits. */
+    /* The HMAC turns the random secret into hex digits, which is how Slack's keys look. */
+    secret_hmac(slice_str(random), slice_str(""), out);
 }
 
 struct slice slack_verification_token(struct slice key, char out[SECRET_HASH_BYTES + 1])

@@ -1,9 +1,9 @@
-/* chatd/bots/signature.h -- the headers of a signed request: as Standard Webhooks specifies, or as
- * Slack sends them.
+/* chatd/bots/signature.h -- builds the headers of a signed request, in either the Standard Webhooks
+ * format or Slack's format.
  *
- * The receiver can verify who sent it and when. The kind of key selects the format of a webhook or
- * command. A key for Slack's format is longer than version 0.2 accepts, so that version skips such
- * a webhook or command instead of calling it in the wrong format.
+ * The signature lets the receiver verify who sent the request and when. The length of a webhook's
+ * or command's key determines which format it uses. A key for Slack's format is longer than Parley
+ * 0.2 accepts, so 0.2 skips such a webhook or command instead of calling it in the wrong format.
  * Thread: any; no state. */
 #ifndef CHATD_BOTS_SIGNATURE_H_
 #define CHATD_BOTS_SIGNATURE_H_
@@ -19,11 +19,12 @@ enum {
 _Static_assert((int)SLACK_KEY_BYTES > (int)SECRET_KEY_BYTES, "version 0.2 must reject the key");
 
 struct signed_headers {
-    /* For outgoing_request. They point into this struct, so do not move it. */
+    /* The header lines for a struct outgoing_request. They point into this struct, so do not move
+     * it. */
     const char *lines[6];
     char id[16 + SIGNED_ID_BYTES_MAX], time[64], signature[96], retry[32];
 };
-/* key: from secret_key_make. */
+/* Sign a request in the Standard Webhooks format. `key` comes from secret_key_make. */
 void sign_request(struct signed_headers *headers, const char *id, int64_t now_ms, struct slice key,
                   struct slice body);
 
@@ -33,13 +34,15 @@ static inline bool is_slack_key(struct slice key)
 {
     return key.len == SLACK_KEY_BYTES;
 }
-/* Write the verification token, which older Slack apps check instead of the signature. It is sent
- * with every request, and does not reveal the key. The result borrows from out. */
+/* Derive the verification token, which older Slack apps check instead of the signature. The token
+ * is sent with every request, and does not reveal the key. The result points into `out`. */
 struct slice slack_verification_token(struct slice key, char out[SECRET_HASH_BYTES + 1]);
-/* type: the whole Content-Type line, in static storage. */
+/* Sign a request in Slack's format. `type` is the complete Content-Type header line, and must be in
+ * static storage. */
 void sign_slack_request(struct signed_headers *headers, const char *type, int64_t now_ms,
                         struct slice key, struct slice body);
-/* Add the headers that mark the request as a retry. status: of the last attempt, or -1. */
+/* Add the headers that mark the request as a retry. `status` is the HTTP status of the previous
+ * attempt, or -1 if there was no response. */
 void mark_slack_retry(struct signed_headers *headers, unsigned number, int status);
 
 #endif /* CHATD_BOTS_SIGNATURE_H_ */

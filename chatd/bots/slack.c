@@ -9,8 +9,8 @@
 #include "chatd/proto/json.h"
 #include "chatd/slack/convert.h"
 
-/* The most users that a message may mention. This leaves room for @all and @here in the 64 entries
- * of a send's `ment`. */
+/* The most users that a message may mention. The `ment` field of `send` holds 64 entries, and two
+ * are reserved for @all and @here. */
 enum { USERS_MAX = 62 };
 
 struct resolver {
@@ -18,7 +18,7 @@ struct resolver {
     void *arg;
     json_t *names; /* Display names by user id; JSON null if unknown. */
     json_t *mentions;
-    json_t *groups; /* The entries of `ment` for the names that may be user groups. */
+    json_t *groups; /* The mentions that may refer to user groups, formatted for `ment`. */
 };
 
 static void add_mention(struct resolver *resolver, const char *id)
@@ -28,8 +28,9 @@ static void add_mention(struct resolver *resolver, const char *id)
         json_array_append_new(resolver->mentions, json_string(id));
 }
 
-/* Add a possible user group mention. Any typed @name may be a group's handle; `send` ignores names
- * that are not. Explicit group mentions go first, so that typed names cannot crowd them out. */
+/* Add a possible user group mention. Any plain @name may be a group's handle, and `send` ignores
+ * the names that are not. Explicit group mentions go to the front of the list, so that plain names
+ * are dropped first at the limit. */
 static void add_group(struct resolver *resolver, const struct slack_mention *mention)
 {
     char entry[sizeof(MENTION_GROUP) + USER_GROUP_HANDLE_BYTES_MAX];

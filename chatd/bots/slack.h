@@ -2,7 +2,7 @@
  * response.
  *
  * Both have Slack's format. payload.h finds the JSON, and chatd/slack/convert.h converts it.
- * Thread: any; no state. Bounds: a longer text or name is truncated, never refused.
+ * Thread: any; no state. Bounds: a text or name that is too long is truncated, not rejected.
  * Tests:  slack_test, slack_fuzz. */
 #ifndef CHATD_BOTS_SLACK_H_
 #define CHATD_BOTS_SLACK_H_
@@ -14,24 +14,24 @@
 enum {
     SLACK_TEXT_BYTES_MAX = 16000, /* Fits a 32 KiB body even if JSON escaping doubles it. */
     SLACK_NAME_BYTES_MAX = 64,
-    SLACK_READ_NS = 60, /* The budget cost of parsing one byte of a body. */
+    SLACK_READ_NS = 60, /* The CPU time charged to the caller's budget for parsing one byte. */
 };
 
 struct slack_message {
     struct buf text;
-    struct buf name;  /* `username`; may be empty. */
-    json_t *mentions; /* The send's `ment`, used if mentions are allowed. May be NULL. */
+    struct buf name;  /* The sender's name from the `username` field. May be empty. */
+    json_t *mentions; /* The `ment` array for `send`, used if mentions are allowed. May be NULL. */
     bool all;         /* `response_type` is "in_channel": show the response to everyone. */
 };
 
-/* Parse a message. ERR_CORRUPT: the body is not in Slack's format. ERR_NOT_FOUND: it has no text.
- * After an error there is nothing to free. */
+/* Parse a message. Returns ERR_CORRUPT if the body is not in Slack's format, and ERR_NOT_FOUND if
+ * it has no text. After an error there is nothing to free. */
 MUST_CHECK int slack_read(struct slice body, struct slack_message *out);
 
 /* Append a user's display name and return true, or return false if there is none. */
 typedef bool (*slack_name_fn)(void *arg, struct slice user, struct buf *name);
-/* As slack_read, but <@id> shows the user's name. name_of is called for at most 62 valid ids, once
- * for each, and may wait. */
+/* Like slack_read, but replaces <@id> with the user's name. `name_of` is called once for each valid
+ * id, up to 62 ids, and may suspend the task. */
 MUST_CHECK int slack_read_with(struct slice body, slack_name_fn name_of, void *arg,
                                struct slack_message *out);
 
@@ -39,7 +39,7 @@ MUST_CHECK int slack_read_with(struct slice body, slack_name_fn name_of, void *a
  * otherwise. The resulting message may be empty. */
 void slack_plain(struct slice text, bool markdown, struct slack_message *out);
 
-/* Remove the mentions that a cluster of this level does not support. */
+/* Remove user group mentions if the cluster level, `level`, is too low to support them. */
 void slack_limit_mentions(struct slack_message *message, unsigned level);
 
 void slack_free(void *message); /* Frees what a struct slack_message holds. */

@@ -1,8 +1,9 @@
 /* chatd/bots/slack_api.c -- the two methods of Slack's Web API that an app needs to start and to
  * reply: POST /hooks/api/auth.test and /hooks/api/chat.postMessage.
  *
- * The caller is a bot with its token. As at Slack, an error has the status 200 unless the request
- * should be repeated, because Slack's libraries retry on any other status. Tests: web_bolt_test. */
+ * The caller authenticates with a bot's token. As in Slack, errors use HTTP status 200 unless the
+ * request should be retried, because Slack's libraries retry on any other status. Tests:
+ * web_bolt_test. */
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/membership.h"
@@ -15,7 +16,7 @@
 
 enum {
     RETRY_MS = 1000,
-    NAME_BYTES_MAX = 1024, /* Longer than any title. */
+    NAME_BYTES_MAX = 1024, /* The limit for a channel name; longer than any group title. */
 };
 
 static int respond(struct rpc *rpc, int status, uint32_t retry_ms, const char *error)
@@ -32,11 +33,12 @@ static int refuse(struct rpc *rpc, const char *error)
 
 /* The arguments of a request, in the task's memory. */
 struct api_args {
-    struct slice json; /* All of them. */
+    struct slice json; /* All the arguments, as a JSON object. */
     struct slice token, channel, thread_ts;
 };
 
-/* In a form, the arguments that are not strings are JSON text. Empty: the form is malformed. */
+/* Convert a URL-encoded form to a JSON object. Arguments such as `blocks` are already JSON text in
+ * the form. Returns an empty slice if the form is malformed. */
 static struct slice form_to_json(struct task *task, struct slice form)
 {
     struct buf *name = task_buf(task), *value = task_buf(task), *json = task_buf(task);
@@ -59,8 +61,8 @@ static struct slice form_to_json(struct task *task, struct slice form)
     return form.len == 0 ? buf_bytes(json) : slice_str("");
 }
 
-/* The caller is not authenticated yet, so the tree is bounded, and is freed before the task waits.
- */
+/* Extract the arguments from args->json. The caller is not authenticated yet, so limit the memory
+ * that it can tie up: the parsed tree has a bounded size, and is freed before the task waits. */
 static bool read_args(struct task *task, struct api_args *args)
 {
     bool incomplete;
@@ -73,8 +75,9 @@ static bool read_args(struct task *task, struct api_args *args)
     return true;
 }
 
-/* ERR_NOT_FOUND unless the user has a profile, a device or a group. Having a stream is not enough,
- * because a direct message to a mistyped id creates one. */
+/* Check that the user exists. Returns ERR_NOT_FOUND unless the user has a profile, a device or a
+ * group. The existence of the user's stream is not enough, because a direct message to a mistyped
+ * id creates that stream. */
 static int check_user(struct task *task, struct slice user)
 {
     static const char *const PREFIXES[] = {USER_PROFILE, USER_ACCESS, USER_GROUPS};
@@ -88,8 +91,9 @@ static int check_user(struct task *task, struct slice user)
     return ERR_NOT_FOUND;
 }
 
-/* *channel is a chat id, a user id, or a group's title with or without #. It becomes a chat id.
- * Users come first, because anyone can name a group after one. Errors: those of bot_find_group. */
+/* Replace *channel with a chat id. The input is a chat id, a user id, or a group's title with an
+ * optional #. User ids take precedence over titles, because anyone can name a group after a user.
+ * Returns the errors of bot_find_group. */
 static int resolve_channel(struct task *task, struct slice bot, struct slice *channel)
 {
     struct slice name = *channel;
@@ -118,7 +122,7 @@ static int post_message(struct rpc *rpc, struct slice bot, const struct api_args
     if (sent.status == 429 && sent.after_ms > 0)
         return respond(rpc, 429, sent.after_ms, "ratelimited");
     if (sent.status == 503) return respond(rpc, 503, 0, "service_unavailable");
-    /* A user whom the bot may not see looks like one who does not exist. */
+    /* Give the same error for a user who is hidden from the bot as for an unknown user. */
     bool to_user = id_valid(args->channel) && chat_parse(reply.chat, NULL, NULL) == CHAT_DIRECT;
     if (sent.status == 404 || (sent.status == 403 && to_user))
         return refuse(rpc, "channel_not_found");
@@ -145,7 +149,7 @@ static int describe_bot(struct rpc *rpc, struct slice bot)
     return 0;
 }
 
-/* ERR_PERM: it is not the token of an active bot. */
+/* Set *bot to the token's bot. Returns ERR_PERM unless the token belongs to an active bot. */
 static int authenticate(struct rpc *rpc, struct slice token, struct slice *bot)
 {
     struct permit permit = {.credential.kind = CREDENTIAL_BROWSER};

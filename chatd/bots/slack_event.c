@@ -8,8 +8,8 @@
 #include "chatd/slack/document.h"
 #include "log/base/bytes.h"
 
-/* The most mentions to convert per message; the rest stay as typed. A mention can be 33 times as
- * long in Slack's format as in ours. */
+/* The most mentions to convert per message; the rest stay as typed. This bounds the request's size,
+ * because a mention can be 33 times as long in Slack's format as in ours. */
 enum { MENTIONS_MAX = 100 };
 
 struct slice slack_ts(struct task *task, int64_t time_ms, seq_t seq)
@@ -156,8 +156,8 @@ static void write_ts(struct task *task, const char *key, const struct record_vie
     out_key_string(out, key, slack_ts(task, record->time_ms, record->seq));
 }
 
-/* Write the members that describe a message, with the text of `version`: the original or an
- * edit. */
+/* Write the JSON fields that describe `message`. The text comes from the record `version`, which is
+ * either the message itself or an edit of it. */
 static int write_message(struct task *task, const struct slack_event *event,
                          const struct record_view *message, const struct record_view *version,
                          struct buf *out)
@@ -168,8 +168,8 @@ static int write_message(struct task *task, const struct slack_event *event,
     bool is_reply = (message->flags & RECORD_LISTED) != 0;
     int err = read_aliases(task, message, aliases);
     if (err == 0 && is_reply) err = read_record(task, event, message->ref, &root);
-    /* Treat a root that was lost from cold history as expired. An error would block the chat's
-     * events forever. */
+    /* If the thread's root was lost from cold history, treat it as expired. Returning an error
+     * would block this webhook's later events forever. */
     if (err != 0 && err != ERR_COLD_LOST) return err;
     write_text(json_member_slice(parse(task, event_body(version)), "text"), aliases, text);
 

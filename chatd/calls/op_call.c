@@ -6,8 +6,8 @@
 #include "chatd/groups/group_txn.h"
 #include "chatd/live/participant.h"
 
-/* Load the current call into the change, and return whether this device is in the call. Another
- * device of the user may have replaced this device. */
+/* Load the current call into `change`, and return whether the requesting device is a participant.
+ * The device id must match too, because the user may have rejoined from another device. */
 static bool load_call(struct rpc *rpc, struct change *change, struct room *room)
 {
     struct attendance *call = change->arg;
@@ -74,7 +74,8 @@ static int op_call_leave(struct rpc *rpc)
 {
     static const struct change_kind LEAVE = {
         .answers_version = true, .check = check_leave, .write = write_call};
-    /* Release the session claim first, so that the device is evicted even if the change fails. */
+    /* Stop reporting the device as connected first, so that it is evicted from the call even if the
+     * change below fails. */
     participant_end(rpc_session(rpc), arg_text(rpc->args, "c"));
     return change_run(rpc, &LEAVE, NULL, 0, &(struct attendance){0});
 }

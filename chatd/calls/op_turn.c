@@ -1,5 +1,5 @@
-/* chatd/calls/op_turn.c -- turn: TURN relays, for devices that cannot reach each other directly.
- */
+/* chatd/calls/op_turn.c -- the `turn` operation, which returns the TURN relays that devices use in
+ * a call when they cannot reach each other directly. */
 #include "chatd/calls/turn.h"
 #include "chatd/rpc/rpc.h"
 

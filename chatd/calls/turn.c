@@ -1,7 +1,8 @@
 /* chatd/calls/turn.c -- see turn.h.
  *
- * A relay shares only a secret with chatd. The username includes an expiry time, and the password
- * is its HMAC (coturn's use-auth-secret, after draft-uberti-behave-turn-rest-00). */
+ * The relay verifies credentials with a secret that it shares with chatd. The username includes an
+ * expiry time, and the password is the HMAC of the username (coturn's use-auth-secret, based on
+ * draft-uberti-behave-turn-rest-00). */
 #include "chatd/calls/turn.h"
 
 #include <openssl/evp.h>
@@ -9,7 +10,9 @@
 
 #include "chatd/proto/base64.h"
 
-enum { TTL_S = 24 * 3600 }; /* A relay checks the password again during a call. */
+/* Credentials must outlast a call, because the relay checks them again while the call is
+ * running. */
+enum { TTL_S = 24 * 3600 };
 
 struct turn_login turn_login(struct task *task, const char *secret, const char *user)
 {

@@ -7,7 +7,7 @@
 struct turn_login {
     struct slice username, password; /* In the task's memory. */
 };
-/* Create credentials that are valid for a day. secret is shared with the relays. */
+/* Create credentials that are valid for a day. `secret` is the secret shared with the relays. */
 struct turn_login turn_login(struct task *task, const char *secret, const char *user);
 
 #endif /* CHATD_CALLS_TURN_H_ */

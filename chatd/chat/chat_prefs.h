@@ -5,7 +5,8 @@
  * get updates, and are deleted when the user leaves the chat (chatd/db/lists.h).
  * Thread: the worker's. Bounds: MINE_PINS_MAX pinned chats per user.
  * Format: u8 flags, varint until, varint ordinal, varint read, varint seq; optional u8 rule; from
- * LEVEL_WORKPLACE, optional varint section and varint unread_from. Readers ignore the rest. */
+ * LEVEL_WORKPLACE, optional varint section and varint unread_from. Readers ignore any further
+ * bytes. */
 #ifndef CHATD_CHAT_CHAT_PREFS_H_
 #define CHATD_CHAT_CHAT_PREFS_H_
 
@@ -14,31 +15,32 @@
 
 struct person;
 
-enum { MINE_PINS_MAX = 100 }; /* All pinned chats are sent with the first page of the inbox. */
+/* Pinned chats are limited because all of them are sent with the first page of the inbox. */
+enum { MINE_PINS_MAX = 100 };
 enum { MINE_SECTION_MAX = INT32_MAX };
 
-/* Which messages trigger a notification. Numbers are on disk: never change them. */
+/* Which messages trigger a notification. The values are stored on disk, so never renumber them. */
 enum mine_rule { MINE_DEFAULT, MINE_ALL, MINE_MENTIONS, MINE_NOTHING, MINE_RULES };
 extern const char *const MINE_RULE_NAMES[MINE_RULES];
 
 struct chat_prefs {
     bool muted, pinned, hidden, unseen;
     enum mine_rule rule;
-    int64_t until_ms;  /* When muting expires; 0: never. */
+    int64_t until_ms;  /* When muting expires, or 0 if it never does. */
     uint64_t ordinal;  /* A hidden chat reappears once its message count exceeds this. */
     seq_t seq;         /* A hidden chat also reappears on an unread mention after this seq. */
-    seq_t read;        /* `unseen` applies until the user reads past this event. */
+    seq_t read;        /* The chat stays marked as unread until the user reads past this event. */
     seq_t unread_from; /* The first message that is marked as unread, or 0. */
     uint32_t section;  /* The id of the chat's sidebar section, or 0. */
 };
 
 void chat_prefs_encode(const struct chat_prefs *mine, struct buf *out);
-/* Returns ERR_CORRUPT if value is malformed. */
+/* Decode stored preferences. Returns ERR_CORRUPT if `value` is malformed. */
 MUST_CHECK int chat_prefs_decode(struct slice value, struct chat_prefs *out);
 
 /* A user's cached preferences, for the chats that have any. Only chat_prefs.c writes them. */
 struct mine_chat {
-    UT_hash_handle hh; /* By chat. */
+    UT_hash_handle hh; /* Keyed by chat id. */
     char chat[CHAT_BYTES_MAX];
     uint8_t chat_len;
     struct chat_prefs mine;
@@ -48,7 +50,8 @@ struct mines {
     unsigned pins_count;
 };
 
-/* Apply a change to a chat's attribute, as reported by the tail of the user's stream. */
+/* Update the cache when the subscription to the user's stream reports that the preferences for
+ * `chat` have changed. */
 void chat_prefs_item(struct mines *mines, struct slice chat, const struct item_view *item);
 void chat_prefs_free(struct mines *mines);
 /* Returns a zeroed struct if the chat has no preferences. */

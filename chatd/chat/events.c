@@ -10,7 +10,7 @@ enum {
     /* The initial ring size. It is small because most chats are quiet, and a slot takes 100
      * bytes. */
     RING_FIRST = 2,
-    COPIES = 3,             /* Copies of each event: the text and two frames. */
+    COPIES = 3,             /* Each event is held up to three times: as text, and in two frames. */
     EVENT_HEAD_BYTES = 256, /* Enough for an event without its body, unless names are very long. */
 };
 
@@ -82,7 +82,7 @@ static void event_fill(struct room_event *event, struct slice chat,
     bool known = event_write(&text, chat, record, false);
     buf_keep(&event->text, buf_bytes(&text));
     buf_free(&text);
-    if (!known) return; /* An event of unknown kind is only counted. */
+    if (!known) return; /* An event of unknown kind keeps its slot, but has no text to send. */
     event->brief_bytes = event->text.len - 1;
     size_t body_bytes = event_body(record).len;
     if (!(record->flags & RECORD_ERASED) && body_bytes > 0)
@@ -122,7 +122,7 @@ static void event_erase(struct events *events, struct room_event *event)
     events->bytes -= event->text.len;
     event->text.len = event->brief_bytes;
     out_object_end(&event->text);
-    struct buf brief = {0}; /* Give the body's memory back. */
+    struct buf brief = {0}; /* Copy the text to a smaller buffer, to free the body's memory. */
     buf_keep(&brief, buf_bytes(&event->text));
     buf_free(&event->text);
     event->text = brief;
@@ -163,7 +163,8 @@ void events_expire(struct events *events, seq_t through)
 void events_shrink(struct events *events, size_t memory_bytes)
 {
     if (events->first == 0 || events_memory(events) <= memory_bytes) return;
-    size_t slot_bytes = 2 * sizeof(events->ring[0]); /* The ring may be half empty. */
+    /* Count two slots for each event, because the ring may be half empty. */
+    size_t slot_bytes = 2 * sizeof(events->ring[0]);
     while (events->first < events->last &&
            COPIES * events->bytes + (events->last - events->first + 1) * slot_bytes > memory_bytes)
         drop_first(events);

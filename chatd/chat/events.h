@@ -11,9 +11,9 @@
 #include "chatd/db/chat_codec.h"
 
 enum {
-    EVENTS_MAX = 256, /* Covers the events that a reconnecting client missed. */
+    EVENTS_MAX = 256, /* Enough for the events that a client typically misses while reconnecting. */
     EVENTS_BYTES = 256 * 1024,
-    EVENTS_KEPT_BYTES = 2048, /* events_shrink can always reach this size. */
+    EVENTS_KEPT_BYTES = 2048, /* events_shrink can always shrink the cache to this size. */
 };
 
 struct message;
@@ -23,17 +23,17 @@ struct room_event {
     uint64_t ordinal;
     uint16_t kind;
     seq_t re;      /* The event that this one refers to, or 0. */
-    bool threaded; /* The event is a reply in the thread `re`. */
-    bool counted;  /* The event counts as a message of the main chat. */
+    bool threaded; /* The event is a reply in the thread whose root is `re`. */
+    bool counted;  /* The event counts as a message in the chat's main timeline. */
     /* The body was dropped to save memory, so subscribers must read it from the store. */
     bool cut;
-    struct buf text;             /* {"c":...}, for inboxes. Empty if the kind is unknown. */
+    struct buf text;             /* The event as a JSON object. Empty if the kind is unknown. */
     size_t brief_bytes;          /* The length of `text` before the body. */
     struct slice user;           /* The author. */
-    struct slice tags;           /* As in record_view. */
+    struct slice tags;           /* The record's tags, encoded as in struct record_view. */
     struct slice device;         /* The author's device. Fields from here on are private. */
     struct message *frame, *own; /* Built on demand; `own` is for the author's connections. */
-    void *memory;                /* Backs the slices above. */
+    void *memory;                /* The allocation that the slices above point into. */
 };
 
 /* A zeroed struct is an empty cache. */
@@ -45,10 +45,12 @@ struct events {
     size_t bytes;            /* The total size of the texts. */
 };
 
-/* Add the next event. Returns NULL if it is not newer than the last. A gap clears the cache. */
+/* Add an event to the cache. Returns NULL if it is not newer than the last cached event. If its seq
+ * leaves a gap, the older events are dropped. */
 struct room_event *events_add(struct events *events, struct slice chat,
                               const struct record_view *record);
-struct room_event *events_find(const struct events *events, seq_t seq); /* Or NULL. */
+/* Returns NULL if the event is not cached. */
+struct room_event *events_find(const struct events *events, seq_t seq);
 /* Drop the body of a deleted message, and those of its edits, reactions and pins. */
 void events_erase(struct events *events, seq_t message);
 void events_clear(struct events *events);
@@ -60,10 +62,10 @@ void events_expire(struct events *events, seq_t through);
  * body of the latest event. */
 void events_shrink(struct events *events, size_t memory_bytes);
 
-/* Return the {"ev":...} frame, borrowed from the event, or NULL if the kind is unknown. If `own` is
- * set, the frame includes the device, for the author's connections. */
+/* Return the {"ev":...} frame, which the event owns, or NULL if the event's kind is unknown. Set
+ * `own` for the author's own connections, whose frame also names the sending device. */
 struct message *event_frame(struct room_event *event, bool own);
-/* Build the frame without its body, for a single connection. The caller unrefs it. */
+/* Build an uncached frame of the event without its body. The caller unrefs the result. */
 struct message *event_bare(const struct room_event *event);
 
 #endif /* CHATD_CHAT_EVENTS_H_ */

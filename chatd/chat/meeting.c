@@ -1,8 +1,9 @@
 /* chatd/chat/meeting.c -- see meeting.h. Calls the log client.
  *
- * A new log store leader takes time to learn the session claims. A participant is evicted only
- * after the leader has learned them, and after the participant's claim has had time to be sent
- * again. */
+ * A session claim is a front-end's periodic report to the log store that a device is still
+ * connected. A newly elected leader takes time to collect these claims. A participant without a
+ * claim is therefore evicted only after the leader has collected them, and after a lost claim would
+ * have been sent again. */
 #include "chatd/chat/meeting.h"
 
 #include <stdlib.h>
@@ -12,26 +13,29 @@
 #include "log/base/pack.h"
 
 enum {
-    /* The most claims tracked per chat: participants, and devices that are joining or just left. */
+    /* The most connected devices tracked per chat. Besides the participants, this includes devices
+     * that are joining or have just left. */
     CLAIMS_MAX = 64,
-    /* How long to wait for a new participant's claim. Claims are sent every 5 s, and the first may
-     * be lost. */
+    /* How long to wait for a new participant's front-end to report the device as connected. These
+     * reports (session claims) are sent every 5 s, and the first may be lost. */
     CLAIM_MS = 6000,
-    /* The delay before an eviction, and its jitter. Several front-ends notice a lost participant,
-     * and the jitter usually lets only one of them write. */
+    /* The delay before an eviction, and its jitter. Several front-ends notice a lost participant at
+     * once, and with the jitter, usually only one of them writes the eviction. */
     SWEEP_MS = 300,
     SWEEP_SPREAD_MS = 1000,
 };
 
 struct meeting {
     struct room *room;
-    struct attendance stored; /* Decoded from the attribute. */
+    struct attendance stored; /* The call's state, decoded from the MEETING_KEY attribute. */
     uint64_t version;         /* The attribute's version, or 0 if it is absent. */
     struct buf text;          /* The last state sent to clients: "s":..,"in":[..] */
     uint64_t told_version;    /* The stream's version when `text` last changed. */
     uint64_t claims[CLAIMS_MAX];
     unsigned claims_count;
-    bool crowded; /* `claims` overflowed, so a missing claim is ignored until the next reset. */
+    /* `claims` overflowed and is incomplete, so every device counts as connected until
+     * meeting_session_reset. */
+    bool crowded;
     struct env_timer timer;
 };
 
@@ -46,7 +50,7 @@ static struct meeting *meeting_take(struct room *room)
     return room->meeting;
 }
 
-/* ---- the attribute ---- */
+/* ---- encoding the call's state ---- */
 
 static void attendee_decode(struct slice bytes, struct attendee *out)
 {
@@ -140,7 +144,7 @@ bool attendance_add(struct attendance *attendance, struct slice user, struct sli
 
 /* ---- changing the call ---- */
 
-/* The start of a call counts as an unread message. */
+/* Build the event that starts a call. It counts as an unread message. */
 static void begin_write(struct meeting_step *out, struct slice actor)
 {
     notice_encode(&out->payload, actor, slice_str("{\"group\":true}"));
@@ -152,7 +156,8 @@ static void end_write(struct meeting_step *out, const struct attendance *last, s
                       int64_t now_ms)
 {
     struct buf body = {0};
-    int64_t ms = now_ms - last->began_ms; /* The front-ends' clocks may differ. */
+    /* This can be negative, because another front-end's clock may have set `began_ms`. */
+    int64_t ms = now_ms - last->began_ms;
     out_object(&body);
     out_key_uint(&body, "ms", ms > 0 ? (uint64_t)ms : 1);
     out_object_end(&body);
@@ -221,7 +226,8 @@ static void sweep_later(struct meeting *meeting)
                     soonest_ms + SWEEP_MS + env_random(env) % SWEEP_SPREAD_MS);
 }
 
-/* Only free the request: the room may be gone by now, and its tail reports the result anyway. */
+/* Just free the request. The struct room may have been freed by now, and otherwise it learns the
+ * result through its subscription. */
 static void sweep_done(struct client_txn *request, int err, const struct outcome *outcome,
                        uint32_t after_ms)
 {
@@ -296,9 +302,9 @@ void meeting_write(const struct room *room, struct buf *out)
     out_object_end(out);
 }
 
-/* ---- tail callbacks ---- */
+/* ---- callbacks of the subscription to the chat's stream ---- */
 
-/* Existing participants keep their known_ms. */
+/* Load the call's new state. Devices that were already in the call keep their `known_ms`. */
 void meeting_item(struct room *room, const struct item_view *item)
 {
     struct meeting *meeting = meeting_take(room);
@@ -332,8 +338,8 @@ void meeting_session(struct room *room, struct slice key, bool present)
     if (!present) sweep_later(meeting);
 }
 
-/* Clearing the claims is safe: the tail reports the current claims in this loop iteration, before
- * the sweep runs. */
+/* Clearing the connected devices does not evict anyone, because the subscription reports the
+ * current devices in this same loop iteration, before the eviction timer can fire. */
 void meeting_session_reset(struct room *room)
 {
     room->settled = true;
@@ -358,7 +364,8 @@ struct message *meeting_head(struct room *room)
     buf_free(&meeting->text);
     meeting->text = text;
     meeting->told_version = room->head.version;
-    if (first && meeting->stored.count == 0) return NULL; /* The call had already ended. */
+    /* Push nothing for a call that ended before the chat was loaded. */
+    if (first && meeting->stored.count == 0) return NULL;
     out_object(&out);
     meeting_write(room, &out);
     out_object_end(&out);

@@ -1,14 +1,16 @@
 /* chatd/chat/meeting.h -- the participants of a group call.
  *
- * They are stored in the attribute "call" of the group's stream. The attribute is replaced
- * atomically, so only one of two users gets the last slot, and all front-ends agree. A participant
- * must remain a member, and their device's front-end must keep a session claim on the stream
- * (chatd/live/participant.h). Otherwise any front-end that has the chat loaded evicts them. One
- * event marks the start of the call, and another its end, when the last participant leaves.
+ * The participants are stored in the attribute "call" of the group's stream. The attribute is
+ * replaced atomically, so two users cannot both get the last slot, and all front-ends agree. A
+ * participant must remain a member of the group, and their front-end must keep reporting the device
+ * as connected (a session claim; see chatd/live/participant.h). Otherwise any front-end that has
+ * the chat loaded evicts the participant. One event marks the start of the call, and another marks
+ * its end, when the last participant leaves.
  *
- * Thread: the worker's. Bounds: MEETING_MAX users, each with one device. Format: the stamp
- * (TXN_SET_STAMP) of the start event, varint wall clock in ms, then per participant a slice {slice
- * user, slice device, varint joined}, which later versions may extend. */
+ * Thread: the worker's. Bounds: MEETING_MAX users, each with one device.
+ * Format: the start event's seq and ordinal (TXN_SET_STAMP), then the start time in ms (varint).
+ *         Each participant follows as a slice that contains {slice user, slice device, varint
+ *         joined}. Later versions may add fields to that slice. */
 #ifndef CHATD_CHAT_MEETING_H_
 #define CHATD_CHAT_MEETING_H_
 
@@ -23,8 +25,8 @@ enum { MEETING_MAX = 6 }; /* Calls are a full mesh, and a home uplink can carry 
 struct attendee {
     char user[ID_BYTES_MAX], device[ID_BYTES_MAX];
     uint8_t user_len, device_len;
-    seq_t joined;      /* As in struct member_value. It changes if the user rejoins the group. */
-    uint64_t known_ms; /* When this room first saw the participant. */
+    seq_t joined; /* The seq at which the user joined the group. It changes if the user rejoins. */
+    uint64_t known_ms; /* When this worker first saw the participant. */
 };
 struct attendance {
     seq_t seq; /* The call's start event, or 0 if there has never been a call. */
@@ -43,7 +45,8 @@ static inline struct slice attendee_device(const struct attendee *attendee)
     return (struct slice){attendee->device, attendee->device_len};
 }
 
-/* Get the participants from the room's state, without those who may no longer take part. */
+/* Get the call's participants from the cached chat state, leaving out users who are no longer
+ * allowed to take part. */
 void meeting_now(struct room *room, struct attendance *out);
 /* Whether a call is in progress. */
 bool meeting_on(const struct room *room);
@@ -65,20 +68,21 @@ struct meeting_step {
 void meeting_step(struct room *room, const struct attendance *next, struct slice actor,
                   int64_t now_ms, struct meeting_step *out);
 
-/* ---- for rows and pushes ---- */
+/* ---- state sent to clients ---- */
 
-/* Append "call":{...} to a chat's row, unless the chat has never had a call. */
+/* Append the field "call":{...} to a JSON object, unless the chat has never had a call. */
 void meeting_write(const struct room *room, struct buf *out);
 
-/* ---- tail callbacks, called by room.c ---- */
+/* ---- callbacks of the subscription to the chat's stream, called by room.c ---- */
 
 void meeting_item(struct room *room, const struct item_view *item);
 void meeting_session(struct room *room, struct slice key, bool present);
 void meeting_session_reset(struct room *room);
-/* Called at the end of a transaction. If the participants changed, returns the push for all
- * subscribers, which the caller unrefs. Otherwise returns NULL. */
+/* Called at the end of each transaction. If the participants changed, returns a message to push to
+ * all subscribers, which the caller unrefs. Otherwise returns NULL. */
 struct message *meeting_head(struct room *room);
-/* Reset the stored state for a reload of the room, but remember what clients were last sent. */
+/* Clear the call's state before the chat is reloaded, but remember what was last sent to
+ * clients. */
 void meeting_reload(struct room *room);
 void meeting_free(struct room *room);
 

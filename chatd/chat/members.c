@@ -18,7 +18,8 @@ struct room_member *room_member_find(struct room *room, struct slice user)
     return NULL;
 }
 
-/* Caching the pointer is safe: only members_free removes entries, even those of former members. */
+/* It is safe to cache the pointer in `seat`. Entries stay in the table even after a member leaves,
+ * until members_free frees them and clears the cached pointers. */
 struct room_member *room_seat_member(struct room *room, struct room_seat *seat, struct slice user)
 {
     if (seat->own == NULL) seat->own = room_member_find(room, user);
@@ -50,7 +51,8 @@ static seq_t member_first_visible(const struct room *room, const struct room_mem
     return room->about.rules.history_all || member->value.joined == 0 ? 1 : member->value.joined;
 }
 
-/* A reloaded room does not know when a former member had joined, so that user sees no events. */
+/* After the chat is reloaded, a former member's join event is unknown, so hide all events from that
+ * user. */
 seq_t room_first_visible(struct room *room, struct slice user)
 {
     const struct room_member *member = room_member_find(room, user);
@@ -114,7 +116,8 @@ static void member_item(struct room *room, struct slice user, const struct item_
         room->members_count--;
         room->change.left = true;
     }
-    if (present && !member->member && member->recv > 0) member_marked(room, member); /* Rejoined. */
+    /* The user has rejoined, so push the read receipts from their earlier membership. */
+    if (present && !member->member && member->recv > 0) member_marked(room, member);
     member->member = present;
     if (present) member->value = value;
 }
@@ -233,8 +236,9 @@ seq_t room_read_shown(const struct room_member *member, struct slice viewer)
     return hides_reads(member, viewer) ? member->read_shown : member->read;
 }
 
-/* Return the member's read position in a thread, as shown to `viewer`. Ignore positions that are
- * only implied by joining or by THREAD_READS_MAX, because the member never saw those replies. */
+/* Return the member's read position in a thread, as shown to `viewer`. Some replies count as read
+ * only because they precede the member's join, or because positions were dropped at
+ * THREAD_READS_MAX. Do not report those as read, because the member may never have seen them. */
 static seq_t thread_read_shown(const struct room *room, const struct room_member *member,
                                struct slice viewer, seq_t thread)
 {

@@ -4,7 +4,9 @@
 #include "chatd/db/group_dm.h"
 #include "chatd/proto/out.h"
 
-/* The room does not know when a former member had joined, or whether a member has rejoined. */
+/* Check whether the group's original members match its id, as they do in an old group direct
+ * message. The result can be OLD_DM_MAYBE, because the cached state does not show when a former
+ * member joined, or whether a current member has rejoined. */
 static enum old_dm examine_members(const struct room *room)
 {
     struct founders founders = {0};

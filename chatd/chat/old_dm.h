@@ -1,5 +1,6 @@
-/* chatd/chat/old_dm.h -- tells from a room, without a read, whether it may be a group direct
- * message of version 0.3 that has not been converted yet (chatd/db/group_dm.h).
+/* chatd/chat/old_dm.h -- detects group direct messages that version 0.3 created and that have not
+ * been converted yet (chatd/db/group_dm.h). It uses only the cached chat state, and never reads
+ * from the log store.
  *
  * Thread: the worker's. */
 #ifndef CHATD_CHAT_OLD_DM_H_
@@ -7,9 +8,10 @@
 
 #include "chatd/chat/room.h"
 
-/* If this is true, call group_dm_resolve before relying on a role in the chat. */
+/* Return whether the chat may be an unconverted group direct message. If so, call group_dm_resolve
+ * before relying on any member's role. */
 bool old_dm_suspected(struct room *room);
-/* Remember that group_dm_resolve has found an ordinary group. room may be NULL. */
+/* Remember that group_dm_resolve found this chat to be an ordinary group. `room` may be NULL. */
 void old_dm_rule_out(struct room *room);
 /* Append the field `direct`, if the group is a direct message or has no title. */
 void room_write_direct(struct room *room, struct buf *out);

@@ -2,7 +2,8 @@
  *
  * A message counts as unread until it is known to be deleted or ignored, so a failed read or cold
  * history never hides a message. Only the latest unread reply of each thread is known up front. If
- * that reply is ignored, the member's tag is read to find earlier unread replies. */
+ * that reply is ignored, the records tagged with the member's id are queried to find earlier unread
+ * replies. */
 #include "chatd/chat/pending.h"
 
 #include <stdlib.h>
@@ -136,7 +137,7 @@ static void collect(struct pending_list *list, struct room *room, const struct r
     limit_reason(list, EARLIER_REPLY, TAG_SEQS_MAX);
 }
 
-/* ---- examining the messages ---- */
+/* ---- checking for deleted and ignored messages ---- */
 
 static struct pending_load *load_begin(struct pending_list *list, const struct room *room,
                                        const struct pending_calls *calls)
@@ -246,7 +247,8 @@ bool pending_ready(struct pending_list *list, struct room *room, const struct ro
     examine(list, room, calls);
     if (list->load == NULL) find_earlier_replies(list, room, member, calls);
     if (list->load != NULL) return false;
-    /* Collect again to drop earlier replies that are read, now that their threads are known. */
+    /* The threads of the earlier replies are known now, so collect again to drop the replies that
+     * the member has already read. */
     if (list->searched != 0) collect(list, room, member, replies);
     return true;
 }
@@ -258,7 +260,7 @@ static bool is_mention(const struct pending_item *item)
     return !item->ignored && (item->reasons & (IN_CHANNEL | IN_THREAD | KEPT));
 }
 
-/* Whether this is the first item that makes its thread unread. */
+/* Return whether `item` is the first unread item of its thread. */
 static bool opens_thread(const struct pending_list *list, const struct pending_item *item)
 {
     if (item->ignored || item->thread == 0) return false;

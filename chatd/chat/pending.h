@@ -1,10 +1,11 @@
-/* chatd/chat/pending.h -- exactly which mentions and threads of a chat are unread for one member.
+/* chatd/chat/pending.h -- the exact list of one member's unread mentions and threads in a chat.
  *
- * The inbox's counts are based on tags and read positions. This list adds the mentions that are
- * kept unread (kept.h), and leaves out messages that are deleted or whose author is blocked. Each
- * message is examined once: in the room's latest events if it is there, and otherwise in the store.
- * Thread: the worker's. Bounds: about 600 messages, the sum of the limits on mentions and
- * threads. */
+ * The inbox's counts are based only on record tags and read positions. This list also includes
+ * skipped mentions that stay unread (kept.h), and leaves out messages that are deleted or whose
+ * author is blocked. Each message is checked once, using the cache of recent events if possible,
+ * and the log store otherwise.
+ * Thread: the worker's.
+ * Bounds: about 600 messages, the sum of the limits on mentions and threads. */
 #ifndef CHATD_CHAT_PENDING_H_
 #define CHATD_CHAT_PENDING_H_
 
@@ -21,13 +22,14 @@ struct pending_list {
 
 struct pending_calls {
     bool (*ignores)(struct pending_list *list, struct slice author, bool kept);
-    void (*loaded)(struct pending_list *list); /* Tells the owner to call pending_ready again. */
+    /* Called when a read completes. The owner should then call pending_ready again. */
+    void (*loaded)(struct pending_list *list);
 };
 
 /* Add the message at `seq`, which mentions the member outside a thread. */
 void pending_add(struct pending_list *list, seq_t seq);
 void pending_deleted(struct pending_list *list, seq_t seq); /* Reports a deleted message. */
-/* Call if deletions may have been missed. */
+/* Make pending_ready check every message again. Call this if deletions may have been missed. */
 void pending_reload(struct pending_list *list);
 /* Bring the list up to date with the member's unread replies. Returns false while it waits for the
  * store. `calls` must have static lifetime. */

@@ -5,7 +5,7 @@
 #include "chatd/net/transport.h"
 #include "chatd/proto/out.h"
 
-/* The caller appends the fields to the result. */
+/* Start a push message. The caller appends its fields to the returned buffer. */
 static inline struct buf push_message_begin(const char *name)
 {
     struct buf out = {0};
@@ -15,7 +15,7 @@ static inline struct buf push_message_begin(const char *name)
     return out;
 }
 
-/* Frees out. The caller unrefs the result. */
+/* Finish the push message and free `out`. The caller unrefs the result. */
 static inline struct message *push_message_end(struct buf *out)
 {
     out_object_end(out);

@@ -10,8 +10,9 @@
 #include "chatd/proto/scan.h"
 
 enum {
-    CACHE_BYTES = 4 * 1024 * 1024, /* About 60,000 reactions. The latest list stays in any case. */
-    OVERHEAD_BYTES = 32,           /* Per reaction: its pointer, and what malloc adds. */
+    /* Holds about 60,000 reactions. The list in use is kept even if it is larger. */
+    CACHE_BYTES = 4 * 1024 * 1024,
+    OVERHEAD_BYTES = 32, /* The overhead per reaction: its pointer in `all`, and malloc's header. */
 };
 
 struct reaction {
@@ -23,12 +24,12 @@ struct reaction {
 
 struct reactions {
     UT_hash_handle hh;
-    struct reactions_cache *known; /* NULL once it has left the cache. */
+    struct reactions_cache *known; /* The cache that holds this list, or NULL after eviction. */
     unsigned holders;
     size_t bytes;
     uint64_t erased;
     seq_t last;
-    struct reaction **all; /* The first sorted_count are in reaction_order. */
+    struct reaction **all; /* The first `sorted_count` entries are sorted by reaction_order. */
     unsigned count, sorted_count, capacity, added_count;
     uint8_t key[]; /* The message's seq, then its chat. */
 };
@@ -78,7 +79,8 @@ struct reactions *reactions_get(struct reactions_cache *known, struct slice chat
     memcpy(key + sizeof(message), chat.data, chat.len);
     HASH_FIND(hh, known->lists, key, key_len, list);
     if (list != NULL && list->erased == erased) {
-        HASH_DEL(known->lists, list); /* Adding it again makes it the most recent. */
+        /* The list is added again below, as the most recently used. */
+        HASH_DEL(known->lists, list);
     } else {
         if (list != NULL) evict(known, list);
         list = mem_alloc(sizeof(*list) + key_len);
@@ -91,7 +93,7 @@ struct reactions *reactions_get(struct reactions_cache *known, struct slice chat
     return list;
 }
 
-/* ---- adding ---- */
+/* ---- adding reactions to a list ---- */
 
 bool reaction_on(struct slice body)
 {
@@ -99,7 +101,8 @@ bool reaction_on(struct slice body)
     return !scan_member(body, "on", &on) || !slice_equal(on, slice_str("false"));
 }
 
-/* Returns NULL if the record is erased or invalid. Escapes in the emoji are resolved. */
+/* Parse a reaction event, decoding any JSON escapes in the emoji. Returns NULL if the record is
+ * erased or invalid. */
 static struct reaction *reaction_create(const struct record_view *record)
 {
     struct slice body = event_body(record), user = event_user(record), text;
@@ -165,7 +168,7 @@ static bool same_user_and_emoji(const struct reaction *x, const struct reaction 
     return slice_equal(user_of(x), user_of(y)) && slice_equal(emoji_of(x), emoji_of(y));
 }
 
-/* By emoji, then by user, and then by seq. */
+/* Compare by emoji, then by user, and then by seq. */
 static int reaction_order(const void *a, const void *b)
 {
     const struct reaction *x = *(struct reaction *const *)a, *y = *(struct reaction *const *)b;
@@ -174,7 +177,8 @@ static int reaction_order(const void *a, const void *b)
     return order != 0 ? order : x->seq < y->seq ? -1 : x->seq > y->seq;
 }
 
-/* Sort only the new reactions, and merge them into the others from the end. */
+/* Sort the newly added reactions, and merge them into the sorted part of the array, working
+ * backward from the end. */
 static void sort_added(struct reactions *reactions)
 {
     struct reaction **all = reactions->all;
@@ -204,12 +208,13 @@ seq_t reactions_find(struct reactions *reactions, const struct record_view *reco
 
 struct emoji {
     struct slice text;
-    seq_t first; /* The earliest reaction that counts. */
+    seq_t first; /* The seq of the earliest reaction that is still in effect. */
     unsigned users_count;
     bool own;
 };
 
-/* Count the emoji whose reactions start at *at, and move on to the next. */
+/* Count the reactions with the emoji at index *at, as of seq `head`, and advance *at to the next
+ * emoji. */
 static struct emoji count_emoji(const struct reactions *reactions, unsigned *at, seq_t head,
                                 struct slice user)
 {

@@ -1,7 +1,8 @@
 /* chatd/chat/reactions.h -- the reactions to a message, and a worker's cache of them.
  *
- * For each user and emoji, the latest reaction counts. A message's list only grows, and can be
- * counted as of any seq. So concurrent requests share the list, and each reads only what is new.
+ * For each user and emoji, only the latest reaction event is in effect. A message's list of these
+ * events is append-only, and totals can be computed as of any seq. Concurrent requests can
+ * therefore share the list, and each reads only the events that are not in it yet.
  * Thread: the worker's. Tests: fold_test, limit_messages_test. */
 #ifndef CHATD_CHAT_REACTIONS_H_
 #define CHATD_CHAT_REACTIONS_H_
@@ -9,12 +10,13 @@
 #include "chatd/db/chat_codec.h"
 
 enum {
-    REACTION_BYTES_MAX = 64,           /* A family of four with skin tones takes 41 bytes. */
+    REACTION_BYTES_MAX = 64, /* The emoji for a family of four with skin tones takes 41 bytes. */
     ENCRYPTED_REACTION_BYTES_MAX = 96, /* REACTION_BYTES_MAX after AES key wrap and base64. */
     REACTIONS_EMOJIS_MAX = 20,         /* The most emojis reported per message. */
 };
 
-/* Whether the body of a reaction or pin event adds it (true) or removes it (false). */
+/* Given the body of a reaction or pin event, return true if the event adds the reaction or pin, and
+ * false if it removes it. */
 bool reaction_on(struct slice body);
 
 struct reactions; /* One message's reactions; reference counted. */
@@ -26,11 +28,12 @@ struct reactions_cache {
 };
 void reactions_forget(struct reactions_cache *known); /* Empty the cache. */
 
-/* Return the cached list or a new one, which the caller releases. `erased` is the version of the
- * chat's CHAT_REACTIONS_ERASED, which the caller must read before reading any reactions. */
+/* Return the message's cached list or a new, empty list. The caller releases the result. `erased`
+ * is the version of the chat's CHAT_REACTIONS_ERASED attribute, and a list that was cached under
+ * another version is discarded. The caller must read that version before reading any reactions. */
 struct reactions *reactions_get(struct reactions_cache *known, struct slice chat, seq_t message,
                                 uint64_t erased);
-void reactions_release(struct reactions *reactions); /* NULL is fine. */
+void reactions_release(struct reactions *reactions); /* Accepts NULL. */
 
 /* Copy the message's next reaction into the list. A record that was already added is ignored. */
 void reactions_add(struct reactions *reactions, const struct record_view *record);
@@ -41,8 +44,8 @@ unsigned reactions_added(const struct reactions *reactions);
 /* Return the seq of the reaction that `record` would undo, or 0 if its author has no such
  * reaction. */
 seq_t reactions_find(struct reactions *reactions, const struct record_view *record);
-/* Append the field "r" as of `head`, unless it is empty: [[emoji, number of users, whether `user`
- * is one of them], ...], the most frequent first. */
+/* Append the field "r" with the totals as of seq `head`, unless there are no reactions. The format
+ * is [[emoji, number of users, whether `user` is one of them], ...], most frequent first. */
 void reactions_write(struct reactions *reactions, seq_t head, struct slice user, struct buf *out);
 
 #endif /* CHATD_CHAT_REACTIONS_H_ */

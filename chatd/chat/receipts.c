@@ -7,7 +7,8 @@
 
 enum {
     BATCH_MAX = 500,
-    /* The budget cost of a receipt: a whole write, since the receipt may be alone in its batch. */
+    /* The budget cost of a receipt. It equals that of a whole write, because the receipt may be the
+     * only one in its batch. */
     WORK_RECEIPT_NS = 80000,
 };
 _Static_assert(BATCH_MAX *RECEIPT_ADVANCES_MAX <= TXN_PARTS_MAX, "a batch is one transaction");
@@ -42,8 +43,8 @@ static void batch_done(struct client_txn *request, int err, const struct outcome
 {
     struct receipts *batch = CONTAINER_OF(request, struct receipts, request);
     (void)after_ms;
-    /* A rejection means that the stream is behind the room, which happens only after a restore.
-     * Return ERR_BUSY, so that the client retries and gets the precise error. */
+    /* A rejection means that the stored stream is behind the cached chat state, which happens only
+     * after a restore. Report ERR_BUSY, so that the client retries and gets the precise error. */
     if (err == 0 && outcome->status != 0) err = ERR_BUSY;
     for (struct receipt *receipt = batch->first, *next; receipt != NULL; receipt = next) {
         next = receipt->next;

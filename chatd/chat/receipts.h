@@ -1,7 +1,9 @@
-/* chatd/chat/receipts.h -- writes the receipts of a chat's members in one transaction.
+/* chatd/chat/receipts.h -- batches the delivery and read receipts of a chat's members into one
+ * transaction.
  *
- * All rooms write at the same moments, so their transactions also share packets and disk syncs.
- * Thread: the worker's. Bounds: a full batch is written at once. */
+ * The batch timers of all chats are aligned, so their transactions also share packets and disk
+ * syncs.
+ * Thread: the worker's. Bounds: a full batch is written immediately. */
 #ifndef CHATD_CHAT_RECEIPTS_H_
 #define CHATD_CHAT_RECEIPTS_H_
 
@@ -11,10 +13,10 @@
  * author within a second. */
 enum { RECEIPTS_BATCH_MS = 400 };
 
-/* Owned by the caller, and must stay valid until `done` runs. */
+/* A receipt to be written. The caller owns it, and must keep it valid until `done` runs. */
 struct receipt {
     struct slice user;
-    seq_t recv, read; /* 0 leaves the cursor unchanged. */
+    seq_t recv, read; /* The new delivered and read positions. 0 means no change. */
     uint64_t read_ordinal;
     void (*done)(struct receipt *receipt, int err);
     struct receipt *next; /* Private. */
@@ -30,8 +32,8 @@ struct receipt_keys {
 unsigned receipt_advances(const struct receipt *receipt, struct receipt_keys *keys,
                           struct txn_advance out[RECEIPT_ADVANCES_MAX]);
 
-/* Add a receipt to the room's next batch. The receipt must not be beyond the room's head, or the
- * whole batch would fail. `done` runs once, asynchronously, even if the room is gone by then. */
+/* Add a receipt to the chat's next batch. Its seqs must not exceed room->head.last, or the whole
+ * batch would fail. `done` runs once, asynchronously, even if `room` has been freed by then. */
 void receipts_add(struct room *room, struct receipt *receipt);
 void receipts_flush(struct room *room); /* Writes the batch now, if there is one. */
 

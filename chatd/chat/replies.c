@@ -1,4 +1,4 @@
-/* chatd/chat/replies.c -- see replies.h. Calls followed, picks and the log client. */
+/* chatd/chat/replies.c -- see replies.h. Calls db/followed.h, db/picks.h and the log client. */
 #include "chatd/chat/replies.h"
 
 #include <stdlib.h>
@@ -6,7 +6,7 @@
 #include "chatd/db/followed.h"
 #include "chatd/db/rows.h"
 
-/* ---- the set ---- */
+/* ---- the set of unread replies ---- */
 
 static void reply_put(struct replies *replies, struct unread_reply reply)
 {
@@ -98,9 +98,9 @@ static void query_done(struct replies_query *query, int err)
     query->done(query, err);
 }
 
-/* Return the record's thread, or 0. A cold record does not include its thread, so look it up in
- * `listed`, which has only each thread's latest reply. A mention in an earlier cold reply is
- * therefore lost, although its thread stays unread. */
+/* Return the record's thread, or 0. A record in cold history is returned without its thread, so
+ * look the thread up in `listed`. That set has only each thread's latest reply, so a mention in an
+ * earlier cold reply is missed, although its thread stays unread. */
 static seq_t thread_of(const struct replies *listed, const struct record_view *record)
 {
     if (record->flags & RECORD_LISTED) return record->ref;
@@ -129,8 +129,8 @@ static void records_picked(struct picks *picks, int err)
     query_done(CONTAINER_OF(picks, struct replies_query, picks), err);
 }
 
-/* Queue the tagged seqs and the probe for reading, in ascending order. A tag holds only seqs, so
- * the records must be read to find their threads. */
+/* Queue the replies that mention the user, and the event query->probe, to be read in ascending
+ * order. The tag index returns only seqs, so the records must be read to find their threads. */
 static void tag_take(struct replies_query *query, struct slice rows)
 {
     struct buf *seqs = &query->picks.seqs;
@@ -155,7 +155,8 @@ static void list_take(struct replies_query *query, struct slice rows)
     }
 }
 
-/* Write the chat key that the current step reads to `out`, and return it. */
+/* Return the key in the chat's stream that the current step reads. `out` is a buffer for the
+ * key. */
 static struct slice step_key(const struct replies_query *query, char out[CHAT_KEY_BYTES])
 {
     if (query->step == STEP_CHANNEL) return key_join(out, CHAT_KEY_BYTES, CHAT_READ, query->user);

@@ -1,9 +1,11 @@
-/* chatd/chat/replies.h -- the unread replies of one member in one chat, and loading them.
+/* chatd/chat/replies.h -- loads and tracks one member's unread thread replies in one chat.
  *
- * This set is not stored. It is derived from the member's list of threads (followed.h), from the
- * tag that a reply has for each user it mentions, and from the member's read positions
- * (thread_reads.h). Thread: the worker's. Bounds: the latest reply of FOLLOWED_MAX threads, and the
- * latest TAG_SEQS_MAX mentions. */
+ * This set is not stored. It is derived from the threads that the member follows (followed.h), the
+ * tag that a reply carries for each user it mentions, and the member's read positions
+ * (thread_reads.h).
+ * Thread: the worker's.
+ * Bounds: the latest reply of each of FOLLOWED_MAX threads, and the latest TAG_SEQS_MAX
+ * mentions. */
 #ifndef CHATD_CHAT_REPLIES_H_
 #define CHATD_CHAT_REPLIES_H_
 
@@ -12,12 +14,14 @@
 
 struct unread_reply {
     seq_t seq, thread;
-    bool mention; /* If false, this is the latest unread reply of its thread. */
+    /* True for an entry that records a mention of the member, and false for an entry that records a
+     * thread's latest unread reply. */
+    bool mention;
     bool deleted; /* `deleted` and `time_ms` are set only for mentions loaded by replies_ask. */
     int64_t time_ms;
 };
 
-/* All zeroes is an empty set; replies_free releases it. */
+/* A set of unread replies. A zeroed struct is an empty set. Free it with replies_free. */
 struct replies {
     struct unread_reply *all;
     unsigned count, capacity;
@@ -25,17 +29,18 @@ struct replies {
 
 /* Add a reply; adding it twice changes nothing. A mention makes its thread unread, too. */
 void replies_add(struct replies *replies, struct unread_reply reply);
-/* Remove the replies of one thread up to seq. */
+/* Remove the replies in `thread` up to and including `seq`. */
 void replies_read(struct replies *replies, seq_t thread, seq_t seq);
 /* Remove the replies that have been read, and those before `first`, which have expired. */
 void replies_prune(struct replies *replies, const struct thread_reads *reads, seq_t first);
 /* Return the number of mentions if `mentions` is set, or else the number of unread threads. */
 unsigned replies_count(const struct replies *replies, bool mentions);
-/* How many of the unread threads have no mention. */
+/* Return the number of unread threads that have no unread mention of the member. */
 unsigned replies_count_unmentioned(const struct replies *replies);
 void replies_free(struct replies *replies);
 
-/* Embedded by the caller, zeroed except for the inputs. Free it with replies_query_free. */
+/* A request to load a member's unread replies. The caller owns it, zeroes it, and sets the inputs.
+ * Free the results with replies_query_free. */
 struct replies_query {
     struct client *client;
     struct slice chat, user; /* Borrowed until `done` runs. */
@@ -44,16 +49,19 @@ struct replies_query {
      * `read_ordinal` and `head`. */
     bool positions_known;
     seq_t floor;
-    bool brief;  /* Stop early if the chat has had no reply since LEVEL_THREAD_READS. */
+    /* Stop early if the chat has had no thread reply since the cluster was upgraded to
+     * LEVEL_THREAD_READS. */
+    bool brief;
     seq_t probe; /* If nonzero, also find out which thread this event is in. */
-    /* Runs once, asynchronously. ERR_REJECTED, ERR_NO_STREAM: the user is not a member. */
+    /* Runs once, asynchronously. `err` is ERR_REJECTED or ERR_NO_STREAM if the user is not a
+     * member. */
     void (*done)(struct replies_query *query, int err);
 
-    struct replies replies; /* The results start here. */
+    struct replies replies; /* This and the next four fields are the results. */
     struct thread_reads reads;
     uint64_t read_ordinal; /* The ordinal of reads.channel. */
     struct stream_head head;
-    seq_t probe_thread; /* 0 if `probe` is not in a thread. */
+    seq_t probe_thread; /* The thread of the event `probe`, or 0 if it is not in a thread. */
 
     unsigned step; /* Fields from here on are private. */
     struct client_query request;
@@ -62,6 +70,6 @@ struct replies_query {
     bool probe_mentions;
 };
 void replies_ask(struct replies_query *query);
-void replies_query_free(struct replies_query *query); /* Frees the answers. */
+void replies_query_free(struct replies_query *query); /* Frees the results. */
 
 #endif /* CHATD_CHAT_REPLIES_H_ */

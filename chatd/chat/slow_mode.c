@@ -1,4 +1,4 @@
-/* chatd/chat/slow_mode.c -- see slow_mode.h. Calls room. */
+/* chatd/chat/slow_mode.c -- see slow_mode.h. Calls room.h. */
 #include "chatd/chat/slow_mode.h"
 
 #include <stdlib.h>
@@ -8,17 +8,16 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-enum {
-    EVICT_SCAN_COUNT = 2
-}; /* Entries checked for expiry per insertion, so the table can shrink. */
+/* The most expired entries to evict per insertion. Evicting more than one lets the table shrink. */
+enum { EVICT_SCAN_COUNT = 2 };
 
 struct said {
     UT_hash_handle hh;
     int64_t ms, before_ms; /* The times of the user's last two messages. */
-    uint64_t what;         /* Identifies the last message; 0 if unknown. */
+    uint64_t what;         /* A hash of the last message's producer and number, or 0 if unknown. */
     uint8_t user_len;
     char user[ID_BYTES_MAX];
-    bool pending; /* The message is not in the chat yet, so it can still be rejected. */
+    bool pending; /* The last message is not committed yet, so it can still be rejected. */
 };
 
 static uint64_t what_of(struct slice producer, uint64_t n)
@@ -39,7 +38,8 @@ static void said_put(struct room *room, struct slice user, int64_t ms, uint64_t 
     int64_t pace_ms = (int64_t)room->about.rules.pace_s * 1000;
     int64_t now_ms = env_wall_ms(room->rooms->env);
     if (user.len > ID_BYTES_MAX) return;
-    if (ms > now_ms) ms = now_ms; /* A wrong clock may have dated events days ahead. */
+    /* A server with a wrong clock may have dated the event in the future. */
+    if (ms > now_ms) ms = now_ms;
     for (int i = 0; i < EVICT_SCAN_COUNT && said == NULL; i++) {
         oldest = room->pace.said;
         if (oldest == NULL || oldest->ms + pace_ms > ms) break;
@@ -68,8 +68,8 @@ void slow_mode_record(struct room *room, const struct record_view *record)
              false);
 }
 
-/* Replay the cached events: they arrived before the room's settings, so slow_mode_record skipped
- * them. */
+/* Fill the table from the cached events. Those events arrived before the chat's settings were
+ * loaded, so slow_mode_record skipped them. */
 static void load(struct room *room)
 {
     const struct events *events = &room->events;
@@ -79,8 +79,8 @@ static void load(struct room *room)
         struct slice ts;
         if (event == NULL || event->kind != EVENT_MSG) continue;
         const struct said *said = said_find(room, event->user);
-        if (said != NULL && said->what != 0)
-            continue; /* slow_mode_record has seen a later message. */
+        /* Keep an entry from slow_mode_record, which is for a later message. */
+        if (said != NULL && said->what != 0) continue;
         if (scan_member(buf_bytes(&event->text), "ts", &ts))
             said_put(room, event->user, slice_integer(ts), 0, false);
     }
@@ -96,7 +96,8 @@ uint32_t slow_mode_check(struct room *room, struct slice user, struct slice prod
     const struct said *said = said_find(room, user);
     if (said != NULL && said->what == what) return 0;
     int64_t left_ms = said == NULL ? 0 : said->ms + pace_ms - now_ms;
-    /* A longer wait means that the clock went back, and is ignored. */
+    /* A wait longer than the slow mode interval means that the clock went backward, so ignore
+     * it. */
     if (left_ms > 0 && left_ms <= pace_ms) return (uint32_t)left_ms;
     said_put(room, user, now_ms, what, true);
     return 0;
@@ -107,7 +108,7 @@ void slow_mode_undo(struct room *room, struct slice user, struct slice producer,
     struct said *said = said_find(room, user);
     if (said == NULL || !said->pending || said->what != what_of(producer, n)) return;
     said->ms = said->before_ms;
-    said->what = 0; /* The next attempt with this number counts as a new message. */
+    said->what = 0; /* A retry with the same `n` must be checked as a new message. */
 }
 
 void slow_mode_free(struct room *room)

@@ -1,8 +1,9 @@
-/* chatd/chat/slow_mode.h -- slow mode: how long each member of a group waits between two messages.
+/* chatd/chat/slow_mode.h -- slow mode, which enforces a minimum interval between the messages of
+ * each member of a group.
  *
- * A room tracks who has posted recently on any front-end. Other front-ends learn of a message with
- * a delay, so a member who sends through two front-ends at once may post two messages. Thread: the
- * worker's. Bounds: the members who posted within the slow mode interval. */
+ * Each struct room tracks who has posted recently on any front-end. Other front-ends learn of a
+ * message with a delay, so a member who sends through two front-ends at once may post two messages.
+ * Thread: the worker's. Bounds: one entry for each member who posted within the interval. */
 #ifndef CHATD_CHAT_SLOW_MODE_H_
 #define CHATD_CHAT_SLOW_MODE_H_
 
@@ -11,10 +12,10 @@
 struct room;
 struct said;
 
-/* Per-room state. Only slow_mode.c writes it. */
+/* The slow mode state of one chat. Only slow_mode.c writes it. */
 struct slow_mode {
-    struct said *said; /* Keyed by user, oldest first. */
-    bool loaded;       /* The room's cached events have been replayed into the table. */
+    struct said *said; /* The users who posted recently, keyed by user, oldest first. */
+    bool loaded;       /* The chat's cached events have been replayed into the table. */
 };
 
 /* Record a committed message. */

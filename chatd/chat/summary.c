@@ -7,9 +7,12 @@
 #include "chatd/db/rows.h"
 
 enum {
-    READ_USERS_MAX = 64, /* With the longest ids, their keys still fit into one query. */
+    /* The most users per query. Their keys fit into one query even with the longest ids. */
+    READ_USERS_MAX = 64,
     REPEATS_MAX = 3,
-    /* A query reserves its limit from the user's budget. A longer answer loads the whole room. */
+    /* The response size limits for the group's metadata and for each user. They are small because a
+     * query reserves its full limit from the user's budget. If a response exceeds the limit, the
+     * whole chat is loaded instead. */
     DESCRIPTION_BYTES = 4096,
     USER_BYTES = 2048,
 };
@@ -20,7 +23,7 @@ static const char *const DESCRIPTION[] = {CHAT_KIND,    CHAT_TITLE,        CHAT_
 
 struct summary_query {
     struct client_query request;
-    struct summary *summary; /* NULL: it was destroyed. */
+    struct summary *summary; /* NULL if the summary was destroyed during the query. */
     bool answered;
     unsigned members_count;
     struct room_member *members[READ_USERS_MAX];
@@ -30,7 +33,7 @@ struct summary {
     struct room *room;
     void (*answered)(struct room *room, int err);
     enum lookup description;
-    unsigned repeats;  /* How often the description was read again. */
+    unsigned repeats;  /* How many times the group's metadata had to be read again. */
     struct buf wanted; /* A pointer to each member in state LOOKUP_WANTED. */
     struct summary_query *query;
 };
@@ -128,7 +131,7 @@ void summary_read(struct summary *summary)
     buf_free(&keys);
 }
 
-/* The user whom the item is about, or NULL. */
+/* Return the member that `item` belongs to, or NULL if it is not a per-user item. */
 static struct room_member *member_of(struct summary *summary, const struct item_view *item)
 {
     struct slice user;
@@ -138,7 +141,8 @@ static struct room_member *member_of(struct summary *summary, const struct item_
 
 void summary_changed(struct summary *summary, const struct item_view *item)
 {
-    /* Cursors only move forward, so an old value does no harm. */
+    /* A changed cursor needs no second read. Cursors only move forward, so a stale value in the
+     * query's result is ignored. */
     if (item->cursor || summary->query == NULL) return;
     struct room_member *member = member_of(summary, item);
     if (member != NULL && member->lookup == LOOKUP_READING) member_want(summary, member);

@@ -1,29 +1,35 @@
-/* chatd/chat/summary.h -- loads only as much of a group as its inbox rows need.
+/* chatd/chat/summary.h -- loads only the parts of a group that are needed to show it in inboxes.
  *
- * That is the group's description, and the rows of the users who have a seat in the room. They are
- * read by key while the room's tail delivers later changes. An answer is applied once the tail has
- * caught up with it. If the tail has changed an attribute in the meantime, the answer may be older
- * than the room, so that part is read again.
+ * Those parts are the group's description (its title, settings and other metadata), and the
+ * attributes and cursors of the users who subscribe to it on this worker. They are queried by key,
+ * while the subscription to the group's stream delivers later changes. A query's result is applied
+ * once the subscription has caught up with the result's version. If the subscription changed an
+ * attribute in the meantime, the result may be stale, so that part is read again.
  *
- * Only room.c calls these. Thread: the worker's. Bounds: one read at a time for each room. */
+ * Only room.c calls these functions. Thread: the worker's. Bounds: one query at a time per chat. */
 #ifndef CHATD_CHAT_SUMMARY_H_
 #define CHATD_CHAT_SUMMARY_H_
 
 #include "chatd/chat/room.h"
 
-/* answered runs after each read. After an error, the caller destroys the summary. */
+/* Create a summary. The callback `answered` runs after each query. If it reports an error, the
+ * caller must destroy the summary. */
 struct summary *summary_create(struct room *room, void (*answered)(struct room *room, int err));
-void summary_destroy(struct summary *summary); /* Before the room's members are freed. */
+void summary_destroy(struct summary *summary); /* Call this before members_free. */
 
 void summary_want(struct summary *summary, struct slice user);
-/* Starts to read what is missing. The room's tail must be open. */
+/* Start a query for the parts that are still missing. The subscription to the group's stream must
+ * already be open. */
 void summary_read(struct summary *summary);
-/* The tail has delivered this item. */
+/* Report an item that the subscription delivered, so that a running query's stale copy of it is not
+ * applied. */
 void summary_changed(struct summary *summary, const struct item_view *item);
-/* Passes the items of an answer to apply, if the room has caught up with it. */
+/* Call `apply` for each item of the completed query. Does nothing until the subscription has caught
+ * up with the query's version. */
 void summary_apply(struct summary *summary,
                    void (*apply)(struct room *room, const struct item_view *item));
-/* Whether changes keep overtaking the reads, as during an import. */
+/* Return whether concurrent changes keep invalidating the query results, as happens during an
+ * import. */
 bool summary_is_starved(const struct summary *summary);
 bool summary_has_description(const struct summary *summary);
 

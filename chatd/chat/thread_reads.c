@@ -1,8 +1,8 @@
 /* chatd/chat/thread_reads.c -- see thread_reads.h. Calls the log client.
  *
- * A write reads the attribute, merges the marks into it, and stores it if its version is unchanged.
- * Only the user's devices on other workers can cause a conflict, in which case the write is
- * retried. */
+ * A write reads the attribute, merges the new read positions into it, and stores it if its version
+ * is unchanged. Only the user's devices on other workers can cause a conflict, in which case the
+ * write is retried. */
 #include "chatd/chat/thread_reads.h"
 
 #include <stdlib.h>
@@ -12,9 +12,10 @@
 #include "chatd/db/table.h"
 #include "log/base/bytes.h"
 
-enum { TRIES_MAX = 16 }; /* An attempt fails only if another write succeeds. */
+/* The retry limit for version conflicts. Each conflict means that another write succeeded. */
+enum { TRIES_MAX = 16 };
 
-/* ---- the value ---- */
+/* ---- encoding the read positions ---- */
 
 struct thread_position {
     seq_t thread, read;
@@ -31,7 +32,8 @@ static bool position_next(struct reader *r, struct thread_position *out)
 {
     if (reader_left(r) == 0) return false;
     out->thread = read_varint(r);
-    if (out->thread == 0) return false; /* The rest is for kept_decode. */
+    /* A 0 ends the positions. The bytes after it are a struct kept. */
+    if (out->thread == 0) return false;
     out->read = out->thread + read_varint(r);
     return !r->failed;
 }
@@ -91,7 +93,7 @@ static void positions_encode(const struct positions *positions, struct buf *out)
     buf_append(out, buf_bytes(&positions->kept));
 }
 
-/* Returns whether anything changed. */
+/* Advance the read position of one thread, and return whether anything changed. */
 static bool positions_raise(struct positions *positions, struct thread_position to)
 {
     struct thread_position *all = positions->all;
@@ -128,7 +130,7 @@ struct thread_writer {
     struct client_txn txn;
     struct pending *writing, *waiting;
     unsigned tries_count;
-    struct slice chat, user; /* In names, with a zero byte between them. */
+    struct slice chat, user; /* Both point into `names`, where a zero byte separates them. */
     char names[CHAT_BYTES_MAX + 1 + ID_BYTES_MAX];
 };
 

@@ -16,16 +16,16 @@ enum {
 };
 
 #define FILE_LIMIT_DEFAULT ((uint64_t)1 << 31) /* The size of an hour of video from a phone. */
-#define FILE_LIMIT_MAX ((uint64_t)1 << 40)     /* 16,000 parts. */
+#define FILE_LIMIT_MAX ((uint64_t)1 << 40)     /* 1 TiB: about 16,000 parts of FILE_PART_BYTES. */
 
 struct front_limits {
     uint64_t memory_bytes;
-    bool memory_is_set;   /* The operator chose memory_bytes. */
-    uint64_t work_ms;     /* Per user per second. */
+    bool memory_is_set;   /* The operator set `memory_bytes` explicitly. */
+    uint64_t work_ms;     /* The work budget per user per second (chatd/limits/budget.h). */
     uint64_t connections; /* Per user. */
     uint64_t members;     /* Per group. */
-    uint64_t bots;        /* In one group; every webhook is a bot. */
-    uint64_t blocks;      /* Per user. */
+    uint64_t bots;        /* Per group. Every webhook counts as a bot. */
+    uint64_t blocks;      /* The most users that one user can block. */
     uint64_t daily_groups, daily_adds, daily_webhooks, daily_bytes;
 };
 

@@ -1,5 +1,4 @@
-/* chatd/config/config_notices.c -- see config_notices.h. Calls OpenSSL and jansson, to read keys.
- */
+/* chatd/config/config_notices.c -- see config_notices.h. Reads keys with OpenSSL and jansson. */
 #include "chatd/config/config_notices.h"
 
 #include <jansson.h>

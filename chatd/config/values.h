@@ -8,11 +8,11 @@
 
 #include "log/env/env.h"
 
-/* The longest list. `parley dev` passes three origins for each of up to 16 front-ends. */
+/* The most items in a list. `parley dev` passes three origins for each of up to 16 front-ends. */
 enum { CONFIG_LIST_MAX = 64 };
 enum { KEY_FILE_BYTES_MAX = 16 * 1024 };
 
-/* An option without a value. */
+/* Set *flag to true, for an option that takes no value. */
 MUST_CHECK int config_flag(bool *flag, const char *value, const char **why);
 /* Accept the word in `yes` or in `no`, ignoring case. *flag is true for `yes`. */
 MUST_CHECK int config_choice(bool *flag, const char *value, const char **why, const char *yes,
@@ -21,7 +21,7 @@ MUST_CHECK int config_choice(bool *flag, const char *value, const char **why, co
 MUST_CHECK int config_off(bool *off, const char *value, const char **why);
 MUST_CHECK int config_number(uint64_t *number, const char *value, const char **why, uint64_t min,
                              uint64_t max, const char *allowed);
-/* A number with an optional unit (raft/program/options.h). */
+/* Parse a number with an optional unit (raft/program/options.h). */
 MUST_CHECK int config_bytes(uint64_t *number, const char *value, const char **why, uint64_t min,
                             uint64_t max, const char *allowed);
 MUST_CHECK int config_seconds(uint64_t *number, const char *value, const char **why, uint64_t min,

@@ -123,7 +123,7 @@ static bool prunable(const struct item_view *item, const char *prefix)
            (strcmp(prefix, USER_REVOKED_TOKEN) != 0 || item->value.len < DROPPED_TOKEN_BYTES);
 }
 
-/* By time, then by key. */
+/* Compare rows by time, then by key. */
 static int row_order(const void *a, const void *b)
 {
     const struct item_view *one = a, *other = b;

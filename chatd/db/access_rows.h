@@ -1,5 +1,5 @@
-/* chatd/db/access_rows.h -- reading and pruning the attributes of a user's stream that say who may
- * sign in: those under USER_ACCESS (chatd/db/schema.h).
+/* chatd/db/access_rows.h -- reads and prunes a user's access rows: the attributes that record
+ * devices, browser sessions and revocations, under USER_ACCESS (chatd/db/schema.h).
  *
  * Thread: the client's loop. */
 #ifndef CHATD_DB_ACCESS_ROWS_H_
@@ -18,12 +18,12 @@ enum {
     ACCESS_FORGET_MAX = 80,
 };
 
-/* Read all access rows, in as many pages as that takes: a truncated answer could miss a revocation.
- * The caller sets `stream`, `checks` (both copied), `deadline_ms` and `done`, and frees query.rows.
- * The answer's head comes from the first page. */
+/* Read all of a user's access rows, using as many pages as needed, because a truncated result could
+ * miss a revocation. The caller sets `stream`, `checks` (both copied), `deadline_ms` and `done`,
+ * and frees query.rows. query.head comes from the first page. */
 void access_rows_read(struct client *client, struct client_query *query);
-/* Like access_rows_read, but waits in a task. `head` may be NULL. ERR_NO_STREAM: the user has never
- * signed in. */
+/* Like access_rows_read, but suspends the task until the rows arrive. `head` may be NULL. Returns
+ * ERR_NO_STREAM if the user has never logged in. */
 MUST_CHECK int access_rows_get(struct task *task, struct slice stream, struct slice *rows,
                                struct stream_head *head);
 

@@ -6,7 +6,8 @@
 #include "chatd/proto/out.h"
 #include "raft/part/keep.h"
 
-enum { ATTEMPTS_MAX = 3 }; /* Attempts to write the outcome, of CLIENT_DEADLINE_MS each. */
+/* The most attempts to write the outcome. Each may take CLIENT_DEADLINE_MS. */
+enum { ATTEMPTS_MAX = 3 };
 
 struct audit {
     struct client *client; /* NULL until audit_begin. */
@@ -52,8 +53,8 @@ static void begin_written(struct client_txn *txn, int err, const struct outcome 
     struct audit *audit = CONTAINER_OF(txn, struct audit, txn);
     (void)after_ms;
     if (err == 0) audit->seq = outcome->last;
-    /* Report ERR_UNKNOWN as a definite failure: the record may exist, but the action will not
-     * run. */
+    /* Report ERR_UNKNOWN as a definite failure. The audit record may have been written, but the
+     * action itself will not run. */
     audit->begun(audit->arg, err == ERR_UNKNOWN ? ERR_NO_LEADER : err);
 }
 
@@ -116,7 +117,8 @@ static void end_written(struct client_txn *txn, int err, const struct outcome *o
         end_write(audit);
 }
 
-/* Retrying is safe: the transaction requires the begin record, and erases it. */
+/* Replace the begin record with the end record. A retry cannot add a duplicate, because the
+ * transaction fails once the begin record is erased. */
 static void end_write(struct audit *audit)
 {
     struct txn_check check = {.kind = TXN_IF_NOT_ERASED, .number = audit->seq};

@@ -4,9 +4,9 @@
  *
  * An action that cannot be recorded is not performed. The end record repeats and replaces the begin
  * record, so each record is self-contained. If a record has no outcome, the action is still running
- * or its result is unknown.
- * Records are the `act` objects of REFERENCE.md as JSON, without `id` (their seq) and `ts`. They
- * share a partition with the cluster map, so a change to the map can always be audited.
+ * or its result is unknown. Records are the `act` objects of REFERENCE.md as JSON, without `id`
+ * (their seq) and `ts`. They share a partition with the cluster map, so the audit log is available
+ * whenever the map can be changed.
  * Thread: the client's loop. Bounds: AUDIT_KEEP_MS and AUDIT_KEEP_BYTES, unless an operator changes
  * them (`parley keep`). Tests: audit_test. */
 #ifndef CHATD_DB_AUDIT_H_
@@ -23,7 +23,7 @@ struct audit_event {
     bool by_operator;  /* The actor is an operator, not a user. */
     struct slice by;   /* The user's id, or the name in the operator's certificate. */
     struct slice from; /* An IP address, or an operator's local user and host. */
-    struct slice what; /* The operation's name, or the command's: "user.silence". */
+    struct slice what; /* The name of the operation or command, such as "user.silence". */
     struct slice on;   /* The target: a user, chat, node or invitation. */
     struct slice how;  /* Free-form details: "for 3 hours". */
 };
@@ -35,8 +35,8 @@ bool audit_action_matches(struct slice action, struct slice filter);
 struct audit; /* Opaque. Created by audit_make and freed by audit_end. */
 
 struct audit *audit_make(const struct audit_event *act); /* Copies the contents of `act`. */
-/* Record the action. `begun` runs once, in a later loop iteration. If err is 0, perform the action;
- * otherwise skip it and report err. */
+/* Record that the action is about to start. The callback `begun` runs once, in a later loop
+ * iteration. It should perform the action if `err` is 0, and otherwise report the error. */
 void audit_begin(struct audit *audit, struct client *client, void (*begun)(void *arg, int err),
                  void *arg);
 /* Record the outcome (0 or an ERR_*) if the begin record was written, and free `audit`, which may

@@ -5,7 +5,8 @@
 #include "chatd/db/db.h"
 #include "log/base/level.h"
 
-/* A query for latest_change. Below LEVEL_FILTERS, all changes of a message fit into one answer. */
+/* Build the query whose result latest_change reads. Below LEVEL_FILTERS, the query returns all
+ * changes to the message instead of only the latest, but they still fit into one response. */
 static inline struct store_query query_latest_changes(struct task *task, struct slice chat,
                                                       seq_t message)
 {
@@ -17,7 +18,7 @@ static inline struct store_query query_latest_changes(struct task *task, struct 
     return query;
 }
 
-/* The seq of the latest event of this kind in the query's answer, or 0. */
+/* Return the seq of the latest event of this kind in the query's result, or 0. */
 static inline seq_t latest_change(const struct store_query *query, uint16_t kind)
 {
     seq_t seq = 0;

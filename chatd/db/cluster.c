@@ -6,7 +6,9 @@
 enum {
     PAGE_STREAMS = 200,
     POLL_MS = 5,
-    SLACK_MS = 60 * 1000, /* Clocks differ a little, and the trusted time advances in steps. */
+    /* How far the local clock may be ahead of the nodes' trusted time. Clocks differ a little, and
+     * the trusted time advances in steps. */
+    SLACK_MS = 60 * 1000,
 };
 
 static void free_tree(void *tree)
@@ -58,7 +60,8 @@ int64_t db_expiry_ms(struct task *task)
     }
     const json_t *limit = json_object_get(json_object_get(status, "clock"), "expiry_ms");
     int64_t now_ms = env_wall_ms(task->env), limit_ms = json_integer_value(limit);
-    if (limit == NULL && status != NULL) limit_ms = now_ms; /* Version 0.3 has no trusted time. */
+    /* A node of version 0.3 reports no trusted time, so rely on the local clock. */
+    if (limit == NULL && status != NULL) limit_ms = now_ms;
     task_free_since(task, mark);
     return limit_ms == 0 || now_ms > limit_ms + SLACK_MS ? limit_ms : now_ms;
 }
@@ -121,7 +124,9 @@ json_t *db_sessions(struct task *task, struct slice stream)
     int err = 0;
     while (!list.answered && err == 0)
         err = env_now_ms(task->env) < end_ms ? task_sleep(task, POLL_MS) : ERR_TIMEOUT;
-    /* The sessions follow the start without an end marker, so they precede the next answer. */
+    /* The node sends the sessions right after the subscription starts, but does not mark the end of
+     * the list. Send one more request: when its response arrives, all the sessions have arrived
+     * too. */
     bool listed = err == 0 && !list.refused && db_head(task, stream, &head) == 0;
     client_tail_close(tail);
     return listed ? db_json(task, sorted_by_name(list.by_key)) : NULL;

@@ -1,6 +1,7 @@
-/* chatd/db/cluster.h -- what a task can learn about the cluster beyond the content of one stream.
+/* chatd/db/cluster.h -- lets a task read node status, list a stream's sessions, and list the
+ * streams of a partition.
  *
- * Every function waits, and the JSON that it returns is freed with the task's memory.
+ * These functions suspend the task. The JSON that they return is freed with the task's memory.
  * Thread: the task's. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_DB_CLUSTER_H_
 #define CHATD_DB_CLUSTER_H_
@@ -11,7 +12,8 @@
 
 enum { DB_STATUS_MS = 1500 }; /* How long a node may take to answer. */
 
-json_t *db_json(struct task *task, json_t *tree); /* Hands the tree to the task, and returns it. */
+/* Arrange for `tree` to be freed with the task's memory, and return it. */
+json_t *db_json(struct task *task, json_t *tree);
 
 /* Return a node's status (raft/node/status.h), or NULL if the node did not answer. */
 json_t *db_node_status(struct task *task, unsigned number);

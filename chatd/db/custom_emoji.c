@@ -72,7 +72,7 @@ int custom_emoji_read(struct task *task, struct slice name, struct slice *image)
     return image->len == 0 || custom_emoji_type(*image) != NULL ? 0 : ERR_CORRUPT;
 }
 
-/* An empty image drops all parts. */
+/* Store the image, split across several attributes. An empty image deletes them all. */
 static void set_parts(struct db_txn *txn, struct slice name, struct slice image)
 {
     const char *prefix = parts_prefix(txn->task, name);
@@ -129,7 +129,8 @@ int custom_emoji_remove(struct task *task, struct slice name)
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
 }
 
-/* The list is read after the profile's version, so an older list never replaces a newer one. */
+/* Store the hash of the emoji list in the organization's profile. Read the profile's version before
+ * the list, so that the version check keeps an older list from replacing a newer one. */
 static int try_publish(struct task *task)
 {
     struct item_view profile;

@@ -33,7 +33,7 @@ static void query_done(struct client_query *request, int err)
     task_wake(pending->task, 0);
 }
 
-/* Wakes the task once. The caller must free the rows. */
+/* Send a query, and wake the task once when it completes. The caller must free query->rows. */
 static void query_send(struct task *task, struct pending_query *pending, struct store_query *query,
                        int *err)
 {
@@ -97,7 +97,8 @@ int db_list(struct task *task, struct slice stream, struct slice prefix, uint32_
 int db_get(struct task *task, struct slice stream, struct slice key, struct item_view *item)
 {
     struct slice rows;
-    int err = db_list(task, stream, key, 1, &rows); /* A key sorts before all that extend it. */
+    /* One row is enough, because the exact key sorts before all longer keys with that prefix. */
+    int err = db_list(task, stream, key, 1, &rows);
     *item = find_item(rows, key);
     return err;
 }
@@ -165,7 +166,8 @@ struct db_txn *db_txn(struct task *task, struct slice stream)
     return txn;
 }
 
-/* Add a part to its array, which may move. */
+/* Append `part` to one of the transaction's arrays. The array may be reallocated, so also update
+ * the pointer to it. */
 #define TXN_ADD(txn, array, part)                           \
     do {                                                    \
         buf_put(&(txn)->array, &(part), sizeof(part));      \
@@ -249,7 +251,7 @@ static void commit_done(struct client_txn *request, int err, const struct outcom
     task_wake(pending->txn->task, 0);
 }
 
-/* Wakes the task once. */
+/* Send a transaction, and wake its task once when it completes. */
 static void commit_send(struct pending_commit *pending, struct db_txn *txn)
 {
     *pending = (struct pending_commit){

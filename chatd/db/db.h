@@ -1,8 +1,9 @@
 /* chatd/db/db.h -- reading and writing the log store from a task, for chatd and for parley.
  *
- * Every function that returns an int waits for the cluster. Results live in the task's memory.
- * chatd/db/schema.h names the streams and keys. Errors: those of raft/client/client.h, and
- * ERR_CANCELED once the scheduler has stopped. Thread: the loop's. Tests: db_test. */
+ * Every function that returns an int suspends the task until the cluster responds. Results live in
+ * the task's memory. chatd/db/schema.h names the streams and keys.
+ * Errors: those of raft/client/client.h, and ERR_CANCELED once the scheduler has stopped.
+ * Thread: the loop's. Tests: db_test. */
 #ifndef CHATD_DB_DB_H_
 #define CHATD_DB_DB_H_
 
@@ -24,15 +25,16 @@ struct slice db_time(struct task *task, int64_t time_ms);
 /* Run a query, and fill in its results. Returns ERR_NO_STREAM if the stream does not exist, and
  * ERR_REJECTED if one of the query's checks failed. */
 MUST_CHECK int db_query(struct task *task, struct store_query *query);
-/* Run many queries in parallel. errs gets the result of each. */
+/* Run several queries in parallel. errs[i] receives the result of queries[i]. */
 void db_query_all(struct task *task, struct store_query queries[], int errs[], size_t count);
 
 /* db_head, db_get and db_list treat a missing stream as empty. */
 MUST_CHECK int db_head(struct task *task, struct slice stream, struct stream_head *head);
-/* Read one attribute. If it is not there, *item is zeroed: test its version. */
+/* Read one attribute. If it is absent, *item is zeroed, so test for item->version == 0. */
 MUST_CHECK int db_get(struct task *task, struct slice stream, struct slice key,
                       struct item_view *item);
-/* Read one page of the attributes whose keys start with prefix, for next_item and find_item. */
+/* Read one page of the attributes whose keys start with `prefix`. Decode *rows with next_item or
+ * find_item. */
 MUST_CHECK int db_list(struct task *task, struct slice stream, struct slice prefix, uint32_t limit,
                        struct slice *rows);
 
@@ -59,9 +61,10 @@ bool db_next_record(struct db_scan *scan, struct record_view *record);
 /* A transaction on one stream (log/stream/txn.h) that is being built. It borrows all slices until
  * it is committed. */
 struct db_txn {
-    struct txn txn;         /* The caller may set producer, n, flags, trim and forget. */
-    struct outcome outcome; /* After the commit. */
-    uint32_t after_ms;      /* After ERR_BUSY: when to try again, or 0. */
+    /* The caller may set its `producer`, `n`, `flags`, `trim` and `forget` fields. */
+    struct txn txn;
+    struct outcome outcome; /* The result, which is set by the commit. */
+    uint32_t after_ms;      /* After ERR_BUSY, how long to wait before retrying, or 0. */
     /* The task, whose memory must stay valid until the commit. The fields below are private. */
     struct task *task;
     struct buf checks, sets, advances, erases, records;
@@ -76,7 +79,7 @@ void db_if_equals(struct db_txn *txn, struct slice key, struct slice value);
 /* A `version` of 0 requires the key to be absent. */
 void db_if_version(struct db_txn *txn, struct slice key, uint64_t version);
 
-/* Add a change. */
+/* Add a write to the transaction. */
 void db_put(struct db_txn *txn, struct txn_set set);
 void db_set(struct db_txn *txn, struct slice key, struct slice value);
 void db_drop(struct db_txn *txn, struct slice key);
@@ -86,13 +89,13 @@ void db_advance(struct db_txn *txn, struct txn_advance advance);
 void db_erase(struct db_txn *txn, seq_t seq);
 void db_append(struct db_txn *txn, struct txn_record record);
 
-/* Returns the client's error, or else the outcome's status. ERR_REJECTED: a check failed, and
- * outcome.failed is its position. */
+/* Commit the transaction. Returns the log client's error, or else txn->outcome.status. ERR_REJECTED
+ * means that a check failed, and txn->outcome.failed is the index of that check. */
 MUST_CHECK int db_commit(struct db_txn *txn);
 /* Commit without waiting for the result. */
 void db_commit_later(struct db_txn *txn);
-/* Commit many transactions of one task in parallel. errs is optional, and gets the result of each.
- * Returns the first error. */
+/* Commit several transactions of one task in parallel, and return the first error. Unless `errs` is
+ * NULL, errs[i] receives the result of txns[i]. */
 int db_commit_all(struct db_txn *const txns[], int errs[], size_t count);
 
 #endif /* CHATD_DB_DB_H_ */

@@ -1,4 +1,5 @@
-/* chatd/db/deletion.h -- delete an event without a `send`, for a user who need not be a member.
+/* chatd/db/deletion.h -- deletes an event directly instead of through the `send` operation, so the
+ * deleting user need not be a member of the chat.
  *
  * Thread: the task's. */
 #ifndef CHATD_DB_DELETION_H_
@@ -7,8 +8,8 @@
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/db.h"
 
-/* Erase the record, and append a `del` by user, which makes clients and search indexes drop their
- * copies. txn is on the record's chat, and sets no other attribute. */
+/* Erase the record, and append a `del` event by `user`, which makes clients and search indexes drop
+ * their copies. `txn` must be on the record's chat, and must not set any other attribute. */
 static inline void deletion_add(struct db_txn *txn, struct slice user,
                                 const struct record_view *record)
 {

@@ -20,18 +20,20 @@
 
 enum {
     ATTEMPTS_MAX = 10,            /* An attempt fails only because of a concurrent write. */
-    KEYS_MAX = 2 * WORDS_MAX + 4, /* Per subject. */
+    KEYS_MAX = 2 * WORDS_MAX + 4, /* The most index keys for one group or user. */
     LISTS_SHIFT = 4,
 };
 
-/* Which keys a subject has. These numbers are on disk: never change them. */
+/* Which index keys an entry has: none, those for the title's basic words, or also those for its
+ * normalized words. The values are stored on disk, so never change them. */
 enum entry_form { ENTRY_UNLISTED, ENTRY_BASIC, ENTRY_NORMALIZED };
 
-/* The attribute "c/<subject>". The slices are borrowed. */
+/* The directory entry of a group or user, decoded from the attribute "c/<subject>". The slices are
+ * borrowed. */
 struct entry {
     enum entry_form form;
     uint64_t version;
-    struct slice normalized; /* Only in the form ENTRY_NORMALIZED. */
+    struct slice normalized; /* The normalized words; set only if `form` is ENTRY_NORMALIZED. */
     struct slice title;
     unsigned lists; /* A set of enum directory_list bits. */
 };
@@ -67,14 +69,14 @@ struct update {
     enum step step;
     unsigned attempts_count;
     uint64_t version; /* The version of the title and settings. */
-    char *title;      /* NULL: none. */
+    char *title;      /* NULL if there is no title. */
     bool open, preview;
-    bool off;      /* A user who is deactivated. */
+    bool off;      /* The subject is a deactivated user. */
     unsigned role; /* DIRECTORY_ADMINS, DIRECTORY_GUESTS or 0. */
-    bool first;    /* The directory is empty. */
+    bool first;    /* The directory is empty, so this update writes its first entry. */
 };
 
-/* The keys of one title. */
+/* The index keys of one group or user. */
 struct keys {
     unsigned count;
     size_t len[KEYS_MAX];
@@ -123,7 +125,8 @@ void directory_words(const struct client *client, struct slice typed, struct wor
         words_of(typed, out);
 }
 
-/* Try the basic words first, because every version writes their keys. */
+/* Try the basic words before the normalized words, because an entry that an older version wrote has
+ * keys only for the basic words. */
 bool directory_first_word(struct slice title, struct slice part, struct slice word)
 {
     struct words words;
@@ -306,8 +309,8 @@ static void normalize_title(struct slice subject, struct slice title, struct buf
     words_free(&words);
 }
 
-/* Add the hash word if normalization changes the title's words. It goes first, because only the
- * first WORDS_MAX words are indexed. */
+/* If normalization changes the title's words, add a word that holds the hash of the normalized
+ * title. Put that word first, because only the first WORDS_MAX words are indexed. */
 static void add_hash_word(struct slice subject, struct slice title, struct words *words)
 {
     char own[DIRECTORY_KEY_BYTES], common[DIRECTORY_KEY_BYTES], word[WORD_BYTES_MAX];
@@ -325,7 +328,7 @@ static void add_hash_word(struct slice subject, struct slice title, struct words
     buf_free(&normalized);
 }
 
-/* The normalized words of a title, or none if they are the same as its basic words. */
+/* Set *out to the title's normalized words, or to no words if they equal its basic words. */
 static void extra_words(struct slice subject, struct slice title, struct words *out)
 {
     struct words basic;
@@ -445,8 +448,8 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
 static void update_compare(struct update *update, const struct item_view *item)
 {
     struct entry old = entry_decode(item->value);
-    /* Rewrite an unlisted entry that should be listed: older versions did not list nameless
-     * users. */
+    /* An unlisted entry that should be listed is never current. Older versions wrote such entries
+     * for users without a name. */
     bool current = item->version != 0 && old.version >= update->version &&
                    (old.form != ENTRY_UNLISTED || !update->open);
     bool upgrade = old.version == update->version &&
@@ -483,7 +486,8 @@ static void update_take(struct update *update, const struct item_view *item)
             update->preview = update->source == &GROUPS && chat_rules_of(settings).preview;
             free(settings);
             if (!update->open && update->version == 1)
-                update_end(update, 0); /* A new private group has never been listed. */
+                /* A newly created private group has no entry to add or remove. */
+                update_end(update, 0);
             else
                 update_read(update, STEP_TITLE);
             return;
@@ -515,7 +519,8 @@ static struct slice step_key(const struct update *update, enum step step, char o
 static void query_done(struct client_query *query, int err)
 {
     struct update *update = CONTAINER_OF(query, struct update, query);
-    struct buf rows = query->query.rows; /* Take ownership, since the next read reuses query. */
+    /* Take ownership of the rows, because the next read reuses `query`. */
+    struct buf rows = query->query.rows;
     char name[CHAT_KEY_BYTES];
     struct item_view item = find_item(buf_bytes(&rows), step_key(update, update->step, name));
     query->query.rows = (struct buf){0};
@@ -531,7 +536,9 @@ static void query_done(struct client_query *query, int err)
     buf_free(&rows);
 }
 
-/* The first read assumes a regular member, so only administrators and guests cost an extra read. */
+/* Start the read for `step`. The first read also checks that the user is neither an administrator
+ * nor a guest. A failed check reveals the role and the read is repeated, so only those users cost
+ * an extra read. */
 static void update_read(struct update *update, enum step step)
 {
     const struct txn_check regular[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)},

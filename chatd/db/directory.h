@@ -7,27 +7,34 @@
  * never replaces a newer one, so updates may be late, repeated or reordered, and come from any
  * process.
  *
- * Format: the attribute "c/<subject>", where the subject is c/<group> or u/<user>, holds u8 listed,
- * varint version, title. A listed subject also has the key "w/<word> <words of the title>
- * <subject>" for each word and for the empty word, with the title as its value. So a prefix scan
- * returns the subjects that have a word, sorted by title, and the empty word lists all. A user's
- * title is their name. Deactivated users have an empty value, so only operators find them, by key.
- * Users without a name are listed under "n/<subject>" instead, for operators. A group whose
- * settings allow previews also has the key "p/<subject>".
+ * Format: a subject is the stream name of a group (c/<hash>) or a user (u/<user>). A user's title
+ * is their name. A subject can have these attributes:
+ *
+ *     c/<subject>                               the entry: u8 form, varint version, title
+ *     w/<word> <words of the title> <subject>   the title, under each word and the empty word
+ *     n/<subject>                               replaces the w/ keys of a user without a name
+ *     p/<subject>                               a group whose settings allow previews
+ *     l/<list> <words of the name> <subject>    an administrator, guest or deactivated user
+ *
+ * The form is 1 for a listed subject, and 0 for an unlisted one, which has no w/ keys. A prefix
+ * scan of the w/ keys returns the subjects that have a word, sorted by title, and the empty word
+ * lists all subjects. A deactivated user's w/ keys have an empty value. Only operators can find
+ * deactivated users and users without a name.
  *
  * The indexed words are the basic words (chatd/proto/words.h). From LEVEL_NORMALIZED on, a title
- * also has a key for each normalized word that differs. This needs a cluster level because version
- * 0.2 would leave such keys behind when a title changes or a user is erased. The u8 is then 2
- * instead of 1, and the normalized words precede the title as a slice, so that their keys can be
- * removed even if the rules have changed. The normalized words come from words_indexed. If
- * normalizing a title changes its basic words, one more word holds a hash of the normalized title,
- * so that all its spellings can be looked up.
+ * also has a key for each normalized word (words_indexed) that differs. This needs a cluster level
+ * because version 0.2 would leave such keys behind when a title changes or a user is erased. The
+ * form of such an entry is 2, and it stores the normalized words as a slice before the title, so
+ * that their keys can be removed even if the normalization rules have changed. If normalizing a
+ * title changes its basic words, one more word holds a hash of the normalized title, so that all
+ * its spellings can be looked up.
  *
- * From LEVEL_WORKPLACE on, administrators, guests and deactivated people also have a key in a list
- * of their own: "l/<enum directory_list> <words of the name> <subject>". The upper four bits of the
- * u8 say in which lists they are. The attribute DIRECTORY_LISTS_COMPLETE is written with the first
- * entry, or after an upgrade by chatd/search/directory_backfill.h. Thread: the worker's. Bounds:
- * the first WORDS_MAX words of a title are indexed. */
+ * The l/ keys exist from LEVEL_WORKPLACE on. <list> is an enum directory_list, and the upper four
+ * bits of the entry's first byte record which lists the user is in. The attribute
+ * DIRECTORY_LISTS_COMPLETE is written with the directory's first entry, or after an upgrade by
+ * chatd/search/directory_backfill.h.
+ *
+ * Thread: the worker's. Bounds: the first WORDS_MAX words of a title are indexed. */
 #ifndef CHATD_DB_DIRECTORY_H_
 #define CHATD_DB_DIRECTORY_H_
 
@@ -42,13 +49,13 @@ void directory_update(struct client *client, struct slice subject, void (*done)(
                       void *arg);
 
 enum {
-    DIRECTORY_SORT_BYTES = 120, /* How much of the title's words a key holds. */
+    DIRECTORY_SORT_BYTES = 120, /* The most bytes of a title that a key includes, for sorting. */
     DIRECTORY_KEY_BYTES = 2 + WORD_BYTES_MAX + 1 + DIRECTORY_SORT_BYTES + 1 + 2 + ID_BYTES_MAX,
 };
 _Static_assert((int)DIRECTORY_KEY_BYTES <= (int)KEY_BYTES_MAX, "it is the key of an attribute");
 
-/* Whether the attribute "c/<subject>" lacks the current normalized words of its title. If so,
- * directory_update adds them. */
+/* Return whether the entry `value` of this subject lacks the current normalized words of its title.
+ * If so, directory_update adds them. */
 bool directory_outdated(struct slice subject, struct slice value);
 
 /* Split what a user typed into the words to look up. The caller frees *out with words_free. */
@@ -74,22 +81,23 @@ void directory_named(struct slice name, bool whole, struct directory_prefixes *o
  * `out`. */
 struct slice directory_titled(char out[DIRECTORY_KEY_BYTES], struct slice title);
 
-/* Return the key prefix of groups whose title becomes `normalized` under normalize_phrase, but is
- * spelled with different basic words. The result points into `out`. */
+/* Return the key prefix of groups whose title is spelled differently from `normalized`, but equals
+ * it after normalize_phrase. The result points into `out`. */
 struct slice directory_respelled(char out[DIRECTORY_KEY_BYTES], struct slice normalized);
 
-/* These numbers are on disk: never change them. */
+/* The special lists of users. The values are stored on disk, so never change them. */
 enum directory_list { DIRECTORY_ADMINS = 1, DIRECTORY_GUESTS = 2, DIRECTORY_DEACTIVATED = 4 };
-/* Return the enum directory_list bits in a "c/<subject>" value. *named is set if it has a title. */
+/* Return the enum directory_list bits of an entry (the value of "c/<subject>"). *named is set to
+ * whether the user has a name. */
 unsigned directory_lists_of(struct slice value, bool *named);
-/* The key prefix of a list. Borrowed from out. */
+/* Return the key prefix of the users in `list`. The result points into `out`. */
 struct slice directory_list_prefix(char out[DIRECTORY_KEY_BYTES], enum directory_list list);
 
-/* A decoded index row; word may be empty. The slices borrow from the item. */
+/* A decoded index row. `word` may be empty. The slices point into the row. */
 struct directory_entry {
     struct slice word, subject, title;
 };
-/* Returns ERR_CORRUPT if the item is not an index row. */
+/* Decode an index row. Returns ERR_CORRUPT if `item` is not an index row. */
 MUST_CHECK int directory_decode(const struct item_view *item, struct directory_entry *out);
 
 #endif /* CHATD_DB_DIRECTORY_H_ */

@@ -1,7 +1,7 @@
 /* chatd/db/followed.c -- see followed.h.
  *
- * A row is written without reading the others. The stream's version counts the changes, so one
- * write in DROP_EVERY reads the list and prunes the oldest rows. */
+ * Most writes store their row without reading the list. When the stream's version reaches a
+ * multiple of DROP_EVERY, that write also reads the list and prunes the oldest rows. */
 #include "chatd/db/followed.h"
 
 #include <stdio.h>
@@ -16,7 +16,7 @@ static struct slice followed_stream(char out[FOLLOWED_STREAM_BYTES], struct slic
     return key_join(out, FOLLOWED_STREAM_BYTES, FOLLOWED_STREAM, user);
 }
 
-/* With thread 0, returns the prefix of all the chat's keys. */
+/* Build the key <chat>/<thread>. If `thread` is 0, return the prefix of all the chat's keys. */
 static struct slice followed_key(char out[FOLLOWED_KEY_BYTES], struct slice chat, seq_t thread)
 {
     char number[24] = "";

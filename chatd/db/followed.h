@@ -4,8 +4,8 @@
  * notified. This list is derived from them and updated with each reply, so that one read returns a
  * user's threads across all chats. It has its own stream, ut/<user>, which is not read at login.
  * The keys are <chat>/<message>.
- * Thread: the worker's. Bounds: each user's FOLLOWED_MAX most recently active threads; a new reply
- * restores a pruned one.
+ * Thread: the worker's. Bounds: each user's FOLLOWED_MAX most recently active threads. A pruned
+ * thread is listed again when it gets a new reply.
  * Format: varint time, varint seq, slice user. Later versions may append fields. */
 #ifndef CHATD_DB_FOLLOWED_H_
 #define CHATD_DB_FOLLOWED_H_
@@ -29,9 +29,11 @@ struct followed {
     struct slice by;
 };
 
-/* Returns ERR_CORRUPT if the row is malformed. Borrows from item. */
+/* Decode a row of the list. *out points into `item`. Returns ERR_CORRUPT if the row is
+ * malformed. */
 MUST_CHECK int followed_decode(const struct item_view *item, struct followed *out);
-/* Parse <chat>/<message> into chat and thread, borrowing from key. Returns false if malformed. */
+/* Parse a key <chat>/<seq> into out->chat, which points into `key`, and out->thread. Returns false
+ * if the key is malformed. */
 MUST_CHECK bool followed_key_read(struct slice key, struct followed *out);
 /* Sorts the most recently active thread first. */
 int followed_order(const struct followed *a, const struct followed *b);

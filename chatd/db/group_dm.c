@@ -8,12 +8,14 @@
 #include "log/base/bytes.h"
 
 enum {
-    /* The largest version 0.3 group to convert. That version had no limit; a larger group remains a
-     * channel. */
+    /* The largest group direct message from version 0.3 to convert. Version 0.3 had no member
+     * limit, and a larger group remains a channel. */
     OLD_MEMBERS_MAX = 256,
     ATTEMPTS_MAX = 8,  /* An attempt fails only if the group changes at the same moment. */
-    SETS_AT_ONCE = 32, /* How many sets of founders to hash before yielding. */
-    SETS_MAX = 1024,   /* The most sets to try: all subsets of 10 users, or all pairs of 44. */
+    SETS_AT_ONCE = 32, /* How many candidate sets of initial members to hash before yielding. */
+    /* The most candidate sets to try. This covers all subsets of 10 users, or all pairs among 44
+     * users. */
+    SETS_MAX = 1024,
 };
 
 /* ---- ids ---- */
@@ -74,14 +76,15 @@ const char *group_dm_settings(struct task *task, const char *given)
 /* ---- group direct messages from version 0.3 ---- */
 
 struct candidates {
-    struct founders certain;              /* The members since the first event. */
-    struct founders likely;               /* The certain founders plus all former members. */
-    struct slice others[OLD_MEMBERS_MAX]; /* Former members, and those who joined or rejoined. */
+    struct founders certain; /* Users who have been members since the first event. */
+    struct founders likely;  /* The users in `certain`, plus all former members. */
+    /* Former members, and members who joined or rejoined later. */
+    struct slice others[OLD_MEMBERS_MAX];
     size_t others_count;
 };
 
-/* Collect the users who may have founded the group. This scans the read cursors, because they
- * remain after a member leaves. */
+/* Collect the users who may have been the group's initial members. This scans the read cursors,
+ * because a cursor remains after its member leaves. */
 static int read_candidates(struct task *task, struct slice chat, struct candidates *all)
 {
     struct store_query query = query_page(STORE_CURSORS, chat, OLD_MEMBERS_MAX);
@@ -116,7 +119,8 @@ static void next_subset(size_t picks[], size_t *count, size_t total)
         picks[(*count)++] = i;
 }
 
-/* Try up to `sets_max` sets of founders, and set *found if one of them hashes to the chat's id. */
+/* Try up to `sets_max` candidate sets of initial members, and set *found if one of the sets hashes
+ * to the chat's id. */
 static int guess_founders(struct task *task, struct slice chat, unsigned sets_max, bool *found)
 {
     struct candidates *all = task_alloc(task, sizeof(*all));
@@ -135,7 +139,8 @@ static int guess_founders(struct task *task, struct slice chat, unsigned sets_ma
     return err;
 }
 
-/* The first event names the founders, but it may have expired or moved to cold history. */
+/* The first event lists the initial members. If it has expired or cannot be read from cold history,
+ * guess them instead. */
 int group_dm_began_as(struct task *task, struct slice chat, bool hot_only, bool *began)
 {
     struct store_query query = query_records(chat, 1, 1);
@@ -160,9 +165,9 @@ int group_dm_began_as(struct task *task, struct slice chat, bool hot_only, bool 
     return err == ERR_NO_STREAM ? 0 : err;
 }
 
-/* Check whether the group is a direct message from version 0.3. An imported group is one if it has
- * no settings, even if it has a title: the importer gives every channel settings, and titles direct
- * messages after their members. */
+/* Check whether the group is a direct message from version 0.3. An imported group without settings
+ * is a direct message, because the importer gives every channel settings. Its title is irrelevant,
+ * because the importer also names direct messages after their members. */
 static int is_old_dm(struct task *task, const struct group_state *state, bool *old)
 {
     struct item_view origin = {0};
@@ -193,7 +198,8 @@ static int convert(struct task *task, const struct group_state *state)
         db_put(txn, (struct txn_set){.key = item.key, .value = role, .flags = TXN_SET_KEEP});
     }
     group_describe(txn, settings, state->archived);
-    /* Tell clients and search indexes that history is no longer shared. */
+    /* Append a settings event, so that clients and search indexes learn that members can no longer
+     * read messages from before they joined. */
     if (state->rules.history_all)
         group_append_event(txn, EVENT_SETTINGS, slice_str("operator"),
                            task_format(task, "{\"settings\":%s}", settings));

@@ -13,14 +13,16 @@
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
-enum { KICKS_MAX = 500 }; /* In one event, which is as many as the repair job handles. */
+/* The most members to remove in one kick event. The repair job cannot handle more. */
+enum { KICKS_MAX = 500 };
 
 const char *group_kind(struct chat_rules rules, bool archived)
 {
     return archived ? KIND_ARCHIVED : rules.admins_write ? KIND_QUIET : KIND_GROUP;
 }
 
-/* CHAT_PREVIEW is dropped at any level, because this client may not know of an upgrade yet. */
+/* Setting CHAT_PREVIEW requires LEVEL_WORKPLACE. Deleting it does not, because the cluster may have
+ * been upgraded without this log client knowing yet. */
 void group_describe(struct db_txn *txn, const char *settings, bool archived)
 {
     struct chat_rules rules = chat_rules_of(settings);
@@ -38,7 +40,8 @@ void group_if_not_archived(struct db_txn *txn)
                                      .value = slice_str(KIND_ARCHIVED)});
 }
 
-/* The version is read first, so a transaction that requires it fails if the rest is newer. */
+/* Read CHAT_KIND's version first. If the group changes during the later reads, a transaction that
+ * checks this version then fails. */
 int group_state_read(struct task *task, struct slice chat, struct group_state *out)
 {
     struct store_query query = query_attributes(chat, slice_str(CHAT_KIND), 1);
@@ -46,7 +49,8 @@ int group_state_read(struct task *task, struct slice chat, struct group_state *o
     int err = db_query(task, &query);
     struct item_view kind = find_item(buf_bytes(&query.rows), slice_str(CHAT_KIND));
     struct item_view settings, title, deleted, retention, hold;
-    if (err == 0 && kind.version == 0) err = ERR_NO_STREAM; /* Its import is not complete. */
+    /* A stream without CHAT_KIND is a group whose import is not complete. */
+    if (err == 0 && kind.version == 0) err = ERR_NO_STREAM;
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_SETTINGS), &settings);
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_TITLE), &title);
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_DELETED), &deleted);
@@ -87,10 +91,12 @@ struct slice group_title_normalized(struct task *task, struct slice title)
 int group_find_namesake(struct task *task, struct slice chat, struct slice title,
                         struct slice *other)
 {
-    enum { SIMILAR_MAX = 1000 }; /* Titles that differ at most in punctuation. */
+    /* The most entries to scan. The titles under one prefix differ only in punctuation. */
+    enum { SIMILAR_MAX = 1000 };
     char keys[3][DIRECTORY_KEY_BYTES];
     struct slice rows, wanted = group_title_normalized(task, title);
-    /* The last one finds an entry that an older version wrote, until the backfill reaches it. */
+    /* The third prefix finds entries that an older version wrote, and that the backfill has not
+     * rewritten yet. */
     const struct slice prefixes[] = {directory_titled(keys[0], wanted),
                                      directory_respelled(keys[1], wanted),
                                      directory_titled(keys[2], title)};
@@ -110,7 +116,8 @@ int group_find_namesake(struct task *task, struct slice chat, struct slice title
 
 /* ---- completing a deletion ---- */
 
-/* Events may have been added between the read of the state and the first step. */
+/* Trim all events before the deletion event. write_deletion trimmed only up to state->last, and
+ * more events may have been added after that was read. */
 static int trim_events(struct task *task, struct slice chat)
 {
     struct store_query query = query_attributes(chat, slice_str(CHAT_DELETED), 1);
@@ -124,9 +131,9 @@ static int trim_events(struct task *task, struct slice chat)
     return err == ERR_REJECTED ? 0 : err;
 }
 
-/* Remove up to KICKS_MAX members. ERR_NOT_FOUND: there are none. ERR_REJECTED: somebody else has
- * removed one of them. *after is a key up to which all are removed. Without it, each read would
- * pass the tombstones of all earlier ones. */
+/* Remove up to KICKS_MAX members. Returns ERR_NOT_FOUND if none are left, and ERR_REJECTED if one
+ * of them was removed concurrently. `after` holds the key of the last removed member, and is
+ * updated. Resuming there avoids scanning the tombstones of all the members removed so far. */
 static int kick_members(struct task *task, struct slice chat, struct slice by, bool write_lists,
                         struct buf *after)
 {
@@ -160,7 +167,8 @@ static int kick_members(struct task *task, struct slice chat, struct slice by, b
     if (roster.since != 0) roster_rewrite(txn);
     group_append_event(txn, EVENT_KICK, by, buf_bytes(body));
     err = db_commit(txn);
-    /* If the first check has failed, at least that member is gone. */
+    /* Advance `after`. If the first check failed, the first member is already gone and can be
+     * skipped. */
     if (err == 0 || (err == ERR_REJECTED && txn->outcome.failed == 0)) {
         after->len = 0;
         buf_append(after, txn->txn.checks[err == 0 ? count - 1 : 0].key);
@@ -172,8 +180,9 @@ static int kick_members(struct task *task, struct slice chat, struct slice by, b
     return task_wait(task);
 }
 
-/* The loop ends because nobody can join. The chat lists of a large group are left to the repair
- * job, which sees the events, so that the caller does not wait for them all. */
+/* The loop terminates because nobody can join a deleted group. Only the first batch of members gets
+ * its chat lists updated here, so that deleting a large group returns quickly. The repair job
+ * updates the other lists when it sees the kick events. */
 int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
 {
     int err = trim_events(task, chat);
@@ -189,7 +198,7 @@ int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
     return task_wait(task);
 }
 
-/* ---- the actions ---- */
+/* ---- archiving, unarchiving and deleting ---- */
 
 static int write_deletion(struct db_txn *txn, const struct group_state *state)
 {
@@ -226,6 +235,7 @@ int group_act(struct task *task, struct group_state *state, enum group_action ac
     if (err == 0) err = db_commit(txn);
     if (err != 0) return err;
     state->last = txn->outcome.last;
-    /* The group is deleted by now, so a failure must not claim that nothing was changed. */
+    /* The deletion has committed, so report a cleanup failure as ERR_UNKNOWN. Another error would
+     * imply that nothing was changed. */
     return deletion && group_finish_deletion(task, state->chat, by) != 0 ? ERR_UNKNOWN : 0;
 }

@@ -7,7 +7,7 @@
  * A deleted group is stored as an archived one with CHAT_DELETED, so nobody can write in it or join
  * it from the first step on. That step appends an event, which makes the repair job finish the rest
  * if the caller dies (chatd/groups/repair.h). The garbage collector removes the files, as it does
- * after retention. All of this needs LEVEL_WORKPLACE.
+ * when messages expire. All of this needs LEVEL_WORKPLACE.
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: channels_test. */
 #ifndef CHATD_DB_GROUP_STATE_H_
 #define CHATD_DB_GROUP_STATE_H_
@@ -17,10 +17,11 @@
 
 enum { TOPIC_BYTES_MAX = 1000 };
 
-/* Write a group's settings (JSON text), and the attributes that follow from them. */
+/* Write a group's settings (JSON text), and the attributes derived from them: CHAT_KIND and
+ * CHAT_PREVIEW. */
 void group_describe(struct db_txn *txn, const char *settings, bool archived);
 const char *group_kind(struct chat_rules rules, bool archived); /* The value of CHAT_KIND. */
-/* Require at the commit point that the chat is not archived. */
+/* Make `txn` fail if the chat is archived. Does nothing below LEVEL_DIFFERS. */
 void group_if_not_archived(struct db_txn *txn);
 /* Append a server-generated event on behalf of `by`. `body` is a JSON object, and is copied. */
 void group_append_event(struct db_txn *txn, enum event_kind kind, struct slice by,
@@ -31,7 +32,7 @@ struct slice group_title_normalized(struct task *task, struct slice title);
 MUST_CHECK int group_find_namesake(struct task *task, struct slice chat, struct slice title,
                                    struct slice *other);
 
-/* The slices are in the task's memory. */
+/* A snapshot of a group's attributes. The slices are in the task's memory. */
 struct group_state {
     struct slice chat, title, settings;
     struct chat_rules rules;
@@ -42,15 +43,17 @@ struct group_state {
     uint64_t retention_version;
     uint64_t hold_version; /* 0 unless the group is under a legal hold. */
 };
-/* ERR_NO_STREAM: there is no such group. */
+/* Read the group's state. Returns ERR_NO_STREAM if there is no such group. */
 MUST_CHECK int group_state_read(struct task *task, struct slice chat, struct group_state *out);
 
 enum group_action { GROUP_ARCHIVE, GROUP_UNARCHIVE, GROUP_DELETE };
 
-/* Do the action as the user `by`, unless it is done already, and update state->last. Unless `role`
- * is ROLE_NONE, the user must still have that role at the commit point. ERR_REJECTED: the state or
- * the role has changed since it was read. ERR_PERM: the group is held. ERR_NO_STREAM: the group is
- * deleted, and `action` is not GROUP_DELETE. */
+/* Perform `action` as the user `by`, unless it is already done, and update state->last. Unless
+ * `role` is ROLE_NONE, the user must still have that role when the change commits.
+ *
+ * Returns ERR_REJECTED if the state or the role has changed since it was read, ERR_PERM if
+ * state->held forbids the deletion, and ERR_NO_STREAM for archiving or unarchiving a deleted
+ * group. */
 MUST_CHECK int group_act(struct task *task, struct group_state *state, enum group_action action,
                          struct slice by, enum role role);
 /* Complete a deletion. This may be repeated, and may run concurrently. */

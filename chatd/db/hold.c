@@ -21,7 +21,8 @@ static struct slice event_key(struct task *task, seq_t seq)
     return task_format(task, HELD_EVENT "%" PRIu64, seq);
 }
 
-/* ERR_NOT_FOUND: it has expired, is erased, or does not exist. */
+/* Read the record at `seq`. Returns ERR_NOT_FOUND if it has expired, is erased, or does not
+ * exist. */
 static int read_record(struct task *task, struct slice stream, seq_t seq, struct record_view *out)
 {
     struct store_query query = query_records(stream, seq, 1);

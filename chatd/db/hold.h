@@ -1,4 +1,5 @@
-/* chatd/db/hold.h -- legal holds: no message of a held chat is lost until an operator lifts it.
+/* chatd/db/hold.h -- legal holds, which preserve every message of a chat until an operator lifts
+ * the hold.
  *
  * The attribute KEEP_HOLD suspends retention, the deletion of the group, and the garbage collection
  * of its files. Members can still delete messages, and see no difference. But the payload of each
@@ -10,17 +11,18 @@
 
 #include "chatd/db/db.h"
 
-/* Find out whether the chat is under a hold. */
+/* Set *held to whether the chat is under a legal hold. */
 MUST_CHECK int hold_read(struct task *task, struct slice chat, bool *held);
 
-/* Call this before erasing an event. It does nothing unless the chat is held. */
+/* If the chat is under a legal hold, save a copy of the event at `seq` and of its edits. Call this
+ * before erasing the event. */
 MUST_CHECK int hold_preserve(struct task *task, struct slice chat, seq_t seq);
 
-/* If a copy of this erased record was kept, make the record what it was before. The payload is in
+/* Restore the payload of an erased *record from its saved copy, if there is one. The payload is in
  * the task's memory. */
 MUST_CHECK int hold_recover(struct task *task, struct slice chat, struct record_view *record);
 
-/* Delete the copies, after the hold was lifted. */
+/* Delete the chat's saved copies. Call this after lifting the hold. */
 MUST_CHECK int hold_purge(struct task *task, struct slice chat);
 
 #endif /* CHATD_DB_HOLD_H_ */

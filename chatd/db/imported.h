@@ -7,13 +7,15 @@
 #include "chatd/db/chat_codec.h"
 #include "log/base/bytes.h"
 
-/* Fields after the body. Each is a time in milliseconds since 1970. */
+/* The JSON fields that follow the body in an imported record. Each is a time in milliseconds since
+ * 1970. */
 #define IMPORTED_AT "at" /* When the message was originally written. */
 /* On an out-of-order record: the latest time among the preceding records. */
 #define IMPORTED_AFTER "after"
 #define IMPORTED_EDITED "edited" /* On an edit: when the edit was originally made. */
 
-#define IMPORTED_DEVICE "~import" /* The importer's device id prefix; no client has it. */
+/* The prefix of the importer's device ids. No client's device id starts with it. */
+#define IMPORTED_DEVICE "~import"
 
 /* Return whether the importer wrote the record. This also works for an erased record. */
 static inline bool imported_is(const struct record_view *record)

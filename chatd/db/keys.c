@@ -156,8 +156,8 @@ bool keys_last_expired(struct slice removed)
 
 /* ---- writing ---- */
 
-/* The oldest entry is left out if the list has max already. If at_end is false, this inserts
- * before the last entry. */
+/* Return a copy of `list` with `added` appended, or inserted before the last entry if `at_end` is
+ * false. If the list already has `max` entries, the oldest is dropped. */
 static struct slice list_add(struct task *task, struct slice list, struct key_entry added,
                              unsigned max, bool at_end)
 {
@@ -227,13 +227,16 @@ void keys_put_device(struct user_keys *keys, const struct key_device *device)
     if (device->version != 0)
         keys_put_state(txn, device);
     else
-        set_state(txn, device); /* The slot may be that of a device which this change drops. */
+        /* Skip the version check for a new device, because it may reuse the slot of a device that
+         * this same transaction drops. */
+        set_state(txn, device);
     db_set(txn, keys_slot_name(txn->task, KEYS_DEVICE, device->slot), device->json);
     keys->fence |= device->cross_signed || device->dehydrated;
     if (device != &keys->devices[device->slot]) keys->devices[device->slot] = *device;
 }
 
-/* Its one-time keys stay in their slots, but without KEYS_STOCK nobody finds them. */
+/* The device's one-time keys are not deleted, but they are unreachable once its KEYS_STOCK is
+ * gone. */
 void keys_drop_device(struct user_keys *keys, struct key_device *device, bool expired)
 {
     static const char *const PREFIXES[] = {KEYS_DEVICE,   KEYS_STATE, KEYS_FALLBACK,

@@ -19,7 +19,7 @@ enum {
     /* The most dehydrated devices: the current one, plus retired ones that are not yet removed. */
     KEY_DEHYDRATED_MAX = 4,
     KEY_SLOTS = KEY_DEVICES_MAX + KEY_DEHYDRATED_MAX,
-    KEY_ID_BYTES_MAX = 64,     /* A device's id, or a public key in base64. */
+    KEY_ID_BYTES_MAX = 64,     /* The limit for a device id, or a public key in base64. */
     KEY_NAME_BYTES_MAX = 128,  /* A device's name. */
     KEY_JSON_BYTES_MAX = 4096, /* Public keys with their signatures; about 600 bytes are usual. */
     KEY_SECRETS_MAX = 32,
@@ -52,7 +52,7 @@ struct key_device {
 };
 
 struct key_identity {
-    struct slice id; /* The master key in base64. Empty: the user has no identity. */
+    struct slice id; /* The master key in base64, or empty if the user has no identity. */
     struct slice master, self_signing, user_signing; /* JSON. */
     int64_t since_ms;
 };
@@ -65,16 +65,18 @@ struct user_keys {
     /* When the account was last deactivated or activated, stored in KEYS_VERSION. */
     int64_t activated_ms;
     struct key_identity identity;
-    struct slice earlier;                 /* Master keys in base64, for keys_list_next. */
+    /* The master keys of earlier identities, in base64. Read with keys_list_next. */
+    struct slice earlier;
     struct key_device devices[KEY_SLOTS]; /* By slot. A free slot has an empty id. */
 
-    /* Set by keys_edit. */
+    /* The remaining fields are used between keys_edit and keys_commit. */
     struct db_txn *txn;
-    struct slice removed; /* Device ids, for keys_list_next. */
-    bool fence;           /* The commit sets KEYS_FENCE. */
+    struct slice removed; /* The ids of removed devices. Read with keys_list_next. */
+    /* If true, keys_commit sets KEYS_FENCE, so that the user's chats get new rosters. */
+    bool fence;
 };
 
-/* The attribute <prefix><slot>. */
+/* Return the attribute key <prefix><slot>, with the slot as two digits. */
 struct slice keys_slot_name(struct task *task, const char *prefix, unsigned slot);
 
 /* Load a user's key directory in one linearizable read. A user without keys has an empty directory.
@@ -86,20 +88,25 @@ struct key_device *keys_find(struct user_keys *keys, struct slice id); /* NULL i
 /* Iterate: for (struct key_device *device = NULL; keys_next(keys, &device);) */
 bool keys_next(struct user_keys *keys, struct key_device **device);
 
-/* Whether the device has the identity's private keys, as far as the server can tell: it is signed,
- * or it may be the one that created the identity and has yet to sign itself. */
+/* Return whether the device is unlocked, meaning that it has the identity's private keys. The
+ * server assumes so if the device is cross-signed, or is old enough to have created the identity
+ * and may not have signed itself yet. */
 bool keys_is_unlocked(const struct user_keys *keys, const struct key_device *device);
 bool keys_any_unlocked(struct user_keys *keys);
 
-/* An entry of KEYS_EARLIER or KEYS_REMOVED. The oldest comes first, except that KEYS_REMOVED ends
- * with the latest device that was unlocked. */
+/* An entry of KEYS_EARLIER or KEYS_REMOVED. The lists are sorted oldest first, except that the most
+ * recently removed unlocked device stays last in KEYS_REMOVED, for keys_last_expired. */
 struct key_entry {
     struct slice id;
-    bool expired; /* The device was not removed by request, so it may come back as a new device. */
+    /* The device expired instead of being removed on request, so it may come back as a new
+     * device. */
+    bool expired;
 };
-bool keys_list_next(struct slice *list, struct key_entry *entry);    /* Pops the first entry. */
-struct key_entry keys_list_find(struct slice list, struct slice id); /* Zeroes if it is absent. */
-/* Whether the most recently removed unlocked device expired, and so still has its private keys. */
+bool keys_list_next(struct slice *list, struct key_entry *entry); /* Pops the first entry. */
+/* Returns a zeroed entry if `id` is not in the list. */
+struct key_entry keys_list_find(struct slice list, struct slice id);
+/* Return whether the last unlocked device in the list `removed` was dropped because it expired.
+ * Such a device still has the identity's private keys. */
 bool keys_last_expired(struct slice removed);
 
 /* Begin a change: set keys->txn and read keys->removed. The next functions add to that transaction
@@ -116,8 +123,8 @@ MUST_CHECK int keys_commit(struct user_keys *keys);
 /* Write only the device's KEYS_STATE, provided that it is unchanged since the read. Other users do
  * not see this state, so txn can be any transaction on the stream. */
 void keys_put_state(struct db_txn *txn, const struct key_device *device);
-/* Append a record that tells the user's devices to reload their keys. `last` is a recently read
- * last seq of the stream. */
+/* Append a record that tells the user's devices to reload their keys. `last` is the stream's last
+ * seq from a recent read, and is used to trim old records. */
 void keys_announce(struct db_txn *txn, seq_t last);
 
 #endif /* CHATD_DB_KEYS_H_ */

@@ -5,7 +5,7 @@
 
 enum { ATTEMPTS_MAX = 40, WAIT_MS = 25 };
 
-/* ERR_REJECTED: another holder has the lock. */
+/* Try once to take the lock. Returns ERR_REJECTED if another holder has it. */
 static int try_lock(struct task *task, struct slice holder, struct db_lock *lock)
 {
     struct item_view item;

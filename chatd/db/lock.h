@@ -1,4 +1,5 @@
-/* chatd/db/lock.h -- a lock across front-ends, for a rule that no single transaction can check.
+/* chatd/db/lock.h -- a lock shared by all front-ends, for invariants that no single transaction can
+ * check.
  *
  * If a front-end dies while it holds a lock, the lock expires after DB_LOCK_MS.
  * Thread: the task's. Tests: interleaving_test. */
@@ -9,17 +10,18 @@
 
 enum { DB_LOCK_MS = 60000 };
 
-/* All zeroes: nothing is locked. */
+/* A held lock. A zeroed struct means that no lock is held. */
 struct db_lock {
     struct slice key; /* In the task's memory. */
     uint64_t version;
 };
 
-/* Lock a key of LOCKS_STREAM, which is copied. The same holder may lock it again. ERR_BUSY: another
- * holder kept it for a second. */
+/* Take the lock named `key` in LOCKS_STREAM. The key is copied. A holder may take a lock that it
+ * already has. Returns ERR_BUSY if another holder still has the lock after about a second. */
 MUST_CHECK int db_lock(struct task *task, struct slice key, struct slice holder,
                        struct db_lock *lock);
-/* err: the request's result. If the change may still take effect, the lock is left to expire. */
+/* Release the lock. `err` is the result of the protected change. After any error but ERR_PERM, the
+ * change may still take effect, so the lock is left to expire instead. */
 void db_unlock(struct task *task, const struct db_lock *lock, int err);
 
 #endif /* CHATD_DB_LOCK_H_ */

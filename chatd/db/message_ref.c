@@ -20,7 +20,7 @@ bool message_ref_is_after(const struct message_ref *ref, const struct message_re
     return cursor->seq == 0 || message_ref_order(cursor, ref) < 0;
 }
 
-/* Read <chat>/<seq>, which is also how a followed thread is named. */
+/* Parse <chat>/<seq>. The keys of followed threads have the same format, so reuse their parser. */
 static bool read_key(struct slice key, struct message_ref *out)
 {
     struct followed named;

@@ -78,7 +78,8 @@ int org_change_apply(struct task *task, const struct org_change *change)
     if (change->has_name) db_set_or_drop(txn, slice_str(ORG_NAME), change->name);
     if (change->has_channels) db_set_or_drop(txn, slice_str(ORG_CHANNELS), buf_bytes(channels));
     int err = txn->txn.sets_count > 0 ? db_commit(txn) : 0;
-    if (err == ERR_NO_STREAM) err = 0; /* There was nothing to remove. */
+    /* ERR_NO_STREAM means that the change only removed fields, and none were set. */
+    if (err == ERR_NO_STREAM) err = 0;
     if (err != 0 || !change->has_logo) return err;
     return photo_store(task, slice_str(ORG_STREAM), change->logo, &path, &version);
 }

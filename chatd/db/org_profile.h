@@ -1,6 +1,6 @@
 /* chatd/db/org_profile.h -- the organization's name, logo and default channels (LEVEL_WORKPLACE).
  *
- * Thread: the task's, whose memory has all results. Errors: those of chatd/db/db.h. */
+ * Thread: the task's. Results are in the task's memory. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_DB_ORG_PROFILE_H_
 #define CHATD_DB_ORG_PROFILE_H_
 
@@ -8,33 +8,37 @@
 
 enum {
     ORG_NAME_BYTES_MAX = 256,
-    ORG_CHANNELS_MAX = 20, /* A new member joins them before the login is answered. */
+    /* Default channels are limited because a new member's login waits until all of them are
+     * joined. */
+    ORG_CHANNELS_MAX = 20,
 };
 
 struct org_profile {
     struct slice name;
     struct slice logo;  /* A URL path (chatd/db/photo.h). */
-    struct slice emoji; /* ORG_EMOJI. */
+    struct slice emoji; /* A hash of the list of custom emoji (ORG_EMOJI). */
     struct slice channels[ORG_CHANNELS_MAX];
     unsigned channels_count;
     int64_t sample_ms; /* When sample data was added, or 0. */
 };
 MUST_CHECK int org_profile_read(struct task *task, struct org_profile *out);
 
-/* A change of the profile. Only the parts with a flag are changed, and an empty one is removed. */
+/* A change to the profile. A field is changed only if its `has_` flag is set, and an empty value
+ * removes the field. */
 struct org_change {
     bool has_name, has_logo, has_channels;
     struct slice name;
-    struct slice logo; /* The image. */
+    struct slice logo; /* The image data. */
     struct slice channels[ORG_CHANNELS_MAX];
     unsigned channels_count;
 };
-/* Append a default channel unless the change has it already. False: there are too many. */
+/* Append a default channel, ignoring duplicates. Returns false if the list is full. */
 MUST_CHECK bool org_change_add_channel(struct org_change *change, struct slice chat);
-/* ERR_INVAL: *invalid would become a default channel, but is archived or not an open group. */
+/* Validate the new default channels. If one is archived or is not an open group, returns ERR_INVAL
+ * and sets *invalid to its id. */
 MUST_CHECK int org_change_check(struct task *task, const struct org_change *change,
                                 struct slice *invalid);
-/* Describe it for the audit log: "name Acme, 2 default channels". */
+/* Describe the change for the audit log, for example "name Acme, 2 default channels". */
 struct slice org_change_text(struct task *task, const struct org_change *change);
 MUST_CHECK int org_change_apply(struct task *task, const struct org_change *change);
 

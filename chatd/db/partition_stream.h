@@ -1,4 +1,4 @@
-/* chatd/db/partition_stream.h -- the name of a stream that is in a given partition.
+/* chatd/db/partition_stream.h -- finds a stream name that maps to a given partition.
  *
  * Thread: any; no state. */
 #ifndef CHATD_DB_PARTITION_STREAM_H_
@@ -10,8 +10,8 @@
 
 enum { PARTITION_STREAM_BYTES = 48 };
 
-/* The name is prefix, of at most 32 bytes, and the first number that puts it into the partition.
- * The result borrows from out. */
+/* Return `prefix` (at most 32 bytes) followed by the smallest number for which the name maps to
+ * partition `part`. The result points into `out`. */
 static inline struct slice partition_stream(unsigned parts_count, part_t part, const char *prefix,
                                             char out[PARTITION_STREAM_BYTES])
 {

@@ -1,4 +1,6 @@
-/* chatd/db/photo.c -- see photo.h. A path is PHOTO_ROUTE, the hash of the owner, and the secret. */
+/* chatd/db/photo.c -- see photo.h.
+ *
+ * A photo's URL path is PHOTO_ROUTE, followed by the hash of the owner and a random secret. */
 #include "chatd/db/photo.h"
 
 #include "chatd/proto/base64.h"
@@ -50,7 +52,8 @@ static int write_image(struct task *task, struct slice stream, struct slice imag
         if (len > 0) image = slice_from(image, len);
     }
     int err = db_commit(txn);
-    return err == ERR_NO_STREAM ? 0 : err; /* There was nothing to remove. */
+    /* ERR_NO_STREAM means that there was no photo to remove. */
+    return err == ERR_NO_STREAM ? 0 : err;
 }
 
 /* Copy the photo's path into the profile. The path is read back from the photo stream, so that the

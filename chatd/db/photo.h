@@ -1,8 +1,9 @@
 /* chatd/db/photo.h -- profile photos and the organization's logo (LEVEL_WORKPLACE).
  *
- * A photo's owner is a user's stream or ORG_STREAM, and has at most one. Front-ends follow those
- * streams, so the image has a stream of its own, and the owner's profile has only its URL path. An
- * <img> cannot send a token, so the path has a secret, which is new for each upload.
+ * An `owner` is the name of a user's stream, or ORG_STREAM. Each owner has at most one photo.
+ * Front-ends subscribe to the owners' streams, so to keep those small, the image is stored in a
+ * separate stream and the profile has only its URL path. An <img> element cannot send a token, so
+ * the path contains a secret, which changes with each upload.
  * Thread: the task's. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_DB_PHOTO_H_
 #define CHATD_DB_PHOTO_H_
@@ -13,16 +14,18 @@
 #define PHOTO_FORMATS "a PNG, JPEG or WebP image of at most 45,000 bytes"
 
 enum {
-    PHOTO_BYTES_MAX = 45000, /* In base64, this fits into a request. */
+    PHOTO_BYTES_MAX = 45000, /* The image must fit into one request after base64 encoding. */
     PHOTO_BASE64_BYTES_MAX = PHOTO_BYTES_MAX / 3 * 4,
 };
 
-/* The image's media type and file extension. NULL: it is none of PHOTO_FORMATS. */
+/* photo_format detects an image's media type and file extension. It returns NULL if the image is
+ * not one of PHOTO_FORMATS. */
 struct photo_format {
     const char *type, *extension;
 };
 const struct photo_format *photo_format(struct slice image);
-/* Decode an upload into the task's memory. False: it is neither empty nor one of PHOTO_FORMATS. */
+/* Decode an upload into the task's memory. Returns false unless the upload is empty or one of
+ * PHOTO_FORMATS. */
 MUST_CHECK bool photo_decode(struct task *task, struct slice base64, struct slice *image);
 
 /* The name of the stream that has the owner's photo. */
@@ -31,7 +34,7 @@ struct slice photo_stream(struct task *task, struct slice owner);
  * that the owner has now, and *version is the new version of the profile. */
 MUST_CHECK int photo_store(struct task *task, struct slice owner, struct slice image,
                            struct slice *path, uint64_t *version);
-/* Read the photo at a URL path. ERR_NOT_FOUND: there is none, or it has been replaced. */
+/* Read the photo at a URL path. Returns ERR_NOT_FOUND if it does not exist or has been replaced. */
 MUST_CHECK int photo_read(struct task *task, struct slice path, struct slice *image);
 
 #endif /* CHATD_DB_PHOTO_H_ */

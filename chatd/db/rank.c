@@ -1,7 +1,8 @@
 /* chatd/db/rank.c -- see rank.h. */
 #include "chatd/db/rank.h"
 
-/* A user who has never logged in has no stream, and then no check holds. */
+/* Set *hold to whether all the checks pass on the user's stream. It is false for a user who has
+ * never logged in, and so has no stream. */
 static int checks_hold(struct task *task, struct slice user, const struct txn_check checks[],
                        unsigned count, bool *hold)
 {

@@ -1,9 +1,9 @@
 /* chatd/db/roster.c -- see roster.h.
  *
- * Each entry in a user's list of encrypted chats holds the chat version that its writer saw, and
- * that number only grows. Once the roster's version is higher, the membership transaction for which
- * the entry was written can no longer commit. If the user is not a member by then, the entry can be
- * deleted. */
+ * Each entry in a user's list of encrypted chats is written just before the transaction that adds
+ * the user to the chat. The entry holds the version of the chat's stream at that time, and never
+ * decreases. Once the roster's version is higher, that transaction can no longer commit. If the
+ * user is not a member by then, the entry can be deleted. */
 #include "chatd/db/roster.h"
 
 #include "chatd/db/keys.h"
@@ -41,7 +41,7 @@ int encryption_record_use(struct task *task)
     return db_commit(txn);
 }
 
-/* ---- in the chat ---- */
+/* ---- the roster attribute of a chat ---- */
 
 int roster_read(struct task *task, struct slice chat, struct roster *roster)
 {
@@ -51,7 +51,9 @@ int roster_read(struct task *task, struct slice chat, struct roster *roster)
     return err;
 }
 
-/* An epoch is 1, or a random number between 2^51 and 2^52. It is 0 until the map is known. */
+/* Return the offset that is added to roster versions for clients. The cluster's epoch is 1 at
+ * first, and a random number between 2^51 and 2^52 after a restore. client_epoch returns 0 until
+ * the cluster map is known. */
 static uint64_t epoch_offset(const struct client *client)
 {
     uint64_t epoch = client_epoch(client);
@@ -97,14 +99,15 @@ int roster_commit_removal(struct db_txn *txn, struct slice user)
     return db_commit(txn);
 }
 
-/* ---- the user's list ---- */
+/* ---- a user's list of encrypted chats ---- */
 
 static uint64_t entry_as_of(const struct item_view *entry)
 {
     return entry->value.len == sizeof(uint64_t) ? get_u64(entry->value.data) : 0;
 }
 
-/* Run a query on the keys of each user who has an identity, and return the queries. */
+/* Run a copy of `query` on each user's key stream, and return the results in *queries. missing[i]
+ * is set if users[i] has no encryption identity. */
 static int query_identities(struct task *task, struct store_query query, const struct slice users[],
                             size_t count, bool missing[], struct store_query **queries)
 {
@@ -125,8 +128,9 @@ static int query_identities(struct task *task, struct store_query query, const s
     return 0;
 }
 
-/* Check whether the user has a device with the identity's private keys. Try `states`, the rows
- * under KEYS_STATE, first: the whole directory is large, and rarely needed. */
+/* Check whether the user has a device with the identity's private keys. `states` has the rows under
+ * KEYS_STATE, which usually suffice. The whole key directory is large, so read it only if they do
+ * not. */
 static int has_unlocked_device(struct task *task, struct slice user, struct slice states, bool *has)
 {
     const struct task_block *mark = task_mark(task);
@@ -173,7 +177,8 @@ static bool any_missing(const bool missing[], size_t count)
     return false;
 }
 
-/* ERR_REJECTED: an entry has changed since it was read. */
+/* Make one attempt to add the chat to each user's list. Returns ERR_REJECTED if an entry was
+ * changed concurrently. */
 static int list_once(struct task *task, struct slice key, uint64_t as_of,
                      const struct slice users[], size_t count, bool missing[])
 {
@@ -235,9 +240,10 @@ int roster_unlist(struct task *task, struct slice chat, struct slice user)
     return err == ERR_REJECTED ? 0 : err;
 }
 
-/* ---- the fence ---- */
+/* ---- rewriting rosters after a device change (the fence) ---- */
 
-/* Rewrite the rosters of the next chats of the scan. Returns how many there were, or an error. */
+/* Rewrite the rosters of the next batch of chats from `scan`. Returns the number of chats in the
+ * batch, or a negative error. */
 static int fence_some(struct db_scan *scan, struct slice user, struct slice fence_id)
 {
     enum { CHECK_MEMBER };
@@ -249,8 +255,8 @@ static int fence_some(struct db_scan *scan, struct slice user, struct slice fenc
         if (!key_strip(item.key, KEYS_CHAT, &chat)) continue;
         struct db_txn *txn = txns[count++] = db_txn(task, task_copy(task, chat));
         db_if_present(txn, member);
-        /* Skip a roster that already has this fence id: the request and the repair job both run the
-         * fence. */
+        /* Skip a roster that was already rewritten for this device change. That can happen because
+         * both the request and the repair job call roster_fence. */
         db_check(txn, (struct txn_check){TXN_IF_DIFFERS, slice_str(CHAT_ROSTER), fence_id, 0});
         roster_set(txn, fence_id);
     }
@@ -282,7 +288,8 @@ int roster_fence(struct task *task, struct slice user)
         count = fence_some(scan, user, (struct slice){id, sizeof(id)});
     if (count < 0) return count;
 
-    /* Clear KEYS_FENCE, unless a later change has set it again; that change runs its own fence. */
+    /* Clear KEYS_FENCE, unless a later device change has set it again. That change calls
+     * roster_fence itself. */
     struct db_txn *txn = db_txn(task, keys);
     db_if_version(txn, slice_str(KEYS_FENCE), fence.version);
     db_drop(txn, slice_str(KEYS_FENCE));
@@ -336,8 +343,9 @@ int roster_restore(struct task *task, struct slice chat)
     for (struct item_view item; err == 0 && db_next_item(scan, &item);)
         if (key_strip(item.key, CHAT_MEMBER, &user)) err = relist(task, chat, roster.version, user);
     if (err != 0 || scan->err != 0) return err != 0 ? err : scan->err;
-    /* Clear the roster's fence id, which may contain a version that the restored keys will
-     * reuse. */
+    /* Clear the id that roster_fence last stored in the roster. The id contains a version of the
+     * user's key stream. The restored stream may reuse that version, and roster_fence would then
+     * skip this chat. */
     struct db_txn *txn = db_txn(task, chat);
     roster_rewrite(txn);
     return db_commit(txn);

@@ -1,7 +1,8 @@
 /* chatd/db/rows.c -- see rows.h. */
 #include "chatd/db/rows.h"
 
-/* Drop from *rows what the reader has read. A damaged row ends the page. */
+/* Advance *rows past the bytes that `reader` has consumed. If the row was corrupt, discard the rest
+ * of the page and return false. */
 static bool advance(struct slice *rows, const struct reader *reader)
 {
     size_t left = reader->failed ? 0 : reader_left(reader);

@@ -1,6 +1,6 @@
 /* chatd/db/rows.h -- building queries and reading their rows, for tasks and callbacks alike.
  *
- * Borrows: every slice, in a query until it is sent, and in a row for as long as its page.
+ * Borrows: a query's slices must stay valid until it is sent. A row points into its page.
  * Thread:  any; no state. */
 #ifndef CHATD_DB_ROWS_H_
 #define CHATD_DB_ROWS_H_
@@ -9,8 +9,8 @@
 
 enum { DB_PAGE_BYTES = 256 * 1024 };
 
-/* A query for one page of at most limit rows. A read is charged for its largest possible answer
- * until that arrives, so a page of few rows also asks for few bytes. */
+/* Build a query for one page of at most `limit` rows. A query reserves its byte limit from the
+ * user's budget until the response arrives, so a query for a few attributes gets a small limit. */
 static inline struct store_query query_page(enum store_query_kind kind, struct slice stream,
                                             uint32_t limit)
 {
@@ -22,7 +22,7 @@ static inline struct store_query query_page(enum store_query_kind kind, struct s
                                 .limit_bytes = few ? few_bytes : DB_PAGE_BYTES};
 }
 
-/* The attributes whose keys start with prefix, in byte order. */
+/* Build a query for the attributes whose keys start with `prefix`, in byte order. */
 static inline struct store_query query_attributes(struct slice stream, struct slice prefix,
                                                   uint32_t limit)
 {
@@ -31,7 +31,8 @@ static inline struct store_query query_attributes(struct slice stream, struct sl
     return query;
 }
 
-/* The records from seq `from` on; 0 is the first that is still kept. */
+/* Build a query for the records starting at seq `from`. Pass 0 to start at the oldest retained
+ * record. */
 static inline struct store_query query_records(struct slice stream, seq_t from, uint32_t limit)
 {
     struct store_query query = query_page(STORE_RECORDS, stream, limit);
@@ -39,17 +40,18 @@ static inline struct store_query query_records(struct slice stream, seq_t from, 
     return query;
 }
 
-/* Take the next row off the front of *rows. False: none is left, and the row is zeroed.
+/* Decode the next row and advance *rows. At the end, these zero the row and return false.
  *
  *     struct slice rows = buf_bytes(&query.rows);
  *     for (struct item_view item; next_item(&rows, &item);) ... */
 bool next_item(struct slice *rows, struct item_view *item);
 bool next_record(struct slice *rows, struct record_view *record);
 
-/* Whether a query with hot_only, which ended with err, lacks records that are in cold history. */
+/* Return whether a `hot_only` query missed records because they are in cold history. `err` is the
+ * query's result. */
 bool query_lacks_cold(const struct store_query *query, int err);
 
-/* The item of rows that has exactly this key, or zeroes. */
+/* Return the item in `rows` that has exactly this key, or a zeroed item if there is none. */
 struct item_view find_item(struct slice rows, struct slice key);
 
 #endif /* CHATD_DB_ROWS_H_ */

@@ -2,11 +2,12 @@
  * parley store.
  *
  * A stream holds records (an ordered log), attributes (keys with versioned values) and cursors
- * (positions in the log that only move forward). Each section below describes one kind of stream.
- * A name that ends in a slash is a prefix; its comment begins with what follows the prefix. Unless
- * a comment says otherwise, a constant is the key of an attribute, and a time is in milliseconds
- * since 1970. The log store's own names are in raft/part/keep.h (retention) and
- * raft/client/restored.h.
+ * (positions in the log that only move forward). Each section below describes one kind of stream. A
+ * name that ends in a slash is a prefix, and its comment shows the full name, such as m/<user>. A
+ * stamped value begins with the seq and ordinal at which it was written (TXN_SET_STAMP). A LEVEL_
+ * constant in parentheses is the cluster level that introduced the name. Unless a comment says
+ * otherwise, a constant is the key of an attribute, and a time is in milliseconds since 1970. The
+ * log store's own names are in raft/part/keep.h (retention) and raft/client/restored.h.
  *
  * Every name and number here is on disk: never change one. tests/tidy rejects string literals as
  * streams, keys or prefixes in other files.
@@ -19,10 +20,11 @@
 /* ---- Building and matching names ---- */
 
 enum {
-    CHAT_KEY_BYTES = 2 + CHAT_BYTES_MAX, /* A one-letter prefix and any user or chat id. */
+    /* Fits a one-letter prefix such as "m/", followed by any user or chat id. */
+    CHAT_KEY_BYTES = 2 + CHAT_BYTES_MAX,
     USER_STREAM_BYTES = 2 + ID_BYTES_MAX,
-    ACCESS_KEY_BYTES = 4 + ID_BYTES_MAX,     /* A key under USER_ACCESS. */
-    SCHEMA_NAME_BYTES = 16 + CHAT_BYTES_MAX, /* Any prefix and any id. */
+    ACCESS_KEY_BYTES = 4 + ID_BYTES_MAX,     /* Fits any key under USER_ACCESS. */
+    SCHEMA_NAME_BYTES = 16 + CHAT_BYTES_MAX, /* Fits any prefix followed by any id. */
 };
 
 /* Write `prefix` and `name` to `out`, which must be large enough, and return the result. */
@@ -53,14 +55,15 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
     return true;
 }
 
-/* The value of an attribute that matters only by its presence or its version. */
+/* A placeholder value, for attributes of which only the presence or the version matters. */
 #define VALUE_SET "1"
 
-/* ---- A chat. Its id is the name of its stream (chatd/proto/ids.h). ----
- * Each event is one record. Values and records: chatd/db/chat_codec.h. */
+/* ---- Chats ----
+ * A chat's id is the name of its stream (chatd/proto/ids.h), and each event is one record. See
+ * chatd/db/chat_codec.h for the encodings. */
 
-#define GROUP_STREAM "c/"  /* <hash>: a group. */
-#define DIRECT_STREAM "d/" /* <user>/<user>: a direct chat. */
+#define GROUP_STREAM "c/"  /* c/<hash> is a group. */
+#define DIRECT_STREAM "d/" /* d/<user>/<user> is a direct chat. */
 
 /* One of the KIND_ values. It is rewritten with every change of the title, the topic or the
  * settings, so its version covers them all. */
@@ -70,58 +73,80 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 #define KIND_QUIET "group, admins write" /* A group in which only owners and admins may write. */
 #define KIND_ARCHIVED "group, archived"  /* A read-only group (LEVEL_WORKPLACE). */
 
-/* These three are stored from LEVEL_WORKPLACE on. */
-#define CHAT_TOPIC "topic"     /* Text. */
-#define CHAT_PREVIEW "preview" /* Users may read without joining (chatd/db/preview.h). */
-#define CHAT_DELETED "deleted" /* Stamped: the group is deleted (chatd/db/group_state.h). */
+/* The next three attributes require LEVEL_WORKPLACE. */
+#define CHAT_TOPIC "topic" /* Text. */
+/* Present if users may read the group without joining it (chatd/db/preview.h). */
+#define CHAT_PREVIEW "preview"
+/* Present if the group is deleted. Holds the seq of the deletion as a stamp
+ * (chatd/db/group_state.h). */
+#define CHAT_DELETED "deleted"
 
-/* A key in CHAT_SETTINGS that only the server writes (chatd/db/group_dm.h). */
+/* The key in the CHAT_SETTINGS JSON that marks a group direct message. Only the server writes it
+ * (chatd/db/group_dm.h). */
 #define SETTING_GROUP_DM "parley.direct"
 
 #define CHAT_TITLE "title"       /* Text. */
 #define CHAT_SETTINGS "settings" /* JSON text (struct chat_rules). */
-#define CHAT_MEMBER "m/" /* <user>: the role, stamped with the join (struct member_value). */
-#define CHAT_BAN "b/"    /* <user>: empty; the user is banned. */
-#define CHAT_BANS "bans" /* Empty; rewritten with every ban. */
-#define CHAT_MENTIONS_ALL "alls" /* Rewritten with every message that mentions everybody. */
-#define MEETING_KEY "call"       /* The participants of the group's call (chatd/chat/meeting.h). */
-#define CHAT_BLOCKS "block"      /* Direct chats: which side is blocked (chatd/live/block.h). */
-#define CHAT_BLOCKED "x"         /* Direct chats: present while either side is blocked. */
-#define CHAT_ROSTER "roster"     /* Encrypted chats: rewritten when members or devices change. */
-#define CHAT_PROOF "e/" /* <user>: who added the user to an encrypted group, and their proof. */
-#define CHAT_REFUSED "refused" /* Never written: a check for it makes a transaction fail. */
-/* Rewritten when a reaction is deleted without its message. Reaction counts that were cached before
- * its version are stale. */
+/* m/<user> holds the member's role and join event (struct member_value). */
+#define CHAT_MEMBER "m/"
+#define CHAT_BAN "b/" /* b/<user> is present, and empty, if the user is banned. */
+/* An empty value that is rewritten with every ban, so that a version check detects new bans. */
+#define CHAT_BANS "bans"
+/* Present once a message has mentioned everybody. Each such message rewrites it. */
+#define CHAT_MENTIONS_ALL "alls"
+#define MEETING_KEY "call" /* The participants of the group's call (chatd/chat/meeting.h). */
+/* In a direct chat, which of the two users is blocked (chatd/live/block.h). */
+#define CHAT_BLOCKS "block"
+#define CHAT_BLOCKED "x" /* Present in a direct chat while either user is blocked. */
+/* Present if the chat is encrypted. It is rewritten whenever the members or their devices change
+ * (chatd/db/roster.h). */
+#define CHAT_ROSTER "roster"
+/* e/<user> holds who added the user to an encrypted group, and the proof that the adder
+ * supplied. */
+#define CHAT_PROOF "e/"
+/* This key is never written. Requiring it to be present forces a transaction to fail. */
+#define CHAT_REFUSED "refused"
+/* Rewritten when a reaction is erased but its message remains. The new version invalidates cached
+ * reaction counts. */
 #define CHAT_REACTIONS_ERASED "erased"
-/* The search indexer reads a chat's description from this key on, so any prefix with many keys per
- * chat must sort before it. */
+/* The search indexer reads a chat's settings, title and topic by scanning a few keys from here. Any
+ * prefix with many keys per chat must therefore sort before this key. */
 #define CHAT_DESCRIPTION_START "s"
-#define CHAT_REPLIES "replies" /* Stamped before the first reply at LEVEL_THREAD_READS. */
-#define CHAT_THREAD_READS "p/" /* <user>: thread read positions (chatd/chat/thread_reads.h). */
-/* <user>: the user has turned read receipts off. The value is the u64 read position that other
- * members still see (LEVEL_WORKPLACE). */
+/* Holds, as a stamp, the seq just before the chat's first thread reply since the upgrade to
+ * LEVEL_THREAD_READS. */
+#define CHAT_REPLIES "replies"
+/* p/<user> holds the user's thread read positions (chatd/chat/thread_reads.h). */
+#define CHAT_THREAD_READS "p/"
+/* q/<user> is present if the user has turned read receipts off. The value is the u64 read position
+ * that other members still see (LEVEL_WORKPLACE). */
 #define CHAT_PRIVATE_READ "q/"
-/* A u64 hash of the chat's key in the export, then eight zeroes (0.2: a hash of its events). */
+/* Marks an imported chat. The value is a u64 hash of the chat's key in the source archive, then
+ * eight zero bytes. Version 0.2 stored a hash of the events in those bytes. */
 #define CHAT_IMPORT "import"
-#define CHAT_IMPORT_WHOLE "import/whole"   /* Empty; the first import has written all events. */
-#define CHAT_IMPORT_LISTED "import/listed" /* Empty; the chat is in its members' chat lists. */
+/* Present, and empty, once the first import has written all the events. */
+#define CHAT_IMPORT_WHOLE "import/whole"
+/* Present, and empty, once the chat is in its members' chat lists. */
+#define CHAT_IMPORT_LISTED "import/listed"
 #define CHAT_IMPORT_WRITER "import/writer" /* The device and seq of the last imported record. */
-/* u64: --replace erases the records up to this seq. A group has a successor from then on. */
+/* The u64 seq up to which `parley import --replace` erases records. If a group has this key,
+ * imports write to the new group that replaces it. */
 #define CHAT_IMPORT_REPLACED "import/replaced"
-#define CHAT_IMPORT_ERASED "import/erased" /* Empty; the replaced group's records are trimmed. */
-enum { CHAT_IMPORT_KEYS_MAX = 8 };         /* The limit for scanning all CHAT_IMPORT keys. */
+/* Present, and empty, once the replaced group's records have been trimmed. */
+#define CHAT_IMPORT_ERASED "import/erased"
+enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT keys. */
 
-#define CHAT_DELIVERED "d/" /* Cursor, <user>: the last event that a device received. */
-#define CHAT_READ "r/"      /* Cursor, <user>: the last event that the user read. */
+#define CHAT_DELIVERED "d/" /* The cursor d/<user> is the last event delivered to the user. */
+#define CHAT_READ "r/"      /* The cursor r/<user> is the last event that the user has read. */
 
-/* Tags of records. A plain user id tags a mention of that user, or a reply in a thread that the
- * user follows. */
+/* Record tags. In addition to these, a record is tagged with a user's id if it mentions that user,
+ * or is a reply in a thread that the user follows. */
 #define MENTION_ALL "@all"     /* A message that mentions everybody. */
 #define PIN_TAG "@pin"         /* A pin or an unpin. */
-#define REPLY_MENTION_TAG "@/" /* <hash of a user id>: a reply that mentions the user. */
-#define FILE_TAG "@"           /* <file id>: a message that has, or had, the file attached. */
-#define IMPORTED_TAG \
-    "@at/" /* <time>: an imported record that is out of order, or in a live chat. */
+#define REPLY_MENTION_TAG "@/" /* @/<hash of a user id> tags a reply that mentions the user. */
+#define FILE_TAG "@"           /* @<file id> tags a message that has, or had, the file attached. */
+/* @at/<time> gives the original time of a record that was imported out of order, or into a chat
+ * that is already in use. */
+#define IMPORTED_TAG "@at/"
 
 /* Record kinds: X(number, constant, name in the protocol). */
 #define EVENT_TABLE(X)            \
@@ -154,39 +179,39 @@ enum event_kind {
 #undef X
 };
 
-/* ---- What was deleted from a chat under a legal hold (chatd/db/hold.h, LEVEL_HOLDS) ----
+/* ---- Copies of events deleted during a legal hold (chatd/db/hold.h, LEVEL_HOLDS) ----
  * Each record is the payload of one event. */
 
-#define HELD_STREAM "held/" /* <chat> */
-#define HELD_EVENT "e/"     /* <seq in the chat>: empty, and stamped with its record. */
+#define HELD_STREAM "held/" /* held/<chat> */
+#define HELD_EVENT "e/"     /* e/<seq in the chat> holds the seq of the event's copy, as a stamp. */
 enum { HELD_PAYLOAD = 1 };
 
 /* ---- The followers of a chat's threads (chatd/messages/followers.h) ----
- * Keys are <seq of the thread's message>/<user>; the value is "1" (follows) or "0". */
+ * Keys are <seq of the thread's root>/<user>. The value is "1" if the user follows, or else "0". */
 
-#define THREADS_STREAM "th/" /* <chat> */
+#define THREADS_STREAM "th/" /* th/<chat> */
 
-/* ---- A user. Values: chatd/db/user_codec.h. ----
- * The stream's sessions are the devices that are online. */
+/* ---- Users (encodings in chatd/db/user_codec.h) ----
+ * Each online device has a log store session on its user's stream. */
 
-#define USER_STREAM "u/" /* <user> */
+#define USER_STREAM "u/" /* u/<user> */
 
 static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice user)
 {
     return key_join(out, USER_STREAM_BYTES, USER_STREAM, user);
 }
 
-#define USER_CHAT "c/" /* <chat>: the user is or was a member (struct listing). */
+#define USER_CHAT "c/" /* c/<chat> lists a chat that the user is or was in (struct listing). */
 #define USER_GROUPS USER_CHAT GROUP_STREAM /* The prefix of the user's groups. */
-#define USER_CHAT_PREFS \
-    "s/"                 /* <chat>: muted, pinned, hidden and so on (chatd/chat/chat_prefs.h). */
+/* s/<chat> holds whether the chat is muted, pinned, hidden and so on (chatd/chat/chat_prefs.h). */
+#define USER_CHAT_PREFS "s/"
 #define USER_SEEN "seen" /* When the user was last online, in decimal. */
-#define USER_BLOCK "b/"  /* <user>: that user is blocked. */
+#define USER_BLOCK "b/"  /* b/<user> is present for each user whom this user has blocked. */
 #define USER_RANK "rank" /* RANK_ADMIN for an administrator, otherwise absent. */
 #define RANK_ADMIN "admin"
 #define RANK_GUEST "guest" /* Used in the protocol and invitations; stored as USER_GUEST. */
-#define USER_ERASED \
-    "erased" /* When `parley user erase` began. The chat list takes no more entries. */
+/* When `parley user erase` began. From then on, no chats are added to the user's chat list. */
+#define USER_ERASED "erased"
 
 /* The profile. Each field is text. */
 #define USER_PROFILE "p/"
@@ -200,50 +225,59 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_QUIET "p/dnd"   /* When paused notifications resume, in decimal. */
 /* Who last created a reset link for the user, and when, as JSON. Only the user sees it. */
 #define USER_RESET_NOTICE "p/reset"
-#define USER_LOGIN_NOTICE "p/login_changed" /* Who last changed the login, and when. */
-#define USER_PROFILE_VERSION \
-    "p/ver" /* Rewritten with every change: its version is the profile's. */
+/* Who last changed the user's login name, and when. */
+#define USER_LOGIN_NOTICE "p/login_changed"
+/* Rewritten with every profile change, so that its version is the version of the whole profile. */
+#define USER_PROFILE_VERSION "p/ver"
 
 /* The attributes that control login, read in one scan (chatd/db/access_rows.h). Each value begins
  * with a u64 time. Hashes are made by secret_hash (chatd/proto/secret.h). */
 #define USER_ACCESS "a/"
-#define USER_DEVICE "a/d/" /* <device>: a recent device (struct device_value). */
-/* <hash of the cookie>: a browser session (struct device_value). Its token is the hash of the
- * session at the identity provider, or empty. */
+#define USER_DEVICE "a/d/" /* a/d/<device> is a recently used device (struct device_value). */
+/* a/s/<hash of the cookie> is a browser session (struct device_value). The `token` field is the
+ * hash of the session at the identity provider, or empty. */
 #define USER_BROWSER "a/s/"
-#define USER_REVOKED_DEVICE "a/x/" /* <device>: the device was removed. */
-#define USER_REVOKED_TOKEN "a/t/"  /* <hash>: the token or browser session is refused. */
+#define USER_REVOKED_DEVICE "a/x/" /* a/x/<device> marks a removed device. */
+#define USER_REVOKED_TOKEN "a/t/"  /* a/t/<hash> marks a revoked token or browser session. */
 #define USER_CUT "a/cut"           /* Credentials that were issued before this time are refused. */
-/* Like USER_CUT, but not for browser sessions. It replaces the oldest revocations when there are
- * too many. */
+/* Tokens issued before this time are refused; unlike USER_CUT, it does not affect browser sessions.
+ * When there are too many individual revocations, the oldest are deleted and this time is raised to
+ * cover them. */
 #define USER_FLOOR "a/floor"
-#define USER_OFF "a/off"         /* The account is deactivated. */
-#define USER_GUEST "a/guest"     /* A guest (LEVEL_GUESTS). Never together with USER_RANK. */
-#define USER_FACTOR "a/factor"   /* Present together with USER_TOTP (LEVEL_WORKPLACE). */
-#define USER_SILENCE "a/silence" /* When the user's mute expires; 0: not muted. */
+#define USER_OFF "a/off" /* Present if the account is deactivated. */
+/* Present if the user is a guest (LEVEL_GUESTS). A guest never has USER_RANK. */
+#define USER_GUEST "a/guest"
+/* Present if the user has a second factor in USER_TOTP (LEVEL_WORKPLACE). */
+#define USER_FACTOR "a/factor"
+#define USER_SILENCE "a/silence" /* Until when the user is barred from writing, or 0. */
 
 /* Rewritten with every new device or passkey, so that concurrent writers conflict. */
 #define USER_DEVICES "devices"
 #define USER_PASSKEYS "passkeys"
 
-/* The account. Each of its logins is an attribute too: the key is the name of the login's stream
- * (LOGIN_STREAMS), and the value is the login as it was typed. */
+/* The user's account. Each of the account's logins is also an attribute, whose key is the name of
+ * the login's stream (LOGIN_STREAMS), and whose value is the login as it was typed. */
 #define USER_ACCOUNT "account"      /* Creation time, source, inviter, and invitation's group. */
 #define USER_PASSWORD "password"    /* The password hash. */
 #define USER_TRIES "password/tries" /* Recent login attempts (chatd/accounts/login_throttle.h). */
-#define USER_PASSKEY "passkey/"     /* <hash of its id>: a passkey (chatd/accounts/passkey.h). */
-#define USER_TOTP "totp"            /* The authenticator app (chatd/accounts/totp.h). */
-#define USER_RESETS "reset"         /* The common prefix of USER_RESET and USER_RESET_CUT. */
-#define USER_RESET "reset/" /* <hash>: a password reset link (chatd/accounts/reset_link.h). */
+/* passkey/<hash of the passkey's id> holds a passkey (chatd/accounts/passkey.h). */
+#define USER_PASSKEY "passkey/"
+#define USER_TOTP "totp"    /* The state of the user's authenticator app (chatd/accounts/totp.h). */
+#define USER_RESETS "reset" /* The common prefix of USER_RESET and USER_RESET_CUT. */
+/* reset/<hash> is a password reset link (chatd/accounts/reset_link.h). */
+#define USER_RESET "reset/"
 #define USER_RESET_CUT "reset-cut" /* Reset links created before this time are invalid. */
-#define USER_PROVIDER LOGIN_OIDC   /* <hash>: a login at the identity provider. */
-#define USER_LINKING "linking"     /* Linking to the provider has begun (chatd/sso/oidc_link.h). */
+#define USER_PROVIDER LOGIN_OIDC   /* login/oidc/<hash> is a login at the identity provider. */
+/* The user has started to link the account to the identity provider (chatd/sso/oidc_link.h). */
+#define USER_LINKING "linking"
 
 /* An account that a company directory manages (chatd/provision/managed.h, LEVEL_MANAGED). */
-#define USER_MANAGED "managed" /* The entry's permanent id. Rewritten with every change. */
+/* The permanent id of the user's directory entry. Rewritten with every change. */
+#define USER_MANAGED "managed"
 /* A u64 hash of the profile last copied from the directory. */
 #define USER_MANAGED_PROFILE "managed/profile"
-#define USER_MANAGED_PENDING "managed/pending" /* The steps after a change are not finished. */
+/* Present until the follow-up steps of a change to the account have finished. */
+#define USER_MANAGED_PENDING "managed/pending"
 /* The value of USER_MANAGED_PENDING if the user's sessions must still be ended. */
 #define PENDING_LOG_OUT "log out"
 /* The USER_PASSWORD of a managed account. It matches no password. */
@@ -254,163 +288,189 @@ enum { OFF_LEFT_DIRECTORY = 1 };
 /* A bot has these attributes instead of an account (chatd/bots/bot.h). */
 #define USER_BOT "bot"   /* When the bot was created, and its owner. */
 #define USER_HOOK "hook" /* An incoming webhook: the hash of its secret, and its group. */
-/* The webhook's mentions notify people. Read with USER_HOOK. */
+/* Present if the webhook's mentions notify users. A prefix scan for USER_HOOK also returns it. */
 #define USER_HOOK_MENTIONS "hook.mentions"
 
 /* Notifications (chatd/notify/preferences.h). */
 #define USER_PUSH "push"          /* The preferences for all devices. */
-#define USER_PUSH_DEVICE "push/"  /* <device>: its push subscription. */
+#define USER_PUSH_DEVICE "push/"  /* push/<device> holds the device's push subscription. */
 #define USER_DIGEST "push.mail"   /* The unsubscribe secret; present if digests are on. */
 #define USER_DIGEST_SENT "mailed" /* The state of the last digest (chatd/notify/digest_due.h). */
-#define USER_UNREAD "n/"          /* <chat>: its first unread message (chatd/notify/unread.h). */
+/* n/<chat> holds the chat's first unread message (chatd/notify/unread.h). */
+#define USER_UNREAD "n/"
 
 /* Preferences for all devices, as JSON (chatd/notify/op_prefs.c, LEVEL_WORKPLACE). */
 #define USER_PREFS "prefs/"
 #define USER_KEYWORDS "prefs/keywords" /* The words that notify like a mention. */
-#define USER_RECEIPTS "prefs/receipts" /* Present, as false, while read receipts are off. */
+#define USER_RECEIPTS "prefs/receipts" /* Holds `false` while read receipts are off. */
 #define USER_SECTIONS "prefs/sections" /* The sections of the sidebar. */
 #define USER_SAVED "saved" /* Rewritten after each change of SAVED_STREAM, to notify devices. */
 
-/* Record kinds. The payload is the other user's id, so that any front-end can finish the change in
- * the two users' direct chat (chatd/groups/repair.c). */
+/* The record kinds of a user's stream. The payload is the id of the blocked or unblocked user, so
+ * that any front-end can finish applying the change to their direct chat
+ * (chatd/groups/repair.c). */
 enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 
 /* ---- The threads that a user follows (chatd/db/followed.h) ----
- * Keys are <chat>/<seq of the thread's message>; the value describes the last reply. */
+ * Keys are <chat>/<seq of the thread's root>. The value describes the last reply. */
 
-#define FOLLOWED_STREAM "ut/" /* <user> */
+#define FOLLOWED_STREAM "ut/" /* ut/<user> */
 
 /* ---- The messages that a user has saved (chatd/sync/op_saved.c, LEVEL_WORKPLACE) ---- */
 
-#define SAVED_STREAM "us/"  /* <user> */
-#define SAVED_MESSAGE "m/"  /* <chat>/<seq>: when it was saved, and its thread. */
-#define SAVED_FENCE "fence" /* Rewritten with every addition, so that the limit holds. */
+#define SAVED_STREAM "us/" /* us/<user> */
+#define SAVED_MESSAGE "m/" /* m/<chat>/<seq> holds when the message was saved, and its thread. */
+/* Rewritten with every addition, so that concurrent additions conflict and cannot exceed the
+ * limit. */
+#define SAVED_FENCE "fence"
 
 /* ---- A user's reminders and scheduled messages (chatd/db/timers.h, LEVEL_TIMERS) ---- */
 
-#define TIMERS_STREAM "timers/" /* <user> */
-#define TIMER_HEADER "h/"       /* <slot as two digits>: the timer's id, state, time and chat. */
-#define TIMER_DETAILS "c/"      /* <slot>: the timer's thread, mentions and text. */
-#define TIMER_BODY "b"          /* A suffix for the TIMER_DETAILS key: the message body. */
-enum { TIMERS_CHANGED = 1 }; /* An empty record for each change by the user. The latest are kept. */
-#define USER_TIMERS \
-    "timers" /* In the user's stream: rewritten after each change, to notify devices. */
+#define TIMERS_STREAM "timers/" /* timers/<user> */
+#define TIMER_HEADER "h/"       /* h/<two-digit slot> holds a timer's id, state, time and chat. */
+#define TIMER_DETAILS "c/"      /* c/<slot> holds the timer's thread, mentions and text. */
+#define TIMER_BODY "b"          /* A suffix: c/<slot>b holds the message body. */
+/* The kind of the empty record that is appended whenever the user changes a timer. Only the latest
+ * records are kept. */
+enum { TIMERS_CHANGED = 1 };
+/* An attribute of USER_STREAM that is rewritten after each timer change, to notify the user's
+ * devices. */
+#define USER_TIMERS "timers"
 
-#define TIMER_INDEX_STREAM "sys/timers/" /* <shard> */
-#define TIMER_INDEX_USER "u/"     /* <user>: the u64 time at which to look at that user's timers. */
-#define TIMER_INDEX_CLOCK "clock" /* Rewritten to learn the nodes' time. */
+#define TIMER_INDEX_STREAM "sys/timers/" /* sys/timers/<shard> */
+/* u/<user> holds the u64 time at which to check the user's timers. */
+#define TIMER_INDEX_USER "u/"
+/* The timer job writes this key only to read the nodes' clock from the commit time. */
+#define TIMER_INDEX_CLOCK "clock"
 
-/* ---- A user's encryption keys (LEVEL_ENCRYPTION). Values: chatd/db/keys.h. ----
- * A <slot> is two digits. Unless a comment says otherwise, it is the slot of a device. */
+/* ---- A user's encryption keys (LEVEL_ENCRYPTION; encodings in chatd/db/keys.h) ----
+ * A <slot> is two digits. Unless a comment says otherwise, it identifies a device. */
 
-#define KEYS_STREAM "e2ee/keys/" /* <user> */
+#define KEYS_STREAM "e2ee/keys/" /* e2ee/keys/<user> */
 
 #define KEYS_DIRECTORY "a/"        /* The common prefix of the next five keys, for one scan. */
-#define KEYS_DEVICE "a/d/"         /* <slot>: its public keys and their signatures, as JSON. */
+#define KEYS_DEVICE "a/d/"         /* a/d/<slot> holds a device's signed public keys, as JSON. */
 #define KEYS_EARLIER "a/earlier"   /* The public master keys of the user's earlier identities. */
 #define KEYS_IDENTITY "a/identity" /* The public cross-signing keys. */
-#define KEYS_STATE "a/s/"    /* <slot>: its id, name, login and counter (struct key_device). */
+/* a/s/<slot> holds a device's id, name, login and counter (struct key_device). */
+#define KEYS_STATE "a/s/"
 #define KEYS_VERSION "a/ver" /* Rewritten with every change of the public keys or the devices. */
 
-#define KEYS_CHAT "c/"         /* <chat>: an encrypted chat that the user is or was in. */
-#define KEYS_FENCE "fence"     /* The rosters of the KEYS_CHAT chats must be rewritten. */
-#define KEYS_FALLBACK "f/"     /* <slot>: its fallback key. */
-#define KEYS_UPLOADED "i/"     /* <slot>: hashes of the ids of its latest one-time keys. */
-#define KEYS_DEVICE_DATA "p/"  /* <slot>: the encrypted private keys of a dehydrated device. */
+#define KEYS_CHAT "c/" /* c/<chat> lists an encrypted chat that the user is or was in. */
+/* Present after a device change, until roster_fence has updated all the user's encrypted chats. */
+#define KEYS_FENCE "fence"
+#define KEYS_FALLBACK "f/" /* f/<slot> holds a device's fallback key. */
+#define KEYS_UPLOADED "i/" /* i/<slot> holds the hashed ids of a device's latest one-time keys. */
+/* p/<slot> holds the encrypted private keys of a dehydrated device. */
+#define KEYS_DEVICE_DATA "p/"
 #define KEYS_REMOVED "removed" /* The devices that were removed most recently. */
-#define KEYS_SECRET "s/"       /* <slot of the entry>: an entry of secret storage. */
-#define KEYS_SIGNATURE "v/"    /* <user>: this user's signature on that user's master key. */
+#define KEYS_SECRET "s/" /* s/<slot of the entry> holds an entry of the user's secret storage. */
+/* v/<other user> holds this user's signature on the other user's master key. */
+#define KEYS_SIGNATURE "v/"
 
-/* One-time keys and their claims. Dropping everything under this prefix leaves a valid state. */
+/* One-time keys, and the requests that claimed them. It is safe to delete everything under this
+ * prefix. */
 #define KEYS_ONE_TIME "o/"
-#define KEYS_CLAIMS "o/claims" /* Hashes of the latest claims, by slot. */
-#define KEYS_CLAIM "o/c/"      /* <slot of the claim>: its answer. */
-#define KEYS_STOCK "o/n/"      /* <slot>: which KEYS_SLOT places hold a key. */
-#define KEYS_SLOT "o/k/"       /* <slot><place>: a one-time key. */
+#define KEYS_CLAIMS "o/claims" /* The hashes of the latest claim requests, indexed by slot. */
+#define KEYS_CLAIM "o/c/"      /* o/c/<slot of the claim> holds the response to a claim request. */
+/* o/n/<slot> records which of a device's KEYS_SLOT attributes hold a one-time key. */
+#define KEYS_STOCK "o/n/"
+#define KEYS_SLOT "o/k/" /* o/k/<slot><index> holds a one-time key. */
 
-/* Records are empty, and only the latest are kept. One is appended with every change that the
- * user's devices should hear of, which includes every change that sets KEYS_FENCE. */
+/* The kind of the empty record that notifies the user's devices of a key change. Every change that
+ * sets KEYS_FENCE appends such a record. Only the latest records are kept. */
 enum { KEYS_CHANGED = 1 };
 
 /* The key queue. Each record holds one request's to-device messages for the user's devices. */
-#define KEY_QUEUE_STREAM "e2ee/queue/" /* <user> */
-#define KEY_QUEUE_SENDER "s/" /* <user>: that sender's latest requests and share of the queue. */
+#define KEY_QUEUE_STREAM "e2ee/queue/" /* e2ee/queue/<user> */
+/* s/<sender> holds the sender's latest requests, and how much of the queue the sender uses. */
+#define KEY_QUEUE_SENDER "s/"
 enum { KEY_QUEUE_MESSAGES = 1 };
 
-/* The key backup. It has its own stream, so that one transaction can forget all of it. */
-#define KEY_BACKUP_STREAM "e2ee/backup/" /* <user> */
+/* The key backup. It has its own stream, so that one transaction can delete the whole backup. */
+#define KEY_BACKUP_STREAM "e2ee/backup/" /* e2ee/backup/<user> */
 #define KEY_BACKUP_OWNER "owner"         /* The backup's master key and size. */
-#define KEY_BACKUP_SESSION "s/"          /* <chat> <session>: an encrypted room key. */
+#define KEY_BACKUP_SESSION "s/"          /* s/<chat> <session> holds an encrypted room key. */
 
-/* ---- A login: one stream for each (chatd/accounts/login.h) ---- */
+/* ---- Logins, each of which has its own stream (chatd/accounts/login.h) ---- */
 
 #define LOGIN_STREAMS "login/"
-#define LOGIN_NAMES "login/name/" /* <hash>: a name or email address that people type. */
-#define LOGIN_OIDC "login/oidc/"  /* <hash>: a subject at the identity provider. */
-/* <hash of its id>: an entry of the company directory. The stream also has USER_TRIES. */
+#define LOGIN_NAMES "login/name/" /* login/name/<hash> is a username or email address. */
+#define LOGIN_OIDC "login/oidc/"  /* login/oidc/<hash> is a subject at the identity provider. */
+/* login/managed/<hash of the entry's id> is an entry of the company directory. This stream also has
+ * a USER_TRIES attribute. */
 #define LOGIN_MANAGED "login/managed/"
-/* <hash>: not a stream, but a key in the user's stream: this email address is not confirmed yet. */
+/* login/confirm/<hash> marks an email address that is not confirmed yet. It is a key in the user's
+ * stream, not a stream name. */
 #define LOGIN_CONFIRM "login/confirm/"
-/* A key in the user's stream: the email address that the identity provider verified. */
+/* The email address that the identity provider verified. This is a key in the user's stream. */
 #define LOGIN_EMAIL "login/email"
 #define LOGIN_USER "user"     /* The id of the user who has the login. */
-#define LOGIN_CLAIMED_AT "at" /* u64: when it was claimed. */
+#define LOGIN_CLAIMED_AT "at" /* The u64 time at which the user took this login. */
 
 /* ---- Invitations, passkey challenges and single sign-on sessions ---- */
 
 #define INVITES_STREAM "invites"
-#define INVITE_KEY "i/" /* <hash of the code>: struct invite (chatd/accounts/invite.h). */
+#define INVITE_KEY "i/" /* i/<hash of the code> is a struct invite (chatd/accounts/invite.h). */
 
 #define CHALLENGES_STREAM "challenges"
-#define CHALLENGES_SECRET "secret" /* The key with which front-ends seal challenges. */
+#define CHALLENGES_SECRET "secret" /* The key that authenticates passkey challenges. */
 
 /* One record for each login: the payload is the user, and the tag is the hash of the session at the
  * identity provider (chatd/sso/oidc_session.h). */
 #define OIDC_SESSIONS_STREAM "oidc/sessions"
 enum { OIDC_SESSION_LOGIN = 1 };
 
-/* The key is an issuer URL, hashed, and the value its history (chatd/sso/oidc_issuers.h). */
+/* Each key is the hash of an issuer URL, and the value is that issuer's history
+ * (chatd/sso/oidc_issuers.h). */
 #define OIDC_ISSUERS_STREAM "oidc/issuers"
 
 /* ---- The directories of open groups and of people (chatd/db/directory.h) ---- */
 
-#define DIRECTORY_GROUPS "open"   /* A stream. */
-#define DIRECTORY_PEOPLE "people" /* A stream. */
-#define DIRECTORY_SUBJECT "c/"    /* <group's or user's stream>: whether listed, version, title. */
-#define DIRECTORY_WORD "w/"       /* <word> <words of the title> <subject>: the title. */
-#define DIRECTORY_NAMELESS "n/"   /* <subject>: a user who has no name. */
-#define DIRECTORY_PREVIEW "p/"    /* <group>: empty; its settings allow reading without joining. */
+#define DIRECTORY_GROUPS "open"   /* The stream that lists open groups. */
+#define DIRECTORY_PEOPLE "people" /* The stream that lists users. */
+/* c/<subject> holds whether the subject is listed, its version, and its title. A subject is the
+ * stream name of a group or user. */
+#define DIRECTORY_SUBJECT "c/"
+#define DIRECTORY_WORD "w/"     /* w/<word> <words of the title> <subject> holds the title. */
+#define DIRECTORY_NAMELESS "n/" /* n/<subject> lists a user who has no name. */
+/* p/<group> is present, and empty, if the group can be read without joining. */
+#define DIRECTORY_PREVIEW "p/"
 
-#define DIRECTORY_LIST "l/"              /* <digit> <words of the name> <subject>: the name. */
-#define DIRECTORY_LISTS_COMPLETE "lists" /* Empty: every user has their DIRECTORY_LIST keys. */
+#define DIRECTORY_LIST "l/" /* l/<digit> <words of the name> <subject> holds a user's name. */
+/* Present, and empty, once the DIRECTORY_LIST keys of all users have been written. */
+#define DIRECTORY_LISTS_COMPLETE "lists"
 
-/* Locks (chatd/db/lock.h). A value is the u64 time at which the lock expires, then its holder. A
- * key is the hash of a title that an open group is about to get, or LOCK_ADMINS. */
+/* Locks (chatd/db/lock.h). A value is the u64 time at which the lock expires, followed by the
+ * holder. A key is a LOCK_ constant, or the hash of a title that is being given to an open
+ * group. */
 #define LOCKS_STREAM "open/locks"
-#define LOCK_ADMINS "admins" /* An administrator is giving up the role. */
-#define LOCK_LDAP "ldap"     /* The LDAP sync is changing accounts. */
+#define LOCK_ADMINS "admins" /* Held while an administrator is giving up the role. */
+#define LOCK_LDAP "ldap"     /* Held while the LDAP sync is changing accounts. */
 
 /* ---- A profile photo or the logo (LEVEL_WORKPLACE, chatd/db/photo.h) ---- */
 
-#define PHOTO_STREAM "photo/" /* <hash of the name of its owner's stream> */
-#define PHOTO_PATH "a"        /* Its URL path, which has a secret. */
-#define PHOTO_PART "b/"       /* <digit>: a part of the image. */
+#define PHOTO_STREAM "photo/" /* photo/<hash of the owner's stream name> */
+#define PHOTO_PATH "a"        /* The photo's URL path, which contains a secret. */
+#define PHOTO_PART "b/"       /* b/<digit> holds a part of the image. */
 
 /* ---- Files (chatd/files/file.h) ---- */
 
-#define FILE_STREAM "file/"  /* <file id>: the metadata of one file. */
+#define FILE_STREAM "file/"  /* file/<file id> holds the metadata of one file. */
 #define FILE_STATE "a/"      /* The common prefix of the next six keys, for one scan. */
 #define FILE_ABOUT "a/about" /* What the uploader declared: name, type, size. */
 #define FILE_DONE "a/done"   /* The SHA-256, once the upload is complete. */
-#define FILE_USE "a/carried" /* Rewritten before each message that attaches the file. */
-#define FILE_GONE "a/gone"   /* The file is being removed. */
-#define FILE_OWNER "a/own/"  /* <user>: that user uploaded it. */
-#define FILE_S3 "a/s3"       /* The bytes are in an S3 bucket, or being moved there. */
-#define FILE_CHAT "r/"       /* <chat>: a message there attached the file. */
+/* When the file was last attached to a message. It is written before the message is sent. */
+#define FILE_USE "a/carried"
+#define FILE_GONE "a/gone"  /* Present while the file is being removed. */
+#define FILE_OWNER "a/own/" /* a/own/<user> marks a user who uploaded the file. */
+#define FILE_S3 "a/s3"      /* Present if the contents are in an S3 bucket, or being moved there. */
+#define FILE_CHAT "r/"      /* r/<chat> marks a chat in which the file was attached. */
 
-#define FILE_DATA_STREAM "f/" /* <data id>/<part number>: the bytes, as records. */
+#define FILE_DATA_STREAM "f/" /* f/<data id>/<part number> holds file contents, as records. */
 
-/* <user>: the storage quota. It has the key FILE_TAG <file id> for each file that is counted. */
+/* file/of/<user> tracks a user's storage quota. It has a key @<file id> (FILE_TAG) for each file
+ * that counts toward the quota. */
 #define QUOTA_STREAM "file/of/"
 #define QUOTA_USED "used" /* The total size of the user's files in bytes. */
 
@@ -425,31 +485,35 @@ enum { OIDC_SESSION_LOGIN = 1 };
 /* ---- Outgoing webhooks and slash commands (chatd/bots/relay.h, chatd/bots/command.h) ---- */
 
 #define HOOKS_STREAM "hooks"
-#define HOOKS_TARGET "o/"   /* <webhook>: where events are posted (struct relay_to). */
-#define HOOKS_PROGRESS "w/" /* <webhook>: the lease, and the last event that was delivered. */
-#define HOOKS_COMMAND "k/"  /* <chat>/<name>: a slash command (struct slash). */
-#define HOOKS_APP "a/"      /* <bot>: the signing secret of a Slack app (LEVEL_SLACK_APPS). */
+#define HOOKS_TARGET "o/"   /* o/<webhook> holds where to post events (struct relay_to). */
+#define HOOKS_PROGRESS "w/" /* w/<webhook> holds the lease and the last delivered event. */
+#define HOOKS_COMMAND "k/"  /* k/<chat>/<name> holds a slash command (struct slash). */
+#define HOOKS_APP "a/"      /* a/<bot> holds a Slack app's signing secret (LEVEL_SLACK_APPS). */
 
 /* The response URLs of slash commands in Slack's format (chatd/bots/response_url.h). */
 #define RESPONSES_STREAM "hooks/responses"
-#define RESPONSES_URL "u/"      /* <hash of the secret>: its expiry, uses and invocation. */
-#define RESPONSES_SWEPT "swept" /* u64: when expired URLs were last removed. */
+/* u/<hash of the secret> holds a URL's expiry, use count and struct invocation. */
+#define RESPONSES_URL "u/"
+#define RESPONSES_SWEPT "swept" /* The u64 time at which expired URLs were last removed. */
 
 /* ---- Notifications (chatd/notify/) ---- */
 
 #define PUSH_STREAM "sys/push"
 #define PUSH_VAPID "vapid"   /* The key pair by which push services identify the cluster. */
-#define PUSH_SUBSCRIBER "u/" /* <user>: when the user last renewed a subscription. */
-#define PUSH_COUNTED "n/"    /* <user>: the user's unread chats are counted (USER_UNREAD). */
+#define PUSH_SUBSCRIBER "u/" /* u/<user> holds when the user last renewed a push subscription. */
+/* n/<user> is present if the user's unread chats are tracked under USER_UNREAD. */
+#define PUSH_COUNTED "n/"
 
 /* The users for whom an email digest may become due. The key is a user, and the value is when the
  * user was listed, in decimal. */
 #define WAITERS_STREAM "sys/push/mail"
 
-/* <partition>: its unfinished notifications, from LEVEL_SCALE on (chatd/notify/retries.h). */
+/* sys/push/retry/<partition> holds the partition's unfinished notifications
+ * (chatd/notify/retries.h, LEVEL_SCALE). */
 #define PUSH_RETRY_STREAM "sys/push/retry/"
-#define PUSH_RETRY_FENCE "fence" /* Rewritten with every change. It sorts before the others. */
-#define PUSH_RETRY "r/"          /* <topic as 16 hex digits>: struct retry. */
+/* Rewritten with every change to the stream. This key sorts before the PUSH_RETRY keys. */
+#define PUSH_RETRY_FENCE "fence"
+#define PUSH_RETRY "r/" /* r/<topic as 16 hex digits> is a struct retry. */
 
 /* ---- The organization ---- */
 
@@ -461,13 +525,15 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define NOTICES_TEXT "text"    /* The sender and the text (the default). */
 #define NOTICES_NAME "name"    /* The sender and the chat. */
 #define NOTICES_NONE "none"    /* Only that there is a message. */
-enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* ORG_NOTICES in memory. */
+/* The decoded value of ORG_NOTICES. */
+enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE };
 #define ORG_ENCRYPTION "encryption"  /* The encryption policy; absent means allowed. */
 #define ENCRYPTION_OFF "off"         /* No chat can be newly encrypted. */
 #define ENCRYPTION_ALLOWED "allowed" /* Users can turn on encryption in each chat. */
 #define ENCRYPTION_DEFAULT "default" /* Clients turn on encryption in new chats. */
 #define ORG_ENCRYPTED "encrypted"    /* Empty. Set before the first chat is encrypted. */
-#define ORG_TRACE "trace"            /* The target of `parley trace`: u64 expiry, slice user. */
+/* The user whom `parley trace` is tracing: a u64 expiry time, then the user id as a slice. */
+#define ORG_TRACE "trace"
 
 /* The organization's profile (LEVEL_WORKPLACE, chatd/db/org_profile.h). Each field is text. */
 #define ORG_PROFILE "p/"
@@ -485,29 +551,35 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* ORG_NOTICES 
 #define FACTOR_OPTIONAL "optional" /* Nobody (the default). */
 #define FACTOR_ADMINS "admins"     /* Only administrators. */
 #define FACTOR_EVERYONE "everyone" /* All users. */
-enum factor_policy { FACTOR_FOR_NOBODY, FACTOR_FOR_ADMINS, FACTOR_FOR_EVERYONE }; /* In memory. */
+/* The decoded value of ORG_FACTOR. */
+enum factor_policy { FACTOR_FOR_NOBODY, FACTOR_FOR_ADMINS, FACTOR_FOR_EVERYONE };
 
 /* User groups (chatd/db/user_groups.h, LEVEL_USER_GROUPS). */
 #define USERGROUPS_STREAM "sys/usergroups"
-#define USERGROUP_KEY "g/"       /* <normalized handle>: struct user_group. */
-#define USERGROUPS_FENCE "fence" /* Rewritten with every new group, so that the limit holds. */
+#define USERGROUP_KEY "g/" /* g/<normalized handle> is a struct user_group. */
+/* Rewritten with every new group, so that concurrent additions conflict and cannot exceed the
+ * limit. */
+#define USERGROUPS_FENCE "fence"
 
 /* Custom emoji (chatd/db/custom_emoji.h, LEVEL_CUSTOM_EMOJI). */
 #define CUSTOM_EMOJI_STREAM "sys/emoji"
-#define CUSTOM_EMOJI_NAME "n/" /* <name>: the hash of its image. */
-#define CUSTOM_EMOJI_PART "p/" /* <name>/<digit>: a part of the image. */
-/* <name>: the imported image's hash, kept even after the emoji is removed. */
+#define CUSTOM_EMOJI_NAME "n/" /* n/<name> holds the hash of the emoji's image. */
+#define CUSTOM_EMOJI_PART "p/" /* p/<name>/<digit> holds a part of the image. */
+/* i/<name> holds the hash of an imported image. It is kept even after the emoji is removed. */
 #define CUSTOM_EMOJI_IMPORTED "i/"
-#define CUSTOM_EMOJI_FENCE "fence" /* Rewritten with every new emoji, so that the limit holds. */
+/* Rewritten with every new emoji, so that concurrent additions conflict and cannot exceed the
+ * limit. */
+#define CUSTOM_EMOJI_FENCE "fence"
 
-#define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */
+/* This stream stores nothing. Front-ends only publish trace lines on it, as signals. */
+#define TRACE_STREAM "sys/trace"
 
-/* Reported messages. A payload is an object `report` of REFERENCE.md without `id` and `ts`. Closing
- * a report erases its record and appends one that says who closed it. */
+/* Reported messages. Each payload is a `report` object (see REFERENCE.md) without `id` and `ts`.
+ * Closing a report erases its record, and appends a record that says who closed it. */
 #define REPORTS_STREAM "sys/reports"
 enum report_kind { REPORT_MADE = 1, REPORT_CLOSED = 2 };
 
-/* The audit log. A payload is an object `act` of REFERENCE.md (chatd/db/audit.h). */
+/* The audit log (chatd/db/audit.h). Each payload is an `act` object (see REFERENCE.md). */
 #define AUDIT_STREAM "sys/audit"
 enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
@@ -517,7 +589,8 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * (admin/import/name_conflict.c). */
 #define IMPORT_STREAM "sys/import"
 
-/* Each front-end with a search index claims a session here (chatd/search/rekey.h). */
+/* Each front-end with a search index registers a log store session on this stream
+ * (chatd/search/rekey.h). */
 #define INDEX_STREAM "sys/index"
 #define INDEX_KEY "key" /* The secret with which front-ends encrypt searches for each other. */
 
@@ -525,27 +598,32 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * Numbers are in decimal. */
 
 #define NAMESPACES_STREAM "sys/namespaces"
-#define NAMESPACE_QUOTA "q/"       /* <namespace>: its quota in bytes. */
-#define NAMESPACE_TOKEN "t/"       /* <namespace>: the hash of its token's secret. */
-#define NAMESPACE_UNTHROTTLED "u/" /* <namespace>: rate limits do not apply. */
-#define NAMESPACE_REMOVED "x/"     /* <namespace>: it has been removed. */
+#define NAMESPACE_QUOTA "q/"       /* q/<namespace> holds the quota in bytes. */
+#define NAMESPACE_TOKEN "t/"       /* t/<namespace> holds the hash of the token's secret. */
+#define NAMESPACE_UNTHROTTLED "u/" /* u/<namespace> is present if rate limits do not apply. */
+#define NAMESPACE_REMOVED "x/"     /* x/<namespace> marks a removed namespace. */
 
-#define APP_STREAM                                                                \
-    "app/" /* <namespace>: its catalog. <namespace>/<stream>: one of its streams. \
-            */
+/* app/<namespace> is a namespace's catalog, and app/<namespace>/<stream> is one of its streams. */
+#define APP_STREAM "app/"
 /* Set in the catalog and in each stream when the namespace is removed, so that writes fail. */
 #define APP_REMOVED "removed"
-#define APP_CONSUMER "c/"           /* <consumer>: the last seq that it has processed. */
-#define APP_CONSUMERS_FENCE "fence" /* Rewritten with every new consumer, for the limit. */
-#define CATALOG_ENTRY "s/"          /* <stream>: empty, or struct catalog_entry. */
-#define CATALOG_SHRINKS "r/"        /* <stream>: the stream has had a retention policy or a trim. */
-#define CATALOG_USED "used"         /* The bytes of all entries together. */
+#define APP_CONSUMER "c/" /* c/<consumer> holds the last seq that the consumer has processed. */
+/* Rewritten with every new consumer, so that concurrent additions conflict and cannot exceed the
+ * limit. */
+#define APP_CONSUMERS_FENCE "fence"
+#define CATALOG_ENTRY "s/" /* s/<stream> is empty, or holds a struct catalog_entry. */
+/* r/<stream> is present if the stream has ever been trimmed or had a retention policy. */
+#define CATALOG_SHRINKS "r/"
+#define CATALOG_USED "used" /* The total size of the catalog's streams, in bytes. */
 
-/* Each front-end that indexes reports its status in a session here (chatd/db/search_control.h). */
+/* Each indexing front-end reports its status in a log store session on this stream
+ * (chatd/db/search_control.h). */
 #define SEARCH_STREAM "sys/search"
-#define SEARCH_REBUILD "rebuild"     /* The latest request of `parley search rebuild`. */
-#define SEARCH_INDEXES "opensearch/" /* <prefix>-<hash>: the OpenSearch indexes in use. */
-/* <prefix>-<hash>. Stores nothing: the front-ends that share those indexes send heartbeats. */
+#define SEARCH_REBUILD "rebuild" /* The latest request of `parley search rebuild`. */
+/* opensearch/<prefix>-<hash> names the OpenSearch indexes in use. */
+#define SEARCH_INDEXES "opensearch/"
+/* sys/search/<prefix>-<hash> stores nothing. The front-ends that share a set of OpenSearch indexes
+ * send heartbeats on it. */
 #define SEARCH_JOBS_STREAM "sys/search/"
 
 /* ---- The cluster ---- */
@@ -553,32 +631,39 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define CLUSTER_STREAM "sys/cluster" /* Created by logd. */
 #define CLUSTER_BACKUP "backup"      /* The time of the latest verified backup. */
 
-/* The key identifies a backup folder, and the value its latest backup (admin/backup/rollback.h). */
+/* Each key identifies a backup folder, and the value describes that folder's latest backup
+ * (admin/backup/rollback.h). */
 #define BACKUPS_STREAM "sys/backups"
 
-/* <u64 that identifies a folder>: its u64 generation (admin/backup/lineage.h, LEVEL_HOLDS). */
+/* generation/<u64 folder id> holds a backup folder's u64 generation (admin/backup/lineage.h,
+ * LEVEL_HOLDS). */
 #define BACKUPS_GENERATION "generation/"
 
-/* Health (chatd/health/facts.h). Each front-end claims a session here. All values are JSON. */
+/* Cluster health (chatd/health/facts.h). Each front-end registers a log store session on this
+ * stream. The values are JSON unless noted. */
 #define HEALTH_STREAM "sys/health"
-#define HEALTH_REPORT "r/"    /* <kind>: what a command has found. */
-#define HEALTH_ANNOUNCED "a/" /* <condition>: its start was announced to administrators. */
-#define HEALTH_BOT "bot"      /* The id of the bot that posts alerts, as plain text. */
+#define HEALTH_REPORT "r/" /* r/<kind> holds a report from a command such as `parley backup`. */
+/* a/<condition> marks a health problem that was announced to administrators. */
+#define HEALTH_ANNOUNCED "a/"
+#define HEALTH_BOT "bot" /* The id of the bot that posts alerts, as plain text. */
 
 /* Written by `parley cold sweep`. */
 #define COLD_STREAM "sys/cold"
-#define COLD_UNUSED "unused/" /* <object>: a time at which the object was unreferenced. */
-#define COLD_SWEPT "swept"    /* The time of the latest sweep. */
+/* unused/<object> holds a time at which the S3 object was found to be unreferenced. */
+#define COLD_UNUSED "unused/"
+#define COLD_SWEPT "swept" /* The time of the latest sweep. */
 
-/* <suffix>: one stream in each partition, with the default retention of chats (KEEP_RULE). */
+/* Each partition has one stream keep/<suffix>, which holds the default retention policy of chats
+ * (KEEP_RULE). */
 #define RULE_STREAMS "keep/"
 
 /* ---- Feeds: durable readers of all that a partition commits (raft/client/client_feed.c) ---- */
 
-/* Stores nothing: front-ends send heartbeats as signals (raft/client/assignment.h). */
+/* This stream stores nothing. Front-ends only publish heartbeats on it, as signals
+ * (raft/client/assignment.h). */
 #define JOBS_STREAM "sys/jobs"
 
-#define FEED_STREAM "sys/feed/" /* <feed>/<partition>; written by the log client. */
+#define FEED_STREAM "sys/feed/" /* sys/feed/<feed>/<partition>, written by the log client. */
 #define FEED_CURSOR "cursor"    /* How far the feed has been processed. */
 #define LISTS_FEED "lists"      /* Repairs chat lists, directories and blocks. */
 #define PUSH_FEED "push"        /* Sends notifications. */

@@ -9,10 +9,12 @@
 
 enum { LEVEL_SEARCH_CONTROL = LEVEL_FANOUTS };
 
-/* All zeroes: there has been no request. */
+/* The latest rebuild request. It is zeroed if there has never been one. */
 struct rebuild_request {
-    int number;      /* Each request has the next one. */
-    bool opensearch; /* The engine of the front-ends that have the settings for both. */
+    int number; /* Incremented with each request. */
+    /* Front-ends that are configured for both engines use OpenSearch if this is set, and SQLite
+     * otherwise. */
+    bool opensearch;
     uint64_t version;
 };
 
@@ -22,7 +24,8 @@ static inline const char *search_engine_name(bool opensearch)
 }
 
 MUST_CHECK int rebuild_request_read(struct task *task, struct rebuild_request *out);
-/* ERR_REJECTED: another request was stored since this one's version was read. */
+/* Store a request. Returns ERR_REJECTED if another one was stored since request->version was
+ * read. */
 MUST_CHECK int rebuild_request_write(struct task *task, const struct rebuild_request *request);
 
 #endif /* CHATD_DB_SEARCH_CONTROL_H_ */

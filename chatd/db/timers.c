@@ -9,7 +9,7 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-enum { HEADER_BYTES_MAX = 512 }; /* Including the key. */
+enum { HEADER_BYTES_MAX = 512 }; /* The largest TIMER_HEADER attribute, including its key. */
 
 static struct slice slot_key(struct task *task, const char *prefix, const struct timer *timer,
                              const char *suffix)

@@ -1,15 +1,16 @@
 /* chatd/db/timers.h -- a user's reminders and scheduled messages, and the index of due times.
  *
- * A timer has one of TIMERS_MAX slots in its user's stream. Slots are reused, so reads never step
- * over a growing number of tombstones. Every write depends on the version of the slot.
+ * A timer occupies one of TIMERS_MAX slots in its user's stream. Slots are reused, so reads never
+ * step over a growing number of tombstones. Every write is conditional on the slot's version.
  *
  *     WAITING <--> FIRING --> removed
  *        ^           `--> REFUSED --the user is told--> FAILED --30 days--> removed
  *        `---------------- the user sets a new time ------'
  *
- * The index has one entry for each user with timers: the time at which chatd/timers/job.c must look
- * at them. A change by the user appends a record, and then resets that entry. If the front-end dies
- * in between, the record makes chatd/groups/repair.c reset it.
+ * The index has one entry for each user with timers: the time at which chatd/timers/job.c must next
+ * check that user's timers. When the user changes a timer, the front-end appends a record to the
+ * user's timer stream, and then makes the index entry due immediately. If the front-end dies in
+ * between, chatd/groups/repair.c sees the record and updates the entry.
  * Thread: the task's. Errors: those of db.h. Format: log/FORMAT.md. */
 #ifndef CHATD_DB_TIMERS_H_
 #define CHATD_DB_TIMERS_H_
@@ -29,7 +30,7 @@ enum {
 
 enum timer_state { TIMER_WAITING, TIMER_FIRING, TIMER_REFUSED, TIMER_FAILED };
 
-/* The slices are in the task's memory. */
+/* A reminder or scheduled message. The slices are in the task's memory. */
 struct timer {
     unsigned slot;
     uint64_t version; /* The slot's version, or 0 if it is free. */
@@ -37,7 +38,7 @@ struct timer {
     enum timer_state state;
     int64_t at_ms;
     int64_t failed_ms;
-    uint64_t epoch; /* The cluster's epoch when the time was set. */
+    uint64_t epoch; /* The cluster's epoch when `at_ms` was set, for detecting a restore. */
     uint64_t order; /* Timers with the same time fire in this order. */
     /* A hash of the request that created the timer; used as the idempotency key. */
     uint64_t origin;
@@ -52,14 +53,14 @@ struct timer {
 
 struct timers {
     struct slice user, stream;
-    seq_t last; /* The record of the user's latest change. */
+    seq_t last; /* The seq of the stream's last record, which marks the user's latest change. */
     struct timer slots[TIMERS_MAX];
 };
 
 /* Read all of a user's timers without their content. `user` is borrowed. A message scheduled before
  * a restore reads as refused, because it may have been sent or canceled after the backup. */
 MUST_CHECK int timers_read(struct task *task, struct slice user, struct timers **out);
-/* ERR_REJECTED: the timer has changed since timers_read. */
+/* Load a timer's content. Returns ERR_REJECTED if the timer has changed since timers_read. */
 MUST_CHECK int timer_read_content(struct task *task, const struct timers *timers,
                                   struct timer *timer);
 /* Append the timer as the JSON object `timer` of REFERENCE.md. */
@@ -69,10 +70,11 @@ enum timer_change { TIMER_STATE, TIMER_CONTENT, TIMER_REMOVAL };
 /* Build a transaction that stores the change. It is rejected if the slot's version has changed. */
 struct db_txn *timer_txn(struct task *task, const struct timers *timers, const struct timer *timer,
                          enum timer_change change);
-/* Tell the user's devices that the list has changed. This does not wait, and may be lost. */
+/* Notify the user's devices that the timers have changed. This does not wait for the write, so the
+ * notification may be lost. */
 void timers_announce(struct task *task, struct slice user);
 
-/* The name of a stream of the index. The result borrows from out. */
+/* Return the stream name of one shard of the timer index. The result points into `out`. */
 struct slice timer_shard_stream(unsigned shard, char out[SCHEMA_NAME_BYTES]);
 /* Make the timer job check the user's timers now. Call this after changing the timers. */
 MUST_CHECK int timers_wake(struct task *task, struct slice user);

@@ -5,8 +5,12 @@
 
 enum {
     PAGE_EVENTS = 1000,
-    PAGES_MAX = 20, /* A user is waiting. The backups' revocations cover earlier deletions. */
-    PAGE_BYTES_MAX = 10 * (PAGE_EVENTS + 2), /* A page of varints, and the two before the list. */
+    /* The scan is limited because a user is waiting for it. Older deletions are covered by the
+     * revocations that backups record. */
+    PAGES_MAX = 20,
+    /* The most bytes that one page can add: a 10-byte varint per event, plus the two varints that
+     * start the value. */
+    PAGE_BYTES_MAX = 10 * (PAGE_EVENTS + 2),
 };
 
 int tombstone_trim(struct db_txn *txn, seq_t last)

@@ -1,6 +1,7 @@
-/* chatd/db/tombstone.h -- what a deleted group keeps for `parley chat restore`: who could read it,
- * and which messages had been deleted. A backup lacks the latest of these changes, and deleting the
- * group trims the events that record them. A tombstone has nothing that users wrote.
+/* chatd/db/tombstone.h -- the metadata that a deleted group keeps for `parley chat restore`: who
+ * could read the group, and which messages had been deleted. A restore has no other source for
+ * changes made after the backup, because deleting the group trims its events. A tombstone contains
+ * no user content.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h.
  * Format: log/FORMAT.md, "Archived and deleted groups". Tests: chat_restore_test. */
@@ -9,11 +10,12 @@
 
 #include "chatd/db/db.h"
 
-/* <last seq of a range of events>: varints for the chat's first seq, the range's first seq, and
- * then the seq of each event that an event in the range deleted. */
+/* deleted/e/<seq> lists the deletions in a range of events that ends at <seq>. The value is a list
+ * of varints: the chat's first seq, the range's first seq, and the seq of each deleted event. */
 #define TOMBSTONE_EVENTS CHAT_DELETED "/e/"
-#define TOMBSTONE_MEMBER CHAT_DELETED "/m/" /* <user>: the last value of their CHAT_MEMBER. */
-/* Empty: members could not read the messages from before they joined. */
+/* deleted/m/<user> holds the user's last CHAT_MEMBER value. */
+#define TOMBSTONE_MEMBER CHAT_DELETED "/m/"
+/* Present, and empty, if members could not read the messages from before they joined. */
 #define TOMBSTONE_NO_HISTORY CHAT_DELETED "/no-history"
 
 /* Make txn trim the events up to `last`, and record the most recent deletions among them. The

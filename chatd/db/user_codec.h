@@ -16,22 +16,22 @@ struct device_value {
     int64_t last_ms;    /* When it was last seen. */
     int64_t first_ms;   /* When it was first seen. */
     struct slice token; /* The hash of its latest token (chatd/client/auth.h). */
-    struct slice agent; /* `ua` of its last hello. */
+    struct slice agent; /* The user agent, from the `ua` field of the device's last `hello`. */
     bool by_passkey;    /* A browser session that began with a passkey (LEVEL_WORKPLACE). */
 };
 void device_encode(const struct device_value *device, struct buf *out);
-/* Borrows from value, and ignores unknown trailing fields. Returns 0 or ERR_CORRUPT. */
+/* Decode a device, ignoring unknown trailing fields. *out points into `value`. Returns 0 or
+ * ERR_CORRUPT. */
 MUST_CHECK int device_decode(struct slice value, struct device_value *out);
 
-/* Encode the attribute "bot": u64 time in ms, slice owner, u8 whether the owner is a user. If the
- * last byte is missing, any owner except "operator" is a user. `owner` is empty for the
- * operator. */
+/* Encode USER_BOT: u64 time in ms, slice owner, u8 whether the owner is a user. Pass an empty
+ * `owner` for the operator. */
 void bot_owner_encode(struct slice owner, int64_t now_ms, struct buf *out);
-MUST_CHECK int bot_owner_decode(struct slice value,
-                                /* *owner points into `value`. Returns 0 or ERR_CORRUPT. */
-                                struct slice *owner);
-/* Decode the attribute "hook" into its secret's hash and its group, both borrowed from value.
- * Returns 0 or ERR_CORRUPT. */
+/* Decode USER_BOT. *owner points into `value`, and is empty for the operator. If the value lacks
+ * the last byte, any owner except "operator" is a user. Returns 0 or ERR_CORRUPT. */
+MUST_CHECK int bot_owner_decode(struct slice value, struct slice *owner);
+/* Decode USER_HOOK into the hash of the webhook's secret (*mark) and its group (*chat). Both point
+ * into `value`. Returns 0 or ERR_CORRUPT. */
 MUST_CHECK int hook_decode(struct slice value, struct slice *mark, struct slice *chat);
 
 #endif /* CHATD_DB_USER_CODEC_H_ */

@@ -1,12 +1,14 @@
-/* chatd/db/watch.h -- a tail on all changes of a stream, which starts over after it has failed.
+/* chatd/db/watch.h -- a subscription to all changes of a stream that restarts from the beginning
+ * after an error.
  *
- * Owns: the tail. Thread: the loop's. */
+ * Owns: the subscription. Thread: the loop's. */
 #ifndef CHATD_DB_WATCH_H_
 #define CHATD_DB_WATCH_H_
 
 #include "raft/client/client.h"
 
-/* Embedded by its owner, who sets the public fields. All are borrowed until db_watch_stop. */
+/* The owner embeds this struct and sets the public fields. What they point to must stay valid until
+ * db_watch_stop. */
 struct db_watch {
     struct env *env;
     struct client *client;
@@ -21,7 +23,8 @@ struct db_watch {
 };
 
 void db_watch_start(struct db_watch *watch);
-void db_watch_retry(void *watch, int err);  /* Start again from the beginning, after a second. */
+/* Restart the subscription from the beginning, after a one-second delay. */
+void db_watch_retry(void *watch, int err);
 void db_watch_stop(struct db_watch *watch); /* Call it before client_destroy. */
 
 #endif /* CHATD_DB_WATCH_H_ */

@@ -1,7 +1,8 @@
 /* chatd/files/cluster_download.c -- see cluster_download.h.
  *
- * While the caller consumes one window, the next windows are read ahead. The read-ahead depth
- * doubles whenever the caller has to wait, so a slow reader holds little memory. */
+ * A window is the DOWNLOAD_WINDOW_COUNT records that one query returns. While the caller consumes
+ * one window, the next windows are read ahead. The read-ahead depth doubles whenever the caller has
+ * to wait, so a slow reader holds little memory. */
 #include "chatd/files/cluster_download.h"
 
 #include <stdlib.h>
@@ -16,13 +17,13 @@ struct download {
     const struct download_calls *calls;
     void *arg;
     struct read_ahead queue;
-    unsigned depth;  /* How many windows the queue may have. */
-    uint64_t at, to; /* The range that is still to be returned. */
-    uint64_t ahead;  /* The end of the current window; 0 before the first. */
+    unsigned depth;  /* The most windows to read ahead. */
+    uint64_t at, to; /* The byte range that is still to be returned. */
+    uint64_t ahead;  /* The file offset at which the current window ends; initially 0. */
     uint64_t part;   /* The part that holds the next window. */
     seq_t seq;       /* The first record of the next window. */
     bool located;    /* The start offset has been found, so windows can be read ahead. */
-    bool waits;      /* The caller is waiting for the ready callback. */
+    bool waits;      /* The caller is waiting for the `ready` callback. */
     int err;
     struct buf current; /* The rows of the current window. */
     struct reader rows; /* The read position in `current`. */
@@ -41,7 +42,8 @@ static int place_next(struct download *download, struct slice rows)
     download->ahead = end;
     download->located = end >= download->at;
     download->seq = record.seq + 1;
-    /* Skip ahead if the offset has not been reached: interrupted uploads leave short records. */
+    /* Interrupted uploads leave short records, so the requested offset can be in a later record
+     * than estimated. If so, skip ahead. */
     if (end < download->at) download->seq += (download->at - end) / FILE_CHUNK_BYTES;
     if (end % FILE_PART_BYTES == 0) {
         download->part++;
@@ -125,7 +127,7 @@ struct download *download_open(struct client *client, const struct file *file, u
     return download;
 }
 
-/* The next bytes of the current window. */
+/* Return the next bytes of the current window, or an empty slice if it has no more. */
 static struct slice take(struct download *download)
 {
     struct part_record record;

@@ -4,7 +4,8 @@
  *          `---------- an error is reported once, and ends the writing ----------'
  *
  * Invariant: a part is written only after the one before it is complete. Parts are in different
- * partitions, and a resumed upload continues in the last part, so it would never fill a gap. */
+ * partitions, so they could otherwise commit out of order. A resumed upload continues in the last
+ * part, and would never fill a gap in an earlier one. */
 #include "chatd/files/cluster_upload.h"
 
 #include <stdlib.h>
@@ -14,9 +15,9 @@
 #include "chatd/proto/secret.h"
 #include "raft/client/bulk.h"
 
-/* A producer can repeat only PRODUCER_OUTCOMES_MAX transactions and still learn their outcomes. To
- * fill a high-latency link, the transactions beyond UPLOAD_WINDOW_MAX therefore carry two
- * chunks. */
+/* The transactions in flight are limited, because the log store remembers only a producer's last
+ * PRODUCER_OUTCOMES_MAX outcomes for retries. To fill a high-latency link despite that limit, each
+ * transaction beyond the first UPLOAD_WINDOW_MAX carries two chunks. */
 enum { TXN_CHUNKS_MAX = 2, TXNS_MAX = PRODUCER_OUTCOMES_MAX - 2 };
 
 struct chunk {
@@ -31,12 +32,12 @@ struct upload {
     void *arg;
     struct client_query query;
     uint64_t size, at;
-    uint64_t low, high; /* The last part that exists is in [low, high). */
+    uint64_t low, high; /* The bounds of the binary search for the last part: [low, high). */
     uint64_t part;
     seq_t last; /* The part's last record, including those in flight. */
     uint64_t n; /* The producer's last transaction number in this part. */
     struct digest digest;
-    struct buf chunk;       /* Not sent yet: up to TXN_CHUNKS_MAX chunks of one part. */
+    struct buf chunk;       /* Unsent bytes: up to TXN_CHUNKS_MAX chunks of one part. */
     struct buf held;        /* Bytes after `at`, held until the previous part is committed. */
     unsigned pending_count; /* Transactions or a query in flight. */
     bool flushing, waits;
@@ -45,7 +46,7 @@ struct upload {
     char producer[2 + SECRET_HASH_BYTES + 1];
 };
 
-/* ---- finding the offset ---- */
+/* ---- finding the offset to resume at ---- */
 
 static void find(struct upload *upload);
 
@@ -85,7 +86,8 @@ static void found(struct client_query *query, int err)
         upload_free(upload);
     } else if (err != 0 && err != ERR_NO_STREAM) {
         opened(upload, err);
-    } else if (reads) { /* The first part may not exist yet. */
+    } else if (reads) {
+        /* ERR_NO_STREAM means that nothing is stored yet, so the upload starts at offset 0. */
         opened(upload, err == 0 ? last_read(upload) : 0);
     } else {
         if (err == 0)
@@ -168,7 +170,8 @@ bool upload_full(const struct upload *upload)
     return upload->waits;
 }
 
-/* Free the upload, or run the callback that is due. */
+/* Free a closed upload once nothing is in flight. For an open upload, run the `flushed` or `room`
+ * callback if it is due. */
 static void settle(struct upload *upload)
 {
     if (upload->calls == NULL) {
@@ -249,7 +252,7 @@ static void bytes_add(struct upload *upload, struct slice bytes)
             buf_put(&upload->held, from, bytes.len);
             return;
         }
-        /* Chunks end at multiples of their size, so none crosses the end of a part. */
+        /* Chunks end at multiples of FILE_CHUNK_BYTES, so no chunk spans two parts. */
         size_t room = FILE_CHUNK_BYTES - upload->at % FILE_CHUNK_BYTES;
         size_t part = bytes.len < room ? bytes.len : room;
         buf_put(&upload->chunk, from, part);

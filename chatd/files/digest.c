@@ -15,7 +15,7 @@ static SHA256_CTX context_of(const struct digest *digest)
     SHA256_CTX context;
     SHA256_Init(&context);
     memcpy(context.h, digest->state, sizeof(digest->state));
-    context.Nl = (uint32_t)(digest->bytes << 3); /* In bits. */
+    context.Nl = (uint32_t)(digest->bytes << 3); /* OpenSSL counts the length in bits. */
     context.Nh = (uint32_t)(digest->bytes >> 29);
     context.num = (unsigned)(digest->bytes % DIGEST_BLOCK_BYTES);
     memcpy(context.data, digest->rest, context.num);

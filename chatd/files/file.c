@@ -9,7 +9,8 @@
 
 /* ---- names ---- */
 
-/* The extension with its dot, or an empty slice. Both parts of .tar.gz and the like count. */
+/* Return the extension including its dot, or an empty slice. A double extension such as .tar.gz is
+ * returned whole. */
 static struct slice extension_of(struct slice name)
 {
     enum { EXTENSION_BYTES_MAX = 16 };
@@ -162,8 +163,8 @@ int file_decode(struct slice id, const struct store_query *query, int err, struc
         } else if (slice_is(item.key, FILE_USE)) {
             file->use_version = item.version;
             file->use_ms = (int64_t)read_u64(&r);
-        } else if (slice_is(item.key,
-                            FILE_DONE)) { /* It sorts after FILE_ABOUT, so its sha wins. */
+        } else if (slice_is(item.key, FILE_DONE)) {
+            /* This key sorts after FILE_ABOUT, so the computed hash replaces the declared one. */
             sha_read(&r, file);
             file->done = true;
         } else if (slice_is(item.key, FILE_GONE)) {

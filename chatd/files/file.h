@@ -4,8 +4,8 @@
  * one of two places:
  *
  * - In the cluster (cluster_upload.c, cluster_download.c): as records of at most FILE_CHUNK_BYTES
- *   in the streams `f/<data id>/<part>`. Each part has FILE_PART_BYTES, so the partitions share a
- *   large file. A file that is uploaded again after its removal gets a new data id.
+ *   in the streams `f/<data id>/<part>`. Each part holds FILE_PART_BYTES, so a large file is spread
+ *   across partitions. A file that is uploaded again after its removal gets a new data id.
  * - In an S3 bucket (s3_upload.c, s3_move.c): as one object that is named after the data id.
  *
  * A message that attaches a file has the tag @<id>. The tag remains when the message is deleted.
@@ -19,7 +19,7 @@
 
 enum {
     FILE_ID_BYTES = 33,           /* "f" and 128 bits in hex. */
-    FILE_DATA_BYTES = 32,         /* 128 bits in hex. */
+    FILE_DATA_BYTES = 32,         /* The length of a data id: 128 bits in hex. */
     FILE_NAME_BYTES_MAX = 255,    /* The usual file system limit. */
     FILE_MIME_BYTES_MAX = 127,    /* 63 bytes each for type and subtype (RFC 6838, section 4.2). */
     FILE_CHUNK_BYTES = 60 * 1024, /* Together with its header, this fits in a record. */
@@ -33,13 +33,16 @@ enum {
 #define FILE_WHY_MISSING "no such file, or you cannot read it"
 #define FILE_WHY_WRONG "the file was discarded because its SHA-256 does not match the declared one"
 
-/* The first byte of FILE_S3. These numbers are on disk: never change them. */
+/* Where a file's contents are stored. This is the first byte of the FILE_S3 attribute, so never
+ * change the numbers. */
 enum file_stage {
-    FILE_IN_CLUSTER, /* The attribute is absent. */
-    FILE_IN_PARTS,   /* The bucket is receiving parts; the id of the multipart upload follows. */
-    FILE_IN_CHECK,   /* The object is being read back; the digest so far follows. */
-    /* The file is in the bucket, and may still be in the cluster. The time when it reached the
-     * bucket follows. */
+    FILE_IN_CLUSTER, /* The file is only in the cluster, and has no FILE_S3 attribute. */
+    /* A multipart upload to the bucket is in progress. FILE_S3 also holds the upload's id. */
+    FILE_IN_PARTS,
+    /* The object is being read back to verify it. FILE_S3 also holds the digest so far. */
+    FILE_IN_CHECK,
+    /* The file is in the bucket, and may still be in the cluster. FILE_S3 also holds the time when
+     * the file reached the bucket. */
     FILE_IN_BOTH,
     FILE_IN_BUCKET,
 };
@@ -55,9 +58,10 @@ struct file {
     bool done;   /* The upload is complete, and `sha` is the computed hash. */
     bool gone;   /* The file is being removed. The other fields are still valid. */
     uint8_t sha[SHA_BYTES];
-    struct slice data; /* The data id. */
+    struct slice data; /* The random id that names the streams or S3 object with the contents. */
     int64_t until_ms;  /* When the file expires, unless a message attaches it. */
-    /* `use_version` is 0 until the first attempt to attach the file to a message. */
+    /* The versions of FILE_ABOUT and FILE_USE. `use_version` is 0 until the first attempt to attach
+     * the file to a message. */
     uint64_t about_version, use_version;
     int64_t use_ms; /* The time of the last attempt to attach the file. */
     enum file_stage stage;
@@ -107,24 +111,26 @@ struct slice due_key(char out[DUE_KEY_BYTES + 1], int64_t time_ms, struct slice 
 /* Read a file's metadata. `id` must be valid, and *file borrows it. Returns ERR_NOT_FOUND if the
  * file does not exist, or is being removed (file->gone is then set). */
 MUST_CHECK int file_read(struct task *task, struct slice id, struct file *file);
-/* The two halves of file_read, for callbacks and for db_query_all. err is the result of the query,
- * and *file borrows from its rows. */
+/* file_read in two steps, for use with callbacks or db_query_all. file_query builds the query, and
+ * file_decode decodes the response. `err` is the query's result, and *file points into its rows. */
 struct store_query file_query(struct slice stream);
 MUST_CHECK int file_decode(struct slice id, const struct store_query *query, int err,
                            struct file *file);
 
 /* ---- writing: these build a transaction, which the caller commits ---- */
 
-/* Queue the file for the garbage collector. kind: DUE_FILE or DUE_ONCE. */
+/* Queue the file for the garbage collector to check at `time_ms`. `kind` is DUE_FILE or
+ * DUE_ONCE. */
 struct db_txn *file_due_txn(struct task *task, struct slice id, int64_t time_ms, const char *kind);
 /* Create the file with a new data id. The transaction is rejected if the file exists or is being
- * removed. Commit file_due_txn first, so that a crash leaves nothing behind. */
+ * removed. Commit file_due_txn first, so that the garbage collector finds the file even after a
+ * crash. */
 struct db_txn *file_create_txn(struct task *task, const struct file *file);
 /* An empty transaction that is rejected if the file has been removed since it was read. */
 struct db_txn *file_txn(struct task *task, const struct file *file);
 /* Like file_txn, but also retains the file for a message that is about to attach it in `chat`. */
 struct db_txn *file_attach_txn(struct task *task, const struct file *file, struct slice chat);
-/* Mark the upload as complete, unless it already is. `sha` is borrowed. */
+/* Make `txn` mark the upload as complete, or fail if it is already complete. `sha` is borrowed. */
 void file_set_done(struct db_txn *txn, const uint8_t sha[SHA_BYTES]);
 
 #endif /* CHATD_FILES_FILE_H_ */

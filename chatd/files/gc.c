@@ -5,11 +5,12 @@
 #include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
 
-/* Files are checked periodically, because no event reports that retention has trimmed a message:
- * daily in chats that have been trimmed, and weekly in other chats. */
+/* How often to recheck an attached file: daily in chats that have been trimmed, and weekly in other
+ * chats. Polling is needed because no event reports that retention has removed a message. */
 enum { DAY_MS = 24 * 3600 * 1000, WEEK_MS = 7 * DAY_MS };
 
-enum { CHATS_PER_PAGE = 8 }; /* The search usually ends at the first chat. */
+/* Pages are small because the first chat usually still needs the file, which ends the search. */
+enum { CHATS_PER_PAGE = 8 };
 
 /* Search the chats where the file was ever attached. *keep_ms receives how long to keep the file,
  * or 0 if no chat needs it. */

@@ -15,7 +15,7 @@
 
 static const char PATH[] = "/v1/files";
 
-/* ---- starting a transfer; these run from last to first ---- */
+/* ---- starting a transfer (the callbacks run from bottom to top) ---- */
 
 static void metadata_read(struct client_query *query, int err)
 {
@@ -41,7 +41,8 @@ static void allowed(struct lease *lease, const struct fault *refusal)
     client_query(transfer->worker->client, &transfer->query);
 }
 
-/* After a long wait the user's access is checked again: the answer may be a link to the bucket. */
+/* Called when one of the user's transfer slots is free. If the wait was long, check the user's
+ * access again, because the response may be a signed S3 link, whose use is not checked later. */
 static void placed(struct budget_waiter *place)
 {
     struct transfer *transfer = CONTAINER_OF(place, struct transfer, place);
@@ -61,7 +62,7 @@ static void placed(struct budget_waiter *place)
         lease_renew(&transfer->lease, allowed);
 }
 
-/* Take the id from the answer of file.new. */
+/* Extract the file id from the response of file.new. */
 static bool read_new_id(struct slice answer, char out[FILE_ID_BYTES + 1])
 {
     json_t *ok = json_loadb(answer.data, answer.len, 0, NULL);
@@ -72,7 +73,7 @@ static bool read_new_id(struct slice answer, char out[FILE_ID_BYTES + 1])
     return valid;
 }
 
-/* file.new or file.get has answered. */
+/* Handle the response of file.new or file.get, which decides whether the transfer is allowed. */
 static void access_checked(struct errand *errand, const struct reply *reply)
 {
     struct transfer *transfer = CONTAINER_OF(errand, struct transfer, errand);
@@ -83,7 +84,8 @@ static void access_checked(struct errand *errand, const struct reply *reply)
         return;
     }
     lease_begin(&transfer->lease, transfer->worker);
-    /* The request goes on counting as one of the user's, as it did during that operation. */
+    /* Keep counting the request as one of the user's connections, as it was during the access
+     * check. */
     transfer->budget = budget_retain(errand->budget);
     (void)budget_connect(transfer->budget, NULL);
     budget_wait(transfer->budget, POOL_TRANSFER, &transfer->place, placed);
@@ -91,7 +93,8 @@ static void access_checked(struct errand *errand, const struct reply *reply)
 
 /* ---- the fields of file.new and file.get ---- */
 
-/* Append one value of Upload-Metadata to fields, if its key is known. */
+/* Convert one entry of the Upload-Metadata header to an argument of file.new. Unknown keys are
+ * ignored. */
 static bool put_meta(struct slice key, struct slice value, struct buf *fields)
 {
     static const char *const NAMES[][2] = {
@@ -107,7 +110,7 @@ static bool put_meta(struct slice key, struct slice value, struct buf *fields)
     return true;
 }
 
-/* The list is "key value,key value", with values in base64. */
+/* Parse the Upload-Metadata header, which is "key value,key value" with base64 values. */
 static bool put_metadata(struct slice list, struct buf *fields)
 {
     while (list.len > 0) {
@@ -161,7 +164,7 @@ static char *copy_of(const struct http_head *head, enum http_name name)
     return value.data == NULL ? NULL : mem_string(value);
 }
 
-/* Read the parameters `c` and `download`. False: the query is malformed. */
+/* Read the query parameters `c` and `download`. Returns false if the query string is malformed. */
 static bool query_read(struct slice query, struct buf *chat, bool *attach)
 {
     struct buf name = {0}, value = {0};

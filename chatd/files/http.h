@@ -4,7 +4,8 @@
 
 #include "chatd/live/http_session.h"
 
-/* visitor: who sent the request, unless its method is OPTIONS. It and asked are borrowed. */
+/* Handle a request under /v1/files. `visitor` identifies the sender, and is not used for OPTIONS.
+ * `asked` and `visitor` are borrowed. */
 void files_request(struct worker *worker, struct request *request, const struct asked *asked,
                    const struct visitor *visitor);
 

@@ -1,8 +1,9 @@
 /* chatd/files/http_download.c -- sending a file, or a range of it (RFC 9110, section 14).
  *
- * An upload may contain anything. So the browser is told not to guess its type, shows it inline
- * only if it cannot be a program, and never runs it with the rights of this server's pages.
- * For a file in a bucket, the client is redirected to a signed link. Tests: files_test, s3_test. */
+ * Uploads are untrusted. The response headers therefore forbid content sniffing, allow inline
+ * display only for types that cannot run scripts, and sandbox the file away from this server's
+ * origin. For a file in a bucket, the client is redirected to a signed link. Tests: files_test,
+ * s3_test. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -33,7 +34,8 @@ static bool is_shown(struct slice mime)
     return false;
 }
 
-/* Append the name in ASCII for old clients, and then in UTF-8 (RFC 8187). */
+/* Append the file name parameters of Content-Disposition: ASCII for old clients, and then UTF-8
+ * (RFC 8187). */
 static void put_name(struct slice name, struct buf *out)
 {
     static const char PLAIN[] = "; filename=\"", WIDE[] = "\"; filename*=UTF-8''";
@@ -65,16 +67,17 @@ static void put_fields(struct transfer *transfer, const char *etag)
     request_field(request, "content-disposition", buf_bytes(&disposition));
     request_field(request, "content-security-policy", slice_str("sandbox"));
     request_field(request, "accept-ranges", slice_str("bytes"));
-    request_field(request, "x-accel-buffering", slice_str("no")); /* nginx keeps no copy. */
+    /* Tell an nginx proxy not to buffer a copy of the file. */
+    request_field(request, "x-accel-buffering", slice_str("no"));
     request_field(request, "etag", slice_str(etag));
     request_cache(request, CACHE);
     buf_free(&disposition);
 }
 
-/* ---- in a bucket ---- */
+/* ---- downloading from an S3 bucket ---- */
 
-/* Whether the type may be shown inline and cannot be mistaken for another. S3 stores send neither
- * nosniff nor a sandbox policy. */
+/* Return whether the type may be shown inline, and cannot be mistaken for another type. This is
+ * stricter than is_shown, because S3 sends neither nosniff nor a sandbox policy. */
 static bool is_plain(struct slice mime)
 {
     return is_shown(mime) && memchr(mime.data, ',', mime.len) == NULL &&
@@ -121,7 +124,8 @@ static void send_to_bucket(struct transfer *transfer)
 
 enum range { RANGE_ALL, RANGE_SOME, RANGE_NONE };
 
-/* Parse bytes=5-9, 5- or -5. For several ranges or a malformed one, the whole file is sent. */
+/* Parse a Range header such as bytes=5-9, bytes=5- or bytes=-5. Returns RANGE_ALL for multiple
+ * ranges or a malformed header. */
 static enum range range_read(const char *text, uint64_t size, uint64_t *from, uint64_t *to)
 {
     static const char UNIT[] = "bytes=";
@@ -173,7 +177,8 @@ static void send_some(struct budget_waiter *turn)
         return;
     }
     while ((bytes = download_next(download)).len > 0)
-        if (!request_put(transfer->request, bytes)) return; /* Continues on `taken`. */
+        /* If the output buffer is full, wait for the `taken` callback. */
+        if (!request_put(transfer->request, bytes)) return;
     if (download_done(download))
         request_finish(transfer->request);
     else if (download_err(download) != 0)

@@ -1,11 +1,12 @@
-/* chatd/files/http_upload.c -- the tus requests of an upload: get its offset, continue it, cancel
- * it.
+/* chatd/files/http_upload.c -- the tus protocol requests that get an upload's offset, continue the
+ * upload, or cancel it.
  *
  * A PATCH must start at the stored offset. Its body is written to the cluster as it arrives
- * (chatd/files/cluster_upload.h), and the socket is not read while enough chunks are in flight.
- * After the last byte the SHA-256 is compared, and the file is complete. If the client disconnects,
- * what it sent is kept. A HEAD at any front-end tells the client where to resume. Tests:
- * files_test. */
+ * (chatd/files/cluster_upload.h), and reading from the socket pauses while too many chunks are in
+ * flight. After the last byte, the SHA-256 is verified and the file is marked complete. If the
+ * client disconnects, the bytes that it sent are kept, and a HEAD request to any front-end tells it
+ * where to resume.
+ * Tests: files_test. */
 #include <stdio.h>
 #include <time.h>
 
@@ -13,7 +14,7 @@
 #include "chatd/files/transfer.h"
 #include "chatd/proto/out.h"
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 static void put_date(struct request *request, const char *name, int64_t time_ms)
 {
@@ -62,7 +63,7 @@ static void refuse_size(struct transfer *transfer)
     transfer_refuse(transfer, &fault);
 }
 
-/* ---- the end of the file ---- */
+/* ---- completing an upload ---- */
 
 /* Start the transfer's only task. `run` must end the transfer. */
 static void start_task(struct transfer *transfer, void (*run)(struct task *task, void *transfer))
@@ -86,7 +87,7 @@ static void finish(struct task *task, void *arg)
     struct db_txn *txn = file_txn(task, file);
     file_set_done(txn, sha);
     int err = db_commit(txn);
-    if (err == ERR_REJECTED) /* Another request has uploaded the same bytes. */
+    if (err == ERR_REJECTED) /* Another request has already completed the upload. */
         refuse_offset(transfer, file->size);
     else if (err != 0)
         transfer_fail(transfer, err);
@@ -225,7 +226,7 @@ static void opened(void *arg, int err, uint64_t at)
 static const struct upload_calls UPLOAD_CALLS = {
     .opened = opened, .room = room, .flushed = flushed};
 
-/* ---- a file that is complete ---- */
+/* ---- a PATCH for an upload that is already complete ---- */
 
 /* A client that resumes a complete upload sends an empty body, which may be chunked. */
 static void came_after_end(void *arg, struct slice bytes, bool last)

@@ -12,8 +12,8 @@
 enum {
     FIRST_MS = 1000,
     PAUSE_MS = 60 * 1000,
-    /* How long a claimed entry is postponed. A failed entry is retried after this delay, so it does
-     * not block the queue. */
+    /* How far an entry is postponed while a front-end processes it. A failed entry is retried after
+     * this delay, so it does not block the queue. */
     CLAIM_MS = GC_GRACE_MS,
 };
 
@@ -55,8 +55,9 @@ static int check_entry(struct task *task, struct worker *worker, const struct du
     return err;
 }
 
-/* Handle the first entry of the queue if it is due. Returns whether to go on with the next.
- * *lag_ms: how far the trusted time is behind the clock, or -1 until it is first needed. */
+/* Handle the first entry of the queue if it is due, and return whether to continue with the next
+ * entry. *lag_ms caches how far the nodes' trusted time is behind the local clock; initialize it to
+ * -1. */
 static bool collect_next(struct task *task, struct worker *worker, int64_t *lag_ms)
 {
     struct slice rows;
@@ -91,9 +92,10 @@ static void collect_due_files(struct task *task, struct worker *worker)
         task_free_since(task, mark);
 }
 
-/* ---- the bucket's trash ---- */
+/* ---- deleting objects from the bucket ---- */
 
-/* An unfinished upload is aborted first, so that nobody can complete it after the deletion. */
+/* Delete a trashed object. Abort an unfinished multipart upload first, so that nobody can complete
+ * it and recreate the object. */
 static int delete_object(struct task *task, struct s3_session *session,
                          const struct item_view *item)
 {
@@ -106,9 +108,9 @@ static int delete_object(struct task *task, struct s3_session *session,
     return db_commit(txn);
 }
 
-/* Delete the trashed objects from the bucket. An object stays in the trash until the store confirms
- * that it is gone. So a file can be removed while the store is down, and by a program that has no
- * credentials for the store. */
+/* Delete the objects listed in FILE_TRASH_STREAM from the bucket. An object stays listed until S3
+ * confirms the deletion. This queue allows a file to be removed while S3 is down, or by a program
+ * that has no S3 credentials. */
 static void empty_trash(struct task *task, struct worker *worker)
 {
     struct db_scan *trash =
@@ -117,7 +119,7 @@ static void empty_trash(struct task *task, struct worker *worker)
     for (struct item_view item; db_next_item(trash, &item) && item.value.len > 0;) {
         struct s3_session *session = s3_session(task, &worker->jobs.s3);
         int err = delete_object(task, session, &item);
-        /* A refusal may concern only this object, so the others are still tried. */
+        /* Continue after an HTTP 4xx error, which may affect only this object. */
         if (err != 0 && !(err == ERR_IO && session->status / 100 == 4)) return;
         task_free_since(task, mark);
     }

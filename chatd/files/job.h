@@ -1,7 +1,8 @@
-/* chatd/files/job.h -- the background job for files. It removes those that no message attaches,
- * moves the others into the bucket if `files = s3` is set, and deletes removed ones from it.
+/* chatd/files/job.h -- the background job for files. It removes files that no message attaches,
+ * moves files into the S3 bucket if `files = s3` is set, and deletes the objects of removed files
+ * from the bucket.
  *
- * Every front-end runs it once a minute. Tests: files_test, s3_test. */
+ * Every front-end runs the job once a minute. Tests: files_test, s3_test. */
 #ifndef CHATD_FILES_JOB_H_
 #define CHATD_FILES_JOB_H_
 

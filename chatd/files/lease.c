@@ -1,7 +1,8 @@
 /* chatd/files/lease.c -- see lease.h.
  *
- * The permit says whether the credential that began the transfer has been revoked; mere expiry does
- * not end a transfer. Then file.get says whether the user may still access the file. */
+ * A renewal has two steps. First, permit_ask checks that the credential that started the transfer
+ * has not been revoked; a credential that has merely expired is still accepted. Then file.get
+ * checks that the user may still access the file. */
 #include "chatd/files/lease.h"
 
 #include <stdlib.h>
@@ -11,7 +12,8 @@
 
 enum { RETRY_MS = 500 };
 
-/* A renewal may outlive its lease, until its pending request completes. */
+/* An access check in progress. If its lease ends first, it lives until its pending request
+ * completes. */
 struct renewal {
     struct lease *lease; /* NULL once the lease has ended. */
     struct permit permit;

@@ -1,9 +1,9 @@
-/* chatd/files/lease.h -- a running transfer's permission to move bytes, which has to be renewed.
+/* chatd/files/lease.h -- a short-lived permission for an upload or download to continue.
  *
- * A transfer can last for hours, and its user can lose access meanwhile. So a transfer moves bytes
- * only for LEASE_MS after a check. The check is made when bytes are about to move, so a stalled
- * transfer costs nothing. Thread: the worker's. Bounds: one check at a time, retried for
- * LEASE_TIMEOUT_MS. */
+ * A transfer can last for hours, and its user can lose access in the meantime. Each access check
+ * therefore lets the transfer run for only LEASE_MS. The next check is made when there is more data
+ * to transfer, so a stalled transfer costs nothing.
+ * Thread: the worker's. Bounds: one check at a time, retried for LEASE_TIMEOUT_MS. */
 #ifndef CHATD_FILES_LEASE_H_
 #define CHATD_FILES_LEASE_H_
 
@@ -16,7 +16,7 @@ enum {
     LEASE_TIMEOUT_MS = 30000,
 };
 
-/* Embedded by the transfer. All zeroes at first. */
+/* Embedded in struct transfer, and initially zeroed. */
 struct lease {
     /* The arguments and user for file.get, set by the caller. Strings are zero-terminated. */
     char id[FILE_ID_BYTES + 1], chat[CHAT_BYTES_MAX + 1];
@@ -37,6 +37,6 @@ bool lease_valid(const struct lease *lease);
  * callback. */
 void lease_renew(struct lease *lease,
                  void (*renewed)(struct lease *lease, const struct fault *refusal));
-void lease_end(struct lease *lease); /* No callback runs any more. */
+void lease_end(struct lease *lease); /* Ends the lease. No callback runs afterwards. */
 
 #endif /* CHATD_FILES_LEASE_H_ */

@@ -5,8 +5,8 @@
  * it, or if a message that they can read attaches it. Everybody else gets the same refusal whether
  * or not the file exists.
  *
- * A SHA-256 is not proof of access. It deduplicates only files that the user may already read;
- * anybody else uploads their own copy, under another id. */
+ * Knowing a file's SHA-256 does not grant access to it. An upload is deduplicated only if the user
+ * may already read the existing file. Any other user uploads their own copy, under another id. */
 #include "chatd/files/op_file.h"
 
 #include "chatd/db/preview.h"
@@ -17,10 +17,11 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-enum { GIVEN_BYTES_MAX = 4096 }; /* The longest name or media type before shortening. */
+/* The longest file name or media type that a request may pass. Long values are then shortened. */
+enum { GIVEN_BYTES_MAX = 4096 };
 
-/* Return whether `chat` is a direct chat of `user`, judging only by its id. The chat does not exist
- * before its first message, which may attach a file. */
+/* Return whether `chat` is a direct chat of `user`. This looks only at the chat's id, because a
+ * user may upload a file for the first message, before the chat exists. */
 static bool is_party(struct slice chat, struct slice user)
 {
     struct slice a, b;
@@ -111,7 +112,8 @@ static int refuse_until(struct rpc *rpc, int err, uint32_t after_ms)
     return rpc_refuse(rpc, fault);
 }
 
-/* ERR_REJECTED: a file with this id exists, or is being removed. */
+/* Create the file and charge it to the user's quota. Returns ERR_REJECTED if a file with this id
+ * exists, or is being removed. */
 static int create_file(struct rpc *rpc, const struct file *file)
 {
     struct task *task = rpc->task;
@@ -121,7 +123,7 @@ static int create_file(struct rpc *rpc, const struct file *file)
 
     uint8_t sha[SHA_BYTES];
     txn = file_create_txn(task, file);
-    if (file->size == 0) { /* An empty file is complete. */
+    if (file->size == 0) { /* An empty file needs no upload, so mark it complete now. */
         sha_256(&rpc->worker->visits.sha, slice_str(""), sha);
         db_set(txn, slice_str(FILE_DONE), (struct slice){sha, sizeof(sha)});
     }
@@ -144,7 +146,7 @@ enum id_scope {
      * file. */
     SCOPE_PUBLIC,
     SCOPE_CHAT, /* Salted with the cluster's id; the first uploader in the chat gets it. */
-    SCOPE_USER, /* For a user who may not read the chat's copy. */
+    SCOPE_USER, /* Also salted with the user's id, for a user who may not read the chat's copy. */
 };
 
 static struct slice scoped_id(struct task *task, const struct file *file, enum id_scope scope)
@@ -157,7 +159,8 @@ static struct slice scoped_id(struct task *task, const struct file *file, enum i
     return slice_str(id);
 }
 
-/* Check whether the user may read the existing file with this id. ERR_NOT_FOUND: no such file. */
+/* Check whether the user may read the existing file with this id. Returns ERR_NOT_FOUND if there is
+ * no such file. */
 static int find_copy(struct rpc *rpc, const struct file *file, bool *readable)
 {
     struct file copy;
@@ -170,7 +173,8 @@ static int find_copy(struct rpc *rpc, const struct file *file, bool *readable)
     return *readable || reply.status == 404 ? 0 : refuse_until(rpc, ERR_BUSY, reply.after_ms);
 }
 
-/* Set file->id to a copy that the user may read (*known), or else to a new file. */
+/* If the user may read an existing copy of the file, set file->id to that copy and set *known.
+ * Otherwise create a new file. */
 static int find_or_create(struct rpc *rpc, struct file *file, bool *known)
 {
     for (enum id_scope scope = SCOPE_PUBLIC; scope <= SCOPE_USER; scope++) {
@@ -203,7 +207,7 @@ static int op_file_new(struct rpc *rpc)
         file.id = slice_str(random_id);
         err = create_file(rpc, &file);
     }
-    /* The file that has this id is being removed right now. */
+    /* An earlier file with this id is still being removed, so tell the client to retry. */
     if (err == ERR_REJECTED) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RATE});
     if (err != 0) return err;
     out_key_string(rpc->reply, "id", file.id);
@@ -232,7 +236,8 @@ static int may_access(struct rpc *rpc, const struct file *file, struct slice cha
     if (err == ERR_NO_STREAM && own && is_party(chat, rpc->user)) err = 0;
     if (err != 0 || (own && !upload)) return err;
     if (!own && (upload || found.seq == 0)) return ERR_NOT_FOUND;
-    /* A direct chat needs no history check, except for bots: only an adopted bot can join late. */
+    /* The members of a direct chat can see its whole history, so skip the history check. Bots are
+     * the exception, because a bot that gets a new owner loses access to earlier messages. */
     if (chat_parse(chat, NULL, NULL) != CHAT_GROUP && (upload || !id_is_bot(rpc->user)))
         return upload ? may_continue_direct(rpc, file) : 0;
 
@@ -245,7 +250,8 @@ static int may_access(struct rpc *rpc, const struct file *file, struct slice cha
         if (err == 0) err = require_uploader(rpc, room);
         return err != 0 ? err : require_ciphertext(rpc, file, room->about.roster);
     }
-    /* If that message is hidden from the user, look for a later message that attaches the file. */
+    /* If the message that was found predates the user's visible history, look for a later message
+     * that attaches the file. */
     seq_t first = room_first_visible(room, rpc->user);
     if (found.seq < first) err = reference_find(rpc->task, chat, file->id, first, &member, &found);
     return err == 0 && found.seq == 0 ? ERR_NOT_FOUND : err;

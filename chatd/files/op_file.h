@@ -11,14 +11,17 @@
 
 #define ALLOW_UPLOADERS ALLOW_WRITERS
 
-/* The user, and the fields of file.get. All are copied. */
+/* The arguments of an internal file.get request, and the user to run it as. The slices are
+ * copied. */
 struct file_wanted {
     struct slice user, id;
-    struct slice chat; /* Empty: the one that the file was uploaded to. */
+    struct slice chat; /* If empty, the chat that the file was uploaded to. */
     bool upload;
 };
-void file_get_fields(const struct file_wanted *wanted, struct buf *out); /* As a JSON object. */
-/* Make the request and wait for its reply; or have it passed to errand->done. */
+/* Append the arguments of file.get as a JSON object. */
+void file_get_fields(const struct file_wanted *wanted, struct buf *out);
+/* Run file.get as wanted->user. file_get_call waits and returns the reply. file_get_ask passes the
+ * reply to errand->done. */
 struct reply file_get_call(struct task *task, struct worker *worker,
                            const struct file_wanted *wanted);
 void file_get_ask(struct worker *worker, struct errand *errand, const struct file_wanted *wanted);

@@ -1,8 +1,8 @@
 /* chatd/files/op_file_put.c -- file.put: a client uploads a file's bytes straight to the bucket.
  *
  * Each request is one step of chatd/files/s3_upload.h. The user who created the file may send the
- * request, as long as they may write in its chat. A complete file is `done` for all who may read
- * it. Tests: s3_test. */
+ * request, as long as they may write in its chat. Once the file is complete, any user who may read
+ * it gets the response `done`. Tests: s3_test. */
 #include "chatd/files/op_file.h"
 #include "chatd/files/remove.h"
 #include "chatd/files/s3_upload.h"
@@ -33,7 +33,7 @@ static int may_upload(struct rpc *rpc, struct slice id)
 
 /* A running upload step. A worker runs one step per file at a time, since each may read 64 MiB. */
 struct putting {
-    UT_hash_handle hh; /* By the file's id. */
+    UT_hash_handle hh; /* Keyed by file id. */
 };
 
 static int run_step(struct rpc *rpc, struct slice id, struct s3_upload *upload)
@@ -100,10 +100,13 @@ static int op_file_put(struct rpc *rpc)
 
 const struct op_row FILE_PUT_OPS[] = {
     {.name = "file.put",
-     .guards = GUARD_OWN_MUTE, /* A user who has left the chat gets 404, muted or not. */
+     /* may_upload checks for a mute itself, so that a muted user who has left the chat gets 404. */
+     .guards = GUARD_OWN_MUTE,
      .run = op_file_put,
      .precheck = precheck_rate,
-     .pool = POOL_BUCKET, /* A store that hangs must not hold all of the user's stacks. */
+     /* Limit concurrent requests, so that a hanging S3 server cannot tie up all of the user's task
+      * stacks. */
+     .pool = POOL_BUCKET,
      .does = "Returns where to upload the content of a file that the user has created. Use this "
              "operation if the server stores files in an S3 bucket; see "
              "[Files](PROTOCOL.md#files). Repeat the request until `done` is true in the response.",

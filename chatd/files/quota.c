@@ -1,7 +1,7 @@
 /* chatd/files/quota.c -- see quota.h. */
 #include "chatd/files/quota.h"
 
-/* *version is 0 if nothing has been counted for the user. */
+/* Read the total size of the user's files. *version is 0 if the user has never had a file. */
 static int read_sum(struct task *task, struct slice user, uint64_t *sum, uint64_t *version)
 {
     struct item_view item;
@@ -18,8 +18,9 @@ int quota_used(struct task *task, struct slice user, uint64_t *bytes)
     return read_sum(task, user, bytes, &version);
 }
 
-/* The loop repeats only if another change of the sum came first, or if a commit timed out and the
- * cluster then answered a read. */
+/* Add the file's size to its uploader's total, or subtract it. The loop retries after a conflicting
+ * update, or after a commit with an unknown outcome. If the cluster is down, the read fails and
+ * ends the loop. */
 static int change_sum(struct task *task, const struct file *file, bool add, uint64_t bytes_max)
 {
     struct slice stream = db_name(task, QUOTA_STREAM, file->user);
@@ -41,7 +42,8 @@ static int change_sum(struct task *task, const struct file *file, bool add, uint
         else
             db_drop(txn, key);
         err = db_commit(txn);
-        if (err == ERR_REJECTED && txn->outcome.failed == 0) return 0; /* It was done earlier. */
+        /* If the first check failed, an earlier attempt has already made this change. */
+        if (err == ERR_REJECTED && txn->outcome.failed == 0) return 0;
         if (err != ERR_REJECTED && err != ERR_UNKNOWN) return err;
     }
 }

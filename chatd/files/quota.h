@@ -1,7 +1,7 @@
 /* chatd/files/quota.h -- how many bytes a user's files take, across all front-ends.
  *
- * A file counts for its uploader from its creation until its removal. The user's quota stream has
- * the sum and a key for each file in it, so a retry never counts a file twice.
+ * A file counts toward its uploader's quota from its creation until its removal. The user's quota
+ * stream holds the total and a key for each counted file, so a retry never counts a file twice.
  * Thread: the loop's. Tests: files_test. */
 #ifndef CHATD_FILES_QUOTA_H_
 #define CHATD_FILES_QUOTA_H_
@@ -9,7 +9,8 @@
 #include "chatd/files/file.h"
 
 MUST_CHECK int quota_used(struct task *task, struct slice user, uint64_t *bytes);
-/* Count the file. ERR_TOO_BIG: the sum would exceed bytes_max. */
+/* Add the file to its uploader's total, or subtract it. quota_take returns ERR_TOO_BIG if the total
+ * would exceed `bytes_max`. */
 MUST_CHECK int quota_take(struct task *task, const struct file *file, uint64_t bytes_max);
 MUST_CHECK int quota_release(struct task *task, const struct file *file);
 

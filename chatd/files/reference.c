@@ -18,7 +18,8 @@ int reference_find(struct task *task, struct slice chat, struct slice id, seq_t 
     const struct task_block *mark = task_mark(task);
     unsigned deleted_count = 0;
     *out = (struct reference){0};
-    /* A page can end before a long message that still attaches the file. */
+    /* Several pages may be needed, because a long message that still attaches the file may not fit
+     * into the same page as the deleted messages before it. */
     for (bool more = true; more && !out->uncertain; task_free_since(task, mark)) {
         int err = db_query(task, &tags);
         if (err != 0) return err;
@@ -32,7 +33,9 @@ int reference_find(struct task *task, struct slice chat, struct slice id, seq_t 
 
         struct store_query messages = query_tagged(STORE_PICKED, chat);
         messages.picks = buf_bytes(seqs);
-        messages.hot_only = true; /* The stub of a cold message says whether it is deleted. */
+        /* There is no need to fetch cold history, because a cold message's stub shows whether it is
+         * deleted. */
+        messages.hot_only = true;
         err = db_query(task, &messages);
         if (err != 0) return err;
         out->head = messages.head;

@@ -7,15 +7,16 @@
 #include "chatd/files/file.h"
 
 struct reference {
-    seq_t seq; /* The first such message, or 0 if none was found. */
-    /* None was found, but there may be one: the log store indexes only the last TAG_SEQS_MAX
-     * messages with a tag, and all of those are deleted. */
+    seq_t seq; /* The first undeleted message that attaches the file, or 0 if none was found. */
+    /* No message was found, but an older one may exist. The log store indexes only the last
+     * TAG_SEQS_MAX messages with a given tag, and all of those are deleted. */
     bool uncertain;
-    struct stream_head head; /* The chat's, at the last read. */
+    struct stream_head head; /* The chat's head, as of the last read. */
 };
 
-/* Search chat, from the message `from` on. check is optional, and must hold in the chat.
- * ERR_REJECTED: it did not. ERR_NO_STREAM: there is no such chat. */
+/* Search `chat`, starting at seq `from`, for an undeleted message that attaches the file `id`.
+ * `check` is an optional condition on the chat's stream. Returns ERR_REJECTED if the check fails,
+ * and ERR_NO_STREAM if there is no such chat. */
 MUST_CHECK int reference_find(struct task *task, struct slice chat, struct slice id, seq_t from,
                               const struct txn_check *check, struct reference *out);
 

@@ -6,14 +6,17 @@
 #include "log/base/level.h"
 
 enum {
-    ERASES_MAX = 400, /* Per transaction; that takes a replica a few milliseconds. */
+    /* The most records to erase per transaction. A replica erases this many in a few
+     * milliseconds. */
+    ERASES_MAX = 400,
     DROPS_MAX = 1000,
 };
 
-/* ---- the bytes ---- */
+/* ---- erasing the contents ---- */
 
-/* The first transaction appends an end record, even to an empty part, so that no upload can
- * continue there. ERR_REJECTED: something was appended after record `last`. */
+/* Erase a part's records up to `last`. The first transaction also appends PART_END, even to an
+ * empty part, so that a running upload cannot add to the part. Returns ERR_REJECTED if a record was
+ * appended after `last`. */
 static int erase_part(struct task *task, struct slice stream, seq_t last)
 {
     const struct task_block *mark = task_mark(task);
@@ -45,12 +48,14 @@ int file_erase_bytes(struct task *task, const struct file *file)
             err = db_head(task, stream, &head);
             if (err == 0) err = erase_part(task, stream, head.last);
         } while (err == ERR_REJECTED);
-        if (err != 0 || head.last == 0) return err; /* No upload got beyond an empty part. */
+        /* Parts are written in order, so all the parts after an empty one are empty too. */
+        if (err != 0 || head.last == 0) return err;
     }
     return 0;
 }
 
-/* Only a front-end with the bucket's credentials can delete the object (chatd/files/job.c). */
+/* Queue the S3 object for deletion by chatd/files/job.c, because this process may not have the
+ * bucket's credentials. */
 static int trash_object(struct task *task, const struct file *file)
 {
     struct db_txn *txn = db_txn(task, slice_str(FILE_TRASH_STREAM));
@@ -58,9 +63,9 @@ static int trash_object(struct task *task, const struct file *file)
     return db_commit(txn);
 }
 
-/* ---- the metadata ---- */
+/* ---- deleting the metadata ---- */
 
-/* Drop one page of attributes. ERR_NOT_FOUND: none is left. */
+/* Drop one page of the attributes under `prefix`. Returns ERR_NOT_FOUND if none are left. */
 static int drop_page(struct task *task, struct slice stream, const char *prefix, bool forget)
 {
     struct store_query query = query_attributes(stream, slice_str(prefix), DROPS_MAX);
@@ -75,7 +80,8 @@ static int drop_page(struct task *task, struct slice stream, const char *prefix,
     return txn->txn.sets_count == 0 ? ERR_NOT_FOUND : db_commit(txn);
 }
 
-/* The file's state goes last, because a later attempt needs it to continue. */
+/* Delete the file's attributes. Those under FILE_STATE go last, because a retry needs them to
+ * finish the removal. */
 static int drop_metadata(struct task *task, struct slice id)
 {
     struct slice stream = db_name(task, FILE_STREAM, id);
@@ -84,17 +90,20 @@ static int drop_metadata(struct task *task, struct slice id)
     while ((err = drop_page(task, stream, FILE_CHAT, false)) == 0)
         task_free_since(task, mark);
     if (err != ERR_NOT_FOUND) return err;
-    /* A dropped attribute's value, here the file's name, stays on disk until some merge happens to
-     * meet it. A forgotten one is removed on the same schedule as an erased record. */
+    /* Use `forget` if the cluster supports it, so that the file's name leaves the disk as promptly
+     * as an erased record. A value that is only dropped stays until a compaction happens to reach
+     * it. */
     err = drop_page(task, stream, FILE_STATE, client_level(task->client) >= LEVEL_FORGET);
-    return err == ERR_NOT_FOUND ? 0 : err; /* Another removal was faster. */
+    /* ERR_NOT_FOUND means that a concurrent removal finished first. */
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 int file_remove(struct task *task, struct slice id, uint64_t use_version)
 {
     struct file file;
     int err;
-    /* Read again after marking it, because an upload to the bucket may have begun in between. */
+    /* Set FILE_GONE, and then read the file again, because an upload to the bucket may have started
+     * just before the commit. */
     while ((err = file_read(task, id, &file)) == 0) {
         struct db_txn *txn = db_txn(task, db_name(task, FILE_STREAM, id));
         db_if_version(txn, slice_str(FILE_ABOUT), file.about_version);

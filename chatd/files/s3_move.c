@@ -23,13 +23,15 @@ static int copy_part(struct task *task, struct s3 *s3, const struct file *file, 
         err = s3_multipart_put(s3_session(task, s3), s3_multipart_of(file), part.number,
                                buf_bytes(bytes));
     task_free_since(task, mark);
-    return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* The multipart upload has ended. */
+    /* Here ERR_NOT_FOUND means that the multipart upload has ended, not that the file is gone, so
+     * report a temporary error. */
+    return err == ERR_NOT_FOUND ? ERR_BUSY : err;
 }
 
 /* Upload the missing parts, as a client would. */
 static int copy_file(struct task *task, struct s3 *s3, const struct file *file)
 {
-    /* Enough to upload and read back each part twice. */
+    /* Allow enough steps to upload and verify each part twice. */
     uint64_t steps_max = 4 * (file->size / S3_PART_BYTES_MIN + 1);
     const struct task_block *mark = task_mark(task);
     for (uint64_t step = 0; step < steps_max; step++, task_free_since(task, mark)) {
@@ -67,5 +69,5 @@ int s3_move(struct task *task, struct s3 *s3, struct slice id, int64_t *again_ms
         err = copy_file(task, s3, &file);
         if (err == 0) *again_ms = env_wall_ms(task->env) + LINGER_MS;
     }
-    return err == ERR_NOT_FOUND ? 0 : err; /* It has been removed. */
+    return err == ERR_NOT_FOUND ? 0 : err; /* A removed file needs no move. */
 }

@@ -10,7 +10,8 @@
 #include "chatd/files/file.h"
 #include "chatd/s3/transport.h"
 
-/* *again_ms is when to call again, or 0 if there is no need. */
+/* Perform the next step of moving a file. *again_ms receives the time at which to call again, or 0
+ * if nothing is left to do. */
 MUST_CHECK int s3_move(struct task *task, struct s3 *s3, struct slice id, int64_t *again_ms);
 
 #endif /* CHATD_FILES_S3_MOVE_H_ */

@@ -8,7 +8,9 @@ enum {
     /* The most stage changes per step: enough to pass through every stage twice. */
     STAGES_MAX = 8,
     VERIFY_BYTES = 64 * 1024 * 1024, /* Bytes verified per step, in under a second. */
-    PART_LINK_S = 15 * 60,           /* The client must start the request within this time. */
+    /* How long the signed URL for uploading a part is valid. The client must start its request
+     * within this time. */
+    PART_LINK_S = 15 * 60,
 };
 
 struct slice s3_stage_detail(struct slice value)
@@ -124,8 +126,9 @@ static int complete_upload(struct task *task, struct s3 *s3, struct s3_upload *u
     int err =
         s3_multipart_complete(s3_session(task, s3), s3_multipart_of(file), add_missing, upload);
     if (upload->missing_count > 0) return 0;
-    /* If the upload is gone, another front-end completed it or the store dropped it. Reading the
-     * object back shows which. */
+    /* If the multipart upload no longer exists, either another front-end completed it or S3
+     * discarded it. Go on to verify the object, which restarts the upload if the object is
+     * missing. */
     if (err != 0 && err != ERR_NOT_FOUND) return err;
     struct digest digest;
     digest_begin(&digest);

@@ -3,9 +3,10 @@
  *     IN_CLUSTER --upload begins--> IN_PARTS --all parts there--> IN_CHECK --verified--> IN_BOTH
  *                                      ^---- the store lost them ----'
  *
- * The parts are uploaded by others, through signed links. The stage is an attribute of the file, so
- * any front-end can continue, and two at once do no harm. Nobody may download an object before the
- * server has read it back: that gives its SHA-256, and by then no link can change it.
+ * The client uploads the parts through signed URLs, or s3_move.c uploads them. The stage is stored
+ * in an attribute of the file, so any front-end can continue the upload, even concurrently with
+ * another. The object can be downloaded only after the server has read it back to compute its
+ * SHA-256. By then, the signed URLs can no longer change it.
  * Thread: the loop's. Bounds: one step reads back at most 64 MiB. Tests: s3_test. */
 #ifndef CHATD_FILES_S3_UPLOAD_H_
 #define CHATD_FILES_S3_UPLOAD_H_
@@ -16,7 +17,7 @@
 
 enum {
     S3_PART_BYTES_MIN = 5 * 1024 * 1024, /* S3 accepts no smaller parts, except the last. */
-    S3_PARTS_MAX = 1000,                 /* One response usually lists them all. */
+    S3_PARTS_MAX = 1000, /* S3 usually lists this many parts in a single response. */
     S3_MISSING_MAX = 8,
 };
 
@@ -33,20 +34,22 @@ struct s3_upload {
     uint64_t stored_bytes;
 };
 
-/* Do what can be done now for a file that is not empty. After 0, either it is in the bucket
- * (file_in_bucket), or parts are missing, or the next step continues to verify it.
- * ERR_REJECTED: its SHA-256 is not the declared one. ERR_NOT_FOUND: it was removed. */
+/* Advance the upload of a nonempty file as far as possible. After a success, the file is either
+ * complete (file_in_bucket), or waits for the parts in out->missing, or needs another call to
+ * continue its verification. Returns ERR_REJECTED if the SHA-256 does not match the declared one,
+ * and ERR_NOT_FOUND if the file was removed. */
 MUST_CHECK int s3_upload_step(struct task *task, struct s3 *s3, struct slice id,
                               struct s3_upload *out);
-/* The upload of a file whose stage is FILE_IN_PARTS. */
+/* Describe the multipart upload of a file whose stage is FILE_IN_PARTS. */
 struct s3_multipart s3_multipart_of(const struct file *file);
 /* The request with which a client uploads a missing part. */
 struct bucket_link s3_part_link(struct task *task, const struct file *file, struct s3_part part);
 
-/* Set the stage and its detail, unless the file has changed since it was read; that is not an
- * error. If sha is not NULL, this also completes the upload. */
+/* Store `stage` and `detail` in FILE_S3. If `sha` is not NULL, also mark the upload as complete. If
+ * the file has changed since it was read, this does nothing and returns 0. */
 MUST_CHECK int s3_stage_set(struct task *task, const struct file *file, enum file_stage stage,
                             struct slice detail, const uint8_t *sha);
-struct slice s3_stage_detail(struct slice value); /* What follows the stage in FILE_S3. */
+/* Return the part of a FILE_S3 value that follows the stage byte. */
+struct slice s3_stage_detail(struct slice value);
 
 #endif /* CHATD_FILES_S3_UPLOAD_H_ */

@@ -1,9 +1,10 @@
 /* chatd/files/transfer.h -- the state of one HTTP request under /v1/files.
  *
  * http.c creates the transfer and checks the user's access. Then http_upload.c or http_download.c
- * moves the bytes, and ends the transfer with one of the functions below. Owns:   the request until
- * it is answered, and an upload or a download. Borrows: worker. Thread: the worker's. Bounds:
- * struct memory_plan; each transfer has a few chunks in memory. */
+ * moves the bytes, and ends the transfer with one of the functions below.
+ * Owns:   the request until it is answered, and an upload or a download. Borrows: the worker.
+ * Thread: the worker's.
+ * Bounds: struct memory_plan limits the number of transfers. Each has a few chunks in memory. */
 #ifndef CHATD_FILES_TRANSFER_H_
 #define CHATD_FILES_TRANSFER_H_
 
@@ -16,7 +17,7 @@
 /* Owned copies of a download's request headers. A missing header is NULL. */
 struct download_options {
     char *range, *if_range, *if_none_match;
-    bool attachment; /* The query has `download`. */
+    bool attachment; /* The URL has the `download` parameter. */
 };
 
 struct transfer {
@@ -25,8 +26,9 @@ struct transfer {
     struct request *request;
     struct budget *budget;      /* The user's budget, held once the user is known. */
     struct budget_waiter place; /* Waits for a slot in the user's share of transfers. */
-    struct budget_waiter turn;  /* Waits for budget to move the next bytes. */
-    bool running;               /* Counted in the worker's running transfers. */
+    /* Waits until the user's work budget allows transferring more data. */
+    struct budget_waiter turn;
+    bool running; /* Counted in the worker's running transfers. */
     enum http_method method;
     bool tus;           /* The request is a tus upload request, not a download. */
     struct lease lease; /* Also holds the file's id. */
@@ -36,9 +38,11 @@ struct transfer {
 
     struct upload *upload;
     uint64_t offset; /* The offset at which the client resumes the upload. */
-    uint64_t bytes;  /* The body's length (0 if chunked); later, the bytes still allowed. */
-    bool receiving;  /* The body has not ended. */
-    bool holding;    /* The file's last byte is being held in `last_byte`. */
+    /* At first, the body's length (0 if chunked). While the body is being received, the number of
+     * bytes that the file still lacks. */
+    uint64_t bytes;
+    bool receiving; /* The body has not ended. */
+    bool holding;   /* The file's last byte is being held in `last_byte`. */
     uint8_t last_byte;
     bool gone; /* The client has disconnected. */
 
@@ -46,7 +50,8 @@ struct transfer {
     struct download_options options;
 };
 
-/* Continue with a transfer whose file has been read, and whose user may access it. */
+/* Start the upload or download, after the user's access has been checked and transfer->file has
+ * been loaded. */
 void http_upload_begin(struct transfer *transfer);
 void http_download_begin(struct transfer *transfer);
 
