@@ -1,8 +1,10 @@
-/* tests/chatd/throughput_test.c -- files, replica copies, backups and feeds between regions.
+/* tests/chatd/throughput_test.c -- the throughput of file transfers, replica copies, backups and
+ * feeds between regions.
  *
- * Method: three simulated nodes and a client, each 80 ms from all others, run the real code in
- * virtual time. A soak run moves enough data to check the documented rates, and prints them. The
- * default run moves little, so it requires only a rate that one request at a time cannot reach. */
+ * Method: three simulated nodes and a client run the real code in virtual time, with an 80 ms round
+ * trip between any two. A soak run transfers enough data to check the documented rates, and prints
+ * them. The default run transfers less, and only requires a rate that is impossible without
+ * pipelining. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -100,7 +102,7 @@ static struct upload *upload_resume(void)
     return upload;
 }
 
-/* Resumes the upload, and interrupts it at `to`. */
+/* Resume the upload, and stop it at byte offset `to`. */
 static void upload_to(uint64_t to)
 {
     struct upload *upload = upload_resume();
@@ -160,7 +162,8 @@ static bool replaced(void *node)
     return grid_replaced(&grid, *(unsigned *)node);
 }
 
-/* Gives a follower an empty disk, and returns it once the file has begun to arrive. */
+/* Replace a follower's disk with an empty one, and wait until the follower starts to receive the
+ * file. Returns the follower's node index. */
 static unsigned copy_begin(void)
 {
     unsigned node = (leader_of(file_partition()) + 1) % NODES;
@@ -222,7 +225,8 @@ static void back_up(struct buf *facts, struct buf *run)
     expect_rate("backup", run->len, since_us, 7, 20);
 }
 
-/* The node verifies the run's checksums, so a chunk that is missing or out of order fails. */
+/* Restore the backup. The node verifies the checksums of the run file, so a missing or reordered
+ * chunk fails the test. */
 static void restore(struct buf *facts, struct buf *run, uint64_t disk_stall_us)
 {
     struct transfer_sender sender = {0};
@@ -241,7 +245,7 @@ static void restore(struct buf *facts, struct buf *run, uint64_t disk_stall_us)
     seed_step((struct seed){.step = SEED_WAIT});
 }
 
-/* With one request at a time, these rates were 3 MB/s or less. */
+/* Without pipelining, each of these transfers reaches at most 3 MB/s. */
 Test(throughput, bulk_transfers_fill_a_long_link)
 {
     file_make(soaking() ? 160 * MB : 10 * MB);
@@ -263,10 +267,12 @@ Test(throughput, bulk_transfers_fill_a_long_link)
     grid_wipe(&grid, NODES);
     task->client = grid.client;
     restore(facts, run, 0);
-    restore(facts, run, 5 * SECOND_US); /* It takes 8 MiB before it is busy. */
+    /* Repeat with a stalled disk. The node accepts 8 MiB, and then returns ERR_BUSY. */
+    restore(facts, run, 5 * SECOND_US);
 }
 
-/* Interruptions leave short records, so offsets no longer follow from record numbers. */
+/* Each interruption of an upload leaves a short record, so a byte offset cannot be computed from a
+ * record number. */
 Test(throughput, ranges_of_a_resumed_upload_are_exact)
 {
     uint64_t base = soaking() ? FILE_PART_BYTES - 2 * MB : 0;
@@ -280,7 +286,8 @@ Test(throughput, ranges_of_a_resumed_upload_are_exact)
         download(from, from + MB < file.size ? from + MB : file.size);
 }
 
-/* Store only the byte before `end`, which is all that a resumed upload reads. */
+/* Pretend that the first `end` bytes are uploaded. Storing the last of them is enough, because a
+ * resumed upload reads only the last record. */
 static void upload_skip_to(uint64_t end)
 {
     char stream[FILE_STREAM_BYTES];
@@ -294,7 +301,8 @@ static void upload_skip_to(uint64_t end)
     cr_assert_eq(db_commit(txn), 0);
 }
 
-/* The end of the first part fails, because a second upload gets there first and is interrupted. */
+/* The write at the end of the file's first part is rejected, because a competing upload has stored
+ * a few bytes there and stopped. Resuming must continue right after those bytes. */
 Test(throughput, a_failure_at_the_end_of_a_part_leaves_no_gap)
 {
     const uint64_t start = FILE_PART_BYTES - 1024, stored = start + 10;
@@ -333,8 +341,9 @@ static term_t terms_sum(unsigned node)
     return sum;
 }
 
-/* The links between nodes carry 2 MB/s, so a full window would take 2.5 s. The writer shares the
- * file's partition, where its entries cannot pass the file's. */
+/* An upload must not delay other writes for long. The links between nodes carry 2 MB/s, so a full
+ * window of upload data would take 2.5 s to send. The other writer uses the file's partition, so
+ * its Raft entries queue behind the file's. */
 Test(throughput, windows_stay_small_on_a_slow_link)
 {
     char stream[16];
@@ -353,8 +362,9 @@ Test(throughput, windows_stay_small_on_a_slow_link)
     cr_expect_lt(writer.slowest_us, 4 * TRIP_US, "%u ms", (unsigned)(writer.slowest_us / 1000));
     cr_expect_eq(terms_sum(leader), terms, "there was no election");
 
-    /* The same for a download, whose answers share the client's connection with the writer's.
-     * Reads are allowed more delay (raft/client/client_bulk.c). */
+    /* Repeat the check during a download, whose responses share the client's connection with the
+     * writer's responses. The limit is higher, because bulk reads may cause more delay (see
+     * raft/client/client_bulk.c). */
     links_set(0, 0);
     net_link_set(grid.nodes[leader].sim, grid.client_sim, (struct net_link){.bytes_per_ms = 2000});
     writer.slowest_us = 0;
@@ -366,7 +376,7 @@ Test(throughput, windows_stay_small_on_a_slow_link)
     if (soaking()) printf("slowest write: %u ms\n", (unsigned)(writer.slowest_us / 1000));
     cr_expect_lt(writer.slowest_us, SECOND_US, "%u ms", (unsigned)(writer.slowest_us / 1000));
 
-    /* A copy resumes after its connection breaks with several requests open. */
+    /* A replica copy must resume after its connection breaks with several requests in flight. */
     unsigned node = copy_begin();
     await_received(node, 2 * MB);
     links_set(0, 1000 * 1000);
@@ -399,7 +409,7 @@ static void on_batch(void *arg)
     client_feed_done(feed);
 }
 
-/* Some chats have more than the page that is read ahead. */
+/* Some of the chats have more records than fit in the page that the feed prefetches. */
 Test(throughput, a_feed_reads_many_chats_at_once)
 {
     static const struct feed_handlers HANDLERS = {.record = on_record, .batch = on_batch};

@@ -33,8 +33,8 @@ static const struct txn_check CHECKS[] = {{TXN_IF_EQUALS, TEXT("key"), TEXT("val
 
 static struct buf out;
 
-/* Prints and empties `out`. The selector is the first byte, by which some targets pick a decoder.
- */
+/* Print `out` as a seed for `target`, and empty it. Unless it is NO_SELECTOR, `selector` becomes
+ * the seed's first byte, which some targets use to pick a decoder. */
 static void emit(const char *target, int selector)
 {
     printf("%s_fuzz ", target);
@@ -45,7 +45,7 @@ static void emit(const char *target, int selector)
     out.len = 0;
 }
 
-/* Appends a transaction that uses every kind of part. */
+/* Append a transaction with checks, an attribute, a cursor, an erasure, a trim and a record. */
 static void put_txn(struct slice payload, struct buf *to)
 {
     const struct txn_set set = {KEY, VALUE, TXN_SET_STAMP};
@@ -88,7 +88,8 @@ static void emit_txns(void)
     }
 }
 
-/* The last two records of a piece, its row, its object's name, and transactions with them. */
+/* Emit seeds for cold history: the last two records of a `struct cold_piece`, the encoded piece,
+ * its S3 object name, and transactions that archive or recall records. */
 static void emit_cold(void)
 {
     struct cold_object object = {0};
@@ -119,14 +120,15 @@ static void emit_cold(void)
     buf_free(&part);
 }
 
-/* store_fuzz adds the magic number and the checksum itself, so that mutations stay valid. */
+/* store_fuzz adds the magic number and the checksum itself, so that mutated inputs still pass those
+ * checks. */
 static void strip_magic_and_checksum(void)
 {
     out.len -= 16;
     memmove(out.data, out.data + 8, out.len);
 }
 
-/* The selectors are those of LLVMFuzzerTestOneInput in tests/log/store_fuzz.c. */
+/* The selector bytes must match the cases of LLVMFuzzerTestOneInput() in tests/log/store_fuzz.c. */
 static void emit_store(void)
 {
     struct rows_packer packer = {0};
@@ -233,7 +235,8 @@ static void emit_replies(void)
 
 static void emit_links(void)
 {
-    for (uint16_t level = 1; level <= 2; level++) { /* Level 1 has a shorter HELLO. */
+    /* The HELLO message is shorter at cluster level 1. */
+    for (uint16_t level = 1; level <= 2; level++) {
         link_hello_encode(
             &(struct link_hello){
                 .cluster = 1, .from = 257, .to = 2, .level = level, .level_max = level},
@@ -249,17 +252,18 @@ static void emit_links(void)
     emit("links", NO_SELECTOR);
     frame_put(&out, LINK_MAP, VALUE);
     frame_put(&out, LINK_ALIVE, KEY);
-    emit("frame", 3); /* The target feeds it in pieces of this size plus one. */
+    emit("frame", 3); /* frame_fuzz splits its input into pieces of selector + 1 bytes. */
 }
 
-/* The other messages of install are integers only, and are in items_fuzz.seeds. */
+/* Emit an INSTALL_OPENED message. The other snapshot installation messages contain only integers,
+ * so their seeds are listed in items_fuzz.seeds. */
 static void emit_install(void)
 {
     buf_u8(&out, INSTALL_OPENED);
-    buf_u16(&out, 0);   /* The partition, */
-    buf_u64(&out, 1);   /* the id of the copy, */
-    buf_u64(&out, 0);   /* its base, */
-    buf_u64(&out, 100); /* and its size. */
+    buf_u16(&out, 0);   /* The partition. */
+    buf_u64(&out, 1);   /* The id of the replica copy. */
+    buf_u64(&out, 0);   /* The copy's base index. */
+    buf_u64(&out, 100); /* The copy's size. */
     facts_encode(&FACTS, &out);
     emit("items", 2);
 }

@@ -1,5 +1,5 @@
-/* tests/jepsen/check_health_test.c -- the health check, the bound under a firewall, and
- * availability. */
+/* tests/jepsen/check_health_test.c -- tests the checkers for health reports and for outages caused
+ * by a firewall, and the availability figure. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -9,7 +9,7 @@ TestSuite(check_health, .timeout = 60);
 
 static uint64_t keys;
 
-/* One attempt in the given second, through a front-end. */
+/* Record one send attempt through `front` in the given second. It succeeds if `served` is true. */
 static void attempt(struct tale *t, const char *log, const char *front, int second, bool served)
 {
     struct entry sent = entry(++keys);
@@ -30,7 +30,8 @@ static void sample(struct tale *t, const char *source, const char *node, int sec
                                           .good = good});
 }
 
-/* Only the health check is looked at: these histories have no final read. */
+/* Expect `check` to find an anomaly only if `lie` adds one to the history. Other checks are
+ * ignored, because these histories lack the final read that they need. */
 static void expect_found_only_when_lying(void (*story)(struct tale *t, bool lie), enum check check)
 {
     for (int lie = 0; lie < 2; lie++) {
@@ -156,7 +157,8 @@ Test(check_health, availability_counts_each_message_once_from_its_first_attempt)
     send(&t, 2, 0, 2000, 2100, OP_INFO);
     send(&t, 2, 2, 2200, 2300, OP_OK);
     send(&t, 3, 0, 3000, 3900, OP_FAIL);
-    send(&t, 3, 3, 3900, 4001, OP_OK); /* Too late, although this attempt was fast. */
+    /* This attempt was fast, but it ended over a second after the first attempt began. */
+    send(&t, 3, 3, 3900, 4001, OP_OK);
     send(&t, 4, 0, 5000, 5001, OP_FAIL);
     send(&t, 5, 0, 6000, 6001, OP_FAIL);
     t.h->ops[t.h->ops_count - 1].why = WHY_DENIED;

@@ -1,5 +1,5 @@
-/* tests/jepsen/check_keys_test.c -- small histories of end-to-end encryption. Each one passes as it
- * is, and fails its check when `lie` adds an anomaly. */
+/* tests/jepsen/check_keys_test.c -- tests the end-to-end encryption checkers with small histories.
+ * Each history must pass normally, and must fail its check when `lie` is true. */
 #include <criterion/criterion.h>
 
 #include "tests/jepsen/tale.h"
@@ -19,7 +19,7 @@ static void enqueue(struct tale *t, uint64_t message, int64_t at_ms, int outcome
     keys(t, OP_ENQUEUE, (struct op_keys){.id = message}, at_ms, outcome);
 }
 
-/* Read the whole queue. Each digit of `messages` is one message. */
+/* Record a read of the whole key queue. Each digit of `messages` is the id of one message. */
 static void receive(struct tale *t, const char *messages, int64_t at_ms)
 {
     struct entry entries[8];
@@ -36,7 +36,8 @@ static void only_a_retry_gets_the_same_one_time_key(struct tale *t, bool lie)
 {
     keys(t, OP_CLAIM, (struct op_keys){1, 7}, 10, OP_OK);
     keys(t, OP_CLAIM, (struct op_keys){2, 0}, 20, OP_OK);
-    keys(t, OP_CLAIM, (struct op_keys){3, 0}, 30, OP_OK); /* The fallback key may repeat. */
+    /* Key 0 is the fallback key, which may be claimed more than once. */
+    keys(t, OP_CLAIM, (struct op_keys){3, 0}, 30, OP_OK);
     keys(t, OP_CLAIM, (struct op_keys){lie ? 4 : 1, 7}, 40, OP_OK);
 }
 

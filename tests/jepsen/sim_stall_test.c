@@ -1,7 +1,8 @@
-/* tests/jepsen/sim_stall_test.c -- scripted versions of stalls that random simulation found.
+/* tests/jepsen/sim_stall_test.c -- scripted regression tests for stalls that random simulation
+ * found.
  *
- * Each has a planted bug (tests/jepsen/mutants), which shows that the script still reaches the
- * cause. All times are virtual. */
+ * For each test, a mutant in tests/jepsen/mutants reintroduces the bug, to prove that the test
+ * still detects it. All times are virtual. */
 #include <criterion/criterion.h>
 
 #include "tests/raft/grid_rig.h"
@@ -20,7 +21,8 @@ static bool balanced(void *arg)
     return grid_balanced(&grid);
 }
 
-/* Returns the leader of the writer's partition. */
+/* Start a three-node cluster and write one record. Returns the node that leads the test stream's
+ * partition. */
 static unsigned set_up(size_t memory_bytes)
 {
     grid_set_up(&grid, 1, 3, memory_bytes);
@@ -53,8 +55,9 @@ static bool not_installing(void *node)
     return !installing(node);
 }
 
-/* A follower accepts no entries while it waits for a snapshot. Both of its peers die here, because
- * a new leader would end the wait by offering another snapshot. */
+/* A follower accepts no entries while it waits for a snapshot, so that wait must time out. The test
+ * crashes both other nodes, because a new leader would end the wait by offering another
+ * snapshot. */
 Test(sim_stall, a_follower_gives_up_on_a_dead_snapshot_source)
 {
     unsigned leader = set_up(MEMORY), follower = (leader + 1) % 3;
@@ -76,7 +79,8 @@ static void txn_done(struct client_txn *req, int err, const struct outcome *outc
     cr_assert(err == 0 && outcome->status == 0);
 }
 
-/* With a backlog that keeps growing, the follower would in the end refuse entries. */
+/* If the backlog of unapplied entries kept growing, the follower would eventually refuse new
+ * entries. */
 Test(sim_stall, a_follower_with_a_slow_event_loop_applies_its_backlog)
 {
     static struct txn_set sets[500];
@@ -104,7 +108,8 @@ static bool led(void *arg)
     return grid_leader(&grid, part_of_writer()) >= 0;
 }
 
-/* Both followers are paused until their election timeouts have passed, so they ask at once. */
+/* Both followers are paused until their election timeouts have passed, so they send pre-vote
+ * requests at the same time. */
 Test(sim_stall, crossing_pre_votes_elect_a_leader_in_one_term)
 {
     unsigned leader = set_up(MEMORY), a = (leader + 1) % 3, b = (leader + 2) % 3;

@@ -1,12 +1,13 @@
-/* tests/lib/mentions.h -- checks that a message names its cause, whatever its wording. */
+/* tests/lib/mentions.h -- checks that an error message contains certain key words, without
+ * depending on its exact wording. */
 #ifndef TESTS_LIB_MENTIONS_H_
 #define TESTS_LIB_MENTIONS_H_
 
 #include <stdbool.h>
 #include <string.h>
 
-/* Whether text contains the parts of names, in order. A '*' separates the parts, as in
- * "node1.pem: *expired*2028-02-16"; every other character is literal. */
+/* Return true if `text` contains a match for the pattern `names`. A '*' matches any text, as in
+ * "node1.pem: *expired*2028-02-16". Every other character is literal. */
 static inline bool mentions(const char *text, const char *names)
 {
     for (;;) {

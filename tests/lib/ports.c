@@ -13,7 +13,7 @@
 uint16_t ports_take(void)
 {
     char line[16];
-    /* The pipe stays open, because closing it releases the range. */
+    /* Leave the pipe open, because closing it releases the port range. */
     FILE *pipe = popen("exec '" PARLEY_RESERVE_PORTS "'", "re");
     CHECK(pipe != NULL);
     CHECK(fgets(line, sizeof(line), pipe) != NULL);

@@ -9,13 +9,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Reserve another range until this process exits, and return its base. */
+/* Reserve a new range of ports until this process exits, and return its first port. */
 uint16_t ports_take(void);
 
 /* Return port n (0 to 9) of a range that is reserved on the first call. */
 uint16_t ports_get(unsigned n);
 
-/* Copy text to out, replacing each of "{0}" to "{9}" with that port of ports_get. */
+/* Copy `text` to `out`, replacing each "{n}" with ports_get(n), where n is one digit. */
 void ports_expand(const char *text, char *out, size_t out_bytes);
 
 /* Wait until something listens on this port of 127.0.0.1. */

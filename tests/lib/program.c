@@ -17,7 +17,8 @@
 
 enum { COMMAND_BYTES = 4096, CHUNK_BYTES = 65536, LOG_WAIT_MS = 120000 };
 
-/* The 3rd and the 20th field of /proc/PID/stat. */
+/* A scanf format that reads the state (field 3) and the thread count (field 20) from
+ * /proc/PID/stat. */
 static const char STATE_AND_THREADS[] =
     "%*d %*s %c %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %d";
 

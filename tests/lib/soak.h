@@ -1,5 +1,5 @@
-/* tests/lib/soak.h -- lets a test sample in the default suite what it covers fully in a soak run.
- */
+/* tests/lib/soak.h -- lets a test run a small sample of its cases by default, and all of them in a
+ * soak run. */
 #ifndef TESTS_LIB_SOAK_H_
 #define TESTS_LIB_SOAK_H_
 

@@ -7,8 +7,8 @@
 
 #define TEST_KEYS_PATH "/etc/data.key"
 
-/* A ring with one key for each letter, in that order. A leading '-' stands for the line `none`. An
- * empty string gives an empty ring. */
+/* Build a key ring with one key for each character of `letters`, in order. A leading '-' stands for
+ * the line `none` in a key file. An empty string gives an empty ring. */
 static inline struct data_keys test_keys(const char *letters)
 {
     struct data_keys keys = {0};

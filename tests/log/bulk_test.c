@@ -1,5 +1,5 @@
-/* tests/log/bulk_test.c -- the payloads of file streams are written to one run, are not copied by
- * compaction, and leave the disk when erased. */
+/* tests/log/bulk_test.c -- file contents are stored in separate (bulk) runs, which compaction does
+ * not keep rewriting. They are removed from the disk when erased. */
 #include <criterion/criterion.h>
 
 #include "jepsen/sim/splitmix.h"
@@ -93,7 +93,8 @@ static void expect_all(struct rig *of)
     expect_records(of, "c/1", 100, RUNS);
 }
 
-/* Small bulk runs are merged until they reach a few MiB. Message runs are merged across them. */
+/* Small bulk runs are merged until they reach a few MiB. Runs of messages are merged with each
+ * other even if bulk runs lie between them. */
 Test(bulk, a_file_is_copied_once_at_most_and_messages_lie_in_few_runs)
 {
     const uint64_t file_bytes = (uint64_t)RUNS * PIECES * PIECE_BYTES;
@@ -122,7 +123,8 @@ Test(bulk, an_erased_file_leaves_the_disk_and_is_not_copied_for_it)
 {
     file_and_messages();
     world_run_for(world, 1000 * 1000);
-    append("c/1", 100); /* The store's clock advances only with entries. */
+    /* Write something, because the store's clock advances only when it applies an entry. */
+    append("c/1", 100);
     file_erase();
     cr_assert_eq(rig_checkpoint(&rig), 0);
     uint64_t before = stats_of(&rig).compacted_bytes;
@@ -135,7 +137,8 @@ Test(bulk, an_erased_file_leaves_the_disk_and_is_not_copied_for_it)
     expect_records(&rig, "c/1", 100, RUNS + 1);
 }
 
-/* Another node sends files and messages in a single run. */
+/* A snapshot from another node has files and messages in a single run. Compaction must separate
+ * them again. */
 Test(bulk, what_comes_from_another_node_is_taken_apart_again)
 {
     file_and_messages();

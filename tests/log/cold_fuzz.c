@@ -1,7 +1,6 @@
-/* tests/log/cold_fuzz.c -- any bytes as a piece's row, an object's name, and the records of a
- * piece. Records that are accepted come back unchanged, and no change to their ciphertext goes
- * unnoticed.
- */
+/* tests/log/cold_fuzz.c -- fuzzes the cold history formats. The input is parsed as a `struct
+ * cold_piece`, as an object name, and as records to archive. Accepted records must decrypt
+ * unchanged, and any change to their ciphertext must be detected. */
 #include "log/cold/object.h"
 #include "log/stream/row.h"
 
@@ -47,7 +46,7 @@ static void try_piece(struct slice bytes)
     buf_free(&out);
 }
 
-/* Whatever a recall may contain can be stored as rows. */
+/* Any record that is accepted for a recall from cold history must be storable as a local row. */
 static void try_recall(struct slice bytes)
 {
     struct reader r = reader_of(bytes);

@@ -1,7 +1,8 @@
-/* tests/log/cold_test.c -- cold history in one store: what reads cost, how they fail, races between
- * moves and other changes, and the space that moves free.
+/* tests/log/cold_test.c -- cold history in a single store: the cost of reads, read failures, races
+ * between archiving and other changes, and the disk space that archiving frees.
  *
- * store_model_test compares all answers with a model, and erasure_test searches the disks. */
+ * See also store_model_test, which compares all query results with a model, and erasure_test, which
+ * searches the disks for erased data. */
 #include <criterion/criterion.h>
 
 #include "jepsen/sim/storage/bucket.h"
@@ -43,7 +44,8 @@ static void tear_down(void)
 
 TestSuite(cold, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* Every 16 records have a time of their own, 10 ms after the previous ones. */
+/* Append `count` records of `bytes` bytes, in transactions of up to 16 records whose timestamps are
+ * 10 ms apart. */
 static void append(unsigned count, size_t bytes)
 {
     struct txn_record records[16];
@@ -76,7 +78,8 @@ static void move(unsigned pieces)
     cr_assert_eq(commit(), 0);
 }
 
-/* A stream with this many cold pieces, and 16 hot records. */
+/* Append enough records to move `pieces` pieces to the bucket, and move them. The last
+ * COLD_HOT_RECORDS records stay local. */
 static void make_cold(unsigned pieces)
 {
     append(pieces * PIECE + COLD_HOT_RECORDS, 40);
@@ -110,7 +113,7 @@ static struct record_view record_at(seq_t seq)
     return record;
 }
 
-/* Read the whole stream, and check every link of its chain. */
+/* Read the whole stream, and verify its hash chain. */
 static void expect_chain(void)
 {
     uint8_t chain[SHA_BYTES] = {0}, digest[SHA_BYTES];
@@ -323,7 +326,8 @@ Test(cold, damage_fails_only_the_reads_that_need_the_piece)
     struct store_stats stats;
     make_cold(4);
     struct buf *object = &bucket.versions[0].bytes;
-    object->data[object->len * 5 / 8] ^= 1; /* In the third piece, which is also read ahead. */
+    /* Corrupt the third piece. Reading the second piece prefetches it, and must still succeed. */
+    object->data[object->len * 5 / 8] ^= 1;
     (void)record_at(1);
     (void)record_at(PIECE + 1);
     cr_expect_eq(ask(page(2 * PIECE + 1, 1)), ERR_COLD_LOST);
@@ -433,7 +437,8 @@ Test(cold, a_piece_may_omit_only_trimmed_records)
     cr_expect_eq(rig_txn(&rig, &txn, now_ms).status, 0);
 }
 
-/* A copy of an object stands for a node that resumes from a memory snapshot. */
+/* Copying the `struct cold_object` simulates a virtual machine that is resumed twice from one
+ * memory snapshot. */
 Test(cold, objects_from_one_memory_snapshot_differ_in_name_and_keys)
 {
     struct cold_object objects[2];
@@ -475,7 +480,7 @@ Test(cold, a_large_piece_is_recalled_in_steps_while_records_are_erased)
     expect_chain();
 }
 
-/* ---- what others notice ---- */
+/* ---- feeds ---- */
 
 static bool changed_told;
 static void changed_done(struct store_changed *changed, int err)
@@ -514,7 +519,7 @@ Test(cold, feeds_do_not_see_moves)
 
 /* ---- disk space ---- */
 
-/* Write two runs, too few to be merged, with 20 pieces in all. */
+/* Write 20 pieces' worth of records into two runs, which is too few runs to trigger a merge. */
 static void fill_runs(void)
 {
     now_ms = env_wall_ms(rig.env);
@@ -524,7 +529,8 @@ static void fill_runs(void)
     }
 }
 
-/* Let compaction finish; returns the percentage of the runs' size that remains. */
+/* Run compaction to completion. Returns the runs' total size as a percentage of their earlier
+ * size. */
 static uint64_t compact_all(struct rig *which)
 {
     struct store_stats before, after;
@@ -572,7 +578,7 @@ Test(cold, the_disk_is_not_rewritten_after_a_restart_if_little_has_moved)
 
 Test(cold, the_disk_shrinks_when_the_moves_arrive_in_a_delta)
 {
-    static struct rig follower; /* The world refers to it until tear_down. */
+    static struct rig follower; /* Static, because the simulator refers to it until tear_down(). */
     rig_open(&follower, world, "n2", 64 << 20);
     follower.bucket = &bucket.bucket;
     rig_crash(&follower, SIM_KILL);

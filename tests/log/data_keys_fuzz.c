@@ -1,11 +1,13 @@
-/* tests/log/data_keys_fuzz.c -- any bytes as a key file, and as the pieces of an encrypted file. */
+/* tests/log/data_keys_fuzz.c -- parses the input as a key file, and as the body of an encrypted
+ * file. */
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 #include "log/store/contents.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* The same text as an editor on Windows might save it. */
+/* Rewrite `text` as a Windows editor might save it: with a byte order mark, CRLF and trailing
+ * spaces. */
 static void text_resave(struct slice text, struct buf *out)
 {
     buf_str(out, "\xef\xbb\xbf\r\n");
@@ -25,7 +27,7 @@ static void ring_check(const struct data_keys *keys)
     }
 }
 
-/* A valid key header for the ring's first key, with the input as its pieces. */
+/* Decrypt a file that consists of a valid header for the ring's first key, followed by `pieces`. */
 static void file_try(const struct data_keys *keys, struct slice pieces)
 {
     static const uint8_t salt[KEY_SALT_BYTES];

@@ -120,8 +120,9 @@ Test(data_keys, the_format_is_the_documented_one)
     buf_free(&plain);
 }
 
-/* A virtual machine that resumes twice from one snapshot has the same key and the same position
- * both times. With one nonce, the two ciphertexts would differ only where the texts do. */
+/* A virtual machine that is resumed twice from one snapshot can encrypt different data with the
+ * same key and position. The nonces must still differ, or the ciphertexts would reveal where the
+ * plaintexts differ. */
 Test(data_keys, other_content_at_the_same_position_gets_another_nonce)
 {
     uint8_t sealed[2][64 + CIPHER_TRAILER_BYTES];

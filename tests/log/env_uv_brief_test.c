@@ -1,7 +1,9 @@
-/* tests/log/env_uv_brief_test.c -- brief work runs on the loop's thread without stalling the loop.
+/* tests/log/env_uv_brief_test.c -- work items marked `brief` run on the event loop's own thread,
+ * and do not stall the loop even if they block.
  *
- * Method: submit empty work items until one runs on the thread of env_uv_run, and test that one. A
- * hung disk is simulated by an event that only the loop sets, so a failure is a timeout. */
+ * Method: submit empty work items until one runs on the thread that called env_uv_run(). To
+ * simulate a hung disk, that item blocks on an eventfd that only the loop signals. If the loop
+ * stalls, the test times out. */
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <pthread.h>
@@ -18,9 +20,11 @@ static pthread_t own;
 static struct env_work work, behind;
 static struct env_timer poll_timer;
 static int disk;
-static void (*meanwhile)(void); /* Runs once on the loop during the hang. NULL: no hang. */
+/* Called once from the loop while the work item is blocked. If NULL, the item does not block. */
+static void (*meanwhile)(void);
 static _Atomic bool was_own, hangs, over, behind_was_early;
-static unsigned done_count, done_wanted = 1; /* Counted from the first item on our thread. */
+/* Completions are counted from the first work item that ran on the test's own thread. */
+static unsigned done_count, done_wanted = 1;
 
 static void work_do(struct env_work *w)
 {
@@ -29,7 +33,8 @@ static void work_do(struct env_work *w)
     was_own = true;
     if (meanwhile == NULL) return;
     hangs = true;
-    CHECK(poll(&(struct pollfd){.fd = disk, .events = POLLIN}, 1, -1) == 1); /* Not interrupted. */
+    /* A signal must not interrupt this wait with EINTR. */
+    CHECK(poll(&(struct pollfd){.fd = disk, .events = POLLIN}, 1, -1) == 1);
     over = true;
 }
 

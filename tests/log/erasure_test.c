@@ -1,9 +1,11 @@
-/* tests/log/erasure_test.c -- an erased payload leaves the disk, whatever happened to its store.
+/* tests/log/erasure_test.c -- an erased payload is removed from the disk, whatever repairs,
+ * snapshots and crashes its store went through.
  *
  * Method: two replicas apply the same entries and write checkpoints at different times. Records
- * carry random bytes that nothing compresses. In the end a day passes, and the simulated disks are
- * searched: erased and expired payloads must be gone, and all others must be found. A payload in
- * the bucket counts as found if the disk has a key that opens it in any object ever written. */
+ * contain incompressible random bytes. At the end, the test advances the clock by a day and
+ * searches the simulated disks. Erased and expired payloads must be gone, and all others must be
+ * found. A payload in cold history counts as found if a key on the disk decrypts it from any object
+ * that was ever uploaded. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -18,7 +20,7 @@
 
 enum { HOUR_MS = 3600 * 1000, SECRET_BYTES = 32, SECRETS_MAX = 256, REPLICAS = 2 };
 
-static const char *const STREAMS[] = {"c/1", "c/2", "f/1"}; /* The last one holds a file. */
+static const char *const STREAMS[] = {"c/1", "c/2", "f/1"}; /* "f/1" is a file stream. */
 
 static struct world *world;
 static struct rig rigs[REPLICAS], *const ours = &rigs[0], *const peer = &rigs[1];
@@ -32,8 +34,10 @@ static struct secret {
 static unsigned secrets_count;
 static seq_t lasts[ARRAY_COUNT(STREAMS)];
 static struct sim_bucket bucket;
-static struct buf moves;    /* Cold transactions that are prepared. */
-static struct buf proposed; /* All that were proposed: they have every key there ever was. */
+static struct buf moves; /* Cold history transactions that are prepared but not yet applied. */
+/* All cold history transactions applied so far, including rejected ones. Together they contain
+ * every encryption key that was used. */
+static struct buf proposed;
 
 static void begin(uint64_t seed)
 {
@@ -67,7 +71,7 @@ static void end(void)
 
 TestSuite(erasure, .timeout = 600);
 
-/* ---- what happens to records ---- */
+/* ---- operations on records ---- */
 
 static void time_passes(int64_t ms)
 {
@@ -103,7 +107,7 @@ static void erase(struct secret *secret)
         .stream = slice_str(STREAMS[secret->stream]), .erases = &secret->seq, .erases_count = 1});
 }
 
-/* Retention takes this record and all before it. */
+/* Trim the stream up to and including this record, as retention would. */
 static void expire(const struct secret *last)
 {
     for (struct secret *secret = secrets; secret <= last; secret++)
@@ -130,7 +134,7 @@ static void moves_commit(void)
     moves.len = 0;
 }
 
-/* What a leader does every hour. */
+/* Rewrite the cold pieces that contain deleted records, as a leader does every hour. */
 static void rewrite_due_pieces(void)
 {
     moves_commit();
@@ -139,7 +143,7 @@ static void rewrite_due_pieces(void)
     moves_commit();
 }
 
-/* ---- what happens to stores ---- */
+/* ---- operations on stores ---- */
 
 static struct store_stats stats_of(const struct rig *rig)
 {
@@ -153,7 +157,7 @@ static index_t index_of(const struct rig *rig)
     return store_manifest(rig->store)->index;
 }
 
-/* A compaction that is under way may be writing the manifest. */
+/* Wait until the manifest is not being written, which a running compaction may be doing. */
 static void quiesce(struct rig *rig)
 {
     while (store_checkpointing(rig->store))
@@ -172,8 +176,8 @@ static void merge(struct rig *rig)
         quiet = store_merge(rig->store, UINT64_MAX) > 0 ? 0 : quiet + 1;
 }
 
-/* Damage the run at this place in our manifest, and replace it with the peer's rows. The peer
- * writes a checkpoint only if its last one is too old for that. */
+/* Corrupt the run at index `place` in the manifest of `ours`, and repair it with rows from `peer`.
+ * The peer writes a new checkpoint only if its last one does not cover the damaged range. */
 static void repair(unsigned place)
 {
     struct manifest manifest;
@@ -194,7 +198,8 @@ static void repair(unsigned place)
     cr_assert_eq(rig_repair(ours, peer, from), 0);
 }
 
-/* As for a replica that fell behind. The delta may start inside one of our runs. */
+/* Install a delta from the peer, as a lagging replica would. `from` may fall in the middle of one
+ * of our runs. */
 static void install(index_t from)
 {
     checkpoint(peer);
@@ -208,8 +213,9 @@ static void cleared(void *arg, int err)
     *(bool *)arg = true;
 }
 
-/* The replica moves away and comes back, or is restored: it starts from the peer's last checkpoint,
- * as from a full backup, and an increment follows. */
+/* Clear our store and rebuild it from the peer's last checkpoint, followed by a delta. This
+ * simulates a replica that moves away and back, or a restore from a full and an incremental
+ * backup. */
 static void rebuild(void)
 {
     bool done = false;
@@ -222,8 +228,9 @@ static void rebuild(void)
 
 /* ---- the check ---- */
 
-/* Let a day pass, and compact only until the store says that no erased payload is left: a plain
- * merge after that could hide one that was missed. */
+/* Advance the clock by a day, and compact until the store reports that no erased payload is left.
+ * Stop there, because a further ordinary merge could remove a payload that erasure missed, and so
+ * hide the bug. */
 static void finish_erasure(struct rig *rig)
 {
     checkpoint(rig);
@@ -233,22 +240,24 @@ static void finish_erasure(struct rig *rig)
         cr_assert_lt(steps, 10000);
         cr_assert_neq(store_compact(rig->store, UINT64_MAX), ERR_NO_SPACE);
         world_run_for(world, 10000);
-        if (!stats_of(rig).compacting)
-            world_run_for(world, 600 * 1000000ull); /* After a failure. */
+        /* Skip the retry delay that follows a failed compaction. */
+        if (!stats_of(rig).compacting) world_run_for(world, 600 * 1000000ull);
     }
-    world_run_for(world, 100000); /* Files are deleted in the background. */
+    world_run_for(world, 100000); /* Wait for the old files to be deleted in the background. */
     sim_node_wall_shift(rig->node, -24 * HOUR_MS);
 }
 
-/* Compression may replace a few random bytes that happen to repeat earlier ones. That is common at
- * either end, and rare in the middle, where it leaves one of two separate samples intact. */
+/* Return true if the store's disk contains these random bytes. Compression may replace a few bytes
+ * that happen to repeat earlier data, most often at either end. So search for two separate samples
+ * from the middle, and accept either. */
 static bool holds_random(struct rig *rig, const uint8_t *bytes, size_t count)
 {
     return rig_holds(rig, (struct slice){bytes + 4, 9}) ||
            rig_holds(rig, (struct slice){bytes + count - 13, 9});
 }
 
-/* Append all records in the bucket that a key on the rig's disk opens. */
+/* Append to `records` all records in the bucket that can be decrypted with a key found on this
+ * store's disk. */
 static void bucket_open(struct rig *rig, struct buf *records)
 {
     for (struct reader r = reader_of(buf_bytes(&proposed)); reader_left(&r) > 0;) {
@@ -283,7 +292,7 @@ static unsigned erased_left(struct rig *rig)
     return count;
 }
 
-/* ---- histories that used to leave a payload behind ---- */
+/* ---- regression tests ---- */
 
 /* The payload is in a newer run, and the repair of the older run brings a second copy. */
 static void payload_in_two_runs(void)
@@ -296,7 +305,8 @@ static void payload_in_two_runs(void)
     erase(secret);
 }
 
-/* The repaired run has a record that is newer than the run in front of it. */
+/* The repair puts a record into an old run, although the record is newer than everything in the
+ * next newer run. */
 static void payload_ahead_of_its_run(void)
 {
     for (unsigned i = 0; i < 2; i++) {
@@ -332,7 +342,8 @@ Test(erasure, a_repaired_run_is_searched_for_records_newer_than_its_position)
     cr_expect_eq(left_after(payload_ahead_of_its_run, "erased_by_age"), 1);
 }
 
-/* An earlier build missed a payload, and recorded in the manifest that none is left. */
+/* Simulate an older version that missed an erased payload, but recorded in the manifest that none
+ * was left. Returns the number of erased payloads left after an upgrade. */
 static unsigned left_after_upgrade(const char *mutant)
 {
     unsigned level = LEVEL_RESCAN - 1;
@@ -369,7 +380,8 @@ Test(erasure, an_upgrade_removes_what_an_earlier_build_missed)
 
 enum cold_ending { COLD_ERASED, COLD_EXPIRED, COLD_RECALLED, COLD_MOVED_AGAIN, COLD_ENDINGS };
 
-/* A piece's key is in an older run when one of its records is deleted. */
+/* Delete a cold record after its piece's encryption key has been written to a run. Returns the
+ * number of deleted payloads that can still be recovered. */
 static unsigned left_in_bucket(enum cold_ending ending, const char *mutant)
 {
     struct slice stream = slice_str(STREAMS[0]);
@@ -438,7 +450,7 @@ static void happen(enum event event)
         case MERGE:
             merge(below(4) == 0 ? peer : ours);
             break;
-        case ERASURE_BEGINS: /* The next event finds it half done. */
+        case ERASURE_BEGINS: /* Leave the erasure unfinished when the next event happens. */
             time_passes(13 * HOUR_MS);
             for (unsigned i = below(12); i < 12; i++, world_run_for(world, 2000))
                 (void)!store_compact(ours->store, UINT64_MAX);
@@ -453,8 +465,8 @@ static void happen(enum event event)
     }
 }
 
-/* Each sequence of three events, with random writes and erasures around them. A soak run takes
- * every sequence of four. In a quarter of them, our data key changes before each event. */
+/* Run every sequence of three events (four in a soak run), with random writes and erasures in
+ * between. In a quarter of the sequences, our data key also changes before each event. */
 Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
 {
     unsigned length = soaking() ? 4 : 3, sequences = 1;
@@ -475,7 +487,8 @@ Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
     }
 }
 
-/* The transactions of one round are committed in the next, after further erasures and events. */
+/* Each round prepares cold history transactions that are committed in the next round, after more
+ * writes and erasures. */
 static void cold_round(void)
 {
     unsigned stream = below(2);

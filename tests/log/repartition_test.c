@@ -1,7 +1,7 @@
 /* tests/log/repartition_test.c -- a store's streams are distributed over more partitions.
  *
- * Method: the rig's store is partition 3 of 4, and becomes partitions 3, 7 and 11 of 12. Each
- * stream must answer the same queries as before in exactly one of them. */
+ * Method: the test store is partition 3 of 4, and is split into partitions 3, 7 and 11 of 12. Each
+ * stream must end up in exactly one of the three, with the same query results as before. */
 #include "log/store/repartition.h"
 
 #include <criterion/criterion.h>
@@ -15,7 +15,7 @@ enum { OLD_PARTS = 4, NEW_PARTS = 12, TARGETS = 3, STREAMS = 24, LARGE_BYTES = 6
 static const part_t PARTS[TARGETS] = {3, 7, 11};
 static struct world *world;
 static struct rig rig;
-static struct store *stores[TARGETS]; /* The first is the rig's. */
+static struct store *stores[TARGETS]; /* stores[0] is `rig.store`, the store that is split. */
 static char names[STREAMS][16];
 static struct buf expected[STREAMS];
 
@@ -49,7 +49,8 @@ static int stream_read(struct store *store, const char *name, struct buf *out)
     return err;
 }
 
-/* Three runs, with overwritten attributes, erased and trimmed records, and more than one step. */
+/* Write three runs with overwritten attributes and with erased and trimmed records. They are large
+ * enough that repartitioning takes several steps. */
 static void fill(void)
 {
     static char large[LARGE_BYTES];

@@ -161,7 +161,7 @@ Test(sealed, a_list_is_read_as_it_was_written)
     backup_free(&out);
 }
 
-/* A gap would mean lost messages. */
+/* A gap between a partition's incremental backups would mean lost messages. */
 Test(sealed, a_list_with_a_gap_is_refused)
 {
     struct backup in = some(), out;

@@ -1,5 +1,6 @@
-/* tests/log/store_keys_test.c -- a store under data keys: what its files reveal, rotation, and
- * missing keys. Payloads are random, so compression cannot hide them from a search of the disk. */
+/* tests/log/store_keys_test.c -- encryption at rest in one store: whether its files leak plaintext,
+ * key rotation, and missing keys. Payloads are random, so compression cannot hide them from a
+ * search of the disk. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -69,7 +70,8 @@ static bool reveals(struct rig *of)
     return disk_holds(disk, secret) || disk_holds(disk, slice_str("secret-"));
 }
 
-/* Return the bytes stored under the test key `letter`, or unencrypted if `letter` is '-'. */
+/* Return the number of bytes encrypted with the test key `letter`, or of unencrypted bytes if
+ * `letter` is '-'. */
 static uint64_t bytes_under(char letter)
 {
     struct key_usage usage = {0};
@@ -224,7 +226,7 @@ Test(store_keys, a_missing_key_is_named_and_changes_nothing)
     expect_whole_after_restart(&rig);
 }
 
-/* The offsets are in the magic, the key id, the salt and a piece. */
+/* The corrupted offsets are in the magic number, the key id, the salt and the encrypted data. */
 Test(store_keys, damage_is_found_by_the_scrub_and_at_a_start_and_is_repaired)
 {
     static const uint64_t offsets[] = {2, 13, 20, 5000};

@@ -103,7 +103,8 @@ Test(cert, a_strangers_name_cannot_write_lines)
     X509_free(x509);
 }
 
-/* The error from cert_load for these files in dir, or "" if they are valid at now_ms. */
+/* Load a certificate and a CA file from the test directory. Returns the error from cert_load(), or
+ * "" if they are valid at `now_ms`. */
 static const char *load(const char *file, const char *authorities, int64_t now_ms)
 {
     struct cert cert;
@@ -134,7 +135,8 @@ Test(cert, holds_from_an_hour_ago_until_its_end)
               "node 3*valid*2027-01-15 07:00 UTC*1970-01-01 00:00 UTC");
 }
 
-/* After a CA key is lost, old and new certificates must both be valid. */
+/* When a lost CA key is replaced, certificates from both the old and the new CA must be
+ * accepted. */
 Test(cert, several_authorities_are_taken_from_one_file)
 {
     uint8_t *old, *new;
@@ -179,7 +181,7 @@ Test(cert, what_is_wrong_with_a_file_is_named)
     cr_expect_str_neq(load("m3.pem", "ca.pem", NOW_MS), "");
 }
 
-/* The file was saved by an editor on another operating system. */
+/* Simulate a file that was saved by a Windows editor. */
 Test(cert, line_ends_and_a_byte_order_mark_do_no_harm)
 {
     uint8_t *data;
@@ -198,7 +200,7 @@ Test(cert, line_ends_and_a_byte_order_mark_do_no_harm)
     free(data);
 }
 
-/* Write certificate and key into the file, as another program might have made them. */
+/* Write a certificate and its key to a PEM file, encrypting the key if `passphrase` is not NULL. */
 static void put(const char *file, X509 *x509, EVP_PKEY *key, const char *passphrase)
 {
     char *data;

@@ -65,7 +65,8 @@ Test(cert_watch, a_month_of_warnings_then_errors)
     cr_expect_eq(lines_count, 31, "a new one says nothing");
 }
 
-/* certbot renews a 64-day certificate when 21 days are left. */
+/* certbot renews a 64-day certificate when 21 days are left, so an earlier warning would be a false
+ * alarm. */
 Test(cert_watch, a_short_lived_certificate_is_reported_only_after_its_renewal_was_due)
 {
     watch.from_ms = env_wall_ms(env);

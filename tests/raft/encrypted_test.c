@@ -23,8 +23,8 @@ static void tear_down(void)
 
 TestSuite(device, .init = set_up, .fini = tear_down, .timeout = 30);
 
-/* Create fake devices with the shell commands in `stack`, and return the verdict for a directory on
- * the device `top`. */
+/* Create fake devices with the shell commands in `stack`, and return the result of
+ * device_encrypted() for a directory on the device `top`. */
 static const char *verdict(const char *stack, const char *top)
 {
     char command[1024], devices[128], folder[128];

@@ -1,7 +1,8 @@
-/* tests/raft/grid_assignment_test.c -- feeds are divided among the members, and move quickly.
+/* tests/raft/grid_assignment_test.c -- feeds are divided among a group of consumers (members), and
+ * are reassigned quickly when a member joins, leaves or dies.
  *
- * Method: members with real feeds share the client of a simulated cluster. A member is killed by
- * closing it without notice. GRID_SEED chooses another run. */
+ * Method: the members use real feeds, and share one client of a simulated cluster. The test kills a
+ * member by closing it without announcing that it leaves. GRID_SEED sets the random seed. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,8 +21,9 @@ enum {
 };
 
 struct member {
-    struct assignment *assignment; /* NULL: it uses plain feeds, as version 0.2 does. */
-    bool stuck;                    /* It never finishes a batch. */
+    /* NULL if the member opens its feeds without an assignment, as version 0.2 does. */
+    struct assignment *assignment;
+    bool stuck; /* If true, the member never finishes a batch. */
     struct work {
         struct member *member;
         unsigned name;
@@ -33,7 +35,8 @@ struct member {
 static struct grid grid;
 static struct member members[MEMBERS_MAX];
 
-static unsigned streams_count = WRITES_MAX; /* The writes go to them in turn. */
+/* Writes are spread round-robin over this many streams. */
+static unsigned streams_count = WRITES_MAX;
 static struct client_txn writes[WRITES_MAX];
 static uint64_t written_us[WRITES_MAX], longest_us;
 static unsigned writes_count, given[WRITES_MAX][NAMES], given_count, repeats_count;
@@ -172,7 +175,9 @@ TestSuite(grid_assignment, .init = set_up, .fini = tear_down, .timeout = 120);
 
 Test(grid_assignment, feeds_move_without_repeats_or_delay_when_members_join_and_leave)
 {
-    streams_count = 9; /* A stream that changes again is read from the cursor's time. */
+    /* Use few streams, so that each is written repeatedly. A feed reads such a stream from its
+     * cursor's timestamp, which could cause repeats. */
+    streams_count = 9;
     start(0);
     write_for(1);
     start(1);
@@ -232,7 +237,7 @@ static void keep_payer(void *payer)
     (void)payer;
 }
 
-/* The requests and signals in 8 idle seconds. None of them may be a write. */
+/* Count the requests and signals sent during 8 idle seconds, and check that nothing is written. */
 static uint64_t idle_requests(void)
 {
     run_for(5);

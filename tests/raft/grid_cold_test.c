@@ -17,7 +17,7 @@ enum { RECORDS = 210, COLD = 192, HOUR_MS = 3600 * 1000 };
 
 TestSuite(grid_cold, .timeout = 120);
 
-/* ---- one request at a time ---- */
+/* ---- synchronous requests ---- */
 
 struct request {
     struct client_txn txn;
@@ -80,7 +80,7 @@ static int query(struct store_query query)
     return await(&ask);
 }
 
-/* Run the cluster until the condition holds, for at most that many virtual seconds. */
+/* Run the cluster until `condition` is true. Fails the test after `seconds` of virtual time. */
 #define EVENTUALLY(seconds, condition)                                   \
     for (unsigned waited = 0; !(condition); waited++) {                  \
         cr_assert_lt(waited, 5u * (seconds), "never true: " #condition); \
@@ -89,7 +89,7 @@ static int query(struct store_query query)
 
 /* ---- streams ---- */
 
-/* Payloads are random, so that they do not pack, and can be computed from their seq. */
+/* Each payload is a hash of its seq, so it is incompressible and can be recomputed for checking. */
 static size_t payload_bytes = 24;
 
 static struct slice payload_of(seq_t seq, struct buf *out)
@@ -115,7 +115,8 @@ static void append(const char *stream, seq_t from, seq_t to)
         buf_free(&payloads[i]);
 }
 
-/* All records up to `last` can be read, and only `erased` has lost its payload. */
+/* Check that all records up to seq `last` are readable and intact, except that record `erased` has
+ * no payload. */
 static void expect_history(const char *stream, seq_t last, seq_t erased)
 {
     struct buf want = {0};
@@ -149,7 +150,9 @@ static part_t part_of(const char *stream)
     return partition_of(slice_str(stream), GRID_PARTS);
 }
 
-/* Set the rule for "g/" in every partition. NULL removes it. */
+/* Set the cold history rule for the "g/" streams in every partition. `value` is the age in ms at
+ * which records move to the bucket, "0" to stop moving them, KEEP_HOT_RECALL to bring them back, or
+ * NULL to remove the rule. */
 static void rule(const char *value)
 {
     char stream[16];
@@ -261,7 +264,7 @@ static void hours_pass(unsigned hours)
     world_run_for(grid.world, SECOND_US);
 }
 
-/* ---- moving ---- */
+/* ---- moving records to the bucket ---- */
 
 Test(grid_cold, old_pieces_of_the_streams_of_a_rule_move_and_can_be_recalled)
 {
@@ -299,7 +302,8 @@ Test(grid_cold, imported_records_are_as_old_as_their_original_times)
     tear_down();
 }
 
-/* An object of these small nodes holds 64 KiB, so the large stream takes several rounds. */
+/* With the small memory limit of these nodes, an object holds about 64 KiB, so the large stream
+ * needs several objects. */
 Test(grid_cold, streams_share_objects_and_continue_across_them)
 {
     char stream[16];
@@ -397,7 +401,8 @@ Test(grid_cold, a_hung_upload_and_a_hung_read_do_not_delay_a_stop)
     tear_down();
 }
 
-/* The leader's replica is deleted during an upload, and the new replica is filled by an install. */
+/* The leader's replica is deleted during an upload, and the replica that replaces it is built from
+ * a snapshot. */
 Test(grid_cold, a_move_continues_when_its_replica_goes_to_another_node)
 {
     grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,
@@ -422,7 +427,8 @@ Test(grid_cold, a_move_continues_when_its_replica_goes_to_another_node)
     tear_down();
 }
 
-/* The rule is only in a run, so that no node applies it after the restart. */
+/* The cold history rule is checkpointed before the restart, so the nodes must find it in their runs
+ * instead of seeing it in a replayed entry. */
 Test(grid_cold, a_rule_is_followed_after_all_nodes_restart)
 {
     set_up_with(false, LEVEL_MAX);
@@ -469,7 +475,8 @@ static void group_restart(const struct replicas *row, struct cold_bucket *bucket
         grid.nodes[row->at[i].node - 1].own_bucket = bucket;
         restart(row->at[i].node - 1u);
     }
-    cr_assert_eq(query((struct store_query){.kind = STORE_PIECES}), 0); /* The client is back. */
+    /* Wait for the client to reconnect. */
+    cr_assert_eq(query((struct store_query){.kind = STORE_PIECES}), 0);
 }
 
 Test(grid_cold, a_node_group_with_a_different_bucket_moves_nothing_and_says_why)
@@ -536,8 +543,9 @@ Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_lat
     tear_down();
 }
 
-/* Two pieces exceed one page, so the first round ends inside a piece. That makes the piece due, and
- * the erase pass, which the clock starts meanwhile, uploads it again. */
+/* Two of these large pieces do not fit in one read, so the first round of the recall stops in the
+ * middle of a piece. That marks the piece for rewriting. The test then advances the clock, so that
+ * the hourly erasure pass uploads the piece again. */
 Test(grid_cold, a_recall_finishes_after_a_rewrite_has_set_it_back)
 {
     set_up_with(true, LEVEL_MAX);
@@ -551,7 +559,8 @@ Test(grid_cold, a_recall_finishes_after_a_rewrite_has_set_it_back)
     struct sim_bucket_counts before = grid.bucket.counts;
     grid.bucket.faults.delay_us = SECOND_US;
     rule(KEEP_HOT_RECALL);
-    world_run_for(grid.world, SECOND_US); /* The first round is then waiting for the bucket. */
+    /* Run until the first round of the recall is waiting for the bucket. */
+    world_run_for(grid.world, SECOND_US);
     hours_pass(1);
     EVENTUALLY(30, cold_of("g/large") == 0);
     cr_expect_gt(grid.bucket.counts.puts, before.puts);
@@ -632,12 +641,13 @@ Test(grid_cold, pages_and_picks_that_cross_into_cold_history_are_complete)
     tear_down();
 }
 
-/* Together, the reads ask for several times the client's in-flight budget. */
+/* Together, these reads request several times the client's limit on bytes in flight. */
 Test(grid_cold, reads_that_wait_for_a_hung_bucket_delay_no_other_request)
 {
     static struct request reads[30];
     set_up_cold();
-    EVENTUALLY(60, grid_balanced(&grid)); /* A new leader would start the wait again. */
+    /* Wait for stable leaders, because a leader change would restart the reads' timeouts. */
+    EVENTUALLY(60, grid_balanced(&grid));
     grid.bucket.faults.hangs = true;
     uint64_t began_ms = env_now_ms(grid.env);
     for (size_t i = 0; i < ARRAY_COUNT(reads); i++)

@@ -1,5 +1,4 @@
-/* tests/raft/grid_data_key_test.c -- whole nodes that encrypt their files, and change their keys.
- */
+/* tests/raft/grid_data_key_test.c -- encryption at rest and key rotation in a simulated cluster. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -39,7 +38,8 @@ static bool reveals(void)
     return disk_holds(disk(), slice_str("secret-name"));
 }
 
-/* Return the bytes stored under the test key `letter`, or unencrypted if `letter` is '-'. */
+/* Return the number of bytes encrypted with the test key `letter`, or of unencrypted bytes if
+ * `letter` is '-'. */
 static uint64_t bytes_under(char letter)
 {
     struct key_usage usage;
@@ -162,8 +162,9 @@ static void expect_refused(const char *letters, const char *file)
     cr_expect_eq(disk_hash(disk()), before);
 }
 
-/* The node dies in the middle of a rotation, when the log needs one key and the runs another. An
- * earlier partition has a leftover file, which a start would delete. */
+/* The node is killed during a key rotation, when the WAL needs the new key and the runs need the
+ * old one. Starting with only one of the keys must not change the disk. To check that, partition 0
+ * has a leftover file that a normal start would delete. */
 Test(grid_data_key, a_start_without_either_key_changes_nothing)
 {
     struct env_file *file;
@@ -195,7 +196,8 @@ static int open_unless_partition_0(struct env *env, const char *path, int flags,
     return strstr(path, "/part-000/") != NULL ? ERR_IO : real_ops->file_open(env, path, flags, out);
 }
 
-/* `parley log verify` and `parley cluster recover --salvage` are used on failing disks. */
+/* `parley log verify` and `parley cluster recover --salvage` are used on failing disks, so they
+ * must tolerate read errors. */
 Test(grid_data_key, a_read_error_in_one_partition_does_not_hide_the_others_from_offline_tools)
 {
     struct offline offline;

@@ -1,7 +1,8 @@
-/* tests/raft/grid_handover_test.c -- a planned change of leader gives every write its outcome.
+/* tests/raft/grid_handover_test.c -- a write that is in flight during a leadership transfer still
+ * gets a definite result.
  *
- * The write has no producer, so the client cannot repeat it. The old leader's disk is the slowest,
- * so its successor is elected before it has committed that write. */
+ * The write has no producer id, so the client cannot safely retry it. The old leader has the
+ * slowest disk, so the new leader is elected before the old one has committed the write. */
 #include "tests/raft/grid_rig.h"
 
 #include <criterion/criterion.h>

@@ -30,7 +30,8 @@ static bool is_answered(void *arg)
     return answered;
 }
 
-/* Returns what status says about a partition after this much time. */
+/* Run the cluster for `wait_us`, and return the problem that `parley status` reports for the
+ * partition, or "" if there is none. */
 static const char *problem_after(part_t part, uint64_t wait_us)
 {
     static struct cli cli;

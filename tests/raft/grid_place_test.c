@@ -1,9 +1,8 @@
 /* tests/raft/grid_place_test.c -- replicas move between nodes while a writer runs.
  *
- * Method: whole nodes in a simulated world (tests/raft/grid_rig.h). After every step of the world,
- * each partition that has a leader must have three voters at least. At the end, exactly three nodes
- * have data for each partition, and the writer has checked the number of each record.
- */
+ * Method: a simulated cluster (tests/raft/grid_rig.h). After every simulation step, each partition
+ * that has a leader must have at least three voters. At the end, exactly three nodes must have data
+ * for each partition. The writer checks the seq of every record that it appends. */
 #include <criterion/criterion.h>
 
 #include "log/base/level.h"
@@ -87,7 +86,7 @@ static bool is_decided(void *arg)
     return (!grid.resizing.asking && grid.resizing.req.begun) || is_done(arg);
 }
 
-/* Run until the plan is committed. */
+/* Request a placement change, and run until its plan is committed to the cluster map. */
 static void decide(enum resize_kind kind, unsigned nodes)
 {
     grid_place(&grid, kind, nodes, 3);
@@ -139,7 +138,8 @@ static void added_heard(void *arg, const struct grid_node *node, struct slice li
     added_counts[node - grid.nodes] += memmem(line.data, line.len, "member added", 12) != NULL;
 }
 
-/* The handover comes first, because a leader change would restart the copy to the new replica. */
+/* Leadership is transferred before the new replica is added, because a later leader change would
+ * restart the copy to that replica. */
 Test(grid_place, a_leader_that_is_drained_hands_over_before_its_successor_is_added)
 {
     unsigned node = begin(1, 4), sum = 0;
@@ -158,7 +158,8 @@ static bool is_resized(void *arg)
     return grid_resized(&grid);
 }
 
-static unsigned left_count; /* Times that node 1 was seen to hand over. */
+/* How often node 1 was seen transferring the leadership of a partition that it is leaving. */
+static unsigned left_count;
 static bool has_grown(void *arg)
 {
     for (part_t p = 0; p < GRID_PARTS; p++) {
@@ -183,7 +184,8 @@ Test(grid_place, a_lone_leader_that_leaves_does_not_hand_over_among_two_voters)
     end();
 }
 
-/* The operator sends no more requests after the plan is committed. */
+/* The drain must finish even though the operator's command sends no more requests once the plan is
+ * committed. */
 Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
 {
     unsigned node = begin(1, 4);
@@ -240,7 +242,8 @@ Test(grid_place, three_nodes_are_kept_for_the_replicas)
 
 /* ---- with faults ---- */
 
-/* The leaving node and its successor are both down while is_done checks the number of voters. */
+/* The node being drained and the node that replaces it are both down. Meanwhile, is_done() checks
+ * that no partition drops below three voters. */
 Test(grid_place, a_leaving_voter_that_is_down_stays_until_its_heir_votes)
 {
     unsigned node = begin(1, 5);
@@ -259,7 +262,8 @@ static bool is_replaced(void *node)
     return grid_replaced(&grid, *(unsigned *)node);
 }
 
-/* Until the lost voter is removed, the partition cannot survive the loss of another disk. */
+/* The replacement must not be reported as done until the lost voter is removed, because until then
+ * the partition cannot survive the loss of another disk. */
 Test(grid_place, a_replacement_is_not_done_while_the_lost_disk_is_a_leaving_voter)
 {
     unsigned node = begin(1, 4);
@@ -364,8 +368,9 @@ Test(grid_place, a_disk_is_lost_meanwhile)
     }
 }
 
-/* Cut the power of the source node (or with `gets`, the target) before its k-th disk change. The
- * writer is idle, so each change is a step of the move. Returns true if the move finished first. */
+/* Drain a node, and cut the power of the move's source node (or of its target, if `gets` is true)
+ * before that node's k-th disk change. The writer is idle, so each change is a step of the move.
+ * Returns true if the move finished before the power cut. */
 static bool cut_at(bool gets, uint64_t k)
 {
     unsigned node = begin(1, 4);

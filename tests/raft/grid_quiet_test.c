@@ -1,7 +1,7 @@
-/* tests/raft/grid_quiet_test.c -- a cluster with little to do saves frames and syncs, and is as
- * quick to commit, hand over and fail over as a busy one.
+/* tests/raft/grid_quiet_test.c -- a lightly loaded cluster sends fewer frames and syncs less often,
+ * but commits, transfers leadership and fails over as quickly as a busy one.
  *
- * Method: tests/raft/grid_rig.h, in virtual time. */
+ * Method: a simulated cluster (tests/raft/grid_rig.h), in virtual time. */
 #include "tests/raft/grid_rig.h"
 
 #include <criterion/criterion.h>
@@ -74,7 +74,8 @@ static index_t last_of(unsigned node)
     return gate_last_index(part_gate(grid_part(&grid, node, part_of_writer())));
 }
 
-/* Write until one of three nodes has not been sent the last entry, and return that node. */
+/* Write until the leader defers sending the latest entry to one of its two followers, and return
+ * that follower. */
 static unsigned write_until_deferred(void)
 {
     for (unsigned tries = 0; tries < 20; tries++) {
@@ -171,7 +172,7 @@ Test(grid_quiet, a_handover_does_not_wait_for_a_tick)
     cr_expect(world_run_until(grid.world, leads, &spare, 5 * MS_US));
 }
 
-/* The first campaign begins at most 1/6 of the election timeout and one ordinary tick late. */
+/* The first election must start within 7/6 of the election timeout, plus one heartbeat interval. */
 Test(grid_quiet, the_follower_that_has_all_entries_takes_over_at_the_first_timeout)
 {
     start(3);
@@ -180,5 +181,5 @@ Test(grid_quiet, the_follower_that_has_all_entries_takes_over_at_the_first_timeo
     grid_crash(&grid, old, SIM_POWER);
     uint64_t limit_ms = NODE_ELECTION_MS + NODE_ELECTION_MS / 6 + NODE_HEARTBEAT_MS + 5;
     cr_expect(world_run_until(grid.world, leads, &heir, limit_ms * MS_US));
-    write_one(); /* It checks that no record is missing. */
+    write_one(); /* The writer checks its record's seq, which proves that no record was lost. */
 }

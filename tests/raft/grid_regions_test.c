@@ -26,7 +26,7 @@ static bool leads(void *region)
     return region_leads(&grid, *(unsigned *)region);
 }
 
-/* Returns how many ms it took. */
+/* Run until all leaders are in `region`, and return the elapsed time in ms. */
 static unsigned await_leaders_in(unsigned region)
 {
     uint64_t since_us = world_now_us(grid.world);
@@ -72,7 +72,8 @@ static term_t terms_sum(void)
 
 /* ---- latency ---- */
 
-/* Far more writes overlap in one partition than a leader proposes at once within a data center. */
+/* The partition has far more concurrent writes than a leader would keep in flight within a single
+ * data center. They must still take only one round trip. */
 Test(grid_regions, a_write_from_the_leaders_region_takes_one_round_trip_under_load)
 {
     set_up(3, 80, 0, 0);
@@ -109,7 +110,8 @@ Test(grid_regions, late_packets_cause_no_election_at_300_ms)
     expect_no_election(300, 0);
 }
 
-/* The nodes measure 1 ms, which alone would give a timeout of 300 ms. */
+/* The measured round trip of 1 ms would give an election timeout of 300 ms. The configured 200 ms
+ * must lengthen it, so that a 1 s pause causes no election. */
 Test(grid_regions, the_configured_round_trip_lengthens_the_election_timeout)
 {
     set_up(3, 1, 200, 0);
@@ -199,7 +201,8 @@ Test(grid_regions, the_second_region_takes_over_from_the_third)
     await_leaders_in(1);
 }
 
-/* The other two regions commit quickly, so the preferred one is always many entries behind. */
+/* The other two regions are close together and commit quickly, so the preferred region is always
+ * many entries behind. Leadership must still return to it. */
 Test(grid_regions, busy_leaders_return_to_a_distant_region)
 {
     set_up(3, 150, 0, 0);

@@ -1,4 +1,5 @@
-/* tests/raft/grid_relay_test.c -- a firewall blocks one port of a node that leads. */
+/* tests/raft/grid_relay_test.c -- writes continue when a firewall blocks one of a leader's ports.
+ * Clients then reach the leader through another node. */
 #include <criterion/criterion.h>
 
 #include "log/base/level.h"
@@ -24,14 +25,16 @@ static void on_record(void *arg, const struct record_view *record)
     cr_assert_eq(record->seq, ++tailed);
 }
 
-/* Starts a writer that never pauses, and a tail of its stream. Returns the node that leads it. */
+/* Start a continuous writer, and a subscription to its stream. Returns the node that leads the
+ * stream's partition. */
 static unsigned load_start(void)
 {
     static const struct tail_handlers HANDLERS = {.record = on_record};
-    world_run_for(grid.world, 6 * SECOND_US); /* Leaderships spread. */
+    world_run_for(grid.world, 6 * SECOND_US); /* Let the leaders spread over the nodes. */
     tail = client_tail_open(grid.client, slice_str("s"), TAIL_ALL, (struct tail_position){0}, false,
                             &HANDLERS, NULL);
-    for (unsigned i = 0; i < grid.nodes_count; i++) { /* Fewer writes to simulate. */
+    /* Slow down the client's links, so that there are fewer writes to simulate. */
+    for (unsigned i = 0; i < grid.nodes_count; i++) {
         struct net_link link = net_link(grid.client_sim, grid.nodes[i].sim);
         link.delay_us = 40000;
         net_link_set(grid.client_sim, grid.nodes[i].sim, link);
@@ -51,7 +54,7 @@ static void load_stop(void)
     cr_expect_eq(tailed, writer.acked);
 }
 
-/* port 0 opens the firewall again. */
+/* Block all incoming connections to this port of the node. Port 0 removes the block. */
 static void block(unsigned node, uint16_t port)
 {
     for (unsigned i = 0; i < world_nodes_count(grid.world); i++)
@@ -166,12 +169,14 @@ Test(grid_relay, writes_go_on_while_replicas_move)
     cr_assert(world_run_until(grid.world, replicas_are_leaving, NULL, 10 * SECOND_US));
     block(leader, GRID_CLIENT_PORT);
     world_run_for(grid.world, 7 * SECOND_US);
-    block(leader, 0); /* The command itself needs an answer from every node. */
+    /* Unblock the leader, because the resize command needs a response from every node. */
+    block(leader, 0);
     cr_expect(world_run_until(grid.world, resized, &grid, 30 * SECOND_US), "%s", grid.resizing.why);
     load_stop();
 }
 
-/* Older nodes would refuse the request. */
+/* Clients must not request relaying below LEVEL_RELAY, because older nodes would refuse the
+ * request. */
 Test(grid_relay, nothing_is_relayed_below_its_level)
 {
     grid_set_up_at(&grid, LEVEL_RELAY - 1, 7, 3, MEMORY);

@@ -1,8 +1,9 @@
 /* tests/raft/grid_resize_test.c -- nodes are added and removed while a writer runs.
  *
- * Method: whole nodes in a simulated world (tests/raft/grid_rig.h), on five machines, some of them
- * spare. The operator keeps retrying during faults. At the end, the members must be the voters of
- * each partition, and the writer checks by record number that no acknowledged write is lost. */
+ * Method: a simulated cluster (tests/raft/grid_rig.h) on five machines, not all of which are
+ * members at first. A simulated operator keeps retrying the change during faults. At the end, each
+ * partition's voters must be exactly the cluster's members. The writer checks each record's seq, to
+ * detect lost writes. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -22,7 +23,7 @@ static void begin(uint64_t seed, unsigned members_count)
     world_run_for(grid.world, 50 * MS);
 }
 
-/* Stop the writer, which makes waiting cheap to simulate. */
+/* Stop the writer, because an idle cluster is much faster to simulate. */
 static void writer_end(void)
 {
     writer.until = writer.acked + 5;
@@ -137,7 +138,8 @@ static void expect_refused(int err, const char *words)
 
 /* ---- without faults ---- */
 
-/* The last remaining node differs from the original node. No write may wait for an election. */
+/* The cluster starts with only node 1, and ends with only node 5. No write may have to wait for an
+ * election. */
 Test(grid_resize, from_one_to_three_to_five_and_back)
 {
     begin(1, 1);
@@ -203,7 +205,8 @@ Test(grid_resize, a_members_number_is_not_given_to_another_folder)
 
 /* ---- majorities ---- */
 
-/* While one new node is down, the other is not promoted, so the first node survives losing both. */
+/* Grow from one node to three. Neither new node becomes a voter while the other is down, so the
+ * original node keeps its majority when both fail. */
 Test(grid_resize, a_lone_node_does_not_depend_on_one_newcomer)
 {
     begin(1, 1);
@@ -251,7 +254,8 @@ Test(grid_resize, a_dead_node_is_removed_and_told_when_it_returns)
     end(N1);
 }
 
-/* Two of the first three nodes are a majority of the voters, but not of the five in the map. */
+/* Nodes 4 and 5 are in the cluster map, but are not voters yet. Nodes 1 and 2 must be able to
+ * restart by themselves, since they are a majority of the three voters. */
 Test(grid_resize, newcomers_that_never_came_keep_nobody_from_starting)
 {
     begin(1, 3);
@@ -269,7 +273,8 @@ Test(grid_resize, newcomers_that_never_came_keep_nobody_from_starting)
     end(N1 | N2 | N3 | N4 | N5);
 }
 
-/* Node 3 is down during the change. Afterward, only nodes that it does not know are up. */
+/* Node 3 is down while nodes 4 and 5 are added. When it restarts, the only running nodes are those
+ * two, which are not in its cluster map. */
 Test(grid_resize, a_node_with_an_old_map_learns_from_the_new_nodes)
 {
     begin(1, 3);
@@ -287,7 +292,7 @@ Test(grid_resize, a_node_with_an_old_map_learns_from_the_new_nodes)
     end(N1 | N2 | N3 | N4 | N5);
 }
 
-/* ---- old folders ---- */
+/* ---- outdated data directories ---- */
 
 Test(grid_resize, a_number_that_is_used_again_has_another_raft_id)
 {
@@ -308,7 +313,8 @@ Test(grid_resize, a_number_that_is_used_again_has_another_raft_id)
     end(N1 | N2 | N3 | N4);
 }
 
-/* The old copy elects itself, in a term that the cluster has not reached. */
+/* Node 1 restarts with a copy of its disk from when it was the only node. It elects itself in a
+ * term that the real cluster has not reached, but must not receive any writes. */
 Test(grid_resize, a_folder_from_when_its_node_was_alone_gets_no_write)
 {
     begin(1, 1);
@@ -330,8 +336,9 @@ Test(grid_resize, a_folder_from_when_its_node_was_alone_gets_no_write)
 
 /* ---- crashes at every step ---- */
 
-/* Resize 1 -> 3 or 3 -> 1, and cut one node's power before its k-th disk change. The writer is
- * idle, so each change is a step of the resize. Returns true if the resize finished first. */
+/* Grow from 1 node to 3 (or shrink from 3 to 1, if `removes` is true), and cut a node's power
+ * before its k-th disk change. The writer is idle, so each change is a step of the resize. Returns
+ * true if the resize finished before the power cut. */
 static bool cut_at(bool removes, unsigned node, uint64_t k)
 {
     begin(k, removes ? 3 : 1);
@@ -363,7 +370,8 @@ Test(grid_resize, a_power_cut_at_any_step_of_shrinking)
             cr_assert_lt(k, 2000);
 }
 
-/* The lost disk belongs in turn to an old, a new, a staying and a leaving node. */
+/* Lose the disk of an existing or a new node while growing, and of a staying or a leaving node
+ * while shrinking. */
 Test(grid_resize, a_disk_is_lost_meanwhile)
 {
     for (unsigned i = 0; i < 16; i++) {

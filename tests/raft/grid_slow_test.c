@@ -10,7 +10,7 @@
 
 enum { MS = 1000, LARGE_MEMORY = 64 * 1024 * 1024 };
 
-static struct buf logged; /* The nodes' election lines. */
+static struct buf logged; /* The log lines about elections, from all nodes. */
 
 static void line_heard(void *arg, const struct grid_node *node, struct slice line)
 {
@@ -34,7 +34,8 @@ static bool balanced(void *arg)
     return grid_balanced(&grid);
 }
 
-/* Node p % nodes_count leads partition p, and nothing is logged yet. */
+/* Start a cluster, and wait until each partition p is led by node index p % nodes_count. Only later
+ * log lines are recorded. */
 static void set_up(unsigned level, unsigned nodes_count, size_t memory_bytes)
 {
     grid_set_up_at(&grid, level, 1, nodes_count, memory_bytes);
@@ -53,7 +54,7 @@ static void tear_down(void)
 
 TestSuite(grid_slow, .fini = tear_down, .timeout = 120);
 
-/* nodes: a bit for each. */
+/* Make each sync take `ms` milliseconds on the nodes in the bitmask `nodes`. */
 static void syncs_take(unsigned nodes, uint64_t ms)
 {
     for (unsigned i = 0; i < grid.nodes_count; i++)
@@ -101,7 +102,7 @@ static bool elected(void *arg)
     return logged_count("elected part=1") > 0;
 }
 
-/* Node 2 leads one partition, so no other election keeps the disks busy. */
+/* The crashed node leads only one partition, so no other election competes for the disks. */
 Test(grid_slow, candidate_and_voter_sync_at_the_same_time)
 {
     set_up(LEVEL_MAX, 3, MEMORY);
@@ -166,7 +167,8 @@ Test(grid_slow, a_node_with_a_slow_disk_leads_nothing_until_it_is_fast_again)
     cr_expect(world_run_until(grid.world, balanced, NULL, 30 * SECOND_US));
 }
 
-/* The third node is down, so the leader depends on the answers of the target. */
+/* The third node is down, so the leader's majority depends on responses from the target of the
+ * leadership transfer. */
 Test(grid_slow, a_leader_stays_in_office_while_its_successor_syncs)
 {
     set_up(LEVEL_MAX, 3, MEMORY);
@@ -185,7 +187,8 @@ Test(grid_slow, a_leader_stays_in_office_while_its_successor_syncs)
     cr_expect_eq(logged_count("a majority did not respond"), 0);
 }
 
-static index_t unapplied_max; /* On the restarted node, while it led. */
+/* The restarted node's number of unapplied entries when it became leader. */
+static index_t unapplied_max;
 
 static bool home_leads_again(void *arg)
 {
@@ -203,8 +206,8 @@ static void txn_done(struct client_txn *req, int err, const struct outcome *outc
     cr_assert(err == 0 && outcome->status == 0);
 }
 
-/* Restarts the home of a partition with 300 entries in its log that take long to apply. Returns how
- * many of them it had not applied when it led again. */
+/* Write 300 entries that are slow to apply, and restart the partition's preferred leader. Returns
+ * how many entries that node had not yet applied when it became leader again. */
 static index_t unapplied_after_restart(void)
 {
     static struct txn_set sets[500];
@@ -259,7 +262,8 @@ static bool first_raised(void *arg)
     return level_on(0) == LEVEL_MAX && level_on(1) == LEVEL_MAX;
 }
 
-/* An older build must refuse the folder before an entry of the new level is in it. */
+/* A node must sync the new cluster level to its identity file before it stores an entry in the new
+ * format, so that an older version refuses to open the data directory. */
 Test(grid_slow, a_node_takes_no_entry_of_a_new_level_until_its_identity_is_synced)
 {
     set_up(LEVEL_FIRST, 3, MEMORY);

@@ -1,8 +1,8 @@
 /* tests/raft/grid_sparse_test.c -- in a large cluster, a node works only with its own partitions
  * and with the nodes that share them (raft/node/node_local.c).
  *
- * Method: whole nodes in a simulated world (tests/raft/grid_rig.h), in node groups of three. The
- * writer checks the number of each record, and no node may block its loop. */
+ * Method: a simulated cluster (tests/raft/grid_rig.h), with node groups of three. The writer checks
+ * the seq of every record that it appends, and no node may block its event loop. */
 #include <criterion/criterion.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -15,7 +15,7 @@
 
 enum { PARTS = 8, STEP_US = SECOND_US / 20 };
 
-/* Run the cluster until the condition holds, for at most that many virtual seconds. */
+/* Run the cluster until `condition` is true. Fails the test after `seconds` of virtual time. */
 #define EVENTUALLY(seconds, condition)                                    \
     for (unsigned waited = 0; !(condition); waited++) {                   \
         cr_assert_lt(waited, 20u * (seconds), "never true: " #condition); \
@@ -166,7 +166,7 @@ Test(grid_sparse, a_directory_from_the_past_is_refused_by_its_group)
     tear_down();
 }
 
-/* ---- partitions come and go ---- */
+/* ---- creating and deleting replicas ---- */
 
 static void expect_dormant(unsigned node)
 {
@@ -195,7 +195,8 @@ static void failures_begin(void *arg, const struct grid_node *node, struct slice
     grid.heard = failure_note;
 }
 
-/* The restarted node also fails twice to prepare a directory. */
+/* On the restarted node, the first two attempts to create a replica's directory are also made to
+ * fail. */
 Test(grid_sparse, a_partition_that_was_given_up_comes_back_with_and_without_a_restart)
 {
     set_up(9);
@@ -221,7 +222,8 @@ Test(grid_sparse, a_partition_that_was_given_up_comes_back_with_and_without_a_re
 
 static unsigned failing;
 
-/* At this line the manifest is empty, but the second run and the log are still on disk. */
+/* Inject a fault when a node logs "replica deleted". At that point the replica's manifest is empty,
+ * but its second run and its WAL entries are still on disk. */
 static void deletion_disturb(void *arg, const struct grid_node *node, struct slice line)
 {
     char text[32];
@@ -239,7 +241,8 @@ static bool has_payload(unsigned node)
                       (struct slice){writer.payload, DISK_SOUGHT_MAX});
 }
 
-/* The disk is slow, so the node ticks before it has written its log. */
+/* Restart the node, and expect it to finish deleting the replica. The disk is made slow, so that
+ * the node's periodic tick runs before its WAL write completes. */
 static void expect_deletion_after_restart(unsigned node)
 {
     EVENTUALLY(60, !sim_node_up(grid.nodes[node].sim));
@@ -250,7 +253,8 @@ static void expect_deletion_after_restart(unsigned node)
     sim_node_slow_syncs(grid.nodes[node].sim, 0, 0);
 }
 
-/* Two nodes are killed, of which one has runs. The third fails to delete its run. */
+/* Three nodes delete their replicas. Two are killed partway through, one with run files and one
+ * without. On the third, deleting a run fails. */
 Test(grid_sparse, a_deletion_that_was_interrupted_or_failed_is_completed)
 {
     set_up_with(9, 3);
@@ -288,7 +292,7 @@ Test(grid_sparse, a_cluster_that_shrinks_to_six_nodes_opens_all_partitions_again
     tear_down();
 }
 
-/* ---- distant nodes ---- */
+/* ---- nodes that share no partition ---- */
 
 static void map_put_done(struct client_txn *req, int err, const struct outcome *outcome,
                          uint32_t after_ms)
@@ -298,7 +302,7 @@ static void map_put_done(struct client_txn *req, int err, const struct outcome *
     cr_assert_eq(outcome->status, 0);
 }
 
-/* Commit the same map under the next version. Returns its size. */
+/* Commit the cluster map again with its version incremented. Returns the map's size in bytes. */
 static size_t map_renew(void)
 {
     static struct identity map;
@@ -332,7 +336,8 @@ static uint64_t bytes_sent(void)
     return bytes;
 }
 
-/* Each node sends the map to two partners and the client, and gets it once on request. */
+/* Expect under four copies of the map per node: each node sends it to the two other nodes of its
+ * group and to the client, and fetches it once. */
 Test(grid_sparse, a_new_map_reaches_all_nodes_in_a_second_with_a_few_copies_each)
 {
     set_up(24);
@@ -373,12 +378,14 @@ Test(grid_sparse, a_client_asks_only_the_replicas_for_a_missing_leader)
         const struct sim_costs *costs = sim_node_costs(grid.nodes[bystander].sim);
         if (round == 1) {
             crash(down);
-            world_run_for(grid.world, 9 * SECOND_US); /* The client notices the silence. */
+            /* Wait for the client to notice that those nodes are down. */
+            world_run_for(grid.world, 9 * SECOND_US);
         }
         uint64_t sent_bytes = costs->sent_bytes, began_us = world_now_us(grid.world);
         links_stats(view_of(bystander).links, &before);
         while (world_now_us(grid.world) - began_us < 2 * SECOND_US) {
-            write_more(1); /* Each success lets the client look for leaders at full speed. */
+            /* Each successful write resets the backoff of the client's search for leaders. */
+            write_more(1);
             world_run_for(grid.world, STEP_US);
         }
         links_stats(view_of(bystander).links, &after);

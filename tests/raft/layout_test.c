@@ -1,7 +1,9 @@
-/* tests/raft/layout_test.c -- node groups, spares and machines in the plans for a cluster map.
+/* tests/raft/layout_test.c -- how replica placement plans handle node groups, spares, and nodes
+ * that share a machine.
  *
- * Method: maps are changed as the commands change them. Every plan goes through the map's parser,
- * and its rules are checked here from the addresses and rows, not from the planner's view. */
+ * Method: the test changes cluster maps as the `parley cluster` commands do. Each resulting map is
+ * serialized and parsed again. The placement rules are then checked against the map's addresses and
+ * replica lists, independently of the planner's own data. */
 #include "raft/client/layout.h"
 
 #include <criterion/criterion.h>
@@ -13,7 +15,7 @@
 static struct identity map;
 static char zone_of[IDENTITY_NODE_MAX + 1][2];
 static char why[ROLL_WHY_BYTES];
-static unsigned copies_count; /* Replicas that the last plan copies. */
+static unsigned copies_count; /* The number of replicas that the last plan has to copy. */
 static bool differs;
 
 /* Add one node per letter in `machines`. The letter names the node's machine, and its position in
@@ -144,8 +146,8 @@ static unsigned count_on(unsigned number)
     return count;
 }
 
-/* Check that every node in a group is within 20% of its fair share of replicas and leaderships. A
- * small share of leaderships may be off by one. */
+/* Check that every node in a group is within 20% of its fair share of replicas and of leaders. If
+ * the fair share is 5 leaders or fewer, the count may be off by one instead. */
 static void shares_check(void)
 {
     unsigned members_count = map.nodes_count - group_size(0), leads[IDENTITY_NODE_MAX + 1] = {0};
@@ -184,7 +186,7 @@ Test(layout, small_clusters_get_neither_groups_nor_rows)
 {
     form("abcde", 0, 16);
     cr_expect(!map.placement.listed && map.replicas_count == 0 && group_size(0) == 5);
-    describe("aaa", 0, 16); /* Versions 0.1 and 0.2 allowed this. */
+    describe("aaa", 0, 16); /* Versions 0.1 and 0.2 allowed three nodes on one machine. */
     map.level = LEVEL_FIRST;
     cr_assert_eq(layout_new_cluster(&map, NULL, 0, why), 0);
     cr_expect_not(map.placement.listed);
@@ -239,7 +241,7 @@ Test(layout, growing_past_seven_nodes_never_lowers_redundancy_unasked)
 Test(layout, a_spare_takes_the_place_of_a_removed_node_and_nothing_else_moves)
 {
     form("abcdefghi", 3, 48);
-    nodes_add("k", 3); /* In the zone of node 2. */
+    nodes_add("k", 3); /* The new node is in the same zone as node 2. */
     change();
     cr_expect(copies_count == 0 && count_on(10) == 0);
     uint8_t group = map.nodes[1].group;
@@ -329,7 +331,8 @@ static void random_change(struct splitmix *chance, unsigned zones_count)
         uint64_t kind = splitmix_below(chance, 4);
         if (kind < 2)
             nodes_add((char[]){(char)('a' + splitmix_below(chance, 7)), '\0'}, zones_count);
-        else if (node->number > 5) /* The first five are on different machines, and stay. */
+        /* Never remove or drain the first five nodes, which are on different machines. */
+        else if (node->number > 5)
             *(kind == 2 ? &node->leaving : &node->drained) = kind == 2 || !node->drained;
     }
 }

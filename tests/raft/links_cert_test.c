@@ -1,7 +1,7 @@
 /* tests/raft/links_cert_test.c -- a node's identity must match its certificate.
  *
- * Method: node 1's links run on the real env. The test accepts and opens connections as node 2,
- * with various certificates. */
+ * Method: node 1's peer links run on real sockets. The test connects to them as node 2, with
+ * various certificates. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
-/* tests/raft/map_test.c -- the cluster map at its limits, and its way through several attributes.
- */
+/* tests/raft/map_test.c -- the size limits of the cluster map, and storing a large map in several
+ * attributes. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -17,7 +17,8 @@ static void tear_down(void)
 }
 TestSuite(map, .fini = tear_down, .timeout = 60);
 
-/* Each partition has `staying` replicas and `leaving` ones, all of generation 1234. */
+/* Build a map in which each partition has `staying` current replicas and `leaving` replicas that
+ * are being removed, all of generation 1234. */
 static void map_make(unsigned nodes, unsigned parts, unsigned staying, unsigned leaving)
 {
     map = (struct identity){.cluster = 1,
@@ -84,7 +85,8 @@ Test(map, no_partition_gets_more_than_seven_replicas)
     cr_expect_eq(round_trip(), ERR_INVAL);
 }
 
-/* A shorter map must not be continued by what a longer one left behind. */
+/* When a shorter map replaces a longer one, leftover pieces of the longer map must not be read as
+ * part of it. */
 Test(map, maps_of_any_length_replace_each_other_in_a_store)
 {
     static const size_t lengths[] = {100,

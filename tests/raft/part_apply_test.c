@@ -4,8 +4,8 @@
 #include "log/env/env_uv.h"
 #include "raft/part/part_impl.h"
 
-/* Entries can still commit after a replica stops, because its gate stays open to transfer
- * leadership or finish writing a snapshot. */
+/* Entries can still commit after a replica stops, because its Raft instance keeps running to
+ * transfer leadership or to finish writing a snapshot. */
 Test(part_apply, entries_are_committed_after_the_replica_stopped)
 {
     struct env_uv *uv;

@@ -1,5 +1,5 @@
-/* tests/raft/regions_test.c -- plans put leaders into the preferred zones, evenly, and are stable.
- */
+/* tests/raft/regions_test.c -- placement plans spread leaders evenly within the preferred zones,
+ * and do not change without a reason. */
 #include "raft/client/regions.h"
 
 #include <assert.h>
@@ -17,7 +17,8 @@ static struct identity map;
 static struct spread spread;
 static struct placement now;
 
-/* zones, preferred: a letter for each. All nodes have all partitions. */
+/* Set up a cluster in which every node has every partition. `zones` has one letter per node, which
+ * names its zone. `preferred` lists the zones for leaders, best first. */
 static void begin(const char *zones, const char *preferred)
 {
     unsigned count = (unsigned)strlen(zones);

@@ -1,6 +1,6 @@
-/* tests/raft/s3_response_fuzz.c -- any responses from an S3 store: every operation ends, returns no
- * more than was requested, and has a printable error. The input has one response per line, which
- * starts with the status. */
+/* tests/raft/s3_response_fuzz.c -- fuzzes the handling of S3 responses. Each line of the input is
+ * one response, starting with its HTTP status. Every operation must terminate and return no more
+ * data than was requested, and error messages must be printable. */
 #include <stdlib.h>
 
 #include "log/base/bytes.h"

@@ -1,6 +1,7 @@
 /* tests/raft/s3_store_test.c -- logd's S3 client, against a server that gives scripted responses.
  *
- * The tests of `parley cold` run it against MinIO, which also checks the signatures. */
+ * The tests of `parley cold` run the same client against MinIO, which also checks request
+ * signatures. */
 #include "raft/s3/s3_store.h"
 
 #include <arpa/inet.h>
@@ -28,8 +29,9 @@ static struct {
     int listener;
     unsigned port;
     pthread_t thread;
-    const char *status, *body; /* Without a status, it cancels the request and does not answer. */
-    char head[4096];           /* The request that it received. */
+    /* The response to send. If `status` is NULL, the server sets `canceled` and never responds. */
+    const char *status, *body;
+    char head[4096]; /* The headers of the last request received. */
 } server;
 
 static void *serve_one(void *arg)
@@ -56,7 +58,8 @@ static void respond(const char *status, const char *text)
     cr_assert_eq(pthread_create(&server.thread, NULL, serve_one, NULL), 0);
 }
 
-/* Ask for four bytes. */
+/* Read four bytes at `offset` from the bucket. The server responds with `status` and the body
+ * `text`. */
 static int get(uint64_t offset, const char *status, const char *text)
 {
     respond(status, text);
@@ -164,7 +167,8 @@ Test(s3_store, credentials_follow_their_file)
     cr_expect(strstr(server.head, "Security-Token=token") != NULL);
 }
 
-/* Its timeout is longer than the test's. */
+/* The request's timeout is longer than the test's, so the test passes only if cancellation
+ * works. */
 Test(s3_store, a_request_that_hangs_can_be_canceled)
 {
     cr_expect_neq(get(0, NULL, NULL), 0);

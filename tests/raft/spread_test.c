@@ -1,8 +1,8 @@
 /* tests/raft/spread_test.c -- placement plans have enough replicas, span zones, and are balanced
  * and stable.
  *
- * Method: seeded clusters with partitions of unequal size and load. What a plan leaves on each node
- * is added up here, not taken from the planner. */
+ * Method: seeded random clusters, whose partitions differ in size and load. The test computes each
+ * node's totals itself, instead of trusting the planner's. */
 #include "raft/client/spread.h"
 
 #include <criterion/criterion.h>
@@ -12,7 +12,7 @@
 
 static struct spread spread;
 static struct placement now;
-static unsigned copies_count; /* Replicas that the last plan copies. */
+static unsigned copies_count; /* The number of replicas that the last plan has to copy. */
 static uint32_t version;
 
 /* Every node starts with every partition. Partitions vary by a factor of 4 in size and load. */
@@ -64,8 +64,9 @@ static bool plan(bool settles)
     return differs;
 }
 
-/* Return the highest size or load of any node, as a percentage of the mean. Also check the balance
- * of leaderships, which get one partition of slack because there are so few. */
+/* Return the highest size or load of any node, as a percentage of the mean. Also check that the
+ * leaders' load is balanced, allowing one extra partition per node because each node leads only a
+ * few. */
 static uint64_t peak(void)
 {
     uint64_t sums[3][NODES_MAX + 1] = {{0}}, usable_count = 0, most = 0;
@@ -115,7 +116,7 @@ Test(spread, no_node_has_much_more_than_the_mean_after_any_change)
             spread.nodes[seed % 3].usable = usable;
             cr_assert(plan(true));
             cr_assert_leq(peak(), SPREAD_PEAK_PERCENT, "seed %d", (int)seed);
-            /* Little is copied beyond the changed node's own share. */
+            /* The plan may copy at most 1.5 times one node's share of the replicas. */
             cr_assert_leq(copies_count, 3 * spread.parts_count / nodes_count * 3 / 2, "seed %d",
                           (int)seed);
         }
@@ -179,7 +180,8 @@ Test(spread, with_two_zones_each_has_a_replica_and_neither_may_fail)
     cr_expect_eq(spread_exposed(&spread, &now), 16);
 }
 
-/* Node 4 is drained, and node 3, which was to take some of its replicas, dies meanwhile. */
+/* While node 4 is being drained, node 3 dies and the drain is canceled. Node 4 must keep the
+ * replicas that it still has, instead of copying them again. */
 Test(spread, a_replica_that_is_leaving_is_kept_rather_than_copied_anew)
 {
     begin(1, 4, 16);

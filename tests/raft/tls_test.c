@@ -1,7 +1,8 @@
 /* tests/raft/tls_test.c -- which peers can connect over TLS, and the errors that each side gets.
  *
- * Method: a server and clients share one loop, each with its own env and files. A client sends a
- * word, the server echoes it, and the client closes. */
+ * Method: a server and its clients share one event loop, but each has its own `struct env` and
+ * certificate files. A client sends one byte, the server echoes it, and the client closes the
+ * connection. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -14,11 +15,11 @@ static struct env_uv *uv;
 static struct env *there; /* The server's env. */
 static struct env_listener *listener;
 
-/* An end of a connection. */
+/* One end of a connection. */
 struct end {
     struct env *env;
     struct env_conn *conn;
-    bool opened, asked;  /* asked: the result of env_conn_certificate. */
+    bool opened, asked;  /* `asked` is the result of env_conn_certificate(). */
     enum cert_role peer; /* The role in the peer's certificate. */
     size_t got;
     int err;
@@ -171,7 +172,8 @@ Test(tls, only_a_node_is_connected_to)
     cr_expect_eq(server.err, ERR_CERT);
 }
 
-/* The connection is accepted, so that the application can explain the refusal in plaintext. */
+/* Even if TLS is required, a plaintext connection is accepted (with no role), so that the
+ * application can tell the client why it is refused. */
 Test(tls, who_does_not_encrypt_comes_without_a_certificate_where_it_must)
 {
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
@@ -221,7 +223,8 @@ Test(tls, who_spares_its_own_user_asks_all_others_for_a_certificate)
     cr_expect_eq(server.peer, CERT_FRONT_END);
 }
 
-/* Switch users only while connecting: the kernel records a socket's user at its creation. */
+/* The test switches users only while it connects, because the kernel records a socket's owner when
+ * the socket is created. */
 Test(tls, another_local_user_is_asked_for_a_certificate)
 {
     enum { NOBODY = 65534 };
@@ -306,7 +309,7 @@ Test(tls, new_files_count_for_new_connections_alone)
 
 /* ---- load ---- */
 
-/* Send more records than one key may encrypt. */
+/* Send more TLS records than one key may encrypt, to force a key update. */
 Test(tls, keys_change_under_way)
 {
     words = 6000;

@@ -7,7 +7,8 @@
 enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 static const int64_t START = (int64_t)20000 * DAY;
 
-/* Run for this many hours with clocks that show *clocks_ms now. */
+/* Simulate `hours` hours, one minute at a time. `*clocks_ms` is the nodes' wall-clock time, and
+ * advances too. */
 static void run_hours(struct trusted_time *time, int64_t *clocks_ms, int hours)
 {
     for (int minute = 0; minute < 60 * hours; minute++)

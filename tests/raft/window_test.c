@@ -1,7 +1,8 @@
-/* tests/raft/window_test.c -- the window fills a long link, and keeps a slow one's queue short.
+/* tests/raft/window_test.c -- the flow control window saturates a high-latency link, and keeps the
+ * queue short on a low-bandwidth link.
  *
- * Method: senders share a link with a delay, a rate and an unbounded first-in, first-out queue,
- * in simulated time. Each keeps one chunk in flight, and more as far as its window allows. */
+ * Method: senders share a simulated link that has a delay, a rate and an unbounded FIFO queue. Each
+ * sender always has one chunk in flight, and sends more if its window allows. */
 #include <criterion/criterion.h>
 
 #include "jepsen/sim/world.h"
@@ -70,7 +71,7 @@ Test(window, uses_a_slow_link_without_a_long_queue)
 {
     struct result result = run(1, 80, 10, 120);
     EXPECT(result.bytes_per_us, >=, 9);
-    EXPECT(result.queue_ms_max, <=, 60); /* A full window would wait for 440 ms. */
+    EXPECT(result.queue_ms_max, <=, 60); /* The maximum window would cause a 440 ms queue. */
 }
 
 Test(window, late_senders_do_not_drive_the_queue_up)

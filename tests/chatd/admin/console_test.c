@@ -14,7 +14,7 @@
 
 static struct cluster cluster;
 static struct talker alice, bob;
-static json_t *reply; /* The latest one. */
+static json_t *reply; /* The most recent reply. */
 
 static void parley(const char *args)
 {
@@ -39,7 +39,8 @@ static void tear_down(void)
 }
 TestSuite(console, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* Returns 200, or the code of the refusal. In format, ' stands for ". */
+/* Send a request, and return 200 or its error code. Single quotes in `format` become double
+ * quotes. */
 static int ask(struct talker *who, const char *op, const char *format, ...) PRINTF_LIKE(3, 4);
 static int ask(struct talker *who, const char *op, const char *format, ...)
 {
@@ -67,8 +68,8 @@ static void keep(char out[64], const char *key)
     snprintf(out, 64, "%s", json_string_value(got(key)));
 }
 
-/* One text field of each row of a list in the reply, each followed by a space; "-" if it is absent.
- */
+/* Return the value of `field` from each row of the array `list` in the last reply. Each value is
+ * followed by a space, and a missing value appears as "-". */
 static const char *column(const char *list, const char *field)
 {
     static char text[4096];
@@ -81,7 +82,8 @@ static const char *column(const char *list, const char *field)
     return text;
 }
 
-/* An entry gets its result after the reply, so this waits until all have one. */
+/* Check one field of the matching audit events. An action's outcome is recorded after its reply is
+ * sent, so first wait until every event has an outcome. */
 static void expect_audit(const char *filter, const char *field, const char *expected)
 {
     do
@@ -138,7 +140,8 @@ Test(console, users_are_listed_changed_and_told_of_a_reset)
 
     cr_expect_eq(ask(&alice, "user.role", "{'user':'alice','rank':'member'}"), 403, "the last one");
 
-    /* Demoting Bob would let Alice reset his password. */
+    /* One administrator cannot demote another. Otherwise Alice could demote Bob and then reset his
+     * password. */
     OK(&alice, "user.role", "{'user':'bob','rank':'admin'}");
     cr_expect_eq(ask(&alice, "user.role", "{'user':'bob','rank':'member'}"), 403);
     cr_expect_eq(ask(&alice, "user.deactivate", "{'user':'bob'}"), 403);
@@ -156,7 +159,8 @@ Test(console, users_are_listed_changed_and_told_of_a_reset)
     free(code);
 }
 
-/* Each read of the list would step over their tombstones. */
+/* The tombstones of removed items must be purged, or every read of the saved list would have to
+ * skip them. */
 Test(console, removed_saved_messages_are_forgotten)
 {
     enum { COUNT = 60 };
@@ -177,7 +181,8 @@ Test(console, removed_saved_messages_are_forgotten)
     buf_free(&rows);
 }
 
-/* The directory's entries are written directly. Only the last of them is a user. */
+/* The test fills the directory with entries for users who do not exist. These sort before the real
+ * users. */
 Test(console, a_page_of_users_examines_a_bounded_number_of_them)
 {
     enum { BATCH = 100, BATCHES = 12 };
@@ -196,7 +201,8 @@ Test(console, a_page_of_users_examines_a_bounded_number_of_them)
     OK(&alice, "me.set", "{'name':'Alice'}");
     expect_users("'filter':'admins'", "Alice ");
 
-    /* This is how a cluster starts out after its upgrade: Bob is in no list. */
+    /* Simulate a cluster that was just upgraded: Bob is an administrator, but the directory's list
+     * of administrators does not include him yet. */
     put_attribute(
         &cluster, DIRECTORY_PEOPLE,
         (struct txn_set){.key = slice_str(DIRECTORY_LISTS_COMPLETE), .flags = TXN_SET_DROP});
@@ -256,7 +262,8 @@ Test(console, settings_retention_and_reports_reach_no_further_than_they_should)
     cr_expect(strstr(history, "spam") == NULL && strstr(history, "\"del\"") != NULL, "%s", history);
     free(history);
 
-    /* Both are admins of the group, but only Alice's deletion of Bob's message is recorded. */
+    /* Alice and Bob are both admins of the group. Of these three deletions, only Alice's deletion
+     * of Bob's message goes in the audit log. */
     OK(&alice, "chat.join", "{'c':'%s'}", open);
     OK(&bob, "chat.role", "{'c':'%s','users':['alice'],'role':'admin'}", open);
     struct talker *pairs[][2] = {{&bob, &alice}, {&alice, &bob}, {&alice, &alice}};
@@ -277,7 +284,7 @@ static void expect_integrations(const char *kind, const char *field, const char 
 
 Test(console, integrations_are_created_listed_and_removed)
 {
-    static struct receiver server; /* Its thread outlives this function. */
+    static struct receiver server; /* Static, because its thread outlives this function. */
     char secret[64], own[64], url[64], relay[64], command[64];
     receiver_open(&server);
     snprintf(url, sizeof(url), "'url':'http://127.0.0.1:%u/?token=x'", server.port);

@@ -1,6 +1,7 @@
-/* tests/chatd/bots/hooks_test.c -- programs in chats: bots and webhooks.
+/* tests/chatd/bots/hooks_test.c -- bots, webhooks and slash commands.
  *
- * Method: one node, two front-ends, people with a WebSocket, and requests written by hand. */
+ * Method: one node and two front-ends. Users connect over WebSocket, and the test sends raw HTTP
+ * requests for the bots. */
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <signal.h>
@@ -369,7 +370,8 @@ static bool has_outgoing_webhooks(void)
     return any;
 }
 
-/* A group with a webhook can be encrypted only if someone has given its bot an identity. */
+/* A group can be encrypted only if its webhook's bot has an encryption identity, so the test writes
+ * one for the bot. */
 Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
 {
     struct receiver receiver;
@@ -398,9 +400,9 @@ Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
     receiver_close(&receiver);
 }
 
-/* After the 410, the relay pauses to wait for the webhook's deletion, which it has already seen.
- * Shutdown frees the relay during that pause. The sanitizer fails the test if the relay's timer is
- * still running. */
+/* After a 410 response, the relay pauses to wait for the webhook to be deleted. Here the deletion
+ * came first, so the relay is still paused when shutdown frees it. The sanitizer fails the test if
+ * the relay's timer is left running. */
 Test(hooks, front_ends_stop_cleanly_after_a_webhook_was_deleted_during_its_request)
 {
     struct receiver receiver;

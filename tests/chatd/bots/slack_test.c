@@ -45,7 +45,7 @@ Test(slack, marks_and_links_are_those_of_our_messages)
     expect_text("a &lt; b &amp;&amp; c &gt; d", "a < b && c > d");
 }
 
-/* These become plain text, not mentions or markup. */
+/* Slack's mention syntax and HTML tags become plain text, not mentions or markup. */
 Test(slack, what_looks_like_more_is_text)
 {
     expect_text("<!channel> <!here|here> <@U1> <@U1|zoe> <#C1|ops> <!subteam^S1|@sre>",
@@ -135,7 +135,7 @@ Test(slack, a_long_text_is_cut_and_read_once, .timeout = 60)
     }
 }
 
-/* ---- bodies as scripts write them ---- */
+/* ---- malformed and oversized payloads ---- */
 
 Test(slack, json_that_a_script_pasted_together_is_repaired)
 {

@@ -8,12 +8,14 @@
 
 #include "tests/chatd/lib/people.h"
 
-/* One more user than fits in a call, plus three who lose their connections. */
+/* The first PLACES + 1 users are one more than a call can hold. Hal, Ivy and Jon are for the
+ * scenario with lost connections. */
 enum { PLACES = 6, HAL = PLACES + 1, IVY, JON, PEOPLE };
 static const char *const USERS[PEOPLE] = {"ann", "ben", "cat", "dan", "eve",
                                           "fay", "gus", "hal", "ivy", "jon"};
 
-/* An observer sends no requests after hello, so it misses no pushes. */
+/* A client that only watches a call. It sends no requests after hello, because waiting for a reply
+ * would discard pushes. */
 struct onlooker {
     struct talker talker;
     char group[64];
@@ -23,7 +25,8 @@ struct onlooker {
 
 static struct cluster cluster;
 static struct talker people[PEOPLE], owner, laptop = {.ws.fd = -1}; /* The laptop is Jon's. */
-/* `lookers` observe the current group, and `patient` the "losses" group. */
+/* The clients in `lookers` watch the current scenario's group. Those in `patient` watch the group
+ * whose participants lose their connections. */
 static struct onlooker lookers[2], patient[2];
 static char group[64]; /* The current group. */
 
@@ -108,7 +111,7 @@ static void expect_in(const char *in)
     expect_seen(lookers, in);
 }
 
-/* ---- what people do ---- */
+/* ---- user actions ---- */
 
 static void ask(struct talker *who, const char *op)
 {
@@ -246,7 +249,8 @@ static void who_did_not_come_back_is_out(void)
     expect_seen(patient, "ivy/phone jon/laptop ");
 }
 
-/* The slow scenario runs in the background while the others do. */
+/* Lost connections take a long time to expire, so that scenario starts first and is checked
+ * last. */
 Test(call, everybody_sees_the_same_of_a_group_s_call)
 {
     make_group("losses", patient);

@@ -16,7 +16,7 @@
 enum { SECOND_US = 1000000, GROUPS = 5, CHANGES = 80 };
 
 static struct grid grid;
-static struct repair *repair; /* Freed with its client. */
+static struct repair *repair; /* Must outlive the cluster's client. */
 static void set_up_at(unsigned level)
 {
     const char *seed = getenv("GRID_SEED");
@@ -43,7 +43,7 @@ static bool is_zero(void *arg)
     return *(unsigned *)arg == 0;
 }
 
-/* ---- what the chats say ---- */
+/* ---- changing the chats ---- */
 
 static const char *const TITLES[] = {"Tea", "Tea and cake", "Cake, cake, cake", "Nguy\u1ec5n", ""};
 static const char *titles[GROUPS]; /* NULL until the group is created. */
@@ -98,7 +98,7 @@ static void change_one(void)
     cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
 }
 
-/* ---- what the directory says ---- */
+/* ---- checking the directory ---- */
 
 struct look {
     struct client_query query;
@@ -128,7 +128,8 @@ static unsigned places_of(const char *title)
     return count;
 }
 
-/* Whether the directory lists exactly the titled open groups, under each of their words. */
+/* Return true if the directory lists exactly the open groups that have a title, each under every
+ * word of its title. */
 static bool is_right(void)
 {
     struct look look = {.open = 1};
@@ -186,7 +187,7 @@ Test(directory, the_latest_title_wins_in_any_order)
     cr_expect(is_right());
 }
 
-/* Only the repair job updates the directory. */
+/* The test never calls directory_update(), so the repair job has to make every update. */
 Test(directory, what_was_left_half_done_is_finished)
 {
     bool right = false;

@@ -1,5 +1,5 @@
-/* tests/chatd/doctor/stun_fuzz.c -- any bytes as a TURN server's response, which is then answered.
- */
+/* tests/chatd/doctor/stun_fuzz.c -- parses the input as a TURN server's response, and builds the
+ * next request from the result. */
 #include "chatd/doctor/stun.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
@@ -13,7 +13,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     CHECK(!stun_read((struct slice){data, bytes}, request.id, &response) ||
           bytes >= STUN_HEADER_BYTES);
 
-    /* Again as the attributes after a valid header, of a success and of an error. */
+    /* Parse the input again, this time as the attributes after a valid header. Try both a success
+     * header and an error header. */
     stun_write(&request, &message);
     message.len = STUN_HEADER_BYTES;
     buf_put(&message, data, bytes);

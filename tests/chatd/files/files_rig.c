@@ -138,7 +138,8 @@ static void run_loop(void *uv)
     uv_run(env_uv_loop(uv), UV_RUN_ONCE);
 }
 
-/* A task that blocks, with a client of its own. */
+/* Create a task with its own log store client. Waiting on the task blocks and runs the event
+ * loop. */
 static struct task *task_open(struct scheduler *scheduler)
 {
     struct env_address node = {"127.0.0.1", (uint16_t)(cluster.port + 1)};

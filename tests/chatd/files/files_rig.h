@@ -32,7 +32,8 @@ int patch(int who, unsigned front, const char *id, size_t offset, struct slice b
 int get(int who, unsigned front, const char *id, const char *fields);
 const char *field(const char *name); /* A response header, valid until the next call. */
 
-struct buf make_bytes(size_t count); /* The content differs for each count. */
+/* Generate `count` pseudorandom bytes, using `count` as the seed. */
+struct buf make_bytes(size_t count);
 /* announce() creates a tus upload in CHAT. upload() also sends the file's contents. */
 void announce(int who, size_t bytes, const char *metadata, char id[64]);
 void upload(int who, size_t count, const char *metadata, char id[64]);

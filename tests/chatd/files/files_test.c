@@ -1,7 +1,7 @@
-/* tests/chatd/files/files_test.c -- files that people send, on a real cluster of processes.
+/* tests/chatd/files/files_test.c -- file uploads and downloads, on a real cluster of processes.
  *
- * Method: one node, two front-ends; requests are written by hand. What was sent at one front-end is
- * read at the other. */
+ * Method: one node, two front-ends, and raw HTTP requests. A file that is uploaded through one
+ * front-end is downloaded through the other. */
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <signal.h>
@@ -161,7 +161,7 @@ Test(files, who_joins_later_reads_no_file_of_the_messages_before)
     cr_expect_eq(ask(CAROL, 2, line, "", slice_str("")), 200);
 }
 
-/* ---- a hash is no proof of access ---- */
+/* ---- knowing a file's hash does not grant access to it ---- */
 
 #define ABC_SHA "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
 
@@ -254,7 +254,8 @@ Test(files, an_upload_does_not_go_on_without_the_right_to_write)
     cr_expect_eq(post(BOB, "file.put", "{\"id\":\"%s\"}", id), 404);
 }
 
-/* Both users trickle bytes until they get a response, so the upload outlasts a lease. */
+/* Both users send one byte at a time until they get a response. The uploads then take longer than
+ * LEASE_MS, after which the server checks access again. */
 Test(files, a_running_upload_ends_when_its_user_is_banned)
 {
     enum { BYTES = 80, CHUNK = 70000, PAUSE_MS = 50 };
@@ -298,8 +299,8 @@ static size_t read_to_the_end(struct ws *ws)
     return total;
 }
 
-/* The file is larger than the socket buffers. All three downloads stall until their leases
- * expire. */
+/* The file is larger than the socket buffers, so the three downloads stall while the test does not
+ * read. The test resumes them after LEASE_MS, when the server has to check access again. */
 Test(files, a_running_download_ends_when_its_user_loses_access)
 {
     struct buf bytes = make_bytes((size_t)12 * 1000 * 1000);
@@ -321,7 +322,7 @@ Test(files, a_running_download_ends_when_its_user_loses_access)
     }
     cr_assert_eq(post(ALICE, "chat.kick", "{\"c\":\"%s\",\"users\":[\"bob\"]}", group), 200);
     cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate carol"), 0, "%s", out);
-    (void)poll(NULL, 0, LEASE_MS); /* Let the lease expire. */
+    (void)poll(NULL, 0, LEASE_MS); /* Let the cached access checks expire. */
     cr_expect_gt(read_to_the_end(&ws[ALICE]), bytes.len);
     cr_expect_lt(read_to_the_end(&ws[BOB]), bytes.len);
     cr_expect_lt(read_to_the_end(&ws[CAROL]), bytes.len);
@@ -431,7 +432,8 @@ Test(files, the_longest_media_with_the_longest_edit_is_reported_and_forwarded)
     cr_expect_eq(ask(CAROL, 2, item, "", slice_str("")), 200);
 }
 
-/* Deleted messages keep their tags, so 20 of them with many mentions fill an entire read. */
+/* Deleted messages keep their tags, so 20 of them with many mentions fill a whole page of results.
+ * The garbage collector must read past that page to find the remaining message. */
 Test(files, a_file_stays_while_a_message_after_many_deleted_ones_carries_it)
 {
     enum { DELETED = 20 };
@@ -463,9 +465,10 @@ Test(files, overlapping_removals_end_and_the_name_is_forgotten)
     cr_expect_eq(get(ALICE, 1, id, ""), 404);
 }
 
-/* ---- what goes wrong ---- */
+/* ---- failures ---- */
 
-/* A front-end dies during an upload. Another resumes it, including the digest of earlier bytes. */
+/* A front-end is killed during an upload. The other front-end resumes the upload, and its SHA-256
+ * check must also cover the bytes that were uploaded before. */
 Test(files, an_upload_goes_on_at_another_front_end)
 {
     enum { BYTES = 3 * 1000 * 1000 };
@@ -497,7 +500,8 @@ Test(files, an_upload_goes_on_at_another_front_end)
     }
     cluster_kill(&cluster, "chatd", 1, SIGKILL);
     ws_close(&ws);
-    int status = 409; /* The dead front-end's writes may still commit. */
+    /* Retry on 409, because pending writes of the killed front-end may still advance the offset. */
+    int status = 409;
     for (int tries = 0; status == 409; tries++) {
         cr_assert_lt(tries, 1000);
         cr_assert_eq(ask(ALICE, 2, line, "Tus-Resumable: 1.0.0\r\n", slice_str("")), 200);
@@ -553,12 +557,14 @@ Test(files, what_is_too_much_or_wrong_is_refused_and_leaves_nothing)
     announce(ALICE, 1000, ZEROES, other);
     cr_expect_str_eq(other, id);
     cr_expect_str_eq(field("upload-offset"), "0");
-    look_in((int64_t)25 * HOUR_MS, id); /* The upload was abandoned. */
+    /* After a day, the abandoned upload is removed, which frees its quota. */
+    look_in((int64_t)25 * HOUR_MS, id);
     announce(ALICE, 1000, NOTE, other);
     buf_free(&bytes);
 }
 
-/* The store never answers, so the front-end also has to stop while these requests wait. */
+/* The S3 server never responds. This also checks that the front-end can shut down while S3 requests
+ * are pending. */
 Test(files, a_store_that_hangs_does_not_hold_up_other_requests)
 {
     enum { FILES = POOL_REQUESTS_MAX, NEW = 2, PUT = 3, OTHER = 4 };

@@ -1,5 +1,5 @@
-/* tests/chatd/files/s3_credentials_fuzz.c -- any bytes as a file of S3 credentials: no crash, and
- * a key that is accepted has an id and a secret, and no white space. */
+/* tests/chatd/files/s3_credentials_fuzz.c -- fuzzes the parser for S3 credentials files. The parser
+ * must not crash, and any key that it accepts must have an id and a secret, without whitespace. */
 #include "raft/s3/credentials.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

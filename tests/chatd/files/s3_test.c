@@ -1,7 +1,8 @@
-/* tests/chatd/files/s3_test.c -- files stored in a bucket, with MinIO as the server.
+/* tests/chatd/files/s3_test.c -- files stored in an S3 bucket, with MinIO as the server.
  *
- * Method: the cluster of files_rig.h. MinIO stores each object as a folder, which the test
- * inspects. Front-ends run their maintenance a second after starting, so the test restarts them. */
+ * Method: uses the cluster from files_rig.h. MinIO stores each object as a directory, which the
+ * test inspects. A front-end runs file maintenance one second after it starts, so the test restarts
+ * the front-end to trigger maintenance. */
 #include <arpa/inet.h>
 #include <criterion/criterion.h>
 #include <dirent.h>
@@ -21,9 +22,10 @@
 
 #define SECRET "with/signs+in=it"
 
-/* ---- links ---- */
+/* ---- presigned URLs and credentials ---- */
 
-/* The example of "Authenticating Requests: Using Query Parameters" in Amazon's reference of S3. */
+/* This is the example from "Authenticating Requests: Using Query Parameters" in the Amazon S3 API
+ * reference. */
 Test(links, are_signed_as_amazon_signs_them)
 {
     struct bucket bucket = {.origin = NULL};
@@ -115,12 +117,12 @@ Test(parts, of_one_size_hold_an_upload_of_any_size)
     cr_expect_eq(s3_part_bytes((uint64_t)70 << 30), 8 << 20, "memory use stays small");
 }
 
-/* ---- the store ---- */
+/* ---- the MinIO server ---- */
 
 static struct dir store;
 static pid_t store_pid;
 static uint16_t store_port;
-static char options[256]; /* The front-end flags for this store. */
+static char options[256]; /* The chatd flags for storing files in MinIO. */
 
 static bool store_answers(void)
 {
@@ -164,7 +166,7 @@ static void store_kill(void)
     waitpid(store_pid, NULL, 0);
 }
 
-/* Count the entries in one of the store's folders. */
+/* Count the entries in one of MinIO's directories. */
 static int store_count(const char *folder)
 {
     struct dirent **names = NULL;
@@ -178,7 +180,8 @@ static int store_count(const char *folder)
 }
 #define OBJECTS "data/chat/files"
 
-/* Send a request to a presigned URL. The fixture stores the response. */
+/* Send a request to a presigned URL, and return the HTTP status. The response is stored in
+ * `whole_answer`. */
 static int follow(const char *method, const char *url, const char *fields, struct slice bytes)
 {
     char head[4096];
@@ -214,7 +217,7 @@ static void tear_down(void)
 
 TestSuite(s3, .init = set_up, .fini = tear_down, .timeout = 240);
 
-/* ---- people ---- */
+/* ---- uploads and downloads ---- */
 
 static json_t *answered(void)
 {
@@ -236,8 +239,8 @@ static int file_put(int who, unsigned front, const char *id)
     return ask(who, front, "POST /v1/file.put", "", slice_str(text));
 }
 
-/* Upload part number `at` of the response `ok`, omitting its last `less` bytes. `more` holds extra
- * headers. */
+/* Upload one of the parts listed in `ok`, which is a file.put response. `at` is the part's index,
+ * `less` is the number of bytes to omit from its end, and `more` holds extra headers. */
 static int part_put(json_t *ok, size_t at, const struct buf *bytes, size_t less, const char *more)
 {
     char fields[512];
@@ -274,7 +277,7 @@ static void await_no_objects(void)
     }
 }
 
-/* A presigned URL for uploading another file must not be able to copy this one. */
+/* Check that a presigned URL for uploading another file cannot be used to copy the file `id`. */
 static void expect_no_copy(const char *id)
 {
     char source[128], other[64];
@@ -354,7 +357,8 @@ Test(s3, what_is_wrong_or_never_ends_leaves_nothing)
     cr_expect_eq(part_put(ok, 0, &bytes, 0, ""), 200);
     cr_expect_eq(file_put(ALICE, 1, wrong), 422);
     cr_expect_eq(file_put(ALICE, 1, wrong), 404);
-    /* Put an entry that the store refuses to delete at the front of the trash. */
+    /* Put an object that MinIO refuses to delete at the front of the deletion queue. It must not
+     * block the entries after it. */
     put_attribute(&cluster, FILE_TRASH_STREAM,
                   (struct txn_set){.key = slice_str("0//0"), .value = {"\4", 1}});
     await_no_objects();
@@ -387,7 +391,8 @@ static bool is_due(void)
     return due;
 }
 
-/* Make the file's check due now. The front-end is stopped first, so it is not killed mid-check. */
+/* Schedule the file's garbage collection check for now, and wait for it to finish. The front-end is
+ * stopped before the check is scheduled, so that the restart cannot interrupt the check. */
 static void make_due(const char *id)
 {
     char key[DUE_KEY_BYTES + 1];
@@ -441,7 +446,7 @@ Test(s3, what_lies_in_the_cluster_moves_into_the_bucket)
     upload(ALICE, bytes.len, "filetype aW1hZ2UvcG5n", id);
     send_file(id, 1);
     char stream[FILE_STREAM_BYTES];
-    const uint8_t long_ago[9] = {FILE_IN_BOTH}; /* Followed by a zero timestamp. */
+    const uint8_t long_ago[9] = {FILE_IN_BOTH}; /* A state byte, then a timestamp of zero. */
     snprintf(stream, sizeof(stream), FILE_STREAM "%s", id);
     put_attribute(&cluster, stream,
                   (struct txn_set){.key = slice_str(FILE_USE), .value = {long_ago + 1, 8}});

@@ -1,8 +1,9 @@
-/* tests/chatd/groups/encryption_test.c -- the server's side of encrypted chats: the roster, the
- * fence, and what such a chat refuses.
+/* tests/chatd/groups/encryption_test.c -- the server's side of encrypted chats: what such a chat
+ * refuses, and how its roster version changes when its members or their devices do.
  *
- * Method: one node and two front-ends. The server does no cryptography, so identities are written
- * to the log store directly. Starting a cluster costs more than any step, so a test has many. */
+ * Method: one node and two front-ends. The server does no cryptography, so the test writes
+ * identities directly to the log store. Starting a cluster is slow, so each test runs several
+ * scenarios. */
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <signal.h>
@@ -15,13 +16,14 @@
 #include "tests/chatd/lib/browser.h"
 #include "tests/lib/program.h"
 
-enum { ROUNDS = 24 }; /* How often each race is run. */
+enum { ROUNDS = 24 }; /* The number of rounds in a race test. */
 
 static struct cluster cluster = {.search = true};
-static struct talker alice, bob, carol; /* Dave has no identity. */
-static char chat[CHAT_BYTES_MAX + 1];   /* The chat that requests are about. */
-static json_t *last;                    /* The latest `ok` or `err`. */
-static char *printed;                   /* By the latest command. */
+/* These users have encryption identities. A fourth user, Dave, has none. */
+static struct talker alice, bob, carol;
+static char chat[CHAT_BYTES_MAX + 1]; /* The current chat, which every request targets. */
+static json_t *last;                  /* The `ok` or `err` object of the last reply. */
+static char *printed;                 /* The output of the last `parley` command. */
 
 static void set_up(void)
 {
@@ -47,7 +49,7 @@ TestSuite(encryption, .init = set_up, .fini = tear_down, .timeout = 200);
 
 /* ---- requests ---- */
 
-/* Send a request about the chat. In fields, ' stands for ". */
+/* Send a request for the current chat. Single quotes in `format` become double quotes. */
 static void start(struct talker *who, const char *op, const char *format, ...) PRINTF_LIKE(3, 4);
 static void start(struct talker *who, const char *op, const char *format, ...)
 {
@@ -113,7 +115,7 @@ static void use_chat(const char *id)
     snprintf(chat, sizeof(chat), "%s", id);
 }
 
-/* Alice makes a group, which becomes the chat. */
+/* Create a group as Alice, and make it the current chat. */
 static void make_group(const char *fields)
 {
     static int count = 0;
@@ -127,7 +129,8 @@ static void make_encrypted(const char *fields)
     EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
 }
 
-/* The roster has changed since *known, and a message under the old one is refused. */
+/* Expect a message with the roster version `*known` to be refused as outdated, then update `*known`
+ * to the current version. */
 static void expect_new_roster(long long *known)
 {
     EXPECT("DEVS", &alice, "send", "'key':'%lld','k':'msg','b':{},'roster':%lld", *known, *known);
@@ -156,7 +159,8 @@ static bool is_listed(const char *user)
     return has_attribute(user, KEY(KEYS_CHAT, slice_str(chat)));
 }
 
-/* What a front-end leaves behind if it dies after a change of devices. The repair job goes on. */
+/* Simulate a front-end that crashed after changing the user's devices, but before updating the
+ * rosters of the user's chats. Then wait for the repair job to finish that update. */
 static void fence(const char *user)
 {
     const struct txn_set mark = {.key = slice_str(KEYS_FENCE)};
@@ -169,7 +173,7 @@ static void fence(const char *user)
     await_dropped(user, mark.key);
 }
 
-/* ---- turning it on ---- */
+/* ---- enabling encryption ---- */
 
 static void a_direct_chat_is_created_encrypted(void)
 {
@@ -182,7 +186,7 @@ static void a_direct_chat_is_created_encrypted(void)
     EXPECT("NOCHAT", &carol, "chat.encrypt", NO_MORE);
     EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
     cr_assert(is_listed("alice") && is_listed("bob"));
-    /* Bob's front-end has never heard of the chat. */
+    /* Bob's front-end has not loaded the chat yet, but must still refuse plaintext. */
     EXPECT("ENCRYPTED", &bob, "send", "'n':1,'k':'msg','b':{'text':'plain'}");
     EXPECT_TEXT("'used':true");
     EXPECT("ENCRYPTED", &bob, "send", "'n':1,'k':'msg','b':{'text':'plain'}");
@@ -197,7 +201,8 @@ static void a_direct_chat_is_created_encrypted(void)
     use_chat("d/alice/carol");
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{}");
     EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{},'if_head':0");
-    EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{}"); /* A number keeps its outcome. */
+    /* A retry with the same `n` gets the same error, even without the condition. */
+    EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{}");
     EXPECT("ok", &carol, "me.block", "'user':'alice'");
     EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
     EXPECT("ok", &carol, "me.unblock", "'user':'alice'");
@@ -216,7 +221,8 @@ static void the_policy_applies_only_to_turning_it_on(void)
     PARLEY(0, "other-frontend", "org encrypt default");
 }
 
-/* A front-end answers hello even if it reaches no node. It must not guess the policy. */
+/* A front-end answers hello even if it cannot reach any node. It must then report the encryption
+ * policy as unknown, and push the real policy later. */
 static void a_new_front_end_announces_the_policy(void)
 {
     char *token = cluster_token(&cluster, "bob");
@@ -244,16 +250,18 @@ static void a_new_front_end_announces_the_policy(void)
 static void only_ciphertext_under_the_current_roster_is_accepted(void)
 {
     make_group("'users':['bob']");
-    EXPECT("ok", &bob, "send", "'n':1,'k':'msg','b':{'text':'before'}"); /* Seq 2. */
+    EXPECT("ok", &bob, "send", "'n':1,'k':'msg','b':{'text':'before'}"); /* This gets seq 2. */
     EXPECT("DEVS", &bob, "send", "'n':2,'k':'msg','b':{},'roster':1");
-    /* Bob's front-end finds his next message before it hears of the switch. */
+    /* Pause Bob's front-end, so that it reads his next message before it learns that the chat is
+     * encrypted. */
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 2), SIGSTOP), 0);
     EXPECT("ok", &alice, "chat.get", NO_MORE);
     start(&bob, "send", "'n':3,'k':'msg','b':{}");
     EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 2), SIGCONT), 0);
     long long head = number("seq");
-    /* On a busy machine, the signal may have come too late. */
+    /* On a busy machine, SIGSTOP may take effect too late. The message is then accepted, but must
+     * be stored before encryption was enabled. */
     cr_assert(strcmp(finish(&bob), "ENCRYPTED") == 0 || (number("s") > 0 && number("s") < head));
     EXPECT("ENCRYPTED", &bob, "send", "'n':4,'k':'edit','re':2,'b':{}");
     EXPECT("ENCRYPTED", &bob, "send", "'n':5,'k':'react','re':2,'b':{'e':'x'}");
@@ -304,7 +312,8 @@ static void the_server_keeps_no_text(void)
     EXPECT("ok", &bob, "send", "'n':4,'k':'edit','re':2,'b':{'text':'needle'},'roster':%lld",
            known);
     EXPECT("ok", &alice, "chat.set", "'title':'Secret'");
-    /* Only the second message is left to find, once the index has the edit. */
+    /* Wait until the encrypted edit of the first message is indexed. After that, only the second
+     * message matches the search. */
     for (int tries = 0; tries == 0 || json_array_size(json_object_get(last, "hits")) != 1 ||
                         strstr(last_text(), "'s':3") == NULL;
          tries++) {
@@ -349,7 +358,7 @@ static void programs_and_invitations_stay_out(void)
     snprintf(text, sizeof(text), "{\"code\":\"%s\"}", code);
     cr_assert_eq(post(&browser, 1, "invitation", text), 200);
     cr_assert_str_empty(said(&browser, "c"));
-    for (int i = 0; i < 2; i++) { /* The same request is repeated once Zoe has an identity. */
+    for (int i = 0; i < 2; i++) { /* Join twice: before and after Zoe has an identity. */
         cr_assert_eq(join(&browser, code, "Zoe", ",\"key\":\"0123456789abcdef\""), 200);
         cr_assert_str_empty(said(&browser, "c"));
         put_identity(&cluster, said(&browser, "user"));
@@ -381,7 +390,8 @@ Test(encryption, an_encrypted_chat_takes_only_ciphertext)
     a_new_front_end_announces_the_policy();
 }
 
-/* Bob's front-end has the chat loaded, but gets his message before it hears of the switch. */
+/* Bob's front-end has the chat cached, and receives his message before it learns that the chat is
+ * encrypted. */
 static void send_through_a_lagging_front_end(void)
 {
     make_group("'users':['bob']");
@@ -463,7 +473,8 @@ static void the_repair_job_finishes_a_fence(void)
 {
     make_encrypted("'users':['bob']");
     long long known = roster();
-    /* An add has put the chat on Carol's list. It can commit until the roster changes. */
+    /* Simulate an unfinished chat.add, which has put the chat on Carol's list of encrypted chats.
+     * The chat.add can still commit until the roster changes, so the entry must stay until then. */
     uint8_t as_of[8];
     put_u64(as_of, (uint64_t)known);
     put_attribute(&cluster, "e2ee/keys/carol",
@@ -479,14 +490,16 @@ static void the_repair_job_finishes_a_fence(void)
     cr_assert(!is_listed("carol"));
 }
 
-/* Whichever comes first, an encrypted group has only members whom a fence would find. */
+/* Race chat.encrypt against adding a member or making the group public. In either order, an
+ * encrypted group must be private, and must be on each member's list of encrypted chats. */
 static void an_add_races_with_the_switch(void)
 {
     for (int round = 0; round < ROUNDS; round++) {
         make_group("'users':['bob']");
         EXPECT("ok", &alice, "chat.role", "'users':['bob'],'role':'admin'");
         start(&alice, "chat.encrypt", NO_MORE);
-        poll(NULL, 0, round / 3); /* Bob's request meets another step of Alice's in each round. */
+        /* Vary the delay, so that Bob's request arrives at different steps of Alice's request. */
+        poll(NULL, 0, round / 3);
         if (round % 3 == 2)
             start(&bob, "chat.set", "'settings':{'join':'open'}");
         else
@@ -512,7 +525,7 @@ static void a_group_has_at_most_256_members(void)
     make_encrypted("'users':['carol']");
     EXPECT("QUOTA", &alice, "chat.add", "%s", users);
 
-    /* Two adds compete for the last place. */
+    /* Fill the group to 255 members, so that two chat.add requests compete for the last slot. */
     static char keys[253][8];
     struct txn_set members[253];
     for (int i = 0; i < 253; i++) {
@@ -523,11 +536,12 @@ static void a_group_has_at_most_256_members(void)
     put_identity(&cluster, "erin");
     ws_close(&alice.ws);
     ws_close(&carol.ws);
-    restart_front(&cluster, 1, "--limit-members 0"); /* That limit makes them conflict too. */
+    /* Disable the general member limit, which would also make the two requests conflict. */
+    restart_front(&cluster, 1, "--limit-members 0");
     connect_as(&alice, &cluster, "alice", "phone", 1);
     connect_as(&carol, &cluster, "carol", "phone", 1);
-    /* With the chat on both lists already, the two requests take the same steps at the same time.
-     */
+    /* Put the chat on both users' lists of encrypted chats in advance, so that the two requests run
+     * in lockstep. */
     const struct txn_set entry = {KEY(KEYS_CHAT, slice_str(chat)), {"\0\0\0\1\0\0\0\0", 8}, 0};
     put_attribute(&cluster, "e2ee/keys/bob", entry);
     put_attribute(&cluster, "e2ee/keys/erin", entry);
@@ -572,7 +586,7 @@ static void deactivation_and_erasure_are_fenced(void)
     put_attribute(&cluster, "e2ee/backup/bob",
                   (struct txn_set){.key = slice_str(KEY_BACKUP_OWNER)});
     PARLEY(2, "key queue", "retention e2ee/queue/bob --days 1");
-    put_record("q/jobs"); /* An application's own stream. */
+    put_record("q/jobs"); /* An application stream, which must not count as a key queue. */
     PARLEY(0, "1 day", "retention q/jobs --days 1");
     PARLEY(0, "", "user erase bob");
     expect_new_roster(&known);
@@ -634,7 +648,7 @@ Test(encryption, a_restore_brings_back_no_roster_and_no_revoked_key)
            "'device':'KEPT','device_keys':{},'one_time_keys':{'a':'x'}");
     cr_assert_eq(number("one_time_keys"), 1);
     EXPECT("ok", &alice, "keys.upload", "'device':'STOLEN','device_keys':{}");
-    /* Bob's partition was copied before the chat was encrypted. */
+    /* Simulate a backup that copied Bob's partition before the chat was encrypted. */
     put_key("bob", (const char *)KEY(KEYS_CHAT, slice_str(chat)).data, slice_str(""));
     PARLEY(0, "", "backup %s", backup.path);
 

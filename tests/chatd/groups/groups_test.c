@@ -48,7 +48,7 @@ static void refuse(struct talker *p, const char *op, const char *fields, int cod
     expect_err(p, 9, code, name);
 }
 
-/* Like ask, for the current group. Returns the response's seq. */
+/* Send `op` for the current group and expect success. Returns the response's seq. */
 static json_int_t change(struct talker *p, const char *op, const char *fields)
 {
     char text[400];
@@ -157,7 +157,8 @@ Test(groups, a_stranger_who_is_banned_does_not_learn_of_it)
     json_decref(after);
 }
 
-/* These keys had no meaning in the first release, so applications may have used them. */
+/* These settings keys had no meaning in the first release, so applications may have stored their
+ * own values under them. Such values must be kept, and must have no effect. */
 Test(groups, what_programs_kept_in_settings_before_works_and_means_nothing)
 {
     static const char OWN[] = "{\"join\":\"by mail\",\"send\":[\"email\"],\"pace\":-1}";
@@ -201,9 +202,9 @@ Test(groups, a_ban_holds_against_whoever_adds_at_the_same_moment)
     ws_close(&other.ws);
 }
 
-/* ---- an owner who is gone ---- */
+/* ---- erased or deactivated owners ---- */
 
-/* Erasing the account removes its membership without an event. */
+/* Simulate erasing the owner's account, which removes the membership without appending an event. */
 static void erase_owner(void)
 {
     put_attribute(&cluster, group,
@@ -240,7 +241,8 @@ Test(groups, an_admin_takes_over_when_the_owner_is_gone)
     }
 }
 
-/* This is allowed only once the owner is gone, and the new owner must be a member. */
+/* An administrator can appoint an owner only if the previous owner was erased or deactivated. The
+ * new owner must be a member. */
 Test(groups, an_administrator_of_the_organisation_names_an_owner_for_one_that_is_gone)
 {
     char *out = NULL;
@@ -265,7 +267,7 @@ Test(groups, an_administrator_of_the_organisation_names_an_owner_for_one_that_is
     refuse(&carol, "chat.owner", "\"c\":\"d/alice/bob\",\"user\":\"bob\"", 404, "NOCHAT");
 }
 
-/* ---- who writes ---- */
+/* ---- permission to write ---- */
 
 /* Pause Bob's front-end while he loses the right to write, so that it sees his message before it
  * learns of the change. */
@@ -363,7 +365,8 @@ Test(groups, an_open_group_is_found_by_its_title_and_joined)
     (void)change(&carol, "chat.join", "");
 }
 
-/* Pages list every group once, by title, even if its title repeats the word. */
+/* Paging through the results lists each group once, in title order, even though every title
+ * contains the search word twice. */
 Test(groups, what_is_found_comes_in_pages)
 {
     enum { GROUPS = 25, PAGE = 4 };
@@ -509,7 +512,7 @@ Test(groups, pinned_chats_come_first)
     expect_row(&alice, "pin", json_false());
 }
 
-/* The log node is paused, so that no change ends before the last one has arrived. */
+/* Pause the node, so that no request can complete until all 17 have reached the front-end. */
 Test(groups, a_connection_has_at_most_16_open_changes)
 {
     enum { OPEN_MAX = 16, FIRST = 100 };
@@ -527,10 +530,11 @@ Test(groups, a_connection_has_at_most_16_open_changes)
 
     for (int i = 0; i < OPEN_MAX; i++)
         json_decref(hear(&alice, "ok"));
-    (void)change(&alice, "chat.join", ""); /* There is room again. */
+    (void)change(&alice, "chat.join", ""); /* The connection is below the limit again. */
 }
 
-/* A front-end that dies right after the first step of chat.delete leaves this state behind. */
+/* Write the state that a front-end leaves if it crashes right after the first step of
+ * chat.delete. */
 Test(groups, the_repair_job_completes_a_deletion)
 {
     struct buf payload = {0};

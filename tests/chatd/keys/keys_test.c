@@ -15,9 +15,10 @@
 
 enum { DAY_MS = 24 * 3600 * 1000, LINE_BYTES = 16 * 1024 };
 
-static struct cluster cluster;                 /* Each test runs in its own process. */
-static struct talker alice, phone, bob, carol; /* phone is Alice's, on the other front-end. */
-static json_t *reply;                          /* The answer to the last request. */
+static struct cluster cluster; /* Each test runs in its own process. */
+/* `phone` is Alice's second connection, to the other front-end. */
+static struct talker alice, phone, bob, carol;
+static json_t *reply; /* The answer to the last request. */
 static int asked = 100;
 
 static void set_up(void)
@@ -61,7 +62,7 @@ static int PRINTF_LIKE(3, 4) begin(struct talker *who, const char *op, const cha
     return asked;
 }
 
-/* A value of the last reply: "ok.users.bob", "ok.devices.0". */
+/* Return the value at a dotted path in the last reply, such as "ok.users.bob" or "ok.devices.0". */
 static json_t *at(const char *path)
 {
     json_t *value = reply;
@@ -73,7 +74,8 @@ static json_t *at(const char *path)
     return value;
 }
 
-/* Wait for an answer; id 0 is any. Returns "ok" or the error's name. */
+/* Wait for the reply to request `id`, or for any reply if `id` is 0. Returns "ok" or the error's
+ * name. */
 static const char *await(struct talker *who, int id)
 {
     json_decref(reply);
@@ -124,14 +126,14 @@ static void add_device(struct talker *who, const char *device)
     OK(who, "keys.upload", "'device':'%s'," SIGNED_DEVICE ",'fallback_keys':{'f':'last'}", device);
 }
 
-/* The device "A", an identity, and the dehydrated device "X". */
+/* Give the user a device "A", an identity, and a dehydrated device "X". */
 static void enroll(struct talker *who, const char *master)
 {
     add_device(who, "A");
     OK(who, "keys.identity", IDENTITY, "A", 0LL, master, "X");
 }
 
-/* Make a device of Alice's look as if it was last used this long ago. */
+/* Make Alice's device `id` look as if it was last used `idle_ms` ago. */
 static void set_idle(const char *id, int64_t idle_ms)
 {
     struct scheduler scheduler = {0};
@@ -149,7 +151,7 @@ static void set_idle(const char *id, int64_t idle_ms)
     task_destroy(task);
 }
 
-/* The ids of the user's devices, one after the other. */
+/* Return the ids of the user's devices, concatenated. */
 static const char *devices_of(struct talker *who)
 {
     static char ids[128];
@@ -172,7 +174,7 @@ static const char *one_time_keys(int count)
     return text;
 }
 
-/* A group of the owner and one more user, encrypted. */
+/* Create an encrypted group with `owner` and `member`, and store its id in `chat`. */
 static void encrypted_group(struct talker *owner, const char *member, char chat[64])
 {
     OK(owner, "chat.new", "'key':'g','users':['%s']", member);
@@ -191,7 +193,8 @@ static bool roster_changed(struct talker *who, const char *chat)
 
 /* ---- one-time keys ---- */
 
-/* Three connections on two front-ends claim at once, and the owner repeats the upload. */
+/* Three connections on two front-ends claim Alice's one-time keys concurrently, while Alice uploads
+ * the same keys again. */
 Test(keys, a_one_time_key_is_handed_out_once)
 {
     enum { EACH = 8, STOCK = 3 * EACH + 1 };
@@ -245,7 +248,8 @@ static void expect_contents(const char *device, int from, const char *expected)
     json_decref(contents);
 }
 
-/* Pretend that Bob has sent this many records to Alice, and is this far into his rate limit. */
+/* Overwrite Bob's usage counters in Alice's key queue: he has queued `records` records, and his
+ * rate limit timestamp is `ahead_ms` in the future. */
 static void set_share(uint64_t records, int64_t ahead_ms)
 {
     struct buf share = {0};
@@ -267,7 +271,9 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     add_device(&bob, "A");
     add_device(&carol, "A");
     begin(&alice, "keys.receive", "'device':'A','from':0");
-    json_decref(hear(&alice, "keys")); /* The first push says nothing, and may precede the reply. */
+    /* Discard the initial `keys` push, which does not indicate new messages and may arrive before
+     * the reply. */
+    json_decref(hear(&alice, "keys"));
     expect_contents("A", 0, "[]");
     for (int i = 0; i < 4; i++)
         begin(&bob, "keys.send", SEND "{'alice':{'A':{'n':1},'*':{'n':2}},'nobody':{'*':{}}}", "A",
@@ -291,7 +297,9 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     OK(&carol, "keys.receive", "'device':'A','from':0");
     IS("ok.events.0.content", "{'n':9}");
 
-    set_share(0, 200000); /* Only a front-end whose clock is ahead writes this. */
+    /* A timestamp this far ahead can only come from a front-end with a fast clock, so it must not
+     * block Bob. */
+    set_share(0, 200000);
     OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 6, 9);
     set_share(0, 145000);
     EXPECT("RATE", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 7, 4);
@@ -313,7 +321,9 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     IS("ok.users.alice.devices.X", "null");
     expect_contents("X", 0, "[2,3,5]");
     expect_contents("Y", 0, "[5]");
-    set_share(40000, 0); /* Until the trim, the limit is twice as high. */
+    /* The sender's limit is doubled until the retired dehydrated device is removed and the queue is
+     * trimmed. */
+    set_share(40000, 0);
     OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 8, 5);
     IS("ok.full", "['alice']");
     set_share(39999, 0);
@@ -336,7 +346,8 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     "'master_key':'%s','keys':[{'c':'c/" \
     "%s','session':'%s','first_message_index':%d,'session_data':{}}]"
 
-/* Pretend that Alice's backup lacks one key to be full. */
+/* Make Alice's key backup look one key short of its quota, then check that the quota is
+ * enforced. */
 static void check_full_backup(void)
 {
     struct buf owner = {0};
@@ -347,12 +358,13 @@ static void check_full_backup(void)
     buf_free(&owner);
     OK(&alice, "keys.backup", BACKUP, "M", "three", "s1", 5);
     EXPECT("QUOTA", &alice, "keys.backup", BACKUP, "M", "three", "s2", 0);
-    OK(&alice, "keys.backup", BACKUP, "M", "three", "s1", 0); /* A better key takes no room. */
+    /* Replacing a key with one that decrypts more messages does not count against the quota. */
+    OK(&alice, "keys.backup", BACKUP, "M", "three", "s1", 0);
     OK(&alice, "keys.restore", "'c':'c/three'");
     IS("ok.keys", "[{'c':'c/three','session':'s1','first_message_index':0,'session_data':{}}]");
 }
 
-/* Every entry has the longest name and secret. */
+/* Fill Bob's secret storage with names and secrets of the maximum length. */
 static void check_full_secret_storage(void)
 {
 #define SECRET "'master_key':'B','name':'%01536d'"
@@ -465,7 +477,8 @@ static void zoe_logs_in(struct browser *browser, struct talker *zoe, const char 
     add_device(zoe, device);
 }
 
-/* device: its path in keys.mine. via: the session at the identity provider, or "". */
+/* Backdate the start of a device's login session. `device` is the device's path in the keys.mine
+ * reply. `via` is the session id at the identity provider, or "". */
 static void make_login_old(struct talker *zoe, const char *user, const char *device,
                            const char *via)
 {
@@ -482,7 +495,8 @@ static void make_login_old(struct talker *zoe, const char *user, const char *dev
     buf_free(&value);
 }
 
-/* keys.mine would remove the devices itself, so only Bob looks. */
+/* Expect that `device` was removed. Query as Bob, because the owner's own keys.mine request would
+ * remove the device as a side effect. */
 static void expect_removed(const char *user, const char *device, const char *chat)
 {
     cr_expect(roster_changed(&bob, chat), "%s", device);
@@ -503,7 +517,8 @@ static void check_expired_login(struct browser *browser, struct talker *zoe, con
     IS("ok.expired", "true");
 }
 
-/* A stolen device must not keep its login by using it for a second device. */
+/* Removing a stolen device must end its login session, even if the thief has also used that session
+ * with a second device. */
 static void check_shared_login(struct browser *browser, struct talker *zoe)
 {
     struct talker thief;
@@ -517,7 +532,8 @@ static void check_shared_login(struct browser *browser, struct talker *zoe)
     IS("ok.expired", "true");
 }
 
-/* The keys are unreadable for a while, so the other browsers' devices cannot be removed. */
+/* Temporarily corrupt the user's key directory, so that a password change cannot remove the other
+ * browsers' devices. The request must report an error. */
 static void check_failed_removal(struct talker *zoe, const char *user)
 {
     char stream[SCHEMA_NAME_BYTES];
@@ -529,7 +545,8 @@ static void check_failed_removal(struct talker *zoe, const char *user)
     put_attribute(&cluster, stream, (struct txn_set){.key = damage.key, .flags = TXN_SET_DROP});
 }
 
-/* The device must not get room keys again when the account is reactivated. */
+/* A device that logs out while its account is deactivated must not get room keys again when the
+ * account is reactivated. */
 static void check_deactivated_logout(struct browser *browser, const char *user)
 {
     struct talker other;
@@ -547,7 +564,8 @@ static void check_deactivated_logout(struct browser *browser, const char *user)
     cr_expect_not_null(json_object_get(devices, "Y"));
 }
 
-/* A device that counts as expired keeps its secrets, which may be the user's only copy. */
+/* A forced logout reports the device as expired, so that the browser keeps its secrets. They may be
+ * the user's only copy. */
 Test(keys, a_user_who_is_logged_out_gets_no_new_keys_but_keeps_the_old)
 {
     struct browser browser = {.cluster = &cluster};
@@ -573,7 +591,8 @@ Test(keys, a_user_who_is_logged_out_gets_no_new_keys_but_keeps_the_old)
     free(code);
 }
 
-/* Her browser still has the keys, so she can read the chat after her next login. */
+/* When a login expires, the browser keeps its keys, so the user can read the chat after logging in
+ * again. */
 Test(keys, an_identity_is_abandoned_by_a_logout_but_not_by_an_expired_login)
 {
     struct browser browser = {.cluster = &cluster};
@@ -618,7 +637,9 @@ static void zoe_stays_locked(struct browser *browser, struct talker *zoe, const 
     ws_close(&zoe->ws);
     cr_assert_eq(login(browser, 1, "zoe", "correct horse"), 200);
     cr_assert_eq(come(browser, zoe, browser->cookie, 1), 0);
-    for (int tries = 0;; tries++) { /* A device as old as the identity may have created it. */
+    /* Wait for the clock to pass the identity's creation time. A device added in the same
+     * millisecond could be taken for the one that created the identity. */
+    for (int tries = 0;; tries++) {
         OK(zoe, "keys.mine", " ");
         if (number("ok.now") > number("ok.since")) break;
         cr_assert_lt(tries, 1000, "the clock stands still");
@@ -648,7 +669,8 @@ Test(keys, the_end_of_a_locked_device_does_not_decide_whether_an_identity_is_aba
     browser_close(&browser);
 }
 
-/* Otherwise a stolen session could make her believe that she has a recovery key. */
+/* Adding a recovery key requires reauthentication. Otherwise an attacker with a stolen session
+ * could make the user believe that they have a recovery key. */
 Test(keys, an_old_login_cannot_add_a_first_recovery_key_without_proof)
 {
     struct browser browser = {.cluster = &cluster};
@@ -710,7 +732,8 @@ Test(keys, a_device_ends_with_its_login)
     OK(&zoe, "keys.identity", IDENTITY ",'old':'correct horse'", "A", ver, "N", "Y");
     check_deactivated_logout(&browser, user);
 
-    /* A request that ends its own login is still answered, after the removal. */
+    /* A request that ends its own login session still gets a reply, once its device has been
+     * removed. */
     cr_assert_eq(post_as(&browser, cookie, 1, "me.device.drop", "{\"all\":true}"), 200);
     OK(&bob, "keys.query", "'users':{'%s':-1}", user);
     json_t *left = json_object_get(json_object_get(at("ok.users"), user), "devices");
@@ -721,7 +744,7 @@ Test(keys, a_device_ends_with_its_login)
     free(code);
 }
 
-/* ---- who reaches whom, and limits ---- */
+/* ---- access between users, and limits ---- */
 
 static void check_device_limit(void)
 {
@@ -731,7 +754,8 @@ static void check_device_limit(void)
     set_idle("C", 2LL * DAY_MS);
     add_device(&alice, "K");
     cr_expect_str_eq(devices_of(&alice), "ABKDEFGHIJ");
-    OK(&alice, "keys.remove", "'device':'K'"); /* It shares the caller's login, which stays. */
+    /* Device K shares the caller's login session, which must stay valid. */
+    OK(&alice, "keys.remove", "'device':'K'");
     int changes = 0;
     while (strcmp(await(&alice, begin(&alice, "keys.sign",
                                       "'signed':{'alice':{'A':{'signatures':{'me':{'%d':'x'}}}}}",
@@ -745,7 +769,8 @@ static void check_device_limit(void)
     IS("ok.users.alice.devices.A.signatures.me.ed25519:D", "'own'");
 }
 
-/* A change rewrites the roster of every chat, so a user with 5,000 chats gets a fifth as many. */
+/* Each key change rewrites the roster of all the user's chats, so a user with 5,000 chats is
+ * allowed only a fifth of the usual number of changes. */
 static void check_change_rate(void)
 {
     enum { CHATS = 5000, BATCH = 1000 };
@@ -769,7 +794,8 @@ static void check_change_rate(void)
     cr_expect(changes >= 15 && changes <= 25, "%d", changes);
 }
 
-/* Bob is erased. Alice's queue has one message from him, and then one from herself. */
+/* Alice's queue had one message from Bob and one from herself. Check that erasing Bob removed his
+ * message and his usage counters. */
 static void check_erased_sender(void)
 {
     OK(&alice, "keys.receive", "'device':'A','from':0");
@@ -780,7 +806,7 @@ static void check_erased_sender(void)
     buf_free(&rows);
 }
 
-/* Each of these users has 8 KB of keys, so they do not fit into one answer. */
+/* Create 40 users with 8 KB of public keys each, which is too much for one keys.query reply. */
 static void check_query_pages(void)
 {
     enum { USERS = 40 };

@@ -1,5 +1,6 @@
-/* tests/chatd/keys/signatures_fuzz.c -- two lines as signed JSON, which are merged; and the same
- * bytes as each attribute of a key directory. */
+/* tests/chatd/keys/signatures_fuzz.c -- splits the input at its first newline into two signed JSON
+ * objects, and merges their signatures. Also decodes the input as several kinds of key directory
+ * attribute. */
 #include "chatd/db/keys.h"
 #include "chatd/keys/signatures.h"
 #include "log/base/bytes.h"

@@ -18,7 +18,8 @@ struct authenticator {
 };
 /* Open an authenticator with a P-256 key. `id` is the raw credential id, and is borrowed. */
 void authenticator_open(struct authenticator *a, const char *id);
-/* Open an authenticator that uses RSA keys, as Windows does, and adds unrequested data. */
+/* Open an authenticator with an RSA key, as Windows uses. Its registrations also include an
+ * extension that the server did not request. */
 void authenticator_open_rsa(struct authenticator *a, const char *id, unsigned bits);
 void authenticator_close(struct authenticator *a);
 
@@ -28,9 +29,9 @@ struct ceremony {
     const char *origin, *host; /* The page's origin, and the relying party id. */
     const char *challenge;
     uint8_t flags;
-    size_t cut; /* Bytes to cut from the end of data. */
+    size_t cut; /* The number of bytes to remove from the end of the authenticator data. */
 };
-/* The response for the server, in base64url. signature is empty for a new passkey. */
+/* The response to send to the server, in base64url. `signature` is empty for a registration. */
 struct spoken {
     char client[1024], data[1024], signature[768];
 };

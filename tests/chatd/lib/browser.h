@@ -6,10 +6,10 @@
 
 #include "tests/chatd/lib/people.h"
 
-/* Holds the last response. */
+/* A simulated browser, which stores its last response. */
 struct browser {
     const struct cluster *cluster;
-    json_t *body;     /* NULL: no JSON. */
+    json_t *body;     /* NULL if the body was not JSON. */
     char cookie[256]; /* The cookie that the response set, or empty. */
 };
 void browser_close(struct browser *b);

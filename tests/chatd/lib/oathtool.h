@@ -8,8 +8,8 @@
 struct app_code {
     char text[8];
 };
-/* Write the codes of count consecutive time steps. secret: in base32. Fails the test on an error.
- */
+/* Generate the TOTP codes for `count` consecutive time steps, starting at `first_ms`. `secret` is
+ * in base32. An error fails the test. */
 void oathtool_codes(const char *secret, int64_t first_ms, struct app_code codes[], unsigned count);
 
 #endif /* TESTS_CHATD_LIB_OATHTOOL_H_ */

@@ -15,14 +15,15 @@ struct receiver {
     uint16_t port;
     struct buf heard;   /* The request, NUL-terminated. */
     char *body;         /* Points into `heard`. */
-    const char *answer; /* Set by receiver_serve. */
+    const char *answer; /* The response body that receiver_serve() sends. */
 };
 void receiver_open(struct receiver *receiver);
 void receiver_close(struct receiver *receiver);
 void receiver_take(struct receiver *receiver); /* Wait for the next request. */
 void receiver_answer(struct receiver *receiver, int status, const char *body);
 void receiver_write(struct receiver *receiver, const char *text); /* Send a raw response. */
-/* Respond to all further requests immediately with body, which must be static. */
+/* Start a thread that answers all further requests with 200 and `body`. `body` must have static
+ * lifetime. */
 void receiver_serve(struct receiver *receiver, const char *body);
 /* A request header, or "" if it is missing. The caller frees it. */
 char *receiver_field(const struct receiver *receiver, const char *name);

@@ -28,7 +28,8 @@ TestSuite(rates, .init = set_up, .fini = tear_down, .timeout = 120);
 
 #define SEND "{\"i\":%d,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{}}}"
 
-/* after_ms is accurate: one more request succeeds after that delay. */
+/* Also checks that the error's `after_ms` is accurate: the next request succeeds after that
+ * delay. */
 Test(rates, a_user_beyond_the_limit_waits_and_others_do_not)
 {
     restart_front(&cluster, 1, "--limit-user 1");
@@ -39,7 +40,8 @@ Test(rates, a_user_beyond_the_limit_waits_and_others_do_not)
         expect_ok(&alice, i);
     }
     json_int_t after_ms = 0;
-    for (int i = 100; after_ms == 0; i++) { /* The limit may have refilled a little. */
+    /* Repeat until refused, because the rate limit may have refilled a little. */
+    for (int i = 100; after_ms == 0; i++) {
         say(&alice, "{\"i\":%d,\"me.get\":{}}", i);
         json_t *tree = answer(&alice, i);
         cr_expect_eq(member(tree, "err", "code"), json_object_get(tree, "err") ? 429 : 0);
@@ -49,7 +51,8 @@ Test(rates, a_user_beyond_the_limit_waits_and_others_do_not)
     cr_expect_leq(after_ms, 1001);
     say(&bob, "{\"i\":2,\"me.get\":{}}");
     expect_ok(&bob, 2);
-    poll(NULL, 0, (int)after_ms); /* There is no event to wait for. */
+    /* Sleep, because nothing signals that the rate limit has refilled. */
+    poll(NULL, 0, (int)after_ms);
     say(&alice, "{\"i\":99,\"me.get\":{}}");
     expect_ok(&alice, 99);
 }
@@ -114,7 +117,8 @@ static int ask_for(const char *address)
     return http_exchange(cluster_front(&cluster, 1), slice_str(text), NULL);
 }
 
-/* Earlier addresses in X-Forwarded-For are ignored, because anyone can forge them. */
+/* The front-end uses the last address in X-Forwarded-For that is not a trusted proxy. It ignores
+ * earlier addresses, because a client can forge them. */
 Test(rates, a_proxy_tells_for_whom_it_asks)
 {
     int status = 0;
@@ -133,7 +137,8 @@ Test(rates, a_proxy_tells_for_whom_it_asks)
     cr_expect_eq(ask_for("2001:db8::1"), 401);
 }
 
-/* Each worker has its own counter. No account has this email address, so no email is sent. */
+/* Each worker has its own counter, so more than RATE_MAILS_PER_MIN requests may succeed. No account
+ * has this email address, so no email is sent. */
 Test(rates, an_address_asks_for_some_mails_a_minute)
 {
     static const char TEXT[] =
@@ -201,7 +206,7 @@ Test(rates, members_of_a_slow_group_write_one_message_at_a_time)
     ws_close(&elsewhere.ws);
 }
 
-/* ---- a front-end that does not keep up ---- */
+/* ---- an overloaded front-end ---- */
 
 static bool put_off(void)
 {
@@ -215,7 +220,8 @@ static bool put_off(void)
     return some;
 }
 
-/* Pausing the front-end looks like overload to its loop. Deferred updates must still arrive. */
+/* Pausing the front-end makes its event loop lag as if it were overloaded, so it defers some
+ * updates. Those updates must still arrive. */
 Test(rates, news_that_was_put_off_is_told)
 {
     struct talker carol;
@@ -241,7 +247,8 @@ Test(rates, news_that_was_put_off_is_told)
         json_t *ev = hear(&alice, "ev");
         cr_expect_eq(member(ev, "ev", "s"), n);
         json_decref(ev);
-        for (json_int_t read = 0; read < n;) { /* Sending also advanced the receipt. */
+        /* Bob's own message advanced his read receipt to `n`. */
+        for (json_int_t read = 0; read < n;) {
             json_t *mark = hear(&alice, "mark");
             const char *who =
                 json_string_value(json_object_get(json_object_get(mark, "mark"), "u"));

@@ -16,7 +16,7 @@ static void note(struct device *device, const char *what, const char *text)
     buf_put(device->log, line, strlen(line));
 }
 
-/* ---- the list ---- */
+/* ---- the chat list ---- */
 
 static json_int_t number(const json_t *row, const char *key)
 {
@@ -128,7 +128,7 @@ bool device_receive(struct device *device, int wait_ms)
 {
     if (!ws_waits(&device->ws, wait_ms)) return false;
     json_t *objects = chat_receive(&device->ws);
-    if (objects == NULL) { /* The front-end died. */
+    if (objects == NULL) { /* The front-end was killed, so reconnect. */
         device_leave(device);
         device_connect(device);
         device->returned = true;

@@ -21,7 +21,7 @@ struct device_asked {
     char *text; /* The JSON after the "i" member. */
     /* Called once, with the response's `ok` member, or NULL if the request was refused. */
     void (*done)(struct device *device, const struct device_asked *asked, const json_t *ok);
-    int chat; /* Context for the callback. */
+    int chat; /* `chat`, `seq` and `value` are context for the callback. */
     json_int_t seq, value;
 };
 
@@ -36,11 +36,12 @@ struct device {
     json_int_t i;
     struct device_asked asked[DEVICE_ASKED_MAX];
     unsigned asked_count;
-    struct model_row rows[DEVICE_CHATS]; /* The device's view of the list. */
-    char *iv;                            /* From the last inbox response, or NULL. */
-    json_int_t before;                   /* Where the next page of the whole list begins. */
+    struct model_row rows[DEVICE_CHATS]; /* The device's copy of the chat list. */
+    char *iv;          /* The inbox cursor from the last response or push, or NULL. */
+    json_int_t before; /* The cursor for the next page of the full chat list. */
     bool more;
-    bool returned; /* The front-end died, so the list must be fetched again. */
+    /* The device reconnected after its front-end died, and must fetch the chat list again. */
+    bool returned;
 };
 
 static inline bool device_online(const struct device *device)
@@ -50,8 +51,8 @@ static inline bool device_online(const struct device *device)
 
 /* Connect to the next available front-end and send hello, with the inbox cursor `iv` if known. */
 void device_connect(struct device *device);
-void device_leave(struct device *device);  /* Disconnect, but keep the list. */
-void device_forget(struct device *device); /* Discard the list. */
+void device_leave(struct device *device);  /* Disconnect, but keep the cached chat list. */
+void device_forget(struct device *device); /* Discard the cached chat list. */
 
 /* Send a request without waiting; see device_settle. `format` is the JSON from the operation's name
  * through the closing brace. */
@@ -61,7 +62,8 @@ void device_ask(struct device *device, struct device_asked asked, const char *fo
 void device_settle(struct device *device);
 /* Process input for up to wait_ms. Returns false if none arrived. */
 bool device_receive(struct device *device, int wait_ms);
-/* Fetch the changes since iv, or else the whole list, in pages of `limit` chats. */
+/* Update the chat list, in pages of `limit` chats. Fetches only the changes since `device->iv` if
+ * that is set, and otherwise the full list. */
 void device_list(struct device *device, int limit);
 
 #endif /* TESTS_CHATD_LIVE_COUNTS_DEVICE_H_ */

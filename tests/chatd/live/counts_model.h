@@ -15,10 +15,10 @@ enum { MODEL_USERS = 8, MODEL_MENTIONS_MAX = 99 };
 /* The parts of an event that affect counts. Sets of users are bitmasks. */
 struct model_event {
     int user;
-    bool counted;       /* A message outside of threads, or a call. */
-    bool message;       /* A `msg` event, which other events can refer to. */
-    json_int_t thread;  /* The thread's root, or 0. */
-    uint32_t told;      /* Mentioned users, and the thread's followers at the time. */
+    bool counted;      /* Counts as unread: a message outside any thread, or the start of a call. */
+    bool message;      /* A `msg` event, which other events can refer to. */
+    json_int_t thread; /* The thread's root, or 0. */
+    uint32_t told;     /* Mentioned users, and the thread's followers at the time. */
     uint32_t following; /* The followers of this message's thread. */
     uint32_t asked;     /* The followers, plus users who have opted out. */
 };
@@ -35,13 +35,13 @@ struct model_user {
 
 struct model_chat {
     char id[CHAT_BYTES_MAX + 1];
-    struct model_event *events; /* By seq. */
+    struct model_event *events; /* Indexed by seq - 1. */
     json_int_t head, capacity;
     json_int_t first; /* The oldest retained seq; 0 means 1. */
     struct model_user users[MODEL_USERS];
 };
 
-/* A chat in somebody's list. */
+/* One row of a user's chat list. */
 struct model_row {
     bool listed;
     json_int_t head, unread, ment, recv, read;
@@ -51,7 +51,7 @@ struct model_row {
 /* Apply the chat's next event, as `hist` returns it. */
 void model_event(struct model_chat *chat, json_t *event);
 void model_mark(struct model_chat *chat, int user, json_int_t recv, json_int_t read);
-/* Make the user follow or unfollow the thread of root. */
+/* Make the user follow or unfollow the thread that starts at seq `root`. */
 void model_follow(struct model_chat *chat, int user, json_int_t root, bool follow);
 struct model_row model_row(const struct model_chat *chat, int user);
 void model_free(struct model_chat *chat);

@@ -21,7 +21,7 @@ enum {
     DEVICES_MAX = 3 * MODEL_USERS,
     BURSTS = 30,
     BURST_DEEDS_MAX = 40,
-    QUIET_MS = 20000, /* How long a list may take to converge. */
+    QUIET_MS = 20000, /* How long a device's chat list may take to match the model. */
     LINES_MAX = 150,  /* Log lines printed on failure. */
 };
 
@@ -31,9 +31,10 @@ static uint64_t seed;
 static struct model_chat chats[DEVICE_CHATS];
 static struct device devices[DEVICES_MAX];
 static unsigned devices_count;
-static struct buf said;  /* The log. */
-static uint32_t touched; /* Chats that may have events that the model lacks. */
-static uint32_t moving;  /* Chats whose members or threads are changing. */
+static struct buf said; /* A log of all devices' traffic, printed on failure. */
+/* Bitmask of chats that may have events that the model has not read yet. */
+static uint32_t touched;
+static uint32_t moving; /* Bitmask of chats with a pending membership change or thread reply. */
 static unsigned deeds_done, deeds_refused;
 
 static uint64_t chance(uint64_t below)
@@ -56,8 +57,8 @@ static struct device *device_of(int user)
     return NULL;
 }
 
-/* Fetch the chat's next events over HTTP, as a permanent member, and apply them to the model.
- * Returns false if there are no more events. */
+/* Fetch the chat's next events over HTTP, as a user who never leaves the chat, and apply them to
+ * the model. Returns false if there are no more events. */
 static bool chat_read(struct model_chat *chat)
 {
     char request[4000];
@@ -70,7 +71,7 @@ static bool chat_read(struct model_chat *chat)
     int status = http_exchange(cluster_front(&cluster, 1), slice_str(request), &answer);
     if (status == 404) {
         buf_free(&answer);
-        return false; /* A direct chat without a message. */
+        return false; /* A direct chat does not exist until its first message. */
     }
     const char *body = memmem(answer.data, answer.len, "\r\n\r\n", 4);
     cr_assert(status == 200 && body != NULL, "%.*s", (int)answer.len, (char *)answer.data);
@@ -97,7 +98,7 @@ static void settle(void)
     touched = moving = 0;
 }
 
-/* ---- what people do ---- */
+/* ---- user actions ---- */
 
 static struct device *some_device(void)
 {
@@ -395,7 +396,8 @@ static void got(struct device *device, const struct device_asked *asked, const j
                      chats[asked->chat].id, device->user, names[i]);
 }
 
-/* Once activity stops, each list must converge, and new queries must be correct immediately. */
+/* Wait until pushes have made each device's chat list match the model. Then check that new queries
+ * return the same state immediately. */
 static void look(void)
 {
     settle();
@@ -405,7 +407,7 @@ static void look(void)
         if (!device_online(device)) continue;
         while (device_receive(device, 0))
             continue;
-        device_settle(device); /* Its front-end may have died. */
+        device_settle(device); /* Finish reconnecting, in case the device's front-end was killed. */
         while (wrong_chat(device) != DEVICE_CHATS && now_ms() < until)
             (void)device_receive(device, 100);
         expect_right(device, "by what was pushed");
@@ -513,7 +515,8 @@ static void front_dies(void)
     cluster_restart_chatd(&cluster, 2);
 }
 
-/* Let retention trim the start of a chat once. */
+/* Set a retention limit on the longest chat, wait until its oldest events are deleted, and remove
+ * the limit again. */
 static void some_are_trimmed(void)
 {
     char *text;

@@ -1,5 +1,6 @@
-/* tests/chatd/mail/mail_fuzz.c -- any bytes as a sender, or as a token endpoint's response:
- * whatever is accepted adds no header and no address to an email, and no line to a request. */
+/* tests/chatd/mail/mail_fuzz.c -- parses the input as a sender address and as an OAuth token
+ * response. Accepted input must not inject a header or an address into an email, or a line into a
+ * request. */
 #include <stdlib.h>
 
 #include "chatd/mail/smtp.h"

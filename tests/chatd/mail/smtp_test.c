@@ -1,8 +1,8 @@
 /* tests/chatd/mail/smtp_test.c -- submitting email to a real SMTP server.
  *
- * Method: smtp_server.py runs aiosmtpd, and logs what it receives. Starting it takes most of a
- * test's CPU time, so each test has several steps. smtp_send takes 127.0.0.2 for another machine.
- */
+ * Method: smtp_server.py runs aiosmtpd, and logs what it receives. Starting Python takes most of a
+ * test's CPU time, so each test has several steps. The tests use 127.0.0.2 as a remote host,
+ * because smtp_send() does not treat that address as local. */
 #include "chatd/mail/smtp.h"
 
 #include <criterion/criterion.h>
@@ -69,14 +69,15 @@ static void tear_down(void)
 
 TestSuite(smtp, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* The next emails go to a new server with these options. start: its URL up to the port. */
+/* Start a new SMTP server with these options, and send later emails to it. `start` is the server's
+ * URL without the port. */
 static void serve(const char *start, const char *options)
 {
     dprintf(fileno(control), "%s\n", options);
     snprintf(url, sizeof(url), "%s:%u", start, read_port());
 }
 
-/* Send, and move the server's log to `received`. */
+/* Send the email, and move the contents of the server's log into `received`. */
 static enum smtp_outcome submit(void)
 {
     enum smtp_outcome outcome = smtp_send(&request, &result);
@@ -169,7 +170,7 @@ Test(smtp, email_is_sent_securely_with_ascii_names_and_failures_name_their_cause
     check_refusals();
 }
 
-/* The first offer is that of Exchange Server. */
+/* The first server offers the same authentication mechanisms as Exchange Server. */
 static void check_passwords(void)
 {
     serve("smtp://127.0.0.2", "auth=GSSAPI,NTLM,LOGIN");
@@ -237,8 +238,8 @@ static void *stop_once_received(void *stop)
     return NULL;
 }
 
-/* Postfix's postscreen delays the greeting by 6 seconds, and content filters delay the last reply.
- * A delay of 1,000 seconds is longer than the test may take. */
+/* Real servers can be slow: Postfix's postscreen delays the greeting by 6 seconds, and content
+ * filters delay the final reply. The 1,000-second delays simulate a server that never replies. */
 Test(smtp, a_slow_server_is_waited_for_until_a_timeout_or_a_shutdown)
 {
     atomic_bool stop = false;

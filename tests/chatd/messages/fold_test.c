@@ -66,7 +66,7 @@ static json_t *hist(struct talker *who, const char *fields)
     return ok;
 }
 
-/* Member `key` of event i, as JSON text; "" when it is not there. */
+/* Return the field `key` of event `i` as JSON text, or "" if the field is missing. */
 static const char *told(json_t *ok, size_t i, const char *key)
 {
     static char text[8][400];
@@ -85,7 +85,8 @@ Test(fold, a_message_has_its_latest_text_and_what_people_made_of_it)
     change(&alice, "edit", first, "{\"text\":\"hello\"}");
     change(&alice, "react", first, "{\"e\":\"+1\"}");
     change(&alice, "react", first, "{\"e\":\"+1\",\"on\":true}");
-    change(&bob, "react", first, "{\"e\":\"\\u2764\"}"); /* The same heart, however it is sent. */
+    /* The escaped and the literal form of an emoji must count as the same reaction. */
+    change(&bob, "react", first, "{\"e\":\"\\u2764\"}");
     change(&alice, "react", first, "{\"e\":\"❤\"}");
     change(&bob, "react", first, "{\"e\":\"no\"}");
     change(&bob, "react", first, "{\"e\":\"no\",\"on\":false}");

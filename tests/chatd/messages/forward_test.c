@@ -147,7 +147,7 @@ Test(forward, a_number_has_one_outcome)
     refused(&bob, 2, FORWARD(1), 409, true);
     cr_expect_eq(sends(&bob, TARGET, 3, "\"k\":\"msg\",\"b\":{}"), seq + 1);
 
-    /* Reuse a forward's number for a plain message, and vice versa. */
+    /* Reuse a forward's send number for a plain message, and vice versa. */
     (void)sends(&alice, SOURCE, 4, "\"k\":\"msg\",\"b\":{}");
     json_decref(sent(&bob, TARGET, 4, "\"k\":\"void\""));
     for (int n = 1; n <= 4; n++) {
@@ -172,7 +172,9 @@ Test(forward, what_the_sender_cannot_read_is_not_copied)
     (void)sends(&bob, TARGET, 1, FORWARD(1));
 }
 
-enum { BURST_CHATS = 6, BURST_SENDS = 30 }; /* The total exceeds a user's task stacks. */
+/* BURST_CHATS * BURST_SENDS is more tasks than one user may run at once, so some forwards are
+ * queued. */
+enum { BURST_CHATS = 6, BURST_SENDS = 30 };
 
 /* Send many forwards in one frame, so that all start before the first has read its source
  * message. */

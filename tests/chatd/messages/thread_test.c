@@ -142,7 +142,8 @@ Test(thread, it_hangs_on_a_message_that_is_there_and_in_no_thread)
     json_t *state = answer(&bob, 3);
     cr_expect(json_is_false(json_object_get(json_object_get(state, "ok"), "follow")));
     json_decref(state);
-    expect_refused(try_send(&bob, "\"th\":%d,%s", 1000, text), "FIELD"); /* A future seq. */
+    /* No event has this seq yet. */
+    expect_refused(try_send(&bob, "\"th\":%d,%s", 1000, text), "FIELD");
     json_t *tree = try_send(&bob, "\"th\":%d,\"re\":1000,%s", (int)send(&alice, "msg", 0, 0), text);
     cr_expect_eq(member(tree, "err", "code"), 422, "so is what it answers");
     json_decref(tree);
@@ -165,7 +166,8 @@ static void expect_summary(json_int_t root, json_int_t count, json_int_t last)
     }
 }
 
-/* Wait until the first entry of Bob's `threads` names this reply. */
+/* Wait until the first entry in Bob's list of followed threads shows `reply` as its latest
+ * reply. */
 static void expect_latest(json_int_t reply)
 {
     json_int_t seq = 0;
@@ -322,8 +324,8 @@ Test(thread, nobody_follows_it_for_what_was_refused_or_tells_themselves)
     ws_close(&carol.ws);
 }
 
-/* In a group of 101, the owner can mention everyone but Bob cannot. In a thread, only followers are
- * notified. */
+/* In a group of 101 members, the owner can use @here or @all, but an ordinary member cannot. Inside
+ * a thread anyone can, because only the thread's followers are notified. */
 Test(thread, in_a_large_group_not_everybody_mentions_all)
 {
     char users[2000] = "\"bob\"";
@@ -346,7 +348,8 @@ Test(thread, in_a_large_group_not_everybody_mentions_all)
     expect_unread(&alice, 1, 1);
 }
 
-/* The server parses the fields next to the body, and returns them unchanged. */
+/* `ment` and `media` are separate fields outside the body. The server parses them, and returns them
+ * unchanged. */
 Test(thread, mentions_and_media_stand_beside_the_body)
 {
     json_decref(try_send(&alice,
@@ -388,7 +391,8 @@ Test(thread, a_hidden_chat_is_back_while_something_there_is_unread)
     cr_expect(hidden(&alice));
 }
 
-/* A member who joined after the root cannot read it, so replies appear in their main history. */
+/* A member who joined after a thread's root message cannot read the root, so the replies appear in
+ * that member's main history. */
 Test(thread, who_joined_later_finds_what_is_said_there_in_the_chat)
 {
     struct talker carol;
@@ -408,7 +412,8 @@ Test(thread, who_joined_later_finds_what_is_said_there_in_the_chat)
     ws_close(&carol.ws);
 }
 
-/* The root predates Carol's join, but she is later mentioned in its thread. */
+/* The root message predates Carol's join, but she can still reply, and read the replies sent since
+ * she joined. */
 Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
 {
     struct talker carol;
@@ -438,12 +443,13 @@ Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
     say(&alice, "{\"i\":4,\"send\":{\"c\":\"%s\",\"n\":2,\"k\":\"del\",\"re\":%d}}", group,
         (int)root);
     expect_ok(&alice, 4);
-    (void)send_group(&carol, 2, th); /* The thread goes on. */
+    (void)send_group(&carol, 2, th); /* Replies are still accepted after the root is deleted. */
     ws_close(&carol.ws);
 }
 
-/* Alice's second reply is queued behind a forward. The server reads the thread's followers before
- * that wait, usually before Bob starts to follow. Bob should be notified anyway. */
+/* Alice's second reply is queued behind a forwarded message. The server reads the thread's
+ * followers before queuing the reply, which is usually before Bob follows the thread. Bob should be
+ * notified anyway. */
 Test(thread, who_begins_to_follow_while_something_is_on_its_way_is_told_of_it)
 {
     enum { ROUNDS = 10 };
@@ -470,7 +476,8 @@ Test(thread, who_begins_to_follow_while_something_is_on_its_way_is_told_of_it)
 
 /* ---- followed threads ---- */
 
-/* List the user's followed threads as "th th ... ", with a star after each unread one. */
+/* Write the root seqs of the user's followed threads to `out`, with a star after each unread
+ * thread: "7* 4 2 ". */
 static void threads_of(struct talker *who, const char *fields, char out[1000])
 {
     size_t i;
@@ -533,7 +540,8 @@ Test(thread, those_that_one_follows_are_listed_the_latest_first)
     await_threads(&bob, "", "");
 }
 
-/* Follow more threads than are kept. Paging returns each of the latest exactly once. */
+/* Follow more threads than the server keeps. Paging must return each of the 200 most recent exactly
+ * once. */
 Test(thread, the_latest_two_hundred_are_kept)
 {
     enum { THREADS = 256, KEPT = 200, PAGE = 50 };
@@ -624,7 +632,8 @@ static void expect_entry(struct talker *who, json_int_t last, bool unread, json_
     json_decref(tree);
 }
 
-/* Send enough as Alice to overflow the front-end's cache of the chat. Returns the last seq. */
+/* Send enough messages as Alice to overflow the front-end's cache of the chat's events. Returns the
+ * last seq. */
 static json_int_t outrun_memory(int *n)
 {
     static char text[30000];
@@ -704,7 +713,7 @@ Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
     follow(&bob, root, "false");
     (void)reply(&alice, ++n, root, "");
     expect_counts(&bob, 0, 0);
-    /* Mentions are still listed. */
+    /* A mention puts the thread in Bob's list, even though he has unfollowed it. */
     expect_entry(&bob, reply(&alice, ++n, root, "\"bob\""), true, 1);
     expect_counts(&bob, 1, 1);
     say(&bob, "{\"i\":3,\"chat.leave\":{\"c\":\"%s\"}}", group);
@@ -714,8 +723,9 @@ Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
     expect_counts(&bob, 0, 0);
 }
 
-/* If a front-end dies right after a reply, a follower's entry still points to the previous
- * reply. */
+/* If a front-end dies right after storing a reply, a follower's thread list still points to the
+ * previous reply. The new reply must count as unread, even if the follower wrote the previous
+ * one. */
 Test(thread, a_reply_is_unread_even_if_the_entry_names_ones_own)
 {
     char key[100];
@@ -741,7 +751,8 @@ Test(thread, a_reply_is_unread_even_if_the_entry_names_ones_own)
     json_decref(tree);
 }
 
-/* Dropping the positions simulates a front-end that died right after a reply. */
+/* Delete Bob's thread read positions, to simulate a front-end that died right after storing his
+ * reply. */
 Test(thread, a_retried_reply_stores_the_read_position)
 {
     char key[CHAT_KEY_BYTES];
@@ -778,7 +789,7 @@ Test(thread, replies_from_before_the_upgrade_are_read_with_the_channel)
     expect_counts(&bob, 0, 1);
 }
 
-/* All marks are sent at once, from two devices, so that their writes conflict. */
+/* Two devices send batches of thread.mark requests concurrently, so that their writes conflict. */
 Test(thread, the_positions_of_two_hundred_threads_are_kept)
 {
     enum { THREADS = 203, AT_ONCE = 20 };
@@ -808,7 +819,8 @@ Test(thread, the_positions_of_two_hundred_threads_are_kept)
     ws_close(&laptop.ws);
 }
 
-/* 32 mentions take all 64 tags of a record. */
+/* A reply with 32 mentions would use all 64 tags of its record. The thread's followers must still
+ * be notified. */
 Test(thread, followers_hear_of_a_reply_that_mentions_many)
 {
     char users[600] = "\"user0\"", all[700];
@@ -821,7 +833,8 @@ Test(thread, followers_hear_of_a_reply_that_mentions_many)
     expect_counts(&bob, 0, 1);
 }
 
-/* Only the first 500 followers are read, and Alice's id comes after all of theirs. */
+/* The server reads only a thread's first 500 followers, in id order. Alice wrote the root, but her
+ * id sorts after those 500. */
 Test(thread, a_thread_with_over_five_hundred_followers_takes_replies)
 {
     enum { ROUNDS = 9, EACH = 60 };

@@ -28,7 +28,8 @@ static void parley(const char *args)
     free(out);
 }
 
-/* Check the entries of `parley audit OPTIONS`, one per line, ignoring local usernames. */
+/* Check the output of `parley audit OPTIONS`. `expected` has one line per event, with the fields
+ * `by`, `what`, `on`, `how` and `end`. A missing field is written as "-". */
 static void expect_acts(const char *options, const char *expected)
 {
     char *out = NULL, *save, told[2048] = "";
@@ -81,7 +82,7 @@ Test(acts, with_data_are_told_too)
                  200);
     parley("keep d/alice/bob --days 3 --bytes 1000000");
     parley("keep d/alice/bob --forever");
-    parley("keep d/alice/bob"); /* This only reads the policy. */
+    parley("keep d/alice/bob"); /* This only reads the policy, so it is not audited. */
     cr_expect_eq(cluster_parley(&cluster, &out, "chat post c/2 hello"), 1);
     free(out);
     parley("chat tail d/alice/bob");
@@ -100,7 +101,8 @@ Test(acts, of_administrators_are_told_with_their_address)
     cr_expect_eq(ask("alice", "invite.end", "{\"id\":\"5feceb66ffc86f38d952786c6d696c79\"}"), 200);
     cr_expect_eq(ask("alice", "user.silence", "{\"user\":\"bob\",\"until\":0}"), 200);
     cr_expect_eq(ask("alice", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
-    cr_expect_eq(ask("alice", "user.reset", "{\"user\":\"bob\"}"), 403); /* He has no account. */
+    /* Bob has only a token, so there is no account to reset. */
+    cr_expect_eq(ask("alice", "user.reset", "{\"user\":\"bob\"}"), 403);
     cr_expect_eq(ask("alice", "report.close", "{\"id\":7}"), 409);
     cr_expect_eq(ask("bob", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
     expect_acts("--who alice --what user",
@@ -156,10 +158,11 @@ Test(acts, are_told_in_words)
     free(out);
     cr_assert_eq(cluster_parley(&cluster, &out, "audit"), 0);
     for (char *line = strtok_r(out, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
-        if (strstr(line, "created an invitation: 1 use") != NULL) continue; /* From `parley dev`. */
+        /* Skip the invitation that `parley dev` created. */
+        if (strstr(line, "created an invitation: 1 use") != NULL) continue;
         cr_assert_lt(i, ARRAY_COUNT(WORDS));
         cr_assert_not_null(strstr(line, WORDS[i]), "%s: %s", WORDS[i], line);
-        bool by_ben = i == 1; /* A sign-up has no address. */
+        bool by_ben = i == 1; /* Ben's sign-up is recorded without a client address. */
         cr_expect_not_null(strstr(line, by_ben ? "  Ben (u" : "  operator"), "%s", line);
         cr_expect(by_ben || strstr(line, ", from ") != NULL, "%s", line);
         i++;

@@ -157,9 +157,9 @@ Test(reports, who_cannot_read_a_message_cannot_report_it)
     expect_err(&carol, 4, 404, "NOCHAT");
     say(&alice, "{\"i\":2,\"chat.add\":{\"c\":\"%s\",\"users\":[\"carol\"]}}", group);
     expect_ok(&alice, 2);
-    report(&carol, seq, ""); /* This predates her join. */
+    report(&carol, seq, ""); /* Carol joined after this message. */
     expect_err(&carol, 4, 404, "NOCHAT");
-    report(&carol, seq + 1, ""); /* This is not a message. */
+    report(&carol, seq + 1, ""); /* This is Carol's join event, not a message. */
     expect_err(&carol, 4, 422, "FIELD");
     report(&carol, seq + 2, "");
     expect_err(&carol, 4, 422, "FIELD");
@@ -167,7 +167,8 @@ Test(reports, who_cannot_read_a_message_cannot_report_it)
     ws_close(&carol.ws);
 }
 
-/* The longest message with media, plus its edit, exceeds the size limit of a record. */
+/* A message of the maximum size with media, plus its edit, does not fit in one record. Reporting it
+ * must still work. */
 Test(reports, the_longest_messages_are_reported_too)
 {
     static char text[32000], fields[49000];

@@ -8,11 +8,12 @@
 
 #include "tests/chatd/lib/people.h"
 
-#define LATE "4000000000000" /* Milliseconds: the year 2096. */
+#define LATE "4000000000000" /* A time in the year 2096, in Unix milliseconds. */
 #define DIRECT "d/alice/mallory"
 
 static struct cluster cluster;
-static struct talker alice, phone, desk; /* Mallory's devices use different front-ends. */
+/* `phone` and `desk` are Mallory's connections, to different front-ends. */
+static struct talker alice, phone, desk;
 
 static void parley(int code, const char *args, const char *says)
 {
@@ -45,8 +46,8 @@ static void silence(const char *until)
     expect_ok(&alice, 2);
 }
 
-/* Returns the error code, or 0. Front-ends learn of changes to a user asynchronously, so callers
- * poll with a request that has no effect. */
+/* Send a request, and return its error code or 0. Front-ends learn asynchronously that a user is
+ * silenced, so callers poll with an idempotent request. */
 static int code_of(struct talker *p, const char *op, const char *fields)
 {
     say(p, "{\"i\":3,\"%s\":{%s}}", op, fields);

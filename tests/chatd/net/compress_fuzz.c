@@ -1,6 +1,6 @@
-/* tests/chatd/net/compress_fuzz.c -- any bytes as a client's compressed message, and as a text
- * that must decompress to itself. One compressor serves all inputs, as it serves all connections.
- */
+/* tests/chatd/net/compress_fuzz.c -- decompresses the input as if a client had sent it, and checks
+ * that the input survives a compression round trip. All inputs share one compressor, as connections
+ * do in the server. */
 #include "chatd/net/compress.h"
 #include "chatd/proto/limits.h"
 
@@ -27,7 +27,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     if (bytes == 0 || bytes > CLIENT_FRAME_BYTES_MAX / 4) return 0;
     int err = decompress_message(&compressor, (struct slice){data, bytes}, &text);
     CHECK(err == 0 ? text.len <= CLIENT_FRAME_BYTES_MAX : err == ERR_CORRUPT || err == ERR_TOO_BIG);
-    /* Repetition gives matches that reach across the bodies. */
+    /* Repeat the input, so that deflate finds back-references that cross message bodies. */
     for (int i = 0; i < 4; i++)
         buf_put(&repeated, data, bytes);
     round_trip(buf_bytes(&repeated), COMPRESS_ALL);

@@ -1,5 +1,5 @@
-/* tests/chatd/net/compress_test.c -- what compression reveals, and permessage-deflate over real
- * sockets. tests/web/server/compression.test.mjs has the independent clients. */
+/* tests/chatd/net/compress_test.c -- compression side channels, and permessage-deflate over real
+ * sockets. Tests with third-party clients are in tests/web/server/compression.test.mjs. */
 #include "chatd/net/compress.h"
 
 #include <criterion/criterion.h>
@@ -12,7 +12,8 @@
 #define PROTOCOL "Sec-WebSocket-Protocol: parley.v1\r\n"
 #define OFFER(text) PROTOCOL "Sec-WebSocket-Extensions: " text "\r\n"
 #define BYTES(text) ((struct slice){text, sizeof(text) - 1})
-#define HELLO "\xf2\x48\xcd\xc9\xc9\x07\x00" /* RFC 7692, section 7.2.3.1. */
+/* The compressed "Hello" from RFC 7692, section 7.2.3.1. */
+#define HELLO "\xf2\x48\xcd\xc9\xc9\x07\x00"
 
 enum { WS_COMPRESSED_TEXT = 0x40 | WS_TEXT };
 
@@ -56,10 +57,11 @@ static struct slice decompressed(struct slice bytes)
     return result;
 }
 
-/* ---- what the size reveals ---- */
+/* ---- the compressed size must not leak secrets ---- */
 
-/* The size of a chat list in which one chat has a secret, and another an attacker's guess. In each
- * message, it comes between `before` and `after`. */
+/* Return the compressed size of a chat list in which one chat's last message is a secret, and
+ * another's is an attacker's guess. `before` and `after` are the JSON around each message's
+ * text. */
 static size_t inbox_bytes(const char *before, const char *guess, const char *after,
                           enum compression how)
 {
@@ -100,7 +102,7 @@ Test(compress, a_message_does_not_depend_on_the_previous_one)
     cr_expect_eq(compressed(letters(2000), COMPRESS_ALL).len, bytes);
 }
 
-/* The bodies are longer than zlib's window, and shorter. */
+/* Test bodies that are both longer and shorter than zlib's window. */
 Test(compress, bodies_of_any_size_arrive_whole)
 {
     static const int sizes[] = {0, 1022, 1023, 33000, 5, 20000};
@@ -161,7 +163,8 @@ Test(compress, turning_it_off_applies_to_open_connections)
 
 /* ---- messages ---- */
 
-/* L2: the library's own implementation aborts or hangs on these. */
+/* libwebsockets' own permessage-deflate aborts or hangs on large messages like these (see L2 in
+ * chatd/net/transport_ws.c). */
 Test(compress, large_messages_are_compressed_both_ways)
 {
     static const size_t lengths[] = {100, 2000, 10000, 60000, CLIENT_FRAME_BYTES_MAX};
@@ -178,7 +181,8 @@ Test(compress, large_messages_are_compressed_both_ways)
     cr_expect_eq(fixture_stats(&f).compressed_bytes, 72000 + CLIENT_FRAME_BYTES_MAX);
 }
 
-/* Only the first fragment has the RSV1 bit, even if it is empty. */
+/* Split each example from RFC 7692 into two fragments, at every offset. Only the first fragment has
+ * the RSV1 bit, even if that fragment is empty. */
 Test(compress, every_form_of_the_rfc_is_read)
 {
     const struct slice forms[] = {BYTES(HELLO), BYTES("\x00\x05\x00\xfa\xffHello\x00"),
@@ -208,7 +212,7 @@ Test(compress, a_message_that_expands_beyond_the_limit_closes_with_1009)
     }
 }
 
-/* The first one copies from the previous message, which came from another connection. */
+/* The first case has a back-reference into the previous message, which another connection sent. */
 Test(compress, invalid_data_closes_with_1002)
 {
     const struct slice invalid[] = {BYTES("\xf2\x00\x11\x00\x00"), BYTES("\xf2\x48\xcd"),
@@ -223,7 +227,9 @@ Test(compress, invalid_data_closes_with_1002)
     }
 }
 
-/* All of them would fit into the reads of one turn, whose echoes leave in one write. */
+/* The compressed messages are small enough to be read in one event loop iteration, in which case
+ * all echoes would be sent in one write. Several writes show that the server spread the work over
+ * several iterations. */
 Test(compress, messages_that_expand_a_lot_do_not_hold_up_the_loop)
 {
     enum { COUNT = 16 };

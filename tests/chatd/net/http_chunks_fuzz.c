@@ -1,5 +1,6 @@
-/* tests/chatd/net/http_chunks_fuzz.c -- any bytes as a chunked body: its data and its end are the
- * same however the bytes arrive, and a reader that goes by lines finds the same. */
+/* tests/chatd/net/http_chunks_fuzz.c -- decodes the input as a chunked HTTP body. The decoded data
+ * and the end of the body must not depend on how the input is split, and a simple line-based parser
+ * must agree. */
 #include <stdlib.h>
 
 #include "chatd/net/http_chunks.h"
@@ -7,7 +8,8 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
-/* Decode text in pieces of step bytes. Returns where the body ends, or 0 if it does not. */
+/* Decode `text` in pieces of `step` bytes. Returns the offset at which the body ends, or 0 if the
+ * body is incomplete or malformed. */
 static size_t decode(struct slice text, size_t step, struct buf *out)
 {
     struct http_chunks chunks = {0};
@@ -24,7 +26,8 @@ static size_t decode(struct slice text, size_t step, struct buf *out)
     return chunks.state == CHUNKS_DONE ? at : 0;
 }
 
-/* A lenient proxy would end the line at the first CR or LF. It must be where CRLF is. */
+/* Take the next line, and check that it ends in CRLF and has no other CR or LF. A lenient proxy
+ * would end the line at a bare CR or LF, and so disagree with our decoder. */
 static struct slice next_line(struct slice *text)
 {
     struct slice line = slice_split(text, '\n');
@@ -53,7 +56,7 @@ static void check_by_lines(struct slice text, struct slice data)
     CHECK(text.len == 0 && data.len == 0);
 }
 
-/* The first byte is the size of the pieces. */
+/* The first input byte sets the size of the pieces in which the rest is decoded. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
 {
     if (bytes < 2) return 0;

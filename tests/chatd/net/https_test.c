@@ -25,7 +25,8 @@ static struct dir dir; /* Each test runs in its own process. */
 static pid_t chatd;
 static char said[16384], *log_path;
 
-/* Write a certificate for localhost to NAME.pem, issued days_ago and valid for one day. */
+/* Write a certificate for localhost to NAME.pem. It was issued `days_ago` days ago, and is valid
+ * for one day. */
 static void make(const char *name, int64_t days_ago)
 {
     struct authority authority;
@@ -123,11 +124,11 @@ Test(https, clients_that_trust_the_authority_are_served)
     cr_expect_eq(end(), 0);
 }
 
-/* ---- another certificate ---- */
+/* ---- replacing the certificate ---- */
 
 static SSL_CTX *context;
 
-/* Open a WebSocket, and store the certificate's subject in name. */
+/* Open a WebSocket, and store the subject of the server's certificate in `name`. */
 static SSL *open_ws(char name[CERT_TEXT_BYTES])
 {
     static const char ASK[] =
@@ -204,7 +205,7 @@ Test(https, another_certificate_counts_for_who_comes_next)
     cr_expect_eq(end(), 0);
 }
 
-/* ---- a token that nobody signed ---- */
+/* ---- a token with a bad signature ---- */
 
 static void answered(SSL *ssl, const char *head, const char *status)
 {
@@ -281,7 +282,7 @@ Test(https, what_is_wrong_with_it_is_told_at_the_start)
     }
 }
 
-/* ---- the plain port ---- */
+/* ---- the plain HTTP port ---- */
 
 Test(https, the_plain_port_sends_people_on_and_answers_challenges)
 {

@@ -1,8 +1,8 @@
 /* tests/chatd/net/outbound_proxy_test.c -- outgoing requests through a forward proxy, and the
  * certificate authorities that they trust.
  *
- * Method: tinyproxy, whose log shows what it was asked for, and a server on 127.0.0.1 that answers
- * HTTP and HTTPS on one port. */
+ * Method: the proxy is tinyproxy, whose log shows the requests that it received. The target is a
+ * server on 127.0.0.1 that answers HTTP and HTTPS on one port. */
 #include "raft/http/outbound_proxy.h"
 
 #include <criterion/criterion.h>
@@ -30,7 +30,7 @@ static struct {
     int fd;
     struct https *https;
     atomic_uint connections;
-    atomic_int body_bytes; /* In responses without TLS. */
+    atomic_int body_bytes; /* The body size of plain HTTP responses. */
 } server;
 
 static char dir[] = "/tmp/parley-outbound-XXXXXX", why[OUTGOING_WHY_BYTES];
@@ -65,7 +65,8 @@ static void *serve(void *arg)
     return arg;
 }
 
-/* Give the server a new self-signed certificate. It is trusted once it is copied to the file ca. */
+/* Give the server a new self-signed certificate, in the file "cert". Clients trust it only after
+ * that file is renamed to "ca". */
 static void new_certificate(void)
 {
     char wrong[CERT_WHY_BYTES];
@@ -126,7 +127,8 @@ static void answered(struct outgoing_request *request)
     env_uv_stop(uv);
 }
 
-/* The status of a request to the server's port, as for a webhook. It sets why. */
+/* Send a request to the test server with the client that webhooks use. Returns the HTTP status, or
+ * -1 with the reason in `why`. */
 static int get(const char *origin)
 {
     struct outgoing_request request = {.reach = &reach, .url = url_of(origin), .done = answered};
@@ -137,7 +139,7 @@ static int get(const char *origin)
     return request.status;
 }
 
-/* The same as for the OIDC provider. */
+/* Like get(), but with the client that is used for the OIDC provider. */
 static int get_provider(const char *origin)
 {
     struct buf body = {0};
@@ -154,7 +156,7 @@ static int get_provider(const char *origin)
 Test(outbound_proxy, the_proxy_gets_checked_addresses_and_no_others)
 {
     use_proxy("");
-    setenv("no_proxy", "*", 1); /* The setting wins. */
+    setenv("no_proxy", "*", 1); /* The proxy setting overrides this variable. */
     cr_expect_eq(get("https://localhost"), 200, "%s", why);
     cr_expect_eq(get("http://localhost"), 200, "%s", why);
     cr_expect_eq(tinyproxy_requests(&tiny, "CONNECT 127.0.0.1:"), 2);

@@ -16,7 +16,7 @@
 
 enum { HANGING = 2 * OUTGOING_HOST_IN_FLIGHT_MAX };
 
-/* These count as separate hosts. */
+/* The per-host limits treat these two loopback addresses as separate hosts. */
 static const char *const HOSTS[] = {"127.0.0.1", "127.0.0.2"};
 enum { HERE, THERE };
 
@@ -33,13 +33,14 @@ static unsigned wanted; /* The loop stops after this many responses. */
 
 /* ---- the server ---- */
 
-/* By default, echo the request's headers and body. */
+/* Respond according to the request's path. The default response echoes the request's headers and
+ * body. */
 static void reply(int fd, const char *heard)
 {
     char text[8192];
     if (strstr(heard, "/hang ") != NULL) {
         server.hung++;
-        (void)read(fd, text, 1); /* Until the other side gives up. */
+        (void)read(fd, text, 1); /* Block until the client closes the connection. */
         return;
     }
     const char *head = strstr(heard, "/busy ") != NULL    ? "503 Busy\r\nRetry-After: 7"

@@ -11,7 +11,8 @@
 #include "chatd/net/sock.h"
 #include "log/base/bytes.h"
 
-/* How often text is in the log, after waiting up to wait_ms for more of it. */
+/* Wait up to `wait_ms` for more log output, then count the occurrences of `text` in the whole
+ * log. */
 static unsigned count_in_log(struct tinyproxy *proxy, const char *text, int wait_ms)
 {
     char bytes[4096];
@@ -31,7 +32,8 @@ void tinyproxy_start(struct tinyproxy *proxy, const char *dir, const char *more)
 {
     char path[256];
     int fd, ends[2];
-    /* The socket reserves the port. tinyproxy can bind it too, because it does not listen. */
+    /* Bind a socket to reserve a port. This socket never listens, so tinyproxy can bind the same
+     * port. */
     CHECK(sock_bind("127.0.0.1", 0, false, &fd) == 0);
     snprintf(proxy->url, sizeof(proxy->url), "http://127.0.0.1:%u", sock_port(fd));
     snprintf(path, sizeof(path), "%s/tinyproxy.conf", dir);
@@ -59,7 +61,8 @@ void tinyproxy_start(struct tinyproxy *proxy, const char *dir, const char *more)
 unsigned tinyproxy_requests(struct tinyproxy *proxy, const char *text)
 {
     char wanted[512];
-    snprintf(wanted, sizeof(wanted), "): %s", text); /* Request (file descriptor 5): GET ... */
+    /* A log line looks like "Request (file descriptor 5): GET ...". */
+    snprintf(wanted, sizeof(wanted), "): %s", text);
     return count_in_log(proxy, wanted, 0);
 }
 

@@ -10,15 +10,18 @@
 
 struct tinyproxy {
     pid_t pid;
-    char url[32];   /* http://127.0.0.1:PORT */
-    int output;     /* A pipe with its log, which holds a few dozen requests. */
-    struct buf log; /* What was read from it. */
+    char url[32]; /* http://127.0.0.1:PORT */
+    /* A pipe that carries the proxy's log. Its buffer has space for a few dozen requests. */
+    int output;
+    struct buf log; /* Everything read from `output` so far. */
 };
 
-/* Start it with its files in dir, and wait until it listens. more: further configuration lines. */
+/* Start the proxy with its files in `dir`, and wait until it listens. `more` holds extra
+ * configuration lines. */
 void tinyproxy_start(struct tinyproxy *proxy, const char *dir, const char *more);
-/* How many of the request lines that it has received begin with text. */
+/* Count the requests that the proxy has received whose request line starts with `text`. */
 unsigned tinyproxy_requests(struct tinyproxy *proxy, const char *text);
-void tinyproxy_stop(struct tinyproxy *proxy); /* It need not have been started. */
+/* Stop the proxy. Does nothing if it is not running. */
+void tinyproxy_stop(struct tinyproxy *proxy);
 
 #endif /* TESTS_CHATD_NET_TINYPROXY_H_ */

@@ -23,7 +23,7 @@ void tls_proxy_open(struct tls_proxy *proxy)
 {
     char path[64], why[CERT_WHY_BYTES];
     int64_t until_ms;
-    signal(SIGPIPE, SIG_IGN); /* As the daemon does. */
+    signal(SIGPIPE, SIG_IGN); /* chatd ignores SIGPIPE too. */
     snprintf(proxy->dir, sizeof(proxy->dir), "/tmp/parley-tls-XXXXXX");
     CHECK(mkdtemp(proxy->dir) != NULL);
     shell(proxy->dir,
@@ -39,7 +39,8 @@ uint16_t tls_proxy_start(struct tls_proxy *proxy, uint16_t port)
     char path[64];
     int fd;
     CHECK(sock_bind("127.0.0.1", 0, true, &fd) == 0);
-    CHECK(listen(fd, 1024) == 0); /* Early clients wait in the backlog for HAProxy. */
+    /* Clients that connect before HAProxy has started wait in the backlog. */
+    CHECK(listen(fd, 1024) == 0);
     uint16_t own = sock_port(fd);
     snprintf(path, sizeof(path), "%s/haproxy.cfg", proxy->dir);
     FILE *file = fopen(path, "we");

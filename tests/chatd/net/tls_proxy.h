@@ -9,7 +9,7 @@
 #include "chatd/net/https.h"
 
 struct tls_proxy {
-    struct https *https; /* The certificate for the transport. */
+    struct https *https; /* The certificate for the server under test. */
     pid_t pid;
     char dir[32];
 };

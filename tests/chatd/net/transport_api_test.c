@@ -23,7 +23,7 @@ static void tear_down(void)
 }
 TestSuite(transport_api, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* Read until text arrives, and consume the input through its end. */
+/* Read until `text` arrives, and discard the input up to and including `text`. */
 static void expect(const char *text)
 {
     char bytes[4096];
@@ -87,7 +87,8 @@ Test(transport_api, a_body_may_come_in_pieces)
     }
 }
 
-/* The next request must be parsed from its first byte, and chunk data never as a request. */
+/* Wherever the input is split, the server must find the exact start of the next request, and must
+ * never parse chunk data as a request. */
 Test(transport_api, a_chunked_body_may_be_cut_anywhere)
 {
     const char *request =
@@ -168,7 +169,9 @@ Test(transport_api, the_origins_give_the_scheme_behind_a_proxy_that_is_not_trust
     expect_client("a.example:8001", FORWARDED, "127.0.0.1 http.");
     expect_client("b.example", FORWARDED, "127.0.0.1 http.");
     ask("GET /v1/client HTTP/1.1\r\nHost: a.example\r\n\r\n");
-    expect("set-cookie: parley=c;"); /* Users of version 0.2 stay logged in. */
+    /* The cookie has the same name as in version 0.2, so that users stay logged in after an
+     * upgrade. */
+    expect("set-cookie: parley=c;");
     expect("; Secure\r\n");
 }
 
@@ -207,7 +210,8 @@ Test(transport_api, what_is_no_good_is_refused_before_its_body_comes)
         {POST("Transfer-Encoding: chunked, identity\r\n", "0\r\n\r\n"), 501},
         {"POST /v1/echo HTTP/1.0\r\n" CHUNKED "\r\n0\r\n\r\n", 501},
         {"DELETE /v1/files/a HTTP/1.1\r\nHost: x\r\n" CHUNKED "\r\n1\r\nx\r\n0\r\n\r\n", 413},
-        {POST("X-HTTP-Method-Override: PUT\r\n", ""), 200}, /* The override is only for files. */
+        /* The method override applies only to /v1/files, so it is ignored here. */
+        {POST("X-HTTP-Method-Override: PUT\r\n", ""), 200},
         {"POST /v1/files/a HTTP/1.1\r\nHost: x\r\nX-HTTP-Method-Override: HEAD\r\n\r\n", 405},
         {POST("Origin: https://evil.example\r\nContent-Length: 0\r\n", ""), 403},
         {"OPTIONS /v1/echo HTTP/1.1\r\nHost: x\r\nOrigin: https://evil.example\r\n\r\n", 403},
@@ -303,7 +307,9 @@ Test(transport_api, a_quiet_stream_says_that_it_is_alive)
     fixture_start(&f);
     ws_connect(&ws, f.port);
     ask(STREAM("hello"));
-    for (int i = 0; i < 8; i++) /* Longer than a WebSocket may be silent. */
+    /* Receive keepalives for longer than `silent_ms`, after which a silent WebSocket would be
+     * closed. */
+    for (int i = 0; i < 8; i++)
         expect("data: {}\n\n");
     cr_expect_eq(fixture_stats(&f).silent, 0);
 }
@@ -317,7 +323,9 @@ Test(transport_api, a_slow_reader_of_a_stream_gets_all_of_it)
     ask(STREAM("flood"));
     while (fixture_conns(&f) == 0)
         fixture_pause(5);
-    fixture_stats(&f); /* The connection is counted before its flood has ended. */
+    /* Wait for the server's loop, because it counts the connection before it has queued all the
+     * data. */
+    fixture_stats(&f);
     cr_expect(f.blocked);
     for (unsigned i = 0; i < f.flooded; i++) {
         snprintf(text, sizeof(text), "data: %u", i);

@@ -1,5 +1,6 @@
-/* tests/chatd/net/wss_test.c -- WebSockets over TLS, with a client that controls its own records
- * and reads. The other transport tests reach TLS through a proxy, which hides both. */
+/* tests/chatd/net/wss_test.c -- WebSockets over TLS, with a client that controls its TLS record
+ * boundaries and when it reads. The other transport tests cannot control either, because they use
+ * TLS through a proxy. */
 #include <criterion/criterion.h>
 #include <openssl/ssl.h>
 #include <stdlib.h>
@@ -10,7 +11,8 @@
 #include "tests/chatd/net/transport_fixture.h"
 #include "tests/lib/ws.h"
 
-enum { BURST = 2000 }; /* Frames that fit in one record, but take several turns to read. */
+/* This many frames fit in one TLS record, but take several event loop iterations to read. */
+enum { BURST = 2000 };
 
 static struct fixture f;
 static struct ws ws;
@@ -20,7 +22,7 @@ static char payload[FLOOD_TEXT_BYTES + 1];
 static void set_up(void)
 {
     fixture_init(&f);
-    tls_proxy_open(&f.proxy); /* Only for its certificate. */
+    tls_proxy_open(&f.proxy); /* This creates the certificate. The proxy is not started. */
 }
 
 static void tear_down(void)
@@ -39,7 +41,7 @@ static void read_all(void *to, size_t bytes)
         CHECK(SSL_read_ex(tls, (char *)to + at, bytes - at, &got) == 1);
 }
 
-/* Returns the opcode, and leaves the rest in payload. */
+/* Read one frame into `payload`, and return its opcode. */
 static int read_frame(void)
 {
     uint8_t head[4];
@@ -51,7 +53,7 @@ static int read_frame(void)
     return head[0] & 15;
 }
 
-/* Send one record, with prefix and then count frames. */
+/* Send one TLS record that contains `prefix` followed by `count` identical frames. */
 static void send_record(const char *prefix, int opcode, const char *text, unsigned count)
 {
     const uint8_t head[6] = {(uint8_t)(0x80 | opcode), (uint8_t)(0x80 | strlen(text))};
@@ -185,7 +187,8 @@ Test(wss, a_client_that_stops_reading_is_disconnected)
     cr_expect_eq(fixture_stats(&f).stalled, 1);
 }
 
-/* The library keeps the socket, and perhaps unsent frames, until a later turn. */
+/* After an abort, libwebsockets keeps the socket, and possibly unsent frames, until a later loop
+ * iteration. Check that a plaintext write to the socket fails during that time. */
 static void job_abort_and_write(struct fixture *at)
 {
     int fd = websocket_fd(at->t->conns.first);

@@ -68,7 +68,8 @@ Test(news, an_encrypted_message_has_no_text)
     }
 }
 
-/* JSON writes a control character in six bytes, and a quote in two. */
+/* Test the worst cases of JSON escaping: a control character takes six bytes, and a quote takes
+ * two. */
 Test(news, the_longest_notice_fits_what_a_push_service_takes)
 {
     static const char *const ESCAPES[] = {"\\u0001", "\\\""}, BYTES[] = {1, '"'};
@@ -132,8 +133,8 @@ Test(digest, after_a_summary_there_is_no_other_until_they_were_back_or_have_read
 
 /* ---- providers ---- */
 
-/* Versions that support only Web Push must fail to decode an app's subscription, or they would use
- * its token as a URL. */
+/* Older versions that support only Web Push must fail to decode a mobile app's subscription, or
+ * they would use its device token as a URL. */
 Test(prefs, an_apps_subscription_is_none_of_a_browser)
 {
     const struct subscription app = {.way = NOTICE_FCM, .address = slice_str("token")};
@@ -174,7 +175,8 @@ Test(apns, a_token_is_kept_for_20_minutes_and_not_for_an_hour)
     EVP_PKEY_free(config.key);
 }
 
-/* Whether the token was reused. ECDSA signatures are random, so a new token would always differ. */
+/* Get a VAPID token, and return true if it equals `last`. That proves it was cached, because ECDSA
+ * signatures are randomized. */
 static bool token_reused(struct vapid *vapid, const char *origin, int64_t minutes, struct buf *last)
 {
     struct slice header = vapid_authorize(

@@ -1,4 +1,5 @@
-/* tests/chatd/notify/retry_fuzz.c -- any bytes as a saved notification. */
+/* tests/chatd/notify/retry_fuzz.c -- decodes the input as a notification that was saved for retry,
+ * and checks that it survives encoding and decoding again. */
 #include "chatd/notify/retries.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

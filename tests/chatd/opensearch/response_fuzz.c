@@ -1,5 +1,6 @@
-/* tests/chatd/opensearch/response_fuzz.c -- any bytes as a bulk response, or as a part of one:
- * only whole actions are retried, and an error is one printable line. */
+/* tests/chatd/opensearch/response_fuzz.c -- parses the input as an OpenSearch bulk response, or as
+ * part of one. Only complete actions may be retried, and any error message must be one printable
+ * line. */
 #include "chatd/opensearch/bulk.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

@@ -1,4 +1,4 @@
-/* tests/chatd/opensearch/response_test.c -- how OpenSearch's errors are understood. */
+/* tests/chatd/opensearch/response_test.c -- classifying the errors in OpenSearch bulk responses. */
 #include <criterion/criterion.h>
 
 #include "chatd/opensearch/bulk.h"

@@ -73,7 +73,8 @@ Test(page, may_be_utf_16)
     page_free(&page);
 }
 
-static struct cluster cluster; /* Its front-end may connect to this machine. */
+/* The test cluster's front-end is allowed to connect to loopback addresses. */
+static struct cluster cluster;
 static struct talker alice;
 static struct receiver site;
 
@@ -96,7 +97,7 @@ static void ask(void)
     say(&alice, "{\"i\":2,\"link.get\":{\"url\":\"http://127.0.0.1:%u/a\"}}", site.port);
 }
 
-/* Expect a request for path, and send the response. */
+/* Expect a GET request for `path`, and send `answer` as the raw response. */
 static void serve(const char *path, const char *answer)
 {
     char line[128];

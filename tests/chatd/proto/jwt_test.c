@@ -91,7 +91,8 @@ Test(jwt, padding_is_accepted_only_when_lenient)
     cjose_jwk_release(ec);
 }
 
-/* Anybody can post a logout token. */
+/* Anyone can post an OIDC logout token without logging in, so malformed base64 must be rejected
+ * safely. */
 Test(jwt, padding_after_one_digit_is_refused)
 {
     struct oidc_keys *keys = oidc_keys_read(NULL);

@@ -15,7 +15,7 @@ static void tear_down(void)
 }
 TestSuite(position, .fini = tear_down, .timeout = 60);
 
-/* The position's text, without the quotes. */
+/* Serialize `position`, and return the cursor without its JSON quotes. */
 static const char *written(bool may_skip)
 {
     text.len = 0;
@@ -74,7 +74,8 @@ Test(position, a_malformed_cursor_changes_nothing)
     cr_expect_str_eq(written(true), "2.5.14");
 }
 
-/* Changes in a partition that did not fit would be reported again and again. */
+/* A cursor must be able to hold every partition. If a partition were left out, its changes would be
+ * reported again on every request. */
 Test(position, the_longest_cursors_fit)
 {
     for (unsigned step = 1; step <= 2; step++) {

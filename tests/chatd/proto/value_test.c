@@ -21,7 +21,7 @@ static enum likeness judge(struct slice what)
     return likeness;
 }
 
-/* Valid texts that are one byte away from many edge cases. */
+/* Valid JSON texts, chosen so that changing a single byte reaches many edge cases. */
 static const char *const SOUND[] = {
     "{\"i\":7,\"send\":{\"k\":\"\",\"b\":{\"k\":[]}}}",
     " [ null , true,false , {\t} ,\r\n[ 1 ] ] ",
@@ -56,8 +56,9 @@ Test(value, every_change_of_one_byte_is_judged_as_jansson_judges_it)
     cr_expect_gt(counts[BOTH_REFUSE], 5000);
 }
 
-/* Small objects compare keys pairwise, and large ones sort them. The last key is either new or a
- * duplicate of each other key in turn. */
+/* The parser finds duplicate keys by comparing pairs in small objects, and by sorting in large
+ * ones. For each object size, make the last key a duplicate of each earlier key in turn, and
+ * finally a new key. */
 Test(value, a_key_that_comes_twice_is_found_among_few_and_many)
 {
     for (int count = 1; count < 40; count++)

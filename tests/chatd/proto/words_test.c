@@ -107,13 +107,14 @@ Test(words, the_stored_words_do_not_change_by_accident)
         buf_free(&text);
     }
     cr_expect_eq(directory, 0xf01c741312d24a8e);
-    /* Debian 13's libunistring 1.3 knows more characters. An index records that version too. */
+    /* libunistring 1.3 (Debian 13) knows more characters, so its digest differs. This is safe
+     * because each index records the library version that built it. */
     uint64_t expected =
         normalize_tables_version() < 0x010300 ? 0x31caca068bac3fc3 : 0x7e05c975d7393dea;
     cr_expect_eq(index, expected, "%llx", (unsigned long long)index);
 }
 
-/* ---- the cases that the JavaScript library passes too ---- */
+/* ---- cases shared with the JavaScript library ---- */
 
 static void for_each_case(const char *section, void (*check)(json_t *row))
 {
@@ -154,8 +155,8 @@ static void check_keyword(json_t *row)
     buf_free(&keywords);
 }
 
-/* Check a name search. Also check that words_of leaves the stored words unchanged, because version
- * 0.3 applies it to them when it removes their keys. */
+/* Check a name search. Also check that words_of() leaves the indexed words unchanged, because
+ * version 0.3 runs them through words_of() to find the directory keys to remove. */
 static void check_name(json_t *row)
 {
     struct words query, stored, removed;

@@ -1,4 +1,5 @@
-/* tests/chatd/rpc/guard_table.c -- generates the security page's table of guards from the rows.
+/* tests/chatd/rpc/guard_table.c -- generates the security page's table of access checks from the
+ * definitions of the operations and routes.
  *
  *     guard_table check PAGE    fail unless the table in PAGE is current
  *     guard_table write PAGE    replace it; `ninja protocol` runs this */
@@ -20,7 +21,8 @@ struct line {
     struct buf names;
 };
 
-/* For these, the role depends on the request, so the row's `allow` is not the whole rule. */
+/* For these operations, the required role depends on the request, so the `allow` field of `struct
+ * op_row` does not fully describe who may call them. */
 static const char *const OWN_RULES[][2] = {
     {"send", "chat member who may write"},
     {"file.put", "chat member who may write"},

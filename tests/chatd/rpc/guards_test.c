@@ -1,8 +1,9 @@
-/* tests/chatd/rpc/guards_test.c -- every operation and route has the guards that its row declares,
- * and the manual's promises about them hold.
+/* tests/chatd/rpc/guards_test.c -- every operation and route enforces the guards (access checks)
+ * that its `struct op_row` declares, and behaves as the manual says.
  *
- * Method: Zoe is an administrator with a password. She sends each row's example in a state that one
- * guard refuses. reference_test checks the audit entries, because all examples succeed there. */
+ * Method: Zoe is an administrator with a password. For each guard, the test puts her in a state
+ * that the guard rejects, and sends each operation's example request. Audit events are checked in
+ * reference_test, where all the examples succeed. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +19,7 @@
 
 static struct cluster cluster;
 static struct browser b = {.cluster = &cluster};
-static struct receiver provider; /* It is configured, but nobody logs in through it. */
+static struct receiver provider; /* A stub OIDC provider. No test logs in through it. */
 static char cookie[256], zoe[64], stream[80], *output;
 
 #define PARLEY(...)                                                                    \
@@ -34,7 +35,8 @@ static const char *ask(const char *path, const char *body)
 }
 #define EXPECT(result, ...) cr_expect_str_eq(ask(__VA_ARGS__), result, "%s", said(&b, "msg"))
 
-/* Wait until an operator's change has reached the front-end. */
+/* Repeat a request until it returns `result`, because an operator's change takes time to reach the
+ * front-end. */
 static void await(const char *result, const char *path)
 {
     for (int tries = 0; strcmp(ask(path, "{}"), result) != 0; tries++) {
@@ -69,9 +71,10 @@ static void tear_down(void)
 }
 TestSuite(guards, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* ---- every row ---- */
+/* ---- all operations and routes ---- */
 
-/* All operations, then all routes, then NULL. */
+/* Return the definition at `index`, counting operations first and then routes. Returns NULL past
+ * the end. */
 static const struct op_row *row_at(size_t index)
 {
     size_t count;
@@ -104,7 +107,7 @@ Test(guard_rows, declare_only_what_the_dispatcher_can_enforce)
     }
 }
 
-/* Fields that are valid for the row, and name no chat that exists. */
+/* Build valid arguments for an operation or route. They do not refer to any existing chat. */
 static json_t *example(const struct op_row *row)
 {
     json_t *fields = json_loads(op_is_route(row) ? "{}" : row->example, 0, NULL);
@@ -116,18 +119,19 @@ static json_t *example(const struct op_row *row)
                                 json_string(strcmp(field->type, "chat") == 0 ? "c/1" : "x"));
     }
     json_object_del(fields, "old");
-    /* This is exempt unless it would replace her identity. */
+    /* keys.identity requires reauthentication only if it would replace the user's identity, so pass
+     * the current version. */
     if (strcmp(row->name, "keys.identity") == 0 && strcmp(ask("keys.mine", "{}"), "ok") == 0)
         json_object_set(fields, "if_ver", json_object_get(b.body, "ver"));
     return fields;
 }
 
-/* A state of the caller, and the guard that refuses it. */
+/* One test case: a state to put the caller in, and the requests that must then be refused. */
 struct trial {
     const char *state;
     void (*enter)(void);
     bool (*refuses)(const struct op_row *row);
-    const char *message; /* A part of the refusal. */
+    const char *message; /* A substring of the expected error message. */
     enum { BY_COOKIE, BY_TOKEN, BY_WRONG_COOKIE } by;
     const char *old;
 };
@@ -164,7 +168,8 @@ static void send_example(const struct op_row *row, const struct trial *trial, co
 
 static bool needs_login(const struct op_row *row)
 {
-    return !(row->guards & GUARD_PUBLIC) && !(row->flags & OP_WEBSOCKET); /* hello checks those. */
+    /* For WebSocket-only operations, hello has already checked the login. */
+    return !(row->guards & GUARD_PUBLIC) && !(row->flags & OP_WEBSOCKET);
 }
 
 static bool needs_cookie(const struct op_row *row)
@@ -242,7 +247,7 @@ Test(guards, each_one_refuses_every_row_that_declares_it)
     }
 }
 
-/* ---- promises ---- */
+/* ---- documented guarantees ---- */
 
 Test(guards, a_muted_owner_reads_her_group_but_cannot_manage_it)
 {
@@ -272,11 +277,13 @@ Test(guards, the_password_of_a_linked_account_does_not_get_around_a_required_fac
     require_factor();
     cr_expect_eq(login(&b, 1, "zoe", PASSWORD), 403);
     cr_expect_not_null(strstr(said(&b, "msg"), "single sign-on"));
-    EXPECT("FACTOR", "oidc/unlink", OLD); /* This session is older than the requirement. */
+    /* Zoe's session began before a second factor was required, but is refused too. */
+    EXPECT("FACTOR", "oidc/unlink", OLD);
     EXPECT("FACTOR", "factor/enable", "{\"secret\":\"x\",\"otp\":\"x\"}");
     EXPECT("FACTOR", "factor/passkey", "{\"name\":\"x\",\"client\":\"x\",\"data\":\"x\"}");
 
-    /* If she has lost her account at the provider, a reset lets her set up an app. */
+    /* If Zoe has lost her account at the OIDC provider, an operator's reset lets her set up an
+     * authenticator app instead. */
     PARLEY("user reset zoe --second-factor");
     const char *code = strstr(output, "#reset=");
     cr_assert_not_null(code);

@@ -183,7 +183,7 @@ Test(http, requests_take_nobodys_place)
         json_decref(tree);
     }
     ws_close(&alice.ws);
-    for (bool on = true; on;) { /* Bob saw her online, so he is notified that she left. */
+    for (bool on = true; on;) { /* Bob saw Alice online, so he is notified when she goes offline. */
         json_t *tree = hear(&bob, "pres");
         on = json_is_true(json_object_get(json_object_get(tree, "pres"), "on"));
         json_decref(tree);
@@ -226,7 +226,7 @@ Test(http, a_device_that_was_dropped_is_refused)
 
 /* ---- event streams ---- */
 
-/* Request an event stream, and read the response headers. */
+/* Connect to a front-end, and send a request for an event stream. */
 static void stream_open(struct talker *p, unsigned front, const char *tok, const char *query,
                         const char *fields)
 {
@@ -240,7 +240,8 @@ static void stream_open(struct talker *p, unsigned front, const char *tok, const
     buf_free(&request);
 }
 
-/* Returns the next line with this prefix, minus the prefix. The caller frees it. */
+/* Read until a line starts with `begin`, and return the rest of that line. The caller frees the
+ * result. */
 static char *stream_line(struct talker *p, const char *begin)
 {
     char line[8192];
@@ -396,6 +397,7 @@ Test(http, the_lines_of_the_page_do_what_it_says)
             at += strlen(EXPECTED[found]);
         }
     cr_expect_eq(found, ARRAY_COUNT(EXPECTED), "%zu: %s", found, line);
-    cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 1), SIGTERM), 0); /* The stream ends. */
+    /* Stop the front-end, which ends the event stream and so the script. */
+    cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 1), SIGTERM), 0);
     pclose(output);
 }

@@ -1,8 +1,8 @@
 /* tests/chatd/rpc/rights_test.c -- every role tries every operation in a private group, an open
  * group, a group where only owners and admins write, and a direct chat.
  *
- * Method: one node, one front-end. Each row gets its own groups. The least privileged user goes
- * first, so that no request fails because of an earlier user's change. */
+ * Method: one node and one front-end. Each entry of LINES gets its own groups. The least privileged
+ * user goes first, so that no request fails because of an earlier user's change. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,9 +14,12 @@ enum asker { OUTSIDER, LEFT, REMOVED, BANNED, READER, MEMBER, ADMIN, OWNER, VICT
 static const char *const USERS[PEOPLE] = {"outsider", "left",  "removed", "banned", "reader",
                                           "member",   "admin", "owner",   "victim"};
 
-/* In a request, <C> is the chat, <N> the caller's next send number, and <OWN> the caller's message,
- * or else the owner's. Results are y for success, 3 for 403 and 4 for 404. For groups, they are in
- * the order of enum asker; for a direct chat, an outsider and then a member. */
+/* In the requests below, <C> is the chat, <N> is the caller's next send number, and <OWN> is the
+ * seq of the caller's message (or of the owner's, if the caller has none).
+ *
+ * Each string of expected results has one character per user: y for success, 3 for 403, 4 for 404,
+ * 9 for 409 and F for 422. For groups, the users are OUTSIDER through OWNER, in order. For a direct
+ * chat, they are an outsider and then a member. */
 #define SOME_ID "5feceb66ffc86f38d952786c6d696c79"
 struct line {
     const char *operation, *request;
@@ -25,7 +28,7 @@ struct line {
 static const struct line LINES[] = {
     {"hello", NULL, "", "", "", ""}, /* Not tested: a second hello is always refused. */
     {"auth", NULL, "", "", "", ""},
-    /* 409: nobody has set up encryption yet. */
+    /* Authorized users get 409, because no user has set up encryption. */
     {"chat.encrypt", "{\"c\":\"<C>\"}", "44443399", "44443333", "44443399", "49"},
     {"me.set", "{\"name\":\"Me\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.get", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
@@ -62,7 +65,7 @@ static const struct line LINES[] = {
     {"me.devices", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.device.drop", "{\"dev\":\"lost\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.password", "{\"login\":\"me\",\"new\":\"correct horse\"}", "33333333", "33333333",
-     "33333333", "33"}, /* These users log in with tokens. */
+     "33333333", "33"}, /* Always refused, because these users have only tokens. */
     {"me.passkey.new", "{\"name\":\"x\",\"client\":\"x\",\"data\":\"x\"}", "33333333", "33333333",
      "33333333", "33"},
     {"me.passkeys", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
@@ -87,7 +90,7 @@ static const struct line LINES[] = {
     {"report", "{\"c\":\"<C>\",\"s\":<OWN>}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"commands", "{\"c\":\"<C>\"}", "4444yyyy", "4444yyyy", "4444yyyy", "43"},
     {"command", "{\"c\":\"<C>\",\"name\":\"none\"}", "44443FFF", "44443FFF", "444433FF",
-     "43"}, /* 422: no such command. */
+     "43"}, /* 422, because the command does not exist. */
     {"note", "{\"c\":\"<C>\",\"k\":\"typing\"}", "44443yyy", "44443yyy", "444433yy", "4y"},
     {"file.new", "{\"c\":\"<C>\",\"size\":1}", "44443yyy", "44443yyy", "444433yy", "4y"},
     {"file.get", "{\"c\":\"<C>\",\"id\":\"f" SOME_ID "\"}", "44444444", "44444444", "44444444",
@@ -190,8 +193,9 @@ TestSuite(rights, .init = set_up, .fini = tear_down, .timeout = 300);
 
 struct chat {
     char id[64];
-    json_int_t own[PEOPLE]; /* Each user's message, or else the owner's. */
-    int next[PEOPLE];       /* Each user's next send number. */
+    /* The seq of each user's message, or of the owner's if that user has none. */
+    json_int_t own[PEOPLE];
+    int next[PEOPLE]; /* Each user's next send number. */
 };
 
 static void write_one(struct chat *chat, enum asker who)
@@ -269,7 +273,8 @@ static void fill(struct buf *out, const char *request, const struct chat *chat, 
     buf_u8(out, 0);
 }
 
-/* Test one cell. The front-end's cache may lag, so a read comes first to let it catch up. */
+/* Send one request as one user, and check the result. The front-end's cache may lag, so send
+ * chat.get first to let it catch up. */
 static void try(const struct line *line, struct chat *chat, enum asker who, char want)
 {
     struct buf args = {0};
@@ -343,7 +348,7 @@ Test(rights, no_other_rank_makes_an_administrator)
 
 TestSuite(rights_table);
 
-/* An operation that is restricted by a role must be tried above with every role. */
+/* LINES must include every operation that requires a role, so that it is tested with every role. */
 Test(rights_table, each_restricted_operation_has_a_line_here)
 {
     size_t count;

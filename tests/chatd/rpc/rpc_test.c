@@ -1,8 +1,8 @@
-/* tests/chatd/rpc/rpc_test.c -- requests beyond a user's share of stacks wait their turn, without
- * holding up other users, and leave nothing behind.
+/* tests/chatd/rpc/rpc_test.c -- when a user has used up their share of task stacks, their further
+ * requests are queued. Queued requests must not delay other users or leak memory.
  *
- * Method: the only node is paused, so every handler that reads from it keeps its stack. The
- * tear-down fails a test if the front-end leaked memory or failed a check. */
+ * Method: the only node is paused, so every handler that reads from it blocks and keeps its stack.
+ * The teardown fails a test if the front-end leaked memory or failed a CHECK. */
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <signal.h>
@@ -15,7 +15,8 @@ enum { READS = 2 * POOL_REQUESTS_MAX, FIRST_READ = 100, BARRIER = 3, LAST = 4 };
 static struct cluster cluster;
 static struct talker mallory, bob;
 
-/* pres.set needs no stack, so its answer shows that all earlier requests have been received. */
+/* Wait until the front-end has received all earlier requests. pres.set needs no task stack, so it
+ * is answered even while the other requests are blocked. */
 static void barrier(struct talker *who)
 {
     say(who, "{\"i\":%d,\"pres.set\":{\"active\":true}}", BARRIER);
@@ -48,7 +49,8 @@ static void tear_down(void)
 }
 TestSuite(rpc, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* A me.set without fields is refused by its handler, which needs a stack but not the cluster. */
+/* The test probes with an empty me.set. Its handler needs a task stack, but refuses the request
+ * without contacting the paused node. */
 Test(rpc, a_user_who_has_used_up_their_stacks_waits_and_others_do_not)
 {
     bool answered[FIRST_READ + READS] = {false};
@@ -75,7 +77,7 @@ Test(rpc, a_request_that_has_not_started_ends_with_its_connection)
     say(&mallory, "{\"i\":%d,\"me.set\":{\"name\":\"Late\"}}", LAST);
     barrier(&mallory);
     ws_close(&mallory.ws);
-    barrier(&bob); /* The front-end has had a turn in which to notice. */
+    barrier(&bob); /* Give the front-end a loop iteration to notice that Mallory disconnected. */
     signal_node(SIGCONT);
 
     connect_as(&again, &cluster, "mallory", "d1", 1);

@@ -1,5 +1,5 @@
-/* tests/chatd/slack/convert_lines.c -- for property.test.mjs: reads one webhook body per line, and
- * prints each converted text as a JSON string. */
+/* tests/chatd/slack/convert_lines.c -- a program that property.test.mjs runs. It reads one webhook
+ * body per line, and prints each converted text as a JSON string. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,6 +1,7 @@
-/* tests/chatd/slack/convert_test.c -- what Slack's and Mattermost's messages become.
+/* tests/chatd/slack/convert_test.c -- converting Slack and Mattermost messages to Markdown.
  *
- * The JSON here has single quotes, to be readable. property.test.mjs checks the rendered result. */
+ * The JSON here uses single quotes for readability. property.test.mjs checks the rendered
+ * result. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <time.h>
@@ -20,7 +21,8 @@ static bool resolve(void *arg, const struct slack_mention *mention, struct buf *
     return name->len > 0;
 }
 
-/* A message with a `message` is Mattermost's. */
+/* Expect the JSON in `message` to convert to `markdown`. The input is treated as a Mattermost post
+ * if it has a "message" field, and otherwise as a Slack message. */
 static void expect(const char *message, const char *markdown)
 {
     struct buf out = {0};
@@ -41,7 +43,7 @@ static void expect(const char *message, const char *markdown)
     free(text);
 }
 
-/* NULL: the text stays as it is. */
+/* Expect `text` to convert to `markdown`, or to stay unchanged if `markdown` is NULL. */
 static void expect_text(const char *text, const char *markdown)
 {
     char message[512];
@@ -184,8 +186,9 @@ static double seconds_for(const char *piece, size_t bytes)
     return seconds;
 }
 
-/* Each piece starts something that never ends, or that makes the converter look ahead. Linear time
- * is a factor of 32, and quadratic time of 1,024. The soak test converts 1 MiB of each. */
+/* Each input repeats a pattern that opens markup without closing it, or that makes the converter
+ * look ahead. An input 32 times as large takes 32 times as long if conversion is linear, and 1,024
+ * times as long if it is quadratic. The soak test converts 1 MiB of each pattern. */
 Test(convert, time_is_linear_on_hostile_input)
 {
     static const char *const PIECES[] = {

@@ -53,7 +53,7 @@ static void tear_down(void)
 }
 TestSuite(oidc_token, .init = set_up, .fini = tear_down, .timeout = 60);
 
-/* Sign a token, and return whether it is accepted. header is a JSON object. */
+/* Sign a token, and return whether it is accepted. `header` and `claims` are JSON text. */
 static bool believed(const cjose_jwk_t *key, const char *header, const char *claims, bool *unknown)
 {
     const char *token, *reason;
@@ -105,7 +105,8 @@ Test(oidc_token, what_is_no_token_is_refused)
     }
 }
 
-/* The claims in `more` are appended, and override earlier ones of the same name. */
+/* Validate the claims in `claims` followed by those in `more`. A claim in `more` overrides an
+ * earlier one with the same name. */
 static enum oidc_result judge(const char *claims, const char *more, const char *nonce)
 {
     const struct oidc_expected expected = {.issuer = "https://idp.example.org",

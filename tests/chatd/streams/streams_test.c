@@ -1,6 +1,7 @@
-/* tests/chatd/streams/streams_test.c -- what PROTOCOL.md promises about application streams.
+/* tests/chatd/streams/streams_test.c -- the guarantees that PROTOCOL.md gives for application
+ * streams.
  *
- * It runs on virtual time. In the JSON here, ' stands for ". */
+ * The tests run in virtual time. Single quotes in the JSON here become double quotes. */
 #include <criterion/criterion.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -13,15 +14,17 @@
 #include "log/base/bytes.h"
 #include "tests/chatd/lib/browser.h"
 
-enum { MEASURED_MS = 4000 }; /* By then, usage has been measured. */
+enum { MEASURED_MS = 4000 }; /* Long enough for the front-ends to measure quota usage. */
 
 static struct cluster cluster = {.search = true};
-static struct talker shop, second; /* The same namespace, on two front-ends. */
+/* Two connections to the same namespace, on different front-ends. */
+static struct talker shop, second;
 static char *token;
-static json_t *reply, *result; /* The latest response, and its ok or err. */
+static json_t *reply, *result; /* The last response, and its `ok` or `err` object. */
 static int last_id = 1;
 
-/* Requests to the store about application streams and catalogs, from any program. */
+/* Counts the log store requests for application streams and their catalogs, from all programs in
+ * the test cluster. */
 static struct requests {
     unsigned queries, record_reads, transactions;
 } cost;
@@ -65,7 +68,8 @@ TestSuite(streams, .init = set_up, .fini = tear_down, .timeout = 240);
 
 #define PARLEY(code, ...) cr_assert_eq(cluster_parley(&cluster, NULL, __VA_ARGS__), code)
 
-/* Valid until the next call. */
+/* Format a string, replacing single quotes with double quotes. The result is valid until the next
+ * call. */
 PRINTF_LIKE(1, 2) static const char *json(const char *format, ...)
 {
     static char text[CLIENT_FRAME_BYTES_MAX];
@@ -86,7 +90,7 @@ static int send_fields(struct talker *who, const char *op, const char *fields)
     return last_id;
 }
 
-/* Objects may have more members than wanted. */
+/* Compare two JSON values, ignoring object members of `got` that are not in `wanted`. */
 static bool matches(json_t *got, json_t *wanted)
 {
     const char *key;
@@ -99,7 +103,9 @@ static bool matches(json_t *got, json_t *wanted)
     return same;
 }
 
-/* The response must have these members. It is an error if they include `t`. id 0: the next one. */
+/* Wait for the response to request `id`, or for the next response if `id` is 0, and check that it
+ * contains `members`. Expects an error response if `members` includes `t`, and success
+ * otherwise. */
 static void receive(struct talker *who, int id, const char *members)
 {
     json_t *wanted = json_loads(json("{%s}", members), 0, NULL);
@@ -155,7 +161,8 @@ static int http_status(const char *bearer, const char *path, const char *body)
 
 /* ---- appending and reading ---- */
 
-/* Up to four characters in a row are replaced with each ASCII character. */
+/* Overwrite runs of one to four characters of a valid string with each ASCII character, and compare
+ * the two decoders. */
 Test(payloads, the_fast_base64_decoder_agrees_with_the_strict_one)
 {
     struct buf fast = {0}, strict = {0};
@@ -200,11 +207,13 @@ Test(streams, a_key_or_a_number_appends_once)
         "'last':1,'duplicate':true");
     ASK(&shop, "append", "'stream':'s','records':['b'],'key':'k'", "'t':'REUSED'");
     ASK(&shop, "append", "'stream':'s','records':['b'],'expect':0", "'t':'HEAD','last':1");
-    for (int i = 0; i < 40; i++) /* More attempts than the store remembers. */
+    /* Fail with this key more times than the log store remembers. The key must stay usable. */
+    for (int i = 0; i < 40; i++)
         ASK(&shop, "append", "'stream':'s','records':['b'],'key':'j','expect':0", "'t':'HEAD'");
     ASK(&shop, "append", "'stream':'s','records':['c'],'key':'j','expect':1", "'last':2");
     ASK(&shop, "append", "'stream':'s','records':['c'],'key':'j','expect':2", "'last':2");
-    for (int n = 1; n <= 40; n++) /* They wait for the stream's creation, and keep their order. */
+    /* These appends are queued while the stream is created, and must keep their order. */
+    for (int n = 1; n <= 40; n++)
         (void)SEND(&shop, "append", "'stream':'new','records':['a'],'producer':'p','n':%d", n);
     receive(&shop, last_id, "'last':40");
     ASK(&shop, "append", "'stream':'new','records':['b'],'producer':'p','n':1",
@@ -283,7 +292,8 @@ Test(streams, follows_are_limited_and_a_closed_connection_gives_its_share_back)
     receive(&shop, last, "'next':2");
 }
 
-/* The responses are 27 MB, far more than the socket's buffers and the front-end's queue hold. */
+/* The responses total 27 MB, far more than fits in the socket buffers and the front-end's send
+ * queue. */
 Test(streams, a_client_that_stops_reading_is_not_served_ahead_and_misses_nothing)
 {
     enum { FOLLOWS = 300 };
@@ -334,7 +344,8 @@ Test(streams, many_streams_with_the_longest_names_are_created_and_counted)
     enum { STREAMS = 300 };
     PARLEY(0, "namespace set shop --throttle off");
     cluster_advance(100);
-    cluster_hold_link(&cluster, 1); /* They form full batches. */
+    /* Delay the log store's responses, so that the requests pile up into full batches. */
+    cluster_hold_link(&cluster, 1);
     for (int i = 0; i < STREAMS; i++)
         (void)SEND(&shop, "append", "'stream':'%0128d','records':['a']", i);
     cluster_advance(100);
@@ -382,7 +393,8 @@ Test(streams, space_that_an_operator_frees_can_be_used_by_other_streams)
 
 Test(streams, usage_is_exact_with_several_writers_and_after_a_crash)
 {
-    for (int i = 0; i < 20; i++) { /* More measurements than an entry has spans. */
+    /* Cause more usage measurements than the stream's catalog entry can store as separate spans. */
+    for (int i = 0; i < 20; i++) {
         fill(&shop, "s", 1, 100);
         fill(&second, "s", 1, 900);
         cluster_advance(1100);
@@ -422,7 +434,9 @@ Test(streams, a_full_namespace_refuses_new_data_until_space_is_freed)
     ASK(&shop, "retention", "'stream':'expires','max_age_ms':5000", "");
     cluster_advance(MEASURED_MS);
     ASK(&shop, "append", more, "'t':'QUOTA'");
-    cluster_advance(2000); /* Now make the leader apply the policy, unseen by the front-ends. */
+    /* Then write a retention policy directly, so that the partition's leader trims the stream
+     * without the front-ends' knowledge. */
+    cluster_advance(2000);
     put_attribute(&cluster, "app/shop/expires",
                   (struct txn_set){.key = slice_str(KEEP_MS), .value = slice_str("1")});
     cluster_advance(8000);
@@ -527,9 +541,10 @@ Test(streams, removal_deletes_everything_and_stops_a_front_end_that_has_not_hear
     PARLEY(0, "namespace remove shop --yes");
 }
 
-/* ---- growth ---- */
+/* ---- scaling ---- */
 
-/* The cost of one of each operation, with its background work, among `size` streams. */
+/* Count the log store requests caused by one call of each operation, including background work, in
+ * a namespace with `size` streams. */
 static struct requests cost_at(int size)
 {
     for (int i = 0; i < size; i++) {

@@ -1,7 +1,7 @@
-/* tests/chatd/sync/note_test.c -- notes reach a member's devices even if those do not follow the
- * chat, so that calls ring.
+/* tests/chatd/sync/note_test.c -- notes (ephemeral messages, such as call offers) reach a member's
+ * devices even if the devices have not opened the chat, so that calls ring.
  *
- * Method: one node, two front-ends; requests and responses are raw protocol text. */
+ * Method: one node and two front-ends. Requests and responses are raw protocol text. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +20,7 @@ static void set_up(void)
     connect_as(&desk, &cluster, "bob", "desk", 2);
     say(&alice, "{\"i\":2,\"send\":{\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"call\"}}");
     expect_ok(&alice, 2);                  /* The call is event 1. */
-    say(&phone, "{\"i\":2,\"inbox\":{}}"); /* This subscribes the front-end to Bob. */
+    say(&phone, "{\"i\":2,\"inbox\":{}}"); /* This subscribes the front-end to Bob's updates. */
     expect_ok(&phone, 2);
     say(&desk, "{\"i\":2,\"inbox\":{}}");
     expect_ok(&desk, 2);
@@ -34,7 +34,8 @@ static void tear_down(void)
 }
 TestSuite(note, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* Skip to the next note of this kind, and check the length of its body's x. */
+/* Skip to the next note of this kind, and check that the string `x` in its body has length
+ * `bytes`. */
 static void expect_note(struct talker *p, const char *kind, size_t bytes)
 {
     for (;;) {
@@ -164,7 +165,8 @@ Test(note, a_flood_is_told_to_wait)
 
 /* ---- presence ---- */
 
-/* Wait until this field of Bob's presence appears or disappears for Alice. */
+/* Wait until Alice receives a presence update for Bob in which `field` is present (if `there` is
+ * true) or absent. */
 static void expect_presence(const char *field, bool there)
 {
     for (bool found = false; !found;) {

@@ -8,7 +8,7 @@
 
 static struct env_uv *uv;
 static struct scheduler scheduler;
-static char trace[64]; /* One letter for each thing that happened. */
+static char trace[64]; /* Records the order of events, with one letter per event. */
 
 static void set_up(void)
 {
@@ -36,7 +36,7 @@ static struct task *start(void (*run)(struct task *, void *), char *arg, bool ne
     return task;
 }
 
-/* Notes its first letter, waits, and notes the second. */
+/* Append the first of `letters` to `trace`, wait to be woken, then append the second. */
 static void two_steps(struct task *task, void *letters)
 {
     note(letters);

@@ -7,8 +7,11 @@
 enum {
     BOTS = 20,
     REQUESTS = 100,
-    BUDGET_US = 3 * 10000,      /* At 10 ms per second: a burst of two seconds, and one more. */
-    REQUEST_US_MIN = BOTS * 25, /* At least one read for each bot. */
+    /* The budget is 10 ms of CPU time per second. This covers the burst allowance of two seconds,
+     * plus the one second that the test waits. */
+    BUDGET_US = 3 * 10000,
+    /* The minimum cost of a request, which makes at least one read per bot. */
+    REQUEST_US_MIN = BOTS * 25,
 };
 
 TestSuite(burst, .init = scene_set_up, .fini = scene_tear_down);

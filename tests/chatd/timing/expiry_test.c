@@ -1,6 +1,7 @@
-/* tests/chatd/timing/expiry_test.c -- what expires while a connection is open does so on time.
+/* tests/chatd/timing/expiry_test.c -- tokens, idle connections, mutes and invitations expire on
+ * time.
  *
- * Method: each case looks shortly before the time that the manual gives, and shortly after. */
+ * Method: each test checks shortly before and shortly after the time that the manual specifies. */
 #include <criterion/criterion.h>
 #include <sys/socket.h>
 #include <time.h>
@@ -22,7 +23,8 @@ static void tear_down(void)
 
 TestSuite(expiry, .init = scene_set_up, .fini = tear_down);
 
-/* A token's times are whole seconds, so it may expire up to a second earlier. */
+/* Issue a token for Bob that lasts `seconds`. It may expire up to a second early, because its
+ * timestamps are whole seconds. */
 static void issue_token(int seconds)
 {
     free(token);
@@ -80,8 +82,8 @@ Test(expiry, an_event_stream_ends_with_its_token)
     buf_free(&text);
 }
 
-/* Each worker validates the token only once, for a session that its requests share. The kernel
- * chooses the worker, so it takes many requests to reach them all. */
+/* Each worker validates a token once, and caches a session for later requests with that token. The
+ * kernel picks the worker for each connection, so send enough requests to reach them all. */
 Test(expiry, http_requests_are_refused_once_their_token_has_expired)
 {
     enum { REQUESTS = 16 };

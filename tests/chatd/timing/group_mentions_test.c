@@ -1,5 +1,5 @@
-/* tests/chatd/timing/group_mentions_test.c -- mentions of a full user group in a thread, and user
- * groups during an upgrade. */
+/* tests/chatd/timing/group_mentions_test.c -- mentioning a user group of the maximum size in a
+ * thread, and using user groups during an upgrade. */
 #include <criterion/criterion.h>
 
 #include "chatd/db/user_groups.h"
@@ -8,7 +8,8 @@
 
 enum { TEXT_BYTES = 1024, SETTLE_MS = 2000 };
 
-static bool upgrading; /* The front-ends see the cluster level before user groups. */
+/* If true, the front-ends see a cluster level that does not support user groups yet. */
+static bool upgrading;
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
 __typeof__(client_level) __real_client_level, __wrap_client_level;
@@ -21,7 +22,7 @@ unsigned __wrap_client_level(const struct client *client)
 
 TestSuite(group_mentions, .init = scene_set_up, .fini = scene_tear_down);
 
-/* Adds the users u0 to u49 to the fields. */
+/* Send a request as Ann, with `fields` plus a `users` array of u0 to u49. */
 static void with_team(const char *op, const char *fields)
 {
     struct buf all = {0};
@@ -40,7 +41,8 @@ static void in_thread(const char *user, const char *op, const char *fields, json
     must(user, op, all);
 }
 
-/* u48 is connected, u49 has unfollowed the thread, and Bob only follows it. */
+/* Among the user group's members, u48 is connected and u49 has unfollowed the thread. Bob follows
+ * the thread, but is not in the user group. */
 Test(group_mentions, a_reply_mentions_every_member_of_a_full_group)
 {
     struct talker online;

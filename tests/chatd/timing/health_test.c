@@ -1,5 +1,5 @@
-/* tests/chatd/timing/health_test.c -- administrators are told once when a health condition starts,
- * and once when it ends. */
+/* tests/chatd/timing/health_test.c -- administrators are notified once when a health problem
+ * starts, and once when it is resolved. */
 #include <criterion/criterion.h>
 #include <signal.h>
 
@@ -15,7 +15,7 @@ static void back_up(const char *options, int code)
                  code);
 }
 
-/* Read the chat of Ann and the bot into the response. */
+/* Fetch the history of Ann's direct chat with the health bot into `response`. */
 static void read_announcements(void)
 {
     char fields[128];

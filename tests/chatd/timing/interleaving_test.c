@@ -1,10 +1,11 @@
-/* tests/chatd/timing/interleaving_test.c -- two requests that race through different front-ends
- * keep the manual's promises.
+/* tests/chatd/timing/interleaving_test.c -- the documented guarantees hold when two requests race
+ * through different front-ends.
  *
- * Method: one request gets a head start, then its front-end pauses while the other request runs.
- * The head start grows until the first request finishes within it, so the second one lands between
- * every two of its round trips to the store. Then the requests swap places. They also run once side
- * by side. Each run has its own scene. */
+ * Method: one request gets a head start, and then its front-end is paused while the other request
+ * runs. The head start grows with each run until the first request finishes within it. This places
+ * the second request after each of the first request's round trips to the log store. The test then
+ * repeats with the requests swapped, and also runs them once without pausing. Each run has its own
+ * users and group. */
 #include <criterion/criterion.h>
 #include <signal.h>
 
@@ -13,7 +14,8 @@
 enum {
     ROUND_TRIP_STEPS = 2,
     STEPS_MAX = 400,
-    PAUSE_MS = 500, /* The second request may have to wait for the first. */
+    /* The maximum pause. It is bounded because the second request may be waiting for the first. */
+    PAUSE_MS = 500,
     SIDE_BY_SIDE = -1,
     OUTCOMES = 2,
 };
@@ -21,15 +23,17 @@ enum {
 TestSuite(interleaving, .init = scene_set_up, .fini = scene_tear_down);
 
 struct race {
-    void (*prepare)(void); /* Optional, as is check. */
+    void (*prepare)(void); /* `prepare` and `check` may be NULL. */
     struct request_template requests[2];
-    /* The statuses if the first request wins, and if the second one does. Both must occur. */
+    /* outcomes[i] holds the HTTP statuses of both requests when request i wins the race. Each
+     * outcome must occur in at least one run. */
     int outcomes[OUTCOMES][2];
     void (*check)(const int status[2]);
     bool seen[OUTCOMES];
 };
 
-/* Returns whether the first request finished within its head start. */
+/* Run the race, giving request `first` a head start of `steps` steps. Returns true if that request
+ * finished within its head start. */
 static bool run_once(struct race *race, unsigned first, int steps)
 {
     unsigned second = 1 - first;

@@ -1,9 +1,9 @@
-/* tests/chatd/timing/propagation_test.c -- a change holds at a front-end that has not learned of
- * it.
+/* tests/chatd/timing/propagation_test.c -- a permission change is enforced even through a front-end
+ * that has not learned of it yet.
  *
- * Method: Bob uses front-end 2, which caches his rights. Its link from the store is held while Ann
- * makes a change at front-end 1. Bob's next request reaches the store before the link is released.
- */
+ * Method: Bob uses front-end 2, which caches his permissions. The test holds back all traffic from
+ * the log store to front-end 2, while Ann makes a change through front-end 1. Bob's next request
+ * reaches the log store before that traffic is released. */
 #include <criterion/criterion.h>
 
 #include "tests/chatd/timing/scene.h"
@@ -18,7 +18,7 @@ static struct talker bob;
 
 static void hold_link(void)
 {
-    cr_assert_eq(listen_for(&bob, 2000), 0); /* Until the inbox pushes are over. */
+    cr_assert_eq(listen_for(&bob, 2000), 0); /* Wait for pending inbox pushes to arrive. */
     cluster_hold_link(&cluster, 2);
 }
 
@@ -161,7 +161,8 @@ Test(propagation, a_deactivated_user_cannot_reconnect)
     expect_shut_out();
 }
 
-/* The front-end gives up on its connection to the store, and must catch up on a new one. */
+/* The outage is so long that the front-end drops its connection to the log store. It must learn of
+ * the deactivation after reconnecting. */
 Test(propagation, a_deactivation_during_a_long_outage_is_not_lost)
 {
     change_unnoticed("ann#", "user.deactivate", "'user':'bob#'");
@@ -170,7 +171,8 @@ Test(propagation, a_deactivation_during_a_long_outage_is_not_lost)
     cr_expect_eq(listen_for(&bob, 5000), LOGGED_OUT);
 }
 
-/* The store admits the device, and the front-end hears that only after the deactivation. */
+/* The log store accepts Eve's login, but its response reaches the front-end only after Eve has been
+ * deactivated. */
 Test(propagation, a_login_that_a_deactivation_overtakes_is_closed)
 {
     struct talker eve = {.user = "eve"};

@@ -1,6 +1,7 @@
-/* tests/chatd/timing/push_fanout_test.c -- who is notified of what when a fan-out takes long.
+/* tests/chatd/timing/push_fanout_test.c -- which push notifications are sent when the fan-out to a
+ * chat's members is slow.
  *
- * The linker's --wrap option injects the delays, so that few users are needed. */
+ * The test injects delays with the linker's --wrap option, so it needs only a few users. */
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <signal.h>
@@ -22,10 +23,10 @@
 enum { QUIET_MS = 3000, TAKEOVER_MS = 6000, TEXT_BYTES = 512 };
 
 static struct receiver service;
-static struct buf sent;     /* All notifications, before their encryption. */
-static bool queue_full;     /* No fan-out can go on. */
-static bool bobs_down;      /* Users whose id starts with "bob" cannot be looked up. */
-static bool positions_down; /* Saved positions cannot be loaded. */
+static struct buf sent;     /* The plaintext of all notifications sent so far. */
+static bool queue_full;     /* If true, the delivery queue appears full, which stalls fan-outs. */
+static bool bobs_down;      /* If true, lookups stall for users whose id starts with "bob". */
+static bool positions_down; /* If true, loading the saved progress of fan-outs times out. */
 static void (*query_done)(struct client_query *query, int err);
 
 static void watch_again(struct env_timer *timer)
@@ -94,10 +95,10 @@ static void set_up(void)
 {
     scene_set_up();
     receiver_open(&service);
-    must("ann#", "push.get", ""); /* The first call creates the server's key. */
+    must("ann#", "push.get", ""); /* The first call creates the server's VAPID key. */
     subscribe("bob#");
     subscribe("eve#");
-    cluster_advance(2000); /* Until both count as offline. */
+    cluster_advance(2000); /* Wait until Bob and Eve count as offline. */
 }
 
 static void tear_down(void)
@@ -109,7 +110,7 @@ static void tear_down(void)
 
 TestSuite(push_fanout, .init = set_up, .fini = tear_down);
 
-/* Accept notifications until none has come for this long. */
+/* Accept notifications until none has arrived for `quiet_ms`. */
 static void serve(int quiet_ms)
 {
     while (poll(&(struct pollfd){.fd = service.listener, .events = POLLIN}, 1, quiet_ms) == 1) {
@@ -167,7 +168,8 @@ static void resume(void)
     serve(QUIET_MS);
 }
 
-/* Make a request after the fan-out has read the message, and before it has notified anyone. */
+/* Post a message, and run `op` after the fan-out has read the message but before it has notified
+ * anyone. */
 static void interrupt(const char *text, const char *op, const char *fields)
 {
     queue_full = true;
@@ -202,7 +204,9 @@ Test(push_fanout, changes_apply_to_the_remaining_members)
 
 Test(push_fanout, members_who_cannot_be_looked_up_do_not_block_the_others)
 {
-    enum { BOBS = 260, MESSAGES = 21 }; /* More than a window, and over 5,000 lookups in all. */
+    /* BOBS is more members than a fan-out looks up at once, and BOBS * MESSAGES is over 5,000
+     * lookups. */
+    enum { BOBS = 260, MESSAGES = 21 };
     for (unsigned i = 0; i < BOBS; i++) {
         char user[32];
         snprintf(user, sizeof(user), "bob-%u", i);
@@ -237,7 +241,7 @@ Test(push_fanout, late_messages_are_dropped_and_counted)
     cr_expect_eq(dropped_count(), before + 1);
 }
 
-/* Pause the other front-end, so that this one gets all feeds. */
+/* Resume front-end `front` and pause the other one, so that `front` takes over all feeds. */
 static void move_feeds_to(unsigned front)
 {
     kill(cluster_pid(&cluster, "chatd", front), SIGCONT);
@@ -251,7 +255,9 @@ Test(push_fanout, a_saved_position_that_loads_late_is_continued)
     queue_full = true;
     announce(1, "inherited");
     must("ann#", "chat.set",
-         "'c':'$C','title':'Later'"); /* The feed repeats only the last record. */
+         /* Append another event. A feed repeats only the last record after a takeover, so the
+          * message can then be found only through the saved fan-out position. */
+         "'c':'$C','title':'Later'");
     serve(CLIENT_FEED_LEASE_MS);
     positions_down = true;
     move_feeds_to(2);
@@ -271,7 +277,9 @@ Test(push_fanout, a_feed_that_returns_does_not_repeat_what_was_sent_meanwhile)
     announce(1, "unsaved");
     move_feeds_to(2);
     announce(2, "meanwhile");
-    announce(2, "boundary"); /* The feed may repeat its last record. */
+    /* A feed may repeat its last record after a takeover, so end with a message that is not
+     * counted. */
+    announce(2, "boundary");
     serve(CLIENT_FEED_LEASE_MS);
     move_feeds_to(1);
     announce(1, "returned");
@@ -287,7 +295,8 @@ Test(push_fanout, a_feed_that_returns_does_not_repeat_what_was_sent_meanwhile)
 
 /* ---- mention.send ---- */
 
-/* Ann's request, with the seq as the value of its last field. */
+/* Send a request as Ann. `fields` ends with a field name, and `seq` is appended as that field's
+ * value. */
 static void request_about(const char *op, const char *fields, json_int_t seq)
 {
     char all[TEXT_BYTES];
@@ -296,7 +305,7 @@ static void request_about(const char *op, const char *fields, json_int_t seq)
     serve(QUIET_MS);
 }
 
-/* Returns its seq. Its own notifications are forgotten. */
+/* Post a message as Ann, discard the notifications that it causes, and return its seq. */
 static json_int_t post_draft(void)
 {
     must("ann#", "send", "'c':'$C','key':'draft','k':'msg','b':{'text':'draft'}");
@@ -333,7 +342,7 @@ Test(push_fanout, a_late_mention_does_not_get_around_slow_mode)
     json_int_t seq = post_draft();
     must("ann#", "chat.set", "'c':'$C','settings':{'pace':60}");
     request_about("mention.send", "'c':'$C','users':['eve#'],'s'", seq);
-    expect_sent("draft", 1); /* Ann is the owner. */
+    expect_sent("draft", 1); /* Slow mode does not apply to Ann, who owns the group. */
     must("eve#", "send", MESSAGE ",'key':'k'");
     char fields[TEXT_BYTES];
     snprintf(fields, sizeof(fields), "'c':'$C','users':['bob#'],'s':%lld",
@@ -343,7 +352,8 @@ Test(push_fanout, a_late_mention_does_not_get_around_slow_mode)
     expect_sent("told", 1);
 }
 
-/* Bob is added after the message. The change comes while his notification waits. */
+/* Add Bob to the group after a message was posted, and notify him of it with mention.send. Run `op`
+ * while his notification is queued, and check that `expected` notifications are sent. */
 static void mention_newcomer(const char *op, const char *fields, unsigned expected)
 {
     must("ann#", "chat.set", "'c':'$C','settings':{'history':'all'}");

@@ -22,12 +22,12 @@ static void set_up(void)
     scene_connect(&bob, "bob#");
     snprintf(fields, sizeof(fields), "'endpoint':'http://127.0.0.1:%u/bob','keys':" KEYS,
              service.port);
-    must("bob#", "push.get", ""); /* The first call creates the server's key. */
+    must("bob#", "push.get", ""); /* The first call creates the server's VAPID key. */
     submit(&bob, "push.add", fields);
     cr_assert_eq(status_of(&bob), 200);
     ws_close(&bob.ws);
-    cluster_advance(
-        2000); /* Until Bob counts as offline, and the front-ends have shared the jobs. */
+    /* Wait until Bob counts as offline, and the front-ends have divided the background jobs. */
+    cluster_advance(2000);
     must("ann#", "send", MESSAGE ",'key':'k','ment':['bob#']");
     receiver_take(&service);
     cr_expect_not_null(strstr((char *)service.heard.data, "POST /bob "));

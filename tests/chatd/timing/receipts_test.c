@@ -1,5 +1,5 @@
-/* tests/chatd/timing/receipts_test.c -- tests which clients get a receipt and when, and the inbox
- * rows of groups whose members are not loaded. */
+/* tests/chatd/timing/receipts_test.c -- which clients get a delivery or read receipt, and when.
+ * Also tests the inbox rows of groups whose member list the front-end has not loaded. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
@@ -115,7 +115,9 @@ Test(receipts, a_mark_is_stored_even_if_the_page_closes_at_once)
 {
     must("ann#", "send", MESSAGE ",'key':'first'");
     log_in(&bob, "bob1", LEAN);
-    ask(&bob, "mark", "'c':'$C','recv':2"); /* A batch has just been written. */
+    /* Receipts are written in batches. After this write, the next receipt has to wait for a new
+     * batch. */
+    ask(&bob, "mark", "'c':'$C','recv':2");
     submit(&bob, "mark", "'c':'$C','read':2");
     cluster_advance(10);
     ws_close(&bob.ws);
@@ -124,8 +126,9 @@ Test(receipts, a_mark_is_stored_even_if_the_page_closes_at_once)
     cr_expect_eq(occurrences("'read':2"), 1);
 }
 
-/* If the client connects without an inbox cursor, the server loads the chat once. With a cursor,
- * the server knows only the chat's head. */
+/* In an idle chat, a read receipt must push an inbox row only to the user who read it. If the
+ * client connects without an inbox cursor, the server loads the chat once. With a cursor, the
+ * server knows only the chat's last seq. */
 static void expect_quiet_chat_wakes_only_the_reader(bool with_cursor)
 {
     char hello_fields[128] = "";
@@ -165,8 +168,8 @@ Test(receipts, a_plain_message_replaces_the_row_until_the_chat_is_closed)
     cr_expect_eq(heard(&eve, "'unread':3,'ment':1"), 1);
 }
 
-/* Bob's login loads the group's summary. Each round changes the group at a later step of the
- * load. */
+/* When Bob logs in, the front-end loads a summary of the group for his inbox. Each round changes
+ * the group at a later step of that load. */
 Test(receipts, a_summary_misses_no_change_while_it_loads)
 {
     for (int steps = 0; steps < 24; steps++, scene_next()) {

@@ -11,7 +11,9 @@ struct browser response = {.cluster = &cluster};
 
 static unsigned number;
 static char group[64], kept[256];
-static json_t *tokens; /* By user. Requests with the same token share a session and its caches. */
+/* Caches one token per user, so that a user's requests share one server-side session and its
+ * caches. */
+static json_t *tokens;
 
 #define EXPAND(template) expand(template, (char[TEXT_BYTES]){0})
 static const char *expand(const char *template, char out[TEXT_BYTES])

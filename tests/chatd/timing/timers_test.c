@@ -1,6 +1,7 @@
 /* tests/chatd/timing/timers_test.c -- reminders, scheduled messages and statuses that expire.
  *
- * Method: wrappers around the front-ends' requests count them, and make chosen ones fail. */
+ * Method: the test wraps the front-ends' requests to the log store, in order to count them and to
+ * make selected ones fail. */
 #include <criterion/criterion.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -20,8 +21,9 @@
 enum { PROMISED_MS = 2000, RECOVERY_MS = 8000, HOUR_MS = 3600 * 1000, CATCH_UP_MS = 30000 };
 
 static unsigned requests_count; /* Reads and writes of timers and their index. */
-static unsigned writes_count;   /* Writes to timers, reminders and their chats. */
-static unsigned failing_write;  /* The write with this number ends with an unknown outcome. */
+static unsigned writes_count;   /* Writes to timers, and to the chats that receive reminders. */
+/* The write that brings `writes_count` to this value returns ERR_UNKNOWN. */
+static unsigned failing_write;
 static bool failing_write_commits, wake_fails;
 static int64_t nodes_behind_ms;
 
@@ -139,12 +141,12 @@ Test(timers, they_fire_on_time_and_in_order_as_they_were_last_changed)
     cr_expect_eq(posted("'text'") + reminded("'text'"), 0);
     cluster_advance(PROMISED_MS);
     cr_expect_eq(posted("'text'"), 2);
-    must("ann#", "hist", "'c':'$C','limit':2"); /* The join, and the first message. */
+    must("ann#", "hist", "'c':'$C','limit':2"); /* Fetch the join event and the first message. */
     cr_expect(occurrences("one!") == 1 && occurrences("two!") == 0);
     cr_expect(reminded("'text'") == 1 && occurrences("milk") == 1);
     cr_expect_eq(listed("'id'"), 1);
     cr_expect_eq(bob("timer.cancel", "'id':'one!'"), 409);
-    schedule("two!", at); /* A late repeat of the request. */
+    schedule("two!", at); /* A retry after the timer has fired must not post the message again. */
     cluster_advance(PROMISED_MS);
     cr_expect_eq(posted("two!"), 1);
 }
@@ -178,7 +180,7 @@ Test(timers, only_its_owner_deletes_a_reminder_and_nobody_edits_it)
     cr_expect_eq(bob("send", REMINDERS ",'key':'b','k':'edit','re':1,'b':{}"), 403);
     cr_expect_eq(reminded("'tea'"), 1);
     cr_expect_eq(bob("send", REMINDERS ",'key':'c','k':'del','re':1"), 200);
-    remind("tea", 0); /* A late repeat of the request. */
+    remind("tea", 0); /* A late retry must not bring back the deleted reminder. */
     cluster_advance(PROMISED_MS);
     cr_expect_eq(reminded("'tea'") + listed("'id'"), 0);
 }
@@ -311,7 +313,8 @@ Test(timers, a_message_that_may_have_been_sent_is_not_reported_as_refused)
 
 Test(timers, each_fires_once_when_its_programs_are_killed)
 {
-    /* Writes 4 and 6 would remove the reminder and the message, which were just posted. */
+    /* Writes 4 and 6 remove the timers of the reminder and the message, right after these are
+     * posted. Fail those writes and kill a front-end. At the other writes, kill the node. */
     for (unsigned write = 3; write <= 6; write++) {
         start_three();
         bool node = write % 2 == 1;

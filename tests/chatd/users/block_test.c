@@ -40,7 +40,7 @@ static void block(const char *what)
     expect_ok(&alice, 2);
 }
 
-/* How many chats the inbox lists. */
+/* Count the chats in the user's inbox. */
 static size_t chats(struct talker *p)
 {
     say(p, "{\"i\":3,\"inbox\":{}}");
@@ -67,11 +67,11 @@ Test(block, neither_writes_until_it_is_taken_back)
     block("unblock");
     say_text(&mallory, 5);
     expect_ok(&mallory, 105);
-    say_text(&alice, 1); /* The refused send did not use up its number. */
+    say_text(&alice, 1); /* The refused send did not use up its send number. */
     expect_ok(&alice, 101);
 }
 
-/* A blocked stranger's message creates no chat until they are unblocked. */
+/* A blocked user's first message must not create a direct chat. */
 Test(block, a_blocked_stranger_leaves_no_trace)
 {
     block("block");
@@ -166,7 +166,8 @@ static bool writes(const char *user, int n)
     return sent;
 }
 
-/* The front-end dies after storing some blocks, but before updating most of their chats. */
+/* The front-end is killed after adding some users to the block list, but before updating most of
+ * their direct chats. The repair job must finish those updates. */
 Test(block, a_front_end_that_dies_leaves_nothing_half_done)
 {
     enum { USERS = 20 };
@@ -179,7 +180,8 @@ Test(block, a_front_end_that_dies_leaves_nothing_half_done)
     connect_as(&alice, &cluster, "alice", "desk", 2);
     for (int i = 0; i < USERS; i++) {
         snprintf(user, sizeof(user), "m%d", i);
-        /* The dead repair job's lease lasts 10 s. The suite's timeout bounds this loop. */
+        /* Wait until the block list and the chat agree. The killed front-end's lease on the repair
+         * job takes 10 s to expire. The suite's timeout bounds this loop. */
         for (int n = 1; listed(user) == writes(user, n); n++)
             (void)nanosleep(&(struct timespec){.tv_nsec = 50000000}, NULL);
     }

@@ -17,7 +17,7 @@ static void tear_down(void)
 }
 TestSuite(me, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* The `ok` of response i, as text. The caller frees it. */
+/* Return the `ok` object of the reply to request `i`, as JSON text. The caller frees it. */
 static char *ok_text(struct talker *p, int i)
 {
     json_t *tree = answer(p, i);
@@ -113,7 +113,8 @@ Test(me, an_operator_appoints_and_dismisses_administrators)
 {
     struct talker alice;
     connect_as(&alice, &cluster, "alice", "desk", 2);
-    expect_parley(0, "user show alice", "last seen  20"); /* She is still online. */
+    /* A last-seen date (20xx) is shown even though Alice is still online. */
+    expect_parley(0, "user show alice", "last seen  20");
     expect_rank("alice", "");
     say(&alice, "{\"i\":2,\"inbox\":{}}"); /* Load the inbox, so later changes are pushed. */
     expect_ok(&alice, 2);
@@ -175,7 +176,8 @@ Test(me, people_are_found_by_the_words_of_their_latest_name)
     ws_close(&bob.ws);
 }
 
-/* Check the first word of each row of `user list ARGS`, each followed by a space. */
+/* Run `parley user list ARGS`. `expected` holds the first word of each output row, followed by a
+ * space. */
 static void expect_listed(const char *args, const char *expected)
 {
     char *out = NULL, *save, told[256] = "";
@@ -203,7 +205,7 @@ static void await_listed(const char *user)
 Test(me, operators_list_everybody_in_pages)
 {
     struct talker zoe, bob, alice;
-    connect_as(&alice, &cluster, "alice", "phone", 1); /* She is known only from a token. */
+    connect_as(&alice, &cluster, "alice", "phone", 1); /* Alice has a token, but no name. */
     await_listed("alice");
     connect_as(&zoe, &cluster, "u7", "phone", 1);
     connect_as(&bob, &cluster, "bob", "phone", 2);

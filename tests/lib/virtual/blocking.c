@@ -1,7 +1,7 @@
 /* tests/lib/virtual/blocking.c -- replaces the library functions that create threads or block.
  *
  * The definitions here also take precedence inside shared libraries such as libuv and libcurl.
- * Mutexes stay real, because no thread waits for anything else while it holds one. */
+ * Mutexes need no replacement, because no thread blocks while it holds one. */
 #include <errno.h>
 #include <pthread.h>
 #include <sys/epoll.h>
@@ -14,7 +14,8 @@
 
 enum { SPINS_MAX = 64 };
 
-extern const char __executable_start[], etext[]; /* The linker defines them. */
+/* The bounds of the executable's code, defined by the linker. */
+extern const char __executable_start[], etext[];
 
 static uint64_t timespec_us(const struct timespec *time)
 {
@@ -25,7 +26,8 @@ static uint64_t timespec_us(const struct timespec *time)
 
 static void await_ready(struct pollfd *fds, size_t count, int timeout_ms)
 {
-    /* A thread that only polls must not keep the others, and the clock, from moving. */
+    /* Yield after SPINS_MAX non-blocking polls, so that a busy-polling thread cannot stall the
+     * other threads and the virtual clock. */
     static unsigned spins;
     if (timeout_ms == 0 && ++spins < SPINS_MAX) return;
     spins = 0;
@@ -39,7 +41,8 @@ static int interrupted(void)
     return -1;
 }
 
-/* An event may be gone by the time its thread runs. Without a timeout, 0 is no valid result. */
+/* The event that woke a thread may be gone by the time the thread runs. A poll without a timeout
+ * must not return 0, so report EINTR instead. */
 static int poll_result(int count, int timeout_ms)
 {
     return count != 0 || timeout_ms >= 0 ? count : interrupted();
@@ -47,12 +50,14 @@ static int poll_result(int count, int timeout_ms)
 
 int poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 {
-    /* Criterion waits on the test's stack for its runner, which is a real process. */
+    /* Criterion calls poll() from the test's thread to wait for its runner. The runner is a real
+     * process, so such calls need the real poll(). */
     const char *caller = __builtin_return_address(0);
     bool from_library = caller < __executable_start || caller >= etext;
     if (!threads_are_on() || (from_library && threads_in_test()))
         return REAL(poll)(fds, count, timeout_ms);
-    /* No round passes between two writes of the test, so that it can make requests race. */
+    /* Do not yield if the test's descriptors are already ready. The test can then write several
+     * requests before any server runs, so that they race. */
     int ready = threads_in_test() ? REAL(poll)(fds, count, 0) : 0;
     if (ready != 0) return ready;
     await_ready(fds, count, timeout_ms);
@@ -65,8 +70,8 @@ int epoll_pwait(int fd, struct epoll_event *events, int count, int timeout_ms, c
     const struct process *process = threads_process();
     unsigned pauses = process != NULL ? process->pauses : 0;
     await_ready(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, timeout_ms);
-    /* As on Linux, a pause interrupts the wait, so the loop sees its late timers before its input.
-     */
+    /* As on Linux, SIGSTOP followed by SIGCONT interrupts the wait. The event loop therefore runs
+     * its overdue timers before it reads input. */
     if (process != NULL && process->pauses != pauses) return interrupted();
     return poll_result(REAL(epoll_pwait)(fd, events, count, 0, mask), timeout_ms);
 }
@@ -83,7 +88,8 @@ int nanosleep(const struct timespec *time, struct timespec *left)
     return 0;
 }
 
-/* A timerfd runs on real time. Without one, env_uv_brief.c leaves brief work to its lane. */
+/* A timerfd would run on real time, so fail to create one. env_uv_brief.c then runs small writes on
+ * their worker thread instead of on the event loop. */
 int timerfd_create(clockid_t clock, int flags)
 {
     if (!threads_are_on()) return REAL(timerfd_create)(clock, flags);
@@ -115,7 +121,7 @@ int pthread_detach(pthread_t id)
     return 0;
 }
 
-/* ---- conditions and semaphores ---- */
+/* ---- condition variables and semaphores ---- */
 
 static int cond_wait(pthread_cond_t *cond, pthread_mutex_t *mutex, uint64_t timeout_us)
 {
@@ -147,7 +153,7 @@ int pthread_cond_broadcast(pthread_cond_t *cond)
     return REAL(pthread_cond_broadcast)(cond);
 }
 
-/* POSIX allows a signal to wake more than one thread. */
+/* This wakes all waiters, which POSIX allows pthread_cond_signal() to do. */
 int pthread_cond_signal(pthread_cond_t *cond)
 {
     if (threads_are_on()) threads_wake(cond);

@@ -15,8 +15,9 @@ void clock_set_forward(uint64_t ms)
     wall_offset_ms += ms;
 }
 
-/* libwebsockets rounds a timeout down to 0 ms, and libuv then repeats that timer without waiting
- * until the time has come. So the clock creeps forward for a thread that keeps reading it. */
+/* libwebsockets can round a timeout down to 0 ms, and libuv then reruns that timer in a busy loop
+ * until the deadline. To let such a loop end, each read after the first FREE_READS in a scheduler
+ * round advances the clock by 1 us. */
 static uint64_t monotonic_us(void)
 {
     enum { FREE_READS = 200 };
@@ -27,7 +28,7 @@ static uint64_t monotonic_us(void)
     return round_us + crept_us;
 }
 
-/* The CPU clocks are virtual too, so that no budget depends on the machine's speed. */
+/* The CPU-time clocks are virtual too, so that CPU budgets do not depend on the machine's speed. */
 int clock_gettime(clockid_t clock, struct timespec *out)
 {
     if (!threads_are_on()) return REAL(clock_gettime)(clock, out);

@@ -1,6 +1,7 @@
 /* tests/lib/virtual/disk.c -- replaces the library functions that wait for the disk.
  *
- * No test here loses power, so that would only make its duration depend on the disk's speed. */
+ * Tests in virtual time never simulate a power failure, so syncing would only make their duration
+ * depend on the disk's speed. */
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -24,7 +25,8 @@ static bool is_all_zeros(const char *data, size_t bytes)
     return bytes > 0 && data[0] == 0 && memcmp(data, data + 1, bytes - 1) == 0;
 }
 
-/* Each node fills its first log files with 128 MiB of zeros. A hole reads the same. */
+/* Each node preallocates its first log files by writing 128 MiB of zeros. Extend the file with a
+ * sparse hole instead, which also reads as zeros. */
 ssize_t pwrite(int fd, const void *data, size_t bytes, off_t offset)
 {
     if (!threads_are_on()) return REAL(pwrite)(fd, data, bytes, offset);

@@ -13,12 +13,13 @@
 #include "tests/lib/virtual/virtual.h"
 
 enum {
-    PROGRAMS_MAX = 4096, /* Programs that one test case may start. */
+    PROGRAMS_MAX = 4096, /* The most programs that one test case may start. */
     PID_FIRST = 1 << 23, /* Above every id that Linux can give a real process. */
     ARGS_MAX = 128,
 };
 
-/* CMakeLists.txt gives the main functions these names, and redirects the other calls. */
+/* CMakeLists.txt renames each program's main() to one of these names, and uses the linker's --wrap
+ * option to redirect calls to the __wrap_ functions. */
 int logd_main(int argc, char **argv);
 int chatd_main(int argc, char **argv);
 int parley_main(int argc, char **argv);
@@ -33,7 +34,9 @@ struct program {
     char **argv;
     int argc, exit_code;
     bool running;
-    int term_signal; /* The real-time signal used in place of SIGTERM; 0 without a handler. */
+    /* The real-time signal that replaces SIGTERM for this program, or 0 until it installs a
+     * handler. */
+    int term_signal;
 };
 
 static struct program programs[PROGRAMS_MAX];
@@ -52,14 +55,14 @@ static int call_main(int argc, char **argv)
     if (strcmp(name, "logd") == 0) return logd_main(argc, argv);
     if (strcmp(name, "chatd") == 0) return chatd_main(argc, argv);
     CHECK(strcmp(name, "parley") == 0);
-    output_use_json(false); /* A global that the previous command may have set. */
+    output_use_json(false); /* Reset this global, which the previous command may have set. */
     return parley_main(argc, argv);
 }
 
 static void *program_main(void *arg)
 {
     struct program *program = arg;
-    char *argv[ARGS_MAX]; /* A copy, which main may change. */
+    char *argv[ARGS_MAX]; /* Pass a copy, because main() may modify its arguments. */
     memcpy(argv, program->argv, sizeof(argv));
     program->exit_code = call_main(program->argc, argv);
     CHECK(fclose(program->process.output) == 0);
@@ -126,7 +129,7 @@ int uv_signal_start(uv_signal_t *handle, uv_signal_cb callback, int number)
 
 static void terminate(const struct program *program)
 {
-    /* Let a program that was just started run once, so that it installs its handler. */
+    /* If the program was only just started, let it run one round to install its signal handler. */
     if (program->term_signal == 0) threads_wait((struct wait){0});
     if (!program->running) return;
     CHECK(program->term_signal != 0);
@@ -198,7 +201,7 @@ void __wrap_check_failed(const char *cond, const char *file, int line, const cha
     __real_check_failed(cond, file, line, func);
 }
 
-/* ---- the back end ---- */
+/* ---- the implementation of `struct virtual_ops` ---- */
 
 static void begin(void)
 {

@@ -1,10 +1,11 @@
-/* tests/lib/virtual/real.h -- calls the library function that this folder has replaced. */
+/* tests/lib/virtual/real.h -- REAL(name) is the original version of a library function that the
+ * files in this directory replace. */
 #ifndef TESTS_LIB_VIRTUAL_REAL_H_
 #define TESTS_LIB_VIRTUAL_REAL_H_
 
 #include <dlfcn.h>
 
-/* ASan replaces some of the same functions, and must still see the calls. */
+/* Prefer ASan's interceptor if there is one, so that ASan still sees the call. */
 #define REAL(name)                                                              \
     ({                                                                          \
         static void *_Atomic found;                                             \

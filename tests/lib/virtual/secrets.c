@@ -6,7 +6,9 @@
 #include "tests/lib/virtual/real.h"
 #include "tests/lib/virtual/threads.h"
 
-enum { HASH_US = 50 * 1000 }; /* About what a real hash takes, so that logins still overlap. */
+/* The virtual time that a password hash takes. It is realistic, so that concurrent logins
+ * overlap. */
+enum { HASH_US = 50 * 1000 };
 
 ssize_t getrandom(void *out, size_t bytes, unsigned flags)
 {
@@ -28,7 +30,7 @@ int crypto_pwhash_str(char out[crypto_pwhash_STRBYTES], const char *const passwo
     return REAL(crypto_pwhash_str)(out, password, bytes, passes, memory_bytes);
 }
 
-/* The hash contains its own cost parameters. */
+/* Verification is already cheap, because it uses the cost parameters stored in the hash. */
 int crypto_pwhash_str_verify(const char hash[crypto_pwhash_STRBYTES], const char *const password,
                              unsigned long long bytes)
 {

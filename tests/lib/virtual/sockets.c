@@ -1,7 +1,8 @@
 /* tests/lib/virtual/sockets.c -- see sockets.h.
  *
- * Loopback usually delivers within the call that sends. But the kernel may defer that under load,
- * or hold data back until a delayed ACK arrives, and its timers run on real time. */
+ * Loopback data usually arrives before send() returns. But the kernel may defer delivery under
+ * load, or hold data until a delayed ACK arrives, and its timers run on real time. The virtual
+ * clock must therefore wait for data in flight before it jumps ahead. */
 #include "tests/lib/virtual/sockets.h"
 
 #include <errno.h>
@@ -16,7 +17,8 @@ enum {
     FDS_MAX = 20000,
     SETTLE_MS = 60000,
     STATE_ESTABLISHED = 1,
-    STATE_CLOSED = 7, /* TCP_CLOSE of <netinet/tcp.h>, which conflicts with <linux/tcp.h>. */
+    /* The value of TCP_CLOSE. <netinet/tcp.h> defines it, but conflicts with <linux/tcp.h>. */
+    STATE_CLOSED = 7,
 };
 
 /* Connections, indexed by descriptor. close() is not tracked, so an entry may be stale. */

@@ -4,9 +4,11 @@
 
 #include "tests/lib/virtual/threads.h"
 
-/* Wait, in real time, until the kernel has delivered all data that its receivers have room for. */
+/* Wait, in real time, until the kernel has delivered all sent data, except to sockets whose receive
+ * buffer is full. */
 void sockets_settle(void);
-/* Apply a change of the process's killed or held fields to its open connections. */
+/* Update the process's open connections after a change to its `killed`, `held_first` or `held_last`
+ * field. */
 void sockets_update(const struct process *process);
 
 #endif /* TESTS_LIB_VIRTUAL_SOCKETS_H_ */

@@ -1,7 +1,8 @@
 /* tests/lib/virtual/threads.c -- see threads.h.
  *
- * A round polls the descriptors of all waiting threads in one call, then runs those that are ready,
- * in a fixed order. So a message takes one round from one thread to the next. */
+ * In each round, the scheduler polls the descriptors of all waiting threads in one call, and then
+ * runs the ready threads in a fixed order. A message therefore takes one round to get from one
+ * thread to another. */
 #include "tests/lib/virtual/threads.h"
 
 #include "chatd/task/coroutine.h"
@@ -12,12 +13,13 @@ enum {
     THREADS_MAX = 256,
     FDS_MAX = 1024,
     MAIN_STACK_BYTES = 4 * 1024 * 1024,
-    DEADLOCK_MS = 10 * 60 * 1000, /* The limit for a test that waits with no timeout. */
+    /* A test that waits this long with no timeout is considered deadlocked. */
+    DEADLOCK_MS = 10 * 60 * 1000,
 };
 
 struct thread {
     bool used, detached, ready, ended;
-    struct coroutine *coroutine; /* NULL for the test. */
+    struct coroutine *coroutine; /* NULL for the test's main thread. */
     struct process *process;
     void *(*run)(void *arg);
     void *arg, *result;
@@ -25,7 +27,8 @@ struct thread {
     uint64_t due_us;
 };
 
-/* Global, because the library functions that lead here take no context. */
+/* The scheduler's state is global, because the replaced library functions have no context
+ * argument. */
 static _Thread_local bool on;
 static struct lockstep *lockstep;
 static void (*settle_network)(void);
@@ -36,7 +39,7 @@ static bool may_run(const struct thread *thread)
     return thread->used && !thread->ended && (thread->process == NULL || !thread->process->paused);
 }
 
-/* Returns whether any thread is ready. */
+/* Mark the threads whose wait is over as ready. Returns true if any thread is ready. */
 static bool find_ready(void)
 {
     static struct pollfd fds[FDS_MAX];
@@ -122,7 +125,8 @@ void threads_wake(const void *channel)
         thread->ready |= thread->wait.channel == channel;
 }
 
-/* libuv starts its threads through a cast, from a function that returns nothing. */
+/* UBSan's function type check is disabled here, because libuv casts a function that returns void to
+ * the type of a thread's start routine. */
 __attribute__((no_sanitize("function"))) static void thread_main(void *arg)
 {
     struct thread *thread = arg;
@@ -140,7 +144,8 @@ struct thread *thread_create(struct process *process, void *(*run)(void *arg), v
     CHECK(thread < threads + THREADS_MAX);
     if (thread == threads_limit) threads_limit++;
     *thread = (struct thread){.used = true, .process = process, .run = run, .arg = arg};
-    /* ASan initializes its shadow of the whole stack, so only a main function gets a large one. */
+    /* Only a program's main thread gets a large stack. Large stacks are expensive, because ASan
+     * initializes shadow memory for the whole stack. */
     bool is_main = process != current->process;
     thread->coroutine =
         coroutine_create(thread_main, thread, is_main ? MAIN_STACK_BYTES : COROUTINE_STACK_BYTES);

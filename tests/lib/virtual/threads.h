@@ -1,7 +1,9 @@
-/* tests/lib/virtual/threads.h -- threads as coroutines, which take turns in the rounds of lockstep.
+/* tests/lib/virtual/threads.h -- simulates threads with coroutines, which are scheduled in rounds
+ * by log/env/lockstep.h.
  *
- * A thread runs until it waits. When the test itself waits, the rounds run on its stack.
- * Thread: only the one that called threads_begin. */
+ * A simulated thread runs until it waits. The scheduler runs on the test's own stack, whenever the
+ * test waits.
+ * Thread: only the real thread that called threads_begin(). */
 #ifndef TESTS_LIB_VIRTUAL_THREADS_H_
 #define TESTS_LIB_VIRTUAL_THREADS_H_
 
@@ -12,16 +14,18 @@
 
 #define FOREVER UINT64_MAX
 
-/* What the threads of one program share. A new thread inherits it from its creator. */
+/* The state shared by all threads of one program. A new thread inherits it from its creator. */
 struct process {
-    FILE *output;                   /* Its stdout and stderr. */
-    bool paused;                    /* By SIGSTOP. */
-    unsigned pauses;                /* How often that has happened. */
-    bool killed;                    /* It is cut off from the network while it frees its memory. */
-    uint16_t held_first, held_last; /* It receives nothing from the ports in this range. */
+    FILE *output;    /* The program's stdout and stderr. */
+    bool paused;     /* True between SIGSTOP and SIGCONT. */
+    unsigned pauses; /* The number of SIGSTOPs received. */
+    bool killed;     /* After SIGKILL, the program has no network while it shuts down. */
+    /* Input is held back on the program's connections to the ports in this range. */
+    uint16_t held_first, held_last;
 };
 
-/* A wait ends when a descriptor is ready, threads_wake names the channel, or the time is up. */
+/* A wait ends when one of `fds` is ready, when threads_wake() is called with `channel`, or after
+ * `timeout_us`. */
 struct wait {
     struct pollfd *fds;
     size_t fds_count;
@@ -31,23 +35,28 @@ struct wait {
 
 struct thread;
 
-/* settle is called before the clock jumps, and returns when no data is on its way. threads_end
- * discards the threads that are still waiting. */
+/* Start and stop simulating threads. `settle` is called before the virtual clock jumps ahead, and
+ * must block until no network data is in flight. threads_end() discards any threads that are still
+ * waiting. */
 void threads_begin(void (*settle)(void));
 void threads_end(void);
-bool threads_are_on(void); /* Any real thread may ask; true only for the one that began. */
+/* Returns true if the calling real thread is simulating threads. Any thread may call this. */
+bool threads_are_on(void);
 
 uint64_t threads_now_us(void);
-bool threads_in_test(void);            /* The caller is the test, not one of the threads. */
-struct process *threads_process(void); /* The caller's; NULL for the test and its own threads. */
+bool threads_in_test(void); /* Returns true if the caller is the test's main thread. */
+/* Returns the caller's process, or NULL for the test and the threads that the test created. */
+struct process *threads_process(void);
 
-/* A thread must be joined or detached. thread_find returns NULL if id is not one's address. */
+/* Every thread must be joined or detached. thread_find() converts a pthread id to a simulated
+ * thread, and returns NULL for a real thread's id. */
 struct thread *thread_create(struct process *process, void *(*run)(void *arg), void *arg);
 struct thread *thread_find(uintptr_t id);
 void *thread_join(struct thread *thread);
 void thread_detach(struct thread *thread);
 
-/* Let the others run, for at least one round. Returns false if the time is up. */
+/* Block the caller and let other threads run, for at least one round. Returns false if the wait
+ * timed out. */
 bool threads_wait(struct wait wait);
 void threads_wake(const void *channel);
 void threads_step(void); /* Wait for the next round in which some thread runs. */

@@ -1,6 +1,7 @@
-/* tests/lib/virtual/virtual.h -- what cluster.c and program.c need from the in-process back end.
+/* tests/lib/virtual/virtual.h -- the interface through which cluster.c and program.c run programs
+ * inside the test's process, on virtual time.
  *
- * README.md explains how it works. Tests use tests/lib/cluster.h instead of this header. */
+ * README.md explains the design. Tests use tests/lib/cluster.h instead of this header. */
 #ifndef TESTS_LIB_VIRTUAL_VIRTUAL_H_
 #define TESTS_LIB_VIRTUAL_VIRTUAL_H_
 
@@ -10,20 +11,22 @@
 #include "log/base/base.h"
 
 struct virtual_ops {
-    /* Put the calling thread on virtual time, and back. All programs must end before that. */
+    /* begin() switches the calling thread to virtual time, and end() switches it back. All programs
+     * must have exited before end() is called. */
     void (*begin)(void);
     void (*end)(void);
     bool (*is_on)(void);
-    /* See program.h. output is closed when the program ends. */
+    /* These implement program_start() and program_wait(). `output` is closed when the program
+     * exits. */
     pid_t (*start)(FILE *output, const char *command);
     int (*wait)(pid_t pid);
-    /* See cluster.h. */
+    /* These implement cluster_step(), cluster_set_clock_forward() and cluster_hold_link(). */
     void (*step)(void);
     void (*set_clock_forward)(uint64_t ms);
     void (*hold)(pid_t pid, uint16_t first_port, uint16_t last_port);
 };
 
-/* Weak, because only the tests that link parley_test_virtual contain the programs. */
+/* This symbol is weak, because it is defined only in tests that link parley_test_virtual. */
 extern const struct virtual_ops VIRTUAL __attribute__((weak));
 
 static inline bool virtual_is_on(void)
